@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Writes a summary in plain words of the first event of an iCalendar file (RFC 5545), so that an
- * X.400 user can read an invitation that comes without a letter. */
+ * X.400 user can read an invitation, a cancellation or a reply that comes without a text of its
+ * own. Common recurrence rules are put into words too. */
 #include "mime/calendar.h"
 
 #include "base/ascii.h"
@@ -12,7 +13,7 @@
 
 enum { READ_MAX = 256 * 1024, SUMMARY_MAX = 3 * READ_MAX, DATE = 8, DATE_TIME = 15 };
 
-enum { RULE_MAX = 200 }; /* octets of a repetition that is put into words */
+enum { RULE_MAX = 200 }; /* octets of the longest recurrence rule that we put into words */
 
 enum property {
     ATTENDEE,
@@ -35,7 +36,7 @@ static const struct {
     {"LOCATION", "Where"},  {"COMMENT", "Comment"},   {"DESCRIPTION", "Description"},
 };
 
-/* Pairs of a word of RFC 5545 and ours. */
+/* In these tables each keyword of RFC 5545 is followed by the words that we show for it. */
 static const char *const methods[] = {"REQUEST", "Invitation",
                                       "CANCEL",  "Cancellation",
                                       "REPLY",   "Answer to an invitation",
@@ -65,7 +66,7 @@ struct event {
     struct slice method;
     struct line lines[PROPERTIES];
     size_t count;        /* of events in the calendar */
-    bool has_exceptions; /* to its repetition */
+    bool has_exceptions; /* the event adds dates to its recurrence rule, or excludes some */
 };
 
 /* Returns our word for one of RFC 5545, or NULL if it is not among the pairs. */
@@ -90,7 +91,7 @@ static size_t unfold(uint8_t *text, size_t len)
     return kept;
 }
 
-/* Takes "NAME;TZID=zone:value" and its line end. */
+/* Takes one line such as "NAME;TZID=zone:value" off the text, with its line end, and splits it. */
 static struct line take_line(struct slice *text)
 {
     const struct slice all = slice_take_until(text, '\n');
@@ -275,7 +276,8 @@ static void put_answer(struct line attendee, struct buf *out)
     put_text(attendee.value, " ", out);
 }
 
-/* Further lines of a text are indented, so that they cannot pass for a time or a place. */
+/* The second and later lines of a comment or description are indented, so that the reader cannot
+ * mistake them for our own lines with the time or the place. */
 static void put_event(const struct event *e, struct buf *out)
 {
     const char *kind = in_words(e->method, methods);

@@ -5,7 +5,8 @@
 
 #include "ipm/source/pieces.h"
 
-/* Lines that say what, when and where, of the first event; in the arena, and empty if the beginning
- * of the calendar has none. Both are UTF-8. Errors: those of the arena and of read(). */
+/* Writes lines that say what the first event is, and when and where it takes place. *out is in the
+ * arena, and is empty if the beginning of the calendar has no event. Calendar and summary are
+ * UTF-8. Errors: those of the arena and of read(). */
 int mime_calendar_summary(const struct ipm_source *calendar, struct arena *arena,
                           struct slice *out);

@@ -10,7 +10,7 @@ enum { COMMAND_MAX = 64 }; /* with its brackets */
 
 struct reading {
     bool in_parameter, unfilled;
-    bool after_line_end; /* of several in a row, the first is not one */
+    bool after_line_end; /* Of several line ends in a row, the first does not break the line. */
 };
 
 static void obey(struct reading *r, struct slice command)

@@ -5,6 +5,7 @@
 
 #include "ipm/source/pieces.h"
 
-/* Both are UTF-8 with CR LF. *out needs the arena and what text reads from. */
+/* Input and output are UTF-8 with CR LF. *out is valid as long as the arena and the data behind
+ * text. */
 int mime_enriched_to_text(const struct ipm_source *text, struct arena *arena,
                           struct ipm_source *out);

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* An Internet message that has been read (mime/read/read.h): a tree of plain structs. Fields are in
- * memory; bodies stay where they lie and are decoded while they are read.
+/* The tree of plain structs into which mime/read/read.h parses an Internet message, and the
+ * functions that look up its header fields and parameters. Fields are in memory; bodies stay in the
+ * input and are decoded while they are read.
  *
  * A body is cheap to read from its beginning to its end. Going far back, or reading two bodies in
  * turns, decodes again from the beginning. */
@@ -18,11 +19,12 @@ struct mime_mailbox {
 struct mime_header_field {
     const char *name;
     const char *raw;  /* the value unfolded, without blanks around it; any octets but CR and LF */
-    const char *text; /* that in UTF-8, encoded words decoded, control characters as blanks */
-    /* NULL unless text lacks characters or is a guess: raw in ASCII, its other octets in encoded
-     * words. */
+    const char *text; /* raw in UTF-8, encoded words decoded, control characters as blanks */
+    /* If characters were lost in decoding text, or its character set was guessed, this preserves
+     * the raw value, with the octets beyond ASCII put into encoded words. Otherwise it is NULL. */
     const char *original;
-    /* From, Sender, Reply-To, To, Cc, Bcc, Disposition-Notification-To */
+    /* The parsed addresses, for From, Sender, Reply-To, To, Cc, Bcc and
+     * Disposition-Notification-To. */
     const struct mime_mailbox *mailboxes;
     size_t mailbox_count;
 };
@@ -30,7 +32,7 @@ struct mime_header_field {
 struct mime_attribute {
     const char *name;  /* lower case */
     const char *value; /* UTF-8, RFC 2231 undone */
-    bool is_doubtful;  /* it lacks characters, or is a guess */
+    bool is_doubtful;  /* characters were lost, or the character set was guessed */
 };
 
 /* Content-Type or Content-Disposition */
@@ -55,38 +57,43 @@ struct mime_entity {
     const struct mime_entity *parts;
     size_t part_count;
 
-    /* A source that an entity does not have has no function to read it. */
+    /* Where one of these sources does not apply to the entity, its read function is NULL. */
     struct ipm_source body;     /* leaves: the transfer encoding undone */
     struct ipm_source text;     /* leaves of the types text and message: UTF-8, CR LF, no NUL */
     struct ipm_source encoded;  /* leaves, multipart/signed and /encrypted: the body as it came */
     struct ipm_source whole;    /* the outermost message: header and body as they came */
-    struct text_report reading; /* how text was made of body */
+    struct text_report reading; /* how body was decoded into text */
 
-    /* Leaves whose body is fields (delivery-status, disposition-notification, rfc822-headers and
-     * their "global" twins): an entity, with fields only, for each run between empty lines. */
+    /* The body of some leaves consists of header fields (delivery-status, disposition-notification,
+     * rfc822-headers and their "global" variants). Each run of fields between empty lines is a
+     * group: an entity that has only fields. */
     const struct mime_entity *groups;
     size_t group_count;
 
-    /* A winmail.dat, or a text with uuencoded files in it: its text, and its files as leaves with a
-     * body and a name. These may have something packed in turn. */
+    /* What was found within a winmail.dat, or within a text that has uuencoded files in it: the
+     * text, and the files as leaves with a body and a name. These may have something packed in
+     * turn. */
     const struct mime_entity *packed;
     size_t packed_count;
-    bool unpacked; /* all else in it is an ordinary message's properties */
+    bool unpacked; /* packed lacks nothing but the properties of an ordinary message */
 
-    /* Words behind the last boundary of a multipart, or behind the base64 of a file or of HTML, as
-     * a plain text. Lists and scanners put their footers there. NULL: there are none. */
+    /* The words behind the last boundary of a multipart, or behind the base64 of a file or of HTML,
+     * as a plain text. Mailing lists and virus scanners put their footers there. NULL if there are
+     * none. */
     const struct mime_entity *epilogue;
-    /* Such words behind a plain text: its text ends with them, but its body lacks them. */
+    /* Unencoded words behind the base64 of a plain text. They are included at the end of the member
+     * text, but not in the member body. */
     const struct mime_entity *footer;
-    /* A multipart whose first Content-Type says plain text: all of its body, read as that. Else
-     * NULL. */
+    /* If a multipart has several Content-Type fields and the first says text/plain, this is its
+     * whole body read as plain text. Otherwise it is NULL. */
     const struct mime_entity *as_text;
 
-    /* application/pkcs7-mime: the letter within its signature; NULL: none that can be read. */
+    /* For application/pkcs7-mime, the entity within the signature, or NULL if none can be read. */
     const struct mime_entity *signed_content;
 };
 
-/* The next field of that name, which may be a list as for mime_name_in(); or NULL. */
+/* Returns the next field of that name behind after (the first if after is NULL), or NULL if there
+ * is none. The name may be a list as for mime_name_in(). */
 const struct mime_header_field *mime_find_next(const struct mime_entity *entity, const char *name,
                                                const struct mime_header_field *after);
 /* Each of these looks at the first field of that name, and returns NULL if there is none. */
@@ -96,10 +103,10 @@ const char *mime_find_raw(const struct mime_entity *entity, const char *name);
 const char *mime_find_text(const struct mime_entity *entity, const char *name);
 /* Returns the field's first mailbox that has an address. */
 const struct mime_mailbox *mime_find_mailbox(const struct mime_entity *entity, const char *name);
-/* Which of the words ("low|normal|high") its value begins with, 0 the first; -1: none. */
+/* Returns the index, from 0, of the field's first word among words ("low|normal|high"), or -1. */
 int mime_find_word(const struct mime_entity *entity, const char *name, const char *words);
 
-/* NULL: there is none. */
+/* Returns the value of the parameter, or NULL if the label has none of that name. */
 const char *mime_label_parameter(const struct mime_label *label, const char *name);
 /* Returns the file name of its disposition, else that of its type, else NULL. */
 const char *mime_file_name(const struct mime_entity *entity);
@@ -115,7 +122,7 @@ static inline bool mime_is(const struct mime_entity *entity, const char *types)
 bool mime_is_inline(const struct mime_entity *entity, const char *types);
 
 /* Takes the next <identifier> off the value of Message-ID or References, and returns it without the
- * brackets, octet for octet. Absent: there is no more. */
+ * brackets, octet for octet. Returns SLICE_NONE if there are no more. */
 struct slice mime_next_id(struct slice *value);
 
 /* The first identifier of the first field of that name, as mime_next_id() returns it. */

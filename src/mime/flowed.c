@@ -8,7 +8,7 @@
 
 struct flow {
     bool delsp;
-    bool in_line; /* one that is longer than a block */
+    bool in_line; /* we are within a line that is longer than a block */
     bool soft;    /* the last line asks to be continued */
     size_t quotes;
 };
@@ -21,8 +21,8 @@ static bool strip_last(struct slice *line, uint8_t c)
     return found;
 }
 
-/* Takes quote marks and stuffing off a line. False: it separates the signature, and so stands alone
- * although it ends in a blank (4.3). */
+/* Takes the quote marks and the space-stuffing off a line. Returns false for the signature
+ * separator "-- ", which is not joined to the next line although it ends in a blank (4.3). */
 static bool begin_line(struct flow *f, struct slice *line, struct buf *out)
 {
     const struct slice marks = slice_sub(*line, 0, scan_span(*line, ">"));
@@ -31,7 +31,8 @@ static bool begin_line(struct flow *f, struct slice *line, struct buf *out)
     *line = slice_from(*line, marks.len);
     scan_skip(line, " ");
     signature = slice_eq(*line, SLICE_LIT("-- "));
-    if (f->soft && !signature && marks.len == f->quotes) /* 4.5: another depth ends a paragraph */
+    /* A change in the depth of quoting ends a paragraph (4.5). */
+    if (f->soft && !signature && marks.len == f->quotes)
         return true;
     if (f->soft)
         buf_text(out, "\r\n");
@@ -70,7 +71,9 @@ static size_t unflow_block(void *state, struct slice in, bool more, struct buf *
     }
     if (more && rest.len < in.len)
         return in.len - rest.len;
-    if (more) /* they may be a blank and a CR */
+    /* The last two octets wait for the next block, because they may be the blank and the CR of a
+     * soft line break. */
+    if (more)
         in.len = rest.len -= 2;
     if (rest.len)
         put_line(f, rest, false, out);

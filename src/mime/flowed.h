@@ -1,10 +1,11 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Undoes format=flowed (RFC 3676): each paragraph becomes one line, with its quote marks once. */
+/* Turns text in format=flowed (RFC 3676) into ordinary text. The lines of each paragraph are joined
+ * into one, which has the quote marks (">") only at its beginning. */
 #pragma once
 
 #include "ipm/source/pieces.h"
 
-/* Lines end in LF or CR LF before, in CR LF afterwards. delsp: the parameter DelSp is "yes".
- * Lifetimes and errors are those of ipm_filter_source(). */
+/* Lines may end in LF or CR LF in the input, and end in CR LF in the output. delsp says that the
+ * parameter DelSp is "yes". Lifetimes and errors are those of ipm_filter_source(). */
 int mime_unflow(const struct ipm_source *text, bool delsp, struct arena *arena,
                 struct ipm_source *out);

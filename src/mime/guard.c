@@ -15,7 +15,8 @@
 #define SPACE " \t\r\n"
 
 enum { MAX_BOUNDARY = 200 }; /* RFC 2046 5.1.1 allows 70 */
-/* Fields, addresses and parameters of all headers: each is an object of some 500 octets. */
+/* The limit for the fields, addresses and parameters of all headers together. The parser makes an
+ * object of some 500 octets for each. */
 enum { MAX_ITEMS = 50000 };
 
 /* A multipart or message that the current line is in. */
@@ -32,7 +33,7 @@ struct mime_guard {
 
     bool in_body;
     bool in_type;  /* the last field was Content-Type */
-    size_t header; /* octets of the current one */
+    size_t header; /* octets of the current header */
     size_t type_len, line_len;
     uint8_t type[LIMIT_MIME_HEADER];     /* its Content-Type fields, unfolded */
     uint8_t line[LIMIT_MIME_HEADER + 1]; /* the start of the current line */
@@ -126,7 +127,8 @@ static void header_line(struct mime_guard *g, struct slice line)
     }
     if (begins_field) {
         g->in_type = skip(&text, "content-type") && skip(&text, ":");
-        /* Probably a body that lacks its empty line; but parsers go on looking for fields. */
+        /* A line without a colon probably begins a body that lacks its empty line. We stay in the
+         * header all the same, because parsers go on looking for fields. */
         if (!memchr(line.p, ':', line.len))
             return;
     }

@@ -15,7 +15,8 @@
 #include <stdlib.h>
 
 enum { TOKEN_MAX = 5 * HTML_VALUE_MAX }; /* octets of text that one token makes */
-enum { RULES_AS_A_TAG = 512 };           /* trying so many takes about as long as reading one */
+/* Trying this many CSS rules takes about as long as reading one tag. */
+enum { RULES_AS_A_TAG = 512 };
 
 static void put_edge(struct layout *l, const struct open_element *o, bool opening)
 {
@@ -100,12 +101,13 @@ static void read_style(struct layout *l, const struct open_element *o, unsigned 
     l->reader.effort += tried / RULES_AS_A_TAG;
     html_style_read(attribute(l, HTML_STYLE), &l->style);
     /* Designers give a block the font size 0 to close the gaps between its children, which then set
-     * a size again. So only a phrase is hidden by it. */
+     * a size again. So the size 0 hides only inline elements. */
     if (o->element->rank != PHRASE)
         l->style.traits &= ~(unsigned)HTML_TINY;
     else if (!(l->style.stated & HTML_TINY))
         l->style.traits |= inherited & HTML_TINY;
-    if (l->style.traits & l->style.lifted) /* some screens may show it */
+    /* A CSS rule that we cannot evaluate may make the element visible, so we show it. */
+    if (l->style.traits & l->style.lifted)
         l->style.traits = (l->style.traits & ~l->style.lifted) | HTML_UNUSUAL;
 }
 
@@ -122,7 +124,7 @@ static unsigned breaks_of(const struct layout *l, const struct element *e)
         return HTML_IN_LINE;
     if (e->rank == PHRASE && (l->style.traits & HTML_BLOCK))
         return HTML_LINE;
-    /* Word makes a paragraph without margins of each line. */
+    /* Microsoft Word makes each line a paragraph without margins, so no empty line is due. */
     return e->rank == PARAGRAPH && scan_skip(&class, "Mso") ? HTML_LINE : e->breaks;
 }
 
@@ -160,7 +162,7 @@ static void show(struct layout *l, struct open_element *o, const struct open_ele
 
     o->breaks = breaks_of(l, o->element);
     o->gap = gap_of(o, parent);
-    if (marks) /* they keep it apart */
+    if (marks) /* The characters of the marks already separate the element from its neighbours. */
         o->gap = l->page.gap = HTML_NO_GAP;
     put_edge(l, o, true);
     for (enum html_mark mark = HTML_DELETED; mark <= HTML_BACKWARDS; mark++)
@@ -202,7 +204,8 @@ static void close_tag(struct layout *l, const struct element *e, uint64_t tag)
 
     for (size_t i = l->depth; i > 0; i--) {
         if (l->open[i].tag != tag) {
-            if (l->open[i].element->rank == TABLE) /* a stray tag in a cell does not end it */
+            /* A stray closing tag within a table does not end anything outside of that table. */
+            if (l->open[i].element->rank == TABLE)
                 break;
             has_block |= l->open[i].element->rank != PHRASE;
         } else if (e->rank == PHRASE && has_block && !has_effect(l, i)) {
@@ -223,7 +226,7 @@ static void close_tag(struct layout *l, const struct element *e, uint64_t tag)
         html_owe_breaks(&l->page, e->breaks);
 }
 
-/* "$19" and a smaller "99" are not one number. */
+/* A change of size separates digits, because "$19" and a smaller "99" are not one number. */
 static void put_character(struct layout *l, const struct open_element *o, uint32_t code)
 {
     if (o->size != l->size)

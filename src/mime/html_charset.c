@@ -9,7 +9,7 @@
 
 #include <stdlib.h>
 
-/* Of "text/html; charset=koi8-r" */
+/* Returns the name of the character set in a value such as "text/html; charset=koi8-r". */
 static struct slice label_in(struct slice content)
 {
     size_t len = 0;

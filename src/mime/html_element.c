@@ -91,7 +91,8 @@ static unsigned span(const struct layout *l, enum html_attribute which, long max
     return (unsigned)(n < 1 ? 1 : n > max ? max : n);
 }
 
-/* Cells that are empty, or covered by another, keep the next one in its column. */
+/* A bar is written also for each cell that is empty or that another cell spans, so that the next
+ * cell stays in its column. */
 static void on_cell(struct layout *l, bool opening)
 {
     unsigned passed = l->table.span;
@@ -111,7 +112,8 @@ static void on_cell(struct layout *l, bool opening)
     l->table.span = span(l, HTML_COLSPAN, COLUMNS);
     for (size_t i = l->table.column; i < l->table.column + l->table.span && i < COLUMNS; i++)
         l->table.rows_taken[i] = span(l, HTML_ROWSPAN, UINT16_MAX);
-    /* Tables that only arrange a page begin their rows with empty cells too. */
+    /* Tables that only lay out a page often begin their rows with empty cells. So a row begins with
+     * bars only if the table seems to hold data. */
     if (l->page.row_has_text || l->table.has_columns || strcmp(l->reader.name, "th") == 0)
         l->page.bars += l->page.bars < COLUMNS ? passed : 0;
     l->table.follows_gap = l->table.has_heads && l->page.bars > (l->page.row_has_text ? 1 : 0);
@@ -173,13 +175,14 @@ static void on_input(struct layout *l, bool opening)
         put_bracketed(l, attribute(l, HTML_VALUE));
 }
 
-/* Plain text cannot stand for a form, a drawing or a formula, so the rendition is partial. */
+/* Plain text cannot stand for a form, a drawing or a formula, so we note that the text lacks
+ * something. */
 static void on_foreign(struct layout *l, bool opening)
 {
     l->is_partial |= opening;
 }
 
-/* In the order of strcmp() */
+/* The table is sorted in the order of strcmp(), for a binary search. */
 static const struct element elements[] = {
     {"a", PHRASE, HTML_IN_LINE, on_link},
     {"address", DIVISION, HTML_LINE},

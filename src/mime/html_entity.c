@@ -5,7 +5,7 @@
 
 #include <stdlib.h>
 
-/* In the order of strcmp() */
+/* The table is sorted in the order of strcmp(), for a binary search. */
 static const struct named_character {
     const char *name;
     uint16_t code;

@@ -7,8 +7,9 @@
 
 enum { UPPER_HALF = 0xa0, PRIVATE_COPY = 0xf000 };
 
-/* Adobe's encoding of Symbol, from 0x20 and from 0xa0; pieces of large brackets follow. Its mu is
- * the micro sign here, which ISO 8859-1 has. */
+/* These strings are Adobe's encoding of Symbol, from 0x20 and from 0xa0. The pieces of large
+ * brackets at its end are left out. We give its mu as the micro sign, because ISO 8859-1 has
+ * that. */
 static const char16_t symbol_lower[] = u" !∀#∃%&∋()∗+,-./0123456789:;<=>?"
                                        u"≅ΑΒΧΔΕΦΓΗΙϑΚΛΜΝΟΠΘΡΣΤΥςΩΞΨΖ[∴]⊥_"
                                        u"‾αβχδεφγηιϕκλµνοπθρστυϖωξψζ{|}∼";
@@ -16,7 +17,8 @@ static const char16_t symbol_upper[] = u"€ϒ′≤⁄∞ƒ♣♦♥♠↔←�
                                        u"ℵℑℜ℘⊗⊕∅∩∪⊃⊇⊄⊂⊆∈∉∠∇®©™∏√⋅¬∧∨⇔⇐⇑⇒⇓"
                                        u"◊⟨®©™∑";
 
-/* What Word makes of smileys and arrows as they are typed, its bullets, and boxes to tick. */
+/* The Wingdings characters that Microsoft Word substitutes for typed smileys and arrows, and those
+ * that it uses for bullets and check boxes. */
 static const struct {
     const char *places, *text;
 } wingdings[] = {
@@ -25,8 +27,9 @@ static const struct {
     {"oq\xa8", "[ ]"}, {"\xfe", "☑"},  {"x\xfd", "☒"},
 };
 
-/* Its place in such a font, which Windows also has in the private use area. 0: it is a blank, or a
- * character that another font shows. */
+/* Returns the position of a character in a font of symbols. Windows also maps these positions into
+ * Unicode's private use area. Returns 0 for a blank, and for a character that the font lacks, which
+ * another font then shows. */
 static uint8_t place_of(uint32_t code)
 {
     if (code > PRIVATE_COPY + ' ' && code <= PRIVATE_COPY + UINT8_MAX)

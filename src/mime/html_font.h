@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Fonts that show something else than the characters which they are given. Word writes a micro sign
- * as an "m" in the font Symbol. Private to mime/. */
+/* Translates HTML text in fonts such as Symbol and Wingdings, which draw other signs than the
+ * characters they are given. Microsoft Word, for example, writes a micro sign as an "m" in the font
+ * Symbol. Private to mime/. */
 #pragma once
 
 #include "mime/html_page.h"

@@ -13,7 +13,8 @@ enum {
     COUNTDOWNS = 64,
 };
 
-/* An element whose closing tag may be left out is ended by the next of its rank or a higher one. */
+/* HTML lets some closing tags be left out. Such an element is ended by the next opening tag of the
+ * same rank or a higher one. PHRASE is an inline element, and VOID one that has no content. */
 enum rank { PHRASE, PARAGRAPH, DIVISION, ITEM, LIST, CELL, ROW, TABLE, VOID };
 
 struct layout;
@@ -33,7 +34,7 @@ struct open_element {
     unsigned breaks, marks, children;
     enum html_gap gap;
     unsigned traits; /* with the inherited ones */
-    uint64_t size;   /* of its letters: a hash of what has been said about it */
+    uint64_t size;   /* a hash of the declarations that set its font size */
     bool is_hidden;
 };
 
@@ -41,7 +42,9 @@ struct open_element {
  * a second time with it. */
 struct first_pass {
     bool is_needed;
-    bool has_endless_span; /* a hidden one, which must not swallow the message */
+    /* A hidden inline element is never closed; it must not hide the rest of the message. */
+    bool has_endless_span;
+    /* The number of items in each reversed list, from which that list counts down. */
     long items[COUNTDOWNS];
 };
 
@@ -56,19 +59,19 @@ struct layout {
         char numbering;
         long next, step;
         long *items;
-    } list[HTML_LEVELS + 1]; /* the first is for items outside of any */
+    } list[HTML_LEVELS + 1]; /* the first is for items outside of any list */
     size_t countdowns;
     struct {
         size_t column;
         unsigned span;
         bool has_columns; /* some row had text in two cells, so their places matter */
         unsigned filled;  /* cells of this row that have text */
-        bool has_heads;   /* an earlier row had several, which may name the columns */
+        bool has_heads;   /* an earlier row had text in several cells, maybe column heads */
         bool follows_gap; /* the open cell is behind an empty or a spanned one */
         unsigned rows_taken[COLUMNS];
     } table;
     bool is_partial;
-    uint64_t size;             /* of the last character */
+    uint64_t size;             /* the font size of the last character */
     struct html_reader reader; /* last, since it need not be zeroed */
 };
 
@@ -83,6 +86,6 @@ static inline bool attribute_is(const struct layout *l, enum html_attribute whic
     return scan_is(attribute(l, which), value);
 }
 
-/* That of any tag which does nothing to the text. */
+/* This element stands for every tag that has no effect on the text. */
 extern const struct element html_other_element;
 const struct element *html_element(const char *name);

@@ -117,7 +117,8 @@ void html_owe_breaks(struct html_page *p, unsigned count)
     p->column = 0;
 }
 
-/* Controls, and what newsletters pad their previews with. Within a word, joiners are spelling. */
+/* Control characters are invisible, and so are the characters of no width with which newsletters
+ * pad their previews. Joiners are kept within a word, where they are part of its spelling. */
 static bool is_invisible(const struct html_page *p, uint32_t code)
 {
     if (code == 0x200c || code == 0x200d || code == 0x34f)
@@ -200,8 +201,8 @@ void html_owe_label(struct html_page *p, char kind, long n)
 
 /* ---- links ----------------------------------------------------------------------------------- */
 
-/* Takes the scheme and a last slash off a URL, as people do when they write one. Returns false if
- * the URL leads nowhere from a text, like "#top" or "cid:". */
+/* Takes the scheme and a final slash off a URL, as people do when they write one. Returns false if
+ * a reader of plain text could not follow the URL, as with "#top" or "cid:". */
 static bool shorten(struct slice *url)
 {
     if (url->len && url->p[url->len - 1] == '/')
@@ -261,7 +262,7 @@ bool html_open_mark(struct html_page *p, enum html_mark kind)
     return true;
 }
 
-/* Removes the last octets in front of a place. */
+/* Removes the count octets that stand before the offset place in the text. */
 static void take_back(struct html_page *p, size_t place, size_t count)
 {
     memmove(p->out.p + place - count, p->out.p + place, p->out.len - place);
@@ -270,7 +271,8 @@ static void take_back(struct html_page *p, size_t place, size_t count)
         p->link_text -= count;
 }
 
-/* "10^3" needs no brackets, and "1st" no sign at all. false: it stays as it is. */
+/* Shortens a power, index or divisor: "10^3" needs no brackets, and "1st" no sign at all. Returns
+ * false if the full form with its brackets has to stay. */
 static bool simplify(struct html_page *p, enum html_mark kind, size_t begin)
 {
     const struct slice octets = slice_from(buf_view(&p->out), begin);

@@ -1,21 +1,22 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The plain text that HTML is being rendered to. A tag writes nothing, but notes which breaks and
- * blanks are owed before the next visible character. So empty elements leave no trace, and no line
- * ends in a blank. Private to mime/. */
+/* The output of the HTML renderer: a plain text that is being written. A tag writes nothing, but
+ * notes which line breaks and blanks are owed, that is, must be written before the next visible
+ * character. So empty elements leave no trace, and no line ends in a blank. Private to mime/. */
 #pragma once
 
 #include "mime/html_token.h"
 
 enum {
-    HTML_LEVELS = 16,    /* of lists and quotations that are shown */
+    HTML_LEVELS = 16,    /* deepest nesting of lists and quotations that is shown */
     HTML_OWED_MAX = 200, /* blanks, or ends of lines */
-    HTML_MARKS = 8,      /* within each other */
+    HTML_MARKS = 8,      /* deepest nesting of marks */
     HTML_LABEL_MAX = 24,
 };
 
 enum { HTML_IN_LINE, HTML_LINE, HTML_PARAGRAPH }; /* ends of lines around an element */
 
-/* What plain text can only say with further characters. */
+/* A mark is formatting that plain text can only express by added characters, such as "[deleted:
+ * ...]" or "^(...)", or by reversing the text. */
 enum html_mark {
     HTML_DELETED,
     HTML_INSERTED,
@@ -27,14 +28,15 @@ enum html_mark {
     HTML_BACKWARDS,
 };
 
-/* When a blank must separate the next character from the last: between digits that may or may not
- * be one number, between any digits, or between any words. */
+/* Says when a blank must separate the next character from the last: only between two digits, which
+ * may or may not be meant as one number (IN_DOUBT); between two numbers (IN_NUMBER); or between any
+ * words (IN_WORD). */
 enum html_gap { HTML_NO_GAP, HTML_GAP_IN_DOUBT, HTML_GAP_IN_NUMBER, HTML_GAP_IN_WORD };
 
 struct html_page {
     struct buf out;
-    /* What is owed */
-    unsigned breaks, blanks, bars; /* the last stand between cells */
+    /* These are written before the next visible character. */
+    unsigned breaks, blanks, bars; /* bars are the "|" between cells */
     bool space;
     enum html_gap gap;
     char label[HTML_LABEL_MAX]; /* of a list's item */
@@ -51,7 +53,7 @@ struct html_page {
     } marks[HTML_MARKS];
     size_t mark_count, marks_begun;
 
-    struct html_value link; /* that is open */
+    struct html_value link; /* the target of the open link */
     bool link_has_text;
     size_t link_text; /* where it begins */
     bool has_lost_link;
@@ -64,9 +66,9 @@ void html_put_words(struct html_page *p, struct slice text);
 void html_break_line(struct html_page *p);
 void html_owe_breaks(struct html_page *p, unsigned count);
 void html_owe_gap(struct html_page *p, enum html_gap gap);
-/* kind: as the numbering of struct html_style */
+/* Notes the bullet or number of the list item n. kind is as html_style.numbering. */
 void html_owe_label(struct html_page *p, char kind, long n);
-/* false: there are too many, and it must not be closed. */
+/* Returns false if too many marks are open. The caller must then not close this one. */
 bool html_open_mark(struct html_page *p, enum html_mark kind);
 void html_close_mark(struct html_page *p);
 /* Ends the link that is open, and begins one unless href is empty. */

@@ -17,7 +17,8 @@ enum {
     SHIFT = HTML_RAISED | HTML_LOWERED,
 };
 
-/* The first row that fits counts. Every length of nothing is the value "0". */
+/* What each declaration means. The first row that matches counts. A length of zero in any unit,
+ * such as "0px", is looked up as "0". */
 static const struct {
     const char *properties, *values;
     unsigned traits, stated;
@@ -55,8 +56,8 @@ static const struct {
     {"white-space", "*", 0, HTML_KEEPS_BLANKS},
 };
 
-/* Digits stay one number across these, which editors scatter over a text. Any other property, such
- * as "position" or "transform", may set them apart. */
+/* Editors scatter these properties over a text, so digits on both sides of such an element still
+ * form one number. Any other property, such as "position" or "transform", may set them apart. */
 static const char HARMLESS[] =
     "color|font*|mso-*|background*|line-height|text-align*|text-decoration*|text-transform|"
     "text-indent|text-autospace|text-size-adjust|letter-spacing|word-*|overflow*|white-space*|"
@@ -81,7 +82,8 @@ uint64_t html_hash(struct slice name)
     return hash_caseless(HASH_START, name) | 1;
 }
 
-/* Takes what stands before the first of these characters, and that one. */
+/* Returns what stands before the first of the characters in ends, and moves *text behind that
+ * character. */
 static struct slice take_until(struct slice *text, const char *ends)
 {
     struct slice taken = slice_sub(*text, 0, 0);
@@ -92,7 +94,7 @@ static struct slice take_until(struct slice *text, const char *ends)
     return taken;
 }
 
-/* Empty at the end. */
+/* Takes the next word off the text. It is empty if there are no more. */
 static struct slice take_word(struct slice *text)
 {
     struct slice word = SLICE_NONE;
@@ -144,7 +146,8 @@ static void declare_size(const char *value, struct html_style *style)
     style->is_relative = mime_name_in(unit, "%|em|ex|smaller|larger");
 }
 
-/* The first of a list counts. In the property "font" other words stand before it. */
+/* Only the first font of a list counts. In the property "font", words for weight and size stand
+ * before its name. */
 static void declare_family(struct slice families, struct html_style *style)
 {
     struct slice first = take_until(&families, ",");
@@ -166,12 +169,14 @@ static void declare_family(struct slice families, struct html_style *style)
             font = HTML_PICTURES;
         else if (begins_name && mime_name_in(word, "inherit|unset"))
             return;
-        begins_name = ascii_is_digit((uint8_t)*word); /* "Segoe UI Symbol" has letters */
+        /* "Symbol" counts only at the start of a name, because "Segoe UI Symbol" is a font with
+         * ordinary letters. */
+        begins_name = ascii_is_digit((uint8_t)*word);
     }
     overrule(style, (struct html_style){.traits = font, .stated = HTML_FONTS});
 }
 
-/* "bold 12pt/14pt Arial" */
+/* Reads the value of the property "font", such as "bold 12pt/14pt Arial". */
 static void declare_font(struct slice values, struct html_style *style)
 {
     char room[WORD_MAX + 1];
@@ -207,7 +212,8 @@ uint64_t html_style_size(const struct html_style *style, uint64_t of_parent)
 
 static void declare(const char *property, const char *value, struct html_style *style)
 {
-    char start[sizeof("abc")] = ""; /* which rules out most rows at once */
+    /* The first letters of the property rule out most rows at once. */
+    char start[sizeof("abc")] = "";
 
     memcpy(start, property, strnlen(property, sizeof(start) - 1));
     for (size_t i = 0; i < sizeof(meanings) / sizeof(*meanings); i++) {
@@ -257,7 +263,7 @@ static unsigned lifted_by(struct html_style style)
     return style.stated & ~style.traits & HTML_HIDING;
 }
 
-/* false: it is not for one tag, class or identifier. */
+/* Returns false, and adds nothing, unless the selector is a single tag, class or identifier. */
 static bool add_simple_rule(struct slice selector, struct html_style style,
                             struct html_sheet *sheet)
 {
@@ -268,7 +274,8 @@ static bool add_simple_rule(struct slice selector, struct html_style style,
     if ((!tag.len && !name.len) || !scan_has_only(tag, NAME) || !scan_has_only(name, NAME) ||
         take_word(&selector).len)
         return false;
-    if (tag.len && name.len) /* it outweighs later rules for the class alone */
+    /* A selector such as "p.note" outweighs later rules for the class alone. */
+    if (tag.len && name.len)
         style.lifted |= lifted_by(style);
     if (sheet->count == HTML_RULES) {
         sheet->has_more = true;
@@ -311,7 +318,7 @@ static void add_uncertain_rule(struct slice selector, struct html_style style,
     }
 }
 
-/* Behind "{": takes all up to the "}" that belongs to it. */
+/* Takes the contents of a block, up to the matching "}". Its "{" has been taken already. */
 static struct slice take_block(struct slice *css)
 {
     struct slice block = slice_sub(*css, 0, 0);
@@ -356,7 +363,8 @@ static void read_rules(struct slice css, unsigned conditions, struct html_sheet 
             continue;
         }
         html_style_read(block, &style);
-        if (slice_find(block, SLICE_LIT("!"))) /* "!important" outweighs the attribute */
+        /* A rule with "!important" outweighs an element's style attribute. */
+        if (slice_find(block, SLICE_LIT("!")))
             style.lifted = lifted_by(style);
         while (selectors.len && (style.stated || style.numbering)) {
             const struct slice selector = take_until(&selectors, ",");

@@ -13,7 +13,8 @@ enum { AHEAD = 32, CODE_MAX = 0x10ffff, STYLE_AS_A_TAG = 32 /* octets */ };
 
 /* ---- the window ------------------------------------------------------------------------------ */
 
-/* False at the end. Afterwards AHEAD octets can be seen, if there are so many. */
+/* Refills the window so that AHEAD octets can be seen, if the input has so many left. Returns false
+ * at the end of the input. */
 static bool fill(struct html_reader *r)
 {
     if (r->rest.len < AHEAD && r->read < r->source->len && !r->error) {
@@ -27,7 +28,7 @@ static bool fill(struct html_reader *r)
     return r->rest.len > 0;
 }
 
-/* 0 beyond the end */
+/* Returns the octet i places ahead, or 0 beyond the end. */
 static uint8_t peek(struct html_reader *r, size_t i)
 {
     return fill(r) && i < r->rest.len ? r->rest.p[i] : 0;
@@ -63,7 +64,8 @@ static bool take(struct html_reader *r, const char *text)
     return true;
 }
 
-/* As much of what is passed as fits goes to kept, unless that is NULL. */
+/* Moves behind the next occurrence of text. Unless kept is NULL, the octets before that occurrence
+ * are appended to it, as far as they fit. */
 static void skip_past(struct html_reader *r, const char *text, struct buf *kept)
 {
     for (; fill(r); skip(r, 1)) {
@@ -77,7 +79,8 @@ static void skip_past(struct html_reader *r, const char *text, struct buf *kept)
 
 /* ---- characters ------------------------------------------------------------------------------ */
 
-/* At "#38;" or "#x26;". Browsers read 128 to 159 as Windows does. */
+/* Reads a numeric reference such as "#38;" or "#x26;", whose "&" has been taken. Like browsers, we
+ * read 128 to 159 as characters of windows-1252. */
 static uint32_t take_number(struct html_reader *r)
 {
     const bool hex = ascii_lower(peek(r, 1)) == 'x';
@@ -94,7 +97,8 @@ static uint32_t take_number(struct html_reader *r)
     return code <= UINT8_MAX ? charset_windows_1252((uint8_t)code) : code;
 }
 
-/* The names of ISO 8859-1 need no semicolon, but "?a=1&copy=2" is a URL. */
+/* Reads a named reference. The names for characters of ISO 8859-1 need no semicolon, but one that
+ * is followed by "=" is no reference, because "?a=1&copy=2" is part of a URL. */
 static uint32_t take_named(struct html_reader *r, bool in_value)
 {
     size_t len = 0;
@@ -135,7 +139,7 @@ static void take_name(struct html_reader *r, char name[HTML_NAME_MAX + 1])
     name[len] = '\0';
 }
 
-/* value may be NULL. */
+/* Reads the value of an attribute, or skips it if value is NULL. */
 static void take_value(struct html_reader *r, struct html_value *value)
 {
     const char *quote = take(r, "\"") ? "\"" : take(r, "'") ? "'" : NULL;
@@ -197,7 +201,8 @@ static void take_tag(struct html_reader *r)
     r->has_skipped = true;
 }
 
-/* What these hold is neither markup nor text for the reader. */
+/* Skips the content of elements such as "script", which is neither markup nor text for the reader.
+ * The content of "style" is kept in r->css. */
 static void skip_raw_text(struct html_reader *r)
 {
     static const char *const ends[] = {"</script", "</style", "</title", "</xml"};
@@ -213,7 +218,9 @@ static void skip_raw_text(struct html_reader *r)
 
 void html_reader_init(struct html_reader *r, const struct ipm_source *source)
 {
-    memset(r, 0, offsetof(struct html_reader, values)); /* the rest is large, and written first */
+    /* The arrays at the end are large and are written before they are read, so they are not
+     * zeroed. */
+    memset(r, 0, offsetof(struct html_reader, values));
     r->source = source;
     buf_init(&r->css, HTML_CSS_MAX);
 }

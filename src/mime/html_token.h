@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* HTML as a sequence of characters and tags, read through a window. Comments, declarations,
- * scripts and the title are passed over. Private to mime/. */
+/* The tokeniser for HTML, which yields one character or tag at a time and holds only a window of
+ * the input in memory. It skips comments, declarations, scripts and the title, and collects the
+ * text of style sheets. Private to mime/. */
 #pragma once
 
 #include "base/buf.h"
@@ -44,13 +45,13 @@ struct html_value {
 
 struct html_reader {
     const struct ipm_source *source;
-    int error;                    /* of reading, which ends the tokens */
+    int error;                    /* a failure to read the source, which ends the tokens */
     uint32_t code;                /* of a character */
     char name[HTML_NAME_MAX + 1]; /* of a tag, in lower case */
-    unsigned attributes;          /* that it has, as 1 << enum html_attribute */
-    bool is_empty;                /* it ends in "/>" */
-    struct buf css;               /* of the tag "style": the beginning of what it holds */
-    bool has_skipped;             /* a value that is too long, or markup that never ends */
+    unsigned attributes;          /* those that the tag has, as 1 << enum html_attribute */
+    bool is_empty;                /* the tag ends in "/>" */
+    struct buf css;               /* after the tag "style": the beginning of its style sheet */
+    bool has_skipped;             /* we dropped an overlong value, or markup that never ends */
     struct slice rest;            /* of the window */
     uint64_t read;
     uint64_t effort; /* as in mime/html.h */
@@ -61,9 +62,10 @@ struct html_reader {
 void html_reader_init(struct html_reader *r, const struct ipm_source *source);
 void html_reader_free(struct html_reader *r);
 enum html_token html_next(struct html_reader *r);
-/* Of the last tag; absent if it has none, empty if it is too long. */
+/* Returns an attribute of the last tag. The slice is absent if the tag lacks the attribute, and
+ * empty if the value is too long. */
 struct slice html_attribute(const struct html_reader *r, enum html_attribute which);
-/* The integer that it begins with. */
+/* Returns the integer that the attribute's value begins with, or otherwise if there is none. */
 long html_number(const struct html_reader *r, enum html_attribute which, long otherwise);
 /* The character that "&name;" stands for; 0: none that we know. */
 uint32_t html_entity(struct slice name);

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Finds the signed content within the CMS structure of an opaque S/MIME message, so that X.400
- * users can read the letter without a mail program. The signature is not checked. */
+ * users can read it without a program that knows S/MIME. The signature is not checked. */
 #include "mime/smime.h"
 
 #include "base/error.h"
@@ -8,7 +8,7 @@
 
 enum { SEGMENTS_MAX = 32 * 1024, BEFORE_CONTENT = 2 /* version, digestAlgorithms */ };
 
-/* *x becomes its member of that number, which must have this tag. */
+/* Replaces *x by its member with that index, which must have the given tag. */
 static int enter(struct ipm_elements *e, struct ipm_element *x, size_t number, uint32_t tag)
 {
     struct ipm_element member = {.end = 0};
@@ -20,7 +20,8 @@ static int enter(struct ipm_elements *e, struct ipm_element *x, size_t number, u
     return error == X4_ENOTFOUND || (!error && member.tag != tag) ? X4_ESYNTAX : error;
 }
 
-/* ContentInfo, SignedData, EncapsulatedContentInfo, eContent (RFC 5652 3, 5.1, 5.2) */
+/* Descends through ContentInfo, SignedData and EncapsulatedContentInfo to eContent (RFC 5652 3,
+ * 5.1, 5.2). */
 static int find_content(struct ipm_elements *e, struct ipm_element *x)
 {
     static const struct {
@@ -55,7 +56,8 @@ static int gather(struct ipm_elements *e, const struct ipm_element *x, struct ip
     return error == X4_ENOTFOUND ? ipm_pieces_source(&octets, out) : error;
 }
 
-/* Under another name it is a signed document, and no letter. */
+/* A part with a file name other than smime.p7m is a signed document that was attached, not the text
+ * of the mail. */
 static bool may_be_signed_letter(const struct mime_entity *leaf)
 {
     const char *kind = mime_label_parameter(&leaf->type, "smime-type");

@@ -1,11 +1,12 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The letter within an opaque S/MIME signature (RFC 8551 3.5.2). The signature is not checked: that
- * is for the reader, who knows whom to trust. */
+/* Extracts the signed content from an opaque S/MIME signature (RFC 8551 3.5.2). The signature is
+ * not checked: that is left to the recipient, who knows whom to trust. */
 #pragma once
 
 #include "mime/entity.h"
 
-/* Of an application/pkcs7-mime. *content needs the arena and the leaf. X4_ENOTFOUND: the leaf is no
- * such signature, or a malformed one. Other errors: those of the arena and of read(). */
+/* The leaf is an application/pkcs7-mime. *content is valid as long as the arena and the leaf.
+ * Returns X4_ENOTFOUND if the leaf is no opaque signature, or a malformed one. Other errors are
+ * those of the arena and of read(). */
 int mime_signed_content(const struct mime_entity *leaf, struct arena *arena,
                         struct ipm_source *content);

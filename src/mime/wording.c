@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Tells whether one text says everything that another does, so that the gateway can leave out an
- * alternative which only repeats the letter. Texts are split into words and links, of which only
- * hashes are kept. wording.h has the rules. */
+/* Tells whether one text says everything that another does, so that the gateway can leave out a
+ * part of a multipart/alternative which only repeats the text of the mail. Texts are split into
+ * words and links, of which only hashes are kept. wording.h has the rules. */
 #include "mime/wording.h"
 
 #include "base/ascii.h"
@@ -15,7 +15,8 @@
 
 enum { WORDS_MAX = 128 * 1024, LINKS_MAX = 8 * 1024, AHEAD = 32 };
 
-/* The lowest bits of a word's hash say where it stands, and which of its letters are capitals. */
+/* The lowest bits of a word's hash say whether it begins a sentence, whether it is an aside (a
+ * bullet, or a word in brackets), and which of its letters are capitals. */
 enum { BEGINS_SENTENCE = 1, IS_ASIDE = 2, IN_ANY_CASE = 4, CASE_SHIFT = 3, PLACE_BITS = 19 };
 enum { CASE_BITS = PLACE_BITS - CASE_SHIFT, CASE_MASK = ((1 << CASE_BITS) - 1) << CASE_SHIFT };
 
@@ -25,7 +26,8 @@ enum { IDEOGRAPHIC_STOP = 0x3002, CODE_BITS = 21 };
 
 enum kind { BLANK, PUNCTUATION, UNSEEN, LETTER, DIGIT, SYMBOL, UNSPACED };
 
-/* Beyond ASCII. The first row that fits counts, and all others are letters. */
+/* The kinds of the characters beyond ASCII. The first row that matches counts, and a character in
+ * no row is a letter. */
 static const struct {
     uint32_t first, last;
     enum kind kind;
@@ -42,19 +44,19 @@ static const struct {
 
 struct splitter {
     struct mime_wording *w;
-    uint64_t word, link; /* so far; 0: none has begun */
-    uint64_t link_end;   /* without the punctuation that may follow it */
+    uint64_t word, link; /* the hashes so far; 0: none has begun */
+    uint64_t link_end;   /* the link's hash without the punctuation at its end */
     enum kind last;
-    uint32_t unspaced; /* the last character, if it was of such a script */
+    uint32_t unspaced; /* the last character, if its script has no blanks */
     unsigned place;    /* of the word that has begun */
     uint32_t closing;  /* the bracket that is awaited in this line; 0: none */
     struct letters {
-        unsigned count, capitals; /* the latter has a bit for each */
+        unsigned count, capitals; /* capitals has a bit for each letter */
         bool has_small, has_digit, follows_number;
     } letters; /* of that word */
     bool in_sentence, in_line;
     bool in_inner_link; /* as in Outlook's "<a@b<mailto:a@b>>" */
-    bool after_number;  /* but for blanks */
+    bool after_number;  /* only blanks have come since the last digit */
 };
 
 static enum kind kind_of(uint32_t code)
@@ -82,7 +84,8 @@ static void put(struct mime_wording *w, struct buf *list, uint64_t hash)
         buf_append(list, &hash, sizeof(hash));
 }
 
-/* A line that begins with a small letter goes on with the sentence, unless it is a bullet. */
+/* A line that begins with a small letter continues the sentence of the line before, unless that
+ * letter is an "o" that serves as a bullet. */
 static void begin_word(struct splitter *s, uint32_t code, struct slice rest)
 {
     const bool is_bullet = !s->in_line && code == 'o' && rest.len && rest.p[0] <= ' ';
@@ -154,7 +157,7 @@ static bool begin_link(struct splitter *s, struct slice *text)
     return true;
 }
 
-/* false: the link has ended before this character. */
+/* Adds the character to the link. Returns false if the link has ended before it. */
 static bool continue_link(struct splitter *s, uint32_t code)
 {
     if (code <= ' ' || code > '~' || strchr("<>\"", (int)code)) {
@@ -167,7 +170,8 @@ static bool continue_link(struct splitter *s, uint32_t code)
     return true;
 }
 
-/* "-5", "1.5" and "10^3" are not "5", "1 5" and "10 3". */
+/* Tells whether a punctuation mark is part of a number, because "-5", "1.5" and "10^3" must differ
+ * from "5", "1 5" and "10 3". */
 static bool is_in_number(const struct splitter *s, uint32_t code, struct slice rest)
 {
     if (!rest.len || !ascii_is_digit(rest.p[0]))
@@ -181,7 +185,8 @@ static size_t span_of(struct slice text, const char *wanted)
     return scan_span(slice_sub(text, 0, SPAN_MAX), wanted);
 }
 
-/* "x <= 5", "6 / 2". Not the marks of a quotation, an address, a rule or a list. */
+/* Tells whether the sign is an arithmetic operator, as in "x <= 5" or "6 / 2". The same characters
+ * also mark quotations, addresses, horizontal rules and list items, where they do not count. */
 static bool is_sign(const struct splitter *s, struct slice sign, struct slice rest)
 {
     const struct slice next = slice_from(rest, span_of(rest, " "));
@@ -203,8 +208,8 @@ static bool begins_amount(struct slice text)
     return kind == DIGIT || kind == SYMBOL;
 }
 
-/* Gmail breaks a line between "<" and an address. Takes that break, and the marks of a quotation.
- */
+/* Gmail may break a line between "<" and an address. This skips such a line break, and the quote
+ * marks that begin the next line. */
 static bool take_break_before_address(struct slice *text)
 {
     enum { LOCAL_PART_MAX = 22 }; /* with the break, within AHEAD */
@@ -222,7 +227,8 @@ static bool take_break_before_address(struct slice *text)
     return true;
 }
 
-/* Angle brackets that would otherwise be taken for signs. false: it is none of them. */
+/* Handles the angle brackets around addresses that would otherwise be taken for "less than" and
+ * "greater than". Returns false if the character is no such bracket. */
 static bool take_address_bracket(struct splitter *s, uint32_t code, struct slice *text)
 {
     if (code == '>' && s->in_inner_link)
@@ -236,7 +242,7 @@ static bool take_address_bracket(struct splitter *s, uint32_t code, struct slice
     return true;
 }
 
-/* code has been taken from the text. */
+/* Handles the punctuation mark code, which has already been taken off the text. */
 static void take_punctuation(struct splitter *s, uint32_t code, struct slice *text)
 {
     const bool is_sign_like = code && code < 0x80 && strchr("<>=+!*/", (int)code);
@@ -356,8 +362,8 @@ static bool is_same_word(const void *a, const void *b)
     return compare(a, b) == 0 && (!((x ^ y) & CASE_MASK) || (x | y) & IN_ANY_CASE);
 }
 
-/* Does the word at this offset stand in such a place? The end of the list counts as the beginning
- * of a sentence. */
+/* Tells whether the word at this offset has the flag given as place (BEGINS_SENTENCE or IS_ASIDE).
+ * The end of the list counts as the beginning of a sentence. */
 static bool stands(const struct buf *words, size_t at, unsigned place)
 {
     uint64_t word = BEGINS_SENTENCE;
@@ -367,9 +373,9 @@ static bool stands(const struct buf *words, size_t at, unsigned place)
     return word & place;
 }
 
-/* Are all the words among the known ones, in the same order, with only whole sentences and asides
- * between them? Where a sentence turns out to be another, the search goes on with the next. It
- * gives up after a number of steps that is linear in the length. */
+/* Tells whether all the words are among the known ones, in the same order, with only whole
+ * sentences and asides between them. When a known sentence turns out not to match, the search goes
+ * on with the next. It gives up after a number of steps that is linear in the length. */
 static bool has_sentences(const struct buf *known, const struct buf *words, bool with_asides)
 {
     enum { WORD = sizeof(uint64_t), PASSES = 8 };
@@ -439,7 +445,8 @@ int mime_wording_compare(const struct mime_wording *text, const struct mime_word
     *out = (struct mime_difference){.of_words = text->words.len / sizeof(uint64_t)};
     if (!in_order)
         error = count_unknown(&text->words, &known->words, &out->words);
-    if (!error && !is_within(&text->links, &known->links)) /* they may be listed at the end */
+    /* The order of links does not count, because a plain text may list them at its end. */
+    if (!error && !is_within(&text->links, &known->links))
         error = count_unknown(&text->links, &known->links, &links);
     out->is_reworded = !in_order && !has_sentences(&known->words, &text->words, false);
     out->any = text->is_partial || !in_order || links;

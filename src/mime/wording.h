@@ -1,16 +1,19 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The words and link targets of texts, to tell whether one says all that another does. Blanks, ends
- * of lines and most punctuation do not count. A number keeps its sign and its separators. A sign of
- * arithmetic, a question mark and a bracket before a number are words. Where a script has no
- * blanks, each two neighbouring characters are a word.
+/* Compares texts by their words and link targets, to tell whether one says all that another does.
+ * The gateway can then leave out an alternative that only repeats the text of a mail.
  *
- * Case counts, but a plain text may have a word in capitals, as it does for headings and emphasis.
- * That does not hold for what may be a unit: "5 MW" is not "5 mW".
+ * Blanks, ends of lines and most punctuation do not count. A number keeps its sign and its
+ * separators. An arithmetic operator, a question mark and a bracket before a number count as words.
+ * In a script without blanks, each pair of neighbouring characters is a word.
  *
- * A sentence is said by another text only if that has no further word in it or at its ends, since
- * that word may be "not". What stands in brackets, such as "[image: logo]", may come between.
+ * Case counts, but a word in capitals in a plain text matches any case, because plain text writes
+ * headings and emphasis so. That does not hold for what may be a unit: "5 MW" is not "5 mW".
  *
- * Memory is bounded: of a text with too many words, the rest is taken for new. */
+ * A sentence counts as repeated only if the other text has no further word within it or at its
+ * ends, since that word may be "not". What stands in brackets, such as "[image: logo]", may come
+ * between.
+ *
+ * Memory is bounded. If a text has too many words, the rest is assumed to say something new. */
 #pragma once
 
 #include "base/buf.h"
@@ -18,20 +21,23 @@
 
 struct mime_wording {
     struct buf words, links; /* hashes, in their order */
-    bool is_partial;         /* the texts have more than that */
-    bool is_of_html;         /* the next text that is added; its capitals are meant as such */
+    bool is_partial;         /* the texts hold more than the hashes cover */
+    /* Set by the caller if the next text was rendered from HTML. Its words in capitals then do not
+     * match other cases. */
+    bool is_of_html;
 };
 
 /* What a text has beyond another one. */
 struct mime_difference {
+    /* How many of its words the other text lacks, and how many it has in all. */
     size_t words, of_words;
     bool is_reworded; /* its sentences differ, not only what is in brackets, such as pictures */
-    bool any;         /* also a link, or what has not been read */
+    bool any;         /* anything differs, even a link, or a part was not read */
 };
 
 void mime_wording_init(struct mime_wording *w);
 void mime_wording_free(struct mime_wording *w);
-/* Appends those of a text in UTF-8. Errors: X4_ENOMEM, those of read(). */
+/* Appends the words and links of a text in UTF-8. Errors: X4_ENOMEM, those of read(). */
 int mime_wording_add(struct mime_wording *w, const struct ipm_source *text);
 /* Finds what the text says beyond the known one. The only error is X4_ENOMEM. */
 int mime_wording_compare(const struct mime_wording *text, const struct mime_wording *known,

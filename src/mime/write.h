@@ -1,8 +1,9 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Writing header fields and texts (RFC 5322, 2045, 2047, 2231).
+/* Writes the header fields and text parts of Internet mail (RFC 5322, 2045, 2047, 2231).
  *
- * Whatever is handed in, the result is ASCII in lines of legal length, and one call makes one
- * field: control characters in values become blanks. Errors are those of the buffer. */
+ * Whatever is handed in, the result is ASCII in lines of legal length. Control characters in values
+ * become blanks, so that one call never makes more than one field. Errors are recorded in the
+ * buffer. */
 #pragma once
 
 #include "text/ascii_text.h"
@@ -12,23 +13,27 @@ enum { MIME_LINE_MAX = 998 };
 
 /* ---- fields, with their CR LF ---------------------------------------------------------------- */
 
-/* The value has its syntax already. It is folded at blanks; octets beyond ASCII become '?'. */
+/* Writes a field whose value the caller has already put into the field's syntax. It is folded at
+ * blanks; octets beyond ASCII become '?'. */
 void mime_put_field(struct buf *out, const char *name, struct slice value);
-/* The same for a value that was built in a buffer, which is emptied. Nothing if it is empty. */
+/* Like mime_put_field(), for a value that was built in a buffer. It empties the buffer, and writes
+ * no field if that was empty. */
 void mime_put_built(struct buf *out, const char *name, struct buf *value);
-/* Text for people, such as a subject; in encoded words if it could not be read back otherwise. */
+/* Writes a field of free text, such as a subject. It uses encoded words if the text would not
+ * survive otherwise. */
 void mime_put_text_field(struct buf *out, const char *name, struct slice utf8);
 
 /* ---- pieces of values ------------------------------------------------------------------------ */
 
 void mime_add_quoted(struct buf *value, struct slice ascii);
-/* An atom or a quoted string. */
+/* Appends the text as an atom if it is one, and else as a quoted string. */
 void mime_add_word(struct buf *value, struct slice ascii);
-/* "Name <address>", or the address alone. Without an address, an empty group of that name. */
+/* Appends "Name <address>", or the address alone if there is no name. A name without an address
+ * becomes an empty group. */
 void mime_add_mailbox(struct buf *value, struct slice utf8_name, struct slice address);
-/* "; name=value" */
+/* Appends "; name=value", quoted or encoded as needed. */
 void mime_add_parameter(struct buf *value, const char *name, struct slice utf8);
-/* RFC 2045 5.1 */
+/* Tells whether the text is a token as RFC 2045 5.1 defines it. */
 bool mime_is_token(struct slice text);
 
 /* ---- texts ----------------------------------------------------------------------------------- */
@@ -36,24 +41,29 @@ bool mime_is_token(struct slice text);
 /* A boundary that begins so cannot occur in quoted-printable or base64. */
 #define MIME_BOUNDARY_PREFIX "=_"
 
-/* The lines of a text that passes in blocks. Zeroed but for delimiter. */
+/* Statistics on the lines of a text that is passed block by block, from which its transfer encoding
+ * is chosen. Begin with all members zero; only delimiter may be set. */
 struct mime_lines {
-    struct slice delimiter; /* no line may begin with it; absent: that of MIME_BOUNDARY_PREFIX */
+    /* No line may begin with this. If it is absent, "--" and MIME_BOUNDARY_PREFIX are used. */
+    struct slice delimiter;
     uint64_t len;
     uint64_t beyond_ascii, controls; /* octets */
-    bool too_long, has_delimiter;    /* some line */
+    bool too_long, has_delimiter;    /* true if it holds for any line */
     uint64_t column, matched;
     bool after_cr;
 };
 
-/* Appends in with CR LF for each CR, LF or CR LF, and without NUL. out may be NULL. */
+/* Counts the block in, and appends it to out unless that is NULL. Each CR, LF or CR LF becomes CR
+ * LF, and NULs are dropped. */
 void mime_lines_add(struct mime_lines *lines, struct slice in, struct buf *out);
-/* The shortest encoding that keeps all of it. last: the message ends with this text, and a message
- * ends with a line end even if the text does not. */
+/* Returns the shortest transfer encoding that preserves the text exactly. last says that the text
+ * ends the message. If it then lacks a final line end it has to be encoded, because transport would
+ * add one. */
 enum transfer_encoding mime_lines_encoding(const struct mime_lines *lines, bool last);
-/* Content-Transfer-Encoding, if one is needed, and the empty line. */
+/* Writes Content-Transfer-Encoding, if one is needed, and the empty line that ends the header. */
 void mime_end_header(struct buf *out, enum transfer_encoding encoding);
-/* Content-Type with the character set of these lines of UTF-8. type: "text/plain" */
+/* Writes Content-Type for a type such as "text/plain". The character set is us-ascii if the lines
+ * have only ASCII, and else utf-8. */
 void mime_put_text_type(struct buf *out, const char *type, const struct mime_lines *lines);
-/* All of a part of a multipart, header and body, for a text in memory. */
+/* Writes a whole part of a multipart, header and body, for a text in memory. */
 void mime_put_text_part(struct buf *out, const char *type, struct slice utf8);

@@ -13,7 +13,7 @@ enum {
     QUOTED_MAX = 400,  /* longer quoted strings are folded */
     WORD_MAX = 900,    /* leaves room for a field's name */
     ENCODED_TEXT = 55, /* characters in an encoded word, which then fits behind "Subject: " */
-    ENCODED_NAME = 63, /* likewise, on a line of its own */
+    ENCODED_NAME = 63, /* characters in an encoded word that has a line of its own */
     SEGMENT_MAX = 54,  /* characters of a parameter's segment */
 };
 
@@ -41,8 +41,8 @@ bool mime_is_token(struct slice text)
     return all_graphic_but(text, TOKEN_SPECIALS);
 }
 
-/* Up to the next place to fold: a single blank outside of quotes. Readers disagree on what a fold
- * anywhere else stands for. */
+/* Returns the text up to the next place to fold, which is a single blank outside of quotes. Mail
+ * programs disagree on how to undo a fold anywhere else. */
 static struct slice first_word(struct slice text)
 {
     bool quoted = false;
@@ -113,7 +113,8 @@ static size_t take_character(struct slice *utf8, uint8_t *to)
     return utf8_write(is_control(code) ? ' ' : code, to);
 }
 
-/* false: it has more than max characters in base64. */
+/* Appends the text as one encoded word in base64. Returns false, and appends nothing, if that would
+ * take more than max characters. */
 static bool add_b_word(struct buf *value, struct slice utf8, size_t max)
 {
     uint8_t octets[ENCODED_NAME], digits[ENCODED_NAME];
@@ -130,7 +131,8 @@ static bool add_b_word(struct buf *value, struct slice utf8, size_t max)
     return true;
 }
 
-/* Each word has whole characters, and may stand in a phrase (RFC 2047 5). */
+/* Appends the text as encoded words in the Q encoding. Each has only whole characters, and may
+ * stand in a phrase such as a display name (RFC 2047 5). */
 static void add_q_words(struct buf *value, struct slice utf8, size_t max)
 {
     buf_text(value, "=?utf-8?q?");
@@ -150,14 +152,16 @@ static void add_q_words(struct buf *value, struct slice utf8, size_t max)
     buf_text(value, "?=");
 }
 
-/* Never several words in base64: GMime 3.2.13 loses what follows the first one with padding. */
+/* A text that needs several encoded words gets the Q encoding, because of several words in base64
+ * GMime 3.2.13 loses what follows the first one with padding. */
 static void add_encoded_words(struct buf *value, struct slice utf8, size_t max)
 {
     if (!add_b_word(value, utf8, max))
         add_q_words(value, utf8, max);
 }
 
-/* What looks like an encoded word would be decoded, to line ends if its author wishes. */
+/* ASCII that looks like an encoded word must be encoded too. Otherwise the recipient would decode
+ * it, and its author could smuggle in line ends that way. */
 static bool needs_encoding(struct slice text)
 {
     return !text_is_ascii(text) || slice_find(text, SLICE_LIT("=?"));
@@ -245,7 +249,7 @@ static bool is_attribute_char(uint8_t c)
     return is_graphic_but(c, TOKEN_SPECIALS "*'%");
 }
 
-/* As many whole characters as a segment of RFC 2231 holds. */
+/* Returns as many whole characters as one segment of a parameter (RFC 2231) holds. */
 static struct slice first_segment(struct slice utf8)
 {
     struct slice rest = utf8;

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Prepares a text for the body of an Internet mail: it turns all line ends into CR LF, and surveys
- * the lines to choose the character set and the transfer encoding. */
+ * the lines to choose the character set and the transfer encoding. It also writes the header fields
+ * that declare both, and whole text parts. */
 #include "mime/write.h"
 
 static void count(struct mime_lines *lines, uint8_t c)
@@ -50,7 +51,8 @@ enum transfer_encoding mime_lines_encoding(const struct mime_lines *lines, bool 
 
     if (!quoted && !lines->too_long && !lines->has_delimiter && !(last && lines->column))
         return TRANSFER_7BIT;
-    /* A quoted octet takes two more, base64 a third more of all. */
+    /* Quoted-printable adds two octets for each one that it quotes; base64 adds a third of the
+     * whole length. */
     return 2 * quoted > lines->len / 3 ? TRANSFER_BASE64 : TRANSFER_QUOTED_PRINTABLE;
 }
 

@@ -1,7 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Makes the body of each MIME part readable as a source, without holding it in memory. Transfer
+/* Makes the body of each MIME part readable at any offset, without holding it in memory. Transfer
  * encoding, character set and line ends are undone block by block. Each body is decoded once to
- * learn its length, and again when it is read. */
+ * learn its length, and again when it is read. Unencoded text behind base64, such as the footer of
+ * a mailing list, becomes an entity of its own. */
 #include "mime/html.h"
 #include "mime/read/lines.h"
 #include "mime/read/reader.h"
@@ -9,7 +10,7 @@
 
 enum {
     BLOCK = 32 * 1024,
-    BEHIND = 128 * 1024, /* a reader may go back that far for nothing */
+    BEHIND = 128 * 1024, /* a reader may go back that far without decoding again */
     WINDOW_MAX = 2 * 1024 * 1024,
 };
 
@@ -18,9 +19,9 @@ struct body {
     struct ipm_source encoded;
     enum mime_encoding encoding;
     bool is_text;
-    bool of_text;             /* it is a text, or the octets of one */
+    bool of_text;             /* the part is text/..., even if only its octets are wanted */
     bool with_footer;         /* clear text behind its base64 is part of it */
-    struct text_decoder text; /* at its beginning */
+    struct text_decoder text; /* the decoder's state at the beginning of the body */
 };
 
 struct mime_decoder {
@@ -33,7 +34,7 @@ struct mime_decoder {
     struct buf window; /* what was decoded last */
     uint64_t window_at;
     struct mime_lines lines; /* turns every kind of line end into CR LF */
-    bool within_line;        /* that is where the encoded text ends so far */
+    bool within_line;        /* the text decoded so far ends in the middle of a line */
 };
 
 struct ipm_source mime_reader_run(struct mime_reader *r, const struct ipm_source *source,
@@ -155,7 +156,8 @@ static void decode_all(const struct body *body)
         reader_fail(r, decode_block(r->decoder));
 }
 
-/* Decodes all of it; a text again if its label turns out to be wrong. */
+/* Decodes the whole body to learn its length, and makes a source of it. A text is decoded again if
+ * its declared character set turns out to be wrong. */
 static void measure(struct body wanted, struct ipm_source *out, struct text_report *report)
 {
     struct mime_reader *r = wanted.reader;
@@ -198,7 +200,7 @@ static bool is_delimiter(const char *line, const char *boundary)
     return !strpbrk(line, " :@") && (strpbrk(line, "0123456789=_") || g_str_has_suffix(line, "--"));
 }
 
-/* Blank lines and stray delimiters say nothing. */
+/* Tells whether the text has any words. Blank lines and stray boundaries do not count. */
 static bool has_words(struct mime_reader *r, const struct ipm_source *text, const char *boundary)
 {
     struct mime_lines_in l = {.source = text};
@@ -234,7 +236,8 @@ void mime_reader_body(struct mime_reader *r, enum mime_encoding encoding, struct
                         .encoded = leaf->encoded,
                         .encoding = encoding,
                         .of_text = mime_is(leaf, "text/*")};
-    /* A footer goes on where a plain text ends. It would spoil a file, and is no HTML. */
+    /* A footer behind the base64 is appended only to a plain text. It would corrupt a file, and
+     * does not belong in HTML. */
     const bool takes_footer = mime_is_inline(leaf, "text/plain");
 
     leaf->body = leaf->encoded;

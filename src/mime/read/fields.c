@@ -4,12 +4,14 @@
  * notification. */
 #include "mime/read/reader.h"
 
-/* GMime calls itself for each group within a group, without limit. */
+/* The colons in an address field are limited, because GMime recurses without limit for each group
+ * within a group. */
 enum { COLONS_MAX = 2000 };
 
 static const char ADDRESS_FIELDS[] = "From|Sender|Reply-To|To|Cc|Bcc|Disposition-Notification-To";
 
-/* Takes a string of GLib. After a failure: "". */
+/* Moves a string that GLib allocated into the arena, and frees the original. Returns "" after a
+ * failure. */
 static const char *keep(struct mime_reader *r, char *text)
 {
     char *copy = reader_alloc(r, strlen(text) + 1, 1);
@@ -99,7 +101,8 @@ static void add_header(struct mime_reader *r, GMimeObject *object, GArray *out)
     }
 }
 
-/* Programs that put raw octets into a header write it in the set of their text. */
+/* Returns the character set of the first leaf, or NULL if it is of no use. Programs that put
+ * unencoded octets into a header use the same set as for the text of the mail. */
 static const char *set_of_text(GMimeObject *object)
 {
     const char *label;
@@ -115,7 +118,9 @@ void mime_reader_fields(struct mime_reader *r, GMimeObject *outer, GMimeObject *
 {
     GArray *all = g_array_new(FALSE, FALSE, sizeof(struct mime_header_field));
 
-    if (outer || set_of_text(object)) /* else that of its message still holds */
+    /* A part without a usable character set of its own keeps the one found before in its
+     * message. */
+    if (outer || set_of_text(object))
         r->header_fallback = set_of_text(object);
     add_header(r, outer, all);
     add_header(r, object, all);
@@ -125,7 +130,7 @@ void mime_reader_fields(struct mime_reader *r, GMimeObject *outer, GMimeObject *
 
 /* ---- fields in a body ------------------------------------------------------------------------ */
 
-/* Cuts a line and those that continue it off the text; what follows is returned. */
+/* Ends the first field of the text, with its continuation lines, by a NUL. Returns what follows. */
 static char *cut_field(char *text)
 {
     char *end = strchr(text, '\n');
@@ -138,7 +143,8 @@ static char *cut_field(char *text)
     return end + 1;
 }
 
-/* Up to an empty line; what follows is returned. Lines that are no fields are left out. */
+/* Reads the fields up to the next empty line as one group, and returns what follows. Lines that are
+ * no fields are left out. */
 static char *add_group(struct mime_reader *r, char *text, GArray *groups)
 {
     GArray *fields = g_array_new(FALSE, FALSE, sizeof(struct mime_header_field));

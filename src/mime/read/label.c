@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Parses Content-Type, Content-Disposition and Content-Transfer-Encoding (RFC 2045, 2183, 2231),
- * including the forms that programs get wrong. GMime stops at the first fault, so that a file would
- * lose its name or stay encoded. Where something is said twice the first counts, as in mail
- * programs. */
+ * including the forms that programs get wrong. We do not leave this to GMime, which stops at the
+ * first fault, so that a file would lose its name or stay encoded. If a field or a parameter occurs
+ * twice, the first counts, as in mail programs. */
 #include "base/scan.h"
 #include "mime/read/reader.h"
 #include "mime/read/syntax.h"
@@ -13,13 +13,14 @@
 enum { SECTIONS_MAX = 200 };
 
 static const char FILE_NAMES[] = "name|filename";
-/* These end a file name that has no quotes, even without a semicolon. */
+/* These common parameters end an unquoted file name even if the semicolon before them is
+ * missing. */
 static const char USUAL[] = "name=*|filename=*|charset=*|size=*|format=*|x-mac-*|x-unix-mode=*";
 
 /* A parameter, or a piece of one: name*2*=value. */
 struct section {
     char *name, *value;
-    long number; /* -1: it has none, and no star */
+    long number; /* -1: the name has neither a number nor a star */
     bool is_escaped;
 };
 
@@ -42,8 +43,9 @@ static bool is_closing_quote(const char *at)
     return next && (!*next || strchr(";,", *next) || is_parameter(next));
 }
 
-/* Quotes within it are often not escaped, and the last one may be missing. A backslash before a
- * letter is that of a Windows path. */
+/* Reads a quoted value, and returns what follows. Senders often fail to escape the quotes within
+ * it, or leave out the closing one. A backslash before a letter is kept, as part of a Windows
+ * path. */
 static const char *take_quoted(const char *text, GString *value)
 {
     const char *at = text + 1, *end = at;
@@ -59,7 +61,8 @@ static const char *take_quoted(const char *text, GString *value)
     return end + (*end == '"');
 }
 
-/* Is nothing more of the value to come? "report (2).pdf" and "report (2)" have no comment. */
+/* Tells whether an unquoted value ends here. In file names such as "report (2).pdf" and "report
+ * (2)", the brackets are part of the name and no comment. */
 static bool ends_bare(const char *at, bool is_file_name, const GString *value)
 {
     const char *next = mime_skip_blanks(at);
@@ -142,7 +145,8 @@ static const struct section *next_section(const GArray *sections, const char *na
     return best;
 }
 
-/* Cuts charset'language' off the text, and returns the first, to be freed; NULL: it has none. */
+/* Cuts the prefix charset'language' off the text. Returns the character set, which the caller
+ * frees, or NULL if there is no such prefix. */
 static char *take_charset(const char **text)
 {
     static const char letters[] = SCAN_ALNUM "-_.:";
@@ -155,7 +159,8 @@ static char *take_charset(const char **text)
     return g_strndup(charset, (size_t)(first - charset));
 }
 
-/* An escape may be split between two sections, so they are joined first. */
+/* Undoes the escapes "%XX". One may be split between two sections, so the caller joins the sections
+ * first. */
 static void unescape(GString *text)
 {
     size_t len = 0;
@@ -180,7 +185,8 @@ static void add_section(GString *joined, const char *text, bool is_escaped)
     }
 }
 
-/* The form of RFC 2231 is the better one, if there are both. */
+/* Returns the decoded value of a parameter. If it is given both plainly and in the form of RFC
+ * 2231, the latter is preferred. */
 static const char *value_of(struct mime_reader *r, const GArray *sections, const char *name)
 {
     const struct section *s = next_section(sections, name, -1);
@@ -228,7 +234,8 @@ static void add_parameters(struct mime_reader *r, const GArray *sections, struct
 
 /* ---- labels ---------------------------------------------------------------------------------- */
 
-/* "text/plain" or "attachment", in lower case; what follows is returned. */
+/* Appends the value before the parameters, such as "text/plain" or "attachment", to out in lower
+ * case. Returns what follows it. */
 static const char *take_label(const char *at, GString *out)
 {
     at = mime_skip_comments(at);
@@ -288,7 +295,8 @@ void mime_reader_labels(struct mime_reader *r, GMimeObject *object, struct mime_
 {
     const char *found = NULL;
 
-    /* What GMime has found parts in stays that, whatever another Content-Type says. */
+    /* If GMime has found parts in the entity, we keep the type that GMime went by, whatever another
+     * Content-Type field says. */
     if (GMIME_IS_MESSAGE_PART(object) || mime_has_parts(object)) {
         char *type = g_mime_content_type_get_mime_type(g_mime_object_get_content_type(object));
 

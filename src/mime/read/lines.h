@@ -13,7 +13,7 @@ struct mime_lines_in {
     uint64_t at; /* of the next line */
     int error;
 
-    /* The line that was read: */
+    /* The next members describe the line that was read last. */
     uint64_t begin, end;            /* end: where its CR LF begins */
     char text[MIME_LINES_KEPT + 1]; /* its beginning; a NUL follows */
     size_t len;                     /* of text */
@@ -22,7 +22,7 @@ struct mime_lines_in {
     size_t taken, have;
 };
 
-/* false: the source is at its end, or has failed. */
+/* Reads the next line. Returns false at the end of the source, or if reading has failed. */
 bool mime_next_line(struct mime_lines_in *lines);
 
 static inline bool mime_line_begins(const struct mime_lines_in *lines, const char *start)

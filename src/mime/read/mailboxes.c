@@ -1,9 +1,10 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Address lists (RFC 5322 3.4), also as people and programs get them wrong. GMime ends a list at
- * its first fault without saying so, and whoever stands behind it would miss every answer.
+/* Parses the address lists of fields such as To and Cc (RFC 5322 3.4) into names and addresses,
+ * including the forms that people and programs get wrong. GMime silently ends a list at its first
+ * fault, and the recipients behind the fault would miss every reply.
  *
- * So nothing is a fault here. What is in angle brackets, or else a word with an @, is an address,
- * and the words before it are its name. Words that lead to no address are a name alone. */
+ * So no input is an error here. What is in angle brackets, or else a word with an @, is an address,
+ * and the words before it are its name. Words that no address follows are a name alone. */
 #include "mime/read/reader.h"
 #include "mime/read/syntax.h"
 
@@ -12,7 +13,7 @@ enum token_kind {
     SPEC,    /* a word with an @ */
     ANGLE,   /* <...> */
     COMMENT, /* (...) */
-    COLON,   /* from here on they end a mailbox */
+    COLON,   /* this kind and the following ones end a mailbox */
     COMMA,
     SEMICOLON,
 };
@@ -49,7 +50,8 @@ static size_t piece_len(const char *text)
     return len ? len : 1;
 }
 
-/* Without its ">" it ends where the next address may begin. A route has commas (RFC 5322 4.4). */
+/* Returns the end of an address in angle brackets. If the ">" is missing, it ends where the next
+ * address may begin. The commas of a source route (RFC 5322 4.4) do not end it. */
 static const char *angle_end(const char *text)
 {
     const char *at = text + strspn(text, "< \t"), *separator = NULL;
@@ -68,7 +70,8 @@ static const char *angle_end(const char *text)
     return separator ? separator : at;
 }
 
-/* The old syntax lets blanks and comments stand around the @ and the dots of an address. */
+/* The obsolete syntax lets blanks and comments stand around the @ and the dots of an address.
+ * Returns where the word goes on behind them, or NULL if it ends here. */
 static const char *continuation(const char *word, const char *at)
 {
     const char *next = mime_skip_comments(at);
@@ -138,7 +141,7 @@ static void add_unquoted(GString *name, const char *at, const char *end)
     }
 }
 
-/* Takes the string. NULL: it is empty. */
+/* Decodes a display name into the arena, and frees raw. Returns NULL if the name is empty. */
 static const char *keep_name(struct address_list *l, GString *raw)
 {
     const char *name = mime_reader_words(l->reader, g_strstrip(raw->str));
@@ -147,7 +150,8 @@ static const char *keep_name(struct address_list *l, GString *raw)
     return *mime_skip_blanks(name) ? name : NULL;
 }
 
-/* The tokens as they were written, without quotes. Comments stay, as mail programs show them. */
+/* Joins the tokens to a display name as they were written, but without quotes. Comments are kept,
+ * because mail programs show them. */
 static const char *name_of(struct address_list *l, size_t from, size_t to)
 {
     GString *name = g_string_new("");
@@ -165,7 +169,8 @@ static const char *name_of(struct address_list *l, size_t from, size_t to)
 
 /* ---- addresses ------------------------------------------------------------------------------- */
 
-/* Takes off the brackets, quotes and schemes around it, in any order, and a route. */
+/* Strips from an address the brackets, quotes and schemes around it, in any order, and a source
+ * route. */
 static void unwrap(char *text)
 {
     enum { WRAPPINGS_MAX = 6 };
@@ -188,7 +193,8 @@ static void unwrap(char *text)
     }
 }
 
-/* Without comments and idle blanks. Blanks within the local part get the quotes that they need. */
+/* Appends an address without its comments and needless blanks. A local part that has blanks within
+ * it is put in quotes. */
 static void add_spec(GString *out, const char *text)
 {
     const bool is_or_address = *text == '/';
@@ -211,7 +217,8 @@ static void add_spec(GString *out, const char *text)
     }
 }
 
-/* GMime knows the rules of IDNA 2008. */
+/* Converts an international domain name to its ASCII form. We have GMime do that, because it knows
+ * the rules of IDNA 2008. */
 static void make_domain_ascii(struct mime_reader *r, GString *address)
 {
     const char *at = strrchr(address->str, '@'), *ascii = NULL;
@@ -256,7 +263,9 @@ static void add_mailbox(struct address_list *l, const char *name, const char *ad
 {
     struct mime_mailbox mailbox = {name, address};
 
-    if (address && !strchr(address, '@')) /* "root", which is nobody outside its own host */
+    /* An address without a domain, such as "root", means nothing outside its own host, so it is
+     * kept only as a name. */
+    if (address && !strchr(address, '@'))
         mailbox = (struct mime_mailbox){name || !*address ? name : address, NULL};
     if (mailbox.name || mailbox.address)
         g_array_append_val(l->out, mailbox);
@@ -277,8 +286,8 @@ static size_t find_kind(const struct address_list *l, size_t from, size_t to, en
     return from;
 }
 
-/* Some programs encode a whole mailbox, and mail programs find the address in it. Before a colon it
- * is the name of a group. */
+/* Some programs put a whole mailbox, name and address, into encoded words, and mail programs still
+ * find the address in it. Encoded words before a colon, however, are the name of a group. */
 static bool is_encoded_mailbox(const struct address_list *l, size_t from, size_t to,
                                const char *name)
 {
@@ -307,7 +316,8 @@ static void add_item(struct address_list *l, size_t from, size_t to)
         }
         from = at + 1;
         angle = angle < to ? find_kind(l, from, to, ANGLE) : to;
-        if (angle == to && find_kind(l, from, to, SPEC) == to) { /* the rest is about this one */
+        /* No further address follows, so the remaining tokens belong to this mailbox. */
+        if (angle == to && find_kind(l, from, to, SPEC) == to) {
             name = name ? name : name_of(l, from, to);
             from = to;
         } else if (from < to && l->tokens[from].kind == COMMENT) {
@@ -323,8 +333,9 @@ static bool has_address(const struct address_list *l, size_t from, size_t to)
     return find_kind(l, from, to, ANGLE) < to || find_kind(l, from, to, SPEC) < to;
 }
 
-/* "Smith, Ann <a@b>" and "Sales: Ann <a@b>" lack their quotes. Returns the end of the item to whose
- * name the words before the separator belong, or that separator. */
+/* In "Smith, Ann <a@b>" and "Sales: Ann <a@b>" the name lacks its quotes, so the comma or colon is
+ * no real separator. Returns the end of the whole mailbox in such a case, and else the given
+ * separator. */
 static size_t end_of_whole_name(const struct address_list *l, size_t separator)
 {
     enum { SEPARATORS_MAX = 3 }; /* "Smith, Ann, Dr., MBA" */

@@ -1,7 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Parses an Internet message with GMime, and builds the tree of mime/entity.h from its objects,
+/* Parses an Internet message with GMime, and builds the tree of mime/entity.h from GMime's objects,
  * none of which outlives mime_read(). Where GMime misses parts or drops lines, the input is
- * repaired and parsed again. */
+ * repaired and parsed again. Leaves that hold further entities are opened too: encoded messages,
+ * opaque S/MIME signatures, winmail.dat and texts with uuencoded files. */
 #include "mime/guard.h"
 #include "mime/read/reader.h"
 #include "mime/smime.h"
@@ -73,8 +74,9 @@ static struct mime_entity *add_parts(struct mime_reader *r, size_t count,
     return parts;
 }
 
-/* The first part is the Finder's notes on the file (RFC 1740 4), and often has the only name. It
- * gets the one that macOS gives it on foreign disks, so that the file is not mistaken for it. */
+/* The first part of a multipart/appledouble holds the Finder's data about the file (RFC 1740 4),
+ * and often only that part has a name. The file then gets the name. The first part is called
+ * "._name", as macOS does on foreign disks, so that nobody mistakes it for the file. */
 static void name_apple_double(struct mime_reader *r, struct mime_entity parts[2])
 {
     const char *own = mime_file_name(&parts[1]), *name = own ? own : mime_file_name(&parts[0]);
@@ -110,8 +112,9 @@ static void read_leaf(struct mime_reader *r, const struct mime_enclosure *within
 static void decode_leaf(struct mime_reader *r, enum mime_encoding encoding,
                         struct mime_entity *leaf);
 
-/* Of two Content-Type fields GMime follows the last, and mail programs the first. If that says
- * text, the preamble is the letter. false: it is only a preamble. */
+/* Of two Content-Type fields GMime follows the last, and mail programs the first. If the first says
+ * text, what GMime takes for the preamble is the text of the mail, and is read into *out. Returns
+ * false if it is an ordinary preamble. */
 static bool read_preamble(struct mime_reader *r, GMimeObject *object,
                           const struct mime_enclosure *inner, const struct mime_entity *multipart,
                           struct mime_entity *out)
@@ -231,7 +234,8 @@ static struct ipm_source relabelled(struct mime_reader *r, const struct mime_ent
     return whole;
 }
 
-/* The guard that the message has passed could not see these parts. */
+/* Applies the limits of mime/guard.h to a body that we are about to parse. When the message
+ * arrived, the guard could not see the parts within that body. */
 static bool passes_guard(struct mime_reader *r, const struct ipm_source *source)
 {
     struct mime_guard *guard = mime_guard_new();
@@ -249,9 +253,9 @@ static bool passes_guard(struct mime_reader *r, const struct ipm_source *source)
     return passes && !r->error;
 }
 
-/* GMime sees no parts behind a transfer encoding, or a Content-Type that it cannot read. So it gets
- * the body again. What is decoded is copied first, since all bodies share one decoder; if that is
- * too large, it stays a leaf. */
+/* Parses the body of a leaf again, because GMime finds no parts within a transfer encoding or under
+ * a Content-Type that it cannot read. A decoded body is copied into memory first, since all bodies
+ * share one decoder. If it is too large for that, the entity stays a leaf. */
 static void reopen(struct mime_reader *r, bool is_decoded, const struct mime_enclosure *within,
                    struct mime_entity *leaf)
 {
@@ -277,8 +281,8 @@ static void reopen(struct mime_reader *r, bool is_decoded, const struct mime_enc
     r->source = outer;
 }
 
-/* Reads the letter within an opaque signature. What is signed need not be a letter, and one that is
- * too deep or too large is left unread. */
+/* Parses the entity within an opaque S/MIME signature. The signed content is left unread if it is
+ * no MIME entity, or is nested too deeply, or is too large. */
 static void open_signed(struct mime_reader *r, const struct mime_enclosure *within,
                         struct mime_entity *leaf)
 {
@@ -318,8 +322,9 @@ static void decode_leaf(struct mime_reader *r, enum mime_encoding encoding,
     leaf->encoded = as_it_came;
 }
 
-/* A multipart may bear the transfer encoding of its parts, so it is first taken as it is. If no
- * boundary comes, all is preamble, which nobody would see. */
+/* Reads a multipart in which GMime has found no parts. Its declared transfer encoding may only be
+ * that of its parts, so the body is first tried undecoded, and then decoded. If no boundary is
+ * found it becomes a plain text, because as a preamble nobody would see it. */
 static void read_unsplit_multipart(struct mime_reader *r, const struct mime_enclosure *within,
                                    struct mime_entity *out)
 {
@@ -379,7 +384,7 @@ static void read_leaf(struct mime_reader *r, const struct mime_enclosure *within
         mime_reader_tnef(r, out);
 }
 
-/* object NULL: it is empty. */
+/* Returns the body as it came, which is empty if object is NULL. */
 static struct ipm_source encoded_body(struct mime_reader *r, GMimeObject *object,
                                       const struct mime_enclosure *within)
 {
@@ -440,7 +445,8 @@ static void begin_body_at_stray(struct mime_reader *r)
     reader_fail(r, ipm_pieces_source(&repaired, &r->source));
 }
 
-/* Of r->source, which may be repaired first; to be unreferenced. NULL: it has no header. */
+/* Parses r->source, which it may replace by a repaired one. The caller unreferences the result.
+ * Returns NULL if the input has no header. */
 static GMimeObject *parse(struct mime_reader *r)
 {
     while (!r->error) {
@@ -483,7 +489,7 @@ static void read_outermost(struct mime_reader *r)
 
 /* ---- the calls ------------------------------------------------------------------------------- */
 
-/* Takes the reader, which has its source. */
+/* Takes ownership of the reader, whose source must be set, and frees it on failure. */
 static int read_message(struct mime_reader *r, const char *fallback, struct mime_entity **out)
 {
     int error;

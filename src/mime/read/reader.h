@@ -19,8 +19,8 @@ struct mime_reader {
     struct slice octets; /* what source reads, if the message is in memory */
     uint64_t stray;      /* offset of the first line in a header that is no field */
     const char *fallback;
-    const char *header_fallback; /* the set of the body whose header is being read, or NULL */
-    size_t doubts;               /* texts in headers that lack characters, or are a guess */
+    const char *header_fallback; /* the character set of the current header's body, or NULL */
+    size_t doubts;               /* counts header texts with lost characters or a guessed set */
     GMimeParserOptions *options;
     struct mime_decoder *decoder; /* one for all bodies */
     size_t parts;                 /* of all multiparts */
@@ -47,34 +47,35 @@ static inline void *reader_alloc(struct mime_reader *r, size_t count, size_t siz
     return p;
 }
 
-/* stream.c: the source, for GMime's parser. */
+/* stream.c: returns the reader's source as a stream for GMime's parser. */
 GMimeStream *mime_reader_stream(struct mime_reader *r);
 
-/* fields.c. GMime keeps the Content- fields of an enclosed message with its body, and the others in
- * outer, which is NULL for any other entity. */
+/* fields.c: reads the header of an entity. GMime keeps the Content- fields of an enclosed message
+ * with its body (object), and the others in outer, which is NULL for any other entity. */
 void mime_reader_fields(struct mime_reader *r, GMimeObject *outer, GMimeObject *object,
                         struct mime_entity *out);
 /* A copy in valid UTF-8, with blanks for control characters; "" after a failure. */
 const char *mime_reader_text(struct mime_reader *r, const char *text);
-/* Takes the array, and returns its items in the arena. */
+/* Frees the array, and returns a copy of its items in the arena. */
 void *mime_reader_array(struct mime_reader *r, GArray *array, size_t *count);
-/* The groups of a leaf, from its text. */
+/* Fills mime_entity.groups from the text of a leaf that consists of fields. */
 void mime_reader_groups(struct mime_reader *r, struct mime_entity *leaf);
 
-/* words.c. As mime_reader_text(), of a text with encoded words or raw octets, and of octets in a
- * named character set. */
+/* words.c: both return UTF-8 as mime_reader_text() does. The first decodes a header text with
+ * encoded words or raw octets, the second octets in a named character set. */
 const char *mime_reader_words(struct mime_reader *r, const char *raw);
 const char *mime_reader_value(struct mime_reader *r, struct slice octets, const char *charset);
-/* For mime_header_field.original. */
+/* Returns the value for mime_header_field.original. */
 const char *mime_reader_original(struct mime_reader *r, const char *raw);
 
-/* mailboxes.c: those of a field, from its raw value. */
+/* mailboxes.c: fills in the mailboxes of a field from its raw value. */
 void mime_reader_mailboxes(struct mime_reader *r, struct mime_header_field *field);
 
-/* label.c. Type and disposition, from the fields; object may be NULL. */
+/* label.c: sets the entity's type and disposition from its fields. object may be NULL. */
 void mime_reader_labels(struct mime_reader *r, GMimeObject *object, struct mime_entity *out);
-/* Reads the fields of that name as a label. Its value is wanted, or if that is NULL, that of the
- * first field. Further fields add their parameters if they have the same value. */
+/* Parses the fields of that name into a value and parameters. The value is the argument wanted or,
+ * if that is NULL, the value of the first field. Every field with that value adds its
+ * parameters. */
 struct mime_label mime_reader_label(struct mime_reader *r, const struct mime_entity *entity,
                                     const char *name, const char *wanted);
 enum mime_encoding { MIME_UNENCODED, MIME_BASE64, MIME_QUOTED_PRINTABLE, MIME_UUENCODE, MIME_YENC };
@@ -85,33 +86,37 @@ enum mime_encoding mime_encoding_of(const struct mime_entity *entity);
 bool mime_reader_load(struct mime_reader *r, struct ipm_source *source, struct slice *octets);
 /* Is it a multipart in which GMime has found parts? */
 bool mime_has_parts(GMimeObject *object);
-/* A label that was not in the mail. It has one parameter, or none if parameter is NULL. */
+/* Makes up a type or disposition that was not in the mail. It has one parameter, or none if
+ * parameter is NULL. */
 struct mime_label mime_reader_made_label(struct mime_reader *r, const char *value, const char *name,
                                          const char *parameter);
-/* An attachment that was packed in a leaf. */
+/* Makes the entity for an attachment that was packed within a leaf. */
 struct mime_entity mime_reader_file(struct mime_reader *r, const char *name,
                                     struct ipm_source body);
 
-/* uuencode.c. A body in MIME_UUENCODE or MIME_YENC, decoded; and the files within a text. */
+/* uuencode.c: the first decodes a whole body in MIME_UUENCODE or MIME_YENC. The second finds the
+ * files within a plain text, and puts them into leaf->packed. */
 struct ipm_source mime_reader_decode_lines(struct mime_reader *r, const struct ipm_source *body,
                                            enum mime_encoding encoding);
 void mime_reader_embedded(struct mime_reader *r, struct mime_entity *leaf);
 
-/* body.c. A run of a source, which it borrows; then body and text of a leaf, from its encoded. */
+/* body.c: the first returns a range of a source, which must outlive the result. The second makes
+ * the body and the text of a leaf from leaf->encoded. */
 struct ipm_source mime_reader_run(struct mime_reader *r, const struct ipm_source *source,
                                   uint64_t from, uint64_t to);
 void mime_reader_body(struct mime_reader *r, enum mime_encoding encoding, struct mime_entity *leaf);
-/* An epilogue or a footer, as a plain text; NULL: it has no words. boundary: of the multipart that
- * it follows, or NULL. */
+/* Makes a plain text of an epilogue or a footer, or returns NULL if it has no words. boundary is
+ * that of the multipart which it follows, or NULL. */
 const struct mime_entity *mime_reader_trailing_text(struct mime_reader *r, struct ipm_source octets,
                                                     const char *boundary);
 void mime_decoder_free(struct mime_decoder **decoder);
 
-/* transfer.c. Both decode in place, and return the new length. *len becomes what was taken: if more
- * follows, up to that many octets are left for the next call. */
+/* transfer.c: both mime_undo functions decode in place, and return the decoded length. *len becomes
+ * the number of octets consumed. If more input follows, up to MIME_TRANSFER_AHEAD octets are left
+ * for the next call. */
 enum { MIME_TRANSFER_AHEAD = 80 };
 struct mime_base64 {
-    bool may_be_clear; /* set by the caller: it is a text, whose label may be false */
+    bool may_be_clear; /* set by the caller for a text, which may not be base64 at all */
     bool has_begun;    /* something was encoded */
     bool has_ended;    /* what has not been taken is clear text */
     bool is_within, is_padded, line_is_empty;
@@ -120,21 +125,23 @@ struct mime_base64 {
 size_t mime_undo_base64(struct mime_base64 *state, uint8_t *octets, size_t *len, bool more);
 size_t mime_undo_quoted(uint8_t *octets, size_t *len, bool more);
 
-/* tnef.c: what is packed in a leaf, if its body is a winmail.dat. */
+/* tnef.c: fills leaf->packed if the body of the leaf is a winmail.dat. */
 void mime_reader_tnef(struct mime_reader *r, struct mime_entity *leaf);
 
-/* rtf.c: the value of PR_RTF_COMPRESSED as plain RTF. false: it is malformed or too large. */
+/* rtf.c: replaces the value of PR_RTF_COMPRESSED by plain RTF. Returns false if it is malformed or
+ * too large. */
 bool mime_reader_rtf(struct mime_reader *r, struct ipm_source *value);
 
-/* rtf_text.c: its words in UTF-8. false: they are too many. */
+/* rtf_text.c: extracts the text of an RTF document as UTF-8. Returns false if it is too long. */
 bool mime_reader_rtf_text(struct mime_reader *r, struct slice rtf, struct ipm_source *text);
 
-/* extent.c. What a part is within, innermost first. A message has no boundary. */
+/* extent.c: the chain of multiparts and messages that enclose a part, innermost first. The boundary
+ * of a message is NULL. */
 struct mime_enclosure {
     const char *boundary;
     unsigned depth;
     const struct mime_enclosure *outer;
 };
-/* The body of the entity that has a field at this offset. */
+/* Returns the body of the entity that has a header field at the offset field. */
 struct ipm_source mime_reader_extent(struct mime_reader *r, uint64_t field,
                                      const struct mime_enclosure *within);

@@ -1,8 +1,9 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Decompresses the RTF in which Outlook stores the text of a letter in a winmail.dat.
+/* Decompresses the RTF in which Outlook stores the text of a mail in a winmail.dat.
  *
  * The format begins with four numbers: size, plain size, method and checksum. Then each bit of a
- * control octet announces either a plain octet, or a run to be copied from the last 4096. */
+ * control octet announces either a plain octet, or a run to be copied from the last 4096 octets of
+ * output. */
 #include "base/cursor.h"
 #include "mime/read/reader.h"
 
@@ -10,16 +11,16 @@ enum {
     PLAIN = 0x414c454d,      /* "MELA" */
     COMPRESSED = 0x75465a4c, /* "LZFu" */
     RING = 4096,
-    OCTETS_MAX = LIMIT_MIME_TREE / 4, /* of a message, before and after */
+    OCTETS_MAX = LIMIT_MIME_TREE / 4, /* for a whole message, compressed plus expanded */
 };
 
-/* What counts as written before the text begins. */
+/* The format starts with this text in its ring buffer, so that the first runs can copy from it. */
 #define PRESET                                                                                     \
     "{\\rtf1\\ansi\\mac\\deff0\\deftab720{\\fonttbl;}{\\f0\\fnil \\froman \\fswiss \\fmodern "     \
     "\\fscript \\fdecor MS Sans SerifSymbolArialTimes New RomanCourier{\\colortbl\\red0\\green0"   \
     "\\blue0\r\n\\par \\pard\\plain\\f0\\fs20\\b\\i\\u\\tab\\tx"
 
-/* false: it ends before len octets are made. */
+/* Returns false if the input ends before len octets have been made. */
 static bool expand(struct cursor in, uint8_t *out, size_t len)
 {
     uint8_t ring[RING] = PRESET;

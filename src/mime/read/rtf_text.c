@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Extracts the plain text of an RTF document, because many a winmail.dat has its letter in no other
- * form. Powers and struck-out words are written as in mime/html.h. The document itself is passed on
- * as a file. */
+/* Extracts the plain text of an RTF document, because a winmail.dat often has the text of the mail
+ * in no other form. Powers and struck-out words are written as in mime/html.h. The document itself
+ * is passed on as a file. */
 #include "base/ascii.h"
 #include "base/cursor.h"
 #include "base/scan.h"
@@ -11,7 +11,7 @@
 
 enum { GROUPS_MAX = 64, FONTS_MAX = 256, CONTROL_MAX = 32, NO_NUMBER = -1000000 };
 
-/* Destinations that hold no text of the letter. */
+/* The groups ("destinations") that these control words begin hold no text for the reader. */
 static const char UNSHOWN[] = "colortbl|stylesheet|info|pict|object|listtable|revtbl|fldinst";
 
 static const struct {
@@ -30,13 +30,13 @@ static const struct {
     {"_", "-"},
 };
 
-/* \fcharset, and its code page. */
+/* Each row is a value of \fcharset and the Windows code page that it stands for. */
 static const uint16_t FONT_SETS[][2] = {
     {128, 932},  {129, 949},  {134, 936},  {136, 950},  {161, 1253}, {162, 1254}, {163, 1258},
     {177, 1255}, {178, 1256}, {186, 1257}, {204, 1251}, {222, 874},  {238, 1250},
 };
 
-/* What holds until the brace closes. */
+/* The formatting that is in force until the closing brace of a group. */
 struct group {
     bool is_unshown, is_font_table, is_struck;
     char level;     /* '^', '_' or 0 */
@@ -48,11 +48,11 @@ struct rtf {
     struct mime_reader *reader;
     struct cursor in;
     struct group groups[GROUPS_MAX], *group;
-    size_t too_deep; /* open groups beyond those */
+    size_t too_deep; /* open groups that did not fit into the array */
     long code_page, skip;
     uint16_t font_pages[FONTS_MAX]; /* 0: that of the document */
     uint32_t surrogate;
-    struct group written; /* as far as the text shows it */
+    struct group written; /* the formatting of the last character written */
     struct buf run, text; /* run: octets in one code page that are not yet in the text */
 };
 
@@ -69,7 +69,8 @@ static void end_run(struct rtf *d)
     d->run.len = 0;
 }
 
-/* Before a character. false: it is not shown. */
+/* Call this before each character; it writes the marks for a change of formatting. Returns false if
+ * the character is not to be shown. */
 static bool prepare(struct rtf *d)
 {
     const struct group *g = d->group;
@@ -96,7 +97,7 @@ static void put_octet(struct rtf *d, unsigned octet)
         buf_u8(&d->run, octet);
 }
 
-/* Of UTF-16, as a signed number. */
+/* Writes the argument of \u, which is a code unit of UTF-16 given as a signed number. */
 static void put_unit(struct rtf *d, long number)
 {
     const uint32_t unit = (uint32_t)number & 0xffff;
@@ -165,7 +166,8 @@ static bool take_if(struct rtf *d, uint8_t wanted)
     return peek(d) == wanted && cursor_u8(&d->in);
 }
 
-/* Letters, a number and a blank; or one other character. */
+/* Reads what follows a backslash: either a control word (letters, with an optional number and
+ * blank) or one other character. */
 static void take_control(struct rtf *d)
 {
     char name[CONTROL_MAX + 1] = {(char)cursor_u8(&d->in)};

@@ -6,8 +6,8 @@
 
 #include <string.h>
 
-/* A longer one counts as never closed. Else each of thousands of opening brackets in a field would
- * be followed to its end. */
+/* A piece longer than PIECE_MAX counts as never closed. Otherwise each of thousands of opening
+ * brackets in a field would be followed to the end of the field. */
 enum { PIECE_MAX = 1000, COMMENTS_MAX = 8 /* within or behind each other */ };
 
 size_t mime_comment_len(const char *text)

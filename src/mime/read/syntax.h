@@ -5,7 +5,8 @@
 
 #include <stddef.h>
 
-/* The length of the piece that the text begins with; 0: there is none, or it is never closed. */
+/* Each returns the length of the comment, quoted string or other piece that the text begins with,
+ * or 0 if it begins with none or the piece is never closed. */
 size_t mime_comment_len(const char *text);
 size_t mime_quoted_len(const char *text);
 size_t mime_bracketed_len(const char *text); /* [...] */

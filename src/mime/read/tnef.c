@@ -10,7 +10,7 @@ enum {
     SIGNATURE = 0x223e9f78,
     ATTRIBUTE_MIN = 11, /* octets; fewer at the end are a line end that someone added */
     NAME_OCTETS = 1024,
-    READS_MAX = 500000, /* of a message: each may be a system call */
+    READS_MAX = 500000, /* reads for a whole message, since each may be a system call */
 };
 
 enum attribute {
@@ -48,11 +48,11 @@ struct tnef {
     struct mime_reader *reader;
     const struct ipm_source *source;
     bool broken;
-    bool has_more; /* than files and an ordinary message */
+    bool has_more; /* it holds more than the files and text that we unpack */
     char code_page[16];
     GArray *files;
     uint32_t html_code_page;
-    struct property_value plain, rich; /* forms of the text; of rich ones, the highest id */
+    struct property_value plain, rich; /* the text, plain and formatted; HTML wins over RTF */
     struct packed_file {
         bool begun, is_object;
         const char *name;
@@ -86,7 +86,7 @@ static uint32_t take_number(struct tnef *t, struct span *in)
     return GUINT32_FROM_LE(number);
 }
 
-/* A length, that many octets, and padding to a multiple of four. */
+/* Takes a counted value: a length, that many octets, and padding to a multiple of four. */
 static struct span take_counted(struct tnef *t, struct span *in)
 {
     const uint32_t len = take_number(t, in);
@@ -111,7 +111,8 @@ static const char *text_of(struct tnef *t, struct span in, const char *charset)
 
 /* ---- properties ------------------------------------------------------------------------------ */
 
-/* Octets of a value with its padding; 0: it is counted, or the type is unknown. */
+/* Returns the size of a value of this type with its padding, or 0 if the value has a length of its
+ * own or the type is unknown. */
 static unsigned fixed_size(unsigned type)
 {
     static const uint8_t sizes[] = {
@@ -121,7 +122,7 @@ static unsigned fixed_size(unsigned type)
     return type < sizeof(sizes) ? sizes[type] : 0;
 }
 
-/* A GUID, and a string or a number. */
+/* Skips the name of a named property, which is a GUID followed by a string or a number. */
 static void skip_name(struct tnef *t, struct span *in)
 {
     (void)take(t, in, 16);
@@ -208,7 +209,7 @@ static void end_file(struct tnef *t)
     t->file = (struct packed_file){.begun = true};
 }
 
-/* NULL: the HTML has to say it. */
+/* Returns the character set of a text, or NULL if it is HTML and has to name its own. */
 static const char *charset_of(struct tnef *t, struct property_value p)
 {
     enum { KOI8_R = 20866, ISO_8859 = 28590, ISO_8859_LAST = 28605 };
@@ -240,7 +241,7 @@ static void add_letter(struct tnef *t, const char *type, const char *charset,
     g_array_append_val(t->files, letter);
 }
 
-/* Plain text or HTML; one that is too long is a file. */
+/* Adds a plain text or HTML. If it is too long to be held in memory, it is added as a file. */
 static void add_text(struct tnef *t, struct property_value p)
 {
     const struct slice nul = slice_make("\0", p.type == UNICODE ? 2 : 1);
@@ -271,8 +272,8 @@ static void add_rtf(struct tnef *t)
         add_letter(t, "text/plain", "utf-8", words);
 }
 
-/* Outlook usually sends the text in front of its winmail.dat too, but what stands there may as well
- * be a disclaimer. */
+/* Outlook usually sends the text as a MIME part before its winmail.dat too. We unpack the text all
+ * the same, because that part may be only a disclaimer. */
 static void add_texts(struct tnef *t)
 {
     if (t->rich.id == RTF)

@@ -11,13 +11,14 @@
 
 enum {
     GROUP = 4,     /* digits of base64 */
-    LONG_RUN = 40, /* no word has so many */
+    LONG_RUN = 40, /* no real word has so many base64 digits in a row */
 };
 
 /* ---- base64 ---------------------------------------------------------------------------------- */
 
-/* Lists and scanners append their footers in clear, and some programs label clear text as base64.
- * is_whole: the line would have to consist of whole groups. */
+/* Tells whether a line looks like words rather than base64. Mailing lists and virus scanners append
+ * their footers unencoded, and some programs label clear text as base64. is_whole says that the
+ * line can be base64 only if it ends with a whole group of four digits. */
 static bool is_words(struct slice line, bool is_whole)
 {
     bool found = false;
@@ -61,13 +62,15 @@ static bool is_clear(const struct mime_base64 *s, struct slice rest)
     if (s->has_begun)
         return is_words(line, s->is_padded && s->may_be_clear) &&
                !(base64_value(rest.p[0]) >= 0 && decodes_to_text(line));
-    /* No number of octets gives one digit more than whole groups. */
+    /* Base64 never ends with a single digit behind its groups of four, so a short lone line of such
+     * a length is clear text too. */
     return s->may_be_clear && !memchr(line.p, '=', line.len) && !decodes_to_text(line) &&
            (is_words(line, false) ||
             (line.len % GROUP == 1 && line.len < LONG_RUN && text_trim(ahead).len == line.len));
 }
 
-/* Up to the next place where the encoding may end: behind padding, or an empty line. */
+/* Returns the next run of base64, up to a line end or padding. It notes whether the encoding may
+ * end there, which it can behind padding or an empty line. */
 static struct slice take_digits(struct mime_base64 *s, struct slice rest)
 {
     const uint8_t *end = memchr(rest.p, '\n', rest.len), *padding;
@@ -109,7 +112,8 @@ size_t mime_undo_base64(struct mime_base64 *s, uint8_t *octets, size_t *len, boo
 
 /* ---- quoted-printable ------------------------------------------------------------------------ */
 
-/* Of the text behind an equals sign; 0: it is no soft line break. Transport may add blanks. */
+/* rest follows an equals sign. Returns the length of the soft line break that it begins with, or 0
+ * if there is none. Transport may have added blanks before the line end. */
 static size_t soft_break_len(struct slice rest)
 {
     const size_t len = scan_span(rest, " \t\r");

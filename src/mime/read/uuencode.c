@@ -1,9 +1,10 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Finds and decodes files in uuencode (POSIX) and yEnc, which stand within a plain text or are a
- * whole body. BinHex 4 (RFC 1741) is only cut out, as mail programs do.
+ * whole body. A file in BinHex 4 (RFC 1741) is cut out of the text but not decoded, as mail
+ * programs do.
  *
- * Each line can be decoded alone. So reading starts at the nearest of some remembered offsets, and
- * shares no state with the decoder of the body that the file stands in. */
+ * Each line can be decoded alone. So we remember an offset every few kilobytes, and a read starts
+ * at the nearest one. It shares no state with the decoder of the body that the file stands in. */
 #include "base/scan.h"
 #include "mime/read/lines.h"
 #include "mime/read/reader.h"
@@ -25,8 +26,9 @@ struct lined_file {
 
 /* ---- a line ---------------------------------------------------------------------------------- */
 
-/* Its first character is the number of octets. Transport may take the blanks off its end, and some
- * encoders add a checksum. exact: there is no "begin" to vouch for it. */
+/* Tells whether the line can be uuencoded data, whose first character gives the number of octets.
+ * Transport may take the blanks off its end, and some encoders add a checksum. exact asks for the
+ * full length, for when no "begin" line has announced the data. */
 static bool is_uuencoded(const struct mime_lines_in *l, bool exact)
 {
     const size_t octets = (size_t)(l->text[0] - ' ') & 63;
@@ -139,7 +141,7 @@ static struct ipm_source decoded(struct mime_reader *r, struct ipm_source encode
 
 /* ---- finding files --------------------------------------------------------------------------- */
 
-/* The name in "begin 644 name"; NULL: it is another line. */
+/* Returns the name in a line "begin 644 name", or NULL for any other line. */
 static const char *uuencoded_name(const struct mime_lines_in *l)
 {
     const char *mode = mime_line_begins(l, "begin ") ? l->text + strlen("begin ") : "";
@@ -207,7 +209,8 @@ static void begin_block(const struct mime_lines_in *l, struct block *b)
     b->data = l->at;
 }
 
-/* true: that was its last line. A line that cannot belong to it shows that it was text. */
+/* Returns true if the line is the last of the file. A line that cannot belong to the file shows
+ * that the block was ordinary text, and the search begins again. */
 static bool continue_block(const struct mime_lines_in *l, struct block *b)
 {
     b->data_end = l->begin;
@@ -223,7 +226,8 @@ static bool continue_block(const struct mime_lines_in *l, struct block *b)
     return false;
 }
 
-/* false: it stays in the text, like one of several parts of a file. */
+/* Adds the block as a file. Returns false if it has to stay in the text, as when it is only one of
+ * several parts of a yEnc file. */
 static bool add_block(struct mime_reader *r, const struct ipm_source *body, const struct block *b,
                       GArray *packed)
 {
@@ -236,12 +240,14 @@ static bool add_block(struct mime_reader *r, const struct ipm_source *body, cons
     if (r->error || (b->kind == YENC && data.len != b->size))
         return false;
     file = mime_reader_file(r, mime_reader_words(r, b->name), data);
-    mime_reader_tnef(r, &file); /* so Exchange sends it to those who do not know MIME */
+    /* Exchange uuencodes its winmail.dat for recipients who do not know MIME. */
+    mime_reader_tnef(r, &file);
     g_array_append_val(packed, file);
     return true;
 }
 
-/* Puts it before the files, unless it is blank. false: it cannot be kept. */
+/* Adds the text that remains around the files as the first entity, unless it is blank. Returns
+ * false if it cannot be held in memory. */
 static bool add_rest(struct mime_reader *r, const struct mime_entity *leaf,
                      const struct ipm_pieces *rest, GArray *packed)
 {
@@ -280,7 +286,8 @@ void mime_reader_embedded(struct mime_reader *r, struct mime_entity *leaf)
     uint64_t kept = 0;
 
     ipm_pieces_init(&rest, &leaf->body, &r->arena);
-    /* A signature holds only for the text as it is. */
+    /* The search stops where a text signed with PGP begins, because cutting files out of it would
+     * break the signature. */
     while (!r->error && r->packed_files < LIMIT_MIME_PARTS && mime_next_line(&l) &&
            !mime_line_begins(&l, "-----BEGIN PGP SIGNED MESSAGE")) {
         if (b.kind == NO_BLOCK) {

@@ -24,7 +24,8 @@ static struct text_report decode(struct mime_reader *r, struct slice octets, con
     return report;
 }
 
-/* Takes the buffer. Each word of UTF-16 may have begun with a byte order mark. */
+/* Moves a decoded text into the arena, and frees the buffer. Byte order marks are removed
+ * everywhere, because each encoded word in UTF-16 may have begun with one. */
 static const char *keep_text(struct mime_reader *r, struct buf *text)
 {
     const struct slice mark = SLICE_LIT("\xef\xbb\xbf");
@@ -87,8 +88,9 @@ static void put_as_words(struct mime_reader *r, struct slice octets, GString *ou
     }
 }
 
-/* The signs that give addresses and parameters their structure stay outside of the words, unless
- * they may be octets of ISO 2022. */
+/* Copies raw, and puts its octets beyond ASCII into encoded words. The characters that give
+ * addresses and parameters their structure stay outside of those words, unless the text has an
+ * escape, in which case they may be halves of ISO 2022 characters. */
 static void put_raw(struct mime_reader *r, struct slice raw, GString *out)
 {
     const char *signs = memchr(raw.p, '\x1b', raw.len) ? "" : "\"<>(),;:=";
