@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* "x400ctl backup": downloads a copy of the store from the running MTA. An existing file is
- * replaced only when the new one is complete and on the disk. */
+ * replaced only when the new one is complete and on the disk. Afterwards the store is checked, to
+ * warn if the backup contains damaged messages. */
 #include "prog/x400ctl/config/config.h"
 
 #include "prog/x400ctl/request/paging.h"

@@ -18,7 +18,8 @@ command_fn cmd_set;
 struct request object_request(struct ctl *ctl, const char *method);
 /* Sends a request that changes the configuration, shows the difference, and ends the request. */
 int send_change(struct request *r);
-/* The same for the text of a site file. Messages about its lines mention the name file. */
+/* Applies the text of a site file with send_change(). file is the name by which error messages
+ * refer to it. */
 int apply_document(struct ctl *ctl, const char *file, struct slice text);
 /* Prints the answer to a change: the difference, warnings, and the effect on queued messages. */
 show_fn show_changes;

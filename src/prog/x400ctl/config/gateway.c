@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* "x400ctl gateway map" shows how a gateway to Internet mail maps an address. "x400ctl gateway
- * import" turns a mapping table of RFC 2156 into objects of the directory. */
+/* "x400ctl gateway map" shows how a gateway to Internet mail maps an address, according to the
+ * running MTA or to a site file. "x400ctl gateway import" reads a mapping table of RFC 2156, and
+ * adds its lines to the MTA's configuration as objects. */
 #include "prog/x400ctl/config/config.h"
 
 #include "base/limits.h"
@@ -32,7 +33,8 @@ static bool same_member(const json_t *a, const json_t *b, const char *name)
     return a == b || json_equal(a, b);
 }
 
-/* Roles with the same result are shown together. */
+/* An address can be mapped differently in each role (recipient, originator or heading).
+ * Neighbouring roles with the same result are shown together. */
 static void show_map(const json_t *json)
 {
     const bool to_x400 = x4_json_text_is(json, "direction", "to-x400");
@@ -98,7 +100,8 @@ static int map_by_file(struct ctl *ctl, const char *file)
     return status;
 }
 
-/* The DN of the gateway that --gateway names, or of the only one. NULL after a message. */
+/* Returns the DN of the gateway that --gateway names, or of the only one. Returns NULL after
+ * printing an error. */
 static const char *find_gateway(struct ctl *ctl, int *status)
 {
     const char *name = args_option(&ctl->args, "gateway"), *dn = NULL;
@@ -142,7 +145,8 @@ struct import {
     json_t *objects;
 };
 
-/* A mapping is named after what it maps, so that the next import replaces it. */
+/* A mapping is named after what it maps, so that the next import replaces it. A name that is too
+ * long or would be ambiguous is cut and gets a digest of the key. */
 static void put_name(const char *start, const char *key, struct buf *dn)
 {
     const size_t at = dn->len;

@@ -116,7 +116,8 @@ int cmd_revisions(struct ctl *ctl)
     return request_show(&r, show_revisions);
 }
 
-/* Begins a request below /v1/revisions, which has failed unless all words are numbers. */
+/* Begins a request below /v1/revisions. It is marked as failed unless all arguments of the command
+ * are numbers. */
 static struct request revision_request(struct ctl *ctl, const char *method, const char *step,
                                        const char *behind)
 {

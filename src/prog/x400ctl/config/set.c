@@ -10,7 +10,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-/* The attribute that some class has by this name, or NULL. */
+/* Returns the first attribute with this name in any class of objects, or NULL. */
 static const struct conf_attribute *find_attribute(const char *name)
 {
     const struct conf_attribute *a = NULL;
@@ -29,8 +29,8 @@ static bool is_structured(const struct conf_attribute *a)
                  a->type == CONF_ASSIGNMENTS || a->type == CONF_TEXTS);
 }
 
-/* The value of "name=value" as JSON: [a, b] and {a: b} for lists and mappings, else text; NULL
- * after a message. */
+/* Returns the value of "name=value" as JSON. For a list or mapping, [a, b] and {a: b} are parsed.
+ * An empty value becomes null, and anything else a string. Returns NULL after printing an error. */
 static json_t *parse_value(const struct conf_attribute *a, const char *assignment)
 {
     const char *value = strchr(assignment, '=') + 1;
@@ -54,7 +54,7 @@ static json_t *parse_value(const struct conf_attribute *a, const char *assignmen
     return result;
 }
 
-/* All assignments as one object, NULL after a message. */
+/* Returns all assignments as one JSON object, or NULL after printing an error. */
 static json_t *parse_assignments(const struct args *args)
 {
     json_t *changes = json_object();
@@ -72,7 +72,8 @@ static json_t *parse_assignments(const struct args *args)
             snprintf(name, sizeof(name), "%.*s", (int)(equals - word), word);
             a = find_attribute(name);
             value = parse_value(a, word);
-            /* Everybody on the machine can read the arguments of a process. */
+            /* Overwrite a password, because everybody on the machine can read the arguments of a
+             * process. */
             if (a && a->flags & CONF_SECRET)
                 memset(equals + 1, '*', strlen(equals + 1));
         }
@@ -146,7 +147,8 @@ static int list_attributes(struct ctl *ctl)
     return request_end(&r);
 }
 
-/* Attributes that refer to other objects may be given short names too. Replaces those by DNs. */
+/* An attribute that refers to another object may be given that object's short name. This replaces
+ * such names by DNs. */
 static int resolve_references(struct ctl *ctl, json_t *changes)
 {
     int status = EXIT_DONE;

@@ -16,8 +16,9 @@ command_fn cmd_send, cmd_probe;
 /* Begins a request about a mailbox, or about one of its entries: a number, "first" or "last". */
 struct request mailbox_request(struct ctl *ctl, const char *method, const char *mailbox,
                                const char *entry);
-/* Begins a request about the thing with the number that is the command's first word. collection is
- * "archive" or "remains", which names both the path and the command that lists the numbers. */
+/* Begins a request to /v1/COLLECTION/NUMBER, where the number is the command's first argument and
+ * behind is the rest of the path. collection is "archive" or "remains" (what removed mailboxes have
+ * left), and is also the name of the command that lists the numbers. */
 struct request numbered_request(struct ctl *ctl, const char *method, const char *collection,
                                 const char *behind);
 /* Lets write() fill the file of --output, or standard output. write() must end the request. */
@@ -26,18 +27,20 @@ int with_output(struct request *r, int (*write)(struct request *r, FILE *to));
  * If the earlier request has failed, so has this one. */
 struct request same_entry_request(const struct request *entry, const char *method,
                                   const char *behind);
-/* A list of EntrySummary, as a table. */
+/* Prints an array of EntrySummary (api/spec/types/mail.d.ts) as a table. */
 void show_mailbox_entries(const json_t *json);
 
 /* ---- messages (compose.c) -------------------------------------------------------------------- */
 
-/* The message that send's options ask for; NULL after a message, *status is the exit status. */
+/* A draft is the message that the options of "send" describe. draft_new() returns NULL after
+ * printing an error, and *status is then the exit status. */
 struct draft;
 struct draft *draft_new(struct ctl *ctl, int *status);
 void draft_free(struct draft *draft);
-/* The identifier by which notifications will name it; NULL: it requests none. */
+/* Returns the identifier by which notifications will name the message, or NULL if it requests
+ * none. */
 const char *draft_notified_as(const struct draft *draft);
-/* Its content as the recipients of --to and --cc get it; or as the one blind copy recipient does,
- * who is named in it beside them. Its types go into the envelope. EXIT_DONE, or the exit status
- * after a message. */
+/* Writes the content into out, and its types into the envelope. If blind is NULL, this is the copy
+ * for the recipients of --to and --cc. Otherwise it is the copy for that one blind recipient, who
+ * is named in it beside them. Returns EXIT_DONE, or the exit status after printing an error. */
 int draft_write(struct draft *draft, const char *blind, json_t *envelope, struct buf *out);

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* "x400ctl mailbox read": prints a message or report for its reader, or with all of its
- * envelope, and marks it as read. */
+/* "x400ctl mailbox read": prints a message or report from a mailbox, either as a mail program would
+ * or with its whole envelope, and marks it as read. */
 #include "prog/x400ctl/mail/mail.h"
 
 #include "base/error.h"
@@ -13,7 +13,7 @@
 #include <time.h>
 
 enum { SHOWN_MAX = 64 * 1024 * 1024, ARENA_MAX = 256 * 1024 * 1024, LABEL_WIDTH = 14 };
-enum { SLOW_MS = 60 * 1000 }; /* after this long, the time of delivery is shown too */
+enum { SLOW_MS = 60 * 1000 }; /* if delivery took longer, its time is shown too */
 
 static bool is_report(const json_t *entry)
 {
@@ -21,7 +21,8 @@ static bool is_report(const json_t *entry)
 }
 
 /* Writes the content as text. Of a content that a report has returned only the heading is shown,
- * which is enough to recognise the message. For programs "From:" is always the originator. */
+ * which is enough to recognise the message. With for_program (--json), "From:" is always the
+ * heading's originator, even if the message was Internet mail. */
 static void describe(const json_t *entry, struct slice content, bool for_program, struct buf *out)
 {
     const unsigned what = (is_report(entry) ? IPM_SHOW_HEADINGS : IPM_SHOW_ALL) |
@@ -49,7 +50,7 @@ static bool has_content(const json_t *entry)
            x4_json_int(entry, "content-length") <= SHOWN_MAX;
 }
 
-/* What a report says of one recipient: "Not delivered to X: why". */
+/* Prints what a report says of one recipient: "Not delivered to X: why". */
 static void show_result(const json_t *result)
 {
     static const char *const why[] = {"reason-text", "diagnostic-text", "supplementary"};

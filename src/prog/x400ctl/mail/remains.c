@@ -44,8 +44,9 @@ int cmd_remains_give(struct ctl *ctl)
     return request_show(&r, show_given);
 }
 
-/* The MTA deletes a portion at a time. The remains are named by one of their entries, which may be
- * in that portion, so each answer says by which number to name the rest. */
+/* The MTA deletes only some of the entries for each request. A request names the remains by the
+ * number of one entry, which it may itself delete, so each answer gives the number for the next
+ * request. */
 int cmd_remains_delete(struct ctl *ctl)
 {
     struct request r = numbered_request(ctl, "DELETE", "remains", "");

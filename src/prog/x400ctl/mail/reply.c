@@ -44,7 +44,7 @@ static void add_option(struct reply *r, const char *name, const char *value)
     r->args->option[r->args->option_count++].value = value;
 }
 
-/* The O/R address of a name as text; NULL: it has none. */
+/* Returns the O/R address of a name as text, or NULL if it has none. */
 static const char *address_of(struct reply *r, const struct or_name *name)
 {
     const char *kept = NULL;
@@ -98,8 +98,8 @@ static void add_addressees(struct reply *r, struct ber_list field)
 }
 
 /* A reply goes to those whom the message names for replies (X.420 7.2.13), else to those on whose
- * behalf it was sent, else to its originator. The authorizing users are the From of Internet mail
- * that has a Sender, such as the robot of a list (RFC 2156 5.1.3). */
+ * behalf it was sent, else to its originator. The second case matters for Internet mail that has a
+ * Sender, such as the robot of a list: its From becomes the authorizing users (RFC 2156 5.1.3). */
 static void add_people(struct reply *r, const json_t *entry, const struct ipm_heading *h)
 {
     const char *own = x4_json_text(json_object_get(entry, "this-recipient"), "address");

@@ -50,7 +50,8 @@ static bool show_event(void *ctx, int64_t seq, const json_t *event)
     return !ferror(stdout);
 }
 
-/* With --json a whole list is one array, but events that are followed are one object a line. */
+/* With --json a whole list is one array, but with --follow too each event is one object on its own
+ * line. */
 static void show_events(struct watching *w, const json_t *events, int status)
 {
     json_t *event;

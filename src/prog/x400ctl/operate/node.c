@@ -80,7 +80,8 @@ static void show_state(const json_t *node)
     printf("\n");
 }
 
-/* Begins a request about the node that the command names, or else about the one that answers. */
+/* Begins a request about the node that the command names, or else about the one to which we are
+ * connected. */
 static struct request node_request(struct ctl *ctl, const char *method, const char *behind)
 {
     struct request r = request_begin(ctl, method, "/v1/node%s", behind);

@@ -1,6 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Carries out a command about queued items as a job of the MTA. It first asks which items are
- * selected, then starts the job for exactly those, and waits for its end. */
+/* Carries out a command about many queued items, such as "queue hold" or "queue delete", as a job
+ * that runs in the MTA's background. It first asks which items are selected, which is all that
+ * --dry-run does. Then it starts the job for exactly those, waits for its end, and prints the
+ * counts. */
 #include "prog/x400ctl/operate/operate.h"
 
 #include "api/spec/refusals.h"

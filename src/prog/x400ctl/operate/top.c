@@ -11,7 +11,8 @@
 
 enum { CELL = 32, HEAD_LINES = 4, OTHER_COLUMNS = 60, NAME_MIN = 9 };
 
-/* Asks for all that one picture shows. *view becomes {status, attention, connectors}. */
+/* Fetches all that one redraw of the screen needs. *view becomes {status, attention,
+ * connectors}. */
 static int fetch(struct ctl *ctl, json_t **view)
 {
     static const char *const parts[] = {"status", "attention", "connectors"};
@@ -30,7 +31,7 @@ static int fetch(struct ctl *ctl, json_t **view)
 
 struct top {
     json_t *view, *before; /* the last two results of fetch(); before is NULL at first */
-    bool lost;             /* x400d does not answer, and view is the last one */
+    bool lost;             /* x400d does not answer, so view is out of date */
 };
 
 static long long status_int(const json_t *view, const char *name)
@@ -94,7 +95,8 @@ static void draw_head(const struct top *t)
     screen_line(SCREEN_PLAIN, "%s", "");
 }
 
-/* How many of count rows are shown in so many lines; the last line may have to count the others. */
+/* Returns how many of count rows can be shown in so many lines. If not all fit, one line is kept
+ * for "and N more". */
 static size_t rows_in(int lines, size_t count)
 {
     if (lines <= 0)
@@ -102,7 +104,8 @@ static size_t rows_in(int lines, size_t count)
     return count <= (size_t)lines ? count : (size_t)lines - 1;
 }
 
-/* Returns the lines used. */
+/* Draws the list of what needs attention in at most so many lines, and returns how many it has
+ * used. */
 static int draw_attention(const struct top *t, int lines)
 {
     const json_t *list = json_object_get(t->view, "attention");

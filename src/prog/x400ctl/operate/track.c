@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* "x400ctl track": shows what has happened to one message, or searches the tracking records for
- * messages by sender, recipient and time. */
+ * messages by sender, recipient and time, or by a filter. */
 #include "prog/x400ctl/operate/operate.h"
 
 #include "base/error.h"
@@ -126,7 +126,7 @@ static int64_t midnight(int days_ago)
 }
 
 /* Reads a time in the past: "today", "yesterday", "-2h", or what value_time() accepts. Returns
- * false after a message. */
+ * false after printing an error. */
 static bool past_time(const char *option, const char *text, int64_t *ms)
 {
     const int64_t now = clock_wall_ms();
@@ -234,7 +234,8 @@ static int track_people(struct ctl *ctl)
     return request_end(&r);
 }
 
-/* Writes --filter, with the other options as further terms. Returns false after a message. */
+/* Writes the filter for the search: the text of --filter, and a further term for each of --from,
+ * --to, --since and --until. Returns false after printing an error. */
 static bool put_terms(const struct args *args, struct buf *filter)
 {
     static const char *const people[] = {"from", "to"}, *const times[] = {"since", "until"};

@@ -53,7 +53,7 @@ static void on_signal(int number)
     struct sigaction ours;
 
     if (number == SIGWINCH)
-        return; /* it has interrupted screen_key() */
+        return; /* interrupting screen_key() is enough to cause a redraw */
     leave();
     sigaction(number, &(struct sigaction){.sa_handler = SIG_DFL}, &ours);
     raise(number);

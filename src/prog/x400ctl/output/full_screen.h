@@ -5,21 +5,23 @@
 
 #include <stdbool.h>
 
-/* False: standard input or output is no terminal that can do it. Lines are then simply printed. */
+/* Takes over the terminal. Returns false if standard input or output is not a capable terminal;
+ * screen_line() then simply prints its lines. */
 bool screen_open(void);
 void screen_close(void);
 
-/* Begins a picture; returns how many lines fit. */
+/* Begins to redraw the screen, and returns how many lines fit. */
 int screen_begin(void);
 int screen_columns(void);
 enum screen_style { SCREEN_PLAIN, SCREEN_BOLD, SCREEN_TITLES };
-/* The next line, cut at the edge. Control characters are shown as '?'. */
+/* Draws the next line, cut off at the right edge. Control characters are shown as '?'. */
 void screen_line(enum screen_style style, const char *format, ...)
     __attribute__((format(printf, 2, 3)));
 void screen_end(void);
-/* Waits for a key, or until the picture must be drawn again. 0: no key; EOF: the terminal is gone.
- */
+/* Waits for a key, until the timeout or until the window is resized. Returns the key, 0 if none was
+ * pressed, or EOF if the terminal is gone. */
 int screen_key(int timeout_ms);
 
-/* Octets of the text that fit into *room columns; that is lowered by what they take. */
+/* Returns how many octets of the text fit into *columns_left columns, and lowers *columns_left by
+ * the columns that they take. */
 int screen_fit(const char *text, int *columns_left);

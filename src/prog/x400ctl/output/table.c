@@ -171,7 +171,8 @@ void table_add_leaf(struct table *table, const json_t *object, const char *name)
     table_add(table, dn ? conf_dn_leaf(dn) : NULL);
 }
 
-/* Columns on the screen: code points, which is right for all but wide scripts. */
+/* Returns the width on the screen of the first len octets. It counts code points, which is right
+ * for all but wide scripts. */
 static int width_of_head(const char *text, size_t len)
 {
     int width = 0;
@@ -186,8 +187,8 @@ static int width_of(const char *text)
     return width_of_head(text, SIZE_MAX);
 }
 
-/* Prints as much of a text as fits, with "..." for the rest. Returns what is left for the next
- * line, which is nothing. */
+/* Prints as much of a text as fits, with "..." for the rest. It returns "", because unlike
+ * print_head() it leaves nothing for the next line. */
 static const char *print_cut(const char *text, int width)
 {
     const int shown = width_of(text) > width ? width - CUT_WIDTH : width;
@@ -211,7 +212,8 @@ static int line_width(void)
     return isatty(STDOUT_FILENO) && ioctl(STDOUT_FILENO, TIOCGWINSZ, &size) == 0 ? size.ws_col : 0;
 }
 
-/* Octets of a text that go into a line: up to a blank, if there is one in it. */
+/* Returns how many octets of a text go into a line of this width. The line is broken at its last
+ * blank, if it has one. */
 static size_t head_of(const char *text, int width)
 {
     size_t end = 0, blank = 0;
@@ -333,8 +335,8 @@ static bool is_empty(const struct line *line, char *const *row)
     return true;
 }
 
-/* Can each row be fitted into one line without narrowing a column that could move to a second one?
- */
+/* Narrows the line to fit. Returns false if that has narrowed a column which should rather move to
+ * a second line. */
 static bool takes_one_line(const struct table *table, struct line *line, int available)
 {
     const struct line whole = *line;

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Lists that come in pages. A page may be short or even empty, because it ends where the MTA has
- * searched long enough; only its member "next" says whether the list goes on. */
+/* Fetches lists that the daemon returns in pages. A page may be short or even empty, because the
+ * MTA limits how long it searches for one request. Only the page's member "next" says whether the
+ * list goes on. */
 #pragma once
 
 #include "prog/x400ctl/request/request.h"
@@ -18,8 +19,8 @@ struct search {
     size_t limit;
     int64_t cursor;                      /* of the first page; 0: from the beginning */
     const char *rows_name, *cursor_name; /* NULL: "items" and "cursor" */
-    int64_t after; /* for events: only newer ones; is raised to the newest seen */
-    bool is_off;   /* for the archive: is set if the answer says that it is off */
+    int64_t after; /* for events: only those after this seq; raised to the newest seen */
+    bool is_off;   /* set if the answer says that the archive is turned off */
 };
 
 /* Passes the rows to each() in the order of the route, until that fails or there are enough. */

@@ -37,7 +37,7 @@ struct request {
     bool is_sent;
     struct buf content;
     json_t *json;       /* NULL: it is not JSON */
-    bool is_incomplete; /* it lacks the part of a node of the cluster */
+    bool is_incomplete; /* a node of the cluster has not contributed to it */
 };
 
 /* ---- building -------------------------------------------------------------------------------- */
@@ -55,7 +55,8 @@ void request_add_option(struct request *r, const char *name);
 void request_append_dn(struct request *r, const char *kind, const char *name);
 /* Makes a value the body, and takes the reference. */
 void request_set_json(struct request *r, json_t *body);
-/* The target so far. NULL: the request has failed, perhaps just now because it is too long. */
+/* Returns the path and query so far. Returns NULL if the request has failed, which includes that
+ * they have become too long. */
 const char *request_target(struct request *r);
 
 /* ---- sending --------------------------------------------------------------------------------- */
@@ -65,7 +66,7 @@ typedef void show_fn(const json_t *json);
 /* Sends the request and reads the answer. Returns false if either has failed or the daemon has
  * refused. A request may be changed and sent again; the new answer replaces the old one. */
 bool request_send(struct request *r);
-/* Sends it and passes the answer to print_result(). */
+/* Sends the request and passes the answer to print_result(). */
 bool request_print(struct request *r, show_fn *show);
 /* Frees the request with its answer, and returns the exit status. */
 int request_end(struct request *r);
@@ -78,7 +79,8 @@ int request_download(struct request *r, FILE *to);
 int request_follow(struct request *r, bool (*each)(void *ctx, int64_t seq, const json_t *event),
                    void *ctx);
 
-/* The whole of a command that only shows what a fixed path gives. */
+/* Gets a fixed path and shows the answer, which is all that some commands do. Returns the exit
+ * status. */
 int get_and_show(struct ctl *ctl, const char *path, show_fn *show);
 /* With --json prints the value. Otherwise calls show(), unless that is NULL because the command
  * prints its own text. */
@@ -86,12 +88,13 @@ void print_result(const struct ctl *ctl, const json_t *json, show_fn *show);
 
 /* ---- names ----------------------------------------------------------------------------------- */
 
-/* The DN that a name means, valid until the command ends. A DN stands for itself. Any other name
- * must fit exactly one object of the class kind (NULL: of any class); conf/directory/search.h says
- * how.
+/* Returns the DN that a name means, valid until the command ends. A DN stands for itself. Any other
+ * name must fit exactly one object of the class kind (NULL: of any class); conf/directory/search.h
+ * says how.
  *
  * Returns NULL without asking if name is NULL or *status is not EXIT_DONE. Otherwise NULL means
  * that the user has been told the candidates, and *status is set. */
 const char *resolve(struct ctl *ctl, const char *kind, const char *name, int *status);
-/* The same among objects that are at hand, {DN: ...}. NULL: none fits, or several do. */
+/* Like resolve(), but searches objects that the caller has already, {DN: ...}. Returns NULL if none
+ * fits, or several do. */
 const char *only_one_named(const json_t *objects, const char *name);
