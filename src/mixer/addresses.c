@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Calls the address mapping with the map and the memory of one conversion, and makes the replies to
- * MAIL and RCPT of its results. */
+/* Calls the address mapping (mixer/address) with the settings and stored tables of one conversion.
+ * It also checks the sender and the recipients of an incoming mail, and makes the SMTP replies to
+ * MAIL and RCPT. */
 #include "mixer/addresses.h"
 
 int mixer_address_to_x400(const struct mixer *m, const char *internet, enum address_role role,

@@ -10,5 +10,5 @@ int mixer_address_to_x400(const struct mixer *m, const char *internet, enum addr
                           struct address_result *out);
 int mixer_address_to_internet(const struct mixer *m, const struct or_address *x400,
                               enum address_role role, struct address_result *out);
-/* A refusal as SMTP says it. */
+/* Turns a refusal into an SMTP reply. */
 struct smtp_reply mixer_address_reply(const struct address_refusal *refusal);

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The table that relates MIME types to file extensions, first octets and X.400 object identifiers
- * (RFC 2157), and the function that makes a sender's file name safe. Both directions of the
- * conversion use them. */
+/* The table that relates MIME types to file extensions, magic numbers and X.400 object identifiers
+ * (RFC 2157), the function that makes a sender's file name safe, and the ASN.1 type of the heading
+ * extension for a multipart. Both directions of the conversion use them. */
 #include "mixer/body_types.h"
 
 #include "base/ascii.h"
@@ -74,7 +74,8 @@ static const struct mixer_media media[] = {
     {"video/mpeg", .extension = "mpg"},
     {"video/quicktime", .extension = "mov"},
     {"video/x-msvideo", .extension = "avi"},
-    /* What programs write for some of the above. A file without a name needs their extension. */
+    /* Other names that mail programs use for some of the types above. They are here so that a file
+     * without a name gets the right extension. */
     {"application/x-gzip", .extension = "gz"},
     {"application/x-pdf", .extension = "pdf"},
     {"application/x-zip-compressed", .extension = "zip"},
@@ -95,7 +96,7 @@ static bool is(const char *known, struct slice text)
     return known && slice_eq_nocase(slice_str(known), text);
 }
 
-/* With its dot; empty if there is none. */
+/* Returns the extension with its dot, or an empty slice if there is none. */
 static struct slice extension_of(struct slice name)
 {
     for (size_t len = 1; len <= name.len && len <= EXTENSION_MAX; len++) {
@@ -145,7 +146,7 @@ const struct mixer_media *mixer_media_by_magic(struct slice first_octets)
     return &mixer_media_unknown;
 }
 
-/* A slash alone does not show it: people call a file "Invoice 12/2024.pdf". */
+/* A slash alone does not make a name a path, because people call a file "Invoice 12/2024.pdf". */
 static bool is_path(struct slice name)
 {
     static const char *const beginnings[] = {"/", "\\", "~/", "./", "../"};
@@ -160,7 +161,8 @@ static bool is_path(struct slice name)
     return found;
 }
 
-/* Whole characters, at most max octets; returns their number. */
+/* Copies whole characters, up to max octets, and returns the number of octets. Control characters
+ * are dropped, and a slash becomes "_". */
 static size_t copy_visible(struct slice utf8, char *to, size_t max)
 {
     size_t len = 0;

@@ -6,7 +6,7 @@
 
 #include "ber/ber.h"
 
-/* Object identifiers: their contents. */
+/* These object identifiers are BER contents octets, without tag and length. */
 extern const struct slice mixer_oid_eit, /* marks a conversion in the trace */
     mixer_oid_mime_data, mixer_oid_multipart;
 /* mixer_oid_eit as X400-Received has it (RFC 2156 3.3.7) */
@@ -17,10 +17,11 @@ enum { MIXER_CONVERSIONS_MAX = 5 }; /* conversions in one direction (RFC 2156 5.
 #define MIXER_MIME_PART            "1.3.6.1.7.1.2.1.1"
 #define MIXER_MIME_PART_PARAMETERS "1.3.6.1.7.1.2.2.1"
 
-/* Application references of files */
+/* Application references, by which a file transfer body part says what type its file has. */
 #define MIXER_APPLICATION_UNKNOWN "2.16.840.1.113694.2.2.1.1"
 #define MIXER_APPLICATION_MIME    "1.3.6.1.7.1.2.1.5" /* Content-Type is in the field list */
-/* With an application reference behind it, the type of a file that is not in the table (3.3). */
+/* A file whose application reference is not in the table gets this MIME type, followed by that
+ * reference (RFC 2157 3.3). */
 #define MIXER_FTBP_TYPE "application/x-ftbp."
 
 struct mixer_media {
@@ -31,22 +32,23 @@ struct mixer_media {
     const char *body_part;   /* type of an extended body part, in dots */
 };
 
-/* Case does not matter. Never NULL: what is not known is mixer_media_unknown, which is
- * application/octet-stream, "bin" and MIXER_APPLICATION_UNKNOWN. */
+/* These lookups ignore case and never return NULL. If nothing matches they return
+ * mixer_media_unknown, which is application/octet-stream, "bin" and MIXER_APPLICATION_UNKNOWN. */
 extern const struct mixer_media mixer_media_unknown;
 const struct mixer_media *mixer_media_by_type(struct slice type);
 const struct mixer_media *mixer_media_by_name(struct slice file_name);
-const struct mixer_media *mixer_media_by_oid(struct slice dotted); /* either of the two */
+const struct mixer_media *mixer_media_by_oid(struct slice dotted); /* application or body_part */
 enum { MIXER_MAGIC_MAX = 8 };
 const struct mixer_media *mixer_media_by_magic(struct slice first_octets);
 
-/* A name that is no path: the last component of one, "_" for any other slash, no control
- * characters, at most 255 octets with its extension. If nothing is left, "part-NUMBER.EXTENSION".
- * NULL: out of memory. */
+/* Makes a file name safe. Of a path only the last component stays, any other slash becomes "_",
+ * control characters are dropped, and the name is cut to 255 octets without losing its extension.
+ * If nothing is left, the name is "part-NUMBER.EXTENSION". Returns NULL if out of memory. */
 const char *mixer_file_name(struct slice utf8, size_t number, const char *extension,
                             struct arena *arena);
 
-/* The names that a part gets towards X.400 if it has none, for mime_name_in(). */
+/* The names that the gateway gives to unnamed parts on their way to X.400, as a pattern for
+ * mime_name_in(). */
 #define MIXER_MADE_UP_NAMES                                                                        \
     "part-*|text.txt|original.txt|message.html|meeting.ics|smime.p7*|winmail.dat"
 
@@ -57,5 +59,6 @@ struct mixer_multipart {
     bool is_a_message;
 };
 extern const struct ber_type mixer_type_multipart;
-/* It has no place for parameters. Those but the boundary are in this field of the field list. */
+/* MultipartType has no place for the parameters of a multipart. So all but the boundary travel in
+ * this field of the heading's rfc-822-field-list. */
 #define MIXER_MULTIPART_PARAMETERS "Content-Parameters"

@@ -25,7 +25,7 @@ static uint8_t peek(const struct cursor *c)
     return cursor_left(c) ? c->in.p[c->pos] : 0;
 }
 
-/* Blanks and comments. */
+/* Skips blanks and comments. */
 static void skip_space(struct cursor *c)
 {
     size_t depth = 0;
@@ -88,7 +88,8 @@ bool mixer_generalized_read(struct slice text, struct mixer_time *out)
 {
     struct cursor c = cursor_make(text);
     const int year = take_number(&c, 4);
-    /* Seen from about that year, its last two digits mean it. */
+    /* The rest is read as a UTCTime, whose century depends on the present. Passing a time near that
+     * year as the present gives the right century. */
     const int64_t then_ms = (int64_t)(year - 1970) * 365 * DAY_MS;
 
     return year >= FIRST_YEAR && year <= LAST_YEAR &&
@@ -96,7 +97,7 @@ bool mixer_generalized_read(struct slice text, struct mixer_time *out)
            mixer_utctime_read(slice_from(text, 2), then_ms, out);
 }
 
-/* 0: it is none. */
+/* Returns the month from 1 to 12, or 0 if the next word is no month. */
 static int take_month(struct cursor *c)
 {
     struct slice word;
@@ -111,8 +112,8 @@ static int take_month(struct cursor *c)
     return 0;
 }
 
-/* As the number hhmm. Unknown names count as UTC (RFC 5322 4.3). Behind those of RFC 5322, the
- * table has names that are common and mean one zone only. */
+/* Returns the zone as the number hhmm. Unknown names count as UTC (RFC 5322 4.3). The table has the
+ * standard names first, and then others that are common and unambiguous. */
 static int take_zone(struct cursor *c, bool *is_certain)
 {
     enum { STANDARD = 12 };

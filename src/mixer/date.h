@@ -10,16 +10,17 @@ struct mixer_time {
     int zone;   /* minutes east */
 };
 
-/* So that mixer_date(t).text can be an argument. */
+/* The text is returned in a struct, so that mixer_date(t).text can be passed as an argument. */
 struct mixer_time_text {
     char text[40];
 };
 
-/* Readers give false for what is absent or malformed; *out is as it was then. Outside of the years
- * 1980 to 2079 a date is taken for that of a clock that was never set. */
+/* The functions that read return false for a text that is absent or malformed, and leave *out as it
+ * was. These two also refuse a year outside 1980 to 2079, as coming from a clock that was never
+ * set. */
 bool mixer_date_read(struct slice text, struct mixer_time *out); /* RFC 5322, obsolete forms too */
 bool mixer_generalized_read(struct slice text, struct mixer_time *out);
-/* Of any year. now_ms decides its century, as in the MTA (R11.5). */
+/* Reads a UTCTime of any year. now_ms decides its century, as it does in the MTA (R11.5). */
 bool mixer_utctime_read(struct slice text, int64_t now_ms, struct mixer_time *out);
 /* Can the date be read, with a zone that RFC 5322 defines and nothing behind it? */
 bool mixer_date_is_certain(struct slice text);
@@ -30,7 +31,7 @@ struct mixer_time_text mixer_generalized(struct mixer_time t); /* 20261218093000
 
 /* When a mail arrived: its topmost Received, else its Date, else now. */
 struct mixer_time mixer_mail_arrival(const struct mixer *m, const struct mime_entity *message);
-/* When it was sent: its Date, if that is within a week of the arrival; else the arrival. */
+/* When a mail was sent: its Date, if that is within a week of the arrival; else the arrival. */
 struct mixer_time mixer_mail_time(const struct mixer *m, const struct mime_entity *message);
 /* When an X.400 object was submitted: the first readable time of its trace, else now. */
 struct mixer_time mixer_trace_time(const struct mixer *m, const struct ber_list *trace);

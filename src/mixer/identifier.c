@@ -47,8 +47,9 @@ static int encode(const struct mixer *m, const struct ipm_identifier *id, struct
     return mixer_keep(m, &octets, out);
 }
 
-/* The first spelling stays, so that no later message can change what an identifier means. It is
- * written again because a thread that goes on must not be forgotten. */
+/* Stores a value unless the row has one, so that no later message can change what an identifier
+ * means. An existing value is written again, which keeps it from expiring while its thread goes
+ * on. */
 static int remember_first(const struct mixer *m, enum mixer_row kind, struct slice name,
                           struct slice value)
 {
@@ -60,7 +61,8 @@ static int remember_first(const struct mixer *m, enum mixer_row kind, struct sli
 
 /* ---- to X.400 -------------------------------------------------------------------------------- */
 
-/* RFC 2156 4.7.3.3. Errors but X4_ENOMEM: it is not of that form. */
+/* Parses a Message-ID of the form local*USER@MHS (RFC 2156 4.7.3.3). Any error but X4_ENOMEM means
+ * that it has another form. */
 static int read_x400_born(const struct mixer *m, struct slice id, struct ipm_identifier *out)
 {
     struct slice user;
@@ -78,8 +80,9 @@ static int read_x400_born(const struct mixer *m, struct slice id, struct ipm_ide
     return !error && or_address_bounds(&out->user->address, NULL) ? X4_EBOUNDS : error;
 }
 
-/* Another gateway may spell it in another way, and has to get that back. *tlv stays absent if the
- * identifier is not of X.400. */
+/* Converts a Message-ID that stands for an X.400 identifier; for any other, *tlv stays absent. If
+ * another gateway has spelt it differently than we would, that spelling is stored, because replies
+ * must bring it back to that gateway. */
 static int x400_born_to_x400(const struct mixer *m, struct slice id, struct slice *tlv)
 {
     struct ipm_identifier read;
@@ -145,7 +148,8 @@ static int remember_tlv(const struct mixer *m, const struct ipm_identifier *id, 
                                             : remember_first(m, MIXER_ROW_IPM_ID, text, tlv);
 }
 
-/* *out stays absent if the identifier is not of the Internet. */
+/* Restores the Message-ID of a message that began on the Internet. For any other identifier, *out
+ * stays absent. */
 static int internet_born_to_internet(const struct mixer *m, const struct ipm_identifier *id,
                                      struct slice *out)
 {

@@ -1,8 +1,11 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Message identifiers on both sides (RFC 2156 4.6.3, 4.7.3). What crosses and comes back has the
- * same octets, whatever its length: threads and receipts depend on it.
+/* Maps Message-IDs to IPM identifiers and back (RFC 2156 4.6.3, 4.7.3), remembers the References of
+ * threads, and derives the identifiers that the gateway makes itself. An identifier that crosses
+ * the gateway and comes back has the same octets again, whatever its length, because threads and
+ * receipts depend on that.
  *
- * Results are in the arena. Errors: X4_ENOMEM, those of the memory. */
+ * Results are in the arena. Errors: X4_ENOMEM, and those of the stored tables
+ * (address/memory.h). */
 #pragma once
 
 #include "ipm/ipm.h"
@@ -12,21 +15,25 @@
 /* id: with or without < >. */
 int mixer_id_to_x400(const struct mixer *m, struct slice id, struct ipm_id *out);
 
-/* *out: with < >; printing ASCII that fits into a line. */
+/* *out becomes a Message-ID with < >, in printable ASCII and short enough for one header line. */
 int mixer_id_to_internet(const struct mixer *m, const struct ipm_identifier *id, const char **out);
 
-/* An X.400 reply mostly names its parent alone, but mail programs thread by all of References
- * (RFC 5322 3.6.4). id: with or without < >. *references: empty if none are known. */
+/* These store and find the References of a mail. An X.400 reply mostly names only its parent, but
+ * mail programs need all of References to build a thread (RFC 5322 3.6.4). id may be with or
+ * without < >. *references is empty if none are known. */
 int mixer_note_thread(const struct mixer *m, struct slice id, struct slice references);
 int mixer_find_thread(const struct mixer *m, struct slice id, struct slice *references);
 
-/* A Message-ID, with < >, for what has none: the same for the same seed and number. */
+/* Makes a Message-ID, with < >, for a message that has none. The same seed and number always give
+ * the same one. */
 int mixer_made_message_id(const struct mixer *m, struct slice seed, unsigned number,
                           const char **out);
-/* Likewise an MTS identifier of our domain. seed: the mail's digest; number: 0, or that of a blind
- * copy. This is a stored format: by it a later release finds what an earlier one has sent. */
+/* mixer_made_mts_id() derives an MTS identifier of our domain from the mail's digest (seed) and the
+ * number of a blind copy, or 0. The derivation must never change, because a later release uses it
+ * to find what an earlier one has sent. */
 enum { MIXER_BLIND_COPIES = 10 };
 int mixer_made_mts_id(const struct mixer *m, struct slice seed, unsigned number,
                       struct mts_identifier *out);
-/* The ENVID, not yet as xtext, by which a DSN finds the X.400 message. */
+/* Makes the ENVID by which a later DSN is matched with the X.400 message. It is not yet encoded as
+ * xtext. */
 int mixer_envelope_id(const struct mixer *m, const struct mts_identifier *id, const char **out);

@@ -1,6 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The entry points of the conversion in both directions. They tell ordinary messages from reports,
- * receipts and probes, and pass each to its converter in to_x400/, to_internet/ or notice/. */
+/* The entry points of the conversion in both directions. They tell ordinary messages from notices
+ * (reports and receipts) and probes, and pass each to its converter in to_x400/, to_internet/ or
+ * notice/. They also store what leaves for the Internet so that later notices can be matched with
+ * it, and, if allow-from is set, refuse mail without a sender unless it answers such a message. */
 #include "mixer/mixer.h"
 
 #include "base/limits.h"
@@ -35,14 +37,15 @@ static const struct mime_entity *original_header(const struct mime_entity *messa
     return part && part->group_count > 0 ? part->groups : &none;
 }
 
-/* part: that of a notice, or NULL. */
+/* part is the machine-readable part of a DSN or MDN, or NULL if the mail has none. */
 static struct mixer_notice notice_of(const struct mixer_mail *mail, const struct mime_entity *part)
 {
     return (struct mixer_notice){mail, part ? part->groups : NULL, part ? part->group_count : 0,
                                  original_header(mail->message)};
 }
 
-/* Leaves the verdict alone if the mail has to go as a message. */
+/* Converts a DSN or MDN into a report or notification. The verdict is left unset if the mail has to
+ * go as an ordinary message instead. */
 static int try_as_notice(const struct mixer *m, struct mixer_notice notice,
                          const struct mime_entity *part, const struct mixer_apdu_sink *sink,
                          struct smtp_reply *verdict)
@@ -66,7 +69,8 @@ static int try_as_notice(const struct mixer *m, struct mixer_notice notice,
     return *e->reverse_path ? X4_OK : mixer_dsn_to_x400(m, &notice, sink, verdict);
 }
 
-/* A notice is never answered, also when it goes as a message. */
+/* Sends a DSN or MDN as an ordinary message. It asks for no reports, because a notice must never be
+ * answered. */
 static int without_reports(const struct mixer *m, struct mixer_mail mail,
                            const struct mixer_apdu_sink *sink, struct smtp_reply *verdicts)
 {
@@ -83,7 +87,7 @@ static int without_reports(const struct mixer *m, struct mixer_mail mail,
     return mixer_message_to_x400(m, &mail, sink, verdicts);
 }
 
-/* Does the mail name a message that its one recipient has sent? part: that of a notice, or NULL. */
+/* Does the mail refer to a message that its only recipient has sent? part is as for notice_of(). */
 static int check_answer(const struct mixer *m, const struct mixer_mail *mail,
                         const struct mime_entity *part, bool *is_answer)
 {
@@ -100,14 +104,14 @@ static int check_answer(const struct mixer *m, const struct mixer_mail *mail,
                                                       : mixer_dsn_is_known(m, &notice, is_answer);
 }
 
-/* part: that of a notice, or NULL. */
+/* Converts the mail, as a notice if possible. part is as for notice_of(). */
 static int pass_mail(const struct mixer *m, const struct mixer_mail *mail,
                      const struct mime_entity *part, const struct mixer_apdu_sink *sink,
                      struct smtp_reply *verdicts)
 {
     struct smtp_reply verdict = {.code = 0};
-    /* allow-from could not judge the null sender at MAIL, and anybody can claim to be it. So such
-     * mail must answer a message from X.400. */
+    /* At MAIL, allow-from could not judge the null sender, and anybody can claim to be that. So
+     * such mail is taken only if it answers a message from X.400. */
     bool allowed = *mail->envelope->reverse_path || address_allows_all(m->settings->map);
     int error = allowed ? X4_OK : check_answer(m, mail, part, &allowed);
 
@@ -125,8 +129,8 @@ static int pass_mail(const struct mixer *m, const struct mixer_mail *mail,
     return X4_OK;
 }
 
-/* A notice, or a bounce in another form, may return a message. So it is for the sender of that
- * message, and not for whoever has been given the address since. */
+/* A notice, or a bounce in another form, may contain the original message. So it must go to the
+ * user who sent that message, and not to whoever has been given the address since. */
 int mixer_to_x400(const struct mixer *m, const struct mixer_mail *mail,
                   const struct mixer_apdu_sink *sink, struct smtp_reply *verdicts)
 {

@@ -1,12 +1,16 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Between Internet mail and X.400 (RFC 2156, RFC 2157): all that a gateway program calls.
+/* The interface of the conversion between Internet mail and X.400 (MIXER: RFC 2156, RFC 2157). A
+ * gateway program needs nothing else.
  *
- * A conversion is a function of its input and of the memory's answers, so that what is repeated
- * after a crash has the same octets and is recognized.
+ * A conversion depends only on its input and on what the gateway has stored (the "memory",
+ * address/memory.h). So a conversion that is repeated after a crash gives the same octets, and is
+ * recognized as a duplicate.
  *
- * What is wrong with a message is no error: the verdicts or outcomes say it. An error (of the
- * memory, a source, a sink; X4_ENOMEM) means: discard what the sink has got, and try again later.
- * Verdicts and outcomes hold no pointers, so that they can be sent to another process. */
+ * A fault in a message is not returned as an error, but told for each recipient: in an SMTP reply
+ * (a "verdict") on the way to X.400, and in an "outcome" on the way to the Internet. After an error
+ * (X4_ENOMEM, or one of the memory, a source or a sink), discard what the sink has got and try
+ * again later. Verdicts and outcomes hold no pointers, so that they can be sent to another
+ * process. */
 #pragma once
 
 #include "ipm/source/pieces.h"
@@ -33,8 +37,9 @@ struct mixer_mail {
     const struct smtp_envelope *envelope; /* with the accepted recipients only */
     const struct mime_entity *message;
     uint8_t digest[MIXER_DIGEST]; /* SHA-256 over the reverse path, the recipients and the data */
-    /* Set by the mixer if the mail answers a message that has left here: where its one recipient's
-     * address led at that time. NULL: addresses are mapped as they are now. */
+    /* If the mail answers a message that has left through this gateway, the mixer sets this to the
+     * O/R name that the address of its only recipient stood for at that time. If it is NULL,
+     * addresses are mapped as they are now. */
     const struct or_name *addressee;
 };
 
@@ -52,21 +57,23 @@ struct mixer_apdu_sink {
     void *ctx;
 };
 
-/* The reply to MAIL. */
+/* Makes the reply to MAIL. */
 int mixer_check_sender(const struct mixer *m, const char *reverse_path, struct smtp_reply *verdict);
 
-/* The reply to RCPT, as far as the mapping decides it. If it is positive, *name is where the mail
- * would go, in the arena; or_address_absent(): it would be discarded. */
+/* Makes the reply to RCPT, as far as the address mapping decides it. If the reply is positive,
+ * *name is where the mail would go, in the arena. If its address is absent, the mail would be
+ * discarded. */
 int mixer_check_recipient(const struct mixer *m, const char *reverse_path, const char *recipient,
                           struct or_name *name, struct smtp_reply *verdict);
 
-/* Has a message lately left with this reverse path? Then RCPT must take it from the null sender
- * even if it leads nowhere by now, because only the data tell whether a mail is a notice about that
- * message. */
+/* Has a message recently left with this recipient as its reverse path? Then RCPT must accept the
+ * address from the null sender even if it no longer leads anywhere, because only the data tell
+ * whether the mail is a notice about that message. */
 int mixer_awaits_notices(const struct mixer *m, const char *recipient, bool *awaits);
 
-/* verdicts: one for each recipient of the envelope. 250 holds once the APDUs that cover it are
- * taken; if none does, the mail ends here on purpose, and the text says why. */
+/* Converts a mail, and gives a verdict for each recipient of the envelope. A 250 may be sent once
+ * the MTA has taken the APDUs that cover the recipient. If no APDU covers one who has a 250, the
+ * mail is discarded on purpose, and the text says why. */
 int mixer_to_x400(const struct mixer *m, const struct mixer_mail *mail,
                   const struct mixer_apdu_sink *sink, struct smtp_reply *verdicts);
 
@@ -98,8 +105,9 @@ struct mixer_transaction {
     const char *message_id; /* with < > */
 };
 
-/* One transaction after the other: begin, write..., end. The data are 7-bit lines that end in CRLF;
- * dots are not doubled. complete false: forget this transaction, the outcomes say why. */
+/* Receives the SMTP transactions one after the other, each as begin, any number of writes, and end.
+ * The data are 7-bit lines that end in CRLF, and dots are not doubled. If complete is false, the
+ * transaction is to be forgotten, and the outcomes say why. */
 struct mixer_mail_sink {
     int (*begin)(void *ctx, const struct mixer_transaction *transaction);
     int (*write)(void *ctx, struct slice data);
@@ -107,15 +115,16 @@ struct mixer_mail_sink {
     void *ctx;
 };
 
-/* One for each recipient of a message or probe; a report has one, for its destination. */
+/* A message or probe has one outcome for each recipient. A report has one, for its destination. */
 size_t mixer_outcome_count(const struct mts_apdu *apdu);
 int mixer_to_internet(const struct mixer *m, const struct mixer_object *object,
                       const struct mixer_mail_sink *sink, struct mixer_outcome *outcomes);
 
-/* The SMTP server has refused a recipient for good. */
+/* Makes the outcome for a recipient whom the SMTP server has refused for good. */
 void mixer_outcome_of_reply(const struct smtp_reply *reply, struct mixer_outcome *out);
 
-/* The reports that the outcomes call for; they cover nothing, and may return the
- * object's content, which is not read here. None about a report. The memory is not used. */
+/* Makes the X.400 reports that the outcomes call for; none is made about a report. Their list of
+ * covered RCPTs is empty. They may return the object's content, which is not read here. The memory
+ * is not used. */
 int mixer_report(const struct mixer *m, const struct mixer_object *object,
                  const struct mixer_outcome *outcomes, const struct mixer_apdu_sink *sink);

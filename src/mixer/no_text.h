@@ -1,7 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* A mail of files alone, such as a scanner's, gets a line that names them as its first body part.
- * The way back makes the line again, and leaves the part out if that is all it says. Mailboxes hold
- * such lines, so their wording is a stored format. */
+/* A mail that has only files, such as one from a scanner, gets a first body part in X.400 with a
+ * line that names them. If the message returns to the Internet, the gateway makes the line again,
+ * and leaves out a first part that says exactly that. Such lines are stored in mailboxes, so their
+ * wording must not change. */
 #pragma once
 
 #include "base/arena.h"
@@ -10,6 +11,7 @@
 #define MIXER_NO_TEXT "[This mail has no text, only " /* how the line begins */
 enum { MIXER_NAMED_FILES = 3 };
 
-/* names: of the first of count files; empty where one has none. With CR LF; NULL: out of memory. */
+/* Returns the line with its CR LF, or NULL if out of memory. count is the number of all files, and
+ * names has the names of the first ones, empty for a file without a name. */
 const char *mixer_no_text_line(const struct slice names[MIXER_NAMED_FILES], size_t count,
                                struct arena *arena);

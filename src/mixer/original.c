@@ -60,7 +60,7 @@ bool mixer_original_read(const char *value, struct mixer_original *out)
     return true;
 }
 
-/* Each block is digested behind the digest so far. */
+/* The digest is chained: the digest so far and the next block together give the new one. */
 int mixer_original_digest(const struct ipm_opened_part *parts, size_t count,
                           char digest[MIXER_ORIGINAL_DIGEST + 1])
 {

@@ -7,5 +7,5 @@
 
 void mixer_outcome_fail(struct mixer_outcome *out, int reason, int diagnostic, const char *format,
                         ...) __attribute__((format(printf, 4, 5)));
-/* Any other fate. */
+/* Sets any fate other than MIXER_FAILED. */
 void mixer_outcome_set(struct mixer_outcome *out, enum mixer_fate fate, const char *text);

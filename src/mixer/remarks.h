@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* What the gateway tells X.400 readers about a header, each as a text at the end of the body. Mail
- * that goes back to the Internet has its header again, and leaves without them. */
+/* The warnings that the gateway gives X.400 readers about the header of a mail, each as a text part
+ * at the end of the body. If the message returns to the Internet, its header is restored and the
+ * warnings are removed. */
 #pragma once
 
 enum mixer_remark {
@@ -11,5 +12,5 @@ enum mixer_remark {
     MIXER_REMARKS,
 };
 
-/* Without its line end. */
+/* Returns the text of a remark, without a line end. */
 const char *mixer_remark(enum mixer_remark which);

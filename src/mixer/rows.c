@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Reads and writes single rows of the gateway's memory. It chooses the table by the kind of the
- * row, and makes a key of fixed length from the row's name. */
+/* Reads and writes single rows of the tables in which the gateway remembers identifiers and sent
+ * messages (address/memory.h). It chooses the table by the kind of the row, and makes a key of
+ * fixed length from the row's name. */
 #include "mixer/rows.h"
 
 #include "mixer/address/mailbox.h"

@@ -1,12 +1,12 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The kinds of rows that the gateway keeps in the tables "ids" and "sent" of its memory. A key is
- * the letter of the kind and a digest of the row's name. Letters, names and values are a stored
- * format. */
+/* The kinds of rows in the tables "ids" and "sent", in which the gateway remembers things from one
+ * message to the next (address/memory.h). A key is the letter of the kind and a digest of the row's
+ * name. The rows outlive a release, so letters, names and values must not change. */
 #pragma once
 
 #include "mixer/mixer.h"
 
-/* Each kind with its name, and its value. */
+/* Each comment says what the row's name is made of and, after the colon, what its value is. */
 enum mixer_row {
     /* ids */
     MIXER_ROW_IPM_ID = 'x',     /* Message-ID written for an IPM identifier: its TLV */

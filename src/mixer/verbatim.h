@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Texts that programs read, and that must keep their octets. An EDI interchange names its own
- * character set and may use any octet as a separator; a signature holds only for what was signed.
- */
+/* Recognises texts that programs read, and that must therefore keep their octets in a conversion.
+ * An EDI interchange names its own character set and may use any octet as a separator, and an
+ * OpenPGP signature holds only for exactly what was signed. */
 #pragma once
 
 #include "ipm/source/pieces.h"
@@ -12,7 +12,7 @@ enum mixer_verbatim {
     MIXER_IS_DATA,  /* it is an interchange: EDIFACT, X12 or TRADACOMS */
 };
 
-/* Of a text in UTF-8. Errors: those of read(). */
+/* Scans a text in UTF-8. The errors are those of reading it. */
 int mixer_find_verbatim(const struct ipm_source *text, enum mixer_verbatim *out);
 /* Is it ASCII without NUL and ESC, with CR and LF in pairs only? Then no conversion changes it. */
 int mixer_is_plain_ascii(const struct ipm_source *octets, bool *out);

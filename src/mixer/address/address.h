@@ -1,8 +1,10 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Internet addresses to O/R addresses and back (RFC 2156 4.3), and who may send where.
+/* Maps Internet addresses to O/R addresses and back (RFC 2156 4.3), and checks who may send through
+ * the gateway and to where.
  *
- * Envelope and heading go by the same rules, so that a reply to all arrives. The result depends on
- * the address, the map and the kept short addresses alone. */
+ * Addresses in the envelope and in the heading follow the same rules, so that a reply to all
+ * arrives. The result depends only on the address, the configured map (map.h) and the short
+ * addresses that the gateway has handed out (short.c). */
 #pragma once
 
 #include "mixer/address/memory.h"
@@ -10,7 +12,7 @@
 
 struct address_map; /* map.h */
 
-/* Where the address stands. */
+/* Where the address stands in a message, which decides what is allowed for it. */
 enum address_role {
     ADDRESS_HEADING,    /* To, Cc, Reply-To, or named in a notice: may use a preferred gateway */
     ADDRESS_ORIGINATOR, /* of the envelope; towards the Internet also From and Sender */
@@ -32,7 +34,7 @@ enum address_rule {
 const char *address_rule_name(enum address_rule rule); /* "preferred-gateway" */
 const char *address_rule_text(enum address_rule rule); /* a sentence */
 
-/* What to say on either side. */
+/* Why an address is refused, in the codes of both SMTP and X.400. */
 struct address_refusal {
     unsigned code;                    /* of SMTP: 550 */
     unsigned class_, subject, detail; /* RFC 3463: 5.7.1 */
@@ -55,26 +57,29 @@ struct address_mapper {
     const struct mixer_memory *memory; /* NULL: short addresses are made, but not kept or read */
 };
 
-/* A refused address is X4_OK with out->refusal; in a heading, keep its free-form name then. *out
- * borrows the input, the map and the arena. Errors: X4_ENOMEM, those of the memory.
+/* If the address is refused, these return X4_OK and set out->refusal; in a heading, the caller then
+ * keeps only the person's free-form name. *out points into the input, the map and the arena.
+ * Errors: X4_ENOMEM, and those of the mapper's memory.
  *
- * internet: a mailbox as SMTP has it, in UTF-8, with its quotes, without angle brackets; empty is
- * the null sender. */
+ * internet is a mailbox as SMTP has it, in UTF-8, with its quotes and without angle brackets. If it
+ * is empty, it is the null sender. */
 int address_to_x400(const struct address_mapper *mapper, struct slice internet,
                     enum address_role role, struct arena *arena, struct address_result *out);
 int address_to_internet(const struct address_mapper *mapper, const struct or_address *x400,
                         enum address_role role, struct arena *arena, struct address_result *out);
 
-/* May this reverse path send to X.400 (allow-from)? The null sender may. NULL: yes. */
+/* Checks a reverse path against allow-from. Returns NULL if it may send to X.400, which the null
+ * sender always may. */
 const struct address_refusal *address_check_sender(const struct address_map *map,
                                                    struct slice internet);
-/* Is there no allow-from? */
+/* Returns true if no allow-from is configured, so that everybody may send to X.400. */
 bool address_allows_all(const struct address_map *map);
 /* Is this address in trusted-gateways? X4_ENOMEM. */
 int address_check_trusted(const struct address_map *map, const struct or_address *x400,
                           bool *trusted);
-/* May this originator send to a result of address_to_internet() (local-domains, relay-from)? If
- * not, recipient->refusal is set. originator NULL: a stranger. X4_ENOMEM. */
+/* Checks by local-domains and relay-from whether an originator may send to a recipient that
+ * address_to_internet() has mapped, and sets recipient->refusal if not. An originator of NULL
+ * counts as a stranger. Error: X4_ENOMEM. */
 int address_check_relay(const struct address_map *map, const struct or_address *originator,
                         struct address_result *recipient);
 
@@ -89,5 +94,6 @@ const struct or_address *address_map_null_sender(const struct address_map *map);
 int address_print_std(const struct or_address *x400, bool with_blank_admd, struct buf *out);
 /* Can this stand left of the @ without quotes? */
 bool address_is_dot_atom(struct slice text);
-/* The first len (at most 52) characters of SHA-256 in lower-case base 32, and a NUL. X4_ENOMEM. */
+/* Writes the first len (at most 52) characters of the data's SHA-256 in lower-case base 32, and a
+ * NUL. Error: X4_ENOMEM. */
 int address_digest(struct slice data, size_t len, char *out);

@@ -8,7 +8,8 @@
 
 /* ---- attributes as a local part (RFC 2156 4.1) ----------------------------------------------- */
 
-/* 4.3.4 (2) and (3), with the second separator and the bar between postal lines. */
+/* Can this local part be an encoded O/R address? The test is that of RFC 2156 4.3.4 (2) and (3),
+ * but also allows ";" as a separator and "|" between the lines of a postal address. */
 static bool may_be_encoded(struct slice local)
 {
     for (size_t i = 0; i < local.len; i++)
@@ -24,7 +25,8 @@ int address_read_local(struct slice local, struct arena *arena, struct or_attrib
 
     if (!may_be_encoded(local))
         return X4_ENOTFOUND;
-    /* With "=" it is never taken for a name: a mistyped label would become somebody's surname. */
+    /* A local part with "=" is never taken for a personal name, because a mistyped label would then
+     * become somebody's surname. */
     if (scan_has_any(local, "=")) {
         error = or_attributes_parse(local, OR_PARSE_STD, arena, out, NULL);
     } else if (or_text_is_printable(local)) {
@@ -51,7 +53,8 @@ int address_write_std(const struct or_attributes *left, struct arena *arena, str
     return error;
 }
 
-/* The conditions of 4.1.2 are those under which the name reads back, which the caller tries. */
+/* Writes a personal name as Ann.M.Smith. The conditions of RFC 2156 4.1.2 are not tested here: they
+ * only ensure that the name can be read back, and the caller tries that itself. */
 int address_write_name(const struct or_attributes *left, struct arena *arena, struct slice *out)
 {
     struct slice part[OR_Q] = {{0}};

@@ -19,17 +19,20 @@ struct address_prefix {
     unsigned depth;
 };
 
-/* ADDRESS_LEVELS or more: it is none of the hierarchy. */
+/* Returns the attribute's level in the hierarchy, or at least ADDRESS_LEVELS if it is no part of
+ * it. */
 unsigned address_level(const struct or_attribute *item);
 struct address_prefix address_prefix_of(const struct or_attributes *attributes);
 int address_prefix_parse(struct slice text, struct arena *arena, struct address_prefix *out,
                          struct buf *why);
-/* Each level ends in a line feed, so the key of a shorter prefix is the beginning of this one. */
+/* Makes the key under which a prefix is looked up. Each level in it ends in a line feed, so the key
+ * of a shorter prefix is the beginning of the key of a longer one. */
 int address_prefix_key(const struct address_prefix *prefix, struct arena *arena, struct slice *out);
-/* Adds labels, "sales.north.", as the next levels, as far as they fit. false: not all do. */
+/* Adds the labels of a subdomain, such as "sales.north.", as the next levels, from right to left.
+ * Returns false at the first label that does not fit. */
 bool address_prefix_extend(struct address_prefix *prefix, struct slice labels);
-/* The address of these attributes below a prefix. X4_ENOTFOUND: it has no valid form, or breaks a
- * bound. */
+/* Joins a prefix and further attributes to a whole O/R address. Returns X4_ENOTFOUND if that has no
+ * valid form or breaks a bound. */
 int address_join(const struct address_prefix *prefix, const struct or_attributes *left,
                  struct arena *arena, struct or_address *out);
 
@@ -42,7 +45,8 @@ struct address_row {
     const struct address_prefix *prefix; /* in the tables of RFC 2156 */
 };
 
-/* Rows by domain that follow from the others. */
+/* One more index is derived from the configured tables: the domains of the gateways that
+ * or-to-gateway names. */
 enum { ADDRESS_OTHER_GATEWAYS = ADDRESS_TABLES, ADDRESS_INDEXES };
 
 struct address_map {
@@ -55,7 +59,8 @@ struct address_map {
     struct route_table *relay_from, *trusted_gateways;
 };
 
-/* NULL: there is none. By domain and by prefix: the longest match. */
+/* These return NULL if no row matches. The searches by domain and by prefix return the longest
+ * match. */
 const struct address_row *address_find(const struct address_map *map, unsigned table,
                                        struct slice key);
 const struct address_row *address_find_domain(const struct address_map *map, unsigned table,
@@ -74,7 +79,7 @@ bool address_is_x400_domain(const struct address_map *map, struct slice domain);
 
 /* ---- forms.c --------------------------------------------------------------------------------- */
 
-/* /S=Smith/O=Acme/ or Ann.M.Smith */
+/* These read and write the local parts /S=Smith/O=Acme/ ("std") and Ann.M.Smith ("name"). */
 int address_read_local(struct slice local, struct arena *arena, struct or_attributes *out);
 int address_write_std(const struct or_attributes *left, struct arena *arena, struct slice *out);
 int address_write_name(const struct or_attributes *left, struct arena *arena, struct slice *out);
@@ -101,7 +106,7 @@ int address_write_short(const struct mixer_memory *memory, const struct or_addre
 
 /* ---- to_x400.c, to_internet.c ---------------------------------------------------------------- */
 
-/* The mapping of one address. */
+/* The state of mapping one address. */
 struct address_task {
     const struct address_map *map;
     const struct mixer_memory *memory;
@@ -112,5 +117,7 @@ struct address_task {
     struct address_result result;
 };
 
-/* The O/R address that t->mailbox stands for: all rules but stage II. */
+/* Finds the O/R address of the X.400 user that t->mailbox stands for. This tries every rule except
+ * the last resort of putting the address into a domain-defined attribute (stage II of RFC 2156
+ * 4.3.4). */
 int address_recognize(struct address_task *t);

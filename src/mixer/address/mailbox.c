@@ -26,8 +26,9 @@ bool address_is_label(struct slice text)
            text.p[0] != '-' && text.p[text.len - 1] != '-';
 }
 
-/* U-labels are in their normal form by definition (RFC 5890 2.3.2.1); capitals are forgiven, and
- * so is the underscore of some host names. */
+/* Appends one label of a domain, in Punycode if it is not ASCII. Such a label needs no normalising,
+ * since it is in its normal form by definition (RFC 5890 2.3.2.1). Capitals are tolerated, and so
+ * is the underscore that some host names have. */
 static int put_label(struct slice label, struct arena *arena, struct buf *out)
 {
     const size_t start = out->len;
@@ -38,7 +39,8 @@ static int put_label(struct slice label, struct arena *arena, struct buf *out)
         if (or_attribute_fold(OR_O, label, arena, &label))
             return X4_ENOMEM;
         buf_text(out, "xn--");
-        /* What only folding makes ASCII would pass for another's domain. */
+        /* A label that has become ASCII only by case folding is refused, because it would pass for
+         * somebody else's domain. */
         if (text_is_ascii(label) || !punycode_put(label, out))
             return X4_ESYNTAX;
     }
@@ -99,8 +101,9 @@ bool address_is_dot_atom(struct slice text)
     return text_is_ascii(text) && !needs_quotes(text);
 }
 
-/* Takes the local part and the "@" off *text. Dots may stand anywhere, as some providers have them.
- * People forget the quotes around an O/R address. */
+/* Takes the local part and the "@" off *text. Dots are allowed anywhere, because some providers
+ * issue such addresses. An O/R address is accepted without its quotes, because people forget
+ * them. */
 static int take_local(struct slice *text, struct arena *arena, struct slice *out)
 {
     const char *forgiven = text->len && text->p[0] == '/' ? ". (),:;" : ".";

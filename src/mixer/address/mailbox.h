@@ -13,16 +13,17 @@ struct address_mailbox {
     struct slice domain; /* A-labels, in the case that they had */
 };
 
-/* Drops a source route. X4_ESYNTAX, X4_ENOMEM. */
+/* Parses local@domain, and drops a source route in front of it. Errors: X4_ESYNTAX, X4_ENOMEM. */
 int address_mailbox_parse(struct slice text, struct arena *arena, struct address_mailbox *out);
-/* With a NUL behind it. X4_ENOMEM. */
+/* Prints the address with the quotes that it needs, and a NUL behind it. Error: X4_ENOMEM. */
 int address_mailbox_print(const struct address_mailbox *mailbox, struct arena *arena,
                           struct slice *out);
-/* The same in lower case. */
+/* Prints the address in lower case, as a key for lookups. */
 int address_mailbox_key(const struct address_mailbox *mailbox, struct arena *arena,
                         struct slice *out);
 
-/* A domain name as A-labels. X4_ESYNTAX, X4_ENOMEM. */
+/* Checks a domain name and converts it to its ASCII form (A-labels). Errors: X4_ESYNTAX,
+ * X4_ENOMEM. */
 int address_domain_parse(struct slice text, struct arena *arena, struct slice *out);
 /* Letters, digits and inner hyphens: domain-syntax of RFC 2156 4.2. */
 bool address_is_label(struct slice text);

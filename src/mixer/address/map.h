@@ -1,9 +1,11 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* What a gateway knows about addresses: its own, aliases, the tables of RFC 2156 4.2, and who may
- * send where. A map is filled, sealed, and never changed again. It copies what it is given.
+/* The address map, which holds what a gateway is configured to know about addresses: its own, the
+ * aliases, the mapping tables of RFC 2156 4.2, and who may send where. A map is filled, sealed, and
+ * never changed again. It copies what it is given.
  *
- * Errors, with one line appended to why (which may be NULL): X4_EINVAL for what is wrong on the
- * Internet side, X4_ESYNTAX on the X.400 side, X4_EDUP for two lines with one key. X4_ENOMEM. */
+ * A call that fails appends one line to why, which may be NULL. It returns X4_EINVAL if the
+ * Internet side of a line is wrong, X4_ESYNTAX if the X.400 side is, X4_EDUP for two lines with the
+ * same key, or X4_ENOMEM. */
 #pragma once
 
 #include "mixer/address/address.h"
@@ -48,8 +50,9 @@ void address_map_free(struct address_map **map);
 
 /* The table of RFC 2156 with this name, "or-to-domain"; ADDRESS_TABLES: there is none. */
 enum address_table address_table_find(struct slice name);
-/* Calls each for every line of such a text, named "line 7". table: of the lines in front of the
- * first "[...]"; ADDRESS_TABLES: domain-to-or or or-to-domain, as their form tells. */
+/* Calls the function each for every line of a text in the format of appendix F, with a name such as
+ * "line 7". The lines in front of the first "[...]" belong to table. If that is ADDRESS_TABLES,
+ * their form decides between domain-to-or and or-to-domain. */
 typedef int address_line_fn(void *ctx, const struct address_line *line, struct buf *why);
 int address_tables_read(struct slice text, enum address_table table, address_line_fn *each,
                         void *ctx, struct buf *why);

@@ -13,7 +13,8 @@ enum mixer_table {
     MIXER_TABLES,
 };
 
-/* Days that a row is worth keeping. Aliases are in people's address books: they stay. */
+/* The number of days for which a row is kept. Rows of MIXER_ALIASES never expire, because people
+ * have those addresses in their address books. */
 enum { MIXER_IDS_DAYS = 180, MIXER_SENT_DAYS = 30 };
 
 /* An error other than X4_ENOTFOUND ends the conversion, which is tried again later. */

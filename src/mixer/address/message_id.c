@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Converts between the spelling of a Message-ID and that of an IPM identifier (RFC 2156 4.7.3), as
- * far as that needs no memory. It is apart from mixer/identifier.c because x400d's search uses it
- * too. */
+/* Converts between a Message-ID and an IPM identifier (RFC 2156 4.7.3), as far as that works
+ * without the gateway's stored tables. It is separate from mixer/identifier.c, which uses those
+ * tables, because x400d's search needs this part too. */
 #include "mixer/address/message_id.h"
 
 #include "base/scan.h"
@@ -33,7 +33,7 @@ static bool ends_in_mhs(struct slice id)
     return id.len > 4 && scan_is(slice_from(id, id.len - 4), "@MHS");
 }
 
-/* Wider than RFC 5322, as mail is. */
+/* This accepts more than RFC 5322 allows, because real mail has such Message-IDs. */
 bool message_id_is_internet_born(struct slice id)
 {
     return message_id_is_writable(id) && id.len > 2 && memchr(id.p + 1, '@', id.len - 2) &&
@@ -59,7 +59,8 @@ int message_id_to_local(struct slice id, struct arena *arena, struct slice *loca
     return slice_present(*local) ? error : X4_ENOMEM;
 }
 
-/* RFC 2156 4.7.3.2, but RFC 5322 3.6.4 has no quotes any more. */
+/* This follows RFC 2156 4.7.3.2, except that RFC 5322 3.6.4 no longer allows quotes in a
+ * Message-ID. An identifier that would need them is replaced by a digest. */
 int message_id_spell(struct slice local, const struct or_name *name, const char *domain,
                      struct buf *out)
 {

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Message-IDs and IPM identifiers (RFC 2156 4.7.3): the part of the mapping that needs no memory.
- * The gateway builds on it (mixer/identifier.h), and x400d's search finds messages by it.
- * Message-IDs are without their < > here. */
+/* Converts between Message-IDs and IPM identifiers (RFC 2156 4.7.3), as far as that works without
+ * the gateway's stored tables. The gateway builds on this (mixer/identifier.h), and x400d's search
+ * uses it to find messages. Message-IDs are without their < > here. */
 #pragma once
 
 #include "oraddr/oraddr.h"
@@ -16,12 +16,12 @@ enum {
 };
 
 struct slice message_id_without_brackets(struct slice id);
-/* Can it stand in a header? */
+/* Can this Message-ID be written in a header? */
 bool message_id_is_writable(struct slice id);
 bool message_id_is_internet_born(struct slice id);
 
-/* The local part of the IPM identifier for a Message-ID of the Internet: it in PrintableString, or
- * a digest of it. X4_ENOMEM. */
+/* Makes the local part of the IPM identifier for a Message-ID from the Internet. That is the
+ * Message-ID escaped as a PrintableString, or its digest if it does not fit. Error: X4_ENOMEM. */
 int message_id_to_local(struct slice id, struct arena *arena, struct slice *local);
 bool message_id_is_hashed(struct slice local);
 
@@ -29,5 +29,6 @@ bool message_id_is_hashed(struct slice local);
  * NULL; domain is the gateway's. X4_ENOMEM. */
 int message_id_spell(struct slice local, const struct or_name *name, const char *domain,
                      struct buf *out);
-/* The parts of "LOCAL*USER@MHS"; user may be empty. False: it is not of that form. */
+/* Splits a Message-ID of the form "LOCAL*USER@MHS", in which USER may be empty. Returns false if it
+ * has another form. */
 bool message_id_split(struct slice id, struct slice *local, struct slice *user);

@@ -64,7 +64,8 @@ const char *address_rule_text(enum address_rule rule)
     return rules[rule].text;
 }
 
-/* The nearest domain at or above it that is named decides. */
+/* The domain itself is tested first and then its parents. The first one that the configuration
+ * names decides. */
 bool address_is_x400_domain(const struct address_map *map, struct slice domain)
 {
     for (; domain.len; slice_take_until(&domain, '.')) {
@@ -116,7 +117,8 @@ const struct address_refusal *address_check_sender(const struct address_map *map
     return allowed ? NULL : error == X4_ENOMEM ? &no_memory : &bad_sender;
 }
 
-/* The mail server trusts the gateway, and would send user%elsewhere@local on. */
+/* Is this an address in local-domains? One such as user%elsewhere@local does not count, because the
+ * mail server trusts the gateway and would relay the mail. */
 static int check_local(const struct address_map *map, struct slice internet, struct arena *arena,
                        bool *local)
 {
@@ -129,7 +131,8 @@ static int check_local(const struct address_map *map, struct slice internet, str
     return error == X4_ESYNTAX ? X4_OK : error;
 }
 
-/* C, ADMD and PRMD; without a PRMD also O, or all customers of the provider would be ours. */
+/* Is the originator in the gateway's own management domain? C, ADMD and PRMD are compared. If we
+ * have no PRMD, O is compared too, or else all customers of our provider would count as ours. */
 static int check_own(const struct address_map *map, const struct or_address *originator,
                      struct arena *arena, bool *own)
 {

@@ -104,8 +104,8 @@ bool address_prefix_extend(struct address_prefix *prefix, struct slice labels)
     return true;
 }
 
-/* RFC 2156 4.3.4 (8): the prefix counts down to the first level that the left part names itself;
- * units on the left go on below those of the prefix. */
+/* As RFC 2156 4.3.4 (8) says, the prefix supplies only the levels above the first one that the
+ * local part (left) names itself. OUs of the local part are placed below those of the prefix. */
 int address_join(const struct address_prefix *prefix, const struct or_attributes *left,
                  struct arena *arena, struct or_address *out)
 {

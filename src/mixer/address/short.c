@@ -1,12 +1,13 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Makes and resolves short Internet addresses for O/R addresses that no local part can hold. One
- * consists of "x4." and 80 bits of a digest, and the gateway's memory has the O/R address under
- * that name. The digest function for the whole mixer is here too. */
+/* Makes and resolves short Internet addresses for O/R addresses that no local part can hold. A
+ * short address is "x4." and 80 bits of a digest, and the gateway stores the O/R address under that
+ * name (memory.h). The digest function that all of mixer/ uses is here too. */
 #include "ber/strict.h"
 #include "mixer/address/internal.h"
 
-/* SHA256() finds its code through OpenSSL's providers, on a score of pages that each converter
- * of the gateway would first have to map. The older functions are that code. */
+/* We call OpenSSL's older digest functions, which go straight to the code. SHA256() would find it
+ * through the providers, and so touch some twenty pages that each converter process would first
+ * have to map. */
 #define OPENSSL_API_COMPAT 10101
 
 #include <assert.h>
@@ -52,8 +53,8 @@ int address_read_short(const struct mixer_memory *memory, struct slice local, st
     return error && error != X4_ENOMEM ? X4_ENOTFOUND : error;
 }
 
-/* The first one stays: an address with the same key and another teletex twin must not take over
- * the replies. */
+/* A stored address is never replaced. Otherwise an address with the same key but other teletex
+ * forms of its attributes could take over the replies. */
 static int remember(const struct mixer_memory *memory, struct slice local, struct or_address x400,
                     struct arena *arena)
 {

@@ -26,7 +26,9 @@ enum address_table address_table_find(struct slice name)
     return i < 0 ? ADDRESS_TABLES : (enum address_table)i;
 }
 
-/* As people write it; OUs without a number have the most significant last there too. */
+/* Rewrites a prefix from the form of the tables (PRMD$Acme.C$XA) to the one that people write
+ * (PRMD=Acme; C=XA). The order stays, since both forms put the most significant unnumbered OU
+ * last. */
 static void put_prefix(struct slice text, struct buf *out)
 {
     for (size_t i = 0; i < text.len; i++) {

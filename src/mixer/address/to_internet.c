@@ -1,9 +1,11 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* O/R addresses to Internet addresses (RFC 2156 4.3.5): the first rule that applies decides.
+/* Maps an O/R address to an Internet address (RFC 2156 4.3.5) by the first rule that applies, and
+ * refuses a recipient whose mail would come straight back to X.400.
  *
- * An address is only written if it reads back as the same O/R address. So a subdomain with a line
- * of its own, a name that an alias has taken, or one that looks like something else, never sends
- * the reply to a stranger: a plainer form is used, in the end a short address. */
+ * An address is made only if it maps back to the same O/R address, so that a reply never reaches a
+ * stranger. That test fails if a subdomain has a mapping of its own, an alias has taken the name,
+ * or the name looks like another form. Then a plainer form is tried, and as the last resort a short
+ * address (short.c). */
 #include "base/scan.h"
 #include "mixer/address/internal.h"
 
@@ -15,7 +17,7 @@ struct task {
     struct slice prefix_key;
 };
 
-/* X4_ENOTFOUND: they differ. */
+/* Returns X4_ENOTFOUND if the two addresses differ. */
 static int match(const struct or_address *a, const struct or_address *b)
 {
     bool equal;
@@ -24,8 +26,9 @@ static int match(const struct or_address *a, const struct or_address *b)
     return error || equal ? error : X4_ENOTFOUND;
 }
 
-/* Is t->base.mailbox fit to stand for the address? A one-way line counts as if it went both ways.
- */
+/* Checks that t->base.mailbox is valid and maps back to the O/R address. line is the or-to-domain
+ * mapping that has made it, or NULL. For this test it counts as if it also applied in the other
+ * direction. */
 static int try_mailbox(const struct task *t, const struct address_row *line)
 {
     struct address_task back = {
@@ -43,7 +46,7 @@ static int try_mailbox(const struct task *t, const struct address_row *line)
     back.row = address_find_domain(back.map, ADDRESS_DOMAIN_TO_OR, back.mailbox.domain);
     if (line && (!back.row || back.row->internet.len <= line->internet.len))
         back.row = line;
-    if (line) /* digits and letters are one country to the tables */
+    if (line) /* the tables treat a country's numeric and letter codes as equal */
         expected.standard.country_name = or_domain_name_make(line->prefix->level[OR_C]);
     error = address_recognize(&back);
     if (error)
@@ -82,7 +85,8 @@ static int by_alias(struct task *t)
                : X4_ENOTFOUND;
 }
 
-/* The levels above depth are the domain, the others the local part. */
+/* Tries the address in which the levels above depth form the domain, and the other attributes the
+ * local part. */
 static int try_depth(struct task *t, unsigned depth)
 {
     const struct address_row *line = t->base.row;
@@ -183,8 +187,9 @@ static int apply_rules(struct task *t)
     return error;
 }
 
-/* What leads back to X.400 (4.4.1) may go if it arrives as another, real O/R address: that is a
- * reply to a colleague's Internet address. Anything else would circle. */
+/* Refuses a recipient whose Internet address leads back to X.400 (RFC 2156 4.4.1), because the mail
+ * would go round in a circle. It may pass if it comes back as another, real O/R address, as a reply
+ * to a colleague's Internet address does. */
 static int check_recipient(struct task *t)
 {
     const struct address_mapper mapper = {t->base.map, t->base.memory};

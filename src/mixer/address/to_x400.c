@@ -1,7 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Maps an Internet address to an O/R address (RFC 2156 4.3.4). The rules that recognise an X.400
  * user are tried in order. If none applies, the address belongs to somebody on the Internet, and is
- * put into a domain-defined attribute. */
+ * put into a domain-defined attribute. As a recipient such an address is refused, so that nobody
+ * can relay through the gateway. */
 #include "base/scan.h"
 #include "mixer/address/internal.h"
 
@@ -21,7 +22,8 @@ static bool at_our_domains(const struct address_task *t)
     return t->row || at_gateway(t);
 }
 
-/* false: some labels are no attributes; *out has those above them. */
+/* Makes the prefix that the domain stands for, with its subdomains as further levels. Returns false
+ * if a label cannot be an attribute; *out then has the levels above that label. */
 static bool prefix_of_domain(const struct address_task *t, struct address_prefix *out)
 {
     const struct slice domain = t->mailbox.domain;
@@ -85,8 +87,9 @@ static int by_imcea(struct address_task *t, struct or_address *out)
     return error == X4_ENOTFOUND ? refuse(t, &address_unknown) : error;
 }
 
-/* RFC 2156 takes a whole O/R address at any domain. Then /S=Boss/...@anywhere would pass SPF and
- * DMARC, and be the boss in X.400; so it must be the domain of a known gateway. */
+/* RFC 2156 accepts a whole O/R address as the local part at any domain. But then
+ * /S=Boss/...@anywhere would pass SPF and DMARC, and appear in X.400 as the boss. So we accept it
+ * only at our domains and at those of known gateways. */
 static int by_local_part(struct address_task *t, struct or_address *out)
 {
     struct or_attributes left;

@@ -6,8 +6,8 @@
 #include "conf/directory/gateway.h"
 #include "mixer/settings.h"
 
-/* They hold a reference to the directory. own.mta_name and max_content are left to the caller.
- * X4_ENOMEM, with its text appended to why. */
+/* The settings hold a reference to the directory. The caller has to fill in own.mta_name and
+ * max_content. Error: X4_ENOMEM, whose text is appended to why. */
 int mixer_settings_make(struct directory *directory, const struct conf_object *gateway,
                         struct mixer_settings **out, struct buf *why);
 void mixer_settings_free(struct mixer_settings **settings);

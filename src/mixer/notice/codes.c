@@ -12,7 +12,8 @@ enum { NONE = MTS_NO_DIAGNOSTIC };
 
 /* ---- from X.400 ------------------------------------------------------------------------------ */
 
-/* Numbers from first to last. Without words, the name that X.411 gives says enough. */
+/* A row covers the numbers from first to last. It has no words where the name that X.411 gives says
+ * enough. */
 struct meaning {
     int first, last;
     const char *status, *words;
@@ -153,7 +154,8 @@ bool mixer_code_read(const char *text, struct mixer_code *out)
     return true;
 }
 
-/* Details from first to last; the row of detail 0 also stands for those that have none. */
+/* A row covers the status codes x.subject.first to x.subject.last. A row with detail 0 also covers
+ * the details of its subject that have no row of their own. */
 static const struct {
     unsigned subject, first, last;
     struct mixer_code code;
@@ -168,7 +170,8 @@ static const struct {
     {7, 1, 1, {1, 29}},   {7, 2, 2, {1, 28}},
 };
 
-/* The word alone will not do: most refusals that have it speak of block lists. */
+/* Does the reply speak of a mailing list? Looking for the word "list" is not enough, because most
+ * refusals with that word mean a block list. */
 static bool names_a_list(const char *text)
 {
     static const char *const phrases[] = {"mailing list", "distribution list", "to this list",
@@ -190,7 +193,8 @@ struct mixer_code mixer_code_of_status(struct smtp_status status, const char *te
             (statuses[i].last == 0 || status.detail <= statuses[i].last))
             code = statuses[i].code;
     }
-    /* Today 5.7.1 is any refusal by policy. */
+    /* RFC 2156 maps 5.7.1 to a refusal by a distribution list, but servers now use it for any
+     * refusal by policy. */
     if (code.diagnostic == MTS_NO_DL_SUBMIT_PERMISSION && !names_a_list(text))
         return (struct mixer_code){MTS_RESTRICTED_DELIVERY, NONE};
     return code;

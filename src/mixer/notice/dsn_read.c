@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Converts a delivery status notification from the Internet into an X.400 report (RFC 3464, RFC
- * 2156 5.1.8). The report is built from the envelope that the gateway remembered when the message
- * left. */
+/* Converts a delivery status notification (DSN) from the Internet into an X.400 report (RFC 3464,
+ * RFC 2156 5.1.8). The report is built from the envelope that the gateway stored when the message
+ * left. This file also finds the X.400 sender whom a DSN or another bounce is for. */
 #include "base/limits.h"
 #include "mime/entity.h"
 #include "mixer/date.h"
@@ -14,7 +14,8 @@
 #define ACTIONS "failed|failure|delivered|relayed|expanded|delayed"
 enum action { UNKNOWN = -1, FAILED, FAILURE, DELIVERED, RELAYED, EXPANDED, DELAYED };
 
-/* The ENVID as the DSN has it, with xtext undone, and as the memory has it for the Message-ID. */
+/* Three ENVIDs are tried: the one in the DSN, that one with its xtext decoded, and the one that was
+ * stored for the Message-ID of the original. */
 enum { AS_GIVEN, DECODED, REMEMBERED, ENVIDS };
 
 struct reading {
@@ -24,8 +25,8 @@ struct reading {
     struct slice envids[ENVIDS];
     const char *envelope; /* of the first recipient that is known */
     struct mixer_findings findings;
-    size_t delayed, outdated; /* recipients of whom nothing is told, */
-    size_t unreportable;      /* and of whom a message has to tell */
+    size_t delayed, outdated; /* recipients whose result is not passed on */
+    size_t unreportable;      /* recipients whose result only an ordinary message can tell */
 };
 
 static int read_envids(struct reading *r)
@@ -118,7 +119,8 @@ static struct mts_outcome failure_of(const struct mime_entity *group)
         .reason = code.reason, .diagnostic = code.diagnostic, .supplementary = text};
 }
 
-/* After "relayed" nothing more will come, and to an X.400 sender no report means loss. */
+/* "relayed" and "expanded" are reported as a delivery too. No further DSN will come, and an X.400
+ * sender who gets no report takes the message for lost. */
 static struct mts_outcome success_of(const struct reading *r, const struct mime_entity *group,
                                      enum action action)
 {
@@ -135,7 +137,8 @@ static struct mts_outcome success_of(const struct reading *r, const struct mime_
     };
 }
 
-/* An alias of several people has several results, a recipient in X.400 one: the first failure. */
+/* An Internet alias for several people gives several results, but an X.400 recipient can have only
+ * one. The first failure wins. */
 static void add_outcome(struct mixer_findings *f, struct mts_outcome outcome, size_t place)
 {
     size_t at = 0;
@@ -177,9 +180,10 @@ static int read_recipient(struct reading *r, const struct mime_entity *group)
     return X4_OK;
 }
 
-/* A mail can fail after it was "relayed". An MTA takes a second report on one recipient for a
- * duplicate and drops it, so that failure has to be told in a message. In the other order, which
- * Postfix has for an alias, "expanded" must not turn the failure into a success. */
+/* Leaves out results for recipients that an earlier DSN has reported. A mail can fail after it was
+ * "relayed", but an MTA drops a second report on one recipient as a duplicate, so that failure has
+ * to be told in an ordinary message. For an alias, Postfix sends the failure first, and the
+ * "expanded" that follows must not turn it into a success. */
 static int leave_out_second_results(struct reading *r)
 {
     struct mixer_findings *f = &r->findings;

@@ -1,6 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Converts an X.400 report into a delivery status notification for the Internet sender of the
- * message (RFC 2156 5.3.8, RFC 3464), with an explanation in words and the fields for programs. */
+/* Converts an X.400 report into a delivery status notification (DSN) for the Internet sender of the
+ * message (RFC 2156 5.3.8, RFC 3464), with an explanation in words and the fields for programs. It
+ * drops a report that the sender has not asked for, or that could be an attempt to relay. It also
+ * converts reports that were forwarded as body parts. */
 #include "base/scan.h"
 #include "mime/write.h"
 #include "mixer/notice/codes.h"
@@ -110,7 +112,8 @@ static void put_message_fields(struct dsn *d, struct slice envid, struct slice c
     }
 }
 
-/* If the memory has lost the mail, the correlator tells which it was. */
+/* Says which message the report is about. If the gateway no longer has its record of the mail, the
+ * report's content correlator identifies it. */
 static void put_message(struct dsn *d)
 {
     const struct mts_report_content *c = &d->report->content;
@@ -146,7 +149,9 @@ static bool is_delivered(const struct mts_reported_recipient *r)
     return r->last_trace.report_type.which == MTS_REPORT_DELIVERY;
 }
 
-/* The RCPT that has led to it. A list numbers its members anew, so that is found by its address. */
+/* Returns the RCPT of the original mail that has led to this reported recipient. A distribution
+ * list numbers its members anew, so after an expansion the RCPT is found by the list's address
+ * instead of by number. */
 static struct smtp_recipient rcpt_of(struct dsn *d, const struct mts_reported_recipient *r)
 {
     const struct or_name *name = r->originally_intended ? r->originally_intended : &r->actual;
@@ -164,7 +169,8 @@ static struct smtp_recipient rcpt_of(struct dsn *d, const struct mts_reported_re
     return mapped;
 }
 
-/* RFC 3461 5.2.8. The bits of X.400 cannot say "success only". */
+/* The sender's NOTIFY decides if it is known (RFC 3461 5.2.8), because the request bits of X.400
+ * cannot say "success only". */
 static bool is_wanted(const struct mts_reported_recipient *r, unsigned notify)
 {
     if (!notify)
@@ -280,8 +286,9 @@ static void compose(struct dsn *d, bool all_recipients)
     put_header(d);
 }
 
-/* A report names no sender whom relay-from could judge. Without this, anybody could write to any
- * address by calling it a report. */
+/* A report has no sender that relay-from could judge, so anybody could write to any address by
+ * calling it a report. It passes only if we remember the mail, or its destination is in
+ * trusted-gateways or local-domains. */
 static bool is_awaited(struct dsn *d, struct address_result to)
 {
     const struct address_map *map = d->w.m->settings->map;

@@ -17,7 +17,7 @@
 #define DISPOSITIONS "displayed|processed|deleted|dispatched"
 enum disposition { UNKNOWN = -1, DISPLAYED, PROCESSED, DELETED, DISPATCHED };
 
-/* Of a field "type; value". */
+/* Returns the value of a field of the form "type; value", or "". */
 static const char *second_half(const struct mime_entity *fields, const char *name)
 {
     const char *value = mime_find_raw(fields, name);
@@ -26,7 +26,8 @@ static const char *second_half(const struct mime_entity *fields, const char *nam
     return semicolon ? semicolon + strspn(semicolon, "; \t") : "";
 }
 
-/* false: X.420 cannot say it. A modifier tells of an error. */
+/* Returns false if X.420 cannot express the disposition. That includes any with a modifier (after a
+ * "/"), which tells of an error. */
 static bool read_disposition(const struct mime_entity *fields, struct ipm_notification *out)
 {
     const char *rest = second_half(fields, "Disposition");
@@ -40,7 +41,7 @@ static bool read_disposition(const struct mime_entity *fields, struct ipm_notifi
     return true;
 }
 
-/* Exchange names the message in the header only. */
+/* In-Reply-To is the last resort, because Exchange names the original message only there. */
 struct slice mixer_answered_id(const struct mixer_notice *notice)
 {
     struct slice id =
@@ -51,8 +52,9 @@ struct slice mixer_answered_id(const struct mixer_notice *notice)
     return id.len ? id : mime_find_id(notice->mail->message, "In-Reply-To");
 }
 
-/* A notification begins with a new trace. So one that has been in X.400 and was forwarded on the
- * way goes on as a message, whose crossings are counted. */
+/* An X.400 notification begins with a new trace, so a loop of them would go unnoticed. An MDN that
+ * has already been in X.400 and was forwarded on its way therefore goes on as an ordinary message,
+ * whose conversions are counted. */
 static bool may_be_looping(const struct mixer *m, const struct mixer_notice *notice)
 {
     const struct mime_entity *message = notice->mail->message;
@@ -65,7 +67,7 @@ static bool may_be_looping(const struct mixer *m, const struct mixer_notice *not
     return strcasecmp(second_half(notice->groups, "MDN-Gateway"), m->settings->domain) == 0;
 }
 
-/* Original-Recipient, if that is somebody else. */
+/* Sets the intended recipient from Original-Recipient, if that is not the sender of the MDN. */
 static int read_intended(const struct mixer *m, const struct mime_entity *fields, const char *from,
                          struct ipm_notification *ipn)
 {

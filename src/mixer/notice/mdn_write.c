@@ -192,7 +192,8 @@ static bool is_refused_address(const struct mixer_outcome *checked)
                                              checked->diagnostic == MTS_NO_BILATERAL_AGREEMENT);
 }
 
-/* outcome: that of the envelope's checks. */
+/* Sends the MDN to one recipient, or drops it. On entry, outcome has the result of
+ * mixer_check_envelope(). */
 static int notify(const struct mixer *m, struct mdn *mdn, struct notice_addressee to,
                   const struct mixer_mail_sink *sink, struct mixer_outcome *outcome)
 {
@@ -207,7 +208,7 @@ static int notify(const struct mixer *m, struct mdn *mdn, struct notice_addresse
     mdn->subject = request.subject;
     if (checked.fate != MIXER_PASSED)
         to.address = NULL;
-    /* Who may not write to the Internet may still give a receipt that was asked for. */
+    /* A user who may not write to the Internet may still give a receipt that was asked for. */
     if (mdn->subject && checked.diagnostic == MTS_NO_BILATERAL_AGREEMENT)
         to.address = notice_address(&w, name, ADDRESS_RECIPIENT);
     /* An alias or a mapping may have changed since the mail came. */
@@ -220,7 +221,7 @@ static int notify(const struct mixer *m, struct mdn *mdn, struct notice_addresse
     return notice_send(&w, &to, sink, outcome);
 }
 
-/* A notification is never answered, so what cannot go on is dropped. */
+/* A notification is never answered with a report, so one that cannot be passed on is dropped. */
 int mixer_ipn_to_internet(const struct mixer *m, const struct mixer_object *object,
                           const struct mixer_mail_sink *sink, struct mixer_outcome *outcomes)
 {

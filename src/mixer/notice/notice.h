@@ -10,7 +10,7 @@
 
 #include "mixer/mixer.h"
 
-/* A DSN or MDN that has come for one recipient, who is accepted. */
+/* A DSN or MDN from the Internet that has exactly one recipient, whom the gateway accepts. */
 struct mixer_notice {
     const struct mixer_mail *mail;
     const struct mime_entity *groups; /* of fields, in the part for programs; at least one */
@@ -19,21 +19,23 @@ struct mixer_notice {
     struct or_name recipient;
 };
 
-/* If they leave the verdict alone, the mail says something that a report or a notification cannot,
- * and has to go on as a message. */
+/* These convert the notice. If they leave the verdict unset, the mail says something that a report
+ * or a notification cannot, and has to go on as an ordinary message. */
 int mixer_dsn_to_x400(const struct mixer *m, const struct mixer_notice *notice,
                       const struct mixer_apdu_sink *sink, struct smtp_reply *verdict);
 int mixer_mdn_to_x400(const struct mixer *m, const struct mixer_notice *notice,
                       const struct mixer_apdu_sink *sink, struct smtp_reply *verdict);
-/* The Message-ID that a mail answers, or empty. Here a notice may be without groups. */
+/* Returns the Message-ID that a mail answers, or an empty slice. Here group_count may be 0, as it
+ * is for a bounce that is no DSN. */
 struct slice mixer_answered_id(const struct mixer_notice *notice);
 /* Is the DSN about a message that its recipient has sent? */
 int mixer_dsn_is_known(const struct mixer *m, const struct mixer_notice *notice, bool *known);
-/* The addressee of struct mixer_mail. Here too a notice may be without groups. */
+/* Finds the X.400 sender of the message that the notice is about, for mixer_mail.addressee; *out is
+ * NULL if that is not known. Here too group_count may be 0. */
 int mixer_find_addressee(const struct mixer *m, const struct mixer_notice *notice,
                          const struct or_name **out);
 
-/* As mixer_to_internet(). */
+/* These do the work of mixer_to_internet() for a report, a notification and a probe. */
 int mixer_report_to_internet(const struct mixer *m, const struct mixer_object *object,
                              const struct mixer_mail_sink *sink, struct mixer_outcome *outcome);
 int mixer_ipn_to_internet(const struct mixer *m, const struct mixer_object *object,
@@ -48,7 +50,7 @@ struct mixer_findings {
     struct mts_outcome *outcomes;
     size_t count;
     int64_t time_ms;
-    bool of_dsn;    /* the reports cover its recipient */
+    bool of_dsn;    /* the results come from a DSN, whose one RCPT the reports cover */
     size_t reports; /* result: how many were due */
 };
 int mixer_report_findings(const struct mixer *m, struct mixer_findings *findings);

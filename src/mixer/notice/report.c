@@ -1,7 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Builds the X.400 reports that the gateway itself originates: for recipients that it cannot pass
- * on, as the answer to a probe, and for the results that a DSN has brought. Each has the same
- * octets if it is made again. */
+ * on or that the mail server refuses, as the answer to a probe, and for the results that a DSN has
+ * brought. A report that is made again has the same octets, so that the MTA recognises the
+ * duplicate. */
 #include "base/ascii.h"
 #include "base/limits.h"
 #include "mixer/date.h"
@@ -16,7 +17,8 @@
  * and no report is made. */
 enum { HALVINGS_MAX = 3 };
 
-/* The latest time of the subject's traces. The clock would differ when the report is made again. */
+/* Finds the latest time in the traces of the subject. It stands in for the present, because the
+ * clock would give other octets when the report is made again. */
 static int last_seen(const struct mixer *m, const struct mts_envelope *subject, int64_t *ms)
 {
     int error = X4_OK;
@@ -163,7 +165,8 @@ void mixer_outcome_of_reply(const struct smtp_reply *reply, struct mixer_outcome
                        s.class, s.subject, s.detail, reply->text);
 }
 
-/* RFC 2156 5.3.9. Every information type can cross, if need be as application/x400-bp. */
+/* A probe is answered from its envelope alone (RFC 2156 5.3.9). Its encoded information types need
+ * no check, because any body part can cross, if need be as application/x400-bp. */
 int mixer_answer_probe(const struct mixer *m, const struct mts_envelope *probe,
                        struct mixer_outcome *outcomes)
 {

@@ -1,7 +1,10 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Writes and reads the rows of the gateway's memory about messages that have crossed, by which
- * later reports and receipts are matched with them. The rows are a stored format. A value of
- * several items is a run of strings, each with its NUL, and numbers are in decimal. */
+/* Stores and finds the gateway's records of the messages that have crossed it, by which later
+ * reports and receipts are matched with them. It also uses them to check that an Internet address
+ * in From is not forged.
+ *
+ * The format of the rows must not change. A value of several items is a run of strings, each with
+ * its NUL, and numbers are in decimal. */
 #include "mixer/notice/sent.h"
 
 #include "base/ascii.h"
@@ -38,7 +41,7 @@ static size_t count_items(struct slice value)
     return count;
 }
 
-/* NULL: it is empty, or there is no more. */
+/* Takes the next string off a value. Returns NULL if it is empty, or if there is no more. */
 static const char *take_item(struct slice *value)
 {
     const char *text = (const char *)value->p;
@@ -56,7 +59,7 @@ static size_t take_number(struct slice *value)
     return text ? strtoul(text, NULL, 10) : 0;
 }
 
-/* Frees the buffer. */
+/* Stores the buffer as a row, and frees it. */
 static int remember(const struct mixer *m, enum mixer_row kind, struct slice name,
                     struct buf *value)
 {
@@ -255,7 +258,8 @@ int mixer_find_mail(const struct mixer *m, const struct mts_identifier *id,
     return path ? spell_path(m, path, &out->reverse_path) : X4_ENOMEM;
 }
 
-/* The mapping writes quotes where they are needed, and mail has them where it likes. */
+/* Is the address one of these lines? Quotes are ignored, because the mapping writes them only where
+ * they are needed, and the mail may have had others. */
 static int has_author(const char *lines, struct slice address, bool *found)
 {
     struct buf wanted, line;
@@ -316,7 +320,9 @@ int mixer_note_envelope(const struct mixer *m, const struct mts_apdu *apdu, cons
     return mixer_remember(m, MIXER_ROW_ENVELOPE, slice_str(name), apdu->raw);
 }
 
-/* names: two for each recipient of the transaction. The first that has a name writes its row. */
+/* Writes the row that leads from names[at] to its recipients in the P1 envelope. names has two
+ * entries for each recipient of the transaction, from its address and its ORCPT. If a name occurs
+ * several times, the first occurrence writes one row for all. */
 static int note_recipient(const struct mixer *m, const char *envelope,
                           const struct mixer_transaction *t, const struct slice *names, size_t at)
 {
@@ -335,7 +341,8 @@ static int note_recipient(const struct mixer *m, const char *envelope,
     return remember(m, MIXER_ROW_RECIPIENT, names[at], &value);
 }
 
-/* Aliases and mappings may change before the notices come. */
+/* Stores the O/R name that the reverse path stands for now, because aliases and mappings may change
+ * before the notices come. */
 static int note_sender(const struct mixer *m, const struct smtp_envelope *e)
 {
     struct address_result back;

@@ -11,7 +11,8 @@
 #include "mixer/to_internet/message.h"
 #include "text/decoder.h"
 
-/* A returned message can hold a forwarded notice, so these differ. */
+/* The two boundaries differ, because a notice that we send may return a message which contains a
+ * forwarded notice. */
 #define SENT      MIME_BOUNDARY_PREFIX "report"
 #define FORWARDED MIME_BOUNDARY_PREFIX "notice"
 
@@ -26,7 +27,7 @@ void notice_init(struct notice_writer *w, const struct mixer *m, const char *typ
 
 void notice_note_error(struct notice_writer *w, int error)
 {
-    if (!w->error) /* a full arena would be full again */
+    if (!w->error) /* a full arena becomes X4_ELIMIT, since a retry would fill it again */
         w->error = error == X4_ENOMEM ? arena_error(w->m->arena) : error;
 }
 

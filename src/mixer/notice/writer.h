@@ -22,19 +22,22 @@ struct notice_writer {
 void notice_init(struct notice_writer *w, const struct mixer *m, const char *type);
 void notice_note_error(struct notice_writer *w, int error);
 
-/* A field whose value is a prefix and a text; nothing without a text. */
+/* Adds a field whose value is prefix and text. Adds nothing if text is NULL. */
 void notice_field(struct notice_writer *w, const char *name, const char *prefix, const char *text);
-/* Nothing if the UTCTime cannot be read. */
+/* Adds a field with a date. Adds nothing if the UTCTime cannot be read. */
 void notice_time_field(struct notice_writer *w, const char *name, struct slice utctime);
-/* Words, and a string of X.400 as the rest of their line; nothing if it is empty. */
+/* Adds words to the text for people, followed by a teletex string from X.400 and a line end. Adds
+ * nothing if that string is empty. */
 void notice_quote(struct notice_writer *w, const char *words, struct slice teletex);
-/* NULL: it has no Internet address. */
+/* Returns the Internet address of an O/R name, or NULL if it has none. */
 const char *notice_address(struct notice_writer *w, const struct or_name *name,
                            enum address_role role);
-/* Trace and Date; they come first. */
+/* Writes the X400-Received fields and Date. They come first in the header, so call this before
+ * adding other header fields. */
 void notice_trace(struct notice_writer *w, const struct ber_list *trace,
                   const struct ber_list *extensions);
-/* Attaches a content if it is small and can be converted, and says whether. It may be NULL. */
+/* Attaches the returned content if it is small and can be converted, and then says so in the text.
+ * content may be NULL. */
 void notice_return_content(struct notice_writer *w, const struct ipm_source *content);
 
 struct notice_addressee {
@@ -43,7 +46,7 @@ struct notice_addressee {
     const char *address;
 };
 
-/* Each of these frees the letter. */
+/* Each of these three ends the work and frees the writer's buffers. */
 int notice_send(struct notice_writer *w, const struct notice_addressee *to,
                 const struct mixer_mail_sink *sink, struct mixer_outcome *outcome);
 int notice_forward(struct notice_writer *w, struct buf *out); /* see forwarded.h */

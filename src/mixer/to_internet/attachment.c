@@ -59,10 +59,12 @@ static const struct mixer_media *media_of(struct draft *d, const struct ipm_open
         media = mixer_media_by_oid(slice_str(part->oid));
     if (d->m->settings->strict)
         return media;
-    /* Agents give a .docx the reference of Word, so the name of such a file says more. */
+    /* User agents give a .docx the application reference of the old Word format. So for a type
+     * without a magic number, the file's name is trusted more than the reference. */
     if (!media->magic && mixer_media_by_name(name) != &mixer_media_unknown)
         return mixer_media_by_name(name);
-    /* An extension that we do not know still says more than the first octets: a .jar is a zip. */
+    /* The first octets are used only if the name has no extension. Even one that we do not know
+     * says more than they do: a .jar would be taken for a zip. */
     if (media != &mixer_media_unknown ||
         (slice_find(name, SLICE_LIT(".")) && name.p[name.len - 1] != '.'))
         return media;
@@ -183,7 +185,8 @@ struct carried draft_mime_fields(struct draft *d, const struct ipm_opened_part *
 {
     struct carried fields = {0};
 
-    /* The first of a name counts: the data is not encoded any more. */
+    /* The first field of a name wins, so this one overrides any carried encoding: the data has been
+     * decoded. */
     carried_add(d, &fields, SLICE_LIT("Content-Transfer-Encoding: binary"));
     if (slice_eq(slice_str(part->oid), SLICE_LIT(MIXER_MIME_PART)))
         read_parameters(d, part->parameters, &fields);

@@ -1,7 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Gives the body of an X.400 message its MIME structure: multiparts, and forwarded messages,
- * reports and receipts (RFC 2157 2.2, 6.5, 6.6). It also takes out the remarks that a gateway added
- * on the way into X.400. */
+/* Opens the content of an X.400 message and gives its body a MIME structure: multiparts, and
+ * forwarded messages, reports and receipts (RFC 2157 2.2, 6.5, 6.6). It removes the remarks that a
+ * gateway added on the way into X.400. If a subject or name cannot be decoded for certain, it
+ * attaches the undecoded strings as a file. */
 #include "mixer/to_internet/draft.h"
 
 #include "base/scan.h"
@@ -23,7 +24,8 @@ enum { MEDIA_TYPE_MAX = 255 }; /* RFC 6838 4.2 */
 
 static void put_body(struct draft *d, const struct draft_message *message);
 
-/* RFC 2156 appendix B. Unless all of it is fields, it stays a text. */
+/* Older gateways put header fields into a first text part that begins with "RFC-822-Headers:" (RFC
+ * 2156 appendix B). This takes them out, unless the part also holds something that is no field. */
 static void take_header_part(struct draft *d, struct draft_message *message)
 {
     struct ipm_opened *ipm = &message->ipm;
@@ -103,7 +105,8 @@ static struct mixer_multipart multipart_of(struct draft *d, const struct ipm_ope
     return (struct mixer_multipart){.is_a_message = true};
 }
 
-/* Empty: all strings of heading and files have been read well. */
+/* Returns the strings of the heading and the file names that could not be decoded for certain, as
+ * lines. It is empty if there are none. */
 static struct slice doubtful_strings(struct draft *d, const struct ipm_opened *ipm)
 {
     struct slice kept = SLICE_NONE;
@@ -242,8 +245,9 @@ static void put_part(struct draft *d, const struct draft_part *planned)
         draft_attachment(d, part, planned->number);
 }
 
-/* Other gateways keep no parameters of a multipart, but two mandatory ones only name the type of a
- * part (RFC 2387 3.1, RFC 6522 3). place: of part i, whose first field is its type. */
+/* Other gateways drop the parameters of a multipart. Two mandatory ones can be made again, since
+ * they only name the type of a part (RFC 2387 3.1, RFC 6522 3). place is where part i begins in the
+ * draft's text, with its Content-Type. */
 static bool add_type_parameter(struct draft *d, struct slice subtype, size_t i, size_t place)
 {
     const bool related = i == 0 && scan_is(subtype, "related");
@@ -260,8 +264,8 @@ static bool add_type_parameter(struct draft *d, struct slice subtype, size_t i, 
     return type != NULL;
 }
 
-/* Carried parameters must not name a boundary. With one, a text could pass for parts that nobody
- * has checked. */
+/* Returns the multipart's parameters that came along through X.400. They are ignored if they name a
+ * boundary, because a text could then pass for MIME parts that nobody has checked. */
 static struct slice carried_parameters(const struct draft_message *message)
 {
     const struct slice text = carried_find(&message->fields, MIXER_MULTIPART_PARAMETERS);

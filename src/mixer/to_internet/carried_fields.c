@@ -17,7 +17,7 @@ static const char forbidden[] =
     "received|received-spf|return-path|delivered-to|x-original-to|x400-*|discarded-*|"
     "dl-expansion-history|dkim-*|domainkey-*|arc-*|bimi-*|authentication-results|x-spam*|x-virus-*|"
     "x-ms-exchange-*|tls-required|disposition-notification-*|return-receipt-to|errors-to";
-/* A message has each at most once. */
+/* A message may have each of these fields at most once. */
 static const char single[] =
     "date|subject|in-reply-to|references|supersedes|expires|reply-by|importance|x-priority|"
     "priority|sensitivity|autoforwarded|auto-submitted|incomplete-copy|conversion*|delivery-date|"
@@ -63,7 +63,8 @@ void carried_add_all(struct draft *d, struct carried *fields, struct ipm_strings
 
 bool carried_is_old_list(struct slice type)
 {
-    /* 0.9.2342.N.200.1. RFC 1327 has a misprint for N, which PP cuts to 31 bits. */
+    /* The type is 0.9.2342.N.200.1, with three values of N in use: the right one, a misprint in RFC
+     * 1327, and that misprint as the MTA "PP" cuts it to 31 bits. */
     return slice_eq(type, SLICE_LIT("\x09\x92\x26\x86\xe8\xc4\xb5\xbe\x2c\x81\x48\x01")) ||
            slice_eq(type, SLICE_LIT("\x09\x92\x26\x87\xff\xff\xff\x7f\x81\x48\x01")) ||
            slice_eq(type, SLICE_LIT("\x09\x92\x26\x89\x93\xf2\x2c\x81\x48\x01"));

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The basic operations on the draft of an Internet mail: noting errors, adding header fields and
- * bodies, and finally writing it to the sink, which is when the bodies are read and encoded. */
+/* The basic operations on a draft, which is an Internet mail that is being made from an X.400
+ * message (draft.h): noting errors, adding header fields and bodies, and finally writing it out.
+ * Only in that last step are the bodies encoded. */
 #include "mixer/to_internet/draft.h"
 
 #include "mixer/address/address.h"

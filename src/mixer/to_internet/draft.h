@@ -27,15 +27,15 @@ struct draft {
     const struct mixer *m;
     const struct mts_envelope *envelope; /* NULL: of a returned content */
     const struct ipm_source *given;
-    struct ipm_source content; /* the same, but an error of reading becomes the draft's */
+    struct ipm_source content; /* reads given, and makes a read error the draft's error */
     int error;
     struct mixer_outcome refusal; /* with MIXER_FAILED, the error is the message's fault */
     bool sending;                 /* it is too late to refuse */
 
     struct buf text;
     struct buf value;               /* of the field that is being made */
-    struct slice names;             /* the rest of the carried field that has the same people */
-    struct ipm_mailboxes mailboxes; /* the same, decoded */
+    struct slice names;             /* the carried field with the people who are written next */
+    struct ipm_mailboxes mailboxes; /* the mailboxes of that field, decoded */
     bool was_mail;       /* the message whose header is being made has come from the Internet */
     size_t header_place; /* where the header that is being made begins */
     size_t copy_place;   /* of the fields that differ between copies */
@@ -53,18 +53,19 @@ void draft_init(struct draft *d, const struct mixer *m, const struct mts_envelop
 void draft_free(struct draft *d);
 /* Takes note of an error; true if there has been none. */
 bool draft_ok(struct draft *d, int error);
-/* For decoders: false if the input is malformed, which is no error of the draft. */
+/* Takes the result of a decoder, and returns true if it has succeeded. Malformed input is not
+ * recorded as an error of the draft, but X4_ENOMEM is. */
 bool draft_decoded(struct draft *d, int error);
 void draft_refuse(struct draft *d, int reason, int diagnostic, const char *text);
 void *draft_array(struct draft *d, size_t count, size_t size);
 
 void draft_field(struct draft *d, const char *name, const char *value); /* NULL: none */
-/* Begins a further item of a list in d->value, and returns that. */
+/* Begins a further item of a comma-separated list in d->value, and returns that buffer. */
 struct buf *draft_item(struct draft *d);
 /* Makes a field of d->value, unless that is empty. */
 void draft_built(struct draft *d, const char *name);
 void draft_time(struct draft *d, const char *name, struct slice utctime); /* unreadable: none */
-/* Moves d->value into a header that has been written. */
+/* Inserts d->value at this offset of the text that has been written already, and empties it. */
 void draft_insert(struct draft *d, size_t place);
 void draft_add_body(struct draft *d, struct draft_body body);
 /* The next octets of a source, at most size; empty at its end and after an error. */
@@ -85,23 +86,27 @@ struct carried {
     struct carried_field *first, *last;
 };
 
-/* false: it is no field. */
+/* Adds a line "Name: value". Returns false if it is no such field. */
 bool carried_add(struct draft *d, struct carried *fields, struct slice line);
 void carried_add_all(struct draft *d, struct carried *fields, struct ipm_strings lines);
-/* Is this the type of a field list by RFC 1327? Then those of a heading. */
+/* The first tells whether a heading extension is a field list in the older form of RFC 1327. The
+ * second adds the fields of all such lists in a heading. */
 bool carried_is_old_list(struct slice type);
 void carried_add_old_lists(struct draft *d, struct carried *fields, const struct ipm_extensions *e);
 /* Has a gateway that does not know MIME left encoded words in this subject or name? */
 bool carried_is_encoded(const struct draft *d, struct slice text);
-/* The header that a text begins with; returns where the body begins. 0: there is no header. */
+/* Reads the header that a text begins with. Returns the offset of the body, or 0 if there is no
+ * header. */
 uint64_t carried_read(struct draft *d, const struct ipm_source *text, struct carried *out);
 struct slice carried_find(const struct carried *fields, const char *name);
-/* The display name of this address, ready for a header, if it is among the next of a list of
- * mailboxes, which moves on. Else empty. */
+/* Looks for an address near the start of a list of mailboxes. If it is there, this returns its
+ * display name, ready for a header, and moves the list past it. Otherwise the result is empty. */
 struct slice carried_take_name(struct slice *mailboxes, const char *address);
-/* Those that a message may have besides the ones that are written. */
+/* Writes the carried fields that are allowed in a message's header, without repeating one that may
+ * occur only once. */
 void carried_put_message_fields(struct draft *d, const struct carried *fields);
-/* Likewise Content-*, but for the transfer encoding. */
+/* Writes the carried Content-* fields that the header still lacks, except for the transfer
+ * encoding, the length and our own MIXER_ORIGINAL_FIELD. */
 void carried_put_part_fields(struct draft *d, const struct carried *fields);
 
 /* ---- the parts of a mail, a file each -------------------------------------------------------- */
@@ -130,8 +135,8 @@ struct ber_list draft_history(struct draft *d, const struct ber_list *extensions
 /* NULL: it has no Internet address. */
 const char *draft_address(struct draft *d, const struct or_address *x400);
 void draft_add_person(struct draft *d, const struct ipm_or_descriptor *person);
-/* Has it come in through this gateway or a trusted one? What is forwarded vouches for nothing, and
- * always counts. */
+/* Has the message come into X.400 through this gateway or a trusted one? A forwarded or returned
+ * message always counts as known, because nobody relies on its header. */
 bool draft_is_known_mail(struct draft *d);
 void draft_people(struct draft *d, const struct draft_message *message);
 
@@ -140,11 +145,12 @@ void draft_heading(struct draft *d, const struct draft_message *message);
 
 /* body.c */
 bool draft_open(struct draft *d, const struct ipm_source *content, struct draft_message *out);
-/* Writes the Content-Type, with these parameters, and returns what the other two need. */
+/* Writes the Content-Type of a multipart with these parameters. Returns the number that the next
+ * two functions need. */
 unsigned draft_begin_multipart(struct draft *d, struct slice subtype, struct slice parameters);
 void draft_next_part(struct draft *d, unsigned multipart);
 void draft_end_multipart(struct draft *d, unsigned multipart);
-/* From the heading on. */
+/* Converts the heading and the body of a message. */
 void draft_message(struct draft *d, const struct draft_message *message);
 
 /* original.c */
@@ -155,7 +161,8 @@ struct draft_part {
     bool is_pointer; /* not the part, but a line that tells of it */
     enum mixer_original_kind kind;
 };
-/* Those of a body, without renditions whose original is there. */
+/* Lists the parts of a body that are to be sent. Parts that the gateway once made from an attached
+ * original (mixer/original.h) are left out. */
 const struct draft_part *draft_parts(struct draft *d, const struct ipm_opened *ipm, size_t *count);
 void draft_original(struct draft *d, const struct draft_part *original);
 void draft_point_to_signed(struct draft *d, const struct ipm_opened_part *file);
@@ -168,17 +175,20 @@ bool draft_is_unread_text(const struct ipm_opened_part *part);
 void draft_unread_text(struct draft *d, const struct ipm_opened_part *part, size_t number);
 /* Ends a header, and adds a body that is read as text but keeps every octet. */
 void draft_exact_text(struct draft *d, const struct ipm_source *octets);
-/* A MIME entity whose body stays as it is. false: it cannot, and nothing is written. */
+/* Writes a MIME entity with its body unchanged. If that is not possible, it writes nothing and
+ * returns false. */
 bool draft_entity(struct draft *d, const struct carried *fields, struct draft_body body);
-/* The body of a MIME message whose fields have been carried, because its gateway did not know MIME.
- * false: it is none, and nothing is written. */
+/* Writes the body of a MIME message that came through a gateway which did not know MIME, and so
+ * carried its MIME fields as text. For any other message it writes nothing and returns false. */
 bool draft_carried_body(struct draft *d, const struct draft_message *message);
-/* "text/plain" of the value of a Content-Type; NULL: malformed. */
+/* Returns the type, such as "text/plain", from the value of a Content-Type, or NULL if that is
+ * malformed. */
 const char *draft_media_type(struct draft *d, struct slice value);
 
 /* attachment.c: any part that is neither text nor message. number: 1 the first. */
 void draft_attachment(struct draft *d, const struct ipm_opened_part *part, size_t number);
-/* The fields of a file that came from MIME with its type; else none has that name. */
+/* Returns the MIME fields that a file has brought along from the Internet. For any other file the
+ * result has no Content-Type. */
 struct carried draft_mime_fields(struct draft *d, const struct ipm_opened_part *part);
 void draft_file(struct draft *d, const char *type, const char *name, const struct ipm_source *data);
 

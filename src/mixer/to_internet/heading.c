@@ -10,8 +10,9 @@
 
 enum { IDS_MAX = 100 /* of a field: the newest */, IDS_ROOM = LIMIT_MIME_HEADER / 2 };
 
-/* An identifier that stands for a long Message-ID is its hash. So the Message-IDs that came along
- * can be learnt without trusting them, by a gateway that has never seen or has forgotten them. */
+/* A long Message-ID becomes a hash in X.400. This stores the hashes of the Message-IDs in a carried
+ * field, so that they can be mapped back even if this gateway has never seen or has forgotten them.
+ * The field need not be trusted, since a false Message-ID has another hash. */
 static void learn_ids(struct draft *d, struct slice field)
 {
     for (unsigned count = 0; field.len && count < IDS_MAX && !d->error; count++) {
@@ -73,7 +74,8 @@ static void put_ids(struct draft *d, const struct draft_message *message)
     learn_ids(d, carried_find(&message->fields, "message-id"));
     learn_ids(d, carried_find(&message->fields, "in-reply-to"));
     learn_ids(d, references);
-    /* Mail stores drop what has the Message-ID of an earlier message, as an empty one would. */
+    /* An empty identifier would give many messages the same Message-ID, and mail stores drop those
+     * as duplicates. So one is made up instead. */
     if (h->this_ipm.user_relative_identifier.len)
         own = message_id(d, &h->this_ipm);
     else if (d->envelope && !d->depth)

@@ -1,7 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Runs the conversion of an X.400 message to Internet mail: it checks the envelope, has the draft
- * built, and sends it, or fails the recipients if the content cannot be converted. Read this file
- * first. */
+/* Runs the conversion of an X.400 message to Internet mail. It checks the envelope, has the mail
+ * built as a draft (draft.h) and sends it, or fails the recipients if the content cannot be
+ * converted. It also unwraps S/MIME contents, and converts the content that a report returns. Read
+ * this file first. */
 #include "mixer/to_internet/message.h"
 
 #include "mixer/to_internet/draft.h"

@@ -1,12 +1,14 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Restores mail that came from the Internet and now returns there. If a file is marked as the
  * original of the parts beside it and those are unchanged, it is sent in their place
- * (mixer/original.h). */
+ * (mixer/original.h). If the original of signed mail cannot be restored, a line tells the reader
+ * which attachment can be verified. */
 #include "mixer/to_internet/draft.h"
 
 #include "mime/entity.h"
 
-/* false: it cannot be sent as it is, and nothing is written. */
+/* Writes a file that holds a MIME entity as that entity. If it cannot be sent unchanged, this
+ * writes nothing and returns false. */
 static bool put_entity(struct draft *d, const struct ipm_opened_part *part)
 {
     struct draft_body body = {.source = part->data};
@@ -15,7 +17,8 @@ static bool put_entity(struct draft *d, const struct ipm_opened_part *part)
 
     body.from = carried_read(d, &body.source, &fields);
     draft_survey(d, &body, &lines);
-    /* Else NULs or ends of lines would be changed, and a signature broken. */
+    /* The length must stay the same. Otherwise NULs or line ends would be changed, which would
+     * break a signature. */
     return body.from && lines.len == body.source.len - body.from && draft_entity(d, &fields, body);
 }
 
@@ -42,7 +45,7 @@ static bool is_leaf(struct draft *d, const struct carried *fields)
     return type && !mime_name_in(type, "multipart/*|message/*");
 }
 
-/* Does it say that it is an original? */
+/* Does the part have a field that marks it as an original? */
 static bool read_claim(struct draft *d, const struct ipm_opened_part *part,
                        struct mixer_original *out)
 {
@@ -77,8 +80,9 @@ static bool is_signed_entity(struct draft *d, const struct ipm_opened_part *file
     return type && mime_name_in(type, "multipart/signed");
 }
 
-/* From the end, since the rendition of signed mail has originals of its own. No part is digested
- * twice, whatever is claimed. */
+/* The parts are walked from the end, because those that were made from signed mail may include
+ * originals of their own, and the outer original comes last. No part is digested twice, whatever
+ * the fields claim. */
 const struct draft_part *draft_parts(struct draft *d, const struct ipm_opened *ipm, size_t *count)
 {
     const size_t room = 2 * ipm->part_count; /* each may have a pointer */
@@ -120,8 +124,8 @@ void draft_point_to_signed(struct draft *d, const struct ipm_opened_part *file)
         mime_put_text_part(&d->text, "text/plain", slice_str(line));
 }
 
-/* Sends an original in place of its rendition. A text goes without a file name, since one that had
- * a name would not have been rendered. */
+/* Sends an original in place of the parts that were made from it. A text gets no file name: had it
+ * had one in the mail, it would have been treated as a plain attachment. */
 void draft_original(struct draft *d, const struct draft_part *original)
 {
     const struct carried fields = draft_mime_fields(d, original->part);

@@ -10,7 +10,7 @@
 
 enum {
     NAME_MAX_OCTETS = 256, /* X.420 allows 64 */
-    NAME_CUT = 63,         /* a name that was cut has at least these */
+    NAME_CUT = 63,         /* a name that was cut on its way into X.400 is at least this long */
     TELEPHONE_MAX = 32,
     LIST_MAX = LIMIT_MIME_HEADER * 2 / 5, /* To and Cc leave room for the rest */
 };
@@ -25,7 +25,7 @@ static int find_address(const struct mixer *m, const struct or_address *x400,
     if (!x400 || or_address_absent(x400))
         return X4_OK;
     error = mixer_address_to_internet(m, x400, role, &result);
-    if (!error && result.rule == ADDRESS_BY_NULL_SENDER) /* which a header cannot say */
+    if (!error && result.rule == ADDRESS_BY_NULL_SENDER) /* a header cannot have <> */
         error = mixer_address_to_internet(m, x400, ADDRESS_HEADING, &result);
     if (!error && !result.refusal && result.internet.len)
         *address = (const char *)result.internet.p;
@@ -88,7 +88,8 @@ static void add_telephone(struct buf *value, struct slice number)
     buf_u8(value, ')');
 }
 
-/* The people who follow are those of this carried field. */
+/* Sets the carried field in which the original names of the people who are added next are looked
+ * up. */
 static void take_names(struct draft *d, struct slice field)
 {
     d->names = field;
@@ -106,8 +107,8 @@ static struct slice exact_name(struct draft *d, const struct ipm_or_descriptor *
     return d->mailboxes.count < left ? name : SLICE_NONE;
 }
 
-/* Returns that name as it was written in the mail, which keeps the octets of one whose character
- * set is in doubt. */
+/* Returns a person's display name as it was written in the mail, or absent if the X.400 name is to
+ * be used. The written form keeps the octets of a name whose character set is in doubt. */
 static struct slice whole_name(struct draft *d, struct slice name, const char *address,
                                bool is_carried)
 {
@@ -174,7 +175,8 @@ static void add_reachable(struct draft *d, const struct ber_list *list, enum add
     }
 }
 
-/* Addresses beyond ASCII have not crossed. As groups (RFC 6857 3.1.8), people still see them. */
+/* Adds the people of a carried field whose addresses are not ASCII, and so could not be mapped to
+ * X.400. They are written as empty groups (RFC 6857 3.1.8), so that readers still see them. */
 static void add_downgraded(struct draft *d, struct slice field)
 {
     const struct ipm_mailboxes all = ipm_mailboxes((const char *)field.p, d->m->arena);
@@ -221,7 +223,8 @@ static void put_senders(struct draft *d, const struct draft_message *message, co
 
     take_names(d, from);
     add_reachable(d, &heading->authorizing_users, ADDRESS_ORIGINATOR);
-    /* Not anybody in X.400 may send with a From that only looks like an Internet address. */
+    /* A group's name can look like an Internet address, so an X.400 user could forge From with it.
+     * It is therefore restored only in mail that is known to have come from the Internet. */
     if (from.len && (!address || heading->authorizing_users.count) && draft_is_known_mail(d))
         add_downgraded(d, from);
     has_authors = d->value.len > 0;

@@ -71,7 +71,8 @@ bool draft_entity(struct draft *d, const struct carried *fields, struct draft_bo
     const char *encoding = (const char *)carried_find(fields, "content-transfer-encoding").p;
     const bool encoded = encoding && !mime_name_in(encoding, "7bit|8bit|binary");
     const size_t before = d->text.len;
-    /* Around a returned content there are boundaries that are not the draft's. */
+    /* A returned content is enclosed in the boundaries of a report, so checking for the draft's own
+     * delimiter is not enough there. */
     struct mime_lines lines = {.delimiter = d->envelope ? slice_str(d->delimiter) : SLICE_NONE};
 
     if (!draft_media_type(d, type) ||
@@ -141,8 +142,8 @@ static void check_loss(struct draft *d, const struct ipm_opened_part *part)
         draft_refuse(d, MTS_CONVERSION_NOT_PERFORMED, MTS_CONVERSION_WITH_LOSS_NOT_ALLOWED, why);
 }
 
-/* The operator may know better what an ia5-text is in, if it is neither ASCII nor UTF-8. Returns
- * that label if the text can go under it as it is. */
+/* Decodes an ia5-text that is neither ASCII nor UTF-8 with the operator's fallback-charset. Returns
+ * the name of that set if the text can be sent unchanged under it, and NULL otherwise. */
 static const char *read_with_fallback(struct draft *d, struct ipm_opened_part *part)
 {
     const char *name = d->m->settings->fallback_charset;
@@ -195,7 +196,9 @@ void draft_exact_text(struct draft *d, const struct ipm_source *octets)
     draft_add_body(d, body);
 }
 
-/* RFC 2157 6.2. Among other words, data goes so only if mail programs can still show them. */
+/* Sends a text with its octets unchanged, under its own character set (RFC 2157 6.2). If the data
+ * stands among prose, that is done only where mail programs can still show the prose; otherwise
+ * this returns false. */
 static bool put_verbatim(struct draft *d, const struct ipm_opened_part *part,
                          enum mixer_verbatim data, const char *charset)
 {
@@ -264,7 +267,8 @@ bool draft_is_unread_text(const struct ipm_opened_part *part)
     return part->about.kind == IPM_PART_OTHER && part->reading.unknown_set;
 }
 
-/* The body part itself comes too, since only its parameters may name the set. */
+/* Sends a text in an unknown character set as a remark and its undecoded octets. The whole body
+ * part is attached too, since its parameters may be all that names the set. */
 void draft_unread_text(struct draft *d, const struct ipm_opened_part *part, size_t number)
 {
     const unsigned multipart = draft_begin_multipart(d, SLICE_LIT("mixed"), SLICE_NONE);

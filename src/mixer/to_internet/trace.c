@@ -159,7 +159,8 @@ void draft_trace(struct draft *d)
     const struct ber_list *trace = &d->envelope->trace;
     struct mixer_time time = mixer_trace_time(d->m, trace);
 
-    /* The arrival in the last domain stands for now, which would differ in a repetition. */
+    /* The time of arrival in the last domain is used instead of the clock, so that a repeated
+     * conversion gives the same octets. */
     for (size_t i = 0; i < trace->count; i++)
         mixer_utctime_read(BER_ITEM(*trace, struct mts_trace_element, i)->info.arrival_time,
                            d->m->now_ms, &time);

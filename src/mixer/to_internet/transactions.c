@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Divides the recipients of a converted message among SMTP transactions, and sends the draft once
- * for each (RFC 2156 appendix A). Recipients share one unless their headers differ: only some are
- * asked for a receipt (RFC 8098 2.1), and a Bcc field is only for the recipient whom it names (RFC
- * 5322 3.6.3). */
+/* Divides the recipients of a converted message among SMTP transactions, makes their SMTP
+ * envelopes, and sends the mail once for each (RFC 2156 appendix A). Recipients share a transaction
+ * unless their headers differ: only some are asked for a receipt (RFC 8098 2.1), and a Bcc field is
+ * only for the recipient whom it names (RFC 5322 3.6.3). */
 #include "mixer/to_internet/draft.h"
 
 #include "ipm/write/notification.h"
@@ -13,7 +13,8 @@
 #include <strings.h>
 
 enum {
-    /* Beyond either, blind copies are not worth a transaction each, and go without a Bcc field. */
+    /* Above either of these two limits, blind copies are not worth a transaction each, and go
+     * without a Bcc field. */
     BLIND_COPIES_MAX = 20,
     BLIND_OCTETS_MAX = 32 * 1024 * 1024,
     ORCPT_MAX = 500 - 6, /* RFC 3461 4.2, less "ORCPT=" */
@@ -119,8 +120,9 @@ static int by_kind(const void *a, const void *b)
     return order ? order : by_place(a, b);
 }
 
-/* Marks the copies that are blind or ask for a receipt. They are matched by Internet address,
- * because one of those can have many O/R addresses, and they must be sorted by it. */
+/* Marks the copies that are blind or ask for a receipt. The people of the heading are matched with
+ * the copies by Internet address, because many O/R addresses can map to the same one. The copies
+ * must be sorted by that address. */
 static void mark(struct draft *d, struct copies *copies, const struct ber_list *list, bool blind)
 {
     for (size_t i = 0; i < list->count; i++) {
@@ -185,7 +187,7 @@ static struct smtp_envelope envelope_of(struct draft *d, const char *originator)
     return made;
 }
 
-/* Takes the copies of one transaction off the front. */
+/* Sends one transaction, and takes its copies off the front of the list. */
 static void send_next(struct draft *d, struct copies *copies, struct smtp_envelope envelope,
                       const struct mixer_mail_sink *sink)
 {

@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Turns the MIME tree of a mail into the list of body parts of an X.400 message. The plain mapping
- * makes one flat list of what a user can read, and leaves out alternatives that only repeat the
- * letter. The strict mapping makes each multipart a message of its own, and leaves out nothing (RFC
- * 2157 6.6, 7). */
+/* Turns the MIME tree of a mail into the body parts of an X.400 message. By default it makes one
+ * flat list of what a user can read, leaves out alternatives that only repeat the text, and
+ * attaches the original of signed or encrypted mail. The strict mapping makes each multipart a
+ * message of its own, and leaves out nothing (RFC 2157 6.6, 7). */
 #include "base/limits.h"
 #include "mime/wording.h"
 #include "mime/write.h"
@@ -78,7 +78,7 @@ static bool may_be_blank(const struct mime_entity *leaf)
            !leaf->packed_count && !leaf->footer;
 }
 
-/* Not counting enclosed messages. */
+/* Has the entity a text of these types that is not blank? Enclosed messages do not count. */
 static bool has_text(struct inbound *in, const struct mime_entity *entity, const char *types)
 {
     bool found = inbound_is_shown(entity, types) && !is_blank(in, &entity->text);
@@ -135,7 +135,7 @@ static void keep_alternative_text(struct body *b, const struct mime_entity *leaf
     a->has_text = true;
 }
 
-/* The rendition of HTML that says all that the plain text says, and more, takes its place. */
+/* Removes the plain text again if the HTML says all that it says, and will be shown instead. */
 static void withdraw_plain(struct body *b, const struct mime_wording *html)
 {
     struct alternatives *a = b->alternatives;
@@ -163,8 +163,8 @@ static void add_html_file(struct body *b, const struct mime_entity *leaf, bool h
     inbound_add_original(b->in, file, from, &b->parts);
 }
 
-/* A text that was not chosen is left out only if all its words and links have been said. HTML that
- * adds little is a file, so that nobody reads the letter twice. */
+/* An alternative that was not chosen is left out only if the others have all its words and links.
+ * HTML that adds little becomes a file, so that nobody reads the text twice. */
 static void add_other_text(struct body *b, const struct mime_entity *leaf)
 {
     const bool is_html = mime_is(leaf, INBOUND_HTML);
@@ -229,7 +229,7 @@ static size_t root_of(const struct mime_entity *multipart)
     return 0;
 }
 
-/* Images stay even if their HTML does not: nothing tells a logo from a pasted screenshot. */
+/* Images stay even if their HTML is left out, because a logo cannot be told from a screenshot. */
 static void add_related(struct body *b, const struct mime_entity *multipart)
 {
     const size_t root = root_of(multipart);
@@ -275,7 +275,7 @@ static void add_readable(struct body *b, const struct mime_entity *entity)
     }
 }
 
-/* Such a file is left in the original alone if signed mail would otherwise be too large. */
+/* If signed mail would be too large, such a file is sent only within the attached original. */
 static bool is_large_file(const struct mime_entity *leaf)
 {
     enum { SMALL = 64 * 1024 };
@@ -296,7 +296,7 @@ static uint64_t readable_size(const struct mime_entity *entity, bool with_files)
     return size;
 }
 
-/* The mail's own size stands for the original and for all that is around it. */
+/* The size of the whole mail serves as an estimate for the original and all other parts. */
 static bool fits_with_original(const struct inbound *in, const struct mime_entity *entity,
                                bool with_files)
 {
@@ -331,15 +331,15 @@ static void add_protected(struct body *b, const struct mime_entity *entity)
         inbound_add_remark(in, TOO_LARGE, &b->parts);
 }
 
-/* The way back makes an invitation an alternative to the first text, so a calendar counts as one
- * only if it was that. */
+/* On a return to the Internet, an invitation becomes an alternative to the first text. So a
+ * calendar counts as an invitation only if it was such an alternative in the mail. */
 static bool is_invitation(const struct body *b, const struct mime_entity *leaf)
 {
     return b->alternatives && b->alternatives->plain_from == 0 && !b->in->without_files &&
            inbound_is_shown(leaf, "text/calendar");
 }
 
-/* Adds one leaf. If a file is left in the original alone, a remark tells the reader. */
+/* Adds one leaf. If a file is sent only within the attached original, a remark says so. */
 static void add_leaf(struct body *b, const struct mime_entity *leaf)
 {
     if (b->has_blank_letter && may_be_blank(leaf) && says_nothing(b->in, leaf))
@@ -356,7 +356,7 @@ static void add_leaf(struct body *b, const struct mime_entity *leaf)
         inbound_add_leaf(b->in, leaf, &b->parts);
 }
 
-/* Must its very octets arrive, or would it mean nothing without its fields? */
+/* Must the entity arrive with its exact octets, or would it mean nothing without its fields? */
 static bool stays_mime(const struct inbound *in, const struct mime_entity *entity)
 {
     if (mime_is(entity, "multipart/signed"))
@@ -370,7 +370,7 @@ static bool stays_mime(const struct inbound *in, const struct mime_entity *entit
 
 /* ---- mail without a letter ------------------------------------------------------------------- */
 
-/* The calendar that it is, or has among empty alternatives; else NULL. */
+/* Returns the entity if it is a calendar, or its calendar if the other alternatives are blank. */
 static const struct mime_entity *bare_invitation(struct inbound *in,
                                                  const struct mime_entity *entity)
 {
@@ -389,7 +389,7 @@ static const struct mime_entity *bare_invitation(struct inbound *in,
     return found;
 }
 
-/* Markup is left out only as an alternative. By itself it may arrange the pictures beside it. */
+/* Blank HTML counts as no text only in an alternative. Elsewhere it may arrange pictures. */
 static bool has_no_words(struct inbound *in, const struct mime_entity *entity, bool is_alternative)
 {
     bool none = !inbound_is_shown(entity, INBOUND_LETTERS) ||
@@ -400,9 +400,9 @@ static bool has_no_words(struct inbound *in, const struct mime_entity *entity, b
     return none;
 }
 
-/* Is it nothing but files that people look at, and letters that may be blank? Any other file may be
- * for a program, which expects it as the only body part: an interchange, XML, a table of values, an
- * archive. */
+/* Has the entity only files that people look at, and texts that may be blank? Any other file (an
+ * EDI interchange, XML, a table of values, an archive) may be for a program, which expects it as
+ * the only body part. */
 static bool has_only_documents(const struct inbound *in, const struct mime_entity *entity,
                                bool *has_file)
 {
@@ -437,7 +437,7 @@ static bool needs_naming_line(struct inbound *in, const struct mime_entity *enti
     return has_only_documents(in, entity, &has_file) && has_file && has_no_words(in, entity, false);
 }
 
-/* The line comes first, and can be written only when the files have their names. */
+/* Adds files behind a line that names them, which is filled in once they have their names. */
 static void add_documents(struct body *b, const struct mime_entity *entity)
 {
     struct slice names[MIXER_NAMED_FILES] = {{0}};
@@ -476,8 +476,8 @@ static void name_multipart(struct inbound *in, const struct mixer_multipart *val
     out->extensions.other_count = 1;
 }
 
-/* Without being told, the way back makes multipart/mixed of several parts that are not all
- * messages (2.2). */
+/* On a return to the Internet, several parts that are not all messages become multipart/mixed by
+ * default (RFC 2157 2.2), so the heading need not say so. */
 static bool is_implied(const struct mime_entity *multipart)
 {
     bool has_leaf = false;

@@ -159,8 +159,9 @@ size_t inbound_count_conversions(const struct mime_entity *message)
     return count;
 }
 
-/* One element for this conversion and one for each earlier one, so that a loop can be counted. No
- * other domain is named, because it would refuse a mail that was forwarded back to it. */
+/* Makes a trace with one element for this conversion and one for each earlier one, so that a loop
+ * can be detected. All name our own domain: any other domain in the trace would refuse the mail as
+ * a loop if it was forwarded back there. */
 static struct ber_list trace(struct inbound *in, struct mts_eits eits)
 {
     const struct mixer_time_text sent = mixer_utctime(mixer_mail_time(in->m, in->mail->message));
@@ -177,7 +178,8 @@ static struct ber_list trace(struct inbound *in, struct mts_eits eits)
     return out;
 }
 
-/* The host gets a prefix: an X.400 MTA of the same name would see a loop. */
+/* Turns a Received field into an element of the internal trace. The host name gets the prefix
+ * "smtp:", because an X.400 MTA of the same name would otherwise see a loop. */
 static bool read_received(struct inbound *in, const char *value, struct mts_internal_element *out)
 {
     const char *by = mime_name_in(value, "by *") ? value : strcasestr(value, " by ");
@@ -212,7 +214,7 @@ static void add_received(struct inbound *in, struct ber_list *extensions)
                                      in->m->arena));
 }
 
-/* mailbox ";" date-time ";" */
+/* Reads a DL-Expansion-History field, which has the form: mailbox ";" date-time ";" */
 static bool read_expansion(struct inbound *in, const char *value, struct mts_dl_expansion *out)
 {
     size_t len = strlen(value);

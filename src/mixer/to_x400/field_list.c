@@ -49,7 +49,8 @@ static void add_mailboxes(struct inbound *in, struct buf *value,
     }
 }
 
-/* One that came with octets beyond ASCII, in the encoding that its syntax has for them. */
+/* Writes a field that came with octets beyond ASCII, and encodes those as the field's syntax
+ * requires. */
 static void put_encoded(struct inbound *in, const struct mime_entity *entity,
                         const struct mime_header_field *field, struct buf *out)
 {
@@ -68,7 +69,7 @@ static void put_encoded(struct inbound *in, const struct mime_entity *entity,
     buf_free(&value);
 }
 
-/* Frees the buffer. */
+/* Moves a field into the arena as one line of printable ASCII, and frees the buffer. */
 static const char *keep_line(struct inbound *in, struct buf *line)
 {
     size_t len = 0;
@@ -105,7 +106,8 @@ static void add_field(struct inbound *in, const struct mime_entity *entity, size
     }
 }
 
-/* Our host has removed forged ones from the outermost header, and only there (RFC 8601 5). */
+/* Is this an Authentication-Results field of our own mail server? It is trusted only in the
+ * outermost header, because only there has that server removed forged ones (RFC 8601 5). */
 static bool is_our_result(const struct inbound *in, const struct mime_entity *message,
                           const struct mime_header_field *field)
 {
@@ -116,8 +118,8 @@ static bool is_our_result(const struct inbound *in, const struct mime_entity *me
            scan_is(slice_make(field->raw, strcspn(field->raw, " \t;")), host);
 }
 
-/* X.400 notifies the originator of the envelope alone. That a receipt is wanted elsewhere, the
- * reader can at least see. */
+/* Does the field ask for a receipt at another address than the envelope's sender? X.400 cannot
+ * notify anybody else, so the field is carried, and the reader can at least see the request. */
 static bool is_unserved_request(const struct inbound *in, const struct mime_entity *message,
                                 const struct mime_header_field *field)
 {
@@ -162,7 +164,8 @@ struct ipm_strings inbound_content_fields(struct inbound *in, const struct mime_
     for (size_t i = 0; i < entity->field_count; i++) {
         const char *name = entity->fields[i].name;
 
-        /* With our own field, a sender could have a file replace what people have read. */
+        /* A sender's MIXER_ORIGINAL_FIELD is dropped. With it, a file could replace the text that
+         * people have read when the message returns to the Internet. */
         if (mime_name_in(name, "Content-*") && !mime_name_in(name, except) &&
             !mime_name_in(name, MIXER_ORIGINAL_FIELD))
             add_field(in, entity, i, &list);
@@ -171,7 +174,7 @@ struct ipm_strings inbound_content_fields(struct inbound *in, const struct mime_
     return out;
 }
 
-/* Frees the buffer. An empty one adds nothing. */
+/* Appends the text as one more field, unless it is empty, and frees the buffer. */
 static void append_line(struct inbound *in, struct buf *text, struct ipm_strings *fields)
 {
     const char *line = keep_line(in, text);

@@ -3,7 +3,8 @@
  * file keeps its name, so ours gets a number if the name is taken. */
 #include "mixer/to_x400/inbound.h"
 
-/* Not counting enclosed messages, whose files are listed apart. */
+/* Has the entity a file of this name? Enclosed messages do not count, because their files are
+ * listed separately. */
 static bool has_file(const struct mime_entity *entity, struct slice name)
 {
     bool found = slice_eq_nocase(slice_str(mime_file_name(entity)), name) ||

@@ -40,7 +40,7 @@ static struct ipm_people people(struct heading *h, const char *field)
     return all;
 }
 
-/* The first who can be answered, else the first. */
+/* Returns the first person who has an O/R name and so can be answered, or else simply the first. */
 static const struct ipm_person *one_of(struct ipm_people all)
 {
     for (size_t i = 0; i < all.count; i++) {
@@ -55,9 +55,10 @@ static bool is_same(const struct ipm_person *a, const struct ipm_person *b)
     return a && b && slice_eq_nocase(a->or_name, b->or_name);
 }
 
-/* Mail programs answer From, but X.400 user agents the originator, which is Sender: often the robot
- * of a list. So the authors become reply recipients (X.420 7.2.13). The way back leaves out a
- * Reply-To that only repeats them, unless the field list shows that the mail had one. */
+/* Mail programs reply to From. X.400 user agents reply to the originator, which is mapped from
+ * Sender and is often the robot of a list. So the authors become reply recipients (X.420 7.2.13).
+ * If the message returns to the Internet, a Reply-To that only repeats the authors is left out,
+ * unless the carried fields show that the mail had one. */
 static struct ipm_people reply_recipients(struct heading *h)
 {
     const struct ipm_people named = people(h, "Reply-To"), authors = h->out.authorizing;
@@ -84,7 +85,8 @@ static void map_people(struct heading *h)
     const struct ipm_person *author = one_of(from);
     struct ipm_people sender = people(h, "Sender");
 
-    /* Beside an author whose address has no O/R name, Sender would get the answers. */
+    /* If the author's address has no O/R name, Sender is left out of the heading, because it would
+     * get the replies that are meant for the author. */
     if (author && !slice_present(author->or_name) && mime_find_mailbox(h->message, "From")) {
         sender.count = 0;
         note_cut(h, "Sender");
@@ -123,7 +125,8 @@ static struct ipm_id map_id(struct heading *h, const char *field, struct slice t
     return id;
 }
 
-/* Absent: it has none, or several. Some programs leave out the brackets. */
+/* Returns the one identifier in a field, or absent if it has none or several. Some programs leave
+ * out the brackets. */
 static struct slice only_id(const char *value)
 {
     struct slice rest = slice_str(value);
@@ -134,7 +137,7 @@ static struct slice only_id(const char *value)
     return slice_present(mime_next_id(&rest)) ? SLICE_NONE : first;
 }
 
-/* Of all fields with these names, each once. */
+/* Maps the identifiers in all fields with these names, without duplicates. */
 static struct ipm_ids map_ids(struct heading *h, const char *fields)
 {
     struct slice newest[IDS_MAX];
@@ -205,7 +208,8 @@ static const char *map_time(struct heading *h, const char *field)
     return time;
 }
 
-/* The trace has the Date of the outermost message, unless that is far from its arrival. */
+/* Date is carried as text unless the trace holds it exactly. The trace has only the Date of the
+ * outermost message, and only if that is near the time of arrival. */
 static void map_date(struct heading *h)
 {
     const struct slice date = slice_str(mime_find_raw(h->message, "Date"));
@@ -271,7 +275,8 @@ static void map_languages(struct heading *h)
 
 /* ---- what cannot be read --------------------------------------------------------------------- */
 
-/* Has the value more than identifiers, such as ones without their brackets? */
+/* Does the value hold anything besides well-formed identifiers, such as ones without their
+ * brackets? */
 static bool has_more_than_ids(const char *value)
 {
     struct slice rest = slice_str(value), id;
@@ -286,7 +291,8 @@ static bool has_more_than_ids(const char *value)
     return unread > 0;
 }
 
-/* Such a field travels in the field list, so that people can still read it. */
+/* Notes the fields that are repeated or cannot be understood. They are carried as text, so that
+ * people can still read them. */
 static void note_unread(struct heading *h)
 {
     static const char *const single[] = {"Subject", "Date", "Message-ID", "Importance",

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Adds a warning to the end of the body where the X.400 heading would mislead its reader: a
- * character set is in doubt, or answers cannot reach the author. The field list has the facts too,
- * but few user agents show it. */
+ * character set is in doubt, or replies cannot reach the author. The header fields that travel as
+ * text (field_list.c) have the facts too, but few user agents show them. */
 #include "mixer/remarks.h"
 #include "mixer/to_x400/inbound.h"
 #include "mixer/verbatim.h"
@@ -27,7 +27,8 @@ static bool lacks_reply_address(struct inbound *in, const struct mime_entity *me
     return named && inbound_people(in, message, "Reply-To", &cut).count < named;
 }
 
-/* It goes to a program, which may take any further text for a second one. */
+/* Does the mail hold an EDI interchange? Then it gets no remarks, because it goes to a program,
+ * which may take any further text for a second interchange. */
 static bool has_interchange(struct inbound *in, const struct mime_entity *entity)
 {
     enum mixer_verbatim found = MIXER_PROSE;

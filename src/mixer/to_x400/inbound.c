@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Small helpers for all steps of converting a mail to X.400: they note the first error, move lists
- * and texts into the arena, and convert dates. */
+/* Small helpers for all steps of converting a mail to X.400. They note the first error, move lists
+ * and texts into the arena, convert dates, and tell whether the mail is bulk mail or prohibits
+ * conversion. */
 #include "mixer/to_x400/inbound.h"
 
 #include "base/limits.h"
@@ -63,7 +64,8 @@ const char *inbound_utctime(struct inbound *in, const char *date)
     if (!mixer_date_read(slice_str(date), &meant))
         return NULL;
     printed = mixer_utctime(meant);
-    /* Its readers would take a year that is too far ahead for one of the last century. */
+    /* A UTCTime has only two digits for the year, so a date too far ahead would be read as one of
+     * the last century. Such a date is left out. */
     if (!mixer_utctime_read(slice_str(printed.text), in->arrival_ms, &read) || read.ms != meant.ms)
         return NULL;
     return inbound_keep(in, printed.text, strlen(printed.text));

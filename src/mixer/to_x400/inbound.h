@@ -27,11 +27,11 @@ struct inbound {
     const struct mixer_mail *mail;
     int64_t arrival_ms;
     bool strict;        /* by the settings, or because the sender prohibits loss */
-    bool lost;          /* the name or type of a file */
+    bool lost;          /* a file has lost its name or type */
     bool has_mime_part; /* an encoded information type that ipm/ does not know */
     unsigned made_ids;
     bool is_protected;           /* within signed mail, whose original comes along as a whole */
-    bool without_files;          /* they are in that original, and would not fit in twice */
+    bool without_files;          /* large files are only in that original, for lack of room */
     uint64_t rendered;           /* octets of text that HTML has given */
     uint64_t effort;             /* of all renditions of HTML, also those made only to compare */
     struct inbound_names *names; /* of the body that is being made */
@@ -54,7 +54,8 @@ struct inbound_copy {
 bool inbound_ok(struct inbound *in, int error);
 /* A copy in the arena, with a NUL behind it; NULL after a failure. */
 void *inbound_keep(struct inbound *in, const void *value, size_t size);
-/* A buffer for the items of a list; and those in the arena, which frees it. */
+/* inbound_list() returns a buffer in which the items of a list are collected. inbound_items() moves
+ * them into the arena, and frees the buffer. */
 struct buf inbound_list(void);
 void *inbound_items(struct inbound *in, struct buf *list, size_t size, size_t *count);
 /* Moves a text into the arena, where a NUL follows it, and frees the buffer. */
@@ -70,16 +71,18 @@ bool inbound_is_bulk(const struct inbound *in);
 
 /* ---- people.c, field_list.c, heading*.c ------------------------------------------------------ */
 
-/* Those of all fields of that name. *cut is set if a name or an address is not whole. */
+/* Converts the people in all fields of that name. *cut is set if X.400 cannot hold one of the names
+ * or addresses in full. */
 struct ipm_people inbound_people(struct inbound *in, const struct mime_entity *message,
                                  const char *field, bool *cut);
-/* "Name <address>", or the address alone, to stand as a name. */
+/* Returns "Name <address>", or the address alone, for use as a display name. */
 struct slice inbound_as_name(struct inbound *in, const struct mime_mailbox *mailbox);
 
 /* "Name: value" in printing ASCII; NULL after a failure. */
 const char *inbound_field(struct inbound *in, const struct mime_entity *entity,
                           const struct mime_header_field *field);
-/* The rfc-822-field-list of a heading. cut: more fields that belong there, "To|Subject". */
+/* Makes the rfc-822-field-list of a heading. cut names the fields that belong there because the
+ * heading does not hold them in full, as in "To|Subject". */
 struct ipm_strings inbound_heading_fields(struct inbound *in, const struct mime_entity *message,
                                           const char *cut);
 /* The Content- fields of an entity, but for those named. */
@@ -89,13 +92,14 @@ struct ipm_strings inbound_content_fields(struct inbound *in, const struct mime_
 void inbound_list_parameters(struct inbound *in, const struct mime_entity *multipart,
                              struct ipm_strings *fields);
 
-/* With all blind copy recipients, and without requests for notifications. */
+/* Makes the heading. It still has all blind copy recipients, and no requests for notifications
+ * yet. */
 struct ipm_message inbound_heading(struct inbound *in, const struct mime_entity *message);
 struct ipm_id inbound_made_id(struct inbound *in);
 /* Adds IPM_FORWARDED_AS_FIELD, if the entity that encloses a message has a file name. */
 void inbound_list_file_name(struct inbound *in, const struct mime_entity *enclosure,
                             struct ipm_strings *fields);
-/* Appends those of mixer/remarks.h that are due to parts. */
+/* Appends to parts the remarks of mixer/remarks.h that apply to this message. */
 void inbound_add_heading_remarks(struct inbound *in, const struct mime_entity *message,
                                  const struct ipm_message *heading, struct buf *parts);
 
@@ -111,7 +115,7 @@ const char *inbound_own_name(struct inbound *in, const char *wanted);
 #define INBOUND_LETTERS                                                                            \
     "text/plain|text/enriched|text/richtext|text/markdown|text/x-markdown|" INBOUND_HTML
 
-/* Octets of all renditions of HTML, which are in memory. */
+/* The limit for all text that is made from the HTML of one mail, which is held in memory. */
 enum { INBOUND_RENDERED_MAX = 4 * 1024 * 1024 };
 
 /* A file that is not simply an attachment of the mail. */
@@ -132,20 +136,22 @@ void inbound_add_file(struct inbound *in, struct inbound_file file, struct buf *
 /* Adds the file as the original of all parts that were added since parts had the length from. */
 void inbound_add_original(struct inbound *in, struct inbound_file file, size_t from,
                           struct buf *parts);
-/* Is there room for a text as it came, beside the parts that were found in it? */
+/* Is there room to attach a text as it came, in addition to the files that were unpacked from
+ * it? */
 bool inbound_may_repeat(const struct inbound *in, const struct mime_entity *text);
 void inbound_add_leaf(struct inbound *in, const struct mime_entity *leaf, struct buf *parts);
 void inbound_add_harpoon(struct inbound *in, const struct mime_entity *entity, struct buf *parts);
-/* The entity unchanged, as a file that mail programs open, and as such an original. */
+/* Adds a signed or encrypted entity unchanged, as a file that mail programs can open. It is marked
+ * as the original of the parts that were added since parts had the length from. */
 void inbound_add_protected(struct inbound *in, const struct mime_entity *entity, size_t from,
                            struct buf *parts);
 
-/* Returns a leaf that is shown as plain text in UTF-8, which needs the arena. *html says what the
- * text lacks of the HTML, and is zeroed for other types. */
+/* Returns the content of a text leaf as plain text in UTF-8, which is valid as long as the arena.
+ * *html says what the text lacks of the HTML, and is zeroed for other types. */
 struct ipm_source inbound_readable(struct inbound *in, const struct mime_entity *leaf,
                                    struct arena *arena, struct mime_rendition *html);
 void inbound_add_letter(struct inbound *in, const struct mime_entity *leaf, struct buf *parts);
-/* A calendar that comes without a letter, behind a text that says what is in it. */
+/* Adds the calendar of a mail that has no text, behind a summary of what is in it. */
 void inbound_add_invitation(struct inbound *in, const struct mime_entity *calendar,
                             struct buf *parts);
 /* A line of ASCII from the gateway to the reader. */
@@ -153,10 +159,10 @@ void inbound_add_remark(struct inbound *in, const char *line, struct buf *parts)
 
 /* ---- body.c, envelope.c ---------------------------------------------------------------------- */
 
-/* Heading and body. */
+/* Converts the header and the body of a message. */
 struct ipm_message inbound_ipm(struct inbound *in, const struct mime_entity *message);
 
 /* How often the mail has been converted to X.400 before. */
 size_t inbound_count_conversions(const struct mime_entity *message);
-/* The stored form. */
+/* Returns the P1 envelope of a copy in its stored form (mts/envelope.h). */
 struct slice inbound_envelope(struct inbound *in, const struct inbound_copy *copy);

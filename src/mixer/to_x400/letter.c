@@ -1,7 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Converts the letter of a mail, which is the text that a mail program would show, into an X.400
  * text part. If that part cannot hold all that was sent, the original comes along as a file
- * (mixer/original.h), and a remark tells the reader of any loss. */
+ * (mixer/original.h), and a remark in brackets tells the reader of any loss. A mail that has only a
+ * calendar invitation gets a summary of it as its text. */
 #include "base/scan.h"
 #include "ipm/show/internet_mail.h"
 #include "mime/calendar.h"
@@ -83,8 +84,9 @@ void inbound_add_remark(struct inbound *in, const char *line, struct buf *parts)
 
 /* ---- the text part --------------------------------------------------------------------------- */
 
-/* Would the text be misread as an ia5-text? The next gateway may take it for header fields (RFC
- * 2157 2.2), and the way back for one of our remarks, which it leaves out. */
+/* Would the text be misread if it were sent as an ia5-text? The next gateway may take it for header
+ * fields (RFC 2157 2.2). On a return to the Internet, we may take it for one of our own remarks and
+ * remove it. */
 static bool would_be_mistaken(struct inbound *in, const struct ipm_source *text)
 {
     char start[128] = "";
@@ -98,8 +100,9 @@ static bool would_be_mistaken(struct inbound *in, const struct ipm_source *text)
     return found;
 }
 
-/* A long text is worth reading with a character lost in ten octets. A short one is unless most of
- * its characters are lost, which take three octets each. */
+/* A long text is still worth reading if at most one character is lost for every ten octets. A short
+ * one is worth reading unless most of its characters are lost; a lost character takes about three
+ * octets of UTF-8. */
 static bool is_worth_reading(uint64_t lost, uint64_t octets)
 {
     enum { FEW = 8 };
@@ -122,7 +125,8 @@ static void choose_set(struct letter *l)
     const unsigned sets = l->in->m->settings->utf8_text ? IPM_SETS_USUAL : IPM_SETS_8859;
     struct spelling_cost cost = fit_into(l, sets);
 
-    /* How it begins is known only when its invisible signs have gone. */
+    /* This is tested only after the text has been fitted, which removes invisible characters from
+     * its beginning. */
     if (!l->in->error && l->set == CHARSET_ASCII && would_be_mistaken(l->in, &l->visible))
         cost = fit_into(l, sets & ~(1u << CHARSET_ASCII));
     if (cost.lost)
@@ -131,7 +135,8 @@ static void choose_set(struct letter *l)
         l->fit = SAME_MEANING;
 }
 
-/* The remark is its last line, since many user agents show one text only. */
+/* Adds the text part. The remark becomes its last line instead of a part of its own, since many
+ * user agents show only one text. */
 static void add_text(struct letter *l, const char *remark, struct buf *parts)
 {
     const struct ipm_new_part part = {
@@ -174,9 +179,10 @@ static const char *remark_on(struct letter *l, const char *exact)
     return remark;
 }
 
-/* Adds the text, and a file if the part cannot hold all of it. That is text.txt, which our user
- * agents show, only if the part says less. Where the part would be of no use, the file has its
- * place and the remark follows. */
+/* Adds the text part, and a file with the text in UTF-8 if the part cannot hold all of it. The file
+ * is called text.txt, which our user agents show, only if the part has lost meaning; else it is
+ * original.txt. If the part would be unreadable, the file takes its place and the remark
+ * follows. */
 static void add_rendition(struct letter *l, struct buf *parts)
 {
     static const struct mime_attribute utf8 = {"charset", "utf-8"};
@@ -219,8 +225,9 @@ static enum mixer_verbatim find_data(struct letter *l)
     return is_plain && l->text.len == l->leaf->body.len ? MIXER_PROSE : found;
 }
 
-/* XML names its own character set, and in JSON too a plain quote ends a string. Their line ends do
- * not matter, so they are spoilt only if a character gets other octets. */
+/* Is the text XML or JSON that the text part would spoil? XML names its own character set, and in
+ * both a typographic quote that became a plain one would end a string. Line ends do not matter to
+ * them, so they are spoilt only if a character gets other octets. */
 static bool is_spoilt_markup(struct letter *l)
 {
     char start[64] = "";
@@ -246,8 +253,8 @@ static const char *original_name(const struct mime_entity *leaf, enum mixer_verb
     return mime_is(leaf, INBOUND_HTML) ? "message.html" : "original.txt";
 }
 
-/* Renditions of HTML are kept in memory, so no more are made once those of this mail have reached
- * their limit. */
+/* Makes the plain text of the letter. Text that is made from HTML is kept in memory, so no more of
+ * it is made once this mail has reached its limit. */
 static void render(struct letter *l)
 {
     const bool is_html = mime_is(l->leaf, INBOUND_HTML);

@@ -29,7 +29,7 @@ struct posting {
     struct ipm_person blind[BLIND_COPIES_MAX];
     unsigned blind_count;
 
-    size_t count; /* of RCPTs, and of the items of: */
+    size_t count; /* of RCPTs, and so of the items in each of the four arrays below */
     struct addressee *addressees;
     struct or_name *names;
     struct smtp_reply *verdicts;
@@ -60,7 +60,8 @@ static void map_recipient(struct posting *p, size_t i)
     }
 }
 
-/* The RCPT that a person of the heading is, however the two are spelled; or NULL. */
+/* Returns the RCPT that is this person of the heading, however the two addresses are spelled, or
+ * NULL. */
 static struct addressee *addressee_of(struct posting *p, const struct ipm_person *person)
 {
     struct addressee *found = NULL;
@@ -82,8 +83,9 @@ static struct addressee *addressee_of(struct posting *p, const struct ipm_person
     return found;
 }
 
-/* X.400 notifies the originator of the envelope, so no other address can be served (RFC 8098 8.3),
- * and a mailing list must not get one notification for each reader. A notice is never answered. */
+/* X.400 sends a receipt only to the originator of the envelope, so a request for any other address
+ * is ignored (RFC 8098 8.3). So is one in bulk mail, since a mailing list must not get a receipt
+ * from each reader, and one in a DSN or MDN, which is never answered. */
 static bool asks_for_receipt(const struct inbound *in)
 {
     const struct mime_mailbox *to =
@@ -140,7 +142,8 @@ static void convert(struct posting *p)
     plan_blind_copies(p);
 }
 
-/* A limit that the mail has reached is no error, for it would be reached again. code 0: none. */
+/* Turns a limit that the mail has reached from an error into a refusal, because a retry would reach
+ * it again. The reply has code 0 if no limit was reached. */
 static struct smtp_reply refusal_at_limit(struct inbound *in)
 {
     if (in->error != X4_ELIMIT && !(in->error == X4_ENOMEM && in->m->arena->full))
@@ -149,7 +152,8 @@ static struct smtp_reply refusal_at_limit(struct inbound *in)
     return smtp_reply_make(554, "5.6.0", "the message is too complex to be converted to X.400");
 }
 
-/* Returns what stands against all copies; code 0: nothing, unless there is an error. */
+/* Converts the mail, and returns the refusal that holds for all its copies. Code 0 means that there
+ * is none, but in->error may be set. */
 static struct smtp_reply prepare(struct posting *p)
 {
     struct inbound *in = &p->in;

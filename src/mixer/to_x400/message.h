@@ -12,7 +12,8 @@
 int mixer_message_to_x400(const struct mixer *m, const struct mixer_mail *mail,
                           const struct mixer_apdu_sink *sink, struct smtp_reply *verdicts);
 
-/* A mailbox as a heading has it; of an address that X.400 cannot hold, only a free-form name.
- * Errors: X4_ENOMEM, those of the memory. */
+/* Converts a mailbox into a person of an X.400 heading. If X.400 cannot hold the address, the
+ * person has only a free-form name. Errors: X4_ENOMEM, and those of the stored tables
+ * (address/memory.h). */
 int mixer_person_to_x400(const struct mixer *m, const struct mime_mailbox *mailbox,
                          struct ipm_person *out);

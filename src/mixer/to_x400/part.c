@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Converts one leaf of the MIME tree into an X.400 body part, mostly a file with its name and type
- * (RFC 2157). It also adds the originals of renditions, and MIME entities that have to stay
+/* Converts one leaf of the MIME tree into X.400 body parts, mostly a file with its name and type
+ * (RFC 2157), and adds the files that were packed in a leaf such as winmail.dat. It also attaches
+ * the originals of converted texts (mixer/original.h), and MIME entities that have to stay
  * unchanged, such as signed ones. Numbers in comments are clauses of RFC 2157. */
 #include "base/limits.h"
 #include "mime/wording.h"
@@ -65,7 +66,7 @@ static const char *file_name(struct inbound *in, struct inbound_file file, size_
     return name;
 }
 
-/* NULL: no reference stands for this type. */
+/* Returns the application reference for the leaf's type, or NULL if there is none. */
 static const char *application(struct inbound *in, const struct mime_entity *leaf)
 {
     const struct mixer_media *media = mixer_media_by_type(slice_str(leaf->type.value));
@@ -79,7 +80,8 @@ static const char *application(struct inbound *in, const struct mime_entity *lea
     return media == &mixer_media_unknown ? NULL : media->application;
 }
 
-/* Would its type and disposition come back from an application reference and a name? */
+/* Could the leaf's type and disposition be restored from just an application reference and a file
+ * name? */
 static bool is_ordinary_file(const struct mime_entity *leaf)
 {
     return mime_file_name(leaf) && strcmp(leaf->disposition.value, "attachment") == 0 &&
@@ -113,8 +115,9 @@ static void add_line(struct inbound *in, struct buf *line, struct buf *lines)
     *line = inbound_list();
 }
 
-/* The fields of a file that has its type with it. A name of our own would not by itself make it an
- * attachment on the way back. */
+/* Makes the MIME fields that travel with a file. A file that we have named gets a
+ * Content-Disposition, because such a name alone would not make it an attachment if the message
+ * returns to the Internet. */
 static struct ipm_strings labels(struct inbound *in, struct inbound_file file, const char *name,
                                  bool with_type)
 {
@@ -155,10 +158,10 @@ static bool is_doubtful(const struct mime_label *label)
     return false;
 }
 
-/* A slash or backslash may be part of the name, or end a folder's, and a backslash may be an
- * escape. X.400 gets our reading, and the field for those who read it otherwise, unless that would
- * cost the file its application reference. A path that begins at the root or leads upwards is not
- * passed on. */
+/* A slash or backslash in a file name may be part of the name or end a folder's name, and a
+ * backslash may also be an escape. X.400 gets the name as we read it. The original field comes
+ * along for those who read it otherwise, unless that would cost the file its application reference.
+ * A path that begins at the root or leads upwards is not passed on. */
 static bool has_ambiguous_name(const struct mime_entity *leaf)
 {
     const char *name = mime_file_name(leaf);
@@ -202,7 +205,8 @@ static struct ipm_new_part file_transfer(struct inbound *in, struct inbound_file
     return part;
 }
 
-/* With its quotes; beyond ASCII as RFC 2231 has it. */
+/* Converts a parameter, with quotes if its value needs them. A value beyond ASCII is encoded as RFC
+ * 2231 says. */
 static struct ipm_mime_parameter mime_parameter(struct inbound *in,
                                                 const struct mime_attribute *given)
 {
@@ -284,7 +288,8 @@ static void add_file(struct inbound *in, const struct mime_entity *leaf, struct 
 
 /* ---- originals ------------------------------------------------------------------------------- */
 
-/* The parts are written and opened, so that the digest is of just what the way back will see. */
+/* The parts are encoded and decoded again, so that the digest covers exactly the octets that the
+ * gateway will see if the message returns to the Internet. */
 static void digest_parts(struct inbound *in, struct slice list, struct mixer_original *original)
 {
     const struct ipm_message message = {.this_ipm.local = "1",
@@ -333,7 +338,8 @@ static void put_line(struct ipm_pieces *pieces, const char *line)
     ipm_pieces_put(pieces, SLICE_LIT("\r\n"));
 }
 
-/* As a leaf without a type, whose body is the entity's header and body. more: further fields. */
+/* Wraps an entity as a leaf of unknown type, whose body is the entity's MIME fields and its
+ * undecoded body. more names further header fields to include. */
 static struct mime_entity unchanged(struct inbound *in, const struct mime_entity *entity,
                                     const char *more)
 {
@@ -397,7 +403,7 @@ static bool is_body_part(struct inbound *in, const struct mime_entity *leaf)
     return error != X4_EINVAL && inbound_ok(in, error);
 }
 
-/* Does it say what the texts just before it do not? */
+/* Does this letter say anything that the text parts just before it do not? */
 static bool adds_something(struct inbound *in, const struct mime_entity *letter,
                            const struct buf *parts)
 {
@@ -436,8 +442,9 @@ static void add_packed_letter(struct inbound *in, const struct mime_entity *leaf
         add_file(in, letter, parts);
 }
 
-/* A text in which files were found comes along in case they were only quoted as examples. That is
- * unlikely beyond a megabyte, and no mail shall be refused for what we add. */
+/* A text in which encoded files were found is also attached as it came, in case they were only
+ * quoted as examples. That is not done above a megabyte, where it is unlikely, or if the mail could
+ * then be refused for its size. */
 bool inbound_may_repeat(const struct inbound *in, const struct mime_entity *text)
 {
     enum { REPEATED_MAX = 1024 * 1024, MARGIN = 16 * 1024 };
@@ -447,7 +454,9 @@ bool inbound_may_repeat(const struct inbound *in, const struct mime_entity *text
            (!max || 2 * in->mail->message->whole.len + MARGIN <= max);
 }
 
-/* That lines of a text are a file is a guess, so the text comes along as it was. */
+/* Adds what was unpacked from a leaf, and the leaf itself if it was not fully unpacked. We can only
+ * guess that some lines of a text are an encoded file, so such a text is also attached as it
+ * came. */
 static void add_unpacked(struct inbound *in, const struct mime_entity *leaf, struct buf *parts)
 {
     const size_t from = parts->len;

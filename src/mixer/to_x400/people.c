@@ -37,7 +37,8 @@ struct slice inbound_as_name(struct inbound *in, const struct mime_mailbox *mail
     return inbound_text(in, &text);
 }
 
-/* An address with a substitute in it would be somebody else's. */
+/* Can T.61 hold the text exactly, in at most max octets? An address in which a character was
+ * replaced would be somebody else's. */
 static bool is_exact(struct slice text, size_t max)
 {
     size_t len;
@@ -45,8 +46,9 @@ static bool is_exact(struct slice text, size_t max)
     return !spelling_missing(in_teletex(text, &len)) && len <= max;
 }
 
-/* The best that T.61 can hold, never "????"; empty: nothing, or nothing is needed. An address that
- * has no O/R name is there for people to read. */
+/* Writes the best free-form name that T.61 can hold, and nothing rather than "????". Nothing is
+ * needed either if there is an O/R name and no display name. An address that has no O/R name is put
+ * into the free-form name, so that people can read it. */
 static void put_free_form_name(const struct mime_mailbox *mailbox, bool has_formal_name,
                                struct buf *out)
 {
@@ -72,7 +74,8 @@ static void put_free_form_name(const struct mime_mailbox *mailbox, bool has_form
         out->len = 0;
 }
 
-/* Only the TLV is kept, because a heading may have thousands. */
+/* Only the encoded O/R name is kept, to save memory, because a heading may have thousands of
+ * them. */
 static int formal_name(const struct mixer *m, const char *address, struct slice *tlv)
 {
     struct arena arena;
@@ -113,7 +116,8 @@ static bool is_whole(const struct mime_mailbox *mailbox, const struct ipm_person
     size_t len;
     const bool exact = !spelling_missing(in_teletex(slice_str(mailbox->name), &len));
 
-    /* An address that could not be read, or what the way back would take for an encoded word. */
+    /* The field must be carried if the name holds an address that could not be parsed, or something
+     * that would be taken for an encoded word on a return to the Internet. */
     if (mailbox->name &&
         (strstr(mailbox->name, "=?") || (!mailbox->address && strpbrk(mailbox->name, "@<"))))
         return false;
