@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Makes HTTP requests to the API with libcurl. libcurl calls back with what it wants and has; here
- * it is run only until the caller's next step is possible, and paused while the caller is away. */
+/* Makes HTTP requests to the API with libcurl, which is loaded at run time. libcurl works with
+ * callbacks, but our callers want to write a body and read an answer step by step. So each function
+ * runs libcurl only until its step is done, and the transfer is paused between the steps. */
 #include "api/client/client.h"
 
 #include "base/ascii.h"
@@ -23,9 +24,9 @@ enum {
 
 /* ---- libcurl --------------------------------------------------------------------------------- */
 
-/* The library is loaded when it is needed, because it brings two dozen others. x400gw forks a
- * converter for each message from a process that never needs them, and copying their mappings would
- * cost more than the conversion. */
+/* The library is loaded when it is needed, because it depends on two dozen other libraries. x400gw
+ * forks a converter for each message from a process that never needs them, and copying their
+ * mappings would cost more than the conversion. */
 /* clang-format off */
 #define LIBCURL_FUNCTIONS(X)                                                                       \
     X(global_init) X(global_cleanup) X(getdate) X(slist_append) X(slist_free_all)                  \
@@ -79,7 +80,7 @@ void api_connection_free(struct api_connection **connection)
 
 struct api_call {
     struct api_connection *connection;
-    struct api_connection *own_connection; /* the same, if the request has brought none */
+    struct api_connection *own_connection; /* set if we made the connection, and must free it */
     CURL *easy;
     struct curl_slist *headers;
     const atomic_bool *stopping;
@@ -133,7 +134,8 @@ static size_t take_answer(const char *octets, size_t size, size_t count, void *c
     return call->unread.error ? 0 : size * count;
 }
 
-/* The first reason stays, also one that libcurl has written. */
+/* Marks the call as failed. An earlier error text is kept, including one that libcurl has
+ * written. */
 static void fail(struct api_call *call, const char *why)
 {
     call->done = call->failed = true;

@@ -42,19 +42,20 @@ struct api_header {
     const char *name, *value; /* without a value it is left out */
 };
 
-/* Only connection and stopping have to outlive api_call_open(). */
+/* Of all that this points to, only the members connection and stopping have to outlive
+ * api_call_open(). */
 struct api_request {
     const char *socket;                /* of x400d, or */
-    const struct api_remote *remote;   /* where else to call */
+    const struct api_remote *remote;   /* else the x400-admin to call */
     struct api_connection *connection; /* NULL: the call has one of its own */
     const char *method;
     const char *target; /* "/v1/queue?limit=5", percent-encoded */
     struct api_header headers[API_HEADERS];
     int64_t length;              /* of the body; -1: not known */
-    int patience_s;              /* with a server that is silent; 0: without end */
+    int patience_s;              /* how long the server may be silent; 0: for ever */
     const atomic_bool *stopping; /* ends the waiting when it becomes true; may be NULL */
     const char *problem;         /* not NULL: nothing is sent, and the call fails with this text */
-    void (*closed)(void *ctx);   /* told when the call is closed; may be NULL */
+    void (*closed)(void *ctx);   /* called by api_call_close(); may be NULL */
     void *ctx;
 };
 
@@ -69,7 +70,8 @@ bool api_call_write(struct api_call *call, struct slice piece);
 unsigned api_call_status(struct api_call *call);
 /* A header of the answer, valid until the next function is called; NULL: absent. */
 const char *api_call_header(struct api_call *call, const char *name);
-/* The server's time in seconds since 1970, from the header Date; -1: it has not told it. */
+/* Returns the server's time from the header Date, in seconds since 1970, or -1 without that
+ * header. */
 int64_t api_call_date(struct api_call *call);
 /* Returns the number of octets, 0 at the end of the answer, or -1 if it was broken off. */
 ssize_t api_call_read(struct api_call *call, void *to, size_t max);
@@ -79,7 +81,7 @@ bool api_call_read_all(struct api_call *call, struct buf *to);
 json_t *api_call_read_json(struct api_call *call);
 /* Why one of the functions above has failed, for people. */
 const char *api_call_error(const struct api_call *call);
-/* The errno with which connecting has failed; 0: it has not. */
+/* Returns the errno of a failure to connect, or 0 if there was no such failure. */
 int api_call_connect_error(const struct api_call *call);
 void api_call_close(struct api_call **call);
 

@@ -1,7 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Sends API requests to other nodes as rows of the shared store, and answers the rows that they
- * send to this node. channel.h describes the rows. The first half of the file is the side that
- * asks, the second the side that answers, and the end reads the rows for both. */
+/* Carries API requests between the nodes of a cluster, as rows in their shared database, so that
+ * the nodes need no connections to each other. channel.h describes the rows. The first part of the
+ * file sends requests and collects their answers, the second answers the requests of other nodes,
+ * and the last reads the rows for both. */
 #include "api/forwarding/channel.h"
 
 #include "api/forwarding/rules.h"
@@ -24,7 +25,7 @@ enum {
     SLICE_MAX = 256 * 1024,
     MORE = '+',
     VALID_MS = 15000,  /* a command that reaches its node later than this is refused */
-    KEPT_MS = 15000,   /* for so long an answer is kept although no row asks for it */
+    KEPT_MS = 15000,   /* an answer that no row asks for is dropped after this time */
     SERVED_MAX = 1024, /* requests of other nodes at one time; further ones wait in the store */
     FETCH_OCTETS = 16 * 1024 * 1024, /* after so many, the other rows are left for the next fetch */
 };
@@ -39,13 +40,13 @@ struct channel {
     size_t served_count;
     bool stopped;
 
-    /* The read of the rows that concern this node. While it runs, these and the task's arena are
-     * the reading thread's. */
+    /* The state of the read that fetches this node's rows. While the read runs, these members and
+     * the task's arena belong to the reading thread. */
     struct buf rows;   /* struct store_request */
     bool is_cut_short; /* there are more rows than these */
 
     bool fetch_again;  /* a notification came that the running fetch may have missed */
-    bool has_answered; /* since the fetch began, so it may show a row as open that is not */
+    bool has_answered; /* we stored an answer during the fetch, so its rows may be stale */
 };
 
 /* A request that this node is storing for another node, or is answering for any node. */
@@ -98,8 +99,9 @@ static struct exchange *exchange_new(struct channel *ch, int64_t id)
     return e;
 }
 
-/* If the queues of this node have changed since the request began, the coverage is spoilt on
- * purpose, so that the sum comes out wrong. */
+/* Writes [status, coverage, body]; see channel_full_coverage(). If this node has gained or lost a
+ * queue since the request began, the coverage is made wrong on purpose, so that the asking node
+ * notices. */
 static void print_answer(const struct exchange *e, unsigned status, struct slice body,
                          struct buf *out)
 {
@@ -325,9 +327,10 @@ static void begin_serving(struct channel *ch, int64_t id, json_t *request)
         forget(e);
 }
 
-/* A row is a request that is known already, asks for the next slice of an answer, or is new. If the
- * rest of an answer has been forgotten, the row is refused like an unknown request. The asking node
- * then cannot parse the whole, and takes it for no answer. */
+/* Handles an unanswered row. It is a request that we know already, a request for the next slice of
+ * an answer, or a new request. If we have forgotten the answer whose next slice it wants, the row
+ * is refused like an unknown request. The asking node then cannot parse what it has collected, and
+ * treats it as no answer. */
 static void serve(struct channel *ch, const struct store_request *row)
 {
     struct exchange *e = find_served(ch, row->id);
@@ -368,8 +371,9 @@ static int read_rows(struct store *reader, void *ctx)
     return error ? error : ch->rows.error;
 }
 
-/* A row that has an answer is one of ours. An open one is not trusted if we have stored an answer
- * during the fetch: it may be that very row, whose request would then be carried out twice. */
+/* A row that has an answer belongs to a request that we sent. An unanswered row is not trusted if
+ * we have stored an answer during the fetch, because it may be the very row that we answered, and
+ * its request would be carried out twice. */
 static void take_row(struct channel *ch, const struct store_request *row)
 {
     struct channel_call *call = find_call(ch, row->id);

@@ -1,9 +1,10 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Takes the requests that other nodes must answer away from the server, and sees them through. A
- * round finds the nodes, sends them the request, waits, and merges their answers. Most requests
- * take one round, and commands about many items two (rounds.h). If no node can answer just now, as
- * when a queue is moving to another home, the round is repeated for a few seconds, provided that
- * this cannot carry out a command twice. */
+/* Forwards an API request to the nodes of the cluster that can answer it, and replies to the client
+ * with their merged answers. One round chooses the nodes, sends them the request, waits, and
+ * merges. Most requests take one round, and commands about many items two (rounds.h). If no node
+ * can answer just now, as when a queue is moving to another home (the node that serves it), the
+ * round is repeated for a few seconds, provided that this cannot carry out a command twice.
+ * Requests that need the database are refused here at once while it is away. */
 #include "api/forwarding/forwarding.h"
 
 #include "api/forwarding/channel.h"
@@ -25,10 +26,10 @@
 
 enum {
     TICK_MS = 100,
-    VIEW_MS = 2000,           /* for so long a view waits for a node */
-    SETTLE_MS = 5000,         /* for so long queues may move, or the database be away */
-    LONGEST_MS = 600 * 1000,  /* for a living node; a command on a million items is slow */
-    MERGED_HERE = 256 * 1024, /* octets; more are merged on the API's thread */
+    VIEW_MS = 2000,           /* how long TO_AVAILABLE_NODES waits for a node */
+    SETTLE_MS = 5000,         /* how long we bear with moving queues or an absent database */
+    LONGEST_MS = 600 * 1000,  /* the wait for a living node; a million items take long */
+    MERGED_HERE = 256 * 1024, /* octets; larger answers are merged on the API's thread */
     NAME_SIZE = 128,
     FIRST_ERROR = 400, /* of HTTP */
     NOT_FOUND = 404,
@@ -61,7 +62,7 @@ struct round {
     /* The outcome, as merge() leaves it. */
     const struct part *missing; /* a node that has not answered */
     bool incomplete;            /* a node was not asked, or its error was passed over */
-    uint32_t coverage;          /* of all answers, less the full coverage: 0 is right */
+    uint32_t coverage;          /* the sum of all answers minus the full coverage; should be 0 */
     unsigned status;
     char *text; /* the body; NULL: out of memory */
 };
@@ -75,7 +76,7 @@ struct client_request {
     json_t *first;      /* the answer of the first of two rounds */
     int64_t began;      /* by the monotonic clock; the second round begins anew */
     int64_t online_age; /* the age at which this node last had its lease */
-    int64_t job_id;     /* the id at all nodes, should the request begin a job */
+    int64_t job_id;     /* if the request begins a job, its id at all nodes */
     struct round round;
 };
 
@@ -84,7 +85,8 @@ static int64_t age_of(const struct client_request *q)
     return control_now(q->task.c) - q->began;
 }
 
-/* This node has no lease, so it can neither reach other nodes nor trust its view of them. */
+/* Has this node lost its lease, which it must keep renewing in the database? Then it can neither
+ * reach other nodes nor trust what it knows of them. */
 static bool is_cut_off(const struct forwarding *fw)
 {
     return mta_node_state(fw->mta) >= MTA_NODE_FROZEN;
@@ -119,7 +121,8 @@ static void clear(void *ctx)
     json_decref(q->request);
 }
 
-/* Tries the round again shortly. If the time for that is over, why becomes the answer. */
+/* Tries the round again shortly. After SETTLE_MS it refuses the request instead, with the text
+ * why. */
 static void repeat(struct client_request *q, const char *why)
 {
     if (age_of(q) >= SETTLE_MS) {
@@ -160,7 +163,8 @@ static const char *ask(struct client_request *q, int64_t epoch)
     return NULL;
 }
 
-/* A node without figures is still starting, and has no queues or jobs yet. */
+/* A node that has not published its figures (its counts and state) is still starting. It has no
+ * queues or jobs yet, so it is not asked. */
 static const char *ask_all(struct client_request *q)
 {
     const struct cluster_snapshot *view = cluster_snapshot(q->fw->control);
@@ -204,8 +208,8 @@ static const char *ask_home(struct client_request *q, const char *dn, const char
     return ask(q, home ? home : own_epoch(q->fw));
 }
 
-/* A name can have several rows after restarts, of which the newest counts. Of a node that is not
- * running, this node tells what the store has. */
+/* After restarts, the list of nodes can have a name several times, and the newest entry counts. If
+ * the named node is not running, this node answers with what the store knows of it. */
 static const char *ask_named(struct client_request *q, const char *name)
 {
     const struct cluster_snapshot *view = cluster_snapshot(q->fw->control);
@@ -284,7 +288,8 @@ static void begin_round(struct client_request *q)
 
 /* ---- what they have said --------------------------------------------------------------------- */
 
-/* Whether this error of one node is the answer, although other nodes have succeeded. */
+/* Does this error of one node become the answer to the client, even if other nodes have
+ * succeeded? */
 static bool prevails(const struct forwarding_rule *rule, unsigned status)
 {
     if (rule->audience == TO_ALL_NODES)
@@ -479,8 +484,8 @@ static void forward(struct forwarding *fw, json_t *request, struct admin_reply *
     begin_round(q);
 }
 
-/* Whether the request would only wait for the database. One that is locked, or that waits for its
- * standby, takes no commits but can still be read. */
+/* Would the request only hang, waiting for the database? A database that is locked, or that waits
+ * for its standby, takes no commits but can still be read, so then only commands are hopeless. */
 static bool is_hopeless(const struct forwarding *fw, const struct forwarding_rule *rule)
 {
     return rule->needs_store && ((!rule->is_repeatable && control_commits_wait(fw->control)) ||

@@ -10,7 +10,8 @@
  * The room promises that every request is answered, with 503 if a node or the database is away for
  * too long; that a command is never carried out twice; and that a listing of the queue has no queue
  * twice and misses none. It exists only with a shared store, whose rows carry the requests, so
- * nodes need no connections to each other. The other node may run the last release.
+ * nodes need no connections to each other. During an upgrade, the other node may still run the
+ * previous release.
  *
  * It runs on the event loop; only large answers are merged on the API's thread. Read rules.h first,
  * then forwarding.c. */

@@ -1,6 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Merges the JSON answers of several nodes into the one that a single node with all queues would
- * have given. There are three general ways, and then those that know the answer of one route. */
+/* Merges the JSON answers of several nodes of a cluster into the one that a single node with all
+ * queues would have given. The three general ways come first: taking the first answer, adding
+ * numbers, and joining lists. Special ones follow for pages of the queue, dry runs, jobs,
+ * connectors, and the list of what needs attention. */
 #include "api/forwarding/merge.h"
 
 #include "base/error.h"
@@ -111,7 +113,8 @@ static int by_cursor(const void *a, const void *b)
 }
 
 /* Each node has sent its own first page. The merged page must end no later than the earliest of
- * them, because the rows that this node has not sent yet may come before those of the others. */
+ * them, because the next rows of the node whose page ends first may sort before rows that the
+ * others have sent. */
 json_t *merge_pages(json_t *answers, const json_t *request)
 {
     const char *given = x4_json_text_or(json_object_get(request, "params"), "limit", "");
@@ -146,7 +149,7 @@ json_t *merge_pages(json_t *answers, const json_t *request)
 }
 
 /* If the command names items by their ids, each node reports as missing those that other nodes
- * have. They are taken off again, which leaves the items that no node has. */
+ * have. These are subtracted from the sum, which leaves the items that no node has. */
 json_t *merge_previews(json_t *answers, const json_t *request)
 {
     const char *missing = queue_command_refusal(NULL, X4_ENOTFOUND), *why;
@@ -170,8 +173,9 @@ static int progress_of(const json_t *job)
                        x4_json_text_or(job, "state", ""));
 }
 
-/* A job is as far as its slowest part. Each part knows the size of the whole job, so the items of a
- * node that has died show as the difference. */
+/* Each node runs a part of a job, and the job has the state of its slowest part. Each part knows
+ * the size of the whole job, so the items that no part accounts for must be those of a node that
+ * has died. */
 json_t *merge_job(json_t *answers, const json_t *request)
 {
     json_t *job = merge_sums(answers, request), *part, *slowest = NULL;
@@ -204,8 +208,8 @@ json_t *merge_jobs(json_t *answers, const json_t *request)
 
 /* ---- connectors ------------------------------------------------------------------------------ */
 
-/* The state of a connector is that at its home. But its peer may call any node, so the counters of
- * all nodes are added up. */
+/* The state of a connector is taken from its home, the node that serves its queue. But its peer may
+ * call any node, so the counters of all nodes are added up. */
 json_t *merge_connector(json_t *answers, const json_t *request)
 {
     static const char *const added[] = {"associations", "sent", "received", "refused"};

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Makes one answer of those that several nodes have given to the same request. The row of a route
- * names its function, as in AT(ALL_QUEUES, sums, ...). They touch nothing but their arguments, so
- * they may run on any thread. */
+/* Makes one answer out of those that several nodes have given to the same request. The row of a
+ * route in api/spec/routes.inc names its function, as in AT(ALL_QUEUES, sums, ...). The functions
+ * touch nothing but their arguments, so they may run on any thread. */
 #pragma once
 
 #include <jansson.h>

@@ -1,5 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Derives the requests of the two rounds in which a command about many items is sent to the nodes.
+/* In a cluster, a command about many queued items goes to the nodes in two rounds, so that either
+ * all nodes begin their part or none does. This file decides which commands those are, derives the
+ * request of each round from the client's, and checks the number of items that the client expects.
  * rounds.h says what each round is for. */
 #include "api/forwarding/rounds.h"
 

@@ -19,5 +19,6 @@ bool rounds_are_two(const json_t *request);
 /* new_id is the id that a new job gets at all nodes. Both return NULL if memory is short. */
 json_t *rounds_first_request(json_t *request, json_int_t new_id);
 json_t *rounds_second_request(json_t *request, const json_t *first_answer);
-/* Whether the client has stated another number of items than the first round has *found. */
+/* Sets *found to the number of items that the first round has selected. Returns true if the client
+ * has stated a different number. */
 bool rounds_count_differs(const json_t *request, const json_t *first_answer, json_int_t *found);

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Makes the forwarding rule of each route from its row in api/spec/routes.inc. A row that has
- * neither HERE() nor AT() does not compile. */
+/* Makes the table that says, for each route of the API, which nodes of a cluster answer it and how
+ * their answers are merged, and looks up the rule of a request. The table comes from the rows of
+ * api/spec/routes.inc. A row that has neither HERE() nor AT() does not compile. */
 #include "api/forwarding/rules.h"
 
 #include "api/server/forwarded.h"

@@ -6,8 +6,9 @@
 #include "api/forwarding/merge.h"
 #include "api/spec/spec.h"
 
-/* With TO_ALL_QUEUES a handler answers only for the queues whose home is its node (mta_is_home()).
- * If a queue is missed because it is moving, a request that changes nothing is repeated. */
+/* The nodes that are asked. The home of a queue is the node that serves it. With TO_ALL_QUEUES a
+ * handler answers only for the queues whose home is its own node (mta_is_home()). If a queue is
+ * missed because it is moving, a request that changes nothing is repeated. */
 enum audience {
     TO_THIS_NODE,       /* the request is not forwarded */
     TO_ITEM_HOME,       /* the home of the queue that has the item {id} */
@@ -27,5 +28,6 @@ struct forwarding_rule {
 };
 
 const struct forwarding_rule *rule_of_route(const struct api_route *route);
-/* For a request in the form of admin_describe(). NULL if it is none that nodes forward. */
+/* Returns the rule of a request in the form of admin_describe(), or NULL if its route is unknown or
+ * is never forwarded. */
 const struct forwarding_rule *rule_of_request(const json_t *request);

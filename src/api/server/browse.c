@@ -1,9 +1,9 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* GET /v1/directory, by which the console's tree and x400ctl's short names find objects of the
- * configuration: a page of the children of one name, or of the objects below it that fit a search.
- * The cursor is the last DN of a page, so no object is missed if the configuration changes between
- * two pages. The directory is walked in portions while the client reads, also beyond the page,
- * because the answer has the total. */
+/* Answers GET /v1/directory, by which the web console browses the configuration and x400ctl
+ * resolves short names. It returns a page of the children of one DN, or of the objects below that
+ * DN which fit a search. The cursor is the last DN of a page, so no object is missed if the
+ * configuration changes between two pages. The answer includes the total, so the walk goes on
+ * beyond the page; it is done in portions while the client reads, so as not to hold up the MTA. */
 #include "api/server/admin_internal.h"
 #include "base/error.h"
 #include "base/json.h"
@@ -72,7 +72,8 @@ static const struct conf_object *advance(struct walk *w)
     return object;
 }
 
-/* Finds the child of the parent on the way to the next object, and skips all that is below it. */
+/* Reports the next child of the parent, which is the next object or a container above it, and skips
+ * everything below that child. */
 static void next_child(struct walk *w, struct buf *out)
 {
     const char *end = strchrnul(w->at->dn + strlen(w->parent) + 1, '/');

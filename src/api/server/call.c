@@ -1,7 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Leads from a route to the function that answers it. For a CALL row that is a function of the
- * backend, which knows nothing of HTTP. So this file checks the parameters, the object of the path
- * and the body as the row describes them, and passes them on as a struct admin_query. */
+/* Maps each route of the API to the function that answers it. For a CALL row of api/spec/routes.inc
+ * that is a function of the backend (management/), which knows nothing of HTTP. So this file checks
+ * the parameters, the object that the path names, and the body as the row describes them, and
+ * passes them on as a struct admin_query. */
 #include "api/server/admin_internal.h"
 #include "base/error.h"
 #include "base/limits.h"

@@ -4,8 +4,8 @@
  * tells us the result. The refusal is made here because only x400d sees what a site file or a
  * revert would change.
  *
- * A route asks for this with CONFIRM() in its row. Two things need it on every route: the parameter
- * "secrets", and a change of an account. */
+ * A route asks for this with CONFIRM() in its row. Two things need the password on every route: the
+ * parameter "secrets", and a change of an account. */
 #include "api/server/admin_internal.h"
 #include "api/spec/body.h"
 
@@ -17,7 +17,8 @@ static bool has_text(const json_t *object, const char *name, const char *text)
                            slice_str(text));
 }
 
-/* The body can be trusted, because a job does not begin unless its action and count are true. */
+/* The body can be trusted, because a job does not begin unless its selection really has the action
+ * and the count that the body states. */
 static bool deletes_many(const struct request *request)
 {
     json_t *body = api_body_parse(buf_view(&request->body), NULL);

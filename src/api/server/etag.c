@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Looks up objects of the configuration for requests, serves one object with its ETag, and checks
- * the headers If-Match and If-None-Match (RFC 9110, 13.1). With them a client makes sure that it
- * does not overwrite a change that it has not seen. The ETag of an object is the revision in which
- * it was last changed. */
+ * the headers If-Match and If-None-Match (RFC 9110, 13.1). With these headers a client makes sure
+ * that it does not overwrite a change that it has not seen. The ETag of an object is the revision
+ * in which it was last changed. */
 #include "api/server/admin_internal.h"
 #include "base/error.h"
 

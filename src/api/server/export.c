@@ -10,8 +10,8 @@
 
 enum { OBJECTS_AT_ONCE = 64 };
 
-/* Each object is printed as a site file of its own, so that it is indented as in the whole. The
- * head and the tail of that file are then cut off. */
+/* To get the indentation that it has in the whole answer, each object is printed as a site file
+ * with only that object. The head and the tail of that file are then cut off. */
 struct format {
     const char *head, *between, *tail;
     const char *empty; /* the whole answer if there are no objects */
@@ -29,7 +29,7 @@ struct site_export {
     const struct conf_class *class_; /* NULL: all */
     bool effective, secrets;
     struct directory *directory;    /* a snapshot, which later changes do not affect */
-    const struct conf_object *last; /* that has been printed */
+    const struct conf_object *last; /* the object that was printed last */
 };
 
 static void print_object(const struct site_export *e, const struct conf_object *object,
@@ -119,8 +119,8 @@ void admin_export(struct request *request)
                           "format: '%.64s' is not allowed: must be yaml or json", format);
         return;
     }
-    /* Whoever has the passwords can bind as this MTA or as its peers, so the log says who that is.
-     */
+    /* Whoever has the passwords can bind as this MTA or as its peers, so the log records who has
+     * got them. */
     if (secrets)
         LOG_EVENT(admin->params.log, admin_wall_ms(admin), EVENT_SECRETS_SHOWN,
                   EV_STR("user", request->reply.user));

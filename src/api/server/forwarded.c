@@ -1,10 +1,12 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Turns an HTTP request into a JSON value that can be sent to another node, and performs such a
- * value there. It then is a local request: a struct request without a connection, which passes
- * through the same handler as any other, and whose answer is collected in a buffer.
+/* Lets one node of a cluster answer a request that another has received. It turns an HTTP request
+ * into a JSON value that can be sent to the other node, and performs such a value there as a "local
+ * request". That is a struct request without a connection, which passes through the same handler as
+ * any other, and whose answer is collected in a buffer.
  *
- * Work that must not overlap with a change of the configuration waits in the same list as changes
- * do, so admin_work_alone() makes a local request too. */
+ * The file also runs work on the API's thread for other parts of x400d. Work that must not overlap
+ * with a change of the configuration waits in the same list as changes do, so admin_work_alone()
+ * makes a local request too. */
 #include "api/server/forwarded.h"
 
 #include "api/server/admin_internal.h"
@@ -23,7 +25,7 @@ struct local_request {
     struct admin_pieces pieces; /* if the answer is made in pieces */
     struct buf answer;
     admin_answer_fn *answered;
-    void (*run)(void *ctx), (*done)(void *ctx); /* instead, for admin_work_alone() */
+    void (*run)(void *ctx), (*done)(void *ctx); /* for admin_work_alone(), in place of answered */
     void *ctx;
 };
 
@@ -85,7 +87,8 @@ bool admin_described_flag(const json_t *request, const char *name)
 
 /* ---- its answer ------------------------------------------------------------------------------ */
 
-/* Puts the request at the end of those that admin_local_run() moves on, and wakes the loop. */
+/* Puts the request at the end of the list that admin_local_run() works through, and wakes the
+ * loop. */
 void admin_local_resume(struct admin_reply *reply)
 {
     struct request *request = (struct request *)(void *)reply;

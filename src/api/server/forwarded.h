@@ -23,8 +23,8 @@ json_t *admin_describe(struct admin_reply *reply);
 const struct api_route *admin_described_route(const json_t *request);
 bool admin_described_flag(const json_t *request, const char *name);
 
-/* Finishes a reply with JSON that is text already. If the part of a node is missing, the answer
- * gets the header X400-Incomplete. */
+/* Finishes a reply with JSON that is text already. If incomplete is set, because some node has not
+ * contributed, the answer gets the header X400-Incomplete. */
 void admin_reply_printed(struct admin_reply *reply, unsigned status, struct slice json,
                          bool incomplete);
 

@@ -1,7 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Computes the digest of a submission or probe that has the header Idempotency-Key. The backend
- * stores it with the key. By it, a repeated request can be told from another message that wrongly
- * has the same key. */
+/* Lets a client repeat a submission or probe without sending it twice. If the request has the
+ * header Idempotency-Key, this file checks the key and computes a digest of the request. The
+ * backend stores the digest with the key, and so can tell a repeated request from a different
+ * message that wrongly has the same key. */
 
 #include "api/server/admin_internal.h"
 #include "base/error.h"

@@ -1,8 +1,9 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* POST /v1/ping, which tests a connector or host by binding to it. The backend makes the test. This
- * file checks the rights that depend on the body, and prepares a draft: attributes of a connector
- * that an administrator wants to try before saving them. They are applied to a copy of the
- * configuration on the API's thread, checked like a real change, and never put in force. */
+/* Answers POST /v1/ping, which tests a connector or host by binding to it. The backend
+ * (management/) makes the test. This file checks the rights that depend on the body, and prepares a
+ * "draft", which is a set of a connector's attributes that an administrator wants to try before
+ * saving them. The draft is applied to a copy of the configuration on the API's thread, checked
+ * like a real change, and never put in force. */
 #include "api/server/admin_internal.h"
 #include "base/error.h"
 

@@ -27,7 +27,8 @@
 
 /* Calls run() on the API's thread, and then done() on the loop. done may be NULL. */
 void admin_work(struct admin *admin, void (*run)(void *ctx), void (*done)(void *ctx), void *ctx);
-/* The same, but it waits until no request is changing the configuration, and makes such requests
- * wait in turn. If the API is closed first, only done() is called. False: out of memory. */
+/* Like admin_work(), but it waits until no request is changing the configuration, and makes such
+ * requests wait in turn. If the API is closed first, only done() is called. False: out of
+ * memory. */
 bool admin_work_alone(struct admin *admin, void (*run)(void *ctx), void (*done)(void *ctx),
                       void *ctx);

@@ -12,11 +12,11 @@
 
 struct range {
     bool asked;
-    uint64_t start, end; /* start >= end: none of it exists */
+    uint64_t start, end; /* start >= end: the range is beyond the last octet */
 };
 
-/* A number that is too large becomes UINT64_MAX. Returns false, and leaves *number, if there is
- * none. */
+/* A number that is too large becomes UINT64_MAX. If the text does not begin with a digit, this
+ * returns false and leaves *number unchanged. */
 static bool take_number(const char **text, uint64_t *number)
 {
     char *end;
@@ -28,7 +28,7 @@ static bool take_number(const char **text, uint64_t *number)
     return true;
 }
 
-/* Other units, several ranges and malformed ones are ignored, as 14.2 allows. */
+/* Other units, several ranges and malformed ones are ignored, as RFC 9110, 14.2 allows. */
 static struct range range_of(const struct admin_reply *reply, uint64_t length)
 {
     static const char unit[] = "bytes=";

@@ -7,9 +7,9 @@
 
 #include <stdio.h>
 
-/* The first four are the octets that jansson allocates for each. A tree may take ALWAYS octets, and
- * TIMES the length of its text. The densest real request, a list of six-digit numbers, takes nine
- * times its length. */
+/* The first four constants are the octets that jansson allocates for an object, an array, a member
+ * and an element. A parsed tree may take ALWAYS octets plus TIMES the length of its text. The
+ * densest real request, a list of six-digit numbers, takes nine times its length. */
 enum { OBJECT = 240, ARRAY = 128, MEMBER = 96, ELEMENT = 64, ALWAYS = 8 << 20, TIMES = 16 };
 
 static size_t size_of_tree(struct slice text)

@@ -12,14 +12,14 @@
  * The order is that of the table, and of x400ctl's "show". */
 #pragma once
 
-/* The values of "priority" and "state", as lists for base/words.h. The index of a priority is its
- * enum mta_rank. */
+/* The values of "priority" and "state", as lists for base/words.h. The position of a priority in
+ * its list is its enum mta_rank. */
 #define API_PRIORITIES  "urgent|normal|non-urgent"
 #define API_ITEM_STATES "ready|held|deferred|sending"
 
 #define JSON_NUMBER(n) json_integer((json_int_t)(n))
 
-/* Values: management/queue/item_columns.c, with q, a struct shown. */
+/* The values are expanded in management/queue/item_columns.c, where q is a struct shown. */
 #define QUEUE_COLUMNS(X)                                                                           \
     X("item", JSON_NUMBER(q->item->id), ">ITEM", table_add_member)                                 \
     X("id", control_id(q->item->id), NULL, NULL)                                                   \
@@ -45,7 +45,8 @@
     X("recipients", q->listed ? JSON_NUMBER(mta_recipients_count(q->row->recipients)) : NULL,      \
       NULL, NULL)
 
-/* Which items are listed, or a command is about: parameters of the API and options of x400ctl.
+/* The filters that select the items of a listing or a command. Each is a parameter of the API and
+ * an option of x400ctl.
  *
  * X(name, placeholder, words, doc, index)
  *   placeholder  "N", "TIME"... (prog/x400ctl/options/values.c). For CONNECTOR x400ctl takes short
@@ -53,7 +54,8 @@
  *   words        "a|b": the values there are; NULL: any.
  *   index        in admin_queue_filter.value.
  *
- * A further criterion is a field of the filter, in management/queue/item_search.c. */
+ * To add a criterion, add a field of the filter language in management/queue/item_search.c, and not
+ * a row here. */
 #define QUEUE_FILTERS(X)                                                                           \
     X("connector", "CONNECTOR", NULL, "only items of the connector with this name",                \
       QUEUE_BY_CONNECTOR)                                                                          \
@@ -66,7 +68,8 @@
 enum { QUEUE_FILTERS(INDEX) QUEUE_FILTER_COUNT };
 #undef INDEX
 
-/* Values: connector/common/operations.c, with the connector c, its figures and its view. */
+/* The values are expanded in connector/common/operations.c, which has the variables c (the
+ * connector), figures and view. */
 #define CONNECTOR_COLUMNS(X)                                                                       \
     X("connector", json_string(c->dn), NULL, NULL)                                                 \
     X("name", json_string(conf_dn_leaf(c->dn)), "CONNECTOR", table_add_member)                     \

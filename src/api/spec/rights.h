@@ -15,9 +15,11 @@ enum api_right {
     API_EVERYTHING = API_VIEW | API_CONTENTS | API_OPERATE | API_CONFIGURE,
 };
 
-/* Rights of "viewer", "operator", "administrator" or "console"; 0: no such role. */
+/* Returns the rights of the role "viewer", "operator", "administrator" or "console", with
+ * API_CONTENTS if contents is set. Returns 0 for any other role. */
 unsigned api_role_rights(const char *role, bool contents);
-/* Who has the first of these rights, for a refusal: "the role operator". */
+/* For the text of a refusal: says who has the highest of these rights, such as "the role
+ * operator". */
 const char *api_right_holder(unsigned rights);
-/* Of one right: "view". */
+/* Returns the name of one right, such as "view". */
 const char *api_right_name(enum api_right right);

@@ -39,7 +39,7 @@ enum api_confirm {
     API_CONFIRM_NOTHING,
     API_CONFIRM_PASSWORDS,     /* the answer contains passwords */
     API_CONFIRM_DELETING,      /* it may delete any number of messages */
-    API_CONFIRM_DELETING_MANY, /* the same, unless the body says that they are few */
+    API_CONFIRM_DELETING_MANY, /* like DELETING, unless the body says that they are few */
     API_CONFIRM_PRUNING,       /* it removes entries of the archive */
 };
 
@@ -52,8 +52,8 @@ struct api_route {
     const struct api_param *params; /* ends with one that has no name; NULL: there are none */
     const char *class_name;         /* of the object that {dn} must name; NULL: any */
     enum api_confirm confirm;
-    /* The first release took any other value of a flag for false, and let text pass that is not
-     * UTF-8. Its routes still do. */
+    /* A lenient route takes an unknown value of a flag for false, and accepts text that is not
+     * UTF-8. The routes of the first release did so, and must stay compatible. */
     bool is_lenient;
 };
 

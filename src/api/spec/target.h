@@ -10,8 +10,9 @@ enum { API_PARAMETERS_MAX = 128 };
 
 /* Does it have at most max octets, and API_PARAMETERS_MAX parameters? */
 bool api_target_fits(const char *target, size_t max);
-/* For the URI callback of libmicrohttpd, with a target that is going to be refused. The library
- * (0.9.75) next makes a record of each parameter, and if its memory for the connection runs out
- * over that, the client gets no answer. The callback cannot answer either. So this empties the
- * query in the library's buffer, and the request gets to the handler. */
+/* Call this in the URI callback of libmicrohttpd, for a target that is going to be refused. After
+ * that callback the library (0.9.75) makes a record of each parameter, and if that exhausts its
+ * memory for the connection, the client gets no answer. The callback cannot answer either. So this
+ * empties the query in the library's buffer, and the request reaches the handler, which can refuse
+ * it properly. */
 void api_target_drop_query(const char *target);

@@ -1,5 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* What x400-admin needs for itself. Routes of the API, as ../routes.inc explains them. */
+/* The routes of the API that only x400-admin calls, to read the accounts, to store their
+ * preferences and used one-time codes, and to log its audit events. ../routes.inc explains the
+ * rows. */
 
 CALL(GET, "/v1/accounts", CONSOLE, NONE, JSON, accounts, HERE(ALWAYS),
      "Accounts with the hashes of their passwords")

@@ -1,5 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Connectors and routes. Routes of the API, as ../routes.inc explains them. */
+/* The routes of the API that show, steer and test connectors and their associations, and those that
+ * tell where mail for an address would go: by routing, through distribution lists, or across a
+ * gateway. ../routes.inc explains the rows. */
 
 CALL(GET, "/v1/connectors", VIEW, NONE, JSON, connectors, AT(AVAILABLE_NODES, connectors, ALWAYS),
      "Connectors with their state")

@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The configuration. Routes of the API, as ../routes.inc explains them. */
+/* The routes of the API that read, change and export the configuration, and that list, compare and
+ * revert its revisions. ../routes.inc explains the rows. */
 
 #define DRY_RUN {"dry-run", "boolean", "only return what would change"}
 #define REVISION_COMMENT {"comment", "string", "why; kept with the revision"}

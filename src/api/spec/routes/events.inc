@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Tracking and events. Routes of the API, as ../routes.inc explains them. */
+/* The routes of the API that track messages, and that list, search, follow and acknowledge events.
+ * ../routes.inc explains the rows. */
 
 CALL(GET, "/v1/track", VIEW, NONE, JSON, track, HERE(STORE),
      "Tracking records of a message; without mts-id a search for messages, newest first", LENIENT,

@@ -1,5 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Submission, mailboxes and contents. Routes of the API, as ../routes.inc explains them. */
+/* The routes of the API for submitting messages and probes, for mailboxes and what removed ones
+ * have left ("remains"), for the archive, and for the contents of queued items. ../routes.inc
+ * explains the rows. */
 
 ROUTE(POST, "/v1/messages", OPERATE, SUBMISSION, JSON, admin_upload_end, HERE(ALWAYS),
       "Submit a message; the answer comes when it is on stable storage")
@@ -78,6 +80,7 @@ CALL(GET, "/v1/mailboxes{dn}/heads", CONTENTS, NONE, JSON, entry_heads, HERE(STO
      PARAMS({"ids", "string", "up to 100, separated by commas"}))
 CALL(GET, "/v1/queue/{id}/content", CONTENTS, NONE, OCTETS, item_content, HERE(STORE),
      "The content of an item, octet for octet; takes Range")
-/* CONTENTS, because in a malformed APDU nobody knows where the envelope ends. */
+/* This needs the right CONTENTS, because in a malformed APDU nobody knows where the envelope
+ * ends. */
 CALL(GET, "/v1/queue/{id}/envelope", CONTENTS, NONE, OCTETS, item_envelope, HERE(STORE),
      "The MTS-APDU of an item without its content, in BER; takes Range")

@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The queue. Routes of the API, as ../routes.inc explains them. */
+/* The routes of the API that list queued items and act on them, either at once or in jobs that run
+ * in the background. ../routes.inc explains the rows. */
 
 #define QUEUE_PARAMETER(name, placeholder, words, doc, fits) {name, "string", doc, 0, 0, words},
 #define SOME_ITEMS \
@@ -8,7 +9,8 @@
     {"reason", "integer", "X.411 non-delivery-reason-code, default 1 (unable-to-transfer)", \
      0, INT16_MAX}, \
     {"diagnostic", "integer", "X.411 non-delivery-diagnostic-code; default none", 0, INT16_MAX}
-/* The other commands have no use for the codes, but have always refused wrong ones. */
+/* Commands other than "return" ignore these codes. They still check them, because released versions
+ * refuse wrong ones. */
 #define UNUSED_CODES \
     {"reason", "integer", NULL, 0, INT16_MAX}, {"diagnostic", "integer", NULL, 0, INT16_MAX}
 

@@ -1,5 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The MTA as a whole. Routes of the API, as ../routes.inc explains them. */
+/* The routes of the API about the MTA as a whole: its status, the nodes of a cluster, what needs
+ * attention, statistics, the API's own description, and checking and backing up the store.
+ * ../routes.inc explains the rows. */
 
 CALL(GET, "/v1/status", VIEW, NONE, JSON, status, HERE(ALWAYS),
      "State of the MTA: version, uptime, listeners, counts")

@@ -1,11 +1,16 @@
 // SPDX-License-Identifier: Apache-2.0
+// The types of the API for the accounts of the web console and its audit events. common.d.ts says
+// how these files are used.
 declare namespace Api {
   type Role = 'viewer' | 'operator' | 'administrator';
 
-  /** The page gives them their meaning. At most 1024 octets. */
+  /** A person's settings of the web console, which x400d only stores. At most 1024 octets. */
   type Preferences = Record<string, boolean | string>;
 
-  /** Kept beside the directory, without a revision. Each member is replaced as a whole. */
+  /**
+   * What is stored about an account outside the configuration, so that changing it makes no
+   * revision. Each member is replaced as a whole.
+   */
   interface AccountNotes {
     preferences?: Preferences;
     /** Time step of the last one-time code that was accepted. */
@@ -21,7 +26,7 @@ declare namespace Api {
     'password-hash'?: string;
     'totp-secret'?: string;
     enabled: boolean;
-    /** The last day, 2030-12-31. */
+    /** The last day on which the account may sign in, such as 2030-12-31. */
     expires?: string;
     certificates?: string;
     'wall-screens'?: string[];
@@ -30,7 +35,7 @@ declare namespace Api {
 
   interface Audit {
     events: { number: Integer; 'time-ms': Instant; fields: Record<string, string> }[];
-    /** Events for which x400-admin had no room. */
+    /** How many events x400-admin had to drop. */
     lost?: Integer;
   }
 

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
-// The bodies and answers of the API. The page is compiled against these types, tools/api-schemas
-// makes the schemas of the OpenAPI document from them, and the system tests check answers against it.
+// The files of this folder describe the bodies and answers of the API, and this one has the types
+// that they share. The web console is compiled against them, tools/api-schemas makes the schemas of
+// the OpenAPI document from them, and the system tests check answers against that document.
 declare namespace Api {
   type Integer = number;
   /** Milliseconds since 1970 UTC. */
@@ -23,7 +24,7 @@ declare namespace Api {
   interface FilterField {
     name: string;
     type: 'text' | 'word' | 'number' | 'size' | 'duration' | 'since' | 'until';
-    /** The values of a word. */
+    /** The allowed values, if the type is word. */
     words: string[];
     description: string;
   }

@@ -1,4 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
+// The types of the API for connectors, associations and their tests, and for the questions where
+// mail to an address would go: routing, distribution lists and gateways. common.d.ts says how these
+// files are used.
 declare namespace Api {
   /** Why an association could not be opened. */
   interface OpenRefusal {
@@ -10,12 +13,12 @@ declare namespace Api {
     summary: string;
     /** Attributes of our connector to check, the likeliest first. */
     fields: string[];
-    /** What they must agree with, if the peer is an x400d. */
+    /** The attributes of the peer that those in fields must agree with, if the peer is an x400d. */
     'peer-fields': string[];
-    /** Never a password. */
+    /** The value that was expected, beside the one that came in got. It is never a password. */
     expected?: string;
     got?: string;
-    /** As the layer says it. */
+    /** The reason in the words of that layer. */
     text: string;
   }
 
@@ -44,9 +47,9 @@ declare namespace Api {
   /** What is known of the peer. It applies where the connector's attributes say `auto`. */
   interface Learned {
     domain: 'unknown' | 'own' | 'other';
-    /** Those that it reads. */
+    /** Which extensions of the envelope the peer can read. */
     extensions: 'unknown' | 'all' | 'explicit' | 'critical';
-    /** The peer has not proved that. */
+    /** The value of extensions is only a guess. */
     guessed: boolean;
     /** When the guess ends, and extensions are offered as at first. */
     'tried-again-ms'?: Instant;
@@ -81,7 +84,7 @@ declare namespace Api {
     'next-open-ms': Instant;
     'open-attempts': Integer;
     'last-error': string;
-    /** The last attempt, if none has succeeded since. */
+    /** Why the last attempt to open an association failed, if none has succeeded since. */
     failure?: OpenRefusal;
     'failing-since-ms'?: Instant;
     pause?: Pause;
@@ -116,7 +119,7 @@ declare namespace Api {
     mode: string;
     dialogue: 'two-way-alternate' | 'monologue';
     state: 'connecting' | 'opening' | 'open' | 'closing';
-    /** This MTA has it. */
+    /** This MTA has the turn, which is the right to send. */
     turn: boolean;
     checkpoint: Integer;
     window: Integer;
@@ -166,7 +169,7 @@ declare namespace Api {
     node?: string;
     connector: Dn;
     tag?: string;
-    /** bind: the one answer of all layers from session to MTA. */
+    /** bind stands for all layers from session to MTA, because they answer together. */
     'waits-for': 'names' | 'TCP' | 'TLS' | 'transport' | 'bind' | 'release';
     /** The name that is being looked up, or the address that is being called. */
     peer: string;
@@ -188,7 +191,7 @@ declare namespace Api {
     cost: Integer;
     /** The address lies in the space. */
     matched: boolean;
-    /** It does, and the connector could take the message. */
+    /** The address lies in the space, and the connector could take the message. */
     usable: boolean;
     /** The first attribute that does not match; if all do, the last one that the space names. */
     attribute?: string;
@@ -212,9 +215,15 @@ declare namespace Api {
     unknown?: boolean;
     /** Any other reason. It is `restricted` if the sender or the size is refused. */
     obstacle?: 'restricted' | 'disabled' | 'full' | 'circle' | 'empty-list';
-    /** To deputies, in their order. The other members then tell of the last address. */
+    /**
+     * The redirections to deputies, in their order. The other members then describe the last
+     * address.
+     */
     redirections?: { mailbox: Dn; why: string; to: string }[];
-    /** Gets it in place of a return, if the originator allows an alternate recipient. */
+    /**
+     * Who gets the message instead of its being returned, if the originator allows an alternate
+     * recipient.
+     */
     'default-recipient'?: string;
   }
 
@@ -223,13 +232,13 @@ declare namespace Api {
     /** The first of its addresses. */
     address: string;
     owner?: string;
-    /** Without those of lists within it. */
+    /** The number of members, not counting the members of nested lists. */
     members: Integer;
   }
 
   interface Reached {
     address: string;
-    /** Whose member it is; absent for the address that was asked for. */
+    /** The list of which it is a member; absent for the address that was asked for. */
     list?: Dn;
     /** Those that are repeated or in a loop get no further copy. */
     outcome: 'mailbox' | 'connector' | 'list' | 'repeated' | 'loop' | 'fails';
@@ -240,7 +249,7 @@ declare namespace Api {
 
   interface Expansion {
     items: Reached[];
-    /** By outcome, also of those that are not among the items. */
+    /** The number of addresses with each outcome, including those that items leaves out. */
     totals: {
       mailbox: Integer;
       connector: Integer;
@@ -256,7 +265,7 @@ declare namespace Api {
     action: string;
   }
 
-  /** One crossing of a gateway. */
+  /** What an address becomes when it crosses a gateway in one direction. */
   interface MappedAddress {
     /** Absent if it is refused, or a short address that only the gateway can read. */
     address?: string;

@@ -1,6 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
+// The types of the API for the configuration: its schema, objects, changes and revisions.
+// common.d.ts says how these files are used.
 declare namespace Api {
-  /** When a new value takes effect: at once, with the next association, by listening anew. */
+  /**
+   * When a new value takes effect: at once (live), with the next association (next), when the
+   * listener is opened anew (reopen), or after a restart.
+   */
   type Reload = 'live' | 'next' | 'reopen' | 'restart';
 
   interface AddressSpace {
@@ -18,7 +23,7 @@ declare namespace Api {
 
   /** A password reads "***", and keeps its value if it is written so. */
   type AttributeValue = boolean | Integer | string | string[] | AddressSpace[] | DomainIdentifier;
-  /** By name. In a change, null stands for the default. */
+  /** The attributes of an object, by name. In a change, null stands for the default. */
   type Attributes = Record<string, AttributeValue | null>;
 
   /** JSON Schema, with what a form needs. "class" has only type and enum. */
@@ -41,14 +46,17 @@ declare namespace Api {
     'x-type'?: string;
     'x-unit'?: string;
     'x-reload'?: Reload;
-    /** If it is absent, the mta-defaults of the site decide. */
+    /**
+     * If an object does not set the attribute, it takes the value from the mta-defaults of the
+     * site.
+     */
     'x-inherited'?: boolean;
     'x-page'?: string;
     /** A heading within the page. */
     'x-group'?: string;
     'x-order'?: Integer;
     'x-label'?: string;
-    /** Of a list: one item. */
+    /** An example of a value or, for a list, of one item. */
     'x-example'?: string;
     /** The class of the object that it names. */
     'x-refers'?: string;
@@ -118,7 +126,7 @@ declare namespace Api {
   interface AttributeChange {
     from: AttributeValue | null;
     to: AttributeValue | null;
-    /** Of a changed object: the value in force on the side that is null. */
+    /** If from or to of a changed object is null, the default value that is in force instead. */
     default?: AttributeValue;
     reload: Reload;
   }
@@ -131,14 +139,14 @@ declare namespace Api {
   }
 
   interface ChangedRoute {
-    /** The connector in whose queue they are. */
+    /** The connector in whose queue the messages are. */
     from: Dn;
     /** A connector or mailbox; null: there would be no route. */
     to: Dn | null;
     count: Integer;
-    /** All of them, for an order to route them anew. */
+    /** The ids of all these messages, for a command that reroutes them. */
     ids: Id[];
-    /** Five of them, each with the first recipient that is concerned. */
+    /** Five of the messages, each with the first recipient that is concerned. */
     sample: { id: Id; 'mts-id': string; recipient: string | null }[];
   }
 
@@ -158,7 +166,7 @@ declare namespace Api {
     revision: Integer;
     /** Of a dry run that concerns routing while messages are queued. */
     queued?: ChangedRoutes;
-    /** Of a revert: passwords, and what has been changed again since. */
+    /** What a revert has left as it is: passwords, and what has been changed again since. */
     'not-reverted'?: { object: Dn; attribute: string | null; why: string }[];
   }
 
@@ -173,9 +181,15 @@ declare namespace Api {
     changed: Integer;
     removed: Integer;
     summary: string;
-    /** false: its difference was too large, or has made room for newer ones. */
+    /**
+     * false: its list of changes is not stored, because it was too large or was dropped to make
+     * space for newer ones.
+     */
     kept: boolean;
-    /** In a list only the first three, or that of the object asked for. */
+    /**
+     * A list of revisions has only the first three changes of each, or the change of the object
+     * that was asked for.
+     */
     changes: ObjectChange[];
   }
 

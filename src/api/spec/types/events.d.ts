@@ -1,4 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
+// The types of the API for the event log and for tracking messages. common.d.ts says how these
+// files are used.
 declare namespace Api {
   type Severity = 'debug' | 'info' | 'warning' | 'error';
 
@@ -34,7 +36,7 @@ declare namespace Api {
 
   interface Event extends LoggedEvent {
     'time-ms': Instant;
-    /** The field item, as text. */
+    /** The value of fields.item as text, because JavaScript would round the number. */
     'item-id'?: Id;
     acknowledged?: EventNote;
     taken?: EventNote;
@@ -67,7 +69,7 @@ declare namespace Api {
     /** Of a report that was made here; recipients are those that it reports with this type. */
     'report-type'?: 'delivery' | 'non-delivery';
     destination?: string;
-    /** At most 100; more need more records. */
+    /** At most 100. Further recipients are in further records. */
     recipients?: string[];
     /** Positions in recipients of those for whom a submission asked for a delivery report. */
     'report-requests'?: Integer[];
@@ -147,12 +149,15 @@ declare namespace Api {
     source?: Dn;
     /** Who submitted it. */
     user?: string;
-    /** These two only if the filter looks at them, which takes the right to read contents. */
+    /**
+     * subject and ipm are present only if the filter looks at them, which takes the right to read
+     * contents.
+     */
     subject?: string;
     /** The local part of this-IPM. */
     ipm?: string;
     recipients: TrackedRecipient[];
-    /** Beyond the 1000 that a search lists. */
+    /** How many recipients there are beyond the 1000 that a search lists. */
     'more-recipients'?: Integer;
   }
 

@@ -1,4 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
+// The types of the API for envelopes, reports, submissions, mailboxes and the archive. common.d.ts
+// says how these files are used.
 declare namespace Api {
   type ReportRequest = 'none' | 'non-delivery' | 'delivery';
 
@@ -23,7 +25,7 @@ declare namespace Api {
   }
 
   interface Redirection {
-    /** The recipient before it. */
+    /** The recipient before this redirection. */
     intended: string;
     'time-ms': Instant | null;
     /** deputy, alternate recipient, default recipient, directory look-up, alias or unknown. */
@@ -92,7 +94,7 @@ declare namespace Api {
     'encoded-information-types'?: string[];
     /** What the body is now, if an MTA has converted it. */
     'converted-information-types'?: string[];
-    /** The same in words. */
+    /** The converted-information-types in words. */
     converted?: string;
     'deferred-until-ms'?: Instant | null;
     'content-identifier'?: string;
@@ -124,7 +126,7 @@ declare namespace Api {
 
   interface EntryId {
     id: Id;
-    /** The same as a number of 64 bits. */
+    /** The id as a number of 64 bits. */
     entry: Integer;
   }
 
@@ -137,14 +139,14 @@ declare namespace Api {
 
   interface Entry extends EntryState, Envelope {
     'this-recipient'?: EnvelopeRecipient;
-    /** Absent if the message requests none of this recipient. */
+    /** Absent if the message requests no receipt notification from this recipient. */
     receipt?: Receipt;
   }
 
   interface Receipt {
     state: 'requested' | 'sent';
     'sent-ms'?: Instant;
-    /** Of the notification. */
+    /** The MTS identifier of the notification. */
     'mts-id'?: string;
     /** A rule of the mailbox has sent it, or will when the entry is marked as read. */
     automatic?: boolean;
@@ -155,7 +157,7 @@ declare namespace Api {
     id: Id;
     'time-ms': Instant;
     direction: 'sent' | 'received';
-    /** Absent if the originator of what was sent has none. */
+    /** Absent for a sent message whose originator has no mailbox. */
     mailbox?: Dn;
     /** The revision that has removed that mailbox; one that has its name today is another. */
     'mailbox-removed'?: Integer;
@@ -174,16 +176,22 @@ declare namespace Api {
     'content-type-text'?: string;
     /** The IPM identifier of a message, or the one that a notification is about. */
     ipm?: string;
-    /** Its heading or envelope is damaged in the store, so it matches whatever is sought in that. */
+    /**
+     * Its heading or envelope is damaged in the store, so it matches every search in the damaged
+     * part.
+     */
     damaged?: true;
   }
 
   /** What a removed mailbox has left. */
   interface Remains {
-    /** Its newest entry, which stands for all. */
+    /** The id of its newest entry, by which requests name all of these entries. */
     id: Id;
     mailbox: Dn;
-    /** That removed it; a revert brings the entries back. Absent: not known. */
+    /**
+     * The revision that removed the mailbox; reverting it brings the entries back. Absent: not
+     * known.
+     */
     revision?: Integer;
     entries: Integer;
     unread: Integer;
@@ -196,7 +204,7 @@ declare namespace Api {
   }
 
   interface Checked {
-    /** Messages and reports; event 20101 names them. */
+    /** The number of damaged messages and reports; event 20101 names them. */
     damaged: Integer;
     /** The cursor with which to go on; null at the end. */
     next: string | null;
@@ -238,13 +246,16 @@ declare namespace Api {
     'disclose-recipients'?: boolean;
     'conversion-prohibited'?: boolean;
     'conversion-with-loss-prohibited'?: boolean;
-    /** Each peer may get the body parts that it takes. Otherwise the content counts as relayed. */
+    /**
+     * The MTA may convert the body parts to those that each peer accepts. Otherwise the content is
+     * treated like a relayed one.
+     */
     composed?: boolean;
     /** A recipient that is a distribution list fails. */
     'expansion-prohibited'?: boolean;
-    /** The default recipient of a domain may get it for an unknown name. */
+    /** The default recipient of a domain may get the message if a name is unknown. */
     'alternate-recipient-allowed'?: boolean;
-    /** A deputy may not get it. */
+    /** The message must not be redirected to a deputy. */
     'redirection-prohibited'?: boolean;
     'return-content'?: boolean;
   }

@@ -1,4 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
+// The types of the API for queued items, the commands about them, and the jobs that carry those
+// out. common.d.ts says how these files are used.
 declare namespace Api {
   type ItemState = 'ready' | 'held' | 'deferred' | 'sending';
 
@@ -7,7 +9,7 @@ declare namespace Api {
     id: Id;
     /** The id as a number, which JavaScript rounds. */
     item: Integer;
-    /** Also "(deferred)" or "(quarantine)". */
+    /** The connector in whose queue the item is, or "(deferred)" or "(quarantine)". */
     connector: Dn;
     state: ItemState;
     /** Its place in the queue: its priority, unless an operator has changed it. */
@@ -16,7 +18,7 @@ declare namespace Api {
     to: string[];
     recipient?: string;
     attempts: Integer;
-    /** Not before; 0: at any time. */
+    /** The earliest time of the next attempt; 0: at any time. */
     'next-ms': Instant;
     /** When it is returned if nothing changes; 0: never. */
     'expires-ms': Instant;
@@ -38,7 +40,10 @@ declare namespace Api {
     from: string;
     'content-length': Integer;
     recipients: Integer;
-    /** With a shared store: the home of its queue, and the cursor of a page that follows it. */
+    /**
+     * With a shared store: node serves the item's queue, and cursor asks for the page that follows
+     * the item.
+     */
     node?: string;
     cursor?: string;
   }
@@ -100,7 +105,7 @@ declare namespace Api {
     state: 'selected' | 'holding' | 'waiting' | 'running' | 'undoing' | 'done' | 'stopped';
     done: Integer;
     of: Integer;
-    /** By reason. */
+    /** How many items were refused, by reason. */
     refused: Record<string, Integer>;
     /** The end of the delay. */
     'due-ms': Instant | null;

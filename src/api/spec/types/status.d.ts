@@ -1,4 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
+// The types of the API for the MTA as a whole: its status, the nodes of a cluster, what needs
+// attention, and statistics over time. common.d.ts says how these files are used.
 declare namespace Api {
   interface Problem {
     kind: 'store' | 'listener' | 'node' | 'content' | 'database';
@@ -7,7 +9,7 @@ declare namespace Api {
     text: string;
   }
 
-  /** Items that wait for a connector, held ones apart. Reports and probes count as urgent. */
+  /** Items that wait for a connector, without the held ones. Reports and probes count as urgent. */
   interface PriorityCount {
     count: Integer;
     /** Older than late-urgent, late-normal or late-non-urgent. */
@@ -31,12 +33,15 @@ declare namespace Api {
       | 'remote-certificates'
       | 'revocation-lists';
     file: string;
-    /** With a problem: what was read before is in use. */
+    /** If the file has a problem: whether what was read from it earlier is still in use. */
     'in-use': boolean;
-    /** Of what is in use. */
+    /** When the contents that are in use expire. */
     'ends-ms'?: Instant;
     problem?: string;
-    /** Those with TLS that have no usable certificate, because this one is not in use or has ended. */
+    /**
+     * The connectors with TLS that have no usable certificate, because this one is not in use or
+     * has expired.
+     */
     connectors?: Dn[];
   }
 
@@ -61,7 +66,7 @@ declare namespace Api {
     quarantined: Integer;
   }
 
-  /** After starting, as another node sees it. */
+  /** The states from starting on are those in which a node is seen by another node. */
   type NodeState =
     | 'ready'
     | 'draining'
@@ -79,15 +84,18 @@ declare namespace Api {
   interface ClusterNode {
     node: string;
     state: NodeState;
-    /** It is not ready, in its own words. */
+    /** Why it is not ready, in its own words. */
     why?: string;
     /** It is the one that answers. */
     self: boolean;
-    /** Whose home it is: connectors, "(deferred)", "(quarantine)", "(upkeep)". */
+    /**
+     * The queues that it serves: connectors, "(deferred)", "(quarantine)", and "(upkeep)" for the
+     * work that only one node does.
+     */
     queues: string[];
     version?: string;
     'started-ms'?: Instant;
-    /** Of the directory in force there. */
+    /** The revision of the configuration that is in force there. */
     revision?: Integer;
     problems?: Problem[];
     counts?: Counts;
@@ -105,11 +113,11 @@ declare namespace Api {
     zone: { name: string; 'offset-s': Integer };
     'started-ms': Instant;
     'uptime-s': Integer;
-    /** Of the directory in force. */
+    /** The revision of the configuration that is in force. */
     revision?: Integer;
     unacknowledged?: { errors: Integer; warnings: Integer };
     problems: Problem[];
-    /** About a database, with which mail still moves. */
+    /** Troubles of the database that do not stop the mail. */
     warnings?: Problem[];
     /** Absent: stacks and connectors name no such file. */
     certificates?: CertificateFile[];
@@ -126,7 +134,10 @@ declare namespace Api {
     disk: {
       'free-mib': Integer;
       'limit-mib': Integer;
-      /** What fills the store. A message counts for each that keeps it. Absent until it is counted. */
+      /**
+       * What fills the store. A message counts for each of queue, mailboxes and archive that keeps
+       * it. Absent until it is counted.
+       */
       used?: {
         'queue-mib': Integer;
         'mailboxes-mib': Integer;
@@ -184,9 +195,9 @@ declare namespace Api {
     text: string;
     'since-ms': Instant;
     'solved-ms'?: Instant;
-    /** Of items or events. */
+    /** The number of items or events that are concerned. */
     count: Integer;
-    /** Worth a sound until somebody takes it. */
+    /** The console may sound an alarm until somebody takes the matter. */
     alarm: boolean;
     /** Urgent mail is affected. */
     urgent?: boolean;
@@ -204,7 +215,7 @@ declare namespace Api {
     standby: boolean;
     /** Why it does not answer. */
     missing?: string;
-    /** Its clock less ours. */
+    /** The seconds by which its clock is ahead of ours. */
     'ahead-s'?: Integer;
   }
 
@@ -251,7 +262,7 @@ declare namespace Api {
     'POST /v1/node/resume': { answer: ClusterNode };
     'DELETE /v1/node': { answer: { node: string; state: 'forgotten' } };
     'GET /v1/attention': { answer: Attention[] };
-    /** take: true makes who asks the owner, false leaves it without one. */
+    /** take: true makes the caller the owner of the matter, and false leaves it without one. */
     'POST /v1/attention': {
       body: { id: string; take?: boolean; comment?: string };
       answer: { id: string; owner?: string; comment?: string };
