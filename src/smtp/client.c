@@ -16,7 +16,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 
-enum { WINDOW = 50 }; /* RCPT commands without a reply */
+enum { WINDOW = 50 }; /* the most RCPT commands that may await their reply */
 
 /* Most states are named after the command that the next reply answers. */
 enum state { CONNECT, EHLO, HELO, READY, MAIL, RCPT, DATA, SENDING, DOT, RSET, QUIT, DONE, CLOSED };
@@ -34,7 +34,7 @@ struct smtp_client {
     const struct smtp_envelope *envelope;
     struct smtp_reply *results;
     size_t count;           /* of recipients */
-    size_t asked, answered; /* recipients before these have had their RCPT, their reply */
+    size_t asked, answered; /* how many recipients have had their RCPT, and their reply */
     bool needs_reset;       /* the server is within a transaction */
     struct wire_message message;
 };
@@ -138,7 +138,8 @@ static void noted(struct smtp_client *c)
     ask(c);
 }
 
-/* RFC 5321 4.3.2. An empty cell is a protocol error; 421 closes in every state. */
+/* What to do on each class of reply in each state (RFC 5321 4.3.2). An empty cell is a protocol
+ * error. The reply 421 closes the connection in every state. */
 static void (*const CELLS[DONE][4])(struct smtp_client *c) = {
     /* clang-format off */
     /*           2xx       3xx      4xx     5xx */
@@ -166,7 +167,8 @@ static void note_extension(struct smtp_client *c, struct slice line)
         c->offered |= 1U << bit;
 }
 
-/* Each line repeats the status (RFC 2034 4); their texts are joined. */
+/* Adds the text of one line to the reply. Each line repeats the enhanced status code (RFC 2034 4),
+ * which is taken off. */
 static void add_text(struct smtp_reply *reply, struct slice line)
 {
     size_t n = strlen(reply->text), max = sizeof reply->text - 1;
@@ -184,7 +186,7 @@ static void add_text(struct smtp_reply *reply, struct slice line)
         reply->text[n++] = wire_printable(line.p[i]);
 }
 
-/* X4_OK: c->reply is complete. */
+/* Returns X4_OK when c->reply is complete, and X4_EAGAIN while it needs more input. */
 static int read_reply(struct smtp_client *c)
 {
     for (bool more = true; more; c->lines++) {
@@ -211,7 +213,7 @@ static int read_reply(struct smtp_client *c)
     return X4_OK;
 }
 
-/* false: it needs more input. */
+/* Reads one reply and acts on it. Returns false if it needs more input. */
 static bool take_reply(struct smtp_client *c)
 {
     int rc = read_reply(c);

@@ -212,7 +212,8 @@ int smtp_rcpt_parse(struct slice text, struct arena *arena, struct smtp_recipien
     return rc ? rc : read_parameters(text, OF_RCPT, &(struct target){arena, NULL, recipient});
 }
 
-/* A value that a server may refuse is left out: the message matters more than its notice. */
+/* A value that is too long or not printable ASCII is left out. A server might refuse the command
+ * for it, and delivering the message matters more than an exact delivery notice. */
 static void write_xtext(const char *name, const char *value, struct buf *out)
 {
     size_t start = out->len;

@@ -6,15 +6,15 @@
 #include "base/arena.h"
 #include "smtp/envelope.h"
 
-/* text: what follows the verb. X4_EINVAL: a bad address; X4_ESYNTAX; X4_EUNSUPP: an unknown
- * parameter; X4_ENOMEM. */
+/* text is what follows the verb. Errors: X4_EINVAL for a bad address, X4_EUNSUPP for an unknown
+ * parameter, X4_ESYNTAX, X4_ENOMEM. */
 int smtp_mail_parse(struct slice text, struct arena *arena, struct smtp_envelope *envelope);
 int smtp_rcpt_parse(struct slice text, struct arena *arena, struct smtp_recipient *recipient);
 
-/* Whole lines. offered: enum smtp_extension. */
+/* These append a whole command with its CRLF. offered has the bits of enum smtp_extension. */
 void smtp_mail_write(const struct smtp_envelope *envelope, unsigned offered, struct buf *out);
 void smtp_rcpt_write(const struct smtp_recipient *recipient, unsigned offered, struct buf *out);
 
-/* It can stand between < and > without changing the command. Finer points of its syntax are left
- * to those who interpret it. */
+/* Can the address stand between < and > without changing the meaning of the command? Finer points
+ * of its syntax are left to the code that interprets it. */
 bool smtp_address_fits(struct slice address);

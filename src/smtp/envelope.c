@@ -9,7 +9,7 @@
 
 #include <stdio.h>
 
-/* In the order of their bits. */
+/* The words are in the order of their bits in enum smtp_notify. */
 static const char *const NOTIFY[] = {"NEVER", "SUCCESS", "FAILURE", "DELAY", NULL};
 
 struct smtp_reply smtp_reply_make(unsigned code, const char *status, const char *format, ...)

@@ -1,14 +1,15 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* What SMTP says about a message, and what it answers: RFC 5321 with DSN (RFC 3461), enhanced
- * status codes (RFC 3463), SMTPUTF8 (RFC 6531) and MT-PRIORITY (RFC 6710).
+/* The types for an SMTP envelope (sender, recipients and their parameters) and for a server's
+ * reply, with their text forms. They follow RFC 5321 with DSN (RFC 3461), enhanced status codes
+ * (RFC 3463), SMTPUTF8 (RFC 6531) and MT-PRIORITY (RFC 6710).
  *
- * An address is "local@domain" as on the wire, with its quotes, without < > and source route. The
- * structures own nothing; all zero means that no parameter is given. */
+ * An address is "local@domain" as on the wire, with its quotes, but without < > and source route.
+ * The structures own nothing, and all zero means that no parameter is given. */
 #pragma once
 
 #include "base/buf.h"
 
-/* Bits; 0: not given. */
+/* The values of the parameter NOTIFY, as bits. 0 means that it is not given. */
 enum smtp_notify {
     SMTP_NOTIFY_NEVER = 1,
     SMTP_NOTIFY_SUCCESS = 2,
@@ -42,7 +43,9 @@ struct smtp_status {
     unsigned class, subject, detail;
 };
 
-enum { SMTP_REPLY_TEXT = 480 }; /* with code and status a line of 512, RFC 5321 4.5.3.1.5 */
+enum {
+    SMTP_REPLY_TEXT = 480
+}; /* leaves room for code and status in a line of 512, RFC 5321 4.5.3.1.5 */
 
 /* A plain value, which can be copied and passed between processes. */
 struct smtp_reply {
@@ -75,6 +78,7 @@ bool smtp_status_take(struct slice *text, struct smtp_status *status);
 int smtp_notify_parse(struct slice text, unsigned *notify);
 void smtp_notify_write(unsigned notify, struct buf *out);
 
-/* RFC 3461 4. Both append. Decoding: X4_ESYNTAX, also if the result has a control character. */
+/* These convert to and from xtext (RFC 3461 4), and append the result. Decoding returns X4_ESYNTAX
+ * for bad xtext, and also if the result would have a control character. */
 void smtp_xtext_encode(struct slice text, struct buf *out);
 int smtp_xtext_decode(struct slice xtext, struct buf *out);

@@ -22,7 +22,7 @@ enum state {
     HAS_SENDER,
     HAS_RECIPIENT,
     IN_MESSAGE,
-    ASKED_SENDER, /* these three wait for our user */
+    ASKED_SENDER, /* these three wait for smtp_server_answer() */
     ASKED_RECIPIENT,
     ASKED_MESSAGE,
     CLOSING,
@@ -175,7 +175,8 @@ static void on_quit(struct smtp_server *s, struct slice text)
     say_last(s, "221 2.0.0 Bye");
 }
 
-/* A web page can make a browser send a form with commands to a port on loopback. */
+/* An HTTP request ends the session, because a web page can make a browser post a form with SMTP
+ * commands in it to a port on loopback. */
 static void on_http(struct smtp_server *s, struct slice text)
 {
     (void)text;

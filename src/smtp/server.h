@@ -1,9 +1,11 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The server of one connection, without I/O. It speaks LMTP (RFC 2033) to a client that says LHLO,
- * and SMTP to one that says EHLO or HELO.
+/* The server by which the gateway takes mail from the mail server. It is the state of one
+ * connection, and does no I/O itself. It speaks LMTP (RFC 2033) to a client that says LHLO, and
+ * SMTP to one that says EHLO or HELO. It checks syntax, the order of commands and limits; the
+ * caller decides on senders, recipients and messages.
  *
- * After creating it, feeding it or answering: call smtp_server_next() until SMTP_SERVER_NOTHING,
- * then send the output. Syntax, order and limits are dealt with here. */
+ * After creating it, feeding it or answering, call smtp_server_next() until that returns
+ * SMTP_SERVER_NOTHING, and then send the output. */
 #pragma once
 
 #include "smtp/envelope.h"
@@ -19,7 +21,7 @@ struct smtp_server_settings {
 enum smtp_server_event {
     SMTP_SERVER_NOTHING,   /* it waits for input or for an answer */
     SMTP_SERVER_SENDER,    /* MAIL; to be answered */
-    SMTP_SERVER_RECIPIENT, /* RCPT, the last of the envelope; to be answered, and goes if refused */
+    SMTP_SERVER_RECIPIENT, /* RCPT, now last in the envelope; to be answered; removed if refused */
     SMTP_SERVER_BEGIN,     /* a message begins; END or DISCARD follows */
     SMTP_SERVER_DATA,      /* a piece of it: lines end in CRLF, doubled dots are single again */
     SMTP_SERVER_END,       /* it is complete; to be answered for each recipient, in their order */
@@ -27,22 +29,24 @@ enum smtp_server_event {
     SMTP_SERVER_CLOSE,     /* send the output and close; comes once */
 };
 
-/* The greeting is its first output. NULL: out of memory. */
+/* The greeting is its first output. Returns NULL if out of memory. */
 struct smtp_server *smtp_server_new(const struct smtp_server_settings *settings);
 void smtp_server_free(struct smtp_server **server);
 
-/* Copies what was received. More than LIMIT_SMTP_BUFFER that is not yet dealt with leads to CLOSE,
- * so stop reading while an answer is due. */
+/* Copies what was received. If more than LIMIT_SMTP_BUFFER is waiting to be processed, the session
+ * is closed, so stop reading while you owe an answer. */
 void smtp_server_feed(struct smtp_server *server, struct slice octets);
-/* *data: the piece of DATA, or the reply that DISCARD was given; valid until the next call. */
+/* With SMTP_SERVER_DATA, *data is the piece of the message, and with SMTP_SERVER_DISCARD the reply
+ * that the client got. It is valid until the next call. */
 enum smtp_server_event smtp_server_next(struct smtp_server *server, struct slice *data);
-/* To be sent; the caller removes what it has sent. */
+/* Returns the octets to be sent. The caller removes what it has sent. */
 struct buf *smtp_server_output(struct smtp_server *server);
 
 /* Valid from SENDER until the next MAIL command is read. */
 const struct smtp_envelope *smtp_server_envelope(const struct smtp_server *server);
-/* At once or later. SMTP has one reply for all recipients after the data, which could not refuse
- * some of them: there a transaction takes one recipient, and further ones get 452. */
+/* Answers an event, at once or later. Unlike LMTP, SMTP has only one reply after the data, and so
+ * could not refuse just some recipients. So an SMTP transaction takes one recipient, and further
+ * ones get 452. */
 void smtp_server_answer(struct smtp_server *server, const struct smtp_reply *reply);
 /* Ends the session in any state with a reply of code 421, as after a timeout. CLOSE follows. */
 void smtp_server_shut(struct smtp_server *server, const struct smtp_reply *reply);

@@ -58,7 +58,8 @@ static size_t line_end(struct slice text, size_t from)
     return from;
 }
 
-/* Up to the next line that begins with a dot. A CR at the end waits for what follows. */
+/* Returns the text up to the next line that begins with a dot. A CR at the very end is held back
+ * until we see whether an LF follows. */
 static struct slice undotted_lines(struct wire_message *m, struct slice text)
 {
     size_t n = 0;
@@ -79,8 +80,8 @@ static struct slice undotted_lines(struct wire_message *m, struct slice text)
     return slice_sub(text, 0, n);
 }
 
-/* Only CRLF.CRLF ends it (RFC 5321 4.1.1.4). Taking anything else for the end would let a sender
- * hide a second transaction in a message that another server has passed on whole. */
+/* Only CRLF.CRLF ends a message (RFC 5321 4.1.1.4). Taking anything else for the end would let a
+ * sender hide a second transaction in a message that another server has passed on whole. */
 struct slice wire_message_read(struct wire_message *m, struct wire_input *in)
 {
     const struct slice last = SLICE_LIT(".\r\n");

@@ -26,7 +26,8 @@ struct wire_input {
 };
 
 void wire_feed(struct wire_input *in, struct slice octets);
-/* The next line, without CRLF. X4_EAGAIN; X4_ELIMIT; X4_ESYNTAX: it ends in LF alone. */
+/* Takes the next line, without its CRLF. Errors: X4_EAGAIN if it is not complete yet, X4_ELIMIT if
+ * it is too long, X4_ESYNTAX if it ends in LF alone. */
 int wire_line(struct wire_input *in, struct slice *line);
 
 /* A message that is being read or written; zero at its start. */
@@ -37,7 +38,8 @@ struct wire_message {
     bool complete;      /* reading */
 };
 
-/* The next piece. Empty: it is complete, or needs more input. */
+/* Returns the next piece of the message, with doubled dots made single. It is empty if the message
+ * is complete or more input is needed. */
 struct slice wire_message_read(struct wire_message *message, struct wire_input *in);
 void wire_message_write(struct wire_message *message, struct slice piece, struct buf *out);
 void wire_message_end(const struct wire_message *message, struct buf *out);
