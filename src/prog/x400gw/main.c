@@ -1,6 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* x400gw, the gateway between X.400 and Internet mail. This file gives gateway/ what is particular
- * to it: the keys of its node file, its listeners for the mail server, and the two directions. */
+/* The main() of x400gw, the gateway between X.400 and Internet mail. It starts the converter
+ * processes and runs the general gateway code of gateway/ with what is particular to x400gw: the
+ * keys of its configuration file, its listeners for the mail server, and the handlers for both
+ * directions. */
 #include "conf/node/keys.h"
 #include "confine/privileges.h"
 #include "daemon/daemon.h"
@@ -58,7 +60,8 @@ static void log_stopped(const struct gateway *g)
     GATEWAY_EVENT(g, EVENT_GATEWAY_STOPPED, EV_STR("version", X400D_VERSION));
 }
 
-/* Without the policy socket, mail from within the organization and to the Internet still flows. */
+/* A policy socket that cannot be opened is only logged, because mail from within the organization
+ * and mail to the Internet still flow without it. */
 static void log_no_policy(const struct gateway *g, const char *why)
 {
     GATEWAY_EVENT(g, EVENT_GATEWAY_NO_POLICY, EV_STR("detail", why));

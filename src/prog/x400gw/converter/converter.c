@@ -1,6 +1,9 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The main process's side of a conversion: sends the request to a confined converter, answers its
- * questions from the state, checks its frames, and spools its products. */
+/* The main process's side of a conversion. It sends a message to a confined converter process,
+ * reads and writes the gateway's database (the state) on its behalf, checks all that it answers,
+ * and spools the APDUs or mails that it makes. If a converter fails, the message is tried with a
+ * fresh one, and is given up when fresh ones have failed twice. This file also passes new settings
+ * to the converters. */
 #include "prog/x400gw/converter/converter.h"
 
 #include "prog/x400gw/converter/pool.h"
@@ -58,9 +61,9 @@ void conversion_free(struct conversion *c)
     arena_free(&c->arena);
 }
 
-/* The converters are retired twice. The process that makes them may be waiting for one to end
- * before it listens to us, and until it has the new settings it may make further ones with the
- * old. */
+/* The running converters are retired both before and after the settings are sent. Before, because
+ * the process that forks them may be waiting for one to end, and does not listen to us until then.
+ * After, because it may have forked further ones with the old settings in the meantime. */
 int convert_configure(const struct gateway *g, const struct settings *settings, struct why *why)
 {
     struct buf nothing;
@@ -114,7 +117,8 @@ static int add_row(struct exchange *x, const struct state_table *table, struct s
     return x->row_count == ROWS_AT_ONCE || x->body.len > PIECE ? write_rows(x) : X4_OK;
 }
 
-/* If the converter has gone, the next frame shows it. */
+/* An error in writing the answer is ignored. If the converter has gone, reading its next frame will
+ * show that. */
 static int answer_get(struct exchange *x, const struct state_table *table, struct slice key)
 {
     struct slice value = SLICE_NONE;
@@ -231,8 +235,8 @@ static int exchange_until_result(struct exchange *x)
     return error;
 }
 
-/* Sets *was_used if the converter had seen other messages. It gets further ones only if this one
- * was short and has given no trouble. */
+/* Runs the request in one converter, and sets *was_used if that had seen other messages. The
+ * converter is kept for further ones only if this message was short and has given no trouble. */
 static int ask_converter(struct conversion *c, const struct request *request, bool fresh,
                          bool *was_used)
 {

@@ -1,11 +1,12 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Converts messages in confined processes, because the parsers of foreign formats must not be able
- * to reach the gateway's passwords, keys or state.
+/* Converts messages in confined processes (converters), because the parsers of foreign formats must
+ * not be able to reach the gateway's passwords, keys or database.
  *
- * This file is the side of the main process: a thread hands a spooled message to a converter,
- * waits, and collects the products. Nothing that a converter says is trusted in its form. pool.h
- * keeps the processes, frame.h is the protocol, process.c runs in them, and mapping.h gives both
- * sides the settings. The context of the struct gateway must be the pool. */
+ * This file is the side of the main process. A thread hands a spooled message to a converter,
+ * waits, and collects the APDUs or mails that it makes (the products). Every answer of a converter
+ * is checked for being well-formed. pool.h keeps the processes, frame.h is the protocol, process.c
+ * runs in them, and mapping.h gives both sides the settings. The member context of the struct
+ * gateway must point to the pool. */
 #pragma once
 
 #include "base/list.h"

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Reads and writes the frames that x400gw's main process and its converters exchange, and packs the
- * SMTP envelopes, verdicts and outcomes that they carry. */
+/* Reads and writes the frames that x400gw's main process and its converter processes exchange. It
+ * also packs and unpacks what they carry: SMTP envelopes, and the result for each recipient, which
+ * is an SMTP reply (verdict) towards X.400 and an outcome towards the Internet. */
 #include "prog/x400gw/converter/frame.h"
 
 #include "confine/sandbox.h"
@@ -13,7 +14,7 @@ struct header {
 
 bool frame_write(int fd, enum frame_kind kind, struct slice body)
 {
-    /* The body begins in the same write as the header, so that a short one wakes its reader
+    /* The body begins in the same write as the header, so that a short frame wakes its reader only
      * once. */
     struct {
         struct header header;

@@ -33,7 +33,7 @@ enum { FRAME_MAX = PACKED_MAX };
 bool frame_write(int fd, enum frame_kind kind, struct slice body);
 /* Writes the buffer as a frame, and empties it. */
 bool frame_flush(int fd, enum frame_kind kind, struct buf *body);
-/* Moves the body, as a frame, to the end of those that are to be written together. */
+/* Appends the body as a frame to frames, which are later written together, and empties the body. */
 void frame_queue(struct buf *frames, enum frame_kind kind, struct buf *body);
 enum frame_kind frame_read(int fd, struct buf *body);
 
@@ -43,7 +43,7 @@ void pack_envelope(struct buf *out, const struct smtp_envelope *envelope);
 void unpack_envelope(struct cursor *in, struct arena *arena, struct smtp_envelope *out);
 void pack_verdict(struct buf *out, const struct smtp_reply *verdict);
 struct smtp_reply unpack_verdict(struct cursor *in);
-/* The pointers are to a struct mixer_outcome. They have no type so as to fit struct
+/* The pointers are to a struct mixer_outcome. They are void so that the functions fit into struct
  * outcome_type. */
 void pack_outcome(struct buf *out, const void *outcome);
 void unpack_outcome(struct cursor *in, void *outcome);

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Derives the settings of the mapping (mixer/) from the directory's gateway object, and keeps the
- * mapping's memory in the gateway's state. */
+/* Derives the settings of the conversion (mixer/) from the gateway object of the configuration. It
+ * also defines the tables of the gateway's database in which the conversion remembers identifiers,
+ * sent messages and short addresses, and in which earlier settings are kept. */
 #include "prog/x400gw/converter/mapping.h"
 
 #include "base/json.h"
@@ -49,7 +50,8 @@ const struct state_table mapping_tables[MIXER_TABLES] = {
     [MIXER_SENT] = {"sent", STATE_DAYS(MIXER_SENT_DAYS)},
     [MIXER_ALIASES] = {"aliases", STATE_FOREVER},
 };
-/* A version in use is written again every day, so it outlasts the attempts that name it. */
+/* A version of the settings is written again every day while it is in use. So it outlasts the
+ * records of attempts that name it, which are kept for 14 days (to_x400/attempt.c). */
 const struct state_table versions_table = {"versions", STATE_DAYS(15)};
 
 static int memory_get(void *ctx, enum mixer_table table, struct slice key, struct arena *arena,

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Connects the mapping (mixer/) to the gateway: it says how the mapping's settings are derived from
- * the directory, and in which tables of the state the mapping keeps its memory. */
+/* Connects the conversion (mixer/) to the gateway. It says how the conversion's settings are
+ * derived from the configuration, and in which tables of the gateway's database the conversion
+ * remembers things from one message to the next. */
 #pragma once
 
 #include "gateway/settings/settings.h"

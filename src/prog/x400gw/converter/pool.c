@@ -1,14 +1,15 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Lends x400gw's converter processes to its threads, keeps those that may be used again, and ends
- * them when they are old, idle or in the way. */
+/* Lends x400gw's converter processes to its threads and keeps those that may be used again. It ends
+ * one when it has had its share of messages, has been idle too long or has old settings, or when
+ * its place is needed for a new one. */
 #include "prog/x400gw/converter/pool.h"
 
 #include <assert.h>
 #include <stdlib.h>
 #include <unistd.h>
 
-/* The process that makes converters waits while at_once of them are alive, be they idle or not. So
- * they are counted here too, where an idle one can be ended to free its place. */
+/* The process that forks converters waits while at_once of them are alive, even if they are idle.
+ * So the pool counts them too, and ends an idle one when it needs the place for a new one. */
 struct converter_pool {
     pthread_mutex_t lock;
     pthread_cond_t returned;
@@ -58,7 +59,8 @@ static void end_longest_idle(struct converter_pool *pool)
     close(remove_idle(pool, 0).fd);
 }
 
-/* Takes the one that worked last, so that those which the load does not need stay idle and end. */
+/* Takes the idle converter that has worked most recently, so that those which the load does not
+ * need stay idle and are ended. */
 static bool take_idle(struct converter_pool *pool, enum frame_kind direction,
                       struct converter_handle *out)
 {
@@ -71,8 +73,8 @@ static bool take_idle(struct converter_pool *pool, enum frame_kind direction,
     return false;
 }
 
-/* Returns false if all have been at work for too long. Otherwise out is an idle converter, or the
- * caller may make a new one. */
+/* Waits for a free place, and returns false if all converters stay busy for too long. Otherwise out
+ * is an idle converter, or has no fd yet, and then the caller may start a new one. */
 static bool take_place(struct converter_pool *pool, struct converter_needs needs,
                        struct converter_handle *out)
 {

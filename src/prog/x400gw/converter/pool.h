@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The converter processes that are alive. Making one costs more than converting a short message, so
- * one that has done well waits a moment for the next. */
+/* The pool of x400gw's converter processes, which limits how many run at once. Starting one costs
+ * more than converting a short message, so one that has had no trouble is kept for a moment for the
+ * next message. */
 #pragma once
 
 #include "confine/sandbox.h"
@@ -31,11 +32,12 @@ struct converter_needs {
  * has served before may have died meanwhile. */
 int converter_pool_take(struct converter_pool *pool, struct converter_needs needs,
                         struct converter_handle *out);
-/* The converter ends, unless it is fit for another message and has not had its share yet. */
+/* Returns a converter to the pool. It is ended unless it is fit for another message and has had
+ * fewer than messages-per-converter. */
 void converter_pool_give_back(struct converter_pool *pool, const struct converter_handle *handle,
                               bool fit);
 
-/* Ends those that have waited so long. */
+/* Ends the converters that have been idle for at least idle_ms. */
 void converter_pool_release(struct converter_pool *pool, int64_t idle_ms);
 /* Sees to it that no converter that is alive now gets another message. */
 void converter_pool_retire(struct converter_pool *pool);

@@ -1,7 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* What runs in x400gw's confined converter processes. Each converts one long message, or short ones
- * in turn, with mixer/, and sends the products to the main process. Nothing of a message may stay
- * for the next, so all that is made for it belongs to struct converter. */
+/* The code of x400gw's confined converter processes, and of the process that loads the libraries
+ * and settings and forks them. A converter converts one long message, or short ones in turn, with
+ * mixer/, and sends the resulting APDUs or mails to the main process. Nothing of a message may
+ * remain for the next, so all that is made for it belongs to struct converter. */
 #include "prog/x400gw/converter/converter.h"
 
 #include "mime/read/read.h"
@@ -66,7 +67,8 @@ static struct settings *take_settings(int fd, enum frame_kind kind)
     return made;
 }
 
-/* If that version is gone or no longer valid, the present one serves. */
+/* Switches to the version of the settings that the request names. If that is no longer stored or no
+ * longer valid, the present settings are used. */
 static void use_settings(struct converter *c, struct slice version)
 {
     if (slice_eq(version, digest_view(&settings->version)))
@@ -227,9 +229,9 @@ static int to_internet(struct converter *c, struct cursor *request)
 }
 
 /* Between short messages the heap keeps its pages, because getting them anew costs more than the
- * conversion. So that a fault finds little of earlier messages there, malloc overwrites what it
- * takes back and hands out, except the few small blocks that it caches. A long message has a
- * process of its own, and needs neither. */
+ * conversion. So that a bug can expose little of earlier messages, malloc overwrites the memory
+ * that it takes back and hands out, except for the few small blocks that it caches. A long message
+ * has a process of its own, and needs neither measure. */
 static void tune_heap(void)
 {
     static bool tuned;

@@ -66,8 +66,9 @@ static int run_until(struct smtp_connection *c, enum smtp_client_event wanted, s
     return error ? why_set(why, error, "%s", x4_strerror(error)) : X4_OK;
 }
 
-/* This is done before a transaction and not at the end of the last one, whose result counts even if
- * the connection ends after it. */
+/* Waits until the server is ready for a transaction. That is done before the next one and not at
+ * the end of the last, because the last one's result counts even if the connection ends right after
+ * it. */
 static int get_ready(struct smtp_connection *c, struct why *why)
 {
     const int error = c->ready ? X4_OK : run_until(c, SMTP_CLIENT_READY, (struct run){NULL}, why);

@@ -1,7 +1,9 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Passes an APDU from the MTA on to the mail server, and reports the recipients that fail. P1 has
- * one answer for all recipients, so this also decides what happens when only some of them have to
- * wait. */
+/* Has an APDU from the MTA converted, sends the mail to the mail server by SMTP, and reports the
+ * recipients that fail. It also applies rate-limit, and quarantines what cannot be decoded or
+ * converted. P1 can only accept or defer an APDU for all its recipients. So if only some have to
+ * wait, this file records who is settled (has a final result), and skips those when the MTA sends
+ * the APDU again. */
 #include "prog/x400gw/to_internet/to_internet.h"
 
 #include "gateway/settings/in_force.h"
@@ -17,7 +19,7 @@
 
 enum {
     BATCH = 100, /* recipients that every server takes at once, RFC 5321 4.5.3.1.8 */
-    LAST_CHANCE_MS = 300 * SECOND_MS, /* more than lies between two transfers by default */
+    LAST_CHANCE_MS = 300 * SECOND_MS, /* more than the MTA's default time between two tries */
     GREETING_MS = 20 * SECOND_MS,     /* less than an MTA waits for the answer to its bind */
 };
 
@@ -113,8 +115,8 @@ static int read_replies(struct passage *p, const struct product *t)
     return error;
 }
 
-/* Each transaction has the whole timeout, because giving up just before the reply 250 would double
- * the mail. */
+/* Each transaction has the whole timeout, because giving up just before the reply 250 would make
+ * the mail arrive twice. */
 static int transact(struct passage *p, const struct product *t)
 {
     int error;
@@ -253,9 +255,10 @@ static int return_message(struct passage *p, enum mts_reason reason, enum mts_di
 
 /* ---- when only some recipients have to wait -------------------------------------------------- */
 
-/* An MTA that gives a message up reports failure for all its recipients, also for those who have
- * it. So the gateway gives up first, and reports the right ones. It also gives up if the progress
- * could not be written, because each repetition would then go to everybody again. */
+/* An MTA that gives a message up reports failure for all its recipients, even for those who have
+ * got it. So the gateway gives up before the MTA does, and reports only the right ones. It also
+ * gives up if it could not record who is settled, because each repetition would then go to
+ * everybody again. */
 static bool is_last_chance(const struct passage *p)
 {
     const int64_t now = clock_wall_ms();
@@ -332,7 +335,8 @@ static int decode(struct passage *p, struct p1_in *in)
     return error;
 }
 
-/* What is settled stays so, whatever the settings or the clock say by now. */
+/* A recipient who is settled keeps that outcome, even if the settings or the time would now give
+ * another. */
 static int convert(struct passage *p)
 {
     struct mixer_outcome *outcomes = calloc(p->count, sizeof(*outcomes));

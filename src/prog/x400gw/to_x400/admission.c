@@ -62,9 +62,10 @@ static struct recipient_answer at_once(struct smtp_reply reply)
     return (struct recipient_answer){.reply = reply};
 }
 
-/* The null sender is held neither to restrictions nor to quotas. It gets no bounce; its mail may
- * become a report, to which neither applies; and a mail server that verifies an address with the
- * null sender uses the answer for all senders. */
+/* Asks x400d whether it could deliver to the recipient. Restrictions and quotas are not applied to
+ * the null sender, for three reasons: it gets no bounce; its mail may become a report, to which
+ * neither applies; and a mail server that verifies an address with the null sender uses the answer
+ * for all senders. */
 static struct recipient_answer ask_mta(const struct gateway *g, const struct mixer *m,
                                        const char *reverse_path, struct api_question question,
                                        enum mail_stage stage)
@@ -80,8 +81,9 @@ static struct recipient_answer ask_mta(const struct gateway *g, const struct mix
             return at_once(smtp_reply_make(451, "4.3.0", "%s", x4_strerror(error)));
         question.originator = &from.x400.address;
     }
-    /* A busy mail server has often asked the same just now, and a stale yes does no harm here: it
-     * has accepted the mail, so the sender gets a bounce whether we refuse or x400d reports. */
+    /* A busy mail server has often asked the same question just now, so a cached yes may be used. A
+     * stale one does no harm here: the server has accepted the mail already, so the sender gets a
+     * bounce whether we refuse it or x400d reports the failure. */
     question.may_recall = stage == MAIL_BACKLOGGED;
     prospect = api_preview_route(g->api, &question, &why);
     if (prospect < 0)

@@ -1,6 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Finds out from x400d's tracking records which recipients of an earlier attempt have got a mail,
- * so that a repetition does not bring it to them again. */
+/* When the mail server hands us a mail again, this finds out from x400d's tracking records which
+ * recipients have already got it in an earlier attempt (attempt.h), so that they do not get it
+ * twice. It also stores the identifiers of reports before they are sent, since those cannot be
+ * derived again. */
 #include "prog/x400gw/to_x400/arrival.h"
 
 #include "base/json.h"
@@ -97,8 +99,9 @@ static void serve_all(struct search *s)
         s->out->served[i] = s->out->served[i] ? s->out->served[i] : id_of(last);
 }
 
-/* Who got which blind copy may differ between releases, so recipients are known by their names. If
- * there are as many as the attempt has, it does not matter how they were mapped. */
+/* Recipients are matched by their O/R addresses, because another release may have numbered the
+ * blind copies differently. If the MTA has as many recipients as the attempt, all count as served,
+ * however they were mapped. */
 static int find_messages(struct search *s)
 {
     const size_t count = s->attempt->envelope.recipient_count;
@@ -136,7 +139,8 @@ int arrival_prepare(struct conversion *c, const struct smtp_envelope *envelope)
     return number < 0 ? why_no_state(&c->why) : X4_OK;
 }
 
-/* The mail has arrived if all the APDUs of one of its conversions have. */
+/* Looks for the APDUs that arrival_prepare() has recorded. The mail has arrived if all APDUs of one
+ * of its conversions have. */
 static int find_offers(struct search *s)
 {
     struct buf stored;

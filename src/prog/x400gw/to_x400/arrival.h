@@ -1,8 +1,9 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* What has reached the MTA of an earlier attempt. The MTA knows a repetition by its octets, but
- * another release of the gateway may have made those. What stays the same is the MTS identifier. So
- * x400d is asked for its tracking records, which it writes in the transaction that takes a message.
- * What is not found there is sent again, so that a doubt never loses mail. */
+/* Finds out what the MTA has received of an earlier attempt to pass it a mail (attempt.h). The MTA
+ * recognises a repetition by its octets, but those may differ if another release of the gateway
+ * made the first attempt. The MTS identifier stays the same, so we look for it in x400d's tracking
+ * records, which are written in the transaction that accepts a message. What is not found there is
+ * sent again, so that no mail is lost in case of doubt. */
 #pragma once
 
 #include "prog/x400gw/converter/converter.h"
@@ -24,6 +25,6 @@ void arrival_free(struct arrival *arrival);
 void arrival_log(const struct arrival *arrival, const struct gateway *g, const char *reverse_path);
 /* Would this APDU bring somebody the mail again, or use an identifier again? */
 bool arrival_overlaps(const struct arrival *arrival, const struct product *p);
-/* Writes down the identifiers that cannot be derived. Call it before the APDUs of an attempt are
- * sent. */
+/* Stores the identifiers that cannot be derived again, which are those of reports. Call it before
+ * the APDUs of an attempt are sent. */
 int arrival_prepare(struct conversion *c, const struct smtp_envelope *envelope);

@@ -1,8 +1,9 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* An attempt is how a mail was offered to the MTA. The MTA recognises a repetition only by its
- * octets, which depend on the settings and on the other recipients. Both may have changed when the
- * mail server tries again. So they are written down first, and the attempt is repeated as it was,
- * unless the MTA is found to have it already (arrival.h). */
+/* An attempt is the record of the settings and recipients with which a mail was offered to the MTA.
+ * The MTA recognises a repeated mail only by its octets. Those depend on the settings and on the
+ * list of recipients, and both may have changed when the mail server tries again. So they are
+ * stored first, and the attempt is repeated as it was, unless the MTA is found to have the mail
+ * already (arrival.h). */
 #pragma once
 
 #include "gateway/settings/settings.h"
@@ -22,14 +23,14 @@ struct attempts {
     struct arena arena;
 };
 
-/* Reads them from the state, and ends the spool. attempts_close() must follow, also after an
- * error. */
+/* Finishes writing the spooled data, and reads the mail's earlier attempts from the gateway's
+ * database. attempts_close() must follow, also after an error. */
 int attempts_open(struct attempts *all, const struct gateway *g,
                   const struct smtp_envelope *envelope, struct spool *data, struct why *why);
 void attempts_close(struct attempts *all);
 /* Gives the attempts one by one, oldest first. Each is valid until the next call. */
 bool attempts_next(struct attempts *all, struct attempt *out);
-/* Returns a number for state_withdraw(), or an error. */
+/* Stores a new attempt. Returns its number for state_withdraw(), or an error. */
 int64_t attempts_add(struct attempts *all, struct settings *settings,
                      const struct smtp_envelope *envelope, struct why *why);
 /* Makes the digest from which the attempt's MTS identifiers are derived. */

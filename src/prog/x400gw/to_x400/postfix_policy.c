@@ -28,8 +28,9 @@ static struct slice value_of(struct slice request, const char *name)
     return SLICE_NONE;
 }
 
-/* Postfix shows an address as the client gave it, but without quotes. This writes it as LMTP will
- * have it. Postfix will complete one without a domain; until then it counts as a stranger's. */
+/* Postfix shows an address as the client gave it, but without quotes. This writes it as it will
+ * later come over LMTP. An address without a domain, which Postfix completes only later, counts as
+ * a stranger's. */
 static bool write_path(struct slice address, struct buf *out)
 {
     const uint8_t *at = address.len ? memrchr(address.p, '@', address.len) : NULL;

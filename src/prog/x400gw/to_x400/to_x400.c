@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Converts a mail and hands its APDUs to the MTA. The mail server may repeat a mail that has
- * already arrived, so earlier attempts are looked up and finished before a new one is made. */
+/* Has a mail converted, hands its APDUs to the MTA, and makes the reply for each recipient. A mail
+ * that cannot be converted is quarantined. The mail server may repeat a mail that has already
+ * arrived, so earlier attempts (attempt.h) are looked up and finished before a new one is made. */
 #include "prog/x400gw/to_x400/to_x400.h"
 
 #include "gateway/p1/p1.h"
@@ -79,7 +80,8 @@ static int index_in(const struct attempt *a, const struct smtp_recipient *r)
     return -1;
 }
 
-/* The same for a recipient of the mail, but -1 also if it has its verdict already. */
+/* As index_in(), for the mail's recipient with this number. Also returns -1 if that recipient has
+ * its verdict already. */
 static int open_index_in(const struct attempt *a, const struct passage *p, size_t recipient)
 {
     return p->verdicts[recipient].code ? -1 : index_in(a, &p->envelope->recipients[recipient]);

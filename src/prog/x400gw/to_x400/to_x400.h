@@ -23,8 +23,9 @@ enum mail_stage {
 
 struct recipient_answer {
     struct smtp_reply reply;
-    /* The reply is a refusal, but must wait for to_x400_pass(). A queued mail may be a repetition
-     * that the recipient got while that was still possible, and only its data tell. */
+    /* The reply is a refusal, but must be held back for to_x400_pass(). A queued mail may be a
+     * repetition of one that the recipient got before the reason for the refusal arose, and only
+     * its data can tell. */
     bool after_data;
 };
 
