@@ -43,9 +43,8 @@ struct smtp_status {
     unsigned class, subject, detail;
 };
 
-enum {
-    SMTP_REPLY_TEXT = 480
-}; /* leaves room for code and status in a line of 512, RFC 5321 4.5.3.1.5 */
+/* With code and status, such a text fits into a line of 512 octets (RFC 5321 4.5.3.1.5). */
+enum { SMTP_REPLY_TEXT = 480 };
 
 /* A plain value, which can be copied and passed between processes. */
 struct smtp_reply {
