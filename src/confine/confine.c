@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Sets the limits of a daemon's process for core dumps and open files, and makes sure that its
- * standard descriptors are open. */
+/* Prepares the process of a daemon: decides whether core dumps and other processes may see its
+ * memory, raises its limit of open files, and makes sure that its standard descriptors are open. */
 #include "confine/confine.h"
 
 #include <fcntl.h>

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Drops the privileges of root: changes to the daemon's user, and keeps only the capability to
- * listen on ports below 1024. */
+ * listen on ports below 1024. It also looks up users and groups by name. */
 #include "confine/privileges.h"
 
 #include "base/error.h"

@@ -11,7 +11,7 @@
 gid_t privileges_group(const char *name);
 /* Returns (uid_t)-1 if this machine has no such user. */
 uid_t privileges_user(const char *name);
-/* Becomes the user with its groups, for good; if user is NULL, the user stays. Unless the process
- * is then root, it gives up every capability but that for low ports. It can never gain others by
- * execve(2). After X4_EDENIED, text says why that was not possible. */
+/* Becomes the user with its groups, for good; if user is NULL, the process keeps its present user.
+ * Unless the process is then root, it gives up every capability but that for low ports. It can
+ * never gain others by execve(2). After X4_EDENIED, text says why that was not possible. */
 int privileges_drop(const char *user, char *text, size_t size);

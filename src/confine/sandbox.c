@@ -1,6 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The fork server, which makes a confined child process for each request to parse untrusted input,
- * and the program's end of the connections to those sandboxes. */
+/* Runs code that parses untrusted input in sandboxes, which are child processes with resource
+ * limits and a seccomp filter. A fork server, started before the program has threads or secrets,
+ * forks one for each request. This file has the fork server, the confinement of its children, and
+ * the functions by which the program opens a sandbox and talks to it. */
 #include "confine/sandbox.h"
 
 #include "base/error.h"
@@ -20,8 +22,9 @@
 #include <stddef.h>
 #endif
 
-/* A sanitizer maps terabytes, and must open files to report what it has found in here. Such builds
- * are for tests only. */
+/* A sanitizer maps terabytes, and must open files to report what it has found in a sandbox. So in
+ * such builds, which are for tests only, a sandbox has no filter and no limits on memory, files and
+ * processes. */
 #if defined(__SANITIZE_ADDRESS__) || defined(__SANITIZE_THREAD__)
 #define HAS_SANITIZER true
 #else
@@ -33,7 +36,7 @@ enum purpose { SERVE, PREPARE };
 
 static struct sandbox_params rules;
 static bool keeps_stderr;
-static int fork_server = -1; /* the socket over which it gets one end of each connection */
+static int fork_server = -1; /* our socket to it, over which we pass each new connection */
 
 /* ---- in the other processes ------------------------------------------------------------------ */
 
@@ -55,10 +58,11 @@ static bool set_limit(unsigned resource, rlim_t value)
 #ifdef HAVE_SECCOMP
 enum { INSTRUCTIONS_MAX = 256 };
 
-/* The first instruction is ours, and only saves time. When a filter is loaded, the kernel runs it
- * for every system call there is in order to cache the verdicts, which takes longer than all the
- * calls of a short-lived sandbox. It gives that up if the filter reads an argument. The program of
- * libseccomp follows. */
+/* The seccomp filter is one instruction of ours, followed by the program that libseccomp makes.
+ * Ours loads an argument of the system call, only to save time. When a filter is installed, the
+ * kernel runs it for every system call there is in order to cache the verdicts, which takes longer
+ * than all the calls of a short-lived sandbox. The kernel gives that up if the filter reads an
+ * argument. */
 static struct sock_filter instructions[INSTRUCTIONS_MAX] = {
     BPF_STMT(BPF_LD | BPF_W | BPF_ABS, offsetof(struct seccomp_data, args))};
 static struct sock_fprog program = {0, instructions}; /* the kernel refuses an empty one */

@@ -22,8 +22,9 @@ struct sandbox_params {
 void sandbox_keep_stderr(void);
 /* Starts the fork server. Call it before there are threads or secrets. Returns false with errno. */
 bool sandbox_start(const struct sandbox_params *params);
-/* Returns the connection to a new sandbox, which ends when that is closed, or X4_EBUSY or X4_EIO.
- * The sandbox can read the given file with pread(SANDBOX_FILE). */
+/* Returns the connection to a new sandbox, or X4_EBUSY or X4_EIO. The sandbox ends when the
+ * connection is closed. file is a descriptor that it can read with pread(SANDBOX_FILE), or
+ * SANDBOX_NO_FILE. */
 int sandbox_open(int file);
 /* Returns a connection to prepare(), which runs in the fork server and is not confined. All later
  * sandboxes inherit what it sets up. */

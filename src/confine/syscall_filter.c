@@ -34,8 +34,9 @@ static size_t put_number(char *at, unsigned number)
     return n;
 }
 
-/* A signal handler may use nothing of stdio. Returning from this one ends the process, because the
- * signal is then unblocked and has its default action. */
+/* A signal handler may use nothing of stdio. This one prints the number of the forbidden call, and
+ * raises SIGSYS again with its default action, which ends the process as soon as the handler
+ * returns. */
 static void forbidden(int signum, siginfo_t *info, void *context)
 {
     static const char tail[] = " (scmp_sys_resolver shows its name)\n";

@@ -47,12 +47,12 @@ FATAL(execve) FATAL(execveat) FATAL(fork) FATAL(vfork) FATAL(ptrace)
 FATAL(process_vm_readv) FATAL(process_vm_writev) FATAL(kill) FATAL(tkill)
 FATAL(rt_sigqueueinfo) FATAL(rt_tgsigqueueinfo) FATAL(pidfd_getfd) FATAL(pidfd_send_signal)
 
-/* other rights */
+/* changing the rights of the process */
 FATAL(setuid) FATAL(setgid) FATAL(setreuid) FATAL(setregid) FATAL(setresuid) FATAL(setresgid)
 FATAL(setgroups) FATAL(setfsuid) FATAL(setfsgid) FATAL(capset) FATAL(seccomp)
 FATAL(add_key) FATAL(request_key) FATAL(keyctl)
 
-/* another system */
+/* changing the system: mounts, namespaces, the kernel, the clock */
 FATAL(mount) FATAL(umount2) FATAL(pivot_root) FATAL(chroot) FATAL(setns) FATAL(unshare)
 FATAL(init_module) FATAL(finit_module) FATAL(delete_module) FATAL(kexec_load)
 FATAL(kexec_file_load) FATAL(reboot) FATAL(swapon) FATAL(swapoff) FATAL(acct) FATAL(quotactl)

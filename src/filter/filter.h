@@ -3,8 +3,9 @@
  *
  *     connector:paris priority:urgent,normal -state:held age>10m to:"S=Smith; *" invoice
  *
- * All terms must hold. a,b means either, a leading - negates, "..." quotes (\" and \\ inside), and
- * a word without a field is looked for in all texts. Each list has its own table of fields. */
+ * A filter selects rows of a list, such as the queue or the events, and all its terms must hold.
+ * a,b means either value, a leading - negates a term, and "..." quotes (with \" and \\ inside). A
+ * word without a field is looked for in all texts. Each list has its own table of fields. */
 #pragma once
 
 #include "base/arena.h"
@@ -14,7 +15,7 @@ enum { FILTER_TEXT_MAX = 2048, FILTER_VALUES_MAX = 64 };
 enum filter_type {
     FILTER_TEXT,     /* field:a  contains a, in any case; field=a  is a; * stands for anything */
     FILTER_WORD,     /* one of the field's words */
-    FILTER_NUMBER,   /* these three also with < <= > >= */
+    FILTER_NUMBER,   /* number, size and duration also take < <= > >= */
     FILTER_SIZE,     /* 5M, as octets */
     FILTER_DURATION, /* 10m, as milliseconds */
     FILTER_SINCE, /* an instant at or after: -2h, yesterday, 2026-12-01, 2026-12-01T08:00 (UTC) */
@@ -51,7 +52,8 @@ struct filter_source {
 struct filter;
 struct filter_term;
 
-/* The filter lies in the arena. X4_ESYNTAX with error; X4_ENOMEM. */
+/* Parses a filter, and allocates it in the arena. Returns X4_ESYNTAX with the details in *error, or
+ * X4_ENOMEM. */
 int filter_parse(const struct filter_source *source, struct arena *arena, const struct filter **out,
                  struct filter_error *error);
 
@@ -62,8 +64,9 @@ bool filter_read_date(const char *text, bool is_local, int64_t *out);
 /* Appends the term field:"value", behind a blank unless it is the first. */
 void filter_put_term(const char *field, struct slice value, struct buf *out);
 
-/* Whether the row's value of a field (its index in the table) satisfies the term: pass the value to
- * filter_text() or filter_number(), or each of several until one does. No value: false. */
+/* The caller's function that says whether a row's value of a field (given by its index in the
+ * table) satisfies the term. It passes the value to filter_text() or filter_number(). If the row
+ * has several values, one that fits is enough; if it has none, the function returns false. */
 typedef bool filter_test_fn(void *row, size_t field, const struct filter_term *term);
 bool filter_text(const struct filter_term *term, struct slice value); /* texts and words */
 bool filter_number(const struct filter_term *term, int64_t value);

@@ -1,7 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Tests rows against a parsed filter: compares texts with wildcards and without regard to case,
  * compares numbers, and combines the terms. The caller supplies a row's values through a function,
- * so this file knows no kind of row. */
+ * so this file knows no kind of row. It also tells which fields and which period of time a filter
+ * can concern, so that a search can skip the rest. */
 #include "base/ascii.h"
 #include "filter/term.h"
 #include "text/ascii_text.h"

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Parses the text of a filter (filter.h) into its terms. People type filters by hand, so an error
- * says which term is wrong and why, and suggests a similar field or word. */
+ * says which term is wrong and why, and suggests a similar field or word. The file also writes a
+ * quoted term, for programs that build filters. */
 #include "base/ascii.h"
 #include "base/error.h"
 #include "base/words.h"
@@ -64,8 +65,8 @@ __attribute__((format(printf, 2, 3))) static int refuse_term(struct parser *p, c
     return X4_ESYNTAX;
 }
 
-/* Refuses a text that is none of the allowed words. The error lists them after the lead, and names
- * the nearest. */
+/* Refuses a text that is none of the allowed words. The error begins with the text lead, lists the
+ * words, and suggests the most similar one. */
 static int refuse_word(struct parser *p, const char *lead, const char *words, struct slice typed)
 {
     const struct slice meant = words_nearest(words, typed);

@@ -24,7 +24,7 @@ struct filter_term {
     bool whole;        /* texts: a part is not enough */
     unsigned relation; /* numbers: how the row's value may compare with the term's */
     const struct filter_value *values;
-    struct slice typed; /* its place in the text */
+    struct slice typed; /* the term as it stands in the filter's text */
 };
 
 struct filter {
@@ -32,9 +32,10 @@ struct filter {
     struct filter_term *terms; /* ordered by field */
 };
 
-/* As filter_text() for a text whose end may have been cut off: a value that begins with it fits. */
+/* Like filter_text(), for a text whose end may have been cut off. A value of the term also fits if
+ * it begins with that text. */
 bool filter_cut_text(const struct filter_term *term, struct slice beginning);
-/* Whether it is this text in any case; * stands for itself. */
+/* Is the value equal to this text, ignoring case? A * is no wildcard here. */
 bool filter_value_is(const struct filter_value *value, struct slice text);
 
 /* Reads the value of a field that is neither text nor word. */

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Replaces stdout and stderr by streams that filter control characters, so that text from
- * strangers cannot send commands to the terminal of whoever reads it. */
+/* Replaces stdout and stderr by streams that filter control characters, so that text from strangers
+ * cannot send commands to the terminal of whoever reads it. A file that a program opens for output
+ * gets the same filter if it is a terminal. */
 #include "terminal/terminal.h"
 
 #include "text/control.h"
@@ -54,7 +55,8 @@ static bool is_undecided(struct slice text)
     return text.len < needed;
 }
 
-/* Takes one character, and writes at most ESCAPE_LEN octets and a NUL; returns their number. */
+/* Takes one character off the text and writes its safe form, which is at most ESCAPE_LEN octets and
+ * a NUL. Returns the length without the NUL. */
 static size_t show_character(const struct guard *g, struct slice *text, uint8_t *to)
 {
     const uint32_t code = utf8_next(text);

@@ -2,9 +2,9 @@
 /* Keeps control characters (text/control.h) out of standard output and standard error.
  *
  * Programs print subjects, names and reasons that strangers wrote. A terminal takes some characters
- * for commands, and others turn a line around. They are caught in the streams themselves, so that
- * no call of printf() has to remember it. A pipe or a file is treated alike, since it usually ends
- * at a terminal too. */
+ * for commands, and others reverse the direction in which a line is shown. Both kinds are caught in
+ * the streams themselves, so that no call of printf() has to remember it. A pipe or a file is
+ * treated alike, since it usually ends at a terminal too. */
 #pragma once
 
 #include <stdio.h>
@@ -13,11 +13,11 @@
  * feed and tab. A carriage return before a line feed is left out, and what is not UTF-8 becomes
  * U+FFFD. */
 void terminal_guard(void);
-/* The output is JSON, so control characters are written as \u escapes, which keeps every value
- * exact. */
+/* Declares that the output is JSON. Control characters are then written as \u escapes, which keeps
+ * every value exact. */
 void terminal_expect_json(void);
-/* The rest of standard output is data, such as a file: it passes unchanged, unless it goes to a
- * terminal. */
+/* Declares that the rest of standard output is data, such as a file. It then passes unchanged,
+ * unless it goes to a terminal. */
 void terminal_expect_data(void);
 /* Writes one line to standard error. Line feeds and tabs in it become '?' too, so that an argument
  * cannot begin a line that looks like the program's own. */

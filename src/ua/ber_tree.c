@@ -23,12 +23,13 @@ enum {
 
 struct tree {
     struct slice in;
-    uint64_t unread; /* octets that follow it */
+    uint64_t unread; /* octets of the whole value that are not in the input */
     json_t *nodes;
     struct ber_calendar calendar;
 };
 
-/* What an identifier says about the value that follows it. */
+/* The name and ASN.1 type that an object identifier or extension number gives to the value after
+ * it. */
 struct meaning {
     const char *name;
     const struct ber_type *type;
@@ -78,7 +79,8 @@ static bool is_named(const struct ber_type *type, const char *name)
     return type && strcmp(type->name, name) == 0;
 }
 
-/* The type of those children that the tables leave open. */
+/* Finds the ASN.1 type of those children whose type the decoder's tables leave open, such as the
+ * value of an extension. */
 static struct meaning meaning_within(struct ber_walk children)
 {
     struct ber_node first;
@@ -116,7 +118,7 @@ static json_t *type_json(const struct ber_node *node)
     return ua_take_text(&text);
 }
 
-/* Strings are shown as characters, since their octets stand beside the tree. */
+/* Strings are shown as characters, since the hex dump beside the tree has their octets. */
 static json_t *value_json(const struct tree *t, const struct ber_node *node)
 {
     const struct slice shown = slice_sub(node->tlv.value, 0, TEXT_SHOWN);
@@ -185,7 +187,7 @@ static int add_node(struct tree *t, struct ber_node *node)
     struct meaning meaning = {.name = NULL};
     json_t *value;
 
-    if (is_named(node->type, ipm_type_ipm.name)) /* a forwarded one is opaque to the decoder */
+    if (is_named(node->type, ipm_type_ipm.name)) /* the tables leave a forwarded IPM undecoded */
         node->type = &ipm_type_ipm;
     if (!ber_walk_into(node, &children)) {
         value = value_json(t, node);

@@ -51,7 +51,8 @@ static bool is_probe(const struct ua_form *f)
     return x4_json_flag(f->json, "probe");
 }
 
-/* Unknown members are errors, or a misspelt bcc would silently get no copy. */
+/* Unknown members are errors, because otherwise the recipients in a misspelt "bcc" would silently
+ * get no copy. */
 static bool check_member(struct ua_form *f, const char *name, const json_t *value)
 {
     const struct member *m = members;
@@ -251,7 +252,8 @@ static json_t *envelope_of(const struct ua_form *f, const struct ipm_person *bli
                      json_object_get(f->json, "deferred-until-ms"));
 }
 
-/* A probe states the length and the types of the very message that it stands for. */
+/* The content is composed for a probe too, because a probe states the length and the types of the
+ * message that it stands for. */
 int ua_form_write(const struct ua_form *f, size_t copy, struct buf *out)
 {
     const struct ipm_person *blind = ua_form_blind(f, copy);

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The Administrator's form for a message or probe (Form in web/src/mail.d.ts), checked and turned
- * into submissions. */
+/* Checks the form in which somebody writes a message or probe in the web interface (Form in
+ * web/src/mail.d.ts), and turns it into submissions for the MTA's API. */
 #pragma once
 
 #include "mts/time.h"
@@ -9,7 +9,7 @@
 enum { UA_RECIPIENTS_MAX = 100 }; /* in each of to, cc and bcc */
 
 struct ua_form {
-    /* Given by the caller, with all else zero. */
+    /* The caller sets these members, and zeroes all others. */
     json_t *json;
     struct slice octets; /* the attachments one after the other, then the content to forward */
     const char *originator, *identifier;
@@ -27,13 +27,15 @@ struct ua_form {
     char delivered[MTS_UTCTIME_LEN + 1];
 };
 
-/* The first line of a body as JSON, and the octets after it. NULL: it has no such line. */
+/* Returns the first line of a request's body, parsed as JSON, and sets *octets to what follows it.
+ * Returns NULL if there is no such line. */
 json_t *ua_form_split(struct slice body, struct slice *octets);
-/* False: field and why tell what is wrong. */
+/* Checks the form and prepares the message. If it returns false, the members field and why say what
+ * is wrong. */
 bool ua_form_read(struct ua_form *form);
 /* The number of submissions: one for to and cc, if there are any, and one for each blind copy. */
 size_t ua_form_copies(const struct ua_form *form);
-/* The only recipient of that copy, or NULL for the open one. */
+/* Returns the only recipient of a blind copy, or NULL if this is the copy for to and cc. */
 const struct ipm_person *ua_form_blind(const struct ua_form *form, size_t copy);
 /* Appends the body of POST /v1/messages, or of POST /v1/probes. */
 int ua_form_write(const struct ua_form *form, size_t copy, struct buf *out);

@@ -7,10 +7,10 @@
 
 #include <jansson.h>
 
-/* These return NULL for what is absent, and without memory. Controls other than tab and line feed
- * become '?'. */
+/* These return NULL if the argument is absent or there is no memory. Control characters other than
+ * tab and line feed become '?'. */
 json_t *ua_text(struct slice utf8);
-/* Frees the buffer. */
+/* Like ua_text(), and frees the buffer. */
 json_t *ua_take_text(struct buf *utf8);
-/* In the form of the API. */
+/* Writes an O/R address in the text form that the API uses. */
 json_t *ua_address(const struct or_name *name);

@@ -26,7 +26,7 @@ struct reader {
     size_t text_left, rows_left; /* a row is a person or a body part */
     int64_t now_ms;
     unsigned depth;
-    struct ipm_mailboxes names; /* of the mail field that has the people who are being read */
+    struct ipm_mailboxes names; /* those in the mail header field (To, Cc...) now being read */
     bool shortened;
 };
 
@@ -239,7 +239,8 @@ static json_t *part_json(struct reader *r, const struct ipm_opened *c, size_t i,
     return out;
 }
 
-/* EDIFACT and the like are often sent as the bare content. */
+/* EDIFACT and similar data are often sent as plain text, without an IPM around them, and can then
+ * be shown as they are. */
 static bool is_plain_text(struct slice s)
 {
     for (size_t i = 0; i < s.len; i++)

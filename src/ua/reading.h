@@ -10,7 +10,7 @@
 
 enum ua_syntax {
     UA_ANY, /* an IPM if it reads as one, else plain BER */
-    UA_IPM, /* however malformed */
+    UA_IPM, /* an IPM, however malformed it is */
     UA_APDU,
 };
 /* Returns a list of TreeNode, with parents before their children. in may be only the beginning of a
@@ -25,12 +25,14 @@ bool ua_is_interpersonal(struct slice content);
 
 struct ua_part {
     const struct ipm_opened_part *part;
-    size_t index; /* in its body, 0 the first */
+    size_t index; /* its position in its body, from 0 */
 };
 
-/* By the path that a Reading and ipm_show() give: "2", or "2.1" within a forwarded message. The
- * parts of a notification are those of the message that it returns. X4_ENOTFOUND: there is none. */
+/* Finds a body part by the path that a Reading and ipm_show() give: "2", or "2.1" within a
+ * forwarded message. The parts of a notification are those of the message that it returns. Returns
+ * X4_ENOTFOUND if there is no such part. */
 int ua_find_part(struct slice content, const char *path, struct arena *arena, struct ua_part *out);
-/* As ipm_extract(), by such a path. */
+/* Finds a body part like ua_find_part(), and gives its file name and its octets as ipm_extract()
+ * does. */
 int ua_extract(struct slice content, const char *path, struct arena *arena, const char **name,
                struct ipm_source *octets);

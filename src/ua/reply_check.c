@@ -29,8 +29,8 @@ static bool lacks_address(const char *field, size_t reachable, struct arena *are
     return count > reachable;
 }
 
-/* If the gateway writes no field list, an address that X.400 cannot hold is left only as the
- * originator's free-form name. */
+/* A gateway need not carry the original header fields along. Then an Internet address that X.400
+ * cannot hold survives only as the originator's free-form name. */
 static bool has_address_as_name(const struct ipm_opened *message)
 {
     const struct ipm_or_descriptor *originator = message->heading->originator;

@@ -7,7 +7,7 @@
 
 struct ua_reply_check {
     const char *problem; /* a sentence without its full stop; NULL: none */
-    bool reaches_nobody; /* the originator of the envelope must not get it instead */
+    bool reaches_nobody; /* if set, do not reply, not even to the envelope's originator */
 };
 
 /* The message must have a heading, so it cannot be a notification. */

@@ -74,7 +74,8 @@ struct ipm_new_part ua_text_part(struct slice utf8, enum ua_text_origin origin)
     part.sets = 1u << CHARSET_ASCII | 1u << CHARSET_UTF8;
     if (origin == UA_TYPED && named != CHARSET_NONE)
         part.sets |= 1u << named;
-    /* General text would take ESC, SO and SI for its own. */
+    /* In a general text body part, ESC, SO and SI would switch the character set, so such data is
+     * sent as a file. */
     if (!text_is_ascii(utf8) &&
         (memchr(utf8.p, ESC, utf8.len) || memchr(utf8.p, SHIFT_OUT, utf8.len) ||
          memchr(utf8.p, SHIFT_IN, utf8.len)))

@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* From an interpersonal message to what POST /v1/messages takes, for x400ctl and x400-admin. */
+/* Turns an interpersonal message into the content and envelope that POST /v1/messages takes. Both
+ * x400ctl and x400-admin submit messages with it. */
 #pragma once
 
 #include "ipm/ipm.h"
@@ -19,22 +20,26 @@ enum {
 void ua_new_identifier(char text[UA_IDENTIFIER_MAX + 1]);
 bool ua_is_identifier(const char *text);
 bool ua_subject_fits(const char *subject);
-/* False: a user agent that does not know extended subjects shows substitutes that say less. */
+/* Can the subject be written in T.61 without loss? If not, a user agent that does not know extended
+ * subjects shows substitutes for some characters. */
 bool ua_subject_is_teletex(const char *subject);
 
 enum ua_text_origin { UA_TYPED, UA_FROM_FILE };
-/* Returns the body part for a text. An EDI interchange keeps its line ends. One from a file keeps
- * all its octets, while a typed one is written in the character set that it names. */
+/* Returns the body part for a text. If the text is an EDI interchange (such as EDIFACT), it keeps
+ * its line ends. An interchange from a file keeps all its octets, while a typed one is written in
+ * the character set that its header names. */
 struct ipm_new_part ua_text_part(struct slice utf8, enum ua_text_origin origin);
-/* Sets the kind of a part whose data is a content to forward. Errors: those of ipm_open(). */
+/* For a part whose data is a content to forward, sets its kind to message or notification. The
+ * errors are those of ipm_open(). */
 int ua_set_forwarded_kind(struct ipm_new_part *part);
 
-/* An element of the envelope's recipients. */
+/* Makes an element of the array "recipients" of a submission's envelope. */
 json_t *ua_recipient(const char *address, const char *report);
 /* Writes the content into an empty buffer, and its types into the envelope. blind is the recipient
  * of a blind copy, or NULL. Each blind copy is a submission of its own, so that no heading,
  * envelope or report reveals it to the others. Errors: those of ipm_compose(). */
 int ua_compose(const struct ipm_message *message, const struct ipm_person *blind, json_t *envelope,
                struct buf *content);
-/* Appends the line that goes before a content of this length. */
+/* Appends the envelope as the line of JSON that precedes the content in a submission, with length
+ * as its content-length. */
 int ua_envelope_line(json_t *envelope, int64_t length, struct buf *out);

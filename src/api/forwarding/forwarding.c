@@ -62,7 +62,7 @@ struct round {
     /* The outcome, as merge() leaves it. */
     const struct part *missing; /* a node that has not answered */
     bool incomplete;            /* a node was not asked, or its error was passed over */
-    uint32_t coverage;          /* the sum of all answers minus the full coverage; should be 0 */
+    uint32_t coverage;          /* summed over the answers, minus the full one; should be 0 */
     unsigned status;
     char *text; /* the body; NULL: out of memory */
 };
