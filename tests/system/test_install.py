@@ -266,6 +266,9 @@ def test_packages_that_the_programs_need(tree):
     needed = set()
     for program in [*PROGRAMS, tree.option['libdir'] + '/x400d/x400d-postgresql.so']:
         needed |= set(re.findall(r'NEEDED +(\S+)', run('objdump', '-p', tree.path(program)).stdout))
+    for program in PROGRAMS:  # a library that is loaded when it is needed is named only in a string
+        named = re.findall(rb'\0(lib[\w-]+\.so\.\d+)(?=\0)', tree.path(program).read_bytes())
+        needed |= {name.decode() for name in named}
     owners = {run('dpkg', '-S', f'*/{library}').stdout.split(':')[0] for library in needed}
     assert owners - {'libc6'} == packages('run')
 
