@@ -54,7 +54,7 @@ static bool is_per_message(int number)
 }
 
 /* All nodes of a cluster write one log, so each event gets the name of its node. */
-static void put_signed(struct control *c, struct store_event event)
+static void put_with_node(struct control *c, struct store_event event)
 {
     struct buf json;
 
@@ -88,7 +88,7 @@ void control_event(void *ctx, const struct event_record *record)
     if (!c->recorder->txn || !slice_present(event.json))
         return;
     if (c->cluster_view)
-        put_signed(c, event);
+        put_with_node(c, event);
     else
         store_put_event(c->recorder->txn, &event);
 }

@@ -135,7 +135,7 @@ static const struct search_pass *go_on_to_page(struct queue_search *q)
     static const struct search_pass showing = {scan_page, search_load_stored,
                                                .collect = print_described};
 
-    q->search.stored.part = false;
+    q->search.stored.part = STORE_PART_OBJECT;
     q->search.offer_stored = describe;
     ranking_finish(&page_of(q)->ranking);
     return page_of(q)->ranking.count ? &showing : NULL;
