@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Accessors, clocks and small services that all rooms of the MTA use. */
+/* Small functions that all parts of the MTA use: accessors for its state, its clocks, scheduling
+ * the next housekeeping run, logging a failed commit, and the names of kinds and priorities. */
 #include "mta/core/core.h"
 #include "base/hash.h"
 #include "mta/core/state.h"

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* What every room of the MTA needs: the handle of the MTA, its clock, counters and limits, and the
- * type of a callback for "this is durable now".
+/* What every room (sub-folder) of the MTA needs: the handle of the MTA, its clocks, counters and
+ * limits, and the type of the callback that tells the result of a commit.
  *
  * All rooms run on the event loop's thread, unless a header says that a function is for a reading
  * thread. Nothing here knows of messages or queues. state.h has the MTA's state, and is the file to
@@ -26,17 +26,17 @@ enum {
     MTA_BATCH_AGES = 1024,          /* items whose age was checked */
     MTA_RECIPIENTS_AT_ONCE = 1024,  /* recipients of a new object that were decided upon */
     MTA_REPORTED_AT_ONCE = 2048,    /* recipients in a report that is made here */
-    MTA_BATCH_PENDING = 256 * 1024, /* octets that wait for the disk. Then the next batch comes */
-    MTA_CONGESTED_MS = 20,          /* this much later, */
-    MTA_BATCH_WAITS = 50,           /* and after so many delays in any case */
+    MTA_BATCH_PENDING = 256 * 1024, /* octets waiting for the disk; more delay the next batch */
+    MTA_CONGESTED_MS = 20,          /* length of such a delay */
+    MTA_BATCH_WAITS = 50,           /* delays after which the batch runs anyway */
 
-    MTA_REROUTE_BATCH = 1000,        /* items tried after a failed open while none has a route */
+    MTA_REROUTE_BATCH = 1000,        /* items in a row without another route that end a rerouting */
     MTA_CONGESTED = 4 * 1024 * 1024, /* octets waiting for the disk: read no more from peers */
     MTA_REPAIR_MS = 60 * 1000,       /* until the next try after running out of memory */
     MTA_REROUTES = 10,               /* times that one item may be rerouted (R2.14d) */
     MTA_ARENA = 3 * LIMIT_ENVELOPE_ARENA, /* of a work: envelope, its decoded form, decisions */
     MTA_DOUBT_OPENS = 144,                /* failed opens before an item in doubt is rerouted */
-    MTA_DOUBT_MS = 60 * 60 * 1000, /* an item in doubt is kept so much longer than its age allows */
+    MTA_DOUBT_MS = 60 * 60 * 1000,        /* extra lifetime of an item that the peer may have */
 };
 
 /* Tells the result of something that has had to wait, mostly for a commit. */
@@ -51,7 +51,8 @@ struct mta_done {
 #define MTA_NO_CALLBACK ((struct mta_done){.fn = NULL})
 
 struct mta_counters {
-    uint64_t received, submitted, sent, delivered; /* objects, objects, copies, recipients */
+    /* The first two count objects, sent counts copies, and delivered counts recipients. */
+    uint64_t received, submitted, sent, delivered;
     uint64_t reports_made, non_delivered, duplicates, quarantined, loops, expired;
     uint64_t dead_letters;
     uint64_t octets_in, octets_out;
@@ -61,9 +62,10 @@ struct io *mta_io(const struct mta *mta);
 struct store *mta_store(const struct mta *mta);
 struct log *mta_log(const struct mta *mta);
 const struct mta_counters *mta_counters(const struct mta *mta);
+/* Was the MTA started only to look at the store? It then receives, sends and expires nothing. */
 bool mta_is_inquiry(const struct mta *mta);
-/* Has the disk room for new objects? If not they are refused for now; queued ones are still sent.
- */
+/* Is there enough disk space for new objects? If not, they are refused for now, but queued ones are
+ * still sent. */
 bool mta_has_room(const struct mta *mta);
 
 int64_t mta_wall(const struct mta *mta);
@@ -71,7 +73,7 @@ int64_t mta_now(const struct mta *mta); /* monotonic */
 /* Housekeeping must run at this time (wall clock) at the latest. */
 void mta_housekeeping_by(struct mta *mta, int64_t wall_ms);
 
-/* Logs that a commit has failed, unless the store tells that itself. */
+/* Logs that a commit has failed, unless the store logs this kind of error itself. */
 void mta_log_write_failure(struct mta *mta, int error);
 /* A hash for tables, in which case does not count. */
 uint64_t mta_hash(struct slice text);

@@ -1,5 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* How the MTA delivers to its own mailboxes, which a connector implements. */
+/* The interface through which the MTA finds its own mailboxes and delivers to them;
+ * connector/mailbox implements it. The MTA's list of the other kinds of connector is declared here
+ * too. */
 #pragma once
 
 #include "mta/core/core.h"
@@ -9,11 +11,11 @@ struct mta_lookups;
 
 /* The delivery of an object to one local recipient. */
 struct mta_delivery {
-    struct store_txn *txn;       /* for what must become durable with it */
+    struct store_txn *txn;       /* takes whatever must become durable with the delivery */
     struct mta_lookups *lookups; /* of the decision, see lookups.h */
     int64_t object_id;
     const struct mts_apdu *apdu;
-    uint32_t recipient; /* index; of a report: 0 */
+    uint32_t recipient; /* index in the envelope; 0 for a report */
     uint64_t content_len;
     int64_t now_ms;
     bool test_only; /* a probe: only check whether it could be delivered */
@@ -26,7 +28,7 @@ struct mta_verdict {
     enum mts_type_of_user type_of_user;
     int64_t reason, diagnostic; /* if not delivered */
     const char *text;           /* supplementary information, static; or NULL */
-    const char *detail;         /* for operators, of a delivery restriction; else NULL */
+    const char *detail;         /* for operators: the restriction that applied, or NULL */
     const char *deputy;         /* O/R address that gets the message instead; or NULL */
 };
 
@@ -37,7 +39,8 @@ struct mta_local {
     int (*find)(void *ctx, const struct or_address *address, const void **mailbox);
     /* The mailbox with this DN, or NULL. */
     const void *(*find_dn)(void *ctx, const char *dn);
-    /* Would it take a message or probe now? envelope NULL: the sender is not looked at. */
+    /* Would the mailbox accept a message or probe now? If envelope is NULL, the sender is not
+     * checked. */
     int (*screen)(void *ctx, const void *mailbox, const struct mts_envelope *envelope,
                   struct mta_lookups *lookups, struct mta_verdict *verdict);
     void (*deliver)(void *ctx, const void *mailbox, const struct mta_delivery *delivery,

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The state of the node and what it allows, and the table of operations of a node that is alone.
- * The table of a cluster's member is in mta/active/node.c. */
+/* Says what this node (one running x400d) may do in its present state, and tells an observer when
+ * that state changes. It also has the table of operations for a node outside a cluster, most of
+ * which do nothing. The table for a member of a cluster is in mta/active/node.c. */
 #include "mta/core/node.h"
 
 #include "mta/core/state.h"

@@ -15,7 +15,7 @@ struct mta;
 struct mta_item;
 struct mta_queue;
 
-/* Of several reasons not to work, the last in this list counts. A single node has the first two. */
+/* If several states apply, the last in this list counts. A single node has only the first two. */
 enum mta_node_state {
     MTA_NODE_READY,
     MTA_NODE_DRAINING,    /* on command it refuses binds, ends associations and gives queues away */
@@ -32,7 +32,8 @@ struct mta_node_ops {
 
     /* Is it certain at this very moment that no other node has taken our queues? */
     bool (*has_lease)(const struct mta *mta);
-    /* May anything expire by the wall clock? Not if that was set and is yet to be checked. */
+    /* May anything expire by the wall clock? Not if the clock has been set and has not been checked
+     * since. */
     bool (*trusts_clock)(const struct mta *mta);
     /* Does this result of a read mean only that the store has to be asked again later? */
     bool (*is_outage)(const struct mta *mta, int result);
@@ -46,27 +47,29 @@ struct mta_node_ops {
     enum mta_maker (*maker_of)(const struct mta *mta, int64_t id);
     /* The node is about to stop, and begins to give its queues to the others. */
     void (*hand_over)(struct mta *mta);
-    /* Has it given away every queue that another node can take, and do the others know that it
-     * drains? Until they do, they may give it more. */
+    /* Has this node given away every queue that another can take, and do the others know that it is
+     * draining? Until they know, they may give it more queues. */
     bool (*has_handed_over)(const struct mta *mta);
     /* Records that the node stops on command, so that its end is not shown as a failure. Draining
-     * records that too, but may not get so far without a lease or after a second signal. */
+     * records that too, but may be cut short by the loss of the lease or by a second signal. */
     void (*leave)(struct mta *mta);
 
     /* ---- what the other nodes must learn ---- */
 
-    /* The transaction stores these new items, whose homes are to be notified. */
+    /* Notifies the nodes that serve the queues of these new items, which the transaction stores. */
     void (*announce_items)(struct mta *mta, struct store_txn *txn, struct list *items);
-    /* It has ended. Takes the items off the list that are not for our memory, and frees them. */
+    /* Is called when that transaction has ended. Removes from the list, and frees, the items that
+     * this node is not to keep in memory. */
     void (*items_committed)(struct mta *mta, struct list *items);
-    /* The transaction accepts an object from which we may have learnt more of the queue's peer. */
+    /* Passes on what we have learnt about the queue's peer from an object that the transaction
+     * accepts. */
     void (*announce_profile)(struct store_txn *txn, const struct mta_queue *queue);
-    /* Lets the transaction fail if another node has done the same thing, which the key names. */
+    /* Makes the transaction fail if another node has already done the action that the key names. */
     void (*claim)(struct store_txn *txn, struct slice key, int64_t until_ms);
 
     /* ---- what must not be read back from the store ---- */
 
-    void (*item_dropped)(struct mta *mta, int64_t id); /* it has left the memory */
+    void (*item_dropped)(struct mta *mta, int64_t id); /* the item is no longer in memory */
     /* A tombstone stands for a sent item until its deletion is durable. It may be NULL. */
     struct mta_item *(*tombstone_new)(struct mta *mta, const struct mta_item *item);
     void (*tombstone_free)(struct mta *mta, struct mta_item *tombstone);
@@ -76,8 +79,9 @@ struct mta_node_ops {
     /* A queue can move to another node. So an item that is not in memory may still exist, its row
      * may vanish, and what is known of a peer or of our calling addresses has to be published. */
     bool shares_queues;
-    /* A peer can resume a reception at another node. So the list of partials is fetched before it
-     * is searched, and one that has vanished from the store has moved, and is not lost. */
+    /* A peer can resume an interrupted reception at another node. So the list of saved receptions
+     * is fetched before it is searched, and one that is gone from the store has moved to another
+     * node, and is not lost. */
     bool shares_partials;
     /* Other nodes decide at the same time. So what a single node settles in memory is settled by a
      * commit: loops, the limit of incoming associations, the tokens of strong binds, pauses. */
@@ -94,7 +98,7 @@ struct mta_node {
     enum mta_node_state state;
     bool is_draining;
     bool is_stalled;
-    bool lacks_upkeep; /* another node has it, or none */
+    bool lacks_upkeep; /* this node does not do the upkeep, see mta_does_upkeep() */
     /* The version of the directory in force here, and the highest that the store has shown. Only a
      * shared store counts them. */
     int64_t directory, newest_directory;
@@ -121,7 +125,8 @@ bool mta_does_upkeep(const struct mta *mta);
  * routed anew, because another node may have queued them for a connector that it has just added. */
 bool mta_directory_is_current(const struct mta *mta);
 
-/* Returns the result of a read. If that is an outage, it stalls the MTA and returns X4_EBUSY. */
+/* Passes the result of a read through. If it means that the store is out of reach, work on items
+ * pauses (the MTA is "stalled"), and X4_EBUSY is returned instead. */
 int mta_read_result(struct mta *mta, int result);
 /* Has a read found no answer, and has the store not answered since? */
 bool mta_is_stalled(const struct mta *mta);

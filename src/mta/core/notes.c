@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Writes JSON values as notes of the store, and loads all notes of a topic at the start. */
+/* Writes JSON values as notes, which are small values in the store under a topic and a key, and
+ * loads all notes of a topic when the MTA starts. */
 #include "mta/core/notes.h"
 #include "conf/document/document.h"
 

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The state of one MTA, for its rooms only. Each room keeps its own part in a type of its own,
- * which only that room and those above it can look into. mta.c allocates them all. */
+/* Defines struct mta, the whole state of one MTA, which is private to src/mta. Each room
+ * (sub-folder) keeps its part in a type of its own, which only that room and those that build on it
+ * can look into. mta.c allocates them all. */
 #pragma once
 
 #include "mta/core/local.h"
@@ -30,7 +31,7 @@ struct mta {
     /* config/ */
     struct mta_settings *settings; /* NULL: not configured yet */
     json_t *former_names;          /* see identifiers.c; NULL: there are none */
-    uint32_t route_changes;        /* counts what may have given queued items another route */
+    uint32_t route_changes;        /* counts changes that may give queued items another route */
 
     /* queue/ */
     struct mta_queues *queues;
