@@ -5,14 +5,16 @@
 
 #include <stdbool.h>
 
-/* When type 22 is sent as type 2. Stores have these numbers. */
+/* Says when content type 22 (interpersonal messages of 1988) is converted to type 2 (1984). These
+ * numbers are stored, and must not change. */
 enum mta_downgrade { MTA_DOWNGRADE_WITH_P1, MTA_DOWNGRADE_ALWAYS, MTA_DOWNGRADE_NEVER };
 
 struct mta_capabilities {
     enum mta_downgrade downgrade;
     unsigned refused_forms, refused_sets; /* as in struct ipm_target */
-    bool convert_relayed; /* else the two above apply only to what was composed here */
-    bool first_edition;   /* convert as release 0.2 did; only set in rules that it stored */
+    /* if false, refused_forms and refused_sets apply only to mail that was composed here */
+    bool convert_relayed;
+    bool first_edition; /* convert as release 0.2 did; set only for items that it queued */
 };
 
 static inline bool mta_downgrades(enum mta_downgrade downgrade, bool p1_of_1984)

@@ -13,22 +13,22 @@
 
 struct mta_settings;
 
-/* Makes the settings of a directory, for mta_adopt(). That may fail, and takes time in proportion
- * to the changes. It may run on another thread, if no other settings are prepared or adopted
- * meanwhile. */
+/* Makes the settings for a directory, which mta_adopt() then puts in force. This step may fail, and
+ * takes time in proportion to the changes. It may run on another thread, if no other settings are
+ * prepared or adopted meanwhile. */
 int mta_prepare(struct mta *mta, struct directory *directory, struct mta_settings **out, char *text,
                 size_t size);
 const struct conf_object *mta_settings_server(const struct mta_settings *settings);
 void mta_settings_free(struct mta_settings **settings);
-/* The server object of this node: the one with this DN, or if dn is NULL the only one. NULL: there
- * is none, or several; text says so. */
+/* Returns the server object of this node: the one with this DN, or the only one if dn is NULL. If
+ * there is none, or there are several, it returns NULL and writes the reason to text. */
 const struct conf_object *mta_pick_server(const struct directory *directory, const char *dn,
                                           char *text, size_t size);
 
 /* ---- the settings in force ------------------------------------------------------------------- */
 
 struct directory *mta_directory(const struct mta *mta);
-/* Our server object in it. */
+/* Our server object in the directory in force. */
 const struct conf_object *mta_server(const struct mta *mta);
 const struct mts_identity *mta_identity(const struct mta *mta);
 /* Are events about single messages stored (keep-message-events)? */

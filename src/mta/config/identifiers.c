@@ -1,6 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Makes MTS identifiers, and recognizes our own. A local identifier has the first letters of the
- * MTA name and the store's next id, which is never reused, even after a crash (R8.2, R8.6). */
+/* Makes MTS identifiers, and recognizes our own, even those from before a change of the MTA's name
+ * or domain. For that it keeps the former names in memory and in the store. A local identifier has
+ * the first letters of the MTA name (the "token") and the store's next id, which is never reused,
+ * even after a crash (R8.2, R8.6). */
 #include "mta/config/identifiers.h"
 
 #include "base/json.h"
@@ -49,7 +51,7 @@ static char *text_of_name(const struct mta_settings *s)
     return text;
 }
 
-/* Without memory the name is forgotten, which only means that its identifiers count as foreign. */
+/* If memory is short the name is forgotten. That only makes its identifiers count as foreign. */
 static void remember(struct mta *mta, struct slice text)
 {
     if (!mta->former_names)
@@ -91,7 +93,7 @@ int mta_identifiers_load(struct mta *mta)
 
 /* ---- recognising them ------------------------------------------------------------------------ */
 
-/* gdi NULL: in any domain. */
+/* If gdi is NULL, the domain of the identifier is not compared. */
 static bool is_made_by(const struct mts_identifier *id, const char *token,
                        const struct mts_gdi *gdi)
 {

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Reads the members, owner, restrictions and report policy of distribution lists from the
- * directory. */
+/* Reads the members, owner and report policy of distribution lists from the directory, and decides
+ * whether a list accepts a message. It also finds the mailbox or list that an address stands for,
+ * and adds a list to the expansion history of an envelope. */
 #include "mta/config/lists.h"
 
 #include "base/units.h"
@@ -14,7 +15,7 @@ int mta_party_of(const struct directory *directory, const struct or_name *name, 
     struct buf key;
     int error;
 
-    *out = (struct mta_party){.name = *name, .key = ""}; /* too long for a key: nobody's */
+    *out = (struct mta_party){.name = *name, .key = ""}; /* stays empty if the key is too long */
     buf_init(&key, 2 * LIMIT_ORADDR_TEXT);
     error = or_address_key(&name->address, &key);
     if (!error && buf_cstr(&key)) {

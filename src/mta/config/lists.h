@@ -9,7 +9,8 @@
 
 enum {
     MTA_LIST_DEPTH = 20, /* lists that a message may pass one after the other */
-    /* In one message, and in one portion. Gateways of air navigation take 512 at most. */
+    /* Members in one message, and in one step of an expansion. Gateways of air navigation accept
+       512 recipients at most. */
     MTA_MEMBERS_AT_ONCE = 256,
 };
 
@@ -18,7 +19,7 @@ enum {
 struct mta_party {
     struct or_name name;
     const struct conf_object *object; /* the mailbox or list; NULL: there is none here */
-    const char *key;                  /* the same for all that mean the same: DN or address */
+    const char *key;                  /* the object's DN, or else the canonical address */
 };
 /* These find the party of a value in an attribute of a list, or of a name. The results are in the
  * arena. X4_OK, X4_ENOMEM. */
@@ -28,12 +29,13 @@ int mta_party_of(const struct directory *directory, const struct or_name *name, 
                  struct mta_party *out);
 bool mta_party_is_list(const struct mta_party *party);
 
-/* Returns 1 if the list has no members but lists that have none either, else 0, or X4_ENOMEM. To
- * bound the cost, it reads at most MTA_MEMBERS_AT_ONCE members and then says 0. */
+/* Returns 1 if the list is empty, or contains only lists that reach nobody either. Otherwise it
+ * returns 0, or X4_ENOMEM. To bound the cost, it reads at most MTA_MEMBERS_AT_ONCE members and then
+ * returns 0. */
 int mta_list_reaches_nobody(const struct directory *directory, const struct conf_object *list);
 #define MTA_TO_AN_EMPTY_LIST "redirected to a list without members"
 
-/* Gives the copy of an envelope this history, with the list at its end. */
+/* Appends the list to the history, and makes that the dl-expansion-history of the copy. */
 int mta_list_record(const struct conf_object *list, int64_t now_ms, struct ber_list history,
                     struct mts_envelope *copy, struct arena *arena);
 
@@ -46,7 +48,8 @@ struct mta_list_policy {
 };
 struct mta_list_policy mta_list_policy(const struct conf_object *list);
 
-/* What it takes to pass on the reports on a list's members, which may come after its removal. */
+/* What we need to know of a list in order to pass on reports about its members. Such reports may
+ * still arrive after the list has been removed. */
 struct mta_reporting_list {
     const char *dn;
     const char *owner; /* O/R address; NULL: it has none */
@@ -59,7 +62,7 @@ struct mta_reporting_list mta_reporting_list_of(const struct directory *director
  * NULL, the sender is not checked. */
 struct mta_list_refusal {
     int64_t diagnostic;
-    const char *why; /* NULL: it accepts it */
+    const char *why; /* NULL: the list accepts the message */
     int error;       /* X4_OK, X4_ENOMEM */
 };
 struct mta_list_refusal mta_list_refusal(struct mta *mta, const struct conf_object *list,

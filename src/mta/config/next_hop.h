@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* What the MTA needs to know of a connector before it routes anything there. Connectors read their
- * own attributes; the MTA sees this structure only, so that a new kind of connector changes nothing
- * here. */
+/* The interface between routing and the kinds of connector. Each kind reads its own attributes, and
+ * describes the next hop behind a connector in a struct mta_next_hop. The MTA sees only that
+ * struct, so a new kind of connector changes nothing in routing. */
 #pragma once
 
 #include "conf/directory/directory.h"
@@ -18,38 +18,40 @@ enum mta_trace_visibility {
 
 struct mta_next_hop {
     const char *dn;                   /* the connector's */
-    const struct conf_object *server; /* on which it runs, or NULL */
+    const struct conf_object *server; /* on which the connector runs, or NULL */
     uint64_t size_limit;              /* octets of content, 0: none */
     bool to_1984;                     /* it is called with 1984 P1 */
     bool closed; /* nothing is sent there for now: disabled, or schedule never */
     enum mta_trace_visibility trace;
     struct mta_capabilities capabilities;
     int extensions;         /* CONF_EXTENSIONS_... */
-    const char *own_name;   /* ours in copies that go there; NULL: the server's */
+    const char *own_name;   /* our MTA name in copies sent there; NULL: the server's */
     const char *mta_name;   /* of the next hop, for the traces of other copies; NULL: not known */
-    bool has_domain;        /* the operator has named its domain, */
-    struct mts_gdi domain;  /* which is this one */
+    bool has_domain;        /* the operator has configured the next hop's domain */
+    struct mts_gdi domain;  /* valid if has_domain is set */
     bool own_domain_beyond; /* behind it are more sites of our domain */
 
     const struct conf_object *restricted; /* the connector, if it has delivery restrictions */
 };
 
-/* What shows that two connectors lead to the same peer. The name alone does not, because MTAs of
- * different domains may have the same. */
+/* The name and hosts by which we see that two connectors lead to the same peer. The name alone is
+ * not enough, because MTAs of different domains may have the same name. */
 struct mta_peer_address {
     const char *mta_name; /* NULL: not known */
     const json_t *hosts;
 };
 
-/* What routing needs of a kind of connector. Either function may be NULL. They are called on any
- * thread, and all texts in their results are the directory's. */
+/* What routing needs from a kind of connector. Either function may be NULL. They may be called on
+ * any thread, and all texts in their results belong to the directory. */
 struct mta_kind {
     const char *class_name; /* of its connectors in the schema */
-    /* Completes what the MTA has read from the attributes that every connector has. Without it the
-     * next hop takes everything, is in our domain, and runs on the server that it names. */
+    /* The MTA fills *out from the attributes that every connector has, and this function adds the
+     * rest. If it is NULL, the next hop accepts everything and is in our domain, and the connector
+     * runs on the server that its attribute "server" names. */
     void (*describe)(const struct directory *directory, const struct conf_object *connector,
                      const struct mts_identity *own, struct mta_next_hop *out);
-    /* Without it a connector is not recognized under a new name. */
+    /* Tells which peer a connector leads to. If it is NULL, a renamed connector is not recognized.
+     */
     struct mta_peer_address (*peer_of)(const struct conf_object *connector);
 };
 

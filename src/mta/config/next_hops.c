@@ -1,5 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Makes the next hops and the routing table from the connectors and their address spaces. */
+/* Describes the next hop behind each connector of this server, and builds the routing table from
+ * the connectors' address spaces. After a change of the configuration it reuses what has not
+ * changed. It also collects the names under which connectors make this MTA appear in traces. */
 #include "mta/config/restrictions.h"
 
 #include "base/ascii.h"
@@ -100,7 +102,7 @@ static int make_all(const struct mta *mta, struct mta_settings *s, char *text, s
     return error ? error : route_table_seal(s->routes);
 }
 
-/* Updates the routes in force for a changed directory. */
+/* The state of an update of the routes in force for a changed directory. */
 struct update {
     const struct mta *mta; /* whose settings are still those in force */
     struct mta_settings *s;
@@ -161,7 +163,7 @@ static int make_or_update(const struct mta *mta, struct mta_settings *s, char *t
     return X4_OK;
 }
 
-/* Any order will do in which case does not count. */
+/* The order only serves a binary search, so any will do that ignores case. */
 static int compare_names(const void *a, const void *b)
 {
     const struct slice *x = a, *y = b;

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Checks the senders of a message against accept-from and reject-from of a mailbox, list or
- * connector. */
+/* Checks the senders of a message against the attributes accept-from and reject-from of a mailbox,
+ * list or connector. For a connector, a mailbox that has redirected the message counts as a sender
+ * too. */
 #include "mta/config/restrictions.h"
 #include "mta/config/settings.h"
 #include "mta/core/state.h"
@@ -10,7 +11,7 @@ bool mta_has_restrictions(const struct conf_object *object)
     return conf_count(object, "accept-from") > 0 || conf_count(object, "reject-from") > 0;
 }
 
-/* 1, 0, or X4_ENOMEM. */
+/* Returns 1 if the attribute covers one of the senders, 0 if it does not, or X4_ENOMEM. */
 static int has_sender(struct mta_settings *s, const struct conf_object *object,
                       const char *attribute, const struct or_name *const senders[MTA_SENDERS])
 {

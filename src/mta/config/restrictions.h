@@ -17,9 +17,9 @@ bool mta_has_restrictions(const struct conf_object *object);
  * be in the object's reject-from, and one must be in accept-from unless that is empty. */
 enum mta_permission mta_permission(struct mta *mta, const struct conf_object *object,
                                    const struct mts_envelope *envelope);
-/* A chain of the recipients whose redirection has led to the list that a member's copy comes from.
- * That copy begins a new redirection history, so the chain is known only within the transaction
- * that expands the lists. */
+/* When a recipient is redirected to a list, the copies for the members begin a new redirection
+ * history, which no longer shows who has redirected. This chain keeps those earlier recipients. It
+ * exists only within the transaction that expands the lists. */
 struct mta_redirectors {
     const struct mts_recipient *recipient;
     const struct mta_redirectors *before;
@@ -29,7 +29,7 @@ struct mta_redirectors {
  * deputy counts as a sender too, so it must not be in the connector's reject-from. */
 enum mta_permission mta_permission_redirected(struct mta *mta, const struct conf_object *connector,
                                               const struct mts_recipient *recipient);
-/* The same for each recipient of the chain, which may be NULL. */
+/* Like mta_permission_redirected(), for each recipient of the chain, which may be NULL. */
 enum mta_permission mta_permission_redirectors(struct mta *mta, const struct conf_object *connector,
                                                const struct mta_redirectors *redirectors);
 /* For operators: "the sender is in reject-from". */

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The settings that follow from the directory, in the form in which the rooms of the MTA read them
- * for each message. */
+/* The settings that the MTA derives from its directory (the configuration): identity, limits,
+ * retention times and routing table. They are prepared once for each change, in a form that is
+ * quick to read for every message. */
 #pragma once
 
 #include "conf/directory/parties.h"
@@ -36,8 +37,8 @@ struct mta_settings {
     size_t next_hop_count;
     struct slice *own_names; /* that connectors give this MTA; see mta_has_own_name() */
     size_t own_name_count;
-    struct conf_sender senders[MTA_SENDERS]; /* that were judged last */
-    struct conf_sender redirector;           /* likewise, of those who hand mail to a deputy */
+    struct conf_sender senders[MTA_SENDERS]; /* caches the senders that were checked last */
+    struct conf_sender redirector; /* likewise, for a mailbox that redirects to a deputy */
 };
 
 /* Makes the routing table. Reuses what has not changed since the settings in force. */
