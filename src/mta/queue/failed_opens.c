@@ -1,8 +1,9 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Keeps the times of the failed opens of each queue in a note. A failed open counts as an attempt
- * for every item of the queue, but rewriting a million rows would cost too much. Instead an item
- * that is loaded is charged with the failures since it came. Nobody waits for the commit of the
- * note, because losing it only delays the return of a message. */
+/* Records when attempts to open an association for a queue have failed, in memory and in a note (a
+ * small value in the store). A failed open counts as an attempt for every item of the queue, but
+ * rewriting a million rows would cost too much. Instead, when an item is loaded, it is charged with
+ * the failures since it entered the queue. Nobody waits for the commit of the note, because losing
+ * it only delays the return of a message. */
 #include "mta/queue/failed_opens.h"
 
 #include "base/json.h"
@@ -137,7 +138,7 @@ static void read_opens(struct mta_failed_opens *f, const json_t *opens, int64_t 
     }
 }
 
-/* A note outlasts its connector, which must not get a queue again for that. */
+/* The note may belong to a connector that has been removed. No queue must be made for that. */
 void mta_failed_opens_inherit(struct mta *mta, struct slice note)
 {
     json_t *json = x4_json_parse(note);

@@ -16,8 +16,9 @@ struct store;
 struct mta_failed_opens {
     struct mta_failed_open *list; /* oldest first, thinned out if they are many; or NULL */
     size_t count;
-    int64_t total;        /* the number of the next one */
-    int64_t inherited_ms; /* of the last one, if an earlier run or home has counted it; else 0 */
+    int64_t total; /* the number of the next one */
+    /* time of the last one, if an earlier run or another node has counted it; else 0 */
+    int64_t inherited_ms;
 };
 
 /* Records a failed open that counts as an attempt. */
@@ -28,8 +29,8 @@ unsigned mta_failed_opens_since(const struct mta_queue *queue, int64_t wall_ms);
 /* Loads the failed opens of all queues at the start, before the items. X4_OK, or an error of
  * reading the store. */
 int mta_failed_opens_load(struct mta *mta);
-/* The same for a queue that comes to this node, in two steps. The first is for a fetch, and leaves
- * note empty if there is none. */
+/* These load the failed opens of one queue that moves to this node. The first runs on a reading
+ * thread, and leaves note empty if there is none. The second applies the note. */
 int mta_failed_opens_read(struct store *reader, const char *dn, struct buf *note);
 void mta_failed_opens_inherit(struct mta *mta, struct slice note);
 void mta_failed_opens_free(struct mta_failed_opens *opens);

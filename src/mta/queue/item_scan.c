@@ -14,8 +14,9 @@ static void ask_for(const struct list *link)
         __builtin_prefetch((const char *)link + at);
 }
 
-/* The table may double between two steps. The items of a bucket are then spread over those whose
- * numbers have the same low bits, so none is missed and none is seen twice. */
+/* The hash table may double between two steps. The items of a bucket then spread over the buckets
+ * whose numbers have the same low bits. We visit those together, so that no item is missed or seen
+ * twice. */
 bool mta_item_scan_step(const struct mta *mta, struct mta_item_scan *walk)
 {
     const struct mta_table *t = &mta->queues->items;

@@ -1,7 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Answers questions about a queue wherever it is served: from memory if this node is its home, and
- * otherwise from what its home has last published. Draining, by which a node stops serving all its
- * queues, begins here too. */
+/* Tells whether this node serves a queue (is its "home") and may send from it. It also gives the
+ * length and activation of a queue: from memory if it is served here, and otherwise from what its
+ * home has last published. Draining, by which a node stops serving all its queues, is switched on
+ * and off here too. */
 #include "mta/queue/ownership.h"
 
 #include "mta/core/state.h"

@@ -14,7 +14,7 @@ struct mta_queue;
  *    \---- the commit has ended --/                                    */
 enum mta_holding { MTA_OURS, MTA_LOADING, MTA_MOVING, MTA_AWAY };
 
-/* All zeros are a queue that is ours. */
+/* A zeroed struct means that this node serves the queue. */
 struct mta_ownership {
     struct mta *mta; /* only in a cluster */
     enum mta_holding holding;
@@ -34,7 +34,8 @@ struct mta_ownership {
     uint64_t row_hash;       /* of the JSON from which row_profile was parsed */
     bool is_profile_unsaved; /* the peer has shown us something that the row does not hold yet */
 
-    /* Only at its home. Times are monotonic, except doubt_until_ms. */
+    /* These are used only by the node that serves the queue. Times are monotonic, except
+     * doubt_until_ms. */
     bool reading;     /* its items are being read page by page */
     bool reads_again; /* they are to be read once more afterwards */
     struct store_place read_to;
@@ -44,16 +45,19 @@ struct mta_ownership {
     size_t ceiling;         /* the most items that the audit may find in the store */
     int64_t last_used;      /* when it last had a connector or items */
     bool leaving;           /* it is given away as soon as it is idle, and no transfer may begin */
-    int64_t successor;      /* the epoch that gets it; 0: nobody */
+    int64_t successor;      /* the epoch of the node that gets the queue; 0: none */
 };
 
 /* Does this node serve the queue? If not, the queue has no items in memory. */
 bool mta_is_home(const struct mta_queue *queue);
-/* Does it, and has it read all items? Until then mta_find_item() may miss one. */
+/* Does this node serve the queue, and has it read all its items? Until then mta_find_item() may
+ * miss one. */
 bool mta_queue_is_loaded(const struct mta_queue *queue);
-/* The number of its items; at another home, as that has last published it. */
+/* The number of items in the queue. If another node serves it, this is the number that that node
+ * has last published. */
 size_t mta_queue_length(const struct mta_queue *queue);
-/* The epoch of its home; 0 if it has none, and on a single node. */
+/* The epoch (the number of one start) of the node that serves the queue. It is 0 if no node does,
+ * and outside a cluster. */
 int64_t mta_queue_home(const struct mta_queue *queue);
 /* A shared store tells upper from lower case in names, so all nodes must spell a queue alike. A
  * queue without a row takes the spelling of this DN; one with a row keeps that of the row. */

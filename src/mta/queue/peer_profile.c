@@ -1,5 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Packs, merges, stores and loads what the MTA has learnt about each peer (peer_profile.h). */
+/* Keeps what the MTA has learnt about each peer: whether it is in our domain, and which encoding of
+ * extensions it reads. This file packs such a profile into one number, merges profiles, stores and
+ * loads them, and gives them to the API as JSON. */
 #include "mta/queue/peer_profile.h"
 
 #include "base/json.h"
@@ -67,8 +69,9 @@ static void saved(void *ctx, int result)
         queue->profile.stored = -1;
 }
 
-/* In a cluster the queue's row has the traits, but only its home writes that, and a little later.
- * What a peer has shown may not be shown again, so that is kept in the note as well. */
+/* In a cluster the profile is kept in the queue's row, but only the node that serves the queue
+ * writes that, and with a delay. A peer may prove only once what it reads, so such a proof is saved
+ * in the note as well. */
 void mta_profile_save(struct mta *mta, struct mta_queue *queue)
 {
     const int64_t packed = mta->node.ops->shares_queues && !queue->profile.shown
@@ -88,7 +91,7 @@ void mta_profile_save(struct mta *mta, struct mta_queue *queue)
     else
         store_delete_note(txn, TOPIC, conf_dn_key(slice_str(queue->dn), key));
     queue->profile.stored = packed;
-    store_set_lazy(txn); /* it shares the flush of the object that has taught us */
+    store_set_lazy(txn); /* it shares the flush of the object that we learnt it from */
     store_commit(&txn, saved, queue);
 }
 

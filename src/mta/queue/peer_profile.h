@@ -1,7 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* The profile of a peer is what the MTA has learnt about it from its traffic: whether it is in our
- * domain, and which encoding of extensions it can read. Attributes that are set to "auto" follow
- * it. It outlasts the process, as a note and in a cluster also in the queue's row. */
+ * domain, and which encoding of extensions it can read. Connector attributes that are set to "auto"
+ * follow the profile. It survives a restart as a note (a small value in the store), and in a
+ * cluster also in the queue's row. */
 #pragma once
 
 #include <jansson.h>
@@ -11,7 +12,7 @@
 struct mta;
 struct mta_queue;
 
-/* Which extensions can it read? Stores have these numbers. */
+/* Which extensions a peer can read. These numbers are stored, and must not change. */
 enum mta_reads {
     MTA_READS_UNKNOWN,
     MTA_READS_ALL,      /* extensions as X.411 encodes them */
@@ -23,28 +24,28 @@ struct mta_peer_profile {
     enum mta_reads reads; /* see mta_profile_reads() */
     bool shown;           /* the peer has proved that; otherwise it is our guess */
     int64_t until_ms;     /* when the guess is tried again; 0: never */
-    enum mta_reads hint;  /* what it took the last time that it had refused something else */
-    bool heard;           /* it has sent something, so its domain is known, */
-    bool elsewhere;       /* and is another one */
+    enum mta_reads hint;  /* the encoding that it last accepted after refusing another */
+    bool heard;           /* it has sent something, so we know its domain */
+    bool elsewhere;       /* that domain is not ours */
 
     /* The rest is in memory only. */
     int64_t stored;         /* mta_profile_pack() of the note; negative: its commit has failed */
-    unsigned hang_ups;      /* that were counted */
+    unsigned hang_ups;      /* hang-ups that were counted as evidence */
     unsigned evidence;      /* how many of them in a row, each over another object */
-    unsigned open_failures; /* of the queue, at the last one */
+    unsigned open_failures; /* the queue's count of failed opens at the last hang-up */
     uint64_t left_out;      /* copies that went without extensions */
-    int64_t left_out_ms;    /* the last one */
+    int64_t left_out_ms;    /* when the last of those was sent */
     unsigned unanswered_probes; /* see encoding_probe.c */
     int64_t next_probe_at;      /* monotonic */
 };
 
-/* Traits are the part of a profile that decides about the octets of a copy. Each item is stored
- * with the traits by which its copy is made. */
+/* Traits are the parts of a profile that affect the octets of a copy. Each item is stored with the
+ * traits from which its copy is made. */
 enum {
     MTA_TRAIT_READS = 3, /* enum mta_reads */
     MTA_TRAIT_ELSEWHERE = 1 << 2,
     MTA_TRAIT_HEARD = 1 << 3,
-    MTA_TRAIT_STANDARD = 1 << 4, /* of items only: explicit types are encoded anew */
+    MTA_TRAIT_STANDARD = 1 << 4, /* only in items: explicit tags are replaced by standard ones */
 };
 int64_t mta_profile_traits(const struct mta_peer_profile *profile, int64_t now_ms);
 /* What the peer reads. A guess that has expired gives MTA_READS_UNKNOWN. */
@@ -65,7 +66,7 @@ int mta_profile_load(struct mta *mta);
 /* Passes the profile on to the queue of a connector that has been renamed. */
 void mta_profile_inherit(struct mta *mta, struct mta_queue *successor,
                          const struct mta_queue *queue);
-/* Our own domain has changed, and with it the answer to whether a peer is in another one. */
+/* Forgets for every peer whether it is in our domain, because our domain has changed. */
 void mta_profile_forget_domains(struct mta *mta);
 /* As the API shows it. */
 json_t *mta_profile_json(const struct mta_peer_profile *profile, int64_t now_ms);

@@ -1,5 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Finds queues by the DN of their connector. A hash table, because every message needs several. */
+/* The set of all queues in memory. It makes, lists and frees them, finds a queue by the DN of its
+ * connector and an item by its id, and tells a connector when its queue has items ready. Queues are
+ * in a hash table, because every message needs several lookups. */
 
 #include "mta/core/state.h"
 #include "mta/queue/queue.h"

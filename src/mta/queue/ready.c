@@ -1,7 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Keeps ready items in order of arrival, also those that come back from a hold, a failed attempt or
- * another queue. To find a place among a million, about one item in 64 is a mark: it also stands in
- * a sorted array. A mark that is missing for lack of memory only makes the search longer. */
+/* Keeps the items that are ready to be sent in order of arrival, including those that come back
+ * from a hold, a failed attempt or another queue. To find an item's place quickly in a list of a
+ * million, about one item in 64 (a "mark") is also kept in a sorted array. A mark that is missing
+ * for lack of memory only makes the search longer. */
 #include "mta/queue/ready.h"
 
 enum { MARK_BITS = 6, MARK_SIZE = sizeof(struct mta_item *) };
@@ -71,7 +72,8 @@ void mta_ready_add(struct mta_item *item)
     if (before != head && precedes(item, item_at(before))) {
         const struct mta_item *mark = mark_at(marks, find_mark(marks, item));
 
-        /* It goes last, because it may fail again while the others wait. */
+        /* An item that has failed before goes last, so that it does not hold up the others again.
+         */
         if (item->refusals || item->early_retries || mta_item_is_suspect(item))
             item->turn_ms = item_at(before)->turn_ms + 1;
         else if (mark)
