@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Logs damaged objects, holds their items, and finds out when the last of them has left the
- * store. */
+/* Deals with messages whose content or envelope is damaged in the store. It logs them, puts their
+ * queue items on hold, and checks whether they have been deleted since, so that the warning in the
+ * status can end. */
 #include "mta/spool/damage.h"
 
 #include "mta/core/state.h"
@@ -10,7 +11,8 @@
 #include <stdio.h>
 #include <stdlib.h>
 
-/* Adds the object to the latest damaged ones. False: it was among them already. */
+/* Adds the object to the list of those last found damaged. Returns false if it was there already.
+ */
 static bool remember(struct mta_damage *d, int64_t object_id)
 {
     for (size_t i = 0; i < STORE_TRUNCATED_NAMED; i++) {
@@ -61,7 +63,8 @@ static void log_finding(void *ctx, int result)
     free(f);
 }
 
-/* NULL: the object is known as damaged, or has been logged here without its identifier. */
+/* Returns NULL if the object is already known to be damaged. It also does so if memory is short,
+ * after logging the damage without the identifier. */
 static struct finding *finding_new(struct mta *mta, int64_t object_id, const char *what)
 {
     const size_t size = strlen(what) + 1;
@@ -127,8 +130,8 @@ void mta_damage_hold(struct mta *mta, struct mta_item *item)
     hold(mta, item, "content");
 }
 
-/* Without an envelope no report can be made, so the item stays when its time is over. Letting it
- * wait puts its expiry off, and leaves a held item held. */
+/* Without an envelope no report can be made, so the item has to stay even when it has expired.
+ * mta_item_retry_later() postpones its expiry, and leaves a held item held. */
 void mta_damage_set_aside(struct mta *mta, struct mta_item *item, int error)
 {
     if (error == X4_EDAMAGED && item->taken_from != MTA_PLACE_HELD) {

@@ -16,14 +16,14 @@ struct mta_damage {
 
 /* Logs the contents that the store found missing when it was opened. */
 void mta_damage_load(struct mta *mta);
-/* Raises the event soon, unless the object is known as damaged. what: the consequence, for people.
- */
+/* Logs the damage as soon as the message's identifier has been fetched, unless the object is
+ * already known to be damaged. what tells people the consequence. */
 void mta_damage_found(struct mta *mta, int64_t object_id, const char *what);
 /* Holds an item that is taken and cached, because its content is damaged. An operator can release
  * it once the content is whole again; otherwise it expires like any other. */
 void mta_damage_hold(struct mta *mta, struct mta_item *item);
-/* For an item that is taken, after reading it or its object has failed: holds it if it is damaged,
- * and else lets it wait for another try. */
+/* Call this for a taken item after reading it or its object has failed. It holds the item if the
+ * error means damage, and otherwise lets it wait for another try. */
 void mta_damage_set_aside(struct mta *mta, struct mta_item *item, int error);
 /* Everything was decoded before it was stored. So this turns an error of decoding stored octets
  * into X4_EDAMAGED, unless memory was short. */
@@ -39,7 +39,7 @@ void mta_damage_review(struct mta *mta);
  * reading thread. */
 struct mta_damage_review {
     int64_t object_ids[STORE_TRUNCATED_NAMED];
-    size_t gone; /* the first so many */
+    size_t gone; /* how many of the first ids are no longer in the store */
 };
 void mta_damage_begin_review(const struct mta *mta, struct mta_damage_review *out);
 int mta_damage_read(struct store *reader, struct mta_damage_review *review);

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Counts the users of the objects that queued items share, and keeps the large decoded envelopes
- * that were used last. */
+/* Keeps one reference-counted copy in memory of each stored message that queued items share, and
+ * reads its content if that is in memory too. It also caches the large decoded envelopes that were
+ * used last. */
 #include "mta/spool/envelope_cache.h"
 
 #include "base/limits.h"
@@ -10,7 +11,7 @@
 #include <stdlib.h>
 
 enum {
-    KEPT_OCTETS = LIMIT_ENVELOPE_ARENA, /* of all but the newest */
+    KEPT_OCTETS = LIMIT_ENVELOPE_ARENA, /* limit of the cache, not counting its newest entry */
 };
 
 struct mta_envelope *mta_envelope_new(const struct store_object *object)

@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The object of queued items in memory, which all its items share. A message to thousands of
- * recipients behind hundreds of connectors has an item for each connector, and to decode all
- * recipients for each item would cost their product. A queued message never changes, so such an
- * envelope is cached in its decoded form. */
+/* A stored message, probe or report in memory, which all its queue items share, and a cache of
+ * decoded envelopes. A message to thousands of recipients behind hundreds of connectors has an item
+ * for each connector, and decoding all recipients again for each item would cost too much. A queued
+ * message never changes, so such an envelope is decoded once and cached. */
 #pragma once
 
 #include "base/list.h"
@@ -19,7 +19,8 @@ struct mta_envelope {
     /* These are set once it has been in the cache. */
     struct list link;
     int64_t used_ms;
-    /* So are these, and also if it has taken over what its reception has decoded. */
+    /* These are set once it has been in the cache, or has taken over the envelope that was decoded
+     * on reception. */
     bool is_decoded;
     struct arena arena;
     struct mts_apdu apdu;
@@ -33,10 +34,11 @@ struct mta_envelope_cache {
     size_t octets;
 };
 
-/* A copy with one user; on any thread. NULL: out of memory. */
+/* Copies the object, with the caller as its only user. It may run on any thread. Returns NULL if
+ * memory is short. */
 struct mta_envelope *mta_envelope_new(const struct store_object *object);
-/* Becomes a further user. envelope may be NULL, and so may *envelope. With its last user it goes.
- */
+/* These add and remove a user; the envelope is freed with its last one. envelope may be NULL, and
+ * so may *envelope. */
 struct mta_envelope *mta_envelope_use(struct mta_envelope *envelope);
 void mta_envelope_release(struct mta_envelope **envelope);
 /* Returns its size to the first caller and 0 to all others, so that a shared envelope counts once
@@ -54,5 +56,6 @@ struct mta_envelope *mta_envelope_cache_find(const struct mta_envelope_cache *al
 /* Adds a decoded envelope, or marks one that is there as just used. The time is monotonic. */
 void mta_envelope_cache_put(struct mta_envelope_cache *all, struct mta_envelope *envelope,
                             int64_t now_ms);
-/* Forgets those that nobody has asked for since this time (monotonic). Works keep theirs. */
+/* Drops the envelopes that nobody has asked for since this time (monotonic). One that still has
+ * other users stays valid for them. */
 void mta_envelope_cache_forget(struct mta_envelope_cache *all, int64_t since_ms);

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The life of an item in memory: how it is made from its row in the store, enters its queue, and is
- * dropped again. */
+/* The life of a queue item in memory: how it is made from its row in the store, enters its queue,
+ * is put back for a later try after a temporary error, and is dropped and freed. */
 #include "mta/config/next_hop.h"
 #include "mta/core/state.h"
 #include "mta/spool/spool.h"

@@ -1,7 +1,9 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The stored form of an item's recipients: their indices in the envelope, and their history.
- * Everything that appears in the trace of a copy is stored, because a copy that is sent again must
- * have the same octets: the peer recognizes duplicates by them. */
+/* Encodes and decodes what a queue item's row says about its recipients (their indices in the
+ * envelope) and their history, with a checksum against damage. It also restores an item in memory
+ * from that record, and rewrites the row after a change. Everything that appears in the trace of a
+ * copy is stored, because a copy that is sent again must have the same octets: the peer recognizes
+ * duplicates by them. */
 
 #include "mta/spool/item_record.h"
 #include "base/hash.h"
@@ -67,7 +69,7 @@ static const struct ber_field history_fields[] = {
               BER_DEFAULT, 0),
     BER_FIELD("recounted", struct mta_history, recounted_ms, &ber_type_integer, BER_CONTEXT(30),
               BER_DEFAULT, 0),
-    /* the last, because it covers what is before it */
+    /* The seal must come last, because it is the checksum of all that precedes it. */
     BER_FIELD("seal", struct mta_history, seal, &ber_type_octet_string, BER_CONTEXT(29),
               BER_OPTIONAL, 0),
     BER_END,
@@ -160,7 +162,7 @@ struct slice mta_recipients_write(struct arena *arena, const struct mta_recipien
     return arena_keep(arena, &out);
 }
 
-/* NULL: the item has had none, or memory is short. */
+/* Returns NULL if the item has had no setbacks, or memory is short. */
 static struct mta_setbacks *setbacks_of(const struct mta_item *item, struct arena *arena)
 {
     static const uint8_t no_strikes[MTA_ENCODINGS];
@@ -188,7 +190,7 @@ static void restore_setbacks(const struct mta_setbacks *stored, struct mta_item 
         memcpy(item->strikes, stored->strikes.p, sizeof(item->strikes));
 }
 
-/* Failed opens of its queue count for an item from this time on. */
+/* Returns the time from which failed opens of the item's queue count as attempts for the item. */
 static int64_t counted_from(const struct mta_history *history, const struct mta_item *item)
 {
     const int64_t came_ms = history->entered_ms ? history->entered_ms : item->arrival_ms;
@@ -208,7 +210,7 @@ int64_t mta_recipients_restore(struct slice octets, struct mta_item *item)
     if (mta_recipients_read(octets, &arena, &r) == X4_OK) {
         item->unoffered = r.history.form == MTA_FORM_UNOFFERED;
         item->form = (uint8_t)r.history.form;
-        if (slice_present(r.history.seal)) /* its release has noted whether it was offered */
+        if (slice_present(r.history.seal)) /* a sealed row says itself whether it was offered */
             item->too_long_at_start = false;
         item->ranked = r.history.rank.present && (uint64_t)r.history.rank.value < MTA_RANKS;
         if (item->ranked)

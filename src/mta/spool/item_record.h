@@ -7,15 +7,16 @@
 #include "mts/envelope.h"
 #include "store/txn.h"
 
-/* Has the transfer of an item to its next hop been claimed (routing/hidden_loops.c)? */
+/* To find loops that the trace does not show, the store may record (claim) that an item was sent to
+ * its next hop; see routing/hidden_loops.c. Has that been done? */
 enum mta_passage {
     MTA_PASSAGE_OPEN,    /* no */
     MTA_PASSAGE_CLAIMED, /* yes */
     MTA_PASSAGE_ANEW,    /* no, and a claim that is found may be the object's own */
 };
 
-/* How the next hop has treated the item so far. These are the members of struct mta_item with the
- * same names, so that they count on after a restart. */
+/* How the next hop has treated the item so far. These are copies of the members of struct mta_item
+ * with the same names, stored so that the counts survive a restart. */
 struct mta_setbacks {
     struct slice raw;
     int64_t refusals, early_retries, breaks;
@@ -29,20 +30,22 @@ struct mta_history {
     struct slice raw;
     struct ber_optint released_ms; /* when an operator released the deferred object */
     int64_t reroutes;
-    int64_t passage;          /* enum mta_passage */
-    struct mts_gdi *domain;   /* of the next hop that failed last; NULL: none */
-    struct slice mta;         /* its name */
-    struct slice checksum;    /* of the content, see mta_digest_content(); absent: none */
-    int64_t resend_count;     /* how often the object was sent again and accepted, see resend.c */
-    int64_t first_arrival_ms; /* of such an object, if it ended in doubt; else 0 */
-    struct slice apdu;        /* in quarantine: digest of the APDU */
-    int64_t form;             /* of the copy that the next hop may have, see mta_peer_form() */
-    int64_t rules;            /* by which the content is converted, see rules.h */
-    int64_t traits; /* of the next hop, by which copies are made; see mta_profile_traits() */
-    bool composed;  /* by a user agent of this MTA */
+    int64_t passage;        /* enum mta_passage */
+    struct mts_gdi *domain; /* of the next hop that failed last; NULL: none */
+    struct slice mta;       /* its name */
+    struct slice checksum;  /* of the content, see mta_digest_content(); absent: none */
+    int64_t resend_count;   /* how often the object was sent again and accepted, see resend.c */
+    /* of an object that is sent again, if the next hop may have the first copy; else 0 */
+    int64_t first_arrival_ms;
+    struct slice apdu; /* in quarantine: digest of the APDU */
+    int64_t form;      /* of the copy that the next hop may have, see mta_peer_form() */
+    int64_t rules;     /* by which the content is converted, see rules.h */
+    int64_t traits;    /* of the next hop, by which copies are made; see mta_profile_traits() */
+    bool composed;     /* by a user agent of this MTA */
     struct ber_optint rank; /* enum mta_rank that an operator has given it */
     int64_t entered_ms;     /* when it came to its queue from another; 0: it has been in no other */
-    int64_t recounted_ms;   /* failed opens up to then are in its attempts, or void; 0: none */
+    /* failed opens up to this time are already in its attempts, or do not count; 0: none */
+    int64_t recounted_ms;
     struct mta_setbacks *setbacks; /* NULL: none */
     struct slice seal;             /* checksum of the stored form; older versions write none */
 };
@@ -58,7 +61,7 @@ struct mta_recipients {
 int mta_recipients_read(struct slice octets, struct arena *arena, struct mta_recipients *out);
 /* Encodes it. The result is absent if memory is short. */
 struct slice mta_recipients_write(struct arena *arena, const struct mta_recipients *recipients);
-/* Gives an item that is being loaded the form and rank of its history. Returns the time from which
+/* Restores the form, rank and setbacks of an item that is being loaded. Returns the time from which
  * failed opens count for it. */
 int64_t mta_recipients_restore(struct slice octets, struct mta_item *item);
 /* Number of recipients of a stored item; 0: a report. */
@@ -69,8 +72,8 @@ size_t mta_recipients_at(struct slice recipients, size_t n);
 /* Decodes the recipients and the history of a cached item. Rank and setbacks are taken from memory,
  * because the store may not have their latest changes yet. */
 int mta_item_read(const struct mta_item *item, struct arena *arena, struct mta_recipients *out);
-/* Begins a transaction that writes the row as the item is in memory, but in this state; it must be
- * the next to be committed. Without a reason, the row keeps its own as long as it keeps its state.
- */
+/* Begins a transaction that writes the item's row as the item is in memory, but with this state.
+ * The caller must commit it before any other. If reason is NULL, the row keeps its reason as long
+ * as its state does not change. */
 int mta_item_rewrite(struct mta *mta, struct mta_item *item, enum store_item_state state,
                      const char *reason, struct store_txn **txn);

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Counts the users of cached rows and the memory that they take, and frees them with their last
- * user (row_cache.h). */
+/* Manages the cached database rows of queue items (row_cache.h). It counts their users and their
+ * memory, and frees them with their last user. It keeps rows that will be needed soon, and changed
+ * rows until their commit has ended. */
 #include "mta/spool/row_cache.h"
 
 #include "mta/core/state.h"
@@ -51,7 +52,7 @@ struct mta_rows *mta_rows_new(struct mta *mta, int64_t id, struct mta_item *item
     return rows;
 }
 
-/* An envelope that several items share counts for the first. */
+/* The memory of an envelope that several items share is counted only for the first of them. */
 void mta_rows_fill(struct mta_rows *rows, struct store_item *row, struct mta_envelope *envelope)
 {
     assert(!rows->is_loaded);

@@ -1,11 +1,12 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The cache of the rows of items. Rows stay in it as long as they have users: a request
- * (row_fetch.h), a work, a transfer, or a change that is not yet committed. Rows that will be
- * needed soon may also "linger" for some seconds without another user.
+/* Caches the database rows of queue items, so that the event loop can use them without waiting for
+ * the store. Rows stay as long as they have users: a request (row_fetch.h), a work, a transfer, or
+ * a change that is not yet committed. Rows that will be needed soon may also "linger" for some
+ * seconds without another user.
  *
- * Only the home of a queue changes an item, and only while it is cached. The changed rows then stay
- * until the commit has ended. So no fetch overlaps a change, and what is cached is never older than
- * the store. */
+ * Only the node that serves a queue changes its items, and only while they are cached. The changed
+ * rows then stay until the commit has ended. So no fetch overlaps a change, and what is cached is
+ * never older than the store. */
 #pragma once
 
 #include "base/list.h"
@@ -28,7 +29,7 @@ struct mta_rows {
     struct store_item *row;
     int object_error;
     struct mta_envelope *envelope; /* also after X4_EDAMAGED */
-    size_t octets;                 /* that count as theirs */
+    size_t octets;                 /* memory that is charged to these rows */
     struct list wanted;            /* of mta_row_cache */
     struct list lingering;
     int64_t lingers_since; /* monotonic */
@@ -51,7 +52,7 @@ struct mta_row_cache {
 /* ---- row_cache.c ----------------------------------------------------------------------------- */
 
 void mta_row_cache_init(struct mta_row_cache *all);
-/* After all other users have gone. */
+/* Call this only after all other users have released their rows. */
 void mta_row_cache_free(struct mta *mta);
 /* Lets go of the rows whose changes are committed, and of those that began to linger before that
  * time (monotonic). */
@@ -59,11 +60,12 @@ void mta_row_cache_trim(struct mta *mta, int64_t since_ms);
 /* While the cache is full, only what is needed at once is fetched, and new items are not cached. */
 bool mta_row_cache_is_full(const struct mta *mta);
 
-/* A placeholder with one user. item may be NULL. NULL: out of memory. */
+/* Makes an empty placeholder with one user. item may be NULL. Returns NULL if memory is short. */
 struct mta_rows *mta_rows_new(struct mta *mta, int64_t id, struct mta_item *item);
-/* Takes row over, which is from record_clone(), and becomes a user of the envelope. */
+/* Fills a placeholder. It takes ownership of row, which must come from record_clone(), and becomes
+ * a user of the envelope. */
 void mta_rows_fill(struct mta_rows *rows, struct store_item *row, struct mta_envelope *envelope);
-/* Becomes a further user. rows may be NULL, and so may *rows below. */
+/* These add and remove a user. rows may be NULL, and so may *rows. */
 struct mta_rows *mta_rows_use(struct mta_rows *rows);
 void mta_rows_release(struct mta_rows **rows);
 /* X4_OK, or what keeps the item from being loaded: X4_ENOTFOUND, X4_EDAMAGED, X4_EIO. */
@@ -71,14 +73,14 @@ int mta_rows_error(const struct mta_rows *rows);
 /* Replaces the cached row by the one that the next commit writes. X4_ENOMEM. */
 int mta_rows_change(struct mta_rows *rows, const struct store_item *row);
 
-/* These let the item's rows stay for some seconds without another user, and end that. */
+/* The first keeps the item's rows cached for some seconds without another user. The second ends
+ * that early. */
 void mta_item_linger(struct mta_item *item);
 void mta_item_end_lingering(struct mta_item *item);
 /* Detaches the item from its rows, so that it is no longer cached. Other users keep them. */
 void mta_item_forget_rows(struct mta_item *item);
 
-/* ---- row_cache.c -------------------------------------------------------------------------------
- */
+/* ---- row_fetch.c ----------------------------------------------------------------------------- */
 
 /* Lends the cached rows of an item. They may also be those of another node's item, while the done()
  * of a request for it is running. NULL: they are not cached. */

@@ -1,8 +1,9 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Serves requests for the rows of items (row_fetch.h). A request puts a placeholder into the cache
- * for each item that is missing there. One fetch at a time fills the placeholders of all requests,
- * and a request is answered when it has its own. If an item leaves meanwhile, its placeholder is
- * detached from it, so a stale row never reaches it. */
+/* Reads the rows of queue items from the store into the cache, on a reading thread (row_fetch.h). A
+ * request puts a placeholder into the cache for each item that is missing there. One fetch at a
+ * time fills the placeholders of all requests, and a request is answered when its own are filled.
+ * If an item leaves meanwhile, its placeholder is detached from it, so a stale row never reaches
+ * it. */
 #include "mta/spool/row_fetch.h"
 
 #include "mta/core/state.h"
@@ -76,8 +77,9 @@ static int read_first(struct store *reader, struct mta_row_fetch *f, size_t coun
     return store_get_rows(reader, &wanted, take_found, f);
 }
 
-/* One bad row makes a database fail the whole statement, and must not hold up the other items for
- * ever. So the fetches go on one item at a time, until the failure is that of a single one. */
+/* One bad row makes a database fail the whole statement, but must not hold up the other items for
+ * ever. So after a failure we read only the first item, and repeat that with each fetch until the
+ * bad one has failed alone. */
 static int read_rows(struct store *reader, void *ctx)
 {
     struct mta_row_fetch *f = ctx;
@@ -248,9 +250,9 @@ static void install(struct slot *p, bool has_own_object)
         log_failure(p->rows);
 }
 
-/* A node that wakes from a pause may have lost its queues, and then misses the items that their
- * next home has sent. That is no damage, so without a lease it counts as if the store had not
- * answered. */
+/* A node that wakes from a pause may have lost its queues to another node, which may have sent and
+ * deleted their items. Missing rows are then no sign of damage. So without a lease we treat them as
+ * if the store had not answered. */
 static int doubt_missing(const struct mta_row_fetch *f)
 {
     for (size_t i = 0; i < f->found; i++) {
@@ -292,8 +294,8 @@ static void fetched(void *ctx, int result)
         answer_requests(mta, X4_ENOMEM);
 }
 
-/* Starts a fetch even if no rows are missing, because done() is never called from within a
- * request. */
+/* Starts a fetch even if no rows are missing, because done() must never be called from within
+ * mta_request_items(). */
 static int start_fetch(struct mta *mta)
 {
     struct mta_row_cache *all = &mta->spool->rows;
@@ -353,7 +355,7 @@ void mta_requests_free(struct mta *mta)
         return;
     for (size_t i = 0; i < f->count; i++) {
         mta_rows_release(&f->slots[i].rows);
-        if (f->parts[i] == STORE_PART_NONE) /* else it is the reading thread's */
+        if (f->parts[i] == STORE_PART_NONE) /* otherwise the reading thread owns it */
             mta_envelope_release(&f->slots[i].envelope);
     }
     f->mta = NULL;

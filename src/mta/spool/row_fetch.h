@@ -12,14 +12,14 @@
 
 enum { MTA_REQUEST_MAX = 256 }; /* items in one request */
 
-/* If this is true, it stays so until the caller returns to the event loop or has the item
+/* Once this is true, it stays true until the caller returns to the event loop or has the item
  * processed. */
 bool mta_item_is_cached(const struct mta_item *item);
 
-/* Ends a request. With X4_OK the first `count` items of the request are cached during the call: all
- * of them unless their envelopes are large, and at least one. That an item is gone, damaged or
- * unreadable is no error here. Otherwise count is 0, and the result is X4_EAGAIN if the store does
- * not answer now, X4_ESTATE if it is being closed, or X4_ENOMEM. */
+/* Is called when a request has ended. With X4_OK the first `count` items of the request are cached
+ * during the call. That is all of them unless their envelopes are large, and at least one. An item
+ * that is gone, damaged or unreadable is no error here. After an error count is 0, and the result
+ * is X4_EAGAIN if the store does not answer now, X4_ESTATE if it is being closed, or X4_ENOMEM. */
 typedef void mta_items_fn(void *ctx, int result, size_t count);
 
 struct mta_items_wanted {
@@ -29,9 +29,10 @@ struct mta_items_wanted {
     mta_items_fn *done;
     void *ctx;
 };
-/* Caches these items, which may also be those of other nodes, and then calls done() once, never
- * from within. *out is the request until just before done() is called, and then NULL, so it must
- * stay where it is. out may be NULL. After X4_ENOMEM, done() is not called. */
+/* Caches these items, which may also be those of other nodes, and then calls done() once, but never
+ * before this function has returned. *out is set to the request, and to NULL just before done() is
+ * called, so that variable must stay where it is. out may be NULL. After X4_ENOMEM, done() is not
+ * called. */
 int mta_request_items(struct mta *mta, const struct mta_items_wanted *wanted,
                       struct mta_request **out);
 /* Makes sure that done() is not called. *request may be NULL. mta_free() cancels all requests. */

@@ -20,9 +20,11 @@ enum {
     AHEAD = 128, /* items behind the next one that are cleared at most */
     TAKES_PER_PORTION = 32,
     SLOW_PACE = 64,
-    SHORT_ELSEWHERE = 1000, /* items at another node, whose pace is not known here */
-    WITHDRAW_ROWS = 128,    /* at once, */
-    WITHDRAW_SCAN = 16384,  /* among so many ready items */
+    /* We do not know the pace of a queue at another node. If it has fewer items than this, we
+       assume that it sends at once. */
+    SHORT_ELSEWHERE = 1000,
+    WITHDRAW_ROWS = 128,   /* clearances that are taken back at once */
+    WITHDRAW_SCAN = 16384, /* ready items that are searched for them */
 };
 
 static int64_t this_second(const struct mta *mta)
@@ -40,8 +42,8 @@ static unsigned sent_lately(const struct mta *mta, const struct mta_queue *q)
     return age == 0 && o->sent[1] > o->sent[0] ? o->sent[1] : o->sent[0];
 }
 
-/* While commits are slow, a queue sends only as much as was cleared for it. Its measured pace would
- * then keep it at one item for each commit, so a minimum applies. */
+/* While commits are slow, a queue sends only as much as was cleared for it. If we cleared only as
+ * much as it has sent, it would stay at one item for each commit, so we assume a minimum pace. */
 unsigned mta_clearance_pace(const struct mta *mta, const struct mta_queue *q)
 {
     const unsigned sent = sent_lately(mta, q);
@@ -121,7 +123,8 @@ static void found_unclearable(void *ctx, int result, size_t count)
 }
 
 /* The store refuses to change an item that is gone (see store_set_item()), and also one whose
- * object is missing. Only its rows can tell which it is. True: they take c over. */
+ * object is missing. To tell which it is, we fetch its rows. Returns true if that request has taken
+ * ownership of c. */
 static bool examine_unclearable(struct clearing *c, struct mta_item *item)
 {
     const struct mta_items_wanted wanted = {&item->id, 1, .done = found_unclearable, .ctx = c};
@@ -134,7 +137,8 @@ static bool examine_unclearable(struct clearing *c, struct mta_item *item)
     return true;
 }
 
-/* A store that is full is emptied only by sending, so then the item goes all the same. */
+/* A full store can be emptied only by sending, so with X4_EFULL the item may be sent although its
+ * clearance was not stored. */
 static void cleared(void *ctx, int result)
 {
     struct clearing *c = ctx;
@@ -282,8 +286,8 @@ void mta_clearance_withdraw(struct mta *mta, struct mta_queue *q)
     withdraw_some(mta, q, true);
 }
 
-/* A queue that only waits for slow commits does not count, because clearing its items again would
- * take yet another. */
+/* A queue that only waits for slow commits does not count as standing still, because clearing its
+ * items again would take yet another slow commit. */
 static bool stands_still(const struct mta *mta, const struct mta_queue *q)
 {
     return sent_lately(mta, q) == 0 && !q->pending_io && mta_has_lease(mta) &&

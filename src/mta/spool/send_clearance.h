@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* An item is sent only after its row says that it is "cleared". So after a crash we know that the
- * next hop cannot have any of the others, and these are free to take another route. */
+/* Before a queue item is sent, its row in the store must say that its transfer may have begun; the
+ * item is then "cleared". So after a crash we know that the next hop cannot have any item that is
+ * not cleared, and such items are free to take another route. */
 #pragma once
 
 #include "mta/queue/queue.h"
@@ -9,12 +10,13 @@
  * release reads it as "unknown". */
 enum { MTA_FORM_UNOFFERED = 1 << 16 };
 
-/* The form that the item's row is to have. */
+/* Returns the value for the member `form` of the item's stored history. */
 int64_t mta_clearance_form(const struct mta_item *item);
-/* The same for an item that is about to enter the queue. */
+/* Returns that value for an item that is about to enter the queue. The item is cleared from the
+ * start if the queue will send it at once. */
 int64_t mta_clearance_first_form(const struct mta *mta, const struct mta_queue *queue);
-/* May a transfer of this ready and cached item begin? If not, it is being cleared, and its queue is
- * kicked afterwards. */
+/* May a transfer of this ready and cached item begin? If not, the item is being cleared, and
+ * mta_kick() is called for its queue afterwards. */
 bool mta_clearance_obtain(struct mta *mta, struct mta_item *item);
 /* How many items the queue sends in a second at present. */
 unsigned mta_clearance_pace(const struct mta *mta, const struct mta_queue *queue);

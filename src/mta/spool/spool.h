@@ -20,8 +20,8 @@ struct mta_spool {
     struct mta_damage damage;
 };
 
-/* An item may own a converted content, which a room above has made. The spool only needs to get rid
- * of it, so struct mta_content begins with these functions. */
+/* An item may own a converted content, which mta/convert makes. The spool has to free it without
+ * knowing its type, so struct mta_content begins with these functions. */
 struct mta_content_ops {
     bool (*is_busy)(const struct mta_content *content);
     void (*free)(struct mta_content **content);
@@ -32,14 +32,15 @@ struct mta_item *mta_item_new(int64_t id, int64_t object_id);
 /* Adds a new item to its queue and to the MTA's tables. */
 void mta_item_add(struct mta *mta, struct mta_item *item, struct mta_queue *queue,
                   enum mta_place place);
-/* The same for a row of the store, in doubt unless it is unoffered. NULL: out of memory. */
+/* Makes an item from a row of the store, and adds it to the queue. Unless the row says that it was
+ * never offered, the next hop may have it, so it is in doubt. Returns NULL if memory is short. */
 struct mta_item *mta_item_load(struct mta *mta, struct mta_queue *queue,
                                const struct store_queued *row);
-/* Notes the size limit that holds when its items are loaded. */
+/* Remembers the size limit that the queue's connector has at the time when its items are loaded. */
 void mta_queue_note_limit(const struct mta *mta, struct mta_queue *queue);
 void mta_item_drop(struct mta *mta, struct mta_item **item);
-/* Processing an item failed for a reason that will pass: puts it back to where it was, and lets
- * MTA_REPAIR_MS go by. */
+/* Call this when processing a taken item has failed for a temporary reason. The item is tried again
+ * after MTA_REPAIR_MS, but one that was held stays held. */
 void mta_item_retry_later(struct mta *mta, struct mta_item *item);
 void mta_item_free(struct mta_item *item);
 
