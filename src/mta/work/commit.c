@@ -1,5 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Commits a work, and lets its items enter their queues when it is durable. */
+/* Commits the transaction of a work (one message, probe or report in processing), and handles the
+ * result. After success the new items enter their queues. If the commit has found a guess wrong,
+ * the decision is made again. After any other failure the new items and the received content are
+ * discarded, and a queued item is tried again later. */
 #include "mta/work/work.h"
 
 #include "mta/work/commit.h"
@@ -47,8 +50,8 @@ static void undo(struct mta_pending *p, int result)
     mta_free_items(&p->items);
 }
 
-/* X4_EEXIST means that the commit has found a guess of the decision wrong. True: the decision goes
- * on with another round. */
+/* X4_EEXIST means that the commit has found a guess of the decision wrong. Returns true if the
+ * decision goes on with another round. */
 static bool settle_decision(struct mta_pending *p, int result)
 {
     struct mta_decision *d = p->decision;
@@ -103,7 +106,7 @@ void mta_pending_fail(struct mta_pending *p, int error)
     struct store_txn *txn = store_begin(p->mta->store);
 
     p->result = error;
-    if (txn) { /* an empty transaction calls back in turn, also when the store is closed */
+    if (txn) { /* an empty transaction calls back in order, even if the store is closed */
         store_commit(&txn, mta_pending_committed, p);
         return;
     }

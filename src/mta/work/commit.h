@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Commits the transaction of a work. Its new items enter their queues only when that is durable, so
- * nothing is sent that a crash could make us forget. */
+/* Commits the transaction of a work (one message, probe or report in processing). Its new items
+ * enter their queues only when that is durable, so nothing is sent that a crash could make us
+ * forget. The functions that cache a new message while it is written are declared here too. */
 #pragma once
 
 #include "mta/spool/spool.h"
@@ -15,7 +16,7 @@ struct mta_pending {
     int64_t received;            /* object whose content is in the store already; 0: none */
     struct mta_partial *partial; /* its reception, if that could have been resumed */
     void (*partial_ended)(struct mta *mta, struct mta_partial *partial, int result);
-    struct mta_decision *decision; /* is revised if the commit objects; or NULL */
+    struct mta_decision *decision; /* is made again if the commit finds a wrong guess; or NULL */
     struct mta_ticket ticket;
     int result; /* X4_OK, or an error found before the commit */
     mta_done_fn *done;
@@ -28,7 +29,7 @@ struct mta_pending {
 void mta_work_commit(struct mta_work *work, struct mta_pending *pending);
 /* The completion of that commit. */
 void mta_pending_committed(void *pending, int result);
-/* Ends a pending work with an error. Its callback comes later, never from inside. */
+/* Ends a pending work with an error. Its callback comes later, never from within this call. */
 void mta_pending_fail(struct mta_pending *pending, int error);
 /* Deletes the content of a reception that failed. */
 void mta_drop_chunks(struct mta *mta, int64_t object_id);
@@ -49,6 +50,7 @@ void mta_work_cache_rows(struct mta_work *work);
  * caller releases it. */
 void mta_write_chunk(struct mta *mta, struct store_txn *txn, struct mta_chunk chunk,
                      struct content_buffer **kept);
-/* Hands what the work of a reception has decoded and printed over to the envelope that its items
- * share, so that sending need not do it again. Does nothing if that takes much memory. */
+/* Passes the decoded envelope and the printed addresses of a newly received message on to the
+ * struct that its items share, so that sending need not make them again. Does nothing if they take
+ * much memory. */
 void mta_envelope_inherit(struct mta_envelope *envelope, struct mta_work *work);

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Runs the rounds of a decision, and holds back its events and counters until it is committed
- * (decision.h). */
+/* Repeats the decision about a message's recipients, in "rounds", until its guesses about the store
+ * are right (decision.h). It holds back the events and counters of a round until that is committed,
+ * and then logs the events, in portions if they are many. */
 #include "mta/work/decision.h"
 
 #include "mta/work/work.h"
@@ -9,9 +10,9 @@
 #include <stdlib.h>
 
 enum {
-    /* Each round learns something new, and asks at once for all keys that hang together. So it
-     * takes about one for each list and deputy on a recipient's way. Beyond the limit nothing is
-     * lost: the peer sends again, or the item is tried later. */
+    /* Each round learns something new, and asks at once for all related keys. So a decision takes
+       about one round for each list and deputy on a recipient's way. If it exceeds the limit, no
+       mail is lost: the peer sends again, or the item is tried later. */
     ROUNDS_MAX = 128,
     FRUITLESS_MAX = 3,
     HELD_OCTETS_MAX = 128 * 1024 * 1024,
@@ -54,7 +55,8 @@ static bool hold(struct mta_held_events *events, enum event_number number,
     return true;
 }
 
-/* Without memory, an event that may prove wrong is better than none. */
+/* If there is no memory to hold the event, we log it at once. An event that may prove wrong is
+ * better than none. */
 void mta_work_event(const struct mta_work *w, enum event_number number,
                     const struct event_field *fields, size_t count)
 {
@@ -67,7 +69,7 @@ void mta_work_event(const struct mta_work *w, enum event_number number,
         log_event(log, mta_wall(w->mta), number, fields, count);
 }
 
-/* True: none is left. */
+/* Logs up to `most` events. Returns true if none is left. */
 static bool log_some(struct mta *mta, struct mta_held_events *events, size_t most)
 {
     for (; events->first && most > 0; events->first = events->first->next, most--)
@@ -94,7 +96,7 @@ static void log_portion(void *backlog)
         b->mta->io->ops->timer_set(b->timer, 0);
 }
 
-/* Takes the events over. False: it cannot. */
+/* Takes the events over, to log them in portions from a timer. Returns false if it cannot. */
 static bool log_later(struct mta *mta, struct mta_held_events *events)
 {
     struct backlog *b = mta->is_stopping ? NULL : malloc(sizeof(*b));

@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* A decision says what becomes of the recipients of a work. It cannot wait for the store, so it
- * guesses (lookups.h), and is made again in a further "round" if a guess was wrong. Nearly always
- * the first round is committed. One that is not must leave no trace, so its events and counters are
- * held here until the commit has succeeded. */
+/* A decision says what becomes of each recipient of a message: delivery, a queue or a report. It
+ * cannot wait for the store, so it guesses (lookups.h), and is made again in a further "round" if a
+ * guess was wrong. Nearly always the first round is committed. A round that is not committed must
+ * have no effect, so its events and counters are held here until the commit has succeeded. */
 #pragma once
 
 #include "mta/work/lookups.h"
@@ -16,7 +16,7 @@ struct mta_decision_ops {
     void (*again)(void *ctx, int error);
     /* Frees the owner, but not its pending work, whose commit has ended for good. */
     void (*end)(void *ctx);
-    /* Frees both, because the MTA is being freed. */
+    /* Frees the owner and its pending work, because the MTA is being freed. */
     void (*drop)(void *ctx);
 };
 
@@ -42,14 +42,15 @@ struct mta_decision {
     /* of the round under way: */
     struct mta_counters counted;
     struct mta_held_events events;
-    /* Removes what the round has added to the loop cache under this digest; NULL: nothing. */
+    /* Removes what the round has added to the loop cache under the digest `sender`. It is NULL if
+     * nothing was added. */
     void (*undo)(struct mta_decision *decision);
     uint8_t sender[MTA_DIGEST];
 };
 
 void mta_decision_init(struct mta_decision *decision, struct mta *mta,
                        const struct mta_decision_ops *ops, void *ctx);
-/* Nothing remains of a round that was not confirmed. */
+/* Also discards the events and counters of a round that was not confirmed. */
 void mta_decision_free(struct mta_decision *decision);
 /* Begins a round, which decides upon this work. */
 void mta_decision_begin(struct mta_decision *decision, struct mta_work *work);
@@ -66,6 +67,6 @@ void mta_decision_confirm(struct mta_decision *decision);
 void mta_work_event(const struct mta_work *work, enum event_number number,
                     const struct event_field *fields, size_t count);
 /* A decision with thousands of events has them logged in portions. The first of these functions
- * logs the next portions at once, the second discards them. */
+ * logs all remaining events at once, and the second discards them. */
 void mta_log_confirmed_events(struct mta *mta);
 void mta_free_confirmed_events(struct mta *mta);

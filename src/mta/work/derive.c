@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Begins, stores and ends the objects that are made within the transaction of another, and runs a
- * work's tasks in portions (derive.h). */
+/* Makes derived objects, which are the reports and further messages that arise from a message and
+ * are stored in its transaction (derive.h). It also runs the long tasks of a decision, such as the
+ * expansion of a list, in portions. */
 #include "mta/work/derive.h"
 
 #include "mts/amend.h"
@@ -71,7 +72,7 @@ int mta_derive_encode(struct mta_work *parent, struct mts_apdu apdu, unsigned ac
         is_report ? &report->extensions : &env->extensions, parent->arena);
 
     apdu.raw = apdu.message.raw = apdu.report.raw = env->raw = report->raw = SLICE_NONE;
-    env->deferred_delivery_time = SLICE_NONE; /* it has been served */
+    env->deferred_delivery_time = SLICE_NONE; /* that time has been waited for */
     if (!error)
         error = mts_encode(&ber_type_mts_apdu, &apdu, parent->arena, stored);
     if (error == X4_ENOMEM)
@@ -107,7 +108,8 @@ bool mta_work_step_tasks(struct mta_work *w)
 
     if (list_empty(&w->tasks))
         return true;
-    w->routing.choices = (struct mta_choices){.arena = NULL}; /* the event loop may have gone on */
+    /* queues may have changed meanwhile */
+    w->routing.choices = (struct mta_choices){.arena = NULL};
     task = LIST_ITEM(w->tasks.next, struct mta_task, link);
     done = task->step(w, task);
     while (last->next != &w->tasks)

@@ -1,7 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Derived objects are the reports and further messages that follow from an object. They are made
  * within its transaction, so that they become durable together with it. They count as made here:
- * their trace records this MTA, and they may leave over any connector. */
+ * their trace records this MTA, and they may leave over any connector. This header also has the
+ * tasks by which a decision does long work, such as expanding a list, in portions. */
 #pragma once
 
 #include "mta/work/work.h"
@@ -12,9 +13,11 @@
  * mta_work_decode(); in the end it frees w->mts_id and the arena. */
 void mta_derive_begin(struct mta_work *parent, struct mta_work *w, struct arena *arena,
                       int64_t now_ms);
-/* Stores it; with_content: it shares the parent's content. The caller then routes it. */
+/* Stores the derived object. With with_content it shares the parent's content. The caller then
+ * routes it. */
 void mta_derive_put(const struct mta_work *parent, struct mta_work *w, bool with_content);
-/* Passes its queue items and its error to parent, whose commit decides for both. */
+/* Passes the queue items and the error of the derived object on to parent, whose commit stores both
+ * objects. If nothing refers to the derived object, it is deleted again. */
 void mta_derive_end(struct mta_work *parent, struct mta_work *w);
 /* Encodes a changed copy of the parent's APDU into the parent's arena, and adds this MTA with its
  * actions (enum mts_other_actions) to the traces. Out of memory is also the parent's error. */
@@ -32,6 +35,6 @@ struct mta_task {
     void (*release)(struct mta_task *task); /* when it is done or abandoned; may be NULL */
 };
 void mta_work_add_task(struct mta_work *work, struct mta_task *task);
-/* One portion. True: no task is left. */
+/* Does one portion of the first task. Returns true if no task is left. */
 bool mta_work_step_tasks(struct mta_work *work);
 void mta_work_drop_tasks(struct mta_work *work);

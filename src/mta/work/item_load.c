@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Decodes the cached rows of a queued item into a work (work.h), so that it can be sent or decided
- * upon. The items of one object share its decoded envelope where that saves time. */
+/* Decodes the cached rows of a queued item into a struct mta_work (work.h), so that the item can be
+ * sent or decided upon again. The items of one message share its decoded envelope where that saves
+ * time. */
 #include "mta/work/work.h"
 
 enum {
@@ -35,7 +36,8 @@ static void take_decoded(struct mta_envelope *e, struct mta_work *w)
     arena_init(&w->memory, MTA_ARENA); /* what it had is the envelope's now */
 }
 
-/* Gives a new work its object, from the cache if it is there. True: it is decoded already. */
+/* Gives a new work its object, from the cache if it is there. Returns true if the envelope is
+ * decoded already. */
 static bool borrow_envelope(struct mta_envelope_cache *all, struct mta_envelope *e,
                             struct mta_work *w)
 {
@@ -58,8 +60,8 @@ static bool borrow_envelope(struct mta_envelope_cache *all, struct mta_envelope 
     return is_decoded;
 }
 
-/* Caches the envelope that the work has just decoded, if other items are likely to need it: this
- * item has only a part of many recipients. */
+/* Caches the envelope that the work has just decoded, if other items are likely to need it. That is
+ * so if it has many recipients, and this item has at most half of them. */
 static void share_envelope(struct mta_envelope_cache *all, struct mta_work *w)
 {
     const bool has_recipients = w->kind == STORE_MESSAGE || w->kind == STORE_PROBE;

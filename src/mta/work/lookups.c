@@ -1,6 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Records what a decision looks up in the store and which digests it writes, and adds both to its
- * transaction (lookups.h). */
+/* Answers a decision's questions to the store (digests, mailbox quotas, notes, tracking records) at
+ * once, from what has been fetched or with a guess, and records them for the next fetch
+ * (lookups.h). At the commit it adds to the transaction the digests that the decision writes, and a
+ * check that those which it took for absent really are. */
 #include "mta/work/lookups_private.h"
 
 #include "mta/work/lookups.h"
@@ -70,7 +72,7 @@ bool mta_lookups_are_incomplete(const struct mta_lookups *a)
 
 /* ---- digests --------------------------------------------------------------------------------- */
 
-/* The slot of a key, used or free. */
+/* Returns the slot of the hash table that has the key, or the free one where it belongs. */
 static uint32_t *slot(const struct mta_lookups *a, const uint8_t key[MTA_DIGEST])
 {
     const size_t mask = a->index_size - 1;
@@ -161,8 +163,8 @@ bool mta_lookups_use(struct mta_lookups *a, const uint8_t digest[MTA_DIGEST],
     return true;
 }
 
-/* A claim puts a digest and checks its absence in one operation. So a digest that is put, and was
- * taken for absent, is claimed. */
+/* Claiming a digest stores it and checks its absence in one operation. So if the decision puts a
+ * digest that it has taken for absent, we claim it. */
 void mta_lookups_write(struct mta_lookups *a, struct store_txn *txn)
 {
     struct buf absent;
@@ -225,7 +227,7 @@ bool mta_lookup_is_full(struct mta_lookups *a, const char *mailbox, int64_t quot
 
     if (!f)
         return false;
-    f->is_fetched &= quota <= f->u.count.quota; /* counting stops there */
+    f->is_fetched &= quota <= f->u.count.quota; /* the store counts only up to the quota */
     f->u.count.quota = quota;
     if (f->u.count.stored + f->u.count.added >= quota)
         return true;

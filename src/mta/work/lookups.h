@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Lets a decision look things up in the store without waiting. A lookup returns at once: with what
- * has been fetched before, or else with the guess that the store has nothing.
+/* Lets the decision about a message look things up in the store without making the event loop wait.
+ * A lookup returns at once: with what has been fetched before, or else with the guess that the
+ * store has nothing.
  *
  * The commit can check two kinds of such guesses, and an ordinary message makes no others: that a
  * digest is absent, and that a mailbox is below its quota. Any other guess leaves the lookups
@@ -25,8 +26,8 @@ struct mta_lookups {
     size_t index_size;  /* a power of two */
     struct arena arena;
     struct arena *note_arena;      /* holds the notes that are found */
-    struct mta_fact_lookup *facts; /* all other lookups: as a list, */
-    void *fact_tree;               /* and by their keys */
+    struct mta_fact_lookup *facts; /* all lookups other than digests, as a list */
+    void *fact_tree;               /* the same lookups, as a search tree */
     int64_t revision;              /* of the directory, when their last fetch began */
     struct {
         int64_t object_id; /* 0: none was asked about */
@@ -46,10 +47,10 @@ void mta_lookups_free(struct mta_lookups *lookups);
 void mta_lookups_begin(struct mta_lookups *lookups);
 /* Was there a guess that no commit can check? */
 bool mta_lookups_are_incomplete(const struct mta_lookups *lookups);
-/* Fetches everything that was looked up, together with the lookups of others who wait. They must be
- * left alone until done() is called, which is never from within. Its result is X4_EBUSY if the
- * store has not answered for half a minute. X4_ESTATE means that the MTA is being freed, and then
- * done() may only free memory. */
+/* Fetches everything that was looked up, together with the lookups of other waiting decisions. The
+ * caller must leave the struct alone until done() is called, which never happens within this call.
+ * The result is X4_EBUSY if the store has not answered for half a minute. X4_ESTATE means that the
+ * MTA is being freed, and then done() may only free memory. */
 void mta_lookups_fetch(struct mta_lookups *lookups, mta_done_fn *done, void *ctx);
 
 /* A reading thread can look up notes with the same functions, and reads them itself:
@@ -69,8 +70,8 @@ bool mta_lookups_read_notes(struct mta_lookups *lookups, struct store *reader);
 /* Is the digest in the store? If this says no and it is there at the time of the commit, the commit
  * fails with X4_EEXIST. */
 bool mta_lookup_digest(struct mta_lookups *lookups, const uint8_t digest[MTA_DIGEST]);
-/* The same for a digest that several transactions may write at once. After it has been fetched, the
- * commit does not check it again. */
+/* Like mta_lookup_digest(), for a digest that several transactions may write at once. After it has
+ * been fetched, the commit does not check it again. */
 bool mta_lookup_mark(struct mta_lookups *lookups, const uint8_t digest[MTA_DIGEST]);
 
 enum mta_digest_use {
@@ -81,13 +82,14 @@ enum mta_digest_use {
 };
 /* Has this decision noted, put or claimed the digest? */
 bool mta_lookups_is_used(struct mta_lookups *lookups, const uint8_t digest[MTA_DIGEST]);
-/* Notes, puts or claims a digest, which the store keeps until that time. False: this decision has
- * used it before, and that use stands. */
+/* Notes, puts or claims a digest, which the store keeps until that time. Returns false, and changes
+ * nothing, if this decision has used the digest before. */
 bool mta_lookups_use(struct mta_lookups *lookups, const uint8_t digest[MTA_DIGEST],
                      enum mta_digest_use use, int64_t until_ms);
 /* Undoes all uses, so that the decision writes no digest after all. */
 void mta_lookups_forget_uses(struct mta_lookups *lookups);
-/* Adds the digests that are written, and the check of those that were taken for absent. */
+/* Adds to the transaction the digests that the decision writes, and a check that those which it
+ * took for absent really are. */
 void mta_lookups_write(struct mta_lookups *lookups, struct store_txn *txn);
 
 /* ---- other facts ----------------------------------------------------------------------------- */
@@ -97,7 +99,8 @@ bool mta_lookup_is_full(struct mta_lookups *lookups, const char *mailbox, int64_
 /* Counts an entry that the decision adds. If is_limited, the commit checks the quota for it, so the
  * count need not be fetched. */
 void mta_lookups_add_entry(struct mta_lookups *lookups, const char *mailbox, bool is_limited);
-/* The JSON of the first note in a range, which must have both its keys. Absent: there is none. */
+/* Returns the JSON of the first note in a range, or an absent slice if there is none. The range
+ * must have both a first and a last key. */
 struct slice mta_lookup_note(struct mta_lookups *lookups, const struct store_note_range *range);
 /* The time of the first tracking record of a message; MTS_NO_TIME: there is none. */
 int64_t mta_lookup_first_track(struct mta_lookups *lookups, struct slice mts_id);
@@ -108,7 +111,7 @@ int mta_lookup_check_content(struct mta_lookups *lookups, int64_t object_id, uin
 
 struct mta_lookup_lanes;
 struct mta_lookup_lanes *mta_lookup_lanes_new(struct mta *mta); /* NULL: out of memory */
-/* When the MTA stops, this gives a last attempt at once to those who wait for a store that does not
- * answer. */
+/* When the MTA stops, this makes a last attempt at once for the decisions that wait for a store
+ * that does not answer. */
 void mta_lookup_lanes_hurry(struct mta_lookup_lanes *fetches);
 void mta_lookup_lanes_free(struct mta_lookup_lanes **fetches);

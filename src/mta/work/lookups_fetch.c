@@ -1,7 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Fetches from the store what decisions have looked up (lookups.h). Only one fetch is under way on
- * a lane at a time, and the next one serves all decisions that have come meanwhile. So a thousand
- * duplicates do not cost a thousand round trips in a row. */
+/* Fetches from the store what decisions have looked up (lookups.h), and checks stored contents for
+ * damage on their behalf. Only one such fetch is under way on each lane (reading thread), and the
+ * next one serves all decisions that have come meanwhile. So a thousand duplicates do not cost a
+ * thousand round trips in a row. */
 #include "mta/work/lookups_private.h"
 
 #include "mta/work/work.h"
@@ -20,8 +21,8 @@ enum {
     SILENCES_MAX = 120,
 };
 
-/* One fetch, with the lookups that it serves. While it is under way, it outlives an MTA that is
- * freed before its store. */
+/* One fetch, with the lookups that it serves. If the MTA is freed while the fetch is under way,
+ * this struct stays until the store has ended the fetch. */
 struct batch {
     struct store_fetch fetch;
     struct lane *lane; /* NULL: the MTA is gone */
@@ -35,7 +36,7 @@ struct lane {
     enum store_fetch_lane which;
     struct list waiting;
     struct batch *batch;
-    bool is_busy;           /* that is under way */
+    bool is_busy;           /* the batch is being fetched */
     struct io_timer *timer; /* ends the pause after a fetch without an answer */
     bool rests;
 };
@@ -288,7 +289,8 @@ static void end_rest(void *ctx)
     start(lane);
 }
 
-/* A change of the directory comes with notes (former_holder.c), which the fetch may have missed. */
+/* A change of the directory also writes notes (former_holder.c). A fetch that began before the
+ * change may have missed them, and is repeated. */
 static bool is_outdated(const struct mta_lookups *a)
 {
     return a->facts && a->revision != directory_revision(mta_directory(a->mta));

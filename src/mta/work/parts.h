@@ -1,7 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The parts of a work (work.h) that belong to the rooms above, one type for each room. They are
- * embedded in the work, because a relayed message should cost no further allocation, and because a
- * round of a decision is undone by copying the work back. Each part begins as zeros. */
+/* The state that other rooms of the MTA (dedup, routing, report, decide, requeue) keep about an
+ * object in processing, with one type for each room. These parts are embedded in struct mta_work
+ * (work.h), because a relayed message should cost no further allocation, and because a round of a
+ * decision is undone by copying the work back. Each part begins as zeros. */
 #pragma once
 
 #include "mta/core/digest.h"
@@ -13,7 +14,7 @@ struct mta_work_dedup {
     uint8_t timeless[MTA_DIGEST]; /* the same without the submission time */
     uint8_t lists[MTA_DIGEST];    /* see mta_claim_lists() */
     bool has_identity, has_timeless, has_lists;
-    bool has_arrived; /* at the next hop, although that has never confirmed it */
+    bool has_arrived; /* the next hop has the item, although it has never confirmed that */
 };
 
 /* Recipients that go to the same queue. */
@@ -26,9 +27,10 @@ struct mta_group {
 
 enum { MTA_CHOICE_BUCKETS = 16 };
 
-/* The choices made for one object among connectors that share an address space, so that they are
- * not compared again for each recipient. They rest on the settings and the state of the queues, and
- * so hold only until the event loop goes on. All zero but the arena: there are none yet. */
+/* Caches the choices that were made for one object among connectors that share an address space, so
+ * that these are not compared again for each recipient. The choices depend on the settings and the
+ * state of the queues, and so hold only until we return to the event loop. An empty cache is all
+ * zeros except for the arena. */
 struct mta_choices {
     struct arena *arena;
     struct mta_choice *buckets[MTA_CHOICE_BUCKETS];
@@ -50,22 +52,22 @@ struct mta_work_report {
     struct mts_outcome *outcomes;
     size_t count;
     size_t reported;       /* the first so many have had their report */
-    unsigned lists_passed; /* if the work is a report: in this transaction */
+    unsigned lists_passed; /* lists that a report has passed within this transaction */
 };
 
 /* decide/: how far the decision upon the recipients has come. */
 struct mta_work_decide {
     uint32_t decided;                  /* recipients so far */
     const struct mta_refusal *refusal; /* why all of them fail; or NULL */
-    const bool *excused;               /* by recipient: from a loop in the trace; or NULL */
+    const bool *excused;               /* per recipient: the trace is no loop for it; or NULL */
     bool is_returned_by_operator;      /* so no alternate recipient is tried */
     struct mta_redirected *redirected; /* the task that takes more redirections, or NULL */
     const char *trace_start;           /* see redirect.c; NULL: there is none */
     bool has_trace_start;              /* that has been looked for */
-    /* These are only used in the root. */
+    /* These are used only in the root, which is the work that owns the transaction. */
     size_t derived_octets;    /* of all envelopes of further messages */
-    uint32_t listed;          /* recipients that its lists know of, see expand.c */
-    struct ber_list exempted; /* dl-exempted-recipients that they do not know of yet */
+    uint32_t listed;          /* recipients that list expansion has noted, see expand.c */
+    struct ber_list exempted; /* dl-exempted-recipients that it has yet to note */
 };
 
 /* requeue/: a new decision upon a queued item, see item_decision.h. */

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Who the originator and the recipients of a work are: their addresses as text, for events and
- * tracking, and the mailbox or list of ours that an address belongs to. */
+/* Gives the originator and the recipients of a message in processing (a work) as text, for events
+ * and tracking, and finds the local mailbox or list that an address belongs to. */
 #include "mta/work/recipients.h"
 #include "mta/work/work.h"
 

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Who the originator and the recipients of a work are: as text, and as mailboxes and lists of the
- * directory. */
+/* Gives the originator and the recipients of a message in processing (a work) as text, and finds
+ * the local mailbox or list that an address belongs to. */
 #pragma once
 
 #include "mta/config/lists.h"
@@ -19,11 +19,12 @@ const char *mta_work_recipient(struct mta_work *work, uint32_t recipient);
 const char *mta_work_recipients(struct mta_work *work);
 json_t *mta_work_list_recipients(struct mta_work *work);
 
-/* Out of memory is the work's error. */
+/* Finds the party that a name stands for (config/lists.h). If memory is short, work->error is set.
+ */
 struct mta_party mta_work_party(struct mta_work *work, const struct or_name *name);
 /* The list of that name, or NULL. */
 const struct conf_object *mta_work_list(struct mta_work *work, const struct or_name *name);
-/* The mailbox of an address, or NULL. Out of memory is the work's error. */
+/* The mailbox of an address, or NULL. If memory is short, work->error is set. */
 const void *mta_work_mailbox(struct mta_work *work, const struct or_address *address);
 
 /* Originator and recipients of an item: addresses as text, in the arena; "-": unknown. */

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Lets the decisions upon copies of one message, and upon reports on it, wait for each other
- * (serialize.h). */
+/* Makes copies of one message, and reports on it, wait for each other when they arrive together.
+ * Each is decided upon only after the commit of the one before, so that it sees what that one has
+ * delivered or reported (serialize.h). */
 #include "mta/work/serialize.h"
 
 #include <assert.h>

@@ -1,7 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Copies of one message, and reports on it, may make the same claims (dedup/claim.h), and a claim
- * is seen by others only when it is durable. So objects about the same message that arrive together
- * are serialized: each is decided upon when the commit of the one before has ended. */
+/* Copies of one message, and reports on it, may make the same claims, such as "this recipient has
+ * been delivered to" (dedup/claim.h). A claim is seen by others only when it is durable. So objects
+ * about the same message that arrive together are serialized: each is decided upon when the commit
+ * of the one before has ended. */
 #pragma once
 
 #include "mta/work/decision.h"
@@ -12,7 +13,9 @@ struct mts_apdu;
 
 enum {
     MTA_SERIALIZER_BUCKETS = 256,
-    MTA_SERIALIZER_DEPTH = 64, /* for one message; a reception outlives its association */
+    /* So many decisions may wait for one message. A limit is needed because a reception outlives
+       its association. */
+    MTA_SERIALIZER_DEPTH = 64,
 };
 
 struct mta_serializer {
@@ -30,8 +33,8 @@ struct mta_ticket {
 void mta_serializer_init(struct mta_serializer *all);
 /* Counts the copies of this message, and the reports on it, that are not durable yet. */
 size_t mta_serializer_count(const struct mta_serializer *all, const struct mts_apdu *apdu);
-/* Gives a decision its place, unless it has one. True: it must wait for its turn. If too many are
- * waiting it goes ahead, and its commit may then fail. */
+/* Gives a decision its place, unless it has one. Returns true if it must wait for its turn. If too
+ * many are waiting it goes ahead, and its commit may then fail. */
 bool mta_serializer_enter(struct mta_serializer *all, struct mta_ticket *ticket,
                           const struct mts_apdu *apdu, struct mta_decision *decision);
 /* Is called when the commit of the first has ended. Returns the decision whose turn it is now, or

@@ -21,7 +21,7 @@
 /* What the MTA keeps about all works. */
 struct mta_works {
     struct list deciding;             /* new objects that are being decided upon in portions */
-    struct list redeciding;           /* the same for queued items */
+    struct list redeciding;           /* queued items that are being decided upon in portions */
     struct list failed;               /* of struct mta_pending, whose callbacks are due */
     struct list confirmed_events;     /* see decision.c */
     struct mta_lookup_lanes *lanes;   /* see lookups.h */
@@ -56,7 +56,7 @@ struct mta_work {
     struct slice stored; /* the envelope's octets */
     bool owns_stored;    /* they are in its arena */
     struct mts_apdu apdu;
-    struct mta_envelope *shared; /* of a queued object: owns the octets, and perhaps both */
+    struct mta_envelope *shared; /* of a queued object: owns `stored`, and perhaps `apdu` too */
     uint64_t content_len;
     struct content_buffer *chunks; /* borrowed: all but the last of a new content, or NULL */
     uint8_t digest[MTA_DIGEST];    /* of the APDU and its source */
@@ -65,7 +65,7 @@ struct mta_work {
 
     /* the item that is being processed, if there is one */
     struct mta_item *replaced;
-    struct mta_rows *rows; /* keep it cached; NULL: it was not loaded */
+    struct mta_rows *rows; /* held so that the item stays cached; NULL: it was not loaded */
     struct mta_recipients recipients;
 
     /* the results */
@@ -92,14 +92,15 @@ struct mta_work *mta_work_new(struct mta *mta, int64_t object_id);
 void mta_work_free(struct mta_work **work);
 /* What the decision upon the work knows of the store. */
 struct mta_lookups *mta_work_lookups(const struct mta_work *work);
-/* Returns a zeroed array in the work's arena. NULL: memory is short, which is the work's error. */
+/* Returns a zeroed array in the work's arena. If memory is short, it sets work->error and returns
+ * NULL. */
 void *mta_work_array(struct mta_work *work, size_t count, size_t size);
 /* Returns an array in the work's arena that has these elements and a place for one more. The array
- * must be NULL or a result of this function, whose capacity follows from the count. NULL: memory is
- * short, which is the work's error. */
+ * must be NULL or a result of this function, because its capacity is derived from the count. If
+ * memory is short, it sets work->error and returns NULL. */
 void *mta_work_grow(struct mta_work *work, void *array, size_t count, size_t size);
-/* Makes the work of a cached item (spool/row_fetch.h). X4_EDAMAGED, without an event: its object is
- * missing, or its envelope is not what was stored. */
+/* Makes the work of a cached item (spool/row_fetch.h). If the item's object is missing, or its
+ * envelope is not what was stored, it returns X4_EDAMAGED and leaves logging that to the caller. */
 int mta_work_load(struct mta *mta, struct mta_item *item, struct mta_work **out);
 
 /* Decodes work->stored. X4_OK; X4_ELIMIT: larger than LIMIT_ENVELOPE_ARENA; or the decoder's error,
@@ -114,16 +115,16 @@ int mta_work_set_mts_id(struct mta_work *work);
 const struct mts_envelope *mta_work_envelope(const struct mta_work *work);
 /* The per-recipient fields of the recipient with this index in it. */
 const struct mts_recipient *mta_work_fields(const struct mta_work *work, size_t recipient);
-/* The same without the extensions that no decision reads. A peer may send thousands of them, and
- * searching these again for each recipient would multiply the cost. It must never be copied or
- * sent. */
+/* The envelope without the extensions that no decision reads. A peer may send thousands of them,
+ * and searching these again for each recipient would multiply the cost. The result must never be
+ * copied or sent. */
 const struct mts_envelope *mta_work_abridged(struct mta_work *work);
 /* Length of a message's content, or the length that a probe states (R5.2). */
 uint64_t mta_work_length(const struct mta_work *work);
 /* X.411 priority; reports travel as urgent. */
 int mta_work_priority(const struct mta_work *work);
-/* The originally-specified-recipient-number. People know recipients by it, because copies leave
- * recipients out. */
+/* The originally-specified-recipient-number. People are shown this and not the index, which changes
+ * when a copy leaves recipients out. */
 int64_t mta_work_recipient_number(const struct mta_work *work, uint32_t recipient);
 /* Are we responsible for this recipient? */
 bool mta_work_is_responsible(const struct mta_work *work, uint32_t recipient);
@@ -133,9 +134,9 @@ size_t mta_work_item_count(const struct mta_work *work);
 /* Describes the delivery to a recipient (of a report: 0) for a local connector. */
 struct mta_delivery mta_work_delivery(const struct mta_work *work, uint32_t recipient);
 
-/* Writes the object; before anything refers to it. */
+/* Adds the object to the transaction. That must be done before anything refers to it. */
 void mta_work_put_object(struct mta_work *work, struct slice inline_content);
-/* Does an item or a delivery refer to the object? Those of derived objects do not. */
+/* Does an item or a delivery refer to the object? Those of its derived objects do not count. */
 bool mta_work_is_needed(const struct mta_work *work);
 
 /* ---- histories in the envelope --------------------------------------------------------------- */
@@ -143,8 +144,8 @@ bool mta_work_is_needed(const struct mta_work *work);
 /* The list in an extension; empty if it is absent or cannot be decoded. */
 struct ber_list mta_work_history(struct mta_work *work, const struct ber_list *extensions,
                                  int number);
-/* A recipient's redirection history, in an arena that this begins and the caller frees: it is read
- * for each claim, and would fill that of the work. */
+/* Decodes a recipient's redirection history into scratch, which this function initializes and the
+ * caller frees. The history is read for each claim, and would otherwise fill the work's arena. */
 struct ber_list mta_work_redirections(struct mta_work *work, const struct ber_list *extensions,
                                       struct arena *scratch);
 /* The dl-expansion-history of a message. */

@@ -39,13 +39,13 @@ void mta_write_chunk(struct mta *mta, struct store_txn *txn, struct mta_chunk ch
 
 /* ---- rows ------------------------------------------------------------------------------------ */
 
-/* The state of a pass over the operations of a transaction. It expects each item after its object,
- * and the items in the order of the work's list. An item for which that is not so is simply fetched
- * later. */
+/* The state of a pass over the operations of a transaction. The pass expects each item to come
+ * after its object, and the items in the order of the work's list. An item that is out of order is
+ * not cached, and is simply fetched later. */
 struct caching {
     struct mta_work *work;
     const struct store_object *object; /* the last that was put */
-    struct mta_envelope *envelope;     /* of that, once an item needs it */
+    struct mta_envelope *envelope;     /* of that object, made when an item first needs it */
     bool changes_own;                  /* the work's own object was put */
     uint32_t last_seq;
     struct slice last_chunk; /* of the work's own object */
