@@ -36,7 +36,7 @@ static enum mta_swept expire(struct mta *mta, const struct mta_sweep_portion *po
 {
     const int64_t age = mta_wall(mta) - portion->rows[n].delivered_ms;
 
-    if (age < 0) /* the clock was ahead then, so older entries may follow */
+    if (age < 0) /* the clock was ahead when it was written, so older entries may follow */
         return MTA_SWEPT_KEEP;
     return age > mta->settings->archive_ms ? MTA_SWEPT_REMOVE : MTA_SWEPT_END;
 }

@@ -1,7 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The archive is a system mailbox with an entry for each submission and each delivery, written in
- * the same transaction. The label of an entry has the direction, the mailbox and the user, as the
- * API shows them. */
+/* The archive keeps the messages that were submitted or delivered here. It is a system mailbox (one
+ * that belongs to no person) with an entry for each submission and each delivery, which is written
+ * in the same transaction. The label of an entry has the direction, the mailbox and the user, as
+ * the API shows them. */
 #pragma once
 
 #include "mta/core/local.h"

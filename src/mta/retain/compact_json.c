@@ -6,7 +6,7 @@
 #include "base/decimal.h"
 #include "base/json.h"
 
-/* Whatever is rare is left to the library, which so remains the only one to know about escapes. */
+/* Strings that need escapes are rare, so we leave them to jansson and need not know its rules. */
 static bool needs_escape(struct slice text)
 {
     for (size_t i = 0; i < text.len; i++) {

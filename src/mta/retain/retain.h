@@ -2,11 +2,11 @@
 /* What the MTA keeps of a message outside the queues: tracking records (track.h), the archive
  * (archive.h), and entries of system mailboxes.
  *
- * A system mailbox is a mailbox of the store whose name is no DN, so that no user can reach it. An
- * entry keeps its object in the store, and has a label in the place of a recipient. Sweeps
+ * A system mailbox is a mailbox of the store whose name is not a DN, so that no user can reach it.
+ * An entry keeps its object in the store, and has a JSON label instead of a recipient. Sweeps
  * (sweep.h) go through such a mailbox in the background. Whatever this room writes is part of the
- * caller's transaction, and so becomes durable together with what it tells of. It runs on the event
- * loop, but for stored_mail.h and the read functions of sweeps. */
+ * caller's transaction, and so becomes durable together with the step that it records. It runs on
+ * the event loop, except for stored_mail.h and the read functions of sweeps. */
 #pragma once
 
 #include "mta/core/core.h"

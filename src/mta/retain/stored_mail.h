@@ -8,24 +8,24 @@
 #include "mts/envelope.h"
 #include "store/batch.h"
 
-enum { MTA_HEADING_MAX = 1024 * 1024 }; /* so much of a content is read ahead */
+enum { MTA_HEADING_MAX = 1024 * 1024 }; /* octets of a content that are read to find its heading */
 
-/* Begin with zeros. */
+/* Initialize it with zeros. */
 struct mta_mail {
     struct arena arena;
     struct store_object object; /* id 0: none */
     struct mts_apdu apdu;
     struct ipm_opened ipm; /* without a body; all NULL unless it is a readable IPM or IPN */
-    const uint8_t *head;   /* the beginning of the content, as read for that */
+    const uint8_t *head;   /* the beginning of the content that was read for the heading */
     size_t head_len;
     bool damaged; /* that read has failed with X4_EDAMAGED */
 };
 
-/* Reads the object, and adds the octets that it has decoded to *octets. Does nothing if the mail
- * has this object already, as for the next member of a list. The errors are those of the store;
- * X4_EDAMAGED is about the envelope. */
+/* Reads the object, and adds the number of octets that were decoded to *octets. Does nothing if the
+ * struct holds this object already, as for the next member of a list. The errors are those of the
+ * store. X4_EDAMAGED means a damaged envelope; a damaged content only sets mail->damaged. */
 int mta_mail_read(struct mta_mail *mail, struct store *store, int64_t object_id, size_t *octets);
-/* The same for an object that has been read together with the beginning of its content. It reads
- * more only if the heading is longer. */
+/* Like mta_mail_read(), for an object that has already been read together with the beginning of its
+ * content. It reads more only if the heading is longer. */
 int mta_mail_take(struct mta_mail *mail, struct store *store, const struct store_row *row);
 void mta_mail_clear(struct mta_mail *mail);

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* A sweep goes through a system mailbox (retain.h) in the background, oldest entry first, and asks
- * its owner what to do with each. The entries are fetched in portions. In a cluster only the node
- * that does the upkeep sweeps. */
+/* A sweep goes through a system mailbox, such as the archive (retain.h), in the background. It
+ * fetches the entries in portions, oldest first, and asks a callback whether to keep or remove
+ * each. In a cluster only one node sweeps, the one that does the upkeep. */
 #pragma once
 
 #include "mta/retain/retain.h"
@@ -12,7 +12,7 @@ enum mta_swept {
     MTA_SWEPT_BUSY,        /* mta_sweep_done() will be called for it */
     MTA_SWEPT_FAILED,      /* it needs another pass, later */
     MTA_SWEPT_NEEDS_FACTS, /* the next portion begins with it, after read() has run */
-    MTA_SWEPT_END,         /* of this pass */
+    MTA_SWEPT_END,         /* this pass ends here */
 };
 
 struct mta_sweep_portion {
@@ -20,14 +20,14 @@ struct mta_sweep_portion {
     struct store_delivery *rows;
     size_t count;
     void *facts;   /* what read() has found out; NULL: it has not run */
-    void *carried; /* by read(), for later portions of the pass */
+    void *carried; /* what read() keeps for later portions of the pass */
 };
 
 struct mta_sweep_ops {
     const char *mailbox;
     unsigned portion; /* rows */
     /* Reads further facts about the entries, on the reading thread, if each() has asked for them.
-     * It lowers the count, but not to 0, when it has read enough for one fetch. */
+     * When it has read enough for one fetch, it may lower portion->count, but not to 0. */
     int (*read)(struct store *reader, struct mta_sweep_portion *portion);
     enum mta_swept (*each)(struct mta *mta, const struct mta_sweep_portion *portion, size_t n);
     void (*free_carried)(void *carried); /* at the end of a pass */
@@ -39,8 +39,8 @@ struct mta_sweep *mta_sweep_new(struct mta *mta, const struct mta_sweep_ops *ops
 void mta_sweep_free(struct mta_sweep **sweep);
 /* Begins a pass, unless there is one. */
 void mta_sweep_start(struct mta_sweep *sweep);
-/* Announces an entry whose transaction has not ended yet. Passes are repeated until one must have
- * seen it. */
+/* Announces a new entry whose transaction has not ended yet. Passes are repeated until one of them
+ * is certain to have seen it. */
 void mta_sweep_expect(struct mta_sweep *sweep);
 /* Ends the work on an entry for which each() has returned MTA_SWEPT_BUSY. */
 void mta_sweep_done(void *sweep, int result);

@@ -1,7 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Writes the tracking records: who sent what to whom, what became of it, and which operator gave a
- * command. They are part of the message's own transaction, so they are never missing after a
- * crash. */
+ * command. They are part of the message's own transaction, so they are never missing after a crash.
+ * The record of an arrival may also hide an excerpt of the content, with its subject, which is read
+ * back here. */
 #include "mta/retain/track.h"
 
 #include "mta/retain/compact_json.h"
@@ -13,9 +14,10 @@ enum {
 
 /* ---- records --------------------------------------------------------------------------------- */
 
-/* The excerpt of a content goes in front of the detail, as a first member "kind". Every arrival has
- * a member of that name, and of two a parser of JSON keeps the last. So nothing that shows a
- * detail can show the excerpt, not even a node of release 0.2.0 that shares the database. */
+/* Only those who may read contents may see the excerpt. So it is hidden in the JSON detail as a
+ * first member "kind". Every arrival has a real member of that name, and a JSON parser keeps only
+ * the last of two. Thus no code that shows a detail can show the excerpt, not even a node of
+ * release 0.2.0 that shares the database. */
 #define EXCERPT_OPENING "{\"kind\":\"="
 
 static void print_detail(struct slice excerpt, json_t *detail, struct buf *out)
@@ -161,7 +163,7 @@ static json_t *peer_text(struct slice octets)
     return json;
 }
 
-/* The results in a report are tracked for its subject. */
+/* Tracks each result in a report under the identifier of the message that it is about. */
 static void track_results(struct mta_work *w)
 {
     const struct mts_report_content *content = &w->apdu.report.content;
@@ -212,7 +214,7 @@ static void move_text(json_t *detail, const char *name, struct buf *text)
     buf_reset(text);
 }
 
-/* Completes what air navigation must log of an object (ICAO Doc 9880 IIB, 3.2.3). */
+/* Adds the further details that an MTA for air navigation must log (ICAO Doc 9880 IIB, 3.2.3). */
 static json_t *describe(const struct mta_work *w, json_t *detail)
 {
     const struct mts_envelope *env = mts_apdu_envelope(&w->apdu);

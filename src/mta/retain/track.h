@@ -12,18 +12,19 @@ enum { MTA_TRACKED_NAMES = 100 }; /* in one tracking record; more recipients nee
 void mta_track(struct mta *mta, struct store_txn *txn, const char *mts_id, const char *action,
                json_t *detail);
 void mta_track_work(struct mta_work *work, const char *action, json_t *detail);
-/* The object was received, or submitted by this user of the API. Subject and this-IPM are taken
- * from the beginning of its content, which may be absent. */
+/* Records that the object was received, or was submitted by this user of the API. Subject and
+ * this-IPM are taken from the beginning of its content, which may be absent. */
 void mta_track_arrival(struct mta_work *work, const char *user, struct slice beginning);
-/* Keeps what mta_track_arrival() needs of the beginning of a long content, whose first chunk is no
- * longer in memory by then. */
+/* Saves what mta_track_arrival() needs from the beginning of a long content, because the first
+ * chunk is no longer in memory when that is called. */
 void mta_track_keep_excerpt(struct buf *kept, struct slice beginning);
 /* Copies out the excerpt of the content that is hidden in the detail of an arrival, and returns its
  * length, which may be 0. It must be shown only to those who may read contents. */
 size_t mta_track_excerpt(struct slice detail, uint8_t to[IPM_EXCERPT_MAX]);
 void mta_track_report_made(struct mta_work *report);
 void mta_track_delivered(struct mta_work *work, uint32_t recipient, const char *mailbox);
-/* A list has made these recipients. arena: for the time of the call. */
+/* Records that a list was expanded to these recipients. The arena is needed only during the call.
+ */
 void mta_track_members(struct mta_work *work, const char *list, const struct ber_list *recipients,
                        struct arena *arena);
 void mta_track_failed(struct mta_work *work, const struct mts_outcome *outcome);
