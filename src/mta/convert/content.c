@@ -121,8 +121,8 @@ static void ask_for_portion(struct mta_content *c)
     store_fetch(c->mta->store, &c->fetch);
 }
 
-/* A read that fails must never pass for a property of the content, which would return the
- * message. */
+/* A failed read must never be mistaken for a fault of the content, because the message would then
+ * be returned to its originator. */
 static void portion_done(void *ctx, int result)
 {
     struct mta_content *c = ctx;
@@ -242,8 +242,8 @@ static const struct refusal too_complex = {
 static const struct refusal malformed = {
     MTS_UNABLE_TO_TRANSFER, MTS_CONTENT_SYNTAX_ERROR,
     "the next hop takes certain body parts only, and the content cannot be read"};
-/* The index of these two says whether a body part had to be adapted, and not just the content
- * type. */
+/* These two arrays are indexed by whether a body part had to be adapted (1), or only the content
+ * type has to change (0). */
 static const struct refusal conversion_prohibited[] = {
     {MTS_CONVERSION_NOT_PERFORMED, MTS_IMPLICIT_CONVERSION_NOT_ALLOWED,
      "the next hop knows P2 only, and the originator forbids to convert body parts"},
@@ -333,7 +333,8 @@ static int judge(struct mta_content *c, const struct mts_envelope *env, struct m
 
 /* ---- for the copy ---------------------------------------------------------------------------- */
 
-/* False: nothing can need a conversion. Contents of other types are never converted. */
+/* Describes what the next hop accepts. Returns false if no conversion can be needed. Only
+ * interpersonal contents are ever converted. */
 static bool find_target(const struct mta_work *w, bool to_p2, struct ipm_target *out)
 {
     const struct mts_content_type *type = &mta_work_envelope(w)->content_type;
@@ -357,7 +358,8 @@ int mta_content_open(struct mta_work *w, const struct mta_peer *peer, struct mta
     *out = NULL;
     if (!find_target(w, peer->to_p2, &target))
         return X4_OK;
-    /* Associations of two modes may take turns at the item: neither undoes the other's work. */
+    /* Associations of 1984 and of 1988 may take turns at the item. The examination for each is
+     * kept, so that neither undoes the other's work. */
     while (*kept && ((*kept)->target.basic_only != target.basic_only ||
                      (*kept)->may_come_back != peer->same_domain))
         kept = &(*kept)->other;
@@ -398,7 +400,7 @@ int mta_content_read(const struct mta_content *c, uint64_t offset, void *to, siz
     return ipm_pieces_read(&c->made.content, offset, to, len, got);
 }
 
-/* On the reading thread, which so does the converting too. */
+/* Runs on the reading thread, so the conversion is done there too. */
 static int read_window(struct store *reader, void *ctx, uint64_t offset, struct buf *to)
 {
     struct mta_content *c = ctx;

@@ -18,10 +18,11 @@ void mta_content_free(struct mta_content **content);
 /* Is it being examined? content may be NULL. */
 bool mta_content_is_busy(const struct mta_content *content);
 
-/* What the copy is like. All zeros but the length describe a content that goes as it is stored. */
+/* Describes the content of the copy. For a content that is sent as it is stored, everything but the
+ * length is zero. */
 struct mta_content_info {
     uint64_t len;
-    bool has_other_octets; /* else only its type changes, because the stored octets are signed */
+    bool has_other_octets; /* if false, only the type changes, because the octets are signed */
     bool is_in_memory;     /* so it is read with mta_content_read(), and not through a stream */
     bool needs_p22;
     struct slice types;  /* the converted encoded information types as a TLV, or absent */

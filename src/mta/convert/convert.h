@@ -22,13 +22,15 @@ struct mta_peer {
     enum p1_internal_trace internal_trace;
     bool strip_bilateral;
     enum p1_extensions extensions;
-    /* "auto": replaced by what the peer has shown, see convert.h */
+    /* For attributes that are "auto", these say that what the peer has shown replaces the members
+     * above; see queue/peer_profile.h. */
     bool adapt_extensions; /* extensions */
     bool adapt_domain;     /* same_domain, and with it internal_trace */
     bool looks_foreign;    /* none of its address spaces can be in our domain */
     bool confirms_unread;  /* it may confirm what it cannot decode, as PP does in X.410 mode */
-    /* It gets no internal trace, but may be in our domain. The external trace records this MTA
-     * instead, so that a loop there ends with a report, and not as a duplicate. */
+    /* The peer gets no internal trace, but may be in our domain. The external trace records this
+     * MTA instead, so that a looping message ends with a report, and is not dropped as a duplicate.
+     */
     bool trace_withheld;
     bool to_1984;
     bool to_p2;           /* it only knows contents of 1984: convert type 22 to 2 */
@@ -36,13 +38,13 @@ struct mta_peer {
     uint32_t association; /* for the log */
 };
 
-/* Adds to the profile of a peer what the work's object, which it has sent, shows about it. queue is
- * that of its connector, or NULL. */
+/* Learns from the work's object, which a peer has sent, and updates that peer's profile. queue is
+ * that of the peer's connector, or NULL. */
 void mta_peer_learn(const struct mta_work *w, struct mta_queue *queue);
 /* Forgets the profile, because the connector is gone or may lead to another MTA from now on. */
 void mta_peer_forget(struct mta *mta, struct mta_queue *queue);
-/* Gives the work's item the traits that have been learnt since it was stored. True: that changes
- * its copy, so the item must be stored before an octet is sent. */
+/* Gives the work's item what has been learnt about the peer (its traits) since the item was stored.
+ * Returns true if that changes its copy; the item must then be stored before an octet is sent. */
 bool mta_peer_adapt(const struct mta_peer *peer, struct mta_work *w);
 /* The peer's properties for the copy of the work's item. If the item is in doubt they are those of
  * the copy that the peer may have, because it recognizes duplicates by their octets. */

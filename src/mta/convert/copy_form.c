@@ -1,7 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Chooses the form of a copy: its edition of P1, its internal trace and the encoding of its
- * extensions. Where the configuration says "auto", that follows what has been learnt about the
- * peer. But a copy that the peer may have already keeps its form, so that the peer can recognize
+/* Chooses the form of the copy that is sent to a peer: its edition of P1, its internal trace and
+ * the encoding of its extensions. Where the configuration says "auto", that follows what has been
+ * learnt about the peer, and this file also learns from received mail whether the peer is in our
+ * domain. But a copy that the peer may have already keeps its form, so that the peer can recognize
  * the duplicate. */
 #include "mta/convert/extension_encoding.h"
 #include "mta/convert/rules.h"
@@ -25,7 +26,7 @@ void mta_peer_learn(const struct mta_work *w, struct mta_queue *queue)
     if (!queue)
         return;
     mta_encoding_learn(w, queue);
-    /* a neighbour in our domain sends a trace that ends with it (R2.5) */
+    /* If a neighbour is in our domain, the trace that it sends ends with our domain (R2.5). */
     if (mts_apdu_trace(&w->apdu)->count > 0) {
         queue->profile.heard = true;
         queue->profile.elsewhere =
@@ -142,8 +143,8 @@ bool mta_peer_may_have_1988(const struct mta_item *item)
     return item->in_doubt && !(item->form & FORM_1984);
 }
 
-/* A peer that had the message would recognize it when it is offered again. So after repeated
- * denials the item is no longer bound to its form. */
+/* A peer that had the message would recognize it when it is offered again. So after it has
+ * repeatedly refused the copy or hung up, the item is no longer bound to its form. */
 void mta_peer_failed(struct mta_item *item, uint8_t form, const struct mta_failed *f, bool whole)
 {
     const bool denied = f->refused || f->dropped;
@@ -170,12 +171,13 @@ struct mta_peer mta_peer_for(const struct mta_peer *peer, const struct mta_work 
         fit.to_p2 = mta_downgrades(mta_rules_unpack(mta_rules_of(w)).downgrade, peer->to_1984);
     if (peer->adapt_extensions)
         fit.extensions = encoding_in(traits);
-    /* An item gets the traits of its queue whatever it carries, and may be bound to them. */
+    /* An item gets the traits of its queue whatever extensions it has, and may be bound to them.
+     * But a security label must never be left out. */
     if (peer->adapt_extensions && fit.extensions == P1_EXTENSIONS_CRITICAL &&
         mta_encoding_carries(w, P1_INTERNAL_NONE) & MTA_CARRIES_LABEL)
         fit.extensions = P1_EXTENSIONS_ALL;
     if (fit.extensions == P1_EXTENSIONS_CRITICAL)
-        fit.internal_trace = P1_INTERNAL_NONE; /* it is an extension */
+        fit.internal_trace = P1_INTERNAL_NONE; /* the internal trace is an extension too */
     return fit;
 }
 

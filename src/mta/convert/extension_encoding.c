@@ -1,18 +1,18 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Finds the encoding of extensions that a peer can read. A refusal never says that extensions were
- * its reason, and a passing fault looks the same. So an object is offered more than once in each
- * encoding, first in those that lose nothing, and what is concluded from refusals holds only for a
- * while. */
+/* Finds the encoding of extensions that a peer can read, from what it sends, accepts and refuses. A
+ * refusal never says that extensions were its reason, and a temporary fault looks the same. So an
+ * object is offered more than once in each encoding, first in those that lose nothing, and what is
+ * concluded from refusals holds only for a while. */
 #include "mta/convert/extension_encoding.h"
 
 #include "mta/config/identifiers.h"
 #include "mta/retain/sweep.h"
 #include "mta/work/work.h"
 
-/* Each denial of a copy counts as strikes against its encoding, which is given up for that object
- * at ENOUGH. A crash or a broken connection looks like a hang-up. So that counts less than a
- * refusal as long as the copy is in its original encoding, or in the one that the peer is known to
- * read. */
+/* Each denial of a copy, which is a refusal or a hang-up, adds strikes against its encoding. At
+ * ENOUGH strikes the encoding is given up for that object. A crash or a broken connection also
+ * looks like a hang-up. So a hang-up counts less than a refusal as long as the copy is in its
+ * original encoding, or in the one that the peer is known to read. */
 enum { HANG_UP = 1, REFUSAL = 2, ENOUGH = 4 };
 
 /* Hang-ups in a row over different objects, after which new objects begin with another encoding. */
@@ -62,7 +62,7 @@ static unsigned describe_report(const struct mts_apdu *apdu, bool with_trace)
     return carries;
 }
 
-/* only: the recipients to look at; NULL: all. */
+/* Looks only at the recipients in `only`, or at all if that is NULL. */
 static unsigned describe_object(const struct mts_apdu *apdu, const struct mta_recipients *only,
                                 bool with_trace)
 {
@@ -116,7 +116,9 @@ static struct ladder ladder_for(const struct mta_peer_profile *profile, enum mta
     struct ladder ladder = {.count = 0};
 
     if (reads == MTA_READS_EXPLICIT) {
-        /* It may only have relayed such types. But PP would confirm the other form, and lose it. */
+        /* The peer may only have relayed the explicit tags that we saw, so we try standard ones
+         * second. We do not if the peer may be PP, which would confirm such a copy and then lose
+         * it. */
         add_step(&ladder, P1_EXTENSIONS_EXPLICIT, true);
         add_step(&ladder, P1_EXTENSIONS_STANDARD, carries && !(confirms_unread && profile->shown));
         return ladder;
@@ -131,7 +133,8 @@ static struct ladder ladder_for(const struct mta_peer_profile *profile, enum mta
     return ladder;
 }
 
-/* The first step that is not given up; ladder->count: extensions are not what the peer minds. */
+/* Returns the first step that has not been given up. If all have, it returns ladder->count, and
+ * extensions are evidently not why the peer denies the object. */
 static size_t next_step(const struct ladder *ladder, const struct mta_item *item)
 {
     size_t i = 0;
@@ -184,7 +187,7 @@ enum p1_extensions mta_encoding_choose(const struct mta_work *w, const struct mt
     return ladder.step[step < ladder.count ? step : 0];
 }
 
-/* ---- from what it refuses -------------------------------------------------------------------- */
+/* ---- learning from what the peer refuses ----------------------------------------------------- */
 
 static void add_evidence(struct mta_queue *q, const struct mta_encoding_offer *offer)
 {
@@ -232,7 +235,7 @@ void mta_encoding_denied(struct mta *mta, struct mta_item *item,
     if (first || next == ladder.count)
         return;
     if (ladder.step[next] == P1_EXTENSIONS_CRITICAL) {
-        failed->early = false; /* a passing fault gets the whole interval to pass */
+        failed->early = false; /* a temporary fault gets the whole retry interval to end */
         return;
     }
     failed->uncounted = true;
@@ -240,7 +243,7 @@ void mta_encoding_denied(struct mta *mta, struct mta_item *item,
         failed->delay_ms = OFFER_AGAIN_MS;
 }
 
-/* ---- from what it takes ---------------------------------------------------------------------- */
+/* ---- learning from what the peer accepts ----------------------------------------------------- */
 
 static void set_reads(struct mta_peer_profile *profile, enum mta_reads reads, bool shown,
                       int64_t until_ms)
@@ -288,8 +291,8 @@ static void took_instead(struct mta *mta, const struct mta_item *item, enum mta_
     profile->hint = reads;
 }
 
-/* Each object that has lost something has its event. The internal trace alone is worth one only
- * while the peer is being tried. */
+/* An event is logged for each object that has lost extensions. If it has lost only the internal
+ * trace, that is logged only until we have concluded that the peer reads no optional extensions. */
 static void log_left_out(struct mta *mta, struct mta_queue *queue,
                          const struct mta_encoding_offer *offer, const char *mts_id)
 {
@@ -324,7 +327,7 @@ void mta_encoding_taken(struct mta *mta, const struct mta_item *item,
     mta_profile_save(mta, queue);
 }
 
-/* ---- from what it sends ---------------------------------------------------------------------- */
+/* ---- learning from what the peer sends ------------------------------------------------------- */
 
 void mta_encoding_learn(const struct mta_work *w, struct mta_queue *queue)
 {
@@ -333,8 +336,9 @@ void mta_encoding_learn(const struct mta_work *w, struct mta_queue *queue)
     const unsigned carries = describe_object(&w->apdu, NULL, true);
     struct mta_peer_profile *profile = &queue->profile;
     const bool was_shown = profile->shown, was_trusted = profile->reads == MTA_READS_ALL;
-    /* What has come from another domain may have the encoding of that one. But an internal trace
-     * is written anew by whoever passes it on. */
+    /* An object that the peer relays from another domain may still have that domain's encoding, and
+     * so says little about the peer. But an internal trace is written anew by whoever passes it on.
+     */
     const bool may_be_foreign =
         trace->count > 1 &&
         (was_shown || !mts_extension_find(extensions, MTS_EXT_INTERNAL_TRACE_INFORMATION));

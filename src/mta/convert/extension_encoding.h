@@ -1,17 +1,19 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Implements "extensions: auto". Some peers cannot read extensions as X.411 encodes them: PP 6.0
- * wants an explicit tag at their type, and others refuse all that are not critical. This finds the
- * encoding that a peer can read, from what it sends, accepts and refuses. */
+/* Implements "extensions: auto". Some peers cannot read extensions as X.411 encodes them: the MTA
+ * software PP 6.0 wants an explicit tag on their type field, and others refuse all that are not
+ * critical. These functions find the encoding that a peer can read, from what it sends, accepts and
+ * refuses. */
 #pragma once
 
 #include "mta/convert/convert.h"
 
-/* What the extensions of a copy are like before they are adapted: mask; 0: it has none. */
+/* A mask of the kinds of extension that a copy has before they are adapted. It is 0 if there are
+ * none. */
 enum mta_carries {
     MTA_CARRIES_STANDARD = 1 << 0, /* a type as X.411 encodes it */
     MTA_CARRIES_EXPLICIT = 1 << 1, /* one with an explicit tag, as it came */
     MTA_CARRIES_OPTIONAL = 1 << 2, /* one that is not critical */
-    MTA_CARRIES_MEANING = 1 << 3,  /* the same, and not the internal trace */
+    MTA_CARRIES_MEANING = 1 << 3,  /* an optional one other than the internal trace */
     MTA_CARRIES_LABEL = 1 << 4,    /* a security label, or a token that may hold one */
 };
 unsigned mta_encoding_carries(const struct mta_work *w, enum p1_internal_trace trace);
@@ -33,8 +35,9 @@ bool mta_encoding_may_go_unread(const struct mta_queue *queue,
 /* Learns from a copy that the peer has accepted. */
 void mta_encoding_taken(struct mta *mta, const struct mta_item *item,
                         const struct mta_encoding_offer *offer, const char *mts_id);
-/* The peer has refused it, or hung up when all of it was sent. Changes when the next attempt is
- * made, and whether this one counts, if that is part of the search for an encoding. */
+/* Learns from a copy that the peer has refused, or after which it has hung up. If that is part of
+ * the search for an encoding, this changes in *failed when the next attempt is made, and whether
+ * this one counts. */
 void mta_encoding_denied(struct mta *mta, struct mta_item *item,
                          const struct mta_encoding_offer *offer, struct mta_failed *failed);
 /* Learns from the work's object, which the peer has sent. */

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Packs the capabilities of a next hop into the number that is stored with an item as its
- * conversion rules, and says when these may be renewed (rules.h). */
+/* Packs the capabilities of a next hop (the content types, body parts and character sets that it
+ * accepts) into one number, which is stored with a queue item as its conversion rules. It also says
+ * whether an item's rules are outdated, and whether they may still be replaced (rules.h). */
 #include "mta/convert/rules.h"
 
 #include "ipm/convert/convert.h"
