@@ -1,6 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Makes the digests of claims, looks them up and adds them to a decision (claim.h). What goes into
- * a digest is a stored format: a change would let duplicates pass after an upgrade. */
+/* Computes the digests by which the store remembers what has happened to a recipient, such as a
+ * delivery, so that it does not happen twice. These are the claims of claim.h. The file also looks
+ * them up, in the formats of earlier releases too, and adds them to a decision. What goes into a
+ * digest is a stored format: a change would let duplicates pass after an upgrade. */
 #include "mta/dedup/claim.h"
 
 #include "mta/config/identifiers.h"
@@ -37,8 +39,8 @@ static void put_address(struct mta_work *w, const struct or_address *address, st
 
 /* ---- the object ------------------------------------------------------------------------------ */
 
-/* Only fields that are the same in every copy. The length that a probe states changes with the form
- * of its content type (R9.2). */
+/* Adds only fields that are the same in every copy. The length that a probe states changes with the
+ * form of its content type (R9.2), so it counts only for plain built-in types. */
 static void put_envelope(const struct mts_envelope *env, struct slice checksum, struct buf *out)
 {
     const bool is_plain = env->content_type.which == MTS_CONTENT_BUILT_IN &&
@@ -109,7 +111,7 @@ const uint8_t *mta_claim_identity(struct mta_work *w)
 
 /* ---- histories ------------------------------------------------------------------------------- */
 
-/* Names without times, which differ between copies. */
+/* Adds the names in a history of lists, but not its times, which differ between copies. */
 static void put_lists(struct mta_work *w, const struct ber_list *extensions, int number,
                       struct buf *out)
 {
@@ -208,8 +210,9 @@ static void put_passage(struct mta_work *w, const struct mta_claim *claim, struc
         buf_append(out, mta_claim_lists(w), MTA_DIGEST);
 }
 
-/* Some peers stamp the trace anew at each attempt, so the end of a recipient is claimed without the
- * submission time. The claims that find loops keep it, or they would take a repetition for one. */
+/* Some peers stamp the trace anew at each attempt, so the claims for what finally became of a
+ * recipient leave out the submission time. The claims that find loops include it, because they
+ * would otherwise mistake a repeated transfer for a loop. */
 static bool is_timeless(const struct mta_work *w, const struct mta_claim *claim)
 {
     return w->kind != STORE_REPORT && !claim->identity &&
@@ -248,7 +251,7 @@ static void put_party(struct mta_work *w, const struct mta_claim *claim, struct 
         put_text(out, slice_str(claim->passage));
         put_number(out, claim->number);
     }
-    if (claim->extensions) /* a deputy gets a copy for each whom it stands in for */
+    if (claim->extensions) /* a deputy gets one copy for each person it stands in for */
         put_redirections(w, claim->extensions, out);
 }
 
@@ -283,8 +286,8 @@ static bool has_timed_key(struct mta_work *w, struct mta_claim claim)
     return mta_work_finds(w, key_of(w, &claim).digest);
 }
 
-/* Release 0.1.0 knew an object by its identifier alone, and had one claim for every end of a
- * recipient. It had no shared store. */
+/* Release 0.1.0 knew an object by its identifier alone, and used the same claim however a recipient
+ * had ended. It had no shared store, so we do not look for its keys in one. */
 static bool has_first_key(struct mta_work *w, const struct mta_claim *claim)
 {
     const bool is_result = claim->fact == MTA_FACT_REPORTED && claim->result && !claim->reader;

@@ -80,7 +80,7 @@ void mta_dedup_note_deputy_copy(struct mta_work *w, uint32_t recipient)
 
 /* ---- several ways through lists -------------------------------------------------------------- */
 
-/* Gateways to 1984 do not all record that they have made type 2 of type 22. */
+/* Not every gateway to 1984 records that it has converted content type 22 to type 2. */
 static bool may_be_converted(const struct mts_envelope *env)
 {
     return mts_converted_eits(&env->trace) || (env->content_type.which == MTS_CONTENT_BUILT_IN &&
@@ -97,8 +97,8 @@ static struct mta_claim copy_claim(struct mta_work *w, uint32_t recipient, const
     return claim;
 }
 
-/* A later copy is recognized without the history of its lists, which 1984 P1 drops. But a mailbox
- * that the originator names twice in one envelope gets two copies. */
+/* A later copy is recognized without its history of list expansions, because 1984 P1 drops that.
+ * But a mailbox that the originator names twice in one envelope gets two copies. */
 bool mta_dedup_has_copy(struct mta_work *w, uint32_t recipient, const char *dn)
 {
     const struct mta_claim served = copy_claim(w, recipient, dn, MTA_FACT_SERVED);
@@ -152,12 +152,13 @@ static bool is_back_from_list(struct mta_work *w, uint32_t recipient)
     return true;
 }
 
-/* ---- what has arrived all the same ----------------------------------------------------------- */
+/* ---- items that have arrived without a confirmation ------------------------------------------ */
 
-/* Turns the claim of a result into one for its reader. Lists, their owners and the originator may
- * all be at this MTA, and each of them is told once, under whichever name and through whichever
- * lists the recipient has ended. The reader is always part of the claim, because after 1984 P1 the
- * report for an owner looks like any other. scratch is as for mta_work_redirections(). */
+/* Makes the claim of a result specific to its reader, who is the one that the report goes to.
+ * Lists, their owners and the originator may all be at this MTA. Each of them is told once,
+ * whatever redirections and lists the recipient has passed. The reader is always part of the claim,
+ * because after 1984 P1 the report for an owner looks like any other. scratch is as for
+ * mta_work_redirections(). */
 static struct mta_claim for_reader(struct mta_work *w, struct mta_claim claim,
                                    struct arena *scratch)
 {
@@ -198,8 +199,9 @@ static bool was_reported(struct mta_work *w, uint32_t recipient)
            was_reported_as(w, claim, MTS_REPORT_NON_DELIVERY);
 }
 
-/* A report on one recipient of an unconfirmed item shows that the next hop has the item. It is then
- * responsible for all recipients. A report on a member may be about the copy of another list. */
+/* A report on one recipient of an unconfirmed item shows that the next hop has the item, and so is
+ * responsible for all its recipients. That does not hold for the members of a list, because a
+ * report on a member may be about a copy from another list. */
 bool mta_dedup_has_arrived(struct mta_work *w)
 {
     const struct mts_envelope *env = mts_apdu_envelope(&w->apdu);
@@ -250,9 +252,10 @@ static void keep_unseen(struct mta_work *w, const struct ber_list *unseen)
         mta_work_put_object(w, SLICE_NONE); /* the content does not change */
 }
 
-/* Of a redirection, 1984 P1 keeps only the intended name. That cannot stand for the recipient,
- * since all members of a list may have the list's. So the result is claimed under both names
- * together, and it is noted that somebody has a result in place of the intended one. */
+/* Of a redirection, 1984 P1 keeps only the originally intended name. That name alone does not
+ * identify the recipient, since all members of a list may have the list's name there. So the result
+ * is claimed under the actual and the intended name together. A second claim records that there is
+ * a result in place of the intended recipient. */
 static bool is_unseen_for_intended(struct mta_work *w, const struct mts_reported_recipient *r,
                                    struct mta_claim claim)
 {
@@ -311,7 +314,7 @@ bool mta_dedup_filter_report(struct mta_work *w)
         if (is_unseen(w, r))
             items[unseen.count++] = *r;
     }
-    if (unseen.count == 0) /* nothing was received twice if two lists have one owner */
+    if (unseen.count == 0) /* two lists with one owner make no duplicate to log */
         return !w->report.lists_passed && log_duplicate(w);
     if (unseen.count < count)
         keep_unseen(w, &unseen);

@@ -12,9 +12,9 @@
 
 /* ---- the same APDU again (repeated_apdu.c) --------------------------------------------------- */
 
-/* Sets work->digest, and says whether that APDU is known to have been accepted before. If it has
- * been but the decision does not know yet, the commit of its claim finds out. exact is the digest
- * of all its octets. */
+/* Sets work->digest, and says whether that APDU is known to have been accepted before. A duplicate
+ * that the decision does not know of yet is found out when its claim is committed. exact is the
+ * digest of all octets of the APDU. */
 bool mta_apdu_is_repeated(struct mta_work *work, const uint8_t exact[MTA_DIGEST], bool decoded);
 /* Claims the digest of an APDU for the time of duplicate-memory, in the work's transaction. */
 void mta_apdu_claim(struct mta_work *work, const uint8_t digest[MTA_DIGEST]);
@@ -25,19 +25,22 @@ void mta_apdu_claim(struct mta_work *work, const uint8_t digest[MTA_DIGEST]);
  * duplicate. */
 bool mta_dedup_may_deliver(struct mta_work *work, uint32_t recipient);
 void mta_dedup_note_delivered(struct mta_work *work, uint32_t recipient);
-/* Has the mailbox got this recipient's copy through a redirection? Noted at each delivery. */
+/* Has the mailbox already got this recipient's copy through a redirection? The second function
+ * records such a copy, and is called at each delivery. */
 bool mta_dedup_deputy_has_copy(struct mta_work *work, uint32_t recipient);
 void mta_dedup_note_deputy_copy(struct mta_work *work, uint32_t recipient);
-/* Has the mailbox or list with this DN got the message already, under any number? */
+/* Has the mailbox or list with this DN got the message already, under any recipient number? */
 bool mta_dedup_has_copy(struct mta_work *work, uint32_t recipient, const char *dn);
 void mta_dedup_note_copy(struct mta_work *work, uint32_t recipient, const char *dn, bool is_list);
-/* Logs and tracks that the mailbox or list gets no second copy. True: the originator has named it,
- * and is owed a result all the same. */
+/* Logs and tracks that the mailbox or list gets no second copy. Returns true if the originator has
+ * named it directly, and so is still owed a result for it. */
 bool mta_dedup_spare_copy(struct mta_work *work, uint32_t recipient, const char *dn);
-/* May the recipient be reported as failed? Claims it. looped: because of a loop. */
+/* May the recipient be reported as failed? If so, the failure is claimed, so that it is reported
+ * only once. looped says that its cause is a loop. */
 bool mta_dedup_may_give_up(struct mta_work *work, uint32_t recipient, bool looped);
 /* Has a report shown that an item in doubt has arrived at the next hop? Also true while a report is
  * being stored that may show it; the work then fails with X4_EBUSY. */
 bool mta_dedup_has_arrived(struct mta_work *work);
-/* Removes results from a report that its originator has already. False: nothing is left. */
+/* Removes from a report the results that the originator has already been told. Returns false if
+ * none is left. */
 bool mta_dedup_filter_report(struct mta_work *work);

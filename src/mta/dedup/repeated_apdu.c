@@ -5,9 +5,9 @@
 
 #include "mta/dedup/dedup.h"
 
-/* Leaving out the times is safe only if the object cannot be in a loop. Its trace must begin where
- * its identifier was made, so nobody has renewed it. And it must not have our domain, within which
- * a loop can be hidden (routing/hidden_loops.c). */
+/* Leaving out the times is safe only if the object cannot be in a loop. Its trace must begin in the
+ * domain that made its identifier, which shows that nobody has started the trace afresh. And the
+ * trace must not contain our domain, within which a loop can be hidden (routing/hidden_loops.c). */
 static bool is_new_to_our_domain(const struct mta_work *w, const struct ber_list *trace,
                                  const struct mts_identifier *identifier)
 {
@@ -30,8 +30,8 @@ static void blank(uint8_t *copy, struct slice envelope, struct slice part)
 }
 
 /* Makes a digest of the object and its connector, without the times in its trace and without the
- * internal trace. False: it has none, because the object may have been here before, and only those
- * times would show that. */
+ * internal trace. Returns false if the object may have been here before, because only those times
+ * would then tell a loop from a repetition. */
 static bool make_timeless_digest(struct mta_work *w, uint8_t out[MTA_DIGEST])
 {
     const struct ber_list *trace = mts_apdu_trace(&w->apdu);

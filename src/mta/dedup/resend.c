@@ -1,10 +1,10 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Copies of objects that were returned, or deleted by an operator. If the same octets arrive again,
- * this is either a transfer repeated after a crash, or somebody has sent the object again because
- * it can be delivered now: there is a new mailbox or connector, or a limit was raised. So
- * recipients that have not received it are processed once more. If the result is the same, the copy
- * is dropped like any duplicate, and no second report is sent. Recipients that were delivered to or
- * forwarded are left alone. */
+/* Decides whether to accept a duplicate of an object that was returned, or deleted by an operator.
+ * If the same octets arrive again, either a transfer is repeated after a crash, or somebody has
+ * sent the object again because it can be delivered now: there is a new mailbox or connector, or a
+ * limit was raised. So recipients that have not received it are processed once more. If the result
+ * is the same, the copy is dropped like any duplicate, and no second report is sent. Recipients
+ * that were delivered to or forwarded are left alone. */
 #include "mta/dedup/resend.h"
 #include "mta/dedup/claim.h"
 
@@ -49,9 +49,9 @@ static void ask_for_later(struct mta_work *w, const uint8_t digest[MTA_DIGEST], 
         (void)mta_work_finds(w, next);
 }
 
-/* Follows the chain of digests to the last accepted resend. False: there were too many. A node of
- * release 0.2.0 would begin the chain at another digest, its twin; unless that is NULL, it is
- * followed too. */
+/* Follows the chain of digests to the last accepted resend. Returns false if there were too many. A
+ * node of release 0.2.0 begins its chain at the digest of the exact octets. If twin is not NULL, it
+ * has that digest, and that chain is followed too. */
 static bool find_last_resend(struct mta_work *w, uint8_t *twin)
 {
     uint8_t next[MTA_DIGEST] = {0};

@@ -14,10 +14,12 @@ bool mta_resend_was_returned(struct mta_work *work, uint32_t recipient);
 bool mta_resend_had_no_effect(const struct mta_work *work);
 /* Logs that this recipient is now delivered to or forwarded. */
 void mta_resend_log(struct mta_work *work, uint32_t recipient);
-/* Notes the time of arrival of an item that ends unsent, if the next hop may have it all the same.
- * A resend then gets the same trace, so that the next hop recognizes it by its octets. */
+/* Saves the time of arrival of an item that leaves its queue unconfirmed, if the next hop may have
+ * it all the same. A resend then gets the same trace, so that the next hop recognizes it by its
+ * octets. */
 void mta_resend_keep_arrival(struct mta_work *work);
 /* The time of arrival that the trace of a copy shows. */
 int64_t mta_resend_first_arrival(const struct mta_work *work);
-/* Claims that an operator deletes the item, so that a copy is accepted again. */
+/* Records that an operator deletes the item, so that the same message is accepted if it arrives
+ * again. */
 void mta_resend_note_deleted(struct mta_work *work);
