@@ -40,8 +40,7 @@ enum stack_event_type {
     STACK_EV_OPEN_IND, /* responder: u.open; answer with stack_accept() or stack_refuse() */
     STACK_EV_OPENED,   /* initiator: u.open holds the answer, bind = MTABindResult */
     /* u.refusal; the association is over. A responder gets this instead of OPEN_IND if a layer
-       below the MTA had to refuse. The layer is then LOCAL, or the one whose selector is not ours
-     */
+       below the MTA had to refuse. The layer is then LOCAL, or that of the wrong selector. */
     STACK_EV_REFUSED,
     STACK_EV_TURN_PLEASE, /* u.priority: the peer would like the turn */
     STACK_EV_TURN_GIVEN,  /* we have the turn now */
