@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Implements the reads of batch.h. An engine with a server answers each of them itself, to save
- * round trips. For SQLite they are made here of single reads. */
+/* Implements the reads of many rows in one call (batch.h). An engine with a database server gets
+ * each call as a whole, to save round trips. For SQLite this file makes them out of single
+ * reads. */
 #include "store/batch.h"
 
 #include "store/state.h"
@@ -168,10 +169,10 @@ static bool take_one(void *ctx, const struct store_track *track)
 
 int store_find_track_since(struct store *store, int64_t time_ms, int64_t *number)
 {
-    int64_t before = 0; /* no record up to here is of that time or later */
+    int64_t before = 0; /* all records up to this number are older than time_ms */
     int rc = X4_OK;
 
-    *number = INT64_MAX; /* no record from here on is before it */
+    *number = INT64_MAX; /* no record from this number on is older than time_ms */
     if (time_ms == INT64_MAX)
         return X4_OK;
     if (batch_ops(store))

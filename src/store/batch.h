@@ -1,7 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Reads of many rows in one call. A database server may be far away, so it answers each of these in
- * one round trip, or in a few if the rows are long. Callbacks come in the order of the request, and
- * may end the read as in store.h. */
+/* Reads many rows of the store in one call: queue items and mailbox entries with their messages,
+ * digests, tracking records, counts of mailboxes, and notes (small values under a key). A database
+ * server may be far away, so each call takes one round trip, or a few if the rows are long.
+ * Callbacks come in the order of the request, and may end the read as in store.h. */
 #pragma once
 
 #include "base/limits.h"
@@ -46,20 +47,20 @@ struct store_row {
     /* X4_ENOTFOUND: there is no such row. X4_EMISSING: it has lost its object.
      * X4_EDAMAGED: as in store_get_object(). Others only with past_errors. */
     int error;
-    struct store_item item; /* either has the id 0 if it was not read */
+    struct store_item item; /* item and delivery have the id 0 if they were not read */
     struct store_delivery delivery;
     struct store_object object;
     struct slice head;
     bool head_is_damaged; /* or, with past_errors, unreadable */
 };
 typedef bool store_row_fn(void *ctx, const struct store_row *row);
-/* Calls each() for every id, or with a limit of octets at least for the first. */
+/* Calls each() for every id. With a limit of octets it may stop early, but not before the first. */
 int store_get_rows(struct store *store, const struct store_rows_wanted *wanted, store_row_fn *each,
                    void *ctx);
 
 /* ---- digests --------------------------------------------------------------------------------- */
 
-/* Sets stored[n] for each digest. */
+/* Sets stored[n] to whether the store has digests[n]. */
 int store_find_digests(struct store *store, const struct slice *digests, size_t count,
                        bool *stored);
 
@@ -74,8 +75,9 @@ typedef bool store_tracks_fn(void *ctx, size_t index, const struct store_track *
 /* As store_scan_track_after() for one identifier after the other. */
 int store_scan_tracks(struct store *store, const struct store_tracks_wanted *wanted,
                       store_tracks_fn *each, void *ctx);
-/* The number that separates records from before that time (below it) from later ones; INT64_MAX if
- * there are no later ones. It assumes that the clock was not set back. */
+/* Finds the number at which the tracking records reach that time: older records have lower numbers,
+ * and the others do not. It is INT64_MAX if all records are older. This assumes that the clock was
+ * not set back. */
 int store_find_track_since(struct store *store, int64_t time_ms, int64_t *number);
 
 /* ---- mailboxes ------------------------------------------------------------------------------- */
@@ -90,12 +92,12 @@ enum { STORE_TALLY_STEP = 4096 }; /* so many are counted in about a millisecond 
 
 struct store_tallies_wanted {
     const struct slice *mailboxes;
-    struct store_tally *tallies; /* all but the first are zeros */
+    struct store_tally *tallies; /* the caller sets all but the first to zeros */
     size_t count;
     int64_t most; /* deliveries that one call counts, roughly */
 };
-/* Goes on counting at the first mailbox. A call does a limited amount of work, so call it again
- * from the first tally that is not complete. */
+/* Counts the mailboxes in order, and continues the first one from where its tally stands. A call
+ * does a limited amount of work, so call it again from the first tally that is not complete. */
 int store_tally_mailboxes(struct store *store, const struct store_tallies_wanted *wanted);
 
 /* A count that only has to be compared with a limit, such as a quota. It reads only an index, so
@@ -112,7 +114,7 @@ int store_count_deliveries(struct store *store, struct store_count *counts, size
 struct store_notes_wanted {
     const struct store_note_range *ranges; /* each with first and last */
     size_t count;
-    int64_t most; /* notes of each range */
+    int64_t most; /* notes that are read of each range */
 };
 typedef void store_notes_fn(void *ctx, size_t index, const struct store_note *note);
 int store_scan_note_ranges(struct store *store, const struct store_notes_wanted *wanted,
@@ -120,8 +122,8 @@ int store_scan_note_ranges(struct store *store, const struct store_notes_wanted 
 
 /* ---- for engines ----------------------------------------------------------------------------- */
 
-/* An engine whose single reads cost no round trip needs none of these. They are never called with a
- * count of 0. */
+/* An engine implements these to save round trips; one whose single reads cost none need not. They
+ * are never called with a count of 0. */
 struct engine_batch_ops {
     int (*get_rows)(struct engine *engine, const struct store_rows_wanted *wanted,
                     store_row_fn *each, void *ctx);

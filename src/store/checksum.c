@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Computes and compares the checksums of checksum.h. All constants here are part of the stored
- * format. */
+/* Computes and verifies the checksums by which the store detects damaged envelopes and contents
+ * (checksum.h), and tolerates data that older releases wrote without them. All constants here are
+ * part of the stored format. */
 #include "store/checksum.h"
 
 #include "base/buf.h"
@@ -11,7 +12,8 @@
 
 static const uint64_t TRUE_SUM = UINT64_C(1) << 63;
 
-/* The lowest bits of an envelope's sum say how long it was, and whether it lay in quarantine. */
+/* The lowest bits of an envelope's sum record the envelope's length, and whether the object was in
+ * quarantine, when the sum was made. See is_of_former_envelope(). */
 enum { MARK_BITS = 16 };
 static const uint64_t LENGTH_MARK = 0xfffe;
 static const uint64_t QUARANTINE_MARK = 1;
@@ -58,8 +60,8 @@ uint64_t checksum_of(struct checksummer *s, struct slice chunk)
     return TRUE_SUM | checksum_at(slice_make(tag, sizeof(tag)), 0);
 }
 
-/* The part of a chunk that a truncated file lacked reads as zeros once the file has grown again.
- * Anything else there means that the operator has put the whole file back. */
+/* The part of a chunk that was cut off a truncated file reads as zeros once the file has grown
+ * again. Any other value there means that the operator has restored the complete file. */
 static bool has_come_back(struct slice lacked)
 {
     for (size_t i = 0; i < lacked.len; i++) {
@@ -90,9 +92,9 @@ uint64_t checksum_of_envelope(struct checksummer *s, const struct store_object *
     return TRUE_SUM | (sum & ~(LENGTH_MARK | QUARANTINE_MARK)) | marks_of(object);
 }
 
-/* An envelope changes when it leaves the quarantine, or when a report loses results that are known
- * already. Release 0.2 does that without making a new sum. The marks in the old sum show it, and
- * the sum is then ignored. */
+/* An envelope changes when it leaves the quarantine, or when results that are known already are
+ * removed from a report. Release 0.2 makes these changes without updating the sum. The length and
+ * the quarantine flag in the sum reveal such a change, and the sum is then ignored. */
 static bool is_of_former_envelope(const struct store_object *object, uint64_t sum)
 {
     const uint64_t changed = marks_of(object) ^ sum;

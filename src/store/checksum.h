@@ -1,15 +1,15 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Checksums of envelopes and of the chunks of contents. Each read compares them, so that data which
- * has changed on the disk is never sent as mail. A checksum is a GMAC with a fixed key, because
- * processors compute that about as fast as they copy. It finds accidents, not forgery. */
+/* Checksums of stored envelopes and of the chunks of contents. Each read verifies them, so that
+ * data which has changed on the disk is never sent as mail. A checksum is a GMAC with a fixed key,
+ * because processors compute that about as fast as they copy. It detects accidents, not forgery. */
 #pragma once
 
 #include "base/slice.h"
 
 #include <stdint.h>
 
-/* A computed sum has its highest bit set. Contents that release 0.2 or an earlier one has written
- * have none, and get one of these values instead. */
+/* A computed sum has its highest bit set. Contents written by release 0.2 or earlier have no sums,
+ * and one of these values stands in for each. */
 enum {
     CHECKSUM_UNKNOWN = 0,
     CHECKSUM_TRUNCATED =
@@ -26,7 +26,7 @@ struct checksummer; /* for one thread at a time */
 struct checksummer *checksummer_new(void); /* NULL: out of memory */
 void checksummer_free(struct checksummer **checksummer);
 uint64_t checksum_of(struct checksummer *checksummer, struct slice chunk);
-/* Can this be the chunk that was written? */
+/* False: the sum shows that this is not the chunk that was written. */
 bool checksum_matches(struct checksummer *checksummer, struct slice chunk, uint64_t sum);
 
 /* The sum of an envelope also covers the length of its content. */
@@ -35,8 +35,8 @@ uint64_t checksum_of_envelope(struct checksummer *checksummer, const struct stor
 bool checksum_matches_envelope(struct checksummer *checksummer, const struct store_object *object,
                                uint64_t sum);
 
-/* Sums are stored in lists. That of an object begins with the envelope's, and goes on with one for
- * each chunk. Beyond the end of a list, all are CHECKSUM_UNKNOWN. */
+/* Sums are stored in lists. An object's list begins with the sum of its envelope, followed by one
+ * for each chunk. Beyond the end of a list, checksum_at() gives CHECKSUM_UNKNOWN. */
 struct buf;
 void checksum_append(struct buf *sums, uint64_t sum);
 uint64_t checksum_at(struct slice sums, uint64_t i);

@@ -3,8 +3,9 @@
  * commit_delay.h says why it does. */
 #include "store/commit_delay.h"
 
-/* The fixed cost of a commit is about that of this many messages in it (bench_server). So a large
- * group hardly waits, which is right: it would only leave the event loop idle during its commit. */
+/* The fixed cost of a commit is about as high as the cost of this many messages in it (measured
+ * with bench_server). So the wait after a large group is short in proportion. That is intended: a
+ * still larger group would only leave the event loop idle during its commit. */
 enum { COMMIT_IN_MESSAGES = 8 };
 
 void commit_delay_begin(struct commit_delay *delay, unsigned committed, int64_t began_ns,

@@ -1,11 +1,12 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Decides whether the writer of a shared store delays a commit, so that more messages share it.
+/* Decides whether the thread that writes to a database server delays a commit, so that more
+ * messages share it.
  *
  * A busy sender transmits its next message as soon as the last one is acknowledged. A writer that
  * never waits has begun its next commit by then. The senders would fall into small groups that wait
  * for each other: each message would take two round trips, and the server would pay the fixed cost
- * of a commit often. So after a commit the writer waits until as many messages are pending as at
- * the end of that commit.
+ * of a commit often. So after a commit the writer waits until as many messages are queued as that
+ * commit held, plus those that were queued when it ended.
  *
  * It waits no longer than the fixed part of a commit takes. A lone message never waits, because at
  * least two must have been pending together just before. Times are nanoseconds of any clock. */
@@ -18,10 +19,10 @@ enum { COMMIT_DELAY_MAX_NS = 10 * 1000 * 1000 }; /* also after a commit that too
 
 struct commit_delay {
     unsigned queued;   /* messages that wait for the next commit */
-    unsigned expected; /* that were pending at the end of the last commit */
-    int64_t wait_ns;   /* how long the first of them may wait for the others */
-    int64_t until_ns;  /* the end of that */
-    int64_t stale_ns;  /* a message that is the first after this time is on its own */
+    unsigned expected; /* messages in the last commit, plus those queued at its end */
+    int64_t wait_ns;   /* how long the first queued message may wait for the others */
+    int64_t until_ns;  /* when that wait ends */
+    int64_t stale_ns;  /* if the first message comes after this time, it does not wait */
 };
 
 /* A commit with so many messages has just ended. They no longer count as queued. */

@@ -10,13 +10,14 @@ enum { CONTENT_BUFFER_CHUNKS = 64 }; /* at most */
 
 struct content_buffer;
 
-/* The caller gets the first reference. The octets are counted in *total, which must outlive the
- * buffer. NULL: out of memory. */
+/* The caller gets the first reference. The buffer's octets are added to *total until it is freed,
+ * so *total must outlive it. NULL: out of memory. */
 struct content_buffer *content_buffer_new(size_t *total);
 struct content_buffer *content_buffer_ref(struct content_buffer *content);
 void content_buffer_unref(struct content_buffer **content); /* *content may be NULL */
 
-/* Takes the octets over, and leaves *data empty. False: it is not the next chunk, or too many. */
+/* Appends a chunk: takes the octets over, and leaves *data empty. False: it is not the next chunk,
+ * or the buffer is full. */
 bool content_buffer_add(struct content_buffer *content, uint32_t seq, struct buf *data);
 struct slice content_buffer_chunk(const struct content_buffer *content, uint32_t seq);
 uint64_t content_buffer_len(const struct content_buffer *content);
@@ -25,6 +26,6 @@ size_t content_buffer_read(const struct content_buffer *content, uint64_t offset
                            size_t len);
 
 /* As store_put_chunk() with a chunk of the buffer, but without copying it. A transaction can borrow
- * only one. */
+ * only one chunk. */
 void store_lend_chunk(struct store_txn *txn, int64_t object_id, uint32_t seq,
                       struct content_buffer *content);

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* How the event loop reads. A read may wait for a disk or a database, and an event loop must not.
- * So it hands a function to one of the store's reading threads, and gets back what that function
- * has found.
+/* How the event loop reads from the store. A read may wait for a disk or a database, and an event
+ * loop must not. So it hands a function to one of the store's reading threads, and gets back what
+ * that function has found. Such a read is called a fetch.
  *
  * A fetch sees every commit whose completion had run when it was handed over, and perhaps later
  * ones. Its result can therefore be out of date when it arrives: the completion of a later commit
@@ -11,8 +11,8 @@
 #include "base/list.h"
 #include "store/store.h"
 
-/* Each lane has a thread and a connection of its own, and works in the order of handing over. So a
- * search or a long content never holds up the mail. */
+/* Each lane has a thread and a connection of its own, and runs its fetches in the order in which
+ * they were handed over. So a search or a long content never holds up the mail. */
 enum store_fetch_lane {
     STORE_FETCH_MAIL,    /* short reads that a message waits for */
     STORE_FETCH_CONTENT, /* portions of long contents */
@@ -28,9 +28,9 @@ struct store_fetch {
     /* Runs on the lane's thread, or not at all. It may use the reading functions with `reader`, and
      * must touch nothing that the event loop can change meanwhile. */
     int (*read)(struct store *reader, void *ctx);
-    /* Called exactly once, by store_dispatch(). The result is that of read(), or else says why that
-     * has not run: X4_EAGAIN, the store does not answer now; X4_ENOMEM; X4_ESTATE, the store is
-     * being closed, so that asking again is useless. */
+    /* Called exactly once, by store_dispatch(). The result is that of read(), or else says why
+     * read() has not run: X4_EAGAIN, the store does not answer now; X4_ENOMEM; X4_ESTATE, the store
+     * is being closed, so that asking again is useless. */
     void (*done)(void *ctx, int result);
     void *ctx;
     /* The store's own: */
@@ -44,7 +44,7 @@ void store_fetch(struct store *store, struct store_fetch *fetch);
 unsigned store_fetches_pending(const struct store *store);
 /* False from the time when a fetch of that lane ends with X4_EAGAIN until one ends otherwise. */
 bool store_lane_answers(const struct store *store, enum store_fetch_lane lane);
-/* Not threaded: the part of store_write() that runs read() of the fetches that wait. */
+/* Runs read() of the waiting fetches in a store without threads. store_write() calls it. */
 void store_run_fetches(struct store *store);
 /* Waits for the reads that are running, and calls done() of all fetches. From then on every fetch
  * ends with X4_ESTATE. */

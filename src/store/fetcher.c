@@ -1,6 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Runs fetches (store/fetch.h): one thread for each lane takes them from a queue and reads, and
- * store_dispatch() hands the results back to the event loop. */
+/* Runs fetches, the reads that the event loop hands to other threads so that it need not wait
+ * (store/fetch.h). Each of three threads takes them from its own queue, and store_dispatch() hands
+ * the results back. In a store without threads they run on the caller's thread. This file also
+ * detects reads that would block the event loop. */
 #include "store/state.h"
 
 #include <assert.h>
@@ -156,8 +158,8 @@ static struct store_fetch *take_ended(struct fetcher *f)
     return fetch;
 }
 
-/* It takes no more fetches than were pending at the start. Otherwise a done() that hands over
- * another fetch could keep the event loop here for ever. */
+/* One call completes no more fetches than were pending at its start. Otherwise a done() that hands
+ * over another fetch could keep the event loop here for ever. */
 unsigned fetcher_complete(struct store *store)
 {
     struct fetcher *f = &store->fetcher;

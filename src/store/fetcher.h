@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The state of the reading threads that run fetches (store/fetch.h). Each thread reads through a
- * store of its own, which it opens read-only for its first fetch. */
+/* The state of the threads that read from the store on behalf of the event loop; each such read is
+ * a fetch (store/fetch.h). Each thread reads through a store of its own, which it opens read-only
+ * for its first fetch. */
 #pragma once
 
 #include "store/fetch.h"
@@ -38,6 +39,6 @@ int fetcher_open(struct store *store, const struct store_params *params);
 void fetcher_close(struct store *store); /* stops, and frees */
 /* Calls done() of the fetches that have ended. Returns how many. */
 unsigned fetcher_complete(struct store *store);
-/* Returns the engine to a function that is about to read from it, and asserts that no event loop
- * would wait for that. */
+/* Returns the engine to a function that is about to read from it. Asserts that the read would not
+ * block an event loop (see store_set_serving()). */
 struct engine *engine_to_read(const struct store *store);

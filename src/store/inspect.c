@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Implements the reads of inspect.h, which go through all objects, mailboxes or chunks of a
- * store. */
+/* Implements the reads that survey a store for checks, copies and the status (inspect.h). They list
+ * all objects, mailboxes or deliveries, verify the chunks of a content, and report the space in use
+ * and the contents that a truncated file has lost. */
 #include "store/inspect.h"
 
 #include "base/limits.h"

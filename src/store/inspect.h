@@ -15,10 +15,12 @@ struct store_object_summary {
     struct slice first_mailbox, last_mailbox; /* in the order of their octets; empty: none has it */
 };
 typedef bool store_object_summary_fn(void *ctx, const struct store_object_summary *kept);
-/* By id. X4_EUNSUPP: the engine cannot. */
+/* Scans the objects with ids greater than after, in the order of their ids. X4_EUNSUPP: the engine
+ * has no such scan. */
 int store_scan_objects(struct store *store, int64_t after, store_object_summary_fn *each,
                        void *ctx);
-/* Up to limit names of mailboxes that have deliveries, from the first after that one. */
+/* Gives up to limit names of mailboxes that have deliveries, in order, beginning with the first
+ * name greater than after. */
 typedef void store_name_fn(void *ctx, struct slice name);
 int store_scan_mailboxes(struct store *store, struct slice after, unsigned limit,
                          store_name_fn *each, void *ctx);
@@ -27,14 +29,14 @@ int store_scan_all_deliveries(struct store *store, store_delivery_fn *each, void
 /* Octets that are in use in the store's files; 0: unknown. */
 int64_t store_used_space(struct store *store);
 
-/* Checks the chunks that have these octets of a content. The result is that of
- * store_read_content(). */
+/* Reads, and thereby verifies, the chunks that hold the octets of a content between from and end.
+ * The result is that of store_read_content(). */
 int store_check_content(struct store *store, int64_t object_id, uint64_t from, uint64_t end);
 
 /* The objects whose contents lay beyond the end of their file when the store was opened. */
 enum { STORE_TRUNCATED_NAMED = 32 };
 struct store_truncated {
     size_t count;
-    int64_t object_ids[STORE_TRUNCATED_NAMED]; /* of the first so many */
+    int64_t object_ids[STORE_TRUNCATED_NAMED]; /* of the first of them */
 };
 const struct store_truncated *store_truncated(const struct store *store);

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Copies a range of notes into memory on a reading thread, and hands them to the event loop unless
- * the fetch has been cancelled meanwhile (note_fetch.h). */
+/* Copies a range of notes (small values in the store) into memory on a reading thread, and hands
+ * them to the event loop unless the caller has cancelled the read meanwhile (note_fetch.h). */
 #include "store/note_fetch.h"
 
 #include "base/buf.h"

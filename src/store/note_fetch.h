@@ -1,7 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Fetches a range of notes for the event loop, for topics that are small enough to be held in
- * memory as a whole. Unlike a plain fetch (store/fetch.h) it owns its memory, so that its owner can
- * cancel it. */
+/* Reads a range of notes (small values in the store, under a topic and a key) on a reading thread,
+ * and hands them to the event loop. It is for topics that are small enough to be held in memory as
+ * a whole. Unlike a plain fetch (store/fetch.h) it owns its memory, so that its caller can cancel
+ * it. */
 #pragma once
 
 #include "store/store.h"
@@ -14,7 +15,7 @@ struct store_notes {
     size_t count;                  /* 0 after an error */
 };
 
-/* result: as for a fetch. That there is no note is no error. */
+/* The result is that of a fetch (store/fetch.h). Finding no note is not an error. */
 typedef void store_note_fetch_fn(void *ctx, int result, struct store_notes notes);
 
 /* Copies the range. *handle must be NULL and stay where it is; it is set while the fetch is

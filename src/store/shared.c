@@ -1,7 +1,9 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The part of a store for several nodes that is the same for every engine. It hands polls and
- * notifications to the listeners, sends heartbeats, and works out from commits and polls how long
- * this node's lease lasts. The other functions of shared.h it passes on to the engine. */
+/* The part of a store for several nodes that is the same for every engine. It hands notifications
+ * and polls (reads of the cluster's state) to the listeners, and sends heartbeats. It works out
+ * this node's lease, the time until which no other node can take it for dead, and tells the
+ * listeners if that has happened. It passes reads and questions about the database's problems on to
+ * the engine. */
 #include "store/shared.h"
 
 #include "store/bulk.h"
@@ -191,11 +193,12 @@ static void renew_lease(struct sharing *s, int64_t from_ms)
         s->lease = from_ms + STORE_LEASE_MS;
 }
 
-/* Returns the latest moment at which no other node can have seen the heartbeat of this transaction.
- * That is when it was handed over, or when a later poll was asked for that still showed our row as
- * the commit found it. It is never the completion, which may come at any time after the commit
- * became visible. The session proves that the poll went to the writer's server: a former primary
- * has an older one, and a standby is never connected to. */
+/* The lease counts from the latest moment at which no other node can have seen the heartbeat of
+ * this transaction, and this function returns that moment. It is the time when the transaction was
+ * handed over, or when we asked for a later poll that still showed our row as it was before the
+ * commit. The time of the completion will not do, because that may come long after the commit
+ * became visible. Comparing the session proves that the poll went to the writer's server: a former
+ * primary would show an older session, and we never connect to a standby. */
 static int64_t unseen_until(const struct sharing *s, const struct store_txn *txn)
 {
     int64_t until_ms = txn->handed_ms;

@@ -1,13 +1,16 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* What a store offers when several nodes have it open at once: rows for nodes and queues, polls,
- * notifications, and the lease (docs/internals/active.md).
+/* What a store offers when several nodes have it open at once (docs/internals/active.md): rows for
+ * nodes and queues; polls, which read those rows; notifications and API requests between nodes; and
+ * the lease, the time for which a node may act without reaching the database again.
  *
  * store_open() joins the cluster: it adds a row for this start of the node, named params.owner,
- * under a new epoch. store_close() marks that row dead if it can. A read-only opening has no row.
+ * under a new epoch (the number of that start). store_close() marks that row dead if it can. A
+ * read-only opening has no row.
  *
  * Every group of commits ends with the fence, a statement that advances the heartbeat in that row.
- * If the row is dead, the group fails with X4_EFENCED. So do all later commits, and the process
- * must end. A group whose connection was lost may have been stored before that.
+ * If the row is marked dead, the group fails with X4_EFENCED. So do all later commits, and the
+ * process must end. A group that fails in this way after its connection was lost may nevertheless
+ * have been stored.
  *
  * While the connection to the store is lost, commits wait and reads fail with X4_EAGAIN. Only
  * store_flush() and store_close() give up: then all commits end with X4_ELOST for good, and it is
@@ -22,7 +25,8 @@
 enum {
     STORE_POLL_MS = 200,
     STORE_HEARTBEAT_MS = 400,
-    /* The lease counts from a moment at which a successful commit was not yet visible. */
+    /* The lease counts from a moment at which other nodes could not yet see this node's last
+     * successful commit. */
     STORE_LEASE_MS = 1200,
     /* A node is dead if its heartbeat stands still for so long, although polls are answered. */
     STORE_DEAD_MS = 1600,
@@ -60,7 +64,8 @@ struct store_node {
     struct store_node_state state;
 };
 
-/* What a home publishes about a queue. The store does not interpret it, and begins with zeros. */
+/* What the home of a queue, the node that serves it, publishes about it. The store does not
+ * interpret it, and begins with zeros. */
 struct store_queue_state {
     int activation;
     bool open_retry;
@@ -76,7 +81,7 @@ struct store_queue {
     struct store_queue_state state;
 };
 
-/* One incoming association, counted against its connector's limit. It is at the node
+/* One incoming association, counted against its connector's limit. The node that has it is
  * store_epoch_of(id). */
 struct store_call {
     int64_t id;
@@ -130,8 +135,8 @@ enum store_notification_kind {
 struct store_notification {
     enum store_notification_kind kind;
     int64_t id;
-    /* Lets those whom it does not concern skip it: the hash of a queue's name, an epoch, or a topic
-     * of notes. */
+    /* Says what the notification is about, so that nodes that it does not concern can skip it: the
+     * hash of a queue's name, an epoch, or a topic of notes. */
     int64_t about;
 };
 
@@ -173,7 +178,7 @@ void store_heartbeat(struct store *store);
 /* ---- writing --------------------------------------------------------------------------------- */
 
 /* Any store. As store_put_item() and store_delete_item(), but a shared store fails with
- * X4_ENOTFOUND if it is gone: somebody else has decided about it. */
+ * X4_ENOTFOUND if the item is gone, which means that somebody else has decided about it. */
 void store_set_item(struct store_txn *txn, const struct store_item *item);
 void store_end_item(struct store_txn *txn, int64_t item_id, int64_t object_id);
 /* Any store. A shared one advances the directory's version, which begins at 0, by one. The commit
@@ -181,24 +186,27 @@ void store_end_item(struct store_txn *txn, int64_t item_id, int64_t object_id);
 void store_expect(struct store_txn *txn, int64_t directory);
 
 void store_set_node(struct store_txn *txn, const struct store_node_state *state); /* this one's */
-/* Marks another node dead. It deletes that node's calls, the requests from it, and the chunks that
- * it has put and that belong to neither an object nor a partial. Its queues stay until
- * store_move_queue() moves them. X4_ESTALE: it is dead, not as seen, or our connection was lost
- * meanwhile. X4_EBUSY: it is committing. */
+/* Marks another node dead, and deletes its calls, the requests from it, and the chunks that it has
+ * put and that belong to neither an object nor a partial. Its queues stay until store_move_queue()
+ * moves them. X4_ESTALE: the node is dead already, its row differs from `seen`, or our connection
+ * was lost meanwhile. X4_EBUSY: the node is committing. */
 void store_take_node(struct store_txn *txn, const struct store_node *seen);
 /* Deletes the row if it is dead. */
 void store_forget_node(struct store_txn *txn, int64_t epoch);
 
 /* Adds a row without a home, unless there is one of that DN. */
 void store_add_queue(struct store_txn *txn, struct slice dn);
-/* Gives or takes a queue; to may be 0. X4_ESTALE: dn, id and moves are not as seen. It is for the
- * caller to move only its own queues and those without a living home. */
+/* Makes the node with the epoch `to` the home of a queue; 0 leaves it without one. X4_ESTALE: the
+ * row's dn, id or moves differ from `seen`. The caller must take care to move only its own queues
+ * and those without a living home. */
 void store_move_queue(struct store_txn *txn, const struct store_queue *seen, int64_t to);
-/* These two do nothing unless this node is the home. A queue that has items is not dropped. */
+/* These two do nothing unless this node is the queue's home. A queue that has items is not
+ * dropped. */
 void store_set_queue(struct store_txn *txn, struct slice dn, const struct store_queue_state *state);
 void store_drop_queue(struct store_txn *txn, struct slice dn);
 
-/* call->id is from store_new_id(). X4_EBUSY: all nodes together have limit calls of that queue. */
+/* Counts an incoming association. call->id is from store_new_id(). X4_EBUSY: all nodes together
+ * already have `limit` calls of that queue. */
 void store_take_call(struct store_txn *txn, const struct store_call *call, int limit);
 void store_end_call(struct store_txn *txn, int64_t id);
 
@@ -208,8 +216,8 @@ void store_put_request(struct store_txn *txn, const struct store_request *reques
 void store_answer_request(struct store_txn *txn, int64_t id, struct slice answer);
 void store_delete_request(struct store_txn *txn, int64_t id);
 
-/* Says whether this node does what only one should: numbering events, reclaiming space, upgrading
- * the schema. It does no harm if two do so for a moment. */
+/* Tells the store whether this node does the work that only one should: numbering events,
+ * reclaiming space, upgrading the schema. It does no harm if two do so for a moment. */
 void store_set_upkeep(struct store *store, bool ours);
 
 /* ---- reading, as in store.h ------------------------------------------------------------------ */
@@ -229,15 +237,16 @@ struct store_page {
 };
 int store_scan_queue(struct store *store, const struct store_page *page, store_queued_fn *each,
                      void *ctx);
-/* Those of the items that exist, in any order. */
+/* Gives the items with these ids, as far as they exist, in any order. */
 int store_scan_ids(struct store *store, const int64_t *ids, size_t count, store_queued_fn *each,
                    void *ctx);
-/* Each DN that items have, with or without a row, and how many they are; in any order. */
+/* Gives each queue that has items, and their number, in any order. It does not matter whether the
+ * queue has a row (struct store_queue). */
 typedef bool store_length_fn(void *ctx, struct slice queue, int64_t items);
 int store_scan_lengths(struct store *store, store_length_fn *each, void *ctx);
 /* The requests to this node that have no answer, and those from it that have one, by id. */
 typedef bool store_request_fn(void *ctx, const struct store_request *request);
 int store_scan_requests(struct store *store, store_request_fn *each, void *ctx);
-/* Any store; 0 if it is not shared. Read it before store_scan_entries(), which gives that version
- * or a later one. */
+/* Any store; the version is 0 if it is not shared. Read it before store_scan_entries(), which then
+ * gives that version or a later one. */
 int store_directory_version(struct store *store, int64_t *out);

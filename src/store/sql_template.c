@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Expands the lists of columns in SQL statements, see sql_template.h. Templates are constants of
- * the program, so a mistake in one fails an assertion. */
+/* Replaces placeholders such as {item} in SQL statements by the columns of that record
+ * (sql_template.h). Templates are constants of the program, so a mistake in one fails an
+ * assertion. */
 #include "store/sql_template.h"
 
 #include "base/buf.h"

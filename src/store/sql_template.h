@@ -17,7 +17,8 @@ enum { SQL_TEMPLATE_RECORDS = 2 };
 struct sql_template {
     const char *sql;
     int schema; /* columns that a later version of the schema adds are left out */
-    /* May be NULL, unless two records have parameters: they are numbered in this order. */
+    /* The records whose columns are parameters, in the order in which those are numbered. May be
+     * NULL unless there are two. */
     const struct record_shape *const
         *records; /* SQL_TEMPLATE_RECORDS of them, or NULL after the last */
 };

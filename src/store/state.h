@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The members of struct store, for the files of this folder and the rooms below it. Users of the
- * store see only a pointer. */
+/* The members of struct store, for the files of this folder and its sub-folders. Users of the store
+ * see only a pointer. */
 #pragma once
 
 #include "store/fetcher.h"
@@ -18,8 +18,8 @@ struct sharing {
     int64_t (*now)(void *ctx);
     void *now_ctx;
     int64_t lease;
-    /* The latest, and the last one that differed from it: a poll can show a commit before its
-     * completion has run. */
+    /* The latest sighting, and the last one that differed from it. Both are needed because a poll
+     * can show a commit before its completion has run. */
     struct sighting sightings[2];
     int64_t poll_asked_ms;
     bool polling;
@@ -52,10 +52,11 @@ struct store {
     size_t stream_octets; /* of all their windows */
 };
 
-/* For a shared store: a transaction is handed over; its completion is about to run. */
+/* For a shared store. The first is called when a transaction is handed to the writer, the second
+ * just before its completion runs. */
 void sharing_handed(struct store *store, struct store_txn *txn);
 void sharing_ended(struct store *store, const struct store_txn *txn);
 /* Passes polls and notifications on to the listeners. */
 void sharing_deliver_results(struct store *store);
-/* Streams may outlive the store. */
+/* Detaches all streams from a store that is being closed, because they may outlive it. */
 void streams_close(struct store *store);

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Reads a long content ahead of its user (stream.h). A stream has up to two windows: the one that
- * is being read, and the next. Large windows save round trips, but a thousand transfers cannot all
+/* Reads a long content ahead on a reading thread, so that the event loop does not wait for it
+ * (stream.h). A stream has up to two windows (buffered ranges of the content): the one that is
+ * being read, and the next. Large windows save round trips, but a thousand transfers cannot all
  * have them, so they shrink when memory is short. */
 #include "store/stream.h"
 
@@ -21,7 +22,7 @@ struct window {
     struct store_stream *stream;
     uint64_t offset;
     size_t len; /* 0: unused */
-    bool busy;  /* then the reading thread has the octets */
+    bool busy;  /* being fetched: the reading thread owns `octets` */
     struct buf octets;
     int error;
 };
@@ -168,7 +169,7 @@ static struct window *open_window(struct store_stream *s, uint64_t at, const str
     w->busy = true;
     buf_init(&w->octets, w->len);
     /* The memory is allocated on this thread, because heap_trim() cannot give back the end of
-     * another thread's heap. If that fails, so does the read. */
+     * another thread's heap. If the allocation fails, so does the read. */
     (void)buf_reserve(&w->octets, w->len);
     s->store->stream_octets += w->len;
     w->fetch = (struct store_fetch){STORE_FETCH_CONTENT, fill, filled, w};
@@ -176,7 +177,8 @@ static struct window *open_window(struct store_stream *s, uint64_t at, const str
     return w;
 }
 
-/* X4_OK: it has its octets. */
+/* X4_OK: the window has its octets. One whose fetch has failed is closed, so that the next read
+ * fetches it again. */
 static int state_of(struct window *w)
 {
     const int error = !w || w->busy ? X4_EAGAIN : w->error;

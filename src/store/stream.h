@@ -13,7 +13,7 @@ struct store_stream;
 struct store_stream *store_stream_new(struct store *store, int64_t object_id, uint64_t content_len,
                                       void (*fetched)(void *ctx), void *ctx);
 
-/* Octets that are made from what the store has, such as a converted content. */
+/* Lets a stream give octets that are computed from stored data, such as a converted content. */
 struct store_stream_source {
     uint64_t len;
     /* Fills the empty buffer up to its maximum, or fails as store_read_content() does. Runs as the
@@ -26,7 +26,7 @@ struct store_stream_source {
 struct store_stream *store_stream_of(struct store *store, const struct store_stream_source *source,
                                      void (*fetched)(void *ctx), void *ctx);
 
-/* At any time, also after the store is closed. *stream may be NULL. */
+/* May be called at any time, also after the store is closed. *stream may be NULL. */
 void store_stream_free(struct store_stream **stream);
 
 /* Gives up to len octets. *got is less only at the end, or if it is at least LIMIT_CHUNK.

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Operations of transactions beyond those of store.h. Most are for a caller that wants to avoid
- * reading: the commit checks what it has taken for granted, and it takes what it has just written
- * from the transaction itself. */
+/* Operations of transactions beyond those of store.h. Some save the caller a read: the commit
+ * checks that digests are absent, and the rows that were just put can be taken from the transaction
+ * itself. The others serve copies and backups of a whole store. */
 #pragma once
 
 #include "store/store.h"
@@ -36,8 +36,8 @@ struct store_put_visitor {
 void store_visit_puts(const struct store_txn *txn, const struct store_put_visitor *visitor,
                       void *ctx);
 
-/* The number that the next commit gets, and whether the completion of a commit has run. Those of
- * store/bulk.h have no number. */
+/* Commits are numbered, so that a caller can ask later whether the completion of one has run. Bulk
+ * transactions (store/bulk.h) have no number. */
 uint64_t store_next_commit(const struct store *store);
 bool store_has_completed(const struct store *store, uint64_t commit);
 
@@ -46,9 +46,10 @@ bool store_has_completed(const struct store *store, uint64_t commit);
 /* As store_put_track() and store_put_event(), but they keep their numbers. */
 void store_copy_track(struct store_txn *txn, const struct store_track *track);
 void store_copy_event(struct store_txn *txn, const struct store_event *event);
-/* A shared store of which this node does the upkeep numbers a portion of its new events. */
+/* Gives numbers to some of the events that have none yet. It takes effect only in a shared store,
+ * and only on the node that does the upkeep (store_set_upkeep()). */
 void store_number_events(struct store_txn *txn);
-/* From the next opening on, all new ids are of epochs above this one. */
+/* From the next opening of the store on, all new ids are higher than any id of that epoch. */
 void store_raise_ids(struct store_txn *txn, int64_t epoch);
 
 /* ---- for a backup (store/backup/backup.h) ---------------------------------------------------- */

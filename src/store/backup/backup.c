@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Presents a snapshot of the store's files as a tar archive, which is put together piece by piece
- * while it is read. No copy is made on the disk. */
+/* Produces a backup: presents a snapshot of the store's files, followed by their checksums, as a
+ * tar archive. The archive is put together piece by piece while it is read, so no copy is made on
+ * the disk. */
 #include "store/backup/backup.h"
 
 #include "base/error.h"
@@ -80,7 +81,8 @@ uint64_t store_backup_size(const struct store_backup *b)
     return size;
 }
 
-/* Octal digits; larger sizes in binary, marked by the first bit, as GNU tar and others do. */
+/* Writes a number in octal digits. One that is too large for them is written in binary and marked
+ * by the field's first bit, as GNU tar and others do. */
 static void put_size(char to[12], int64_t size)
 {
     char digits[24];
@@ -121,7 +123,8 @@ static size_t read_header(const struct store_backup *b, const struct backup_file
     return len;
 }
 
-/* The data is valid only if the files were still held after reading. */
+/* The engine gives up the snapshot if it needs the disk space, and may then overwrite the files. So
+ * the data is valid only if the snapshot is still held after the read. */
 static int read_file(struct store_backup *b, int member, struct content_span *span)
 {
     const struct backup_file *f = &b->snapshot.file[member];

@@ -12,7 +12,8 @@
 #include <errno.h>
 #include <unistd.h>
 
-/* The members of a backup, in its order, and what opening them adds. */
+/* The files in a backup, in their order there, and then the files that appear when they are opened
+ * as a store. */
 enum { DATABASE, LOG, CONTENTS, MEMBERS, LOG_INDEX = MEMBERS, LOCK, LOG_COPY, NAMES };
 static const char *const names[NAMES] = {
     "store.db", "store.db-wal", "contents", "store.db-shm", "lock", ("store.db" LOG_AUDIT_COPY)};
@@ -58,7 +59,7 @@ int store_restore_begin(struct store_restore *r, const char *directory, const ch
         return X4_EEXIST;
     }
     snprintf(r->unpacked, sizeof(r->unpacked), "%s/restoring", directory);
-    remove_unpacked(r); /* of a run that was killed */
+    remove_unpacked(r); /* left by a run that was killed */
     return told(r, files->make_directory(NULL, r->unpacked), r->unpacked);
 }
 
@@ -72,7 +73,8 @@ void store_restore_end(struct store_restore *r)
 
 /* ---- unpacking ------------------------------------------------------------------------------- */
 
-/* Octal digits, or binary after a first bit. -1: too large. */
+/* Reads a number of a tar header. It is in octal digits, or in binary if the field's first bit is
+ * set. -1: it is too large. */
 static int64_t number_of(const char *field, size_t len)
 {
     const bool binary = field[0] & 0x80;
@@ -170,7 +172,8 @@ static int check_sums(struct store_restore *r, const bool altered[MEMBERS])
     return X4_OK;
 }
 
-/* The log has a checksum in each frame. If these show that the damage is harmless, it is mended. */
+/* Each frame of SQLite's write-ahead log has a checksum of its own. If these show that damage to
+ * the log is harmless, the log is repaired and no longer counts as altered. */
 static int check_log(struct store_restore *r, bool *altered)
 {
     char path[PATH_ROOM];
@@ -212,8 +215,9 @@ int store_restore_unpack(struct store_restore *r, FILE *backup)
 
 /* ---- taking ---------------------------------------------------------------------------------- */
 
-/* An old file must go even if there is no new one to move, because the log of another database
- * would destroy this one. */
+/* Moves an unpacked file into the store's directory. An old file of that name is removed even if
+ * there is no new one, because the write-ahead log of another database would destroy the restored
+ * one. */
 static int move(struct store_restore *r, int name)
 {
     char from[PATH_ROOM], to[PATH_ROOM];
@@ -225,7 +229,7 @@ static int move(struct store_restore *r, int name)
     return told(r, files->sync_directory(NULL, r->directory), r->directory);
 }
 
-/* The database is the last, because it makes the directory a store. */
+/* The database file is moved last, because its presence makes the directory a store. */
 int store_restore_take(struct store_restore *r)
 {
     char parent[PATH_ROOM];
@@ -234,7 +238,7 @@ int store_restore_take(struct store_restore *r)
     for (int name = LOG_INDEX; name >= DATABASE && !rc; name--)
         rc = move(r, name);
     snprintf(parent, sizeof(parent), "%s/..", r->directory);
-    if (!rc) /* for a new directory; the parent of an old one may be closed to us */
+    if (!rc) /* needed for a new directory; we may have no access to the parent of an old one */
         (void)files->sync_directory(NULL, parent);
     return rc;
 }

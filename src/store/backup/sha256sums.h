@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The last member of a backup: the SHA-256 of each file before it, in the format of sha256sum(1).
- * It is needed because the database has no checksums of its own for most of what it holds, such as
- * the configuration. */
+/* Computes SHA256SUMS, the last file in a backup, which lists the SHA-256 of each file before it in
+ * the format of sha256sum(1). It is needed because the database has no checksums of its own for
+ * most of what it holds, such as the configuration. */
 #pragma once
 
 #include "store/disk/disk.h"
@@ -19,9 +19,9 @@ struct backup_sums {
 };
 
 void backup_sums_free(struct backup_sums *sums);
-/* The next octets of a file. False: out of memory. */
+/* Adds the next octets of a file to its checksum. False: out of memory. */
 bool backup_sums_add(struct backup_sums *sums, int file, struct slice octets);
 size_t backup_sums_line_len(const char *name);
-/* The line for what has been added. False: out of memory. */
+/* Formats a file's line of SHA256SUMS from the octets added so far. False: out of memory. */
 bool backup_sums_line(struct backup_sums *sums, int file, const char *name,
                       char line[BACKUP_SUM_LINE]);

@@ -8,8 +8,8 @@
 
 enum { TAR_BLOCK = 512, TAR_END = 2 * TAR_BLOCK, SIZE_DIGITS = 11 };
 
-/* Each header of a backup that ends with checksums has this mark. So a backup that has lost them
- * cannot pass for one of release 0.2, which has none. */
+/* Each header of a backup that ends with checksums has this mark. So a backup whose checksums have
+ * been cut off is not mistaken for a backup of release 0.2, which never had any. */
 #define TAR_MARK "summed"
 
 struct tar_header { /* POSIX.1-1988, "ustar" */
@@ -26,7 +26,7 @@ struct tar_header { /* POSIX.1-1988, "ustar" */
 };
 _Static_assert(sizeof(struct tar_header) == TAR_BLOCK, "a header is a block");
 
-/* The sum of a header counts its own place as blanks. */
+/* Computes the checksum of a header, in which the checksum field itself counts as blanks. */
 static inline unsigned tar_sum(const struct tar_header *h)
 {
     const uint8_t *octets = (const uint8_t *)h;

@@ -1,7 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The course of copying a store: check both, copy each table, read it all back and compare. A copy
- * takes many commits. So the first one puts a mark into the new store, which keeps every MTA from
- * starting on it, and the last one takes the mark away. */
+/* Copies one store into another: checks that the original is sound and the new store empty, copies
+ * each table, reads it all back and compares. A copy takes many commits. So the first one marks the
+ * new store as unfinished, which keeps every MTA from starting on it, and the last one removes the
+ * mark. */
 #include "base/limits.h"
 #include "store/copy/table.h"
 #include "store/state.h"
@@ -12,7 +13,7 @@
     ((struct store_note){SLICE_LIT(COPY_MARK_TOPIC), SLICE_LIT("copy"), INT64_MAX, SLICE_LIT("{}")})
 #define NODE_STARTED "a node has been started on it meanwhile"
 
-/* text NULL: the error says it all. */
+/* Records a failure for the caller. With text NULL, the standard text of the error is used. */
 static int fail(struct store_copy *copy, const struct store *store, int error, const char *text)
 {
     copy->in_original = store == copy->from;
@@ -25,7 +26,7 @@ static int fail_to_write(struct store_copy *copy, const struct store *store, int
 {
     const char *text = error ? store->engine->ops->text(store->engine) : "";
 
-    if (error == X4_EFENCED) /* a copy sends no heartbeats */
+    if (error == X4_EFENCED) /* a copy sends no heartbeats, so a node takes it for dead */
         return fail(copy, store, X4_EBUSY, NODE_STARTED);
     return fail(copy, store, error, *text ? text : NULL);
 }
@@ -80,8 +81,9 @@ static bool note_event(void *seq, const struct store_event *event)
     return true;
 }
 
-/* In a shared store an event can be read only when it has its number. The node that does the upkeep
- * numbers a portion of them with each commit, so this takes that role until all are numbered. */
+/* In a shared store an event can be read only after it has been given its number. One node has the
+ * task of numbering them (the upkeep), and numbers some with each commit. No node is running, so we
+ * take that role until all events are numbered. */
 static int number_events(struct store_copy *copy)
 {
     int64_t last = 0, before = -1;
@@ -103,7 +105,8 @@ static int number_events(struct store_copy *copy)
     return rc;
 }
 
-/* A store on disk is locked. A shared one cannot be, but each node that joins it leaves a row. */
+/* Checks that no node has been started on the store since we opened it. A store on disk is locked
+ * against that. A shared one cannot be locked, but each node that joins it adds a row. */
 static int check_left_alone(struct store_copy *copy, struct store *store)
 {
     struct store_poll poll = {.node_count = 0};
@@ -128,9 +131,10 @@ static int remove_mark(struct store_copy *copy)
     return copy_commit(copy->to, &txn);
 }
 
-/* Puts the mark, and raises the ids. A node that has joined the new store before the mark has found
- * it empty, and is serving. Then the copy is given up and the mark removed: the node would send
- * what is copied, and mail that it has accepted must not be dropped with an unfinished copy. */
+/* Marks the new store as unfinished, and makes its future ids higher than all ids of the original.
+ * A node that has joined the new store before the mark was set has found it empty, and is serving.
+ * Then the copy is given up and the mark removed: the node would send what is copied, and mail that
+ * it has accepted must not be dropped with an unfinished copy. */
 static int begin(struct store_copy *copy)
 {
     struct engine *from = copy->from->engine;

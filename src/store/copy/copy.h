@@ -3,9 +3,9 @@
  * a site moves between SQLite and PostgreSQL (x400d --copy-from).
  *
  * Ids and the numbers of events and tracking records stay the same, so clients go on where they
- * were. What only describes running nodes is left behind. No node may use either store meanwhile,
- * and none starts on a copy that was not finished. It runs on the caller's thread and waits for
- * both stores. Read copy.c first. */
+ * were. Rows that only describe running nodes are not copied. No node may use either store
+ * meanwhile, and none starts on a copy that was not finished. Copying runs on the caller's thread
+ * and waits for both stores. Read copy.c first. */
 #pragma once
 
 #include "store/store.h"
@@ -35,8 +35,9 @@ struct store_copy {
     char text[300];
 };
 
-/* X4_EEXIST: `to` is not empty. X4_EDAMAGED: a message in `from` is, and would look sound in the
- * copy. X4_ESTALE: the copy differs. X4_EBUSY: a node has used one of the two meanwhile. */
+/* X4_EEXIST: `to` is not empty. X4_EDAMAGED: a message in `from` is damaged; it is not copied,
+ * because it would look sound in the copy. X4_ESTALE: the copy differs from the original. X4_EBUSY:
+ * a node has used one of the two stores meanwhile. */
 int store_copy(struct store_copy *copy);
 /* X4_ESTATE: the store is a copy that has not been completed, so no MTA may run on it. */
 int store_check_copy_finished(struct store *store);

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Reads each row of a table, adds it to the table's fingerprint, and puts it into the new store
- * with ordinary transactions of a few megabytes (table.h). */
+/* Reads each row of a table and adds it to the table's fingerprint, a hash by which a copy of the
+ * store is verified. When copying, it also puts the row into the new store, with ordinary
+ * transactions of a few megabytes (table.h). */
 #include "store/copy/table.h"
 
 #include "base/limits.h"

@@ -1,15 +1,16 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Goes through one table of a store, computes its fingerprint, and puts its rows into another store
- * if there is one. So copying and verifying (copy.h) read with the same code. */
+/* Goes through one table of a store, computes its fingerprint (a hash of all rows), and puts the
+ * rows into another store if one is given. So copying a store and verifying the copy (copy.h) read
+ * with the same code. */
 #pragma once
 
 #include "store/copy/copy.h"
 
 enum { COPY_HASH_OCTETS = 32 };
-#define COPY_MARK_TOPIC "unfinished-copy" /* of a note, which no walk sees */
+#define COPY_MARK_TOPIC "unfinished-copy" /* topic of the mark (copy.c); walks skip it */
 
 /* Engines may give rows in different orders. So the fingerprint is the exclusive or of the rows'
- * SHA-256 hashes. No two of them cancel each other, because each covers a key. */
+ * SHA-256 hashes. No two hashes cancel each other, because each covers the row's unique key. */
 struct copy_fingerprint {
     int64_t rows;
     uint8_t hash[COPY_HASH_OCTETS];

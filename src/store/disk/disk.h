@@ -24,12 +24,12 @@ enum backup_hold {
 struct backup_file {
     const char *name;
     int file;     /* < 0: none */
-    int64_t size; /* at that commit; later data follows */
+    int64_t size; /* at the snapshot's commit; the file may have grown since */
 };
 
 /* The store's files as they were at one commit. While it is held, the engine only appends. */
 struct store_snapshot {
     const struct store_files *files;
-    struct backup_file file[BACKUP_FILES]; /* the log is the second, and opened for this alone */
+    struct backup_file file[BACKUP_FILES]; /* the second is the log, opened only for the snapshot */
     atomic_int *hold;                      /* the engine's enum backup_hold; NULL: not taken yet */
 };

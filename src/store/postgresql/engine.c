@@ -1,7 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Opens and closes the PostgreSQL engine, and has its tables of functions. A node that opens it for
  * writing connects, checks or creates the tables, joins the cluster and starts its threads. A tool
- * that only reads connects and checks. */
+ * that only reads connects and checks the tables; for x400d -t it also finds out whether a node
+ * could start. */
 #include "clock/clock.h"
 #include "store/postgresql/postgresql.h"
 #include "store/postgresql/read/read.h"
@@ -16,7 +17,7 @@ enum {
     WATCHER_TIMEOUT_MS = 3000,
     MAINTENANCE_TIMEOUT_MS = 60 * 60 * 1000,
     READER_STOPPING_MS = 1000,
-    OWN_CONNECTIONS = 2, /* of those that check_unused() counts */
+    OWN_CONNECTIONS = 2, /* our writer and watcher, which check_unused() counts too */
 };
 
 /* ---- opening and closing --------------------------------------------------------------------- */
@@ -142,9 +143,9 @@ static int check_unused(struct pg_connection *conn, int64_t own)
     return rc || connections <= own ? rc : pg_fail(conn, X4_EBUSY, "a node is using this database");
 }
 
-/* Finds out for x400d -t whether a node could start, and changes nothing. Missing tables (version
- * 0) are made and rolled back. A pooler that shares sessions shows only when a second connection
- * has used ours, so one is opened. */
+/* Finds out for x400d -t whether a node could start, and changes nothing. If the tables are missing
+ * (version 0), it creates them and rolls that back. A pooler that shares sessions can be detected
+ * only after a second connection has used our session, so a second one is opened. */
 static int check_start_is_possible(struct engine_pg *e, struct pg_connection *conn, int64_t version)
 {
     static const struct pg_statement allowed = {
@@ -184,8 +185,8 @@ static int open_for_reading(struct engine_pg *e, char *text)
     return trouble ? trouble : rc;
 }
 
-/* A timeout or a lock may only be the effect of a missing standby. Then the text names that
- * instead. */
+/* Adds this node to the cluster. If that fails with a timeout or on a lock, the real cause may be
+ * that commits wait for a missing standby. In that case the text names the standby instead. */
 static int join(struct engine_pg *e, char *text)
 {
     struct pg_connection *conn = &e->writer.conn;
@@ -206,7 +207,8 @@ static int join(struct engine_pg *e, char *text)
     return rc;
 }
 
-/* It joins last, because from then on the other nodes expect its heartbeat. */
+/* The node joins the cluster as late as possible, because from then on the other nodes expect its
+ * heartbeat. */
 static int open_for_writing(struct engine_pg *e, char *text)
 {
     struct pg_connection *watcher = &e->watcher.conn;
@@ -214,7 +216,8 @@ static int open_for_writing(struct engine_pg *e, char *text)
     int rc = with_text(pg_connect(writer), writer, text);
 
     if (!rc) {
-        /* Joining checks the tables before the others use them. */
+        /* The server can be given to the other connections already, because joining checks the
+         * tables before they use them. */
         pg_publish_server(e, &writer->server);
         rc = with_text(pg_listen(e), watcher, text);
     }

@@ -1,8 +1,12 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The thread that reclaims space in the database and upgrades its schema. It removes contents and
- * checksums that have lost their owner, and vacuums. Only the node that has the upkeep does that,
- * but none of it needs the fence, because it is right whichever node does it. Its connection is
- * called "keeper" in pg_stat_activity. */
+/* The thread that does the database's housekeeping. It removes contents and checksums that no
+ * message needs any more, vacuums, repairs sequences, upgrades the schema, and records which tables
+ * have rows (sql/completeness.h). Only one node of the cluster, the one that has the upkeep, does
+ * that. The work is correct whichever node does it, so it need not check that the node still counts
+ * as alive (the fence).
+ *
+ * On every node the thread also estimates the free space when that is short, and finds out when a
+ * full disk has space again. Its connection is called "keeper" in pg_stat_activity. */
 #include "clock/clock.h"
 #include "store/postgresql/postgresql.h"
 #include "store/postgresql/sql/completeness.h"
@@ -11,11 +15,11 @@
 
 enum {
     ROUND_MS = 2000,
-    FAILURES_TOLD = 5,   /* in a row; any outage or lock causes a few */
+    FAILURES_TOLD = 5,   /* failures in a row are reported; any outage or lock causes a few */
     DOOMED_PORTION = 32, /* chunks */
     SUMS_PORTION = 2000,
     SUMS_SWEEP_MS = 60 * 60 * 1000,
-    MEASURING_SHARE = 50, /* it takes no more than this part of the time */
+    MEASURING_SHARE = 50, /* measuring free space takes at most 1/50 of the time */
 };
 
 /* ---- space ----------------------------------------------------------------------------------- */
@@ -106,8 +110,9 @@ struct sums_sweep {
     int64_t next_ms;
 };
 
-/* A node of release 0.2 deletes an object without its sums, so these are swept up here. A name that
- * is no id must not stop the maintenance. */
+/* A node of release 0.2 leaves the checksums behind when it deletes an object, so they are removed
+ * here. Notes whose names are not valid ids are skipped, because an error would stop the
+ * maintenance. */
 static int sweep_sums(struct engine_pg *e, struct sums_sweep *sweep)
 {
     /* clang-format off */
@@ -132,8 +137,8 @@ static int sweep_sums(struct engine_pg *e, struct sums_sweep *sweep)
 
 /* Autovacuum comes once a minute, by when a queue has turned over many times, so we vacuum
  * ourselves. The dead rows of long values (TOAST) count too. Truncating locks a table, so it is
- * done only when space is short. While the oldest snapshot is the same as at the last run, another
- * run would read all dead rows and remove none. */
+ * done only when space is short. We do not vacuum while the oldest snapshot is the same as at the
+ * last run, because that would read all dead rows and remove none. */
 static int vacuum(struct engine_pg *e, int64_t *last_horizon)
 {
     static const struct pg_statement due = {
@@ -202,7 +207,8 @@ static int run_round(struct engine_pg *e, struct progress *progress, int64_t *mo
         rc = pg_widen_key_of_nodes(&e->maintenance.conn);
     if (!rc)
         rc = pg_upgrade(&e->maintenance.conn, &pg_schema);
-    /* Under an old snapshot, finding the oldest item means reading all that were sent since. */
+    /* This is skipped while an old snapshot keeps dead rows, because finding the oldest item would
+     * then read all items that were sent since. */
     if (!rc && !pg_condition(&e->base, DATABASE_OLD_SNAPSHOT, NULL, 0))
         rc = pg_run(&e->maintenance.conn, &pg_record_evidence, NULL, NULL);
     return rc;

@@ -2,10 +2,11 @@
 /* The engine that keeps the store in a PostgreSQL database, which several nodes may share
  * (docs/internals/postgresql.md). It keeps the contracts of store/store.h and store/shared.h.
  *
- * It is built as a module, which the daemon loads only if it needs it (store/database.h). Its rooms
- * are, from the bottom: connection/ (one connection), sql/ (tables and statements), node/ (what the
- * threads of a node share), read/ and write/. This folder puts them together: engine.c, which is
- * the file to read first, opens the engine and starts the two threads that it has of its own. */
+ * It is built as a module, which the daemon loads only if it needs it (store/database.h). Its
+ * sub-folders are, from the bottom: connection/ (one connection), sql/ (tables and statements),
+ * node/ (what the threads of a node share), read/ and write/. This folder puts them together:
+ * engine.c, which is the file to read first, opens the engine and starts its own two threads
+ * (watcher.c, maintenance.c). */
 #pragma once
 
 #include "store/postgresql/node/node.h"

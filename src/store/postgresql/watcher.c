@@ -1,7 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The thread that keeps a node informed: it polls the state of the cluster when asked to, sends and
- * receives notifications, and checks the server's health each second. It leaves its results in the
- * exchange, from which store_dispatch() passes them on. */
+/* The thread that keeps a node informed: it reads the state of the cluster when asked to, sends and
+ * receives notifications between nodes, and checks the server's health each second. It also saves
+ * the history by which lost commits are detected (node/lost_commits.h). It leaves its results in
+ * struct pg_exchange, from which store_dispatch() passes them on to the event loop. */
 #include "clock/clock.h"
 #include "store/postgresql/postgresql.h"
 #include "store/postgresql/read/read.h"
@@ -93,8 +94,9 @@ void *pg_watcher_main(void *engine)
 
 /* ---- the caller's side ----------------------------------------------------------------------- */
 
-/* Polls begin when the start is over. From then on the event loop reads by fetches, and needs no
- * connection of its own until it stops, so that one is closed. */
+/* Polls begin when the node has finished starting. From then on the event loop reads through the
+ * reading threads, and needs no connection of its own until it stops, so that connection is closed
+ * here. */
 void pg_ask_poll(struct engine *engine)
 {
     struct engine_pg *e = pg_of(engine);

@@ -1,8 +1,9 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Stores and compares the checksums (store/checksum.h) in SQLite. Neither SQLite nor most file
- * systems notice when data has changed on the disk, and a hole in a file reads as zeros. So each
- * envelope and each chunk has a checksum, which every read compares. Those of an object are one
- * note under its id; objects of release 0.2 and earlier have none. */
+/* Stores and verifies the checksums (store/checksum.h) in the SQLite store. Neither SQLite nor most
+ * file systems notice when data has changed on the disk, and a hole in a file reads as zeros. So
+ * each envelope and each chunk has a checksum, which every read verifies. An object's sums are one
+ * row of the table `notes`; objects of release 0.2 and earlier have none. When the store is opened,
+ * this file also finds and marks the contents that were cut off a truncated file. */
 #include "store/sqlite/sqlite.h"
 
 /* ---- writing --------------------------------------------------------------------------------- */
@@ -62,7 +63,8 @@ struct placed_content {
     struct slice blocks;
 };
 
-/* Chunks without a sum get CHECKSUM_TRUNCATED if they do not lie within a file of that size. */
+/* Marks the chunks that have no sum and reach beyond a file of that size with CHECKSUM_TRUNCATED,
+ * so that reading them fails even after the file has grown again. */
 static int mark_cut(struct conn *c, const struct placed_content *content, int64_t size)
 {
     struct query q =
@@ -82,7 +84,7 @@ static int mark_cut(struct conn *c, const struct placed_content *content, int64_
             sum = CHECKSUM_TRUNCATED + (uint64_t)(there > 0 ? there : 0);
         checksum_append(&sums, sum);
     }
-    buf_slice(&sums, slice_from(known, i * CHECKSUM_OCTETS)); /* that of a partial's tail */
+    buf_slice(&sums, slice_from(known, i * CHECKSUM_OCTETS)); /* the sum of a partial's tail */
     rc = query_end(&q);
     if (!rc)
         return store_sums(c, SQL_PUT_SUMS, content->topic, content->object_id, &sums);

@@ -1,11 +1,12 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Lets items and deliveries be deleted although their rows and their indexes contradict each other
- * after damage.
+/* Lets queue items and mailbox entries be changed or deleted although damage has made their rows
+ * contradict their indexes.
  *
- * A read gives such a row the object -id, which does not exist (sql.c). But SQLite refuses to
- * change or delete it, because it misses the row's entry in the index, so the same command or
- * retention would fail for ever. After such a failure the indexes are rebuilt, and the transaction
- * is run again. */
+ * A read reports such a row with a negative object id, for which there is no object (sql.c). But
+ * SQLite refuses to change or delete the row, because it does not find the row's entry in the
+ * index, so an operator's command or the expiry of old mail would fail for ever. After such a
+ * failure the indexes are rebuilt, and the transaction is run again. Objects that have lost their
+ * last reference through the damage are deleted here too. */
 #include "store/sqlite/sqlite.h"
 
 int index_repair_note_failure(struct engine_sqlite *e, const struct op *op, int error)

@@ -1,7 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Stores and reads partials, the durable parts of messages that are still being received, so that a
  * transfer can resume after a restart. A partial's row lists its full blocks in the file of
- * contents. The octets after them are in the row, so that a block is still written only once. */
+ * contents. The octets that do not fill a block yet are kept in the row itself, so that each block
+ * is written only once. */
 #include "store/record.h"
 #include "store/sqlite/sqlite.h"
 
@@ -125,7 +126,8 @@ int sqlite_get_partial(struct engine *engine, int64_t object_id, struct arena *a
     return query_end_with(&q, failed);
 }
 
-/* The statement stays open while the block is read, see contents_commit(). */
+/* The statement stays open while the block is read, so that the block is not reused meanwhile; see
+ * contents_commit(). */
 int sqlite_read_partial(struct engine *engine, int64_t object_id, uint32_t seq, void *to,
                         size_t *got)
 {

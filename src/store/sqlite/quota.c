@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Checks the quota of a mailbox within the transaction that delivers to it. Counting a large
- * mailbox for each delivery would be slow, so the writer remembers a number that is never too low:
- * it adds deliveries, and ignores deletions. A mailbox is counted when it is first met, and again
- * when that number reaches its quota. */
+ * mailbox for each delivery would be slow, so the writer remembers an upper bound of its entries,
+ * which grows with deliveries and ignores deletions. A mailbox is counted at the first delivery to
+ * it, and again when the bound reaches its quota. */
 #include "store/sqlite/sqlite.h"
 
 #include <search.h>
@@ -28,7 +28,7 @@ static struct fill *find(struct quotas *quotas, struct slice mailbox)
     return found ? *found : NULL;
 }
 
-/* NULL: out of memory, which only means that it is counted each time. */
+/* NULL: out of memory, which only means that the mailbox is counted for each delivery. */
 static struct fill *add(struct quotas *quotas, struct slice mailbox)
 {
     struct fill *fill = calloc(1, sizeof(*fill) + mailbox.len);

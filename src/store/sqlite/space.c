@@ -1,20 +1,22 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Keeps the SQLite store working on a disk that is nearly full. What is in the log must fit into
- * the database, and a queue that has filled the disk must be able to drain, which also takes space:
- * for tracking, events and reports. So blocks are allocated before they are needed, and new
- * messages are refused while some are still free. */
+/* Manages the disk space of the SQLite store, so that it keeps working on a disk that is nearly
+ * full. What is in the write-ahead log must fit into the database, and a queue that has filled the
+ * disk must be able to drain, which also takes space: for tracking, events and reports. So blocks
+ * are allocated before they are needed, and new messages are refused while some are still free.
+ * This file also limits the log's size, extends the log ahead of the commits to speed up flushes,
+ * and reports the used and free space. */
 #include "store/sqlite/sqlite.h"
 
 #include <errno.h>
 #include <stdio.h>
 
 enum {
-    AHEAD = 1024 * 1024,       /* of the database, reserved for outgoing mail */
+    AHEAD = 1024 * 1024,       /* allocated beyond the database's end, for outgoing mail */
     LOG_LEAST = 4 * AHEAD,     /* a new log always gets so much */
     LOG_MOST = 16 * LOG_LEAST, /* and is truncated to this after a burst */
     TIGHT = 8 * LOG_MOST,      /* if less than this is free, the log is kept short */
-    LOG_STEP = 1024 * 1024,    /* of zeros at the log's end, */
-    LOG_ZEROS = 64 * 1024,     /* written in such pieces */
+    LOG_STEP = 1024 * 1024,    /* the log is extended by so many zeros at a time, */
+    LOG_ZEROS = 64 * 1024,     /* which are written in pieces of this size */
     SMALL_COMMIT = 64 * 1024,  /* octets of log; for larger ones zeros cost more than they save */
     CHECKPOINT_PAGES_LEAST = 256,
     LOG_SHARE = 8, /* the log may grow by this fraction of the free space before it is moved */
@@ -45,7 +47,8 @@ static void take_ahead(struct engine_sqlite *e, int64_t end)
 
     if (wanted <= 0)
         return;
-    /* a failed request makes some file systems flush everything */
+    /* The free space is checked first, because a failed allocation makes some file systems flush
+     * everything. */
     if (free_on_disk(e) >= wanted && (take(e, end + 2 * AHEAD) || take(e, end + AHEAD)))
         return;
     if (end > e->allocated && free_on_disk(e) >= end - e->allocated)
@@ -124,7 +127,8 @@ void space_release_spare(struct engine_sqlite *e)
     files->close(files->ctx, file);
 }
 
-/* Keeps the log's blocks allocated when it is closed, if possible. */
+/* Allocates blocks for the log in advance, if possible, so that it has them when the disk is
+ * full. */
 static void keep_log_blocks(struct engine_sqlite *e)
 {
     const struct store_files *files = e->files;
@@ -167,9 +171,9 @@ static void append_zeros(const struct store_files *files, int file, int64_t end)
 
 /* A flush that makes the file longer must also write its inode and its map of blocks, and takes
  * twice as long. So the log is extended with zeros in steps, and only one flush in each step pays
- * for that. Zeros are no valid frame. If this fails, commits extend the file themselves. It is not
- * worth it for a log that is shorter than a step, or for one that is so long that it will be
- * truncated. */
+ * for that. SQLite does not take zeros for a valid frame. If writing them fails, commits extend the
+ * file themselves. The zeros are not worth writing for a log that is shorter than a step, or for
+ * one that is so long that it will be truncated. */
 void space_extend_log(struct engine_sqlite *e)
 {
     const int64_t end = log_octets(e);
@@ -191,7 +195,8 @@ bool space_wants_checkpoint(const struct engine_sqlite *e, int grown)
     return grown >= CHECKPOINT_PAGES_LEAST && grown * e->page_size > free_on_disk(e) / LOG_SHARE;
 }
 
-/* SQLite has truncated the database to its pages. */
+/* A checkpoint truncates the database to its pages, which frees the blocks that were allocated
+ * ahead. So they are allocated again. */
 void space_after_checkpoint(struct engine_sqlite *e)
 {
     const int64_t size = e->files->size(e->files->ctx, e->file);

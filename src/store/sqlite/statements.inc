@@ -24,7 +24,8 @@ STATEMENT(SQL_LAST_TRACK, "SELECT COALESCE(MAX(id), 0) FROM track")
 /* ---- objects and contents ---- */
 STATEMENT(SQL_INSERT_OBJECT, "INSERT INTO objects (id, envelope, content, {object})"
     " VALUES ($1, $2, $3, {object:$#}) ON CONFLICT DO NOTHING")
-/* It is run only if the row exists. The form of an insertion lets it take the same parameters. */
+/* This is run only if the row exists. It is written as an insertion so that it takes the same
+ * parameters as SQL_INSERT_OBJECT. */
 STATEMENT(SQL_UPDATE_OBJECT, "INSERT INTO objects (id, envelope, content, {object})"
     " VALUES ($1, $2, $3, {object:$#})"
     " ON CONFLICT (id) DO UPDATE SET envelope = $2, {object:# = $#}")
@@ -49,8 +50,8 @@ STATEMENT(SQL_SCAN_PLACES_BY_CONTENT,
 STATEMENT(SQL_OBJECT_SIZE,
     "SELECT o.kind, o.content_len, LENGTH(o.content), p.length FROM objects AS o"
     " LEFT JOIN places AS p ON p.object_id = o.id WHERE o.id = $1")
-/* DELETE with RETURNING would do both, but makes a temporary table each time. TYPEOF() does not
- * read the content. */
+/* One DELETE with RETURNING could replace this statement and the next, but makes a temporary table
+ * each time. TYPEOF() does not read the content. */
 STATEMENT(SQL_UNUSED_OBJECT, "SELECT TYPEOF(content) = 'null' FROM objects WHERE id = $1"
     " AND NOT EXISTS (SELECT 1 FROM items WHERE object_id = $1)"
     " AND NOT EXISTS (SELECT 1 FROM deliveries WHERE object_id = $1)")
@@ -88,7 +89,8 @@ STATEMENT(SQL_GET_FRAME, "SELECT start, octets FROM frames WHERE object_id = $1 
 
 /* ---- items and deliveries ---- */
 /* For a statement that could fail halfway, SQLite saves each page before it changes it. That
- * doubles the cost of SQL_PUT_ITEM, so a new item goes without. */
+ * doubles the cost of SQL_PUT_ITEM, so a new item is written with this statement, which avoids
+ * it. */
 STATEMENT(SQL_INSERT_ITEM, "INSERT OR IGNORE" INTO_ITEMS)
 STATEMENT(SQL_PUT_ITEM, "INSERT" INTO_ITEMS " ON CONFLICT (id) DO UPDATE SET object_id = $2,"
     " rank = excluded.rank, {item:# = $#}, {object:# = excluded.#}")
@@ -106,7 +108,8 @@ STATEMENT(SQL_SCAN_MAILBOXES, "WITH RECURSIVE names (name, n) AS (SELECT $1, 0 U
     " SELECT name FROM names WHERE n > 0 AND name IS NOT NULL ORDER BY n")
 STATEMENT(SQL_ANY_REFERENCE_BELOW, "SELECT id FROM items WHERE object_id < $1"
     " UNION ALL SELECT id FROM deliveries WHERE object_id < $1 LIMIT 1")
-/* Asks the tables, and SQL_UNUSED_OBJECT the indexes. Kind 3, quarantine, needs no reference. */
+/* This looks for references in the tables themselves, whereas SQL_UNUSED_OBJECT looks in the
+ * indexes. An object of kind 3, quarantine, is kept without a reference. */
 STATEMENT(SQL_NEXT_ORPHAN, "SELECT id FROM objects WHERE id > $1"
     " AND id NOT IN (SELECT +object_id FROM items NOT INDEXED)"
     " AND id NOT IN (SELECT +object_id FROM deliveries NOT INDEXED)"

@@ -1,8 +1,9 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Manages SQLite's write-ahead log: examines it at opening, runs the checkpoints that move it into
- * the database, holds it for a backup and wipes it. The rule behind most of this is that a frame
- * which SQLite regards as moved must be on disk in the database, because the log, its only other
- * copy, is soon overwritten. */
+/* Manages SQLite's write-ahead log: checks it for damage and rewrites it at opening, runs the
+ * checkpoints that move its frames into the database, suspends those during a backup, and empties
+ * the log when it holds secrets. The rule behind most of this is that a frame which SQLite regards
+ * as moved must be on disk in the database, because the log, its only other copy, is soon
+ * overwritten. */
 #include "store/sqlite/sqlite.h"
 #include "store/state.h"
 
@@ -183,7 +184,7 @@ void log_hold(struct engine_sqlite *e)
 
     b->files = files;
     b->file[0] = (struct backup_file){"store.db", e->file, files->size(files->ctx, e->file)};
-    /* included even if it is empty, so that it replaces an existing one */
+    /* The log is included even if it is empty, so that unpacking replaces an existing one. */
     b->file[1] =
         (struct backup_file){"store.db-wal", files->open(files->ctx, e->log_path, false), 0};
     b->file[1].size = log_octets(e);
@@ -205,10 +206,10 @@ static int has_begun_anew(struct engine_sqlite *e)
     return space_limit_log(e);
 }
 
-/* Moves the log into the database on the writer's own thread, because only then can it reach the
- * end of the log, so that the next commit starts from the beginning. Readers do not wait for it. A
- * long read can keep it from finishing; then it is repeated when the log has grown by the same
- * amount again. */
+/* Moves the log into the database. This runs on the writer's own thread, because only then can the
+ * checkpoint reach the end of the log, so that the next commit starts the log from its beginning.
+ * Readers do not wait for it. A long read can keep it from finishing; then it is repeated when the
+ * log has grown by the same amount again. */
 int log_checkpoint(struct engine_sqlite *e)
 {
     struct conn *c = &e->writer;

@@ -1,7 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Reads a write-ahead log frame by frame to decide whether commits that were durable are damaged,
- * and repairs them if it can (wal_audit.h). The formats are those of
- * https://sqlite.org/walformat.html and fileformat2.html.
+/* Reads SQLite's write-ahead log frame by frame to decide whether commits that were durable are
+ * damaged (wal_audit.h). It repairs them if it can; otherwise it keeps a copy of the log and cuts
+ * off what is lost. The formats are those of https://sqlite.org/walformat.html and
+ * fileformat2.html.
  *
  * The sectors of a commit that was not flushed may be lost in any order, and failed commits leave
  * frames behind, so good frames after a bad one prove nothing. Two things prove that a commit was
@@ -58,9 +59,9 @@ struct index_head {
 /* A frame that is not as it was written. Frames count from 1. */
 struct flaw {
     int64_t frame;
-    uint32_t page[2];       /* as the frame says, and as its checksum does if that is wrong */
+    uint32_t page[2];       /* the page number that it states, and the one its checksum implies */
     int64_t replaced_by[2]; /* the next sound frame with that page; 0: none */
-    uint8_t patch[PAIR];    /* with these last octets it fits its checksum */
+    uint8_t patch[PAIR];    /* last octets that would make the frame fit its checksum */
 };
 
 struct scan {
@@ -69,7 +70,7 @@ struct scan {
     uint8_t *room; /* from SQLite's allocator, which wipes: there may be passwords in it */
     int64_t size;
     uint8_t head[LOG_HEAD];
-    bool rebuilt; /* the head in the file is another */
+    bool rebuilt; /* `head` is reconstructed, since the one in the file is damaged */
     bool big;
     size_t page_size;
 
@@ -325,8 +326,9 @@ static int take_frames(struct scan *s)
 
 /* ---- the verdict ----------------------------------------------------------------------------- */
 
-/* Nobody will read a page that a later frame replaces. The damage may be in the number of the page,
- * so the same must hold for the number that would explain it, if there is such a page. */
+/* A damaged frame is not needed if a later durable frame replaces its page. But the damage may be
+ * in the page number itself. So the page number that would fit the checksum must have been replaced
+ * too, if the database has such a page. */
 static bool is_needless(const struct scan *s, const struct flaw *f)
 {
     const bool has_other = f->page[1] > 0 && f->page[1] <= s->pages;
@@ -346,7 +348,9 @@ static bool can_repair(const struct scan *s)
     return i < FLAWS_MAX && s->durable <= s->frames;
 }
 
-/* The head is rewritten only when the whole log is in the database, so then it may be torn. */
+/* Checks whether the database has the last page that the log has committed. SQLite rewrites the
+ * log's head only when the whole log is in the database, so then a torn head is no sign of a
+ * loss. */
 static int is_in_database(const struct log_audit *a, const struct scan *s, bool *is)
 {
     uint8_t *logged = s->room, *moved = s->room + s->page_size;
@@ -359,9 +363,10 @@ static int is_in_database(const struct log_audit *a, const struct scan *s, bool 
     return rc;
 }
 
-/* Decides whether the log is damaged, and whether commits are lost. vouched: the number of frames
- * that the index proves, or all of them in a backup. A rebuilt head is used only if that confirms
- * the end of the log, because a part of an old log would undo what the database has. */
+/* Decides whether the log is damaged, and whether commits are lost. vouched is the number of frames
+ * that the index proves durable; in a backup that is all of them. A rebuilt head is used only if
+ * vouched confirms the end of the log, because replaying a part of an old log would undo newer
+ * changes in the database. */
 static int judge(struct log_audit *a, struct scan *s, int64_t vouched)
 {
     const bool may_be_old = s->rebuilt && vouched != s->last_commit;
@@ -380,9 +385,10 @@ static int judge(struct log_audit *a, struct scan *s, int64_t vouched)
     return 0;
 }
 
-/* Without a head only the index can tell whether anything is lost. After a power failure it may be
- * older than a wiping of the log, but then its last frame is gone too. Only a failure in the midst
- * of the wiping can raise a false alarm, and the database has all of the log then. */
+/* If the log has no usable head, only the index can tell whether anything is lost. After a power
+ * failure the index may describe a log that has since been wiped, but then the last frame that it
+ * names is gone too. Only a failure in the midst of the wiping can raise a false alarm, and the
+ * database has all of the log then. */
 static int judge_headless(struct log_audit *a, struct scan *s, const struct index_head *index)
 {
     uint8_t frame[FRAME_HEAD];
@@ -462,8 +468,9 @@ static bool keep_copy(const struct log_audit *a, const struct scan *s)
     return files->sync_directory(files->ctx, dirname(directory)) >= 0 && rc >= 0 && s->size > 0;
 }
 
-/* New commits follow the accepted ones with the same salt, so lost frames that stayed behind them
- * would raise the alarm again after the next crash. */
+/* Repairs the log, or cuts off the lost frames. They must not stay: new commits follow the accepted
+ * ones with the same salt, so lost frames behind them would be reported again after the next
+ * crash. */
 static int settle(struct log_audit *a, const struct scan *s)
 {
     const struct store_files *files = s->files;
@@ -502,8 +509,8 @@ static int run(struct log_audit *a, bool settles)
     return rc;
 }
 
-/* A frame that a running writer is just replacing looks damaged, but not twice at the same
- * place. */
+/* A frame that a running writer is just replacing looks damaged. So damage counts only if a second
+ * look finds it at the same place. */
 int log_audit_look(struct log_audit *a)
 {
     int rc = run(a, false);

@@ -20,25 +20,26 @@ enum { LOG_HEAD = 32, FRAME_HEAD = 24 }; /* octets before the first frame, and b
 struct log_audit {
     const struct store_files *files;
     const char *database; /* its path */
-    bool is_of_backup;    /* which has only what was durable */
+    bool is_of_backup;    /* the log is from a backup, so all of it was durable */
 
-    /* Results. What is damaged without a loss can be repaired. */
+    /* The results. A log that is damaged but has lost no commits can be repaired. */
     bool damaged;
     int64_t damaged_at; /* offset in the log */
     int64_t lost;       /* commits, at least */
     bool is_empty;      /* or missing */
-    bool copied;        /* this time */
-    bool has_copy;      /* of this or an earlier time */
+    bool copied;        /* this audit has made a copy of the log */
+    bool has_copy;      /* there is a copy, from this audit or an earlier one */
 };
 
-/* Changes nothing, so another process may be writing. */
+/* Only examines the log, so another process may be writing to it. */
 int log_audit_look(struct log_audit *audit);
 /* Repairs the log if it can. Otherwise it keeps a copy, unless there is an earlier one or no space,
  * and cuts off what is lost. */
 int log_audit_settle(struct log_audit *audit);
 /* A copy stands for a loss that the operator has not dealt with yet. */
 bool log_audit_has_copy(const struct store_files *files, const char *database);
-/* What to do with the copy then, as the end of a sentence. */
+/* Tells the operator what to do with the copy after dealing with the loss, as the end of a
+ * sentence. */
 const char *log_audit_advice(const struct store_files *files, const char *database);
 
 /* What the opening of a store has found; NULL: its engine has no such log. */

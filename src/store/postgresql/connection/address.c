@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Takes our parameter "schema" out of the address of a database, and prints an address for messages
- * without its password. */
+/* Takes our parameter "schema" out of the address of a database, looks up libpq's parameters in it,
+ * and prints an address for messages without its password. */
 #include "store/postgresql/connection/address.h"
 
 #include "base/buf.h"
@@ -11,7 +11,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-/* Such a name means the same with and without quotes. */
+/* Only names that mean the same in SQL with and without quotes are allowed. */
 static bool is_schema_name(const char *name, size_t len)
 {
     return len > 0 && len <= PG_SCHEMA_NAME_MAX && *name >= 'a' && strncmp(name, "pg_", 3) != 0 &&
@@ -90,8 +90,9 @@ static void print_servers(const PQconninfoOption *options, struct buf *out)
     }
 }
 
-/* With an unescaped '/' or '@' in a password, parts of it would count as host or database, and be
- * shown. libpq's complaints quote the address, so they are not passed on. */
+/* An address with an unescaped '/' or '@' in its password is refused, because parts of the password
+ * would count as host or database, and be shown. libpq's error messages quote the address, so they
+ * are not passed on. */
 int pg_describe(const char *address, char *text, size_t size)
 {
     struct pg_address split;

@@ -1,12 +1,13 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The address of a database as the node file has it: a connection URI of libpq, with one more
- * parameter, "schema", which lets several sites share a database. */
+/* Parses and prints the address of a database as the node's configuration file has it: a connection
+ * URI of libpq, with one more parameter, "schema", which lets several sites share a database. */
 #pragma once
 
 #include <libpq-fe.h>
 #include <stddef.h>
 
-/* The name also has to fit into those of connections and of the channel, which have 63 octets. */
+/* The schema's name is part of the names of our connections and of the notification channel, which
+ * PostgreSQL limits to 63 octets. */
 enum { PG_SCHEMA_NAME_MAX = 24 };
 #define PG_DEFAULT_SCHEMA "x400"
 
@@ -20,5 +21,5 @@ int pg_split_address(const char *address, struct pg_address *out);
 /* Writes the address without its secrets, or what is wrong with it (X4_ECONFIG). */
 int pg_describe(const char *address, char *text, size_t size);
 void pg_parameter(const char *address, const char *keyword, char *text, size_t size);
-/* "" if it has no value. */
+/* Returns the value of an option, or "" if it has none. */
 const char *pg_option(const PQconninfoOption *options, const char *keyword);

@@ -35,10 +35,11 @@ struct opening {
 
 /* ---- one server ------------------------------------------------------------------------------ */
 
-/* Queues go from empty to long within seconds, so a plan must not depend on statistics: it is made
- * once, and goes by indexes. Parameters hold mail and passwords, which stay out of the server's
- * errors. The server notices a dead node as soon as we notice a dead server. Settings that only
- * later versions have are left out where they are unknown. */
+/* The settings of each session. Queues go from empty to long within seconds, so a query plan must
+ * not depend on statistics: it is made once, and uses indexes. Parameters hold mail and passwords,
+ * so they are kept out of the server's error messages. With the keepalives, the server notices a
+ * dead node as soon as we notice a dead server. A setting that the server's version does not know
+ * is skipped. */
 static const struct pg_statement settings = {
     "bb",
     "SELECT set_config(name, value, FALSE) FROM (VALUES ('search_path', encode($1, 'escape')),"
@@ -56,17 +57,19 @@ static const struct pg_statement settings = {
     "  WHEN 'remote_apply' THEN 'remote_apply' ELSE 'on' END)) AS settings (name, value)"
     " WHERE name = '" PG_SESSION_SETTING "' OR current_setting(name, TRUE) IS NOT NULL"};
 
-/* The server itself is asked whether it takes writes: a pooler repeats what it once heard. */
+/* A query asks whether the server takes writes, because a connection pooler would only repeat the
+ * status that it once got from a server. */
 static const struct pg_statement about = {
     "", "SELECT (EXTRACT(EPOCH FROM pg_postmaster_start_time()) * 1000000)::BIGINT,"
         " pg_backend_pid(), pg_is_in_recovery(), current_setting('transaction_read_only') = 'on'"};
 
-/* Starts connecting. With server NULL it only completes the options, and does not connect because
- * one of them is made invalid: libpq has no other way to tell what a service file says. */
+/* Starts connecting. With server NULL it only lets libpq complete the options, which is the only
+ * way to learn what a service file says. One option is then made invalid, so that libpq does not
+ * connect. */
 static PGconn *start(const struct opening *o, const struct pg_server *server)
 {
-    /* The address may override the options before it. GSS encryption is off because Kerberos would
-     * ask the kernel's keyring. */
+    /* The address (dbname) may override the options listed before it. GSS encryption is off because
+     * Kerberos would ask the kernel's keyring. */
     const char *const options[][2] = {
         {"connect_timeout", "2"},
         {"tcp_user_timeout", TEXT_OF(CONNECTING_MS)},
@@ -146,8 +149,9 @@ static void name_session(struct pg_connection *conn)
     snprintf(conn->session, sizeof(conn->session), "%016" PRIx64, number);
 }
 
-/* A pooler may give us a session that has listened for another client, so that is undone first. A
- * pooler is recognised by the process id that it makes up. */
+/* A connection pooler may give us a session in which another client has run LISTEN, so that is
+ * undone first. A pooler is recognised by the process id that it makes up, which differs from the
+ * server's. */
 static int set_up(struct pg_connection *conn, int64_t *identity)
 {
     int64_t process, is_standby, is_read_only;
@@ -273,7 +277,8 @@ static void try_host(struct opening *o, const struct pg_server *server)
     }
 }
 
-/* Takes the first of a list with commas. Its last element stays: one port serves all hosts. */
+/* Takes the first element off a comma-separated list. The last element is never taken off, so that
+ * one port serves all hosts. True: there are more. */
 static bool take_element(const char **list, char *text, size_t size)
 {
     const size_t len = strcspn(*list, ",");

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Sends statements in a pipeline, waits for their results, and turns the server's errors and
- * warnings into ours. It also converts values between C and PostgreSQL's binary format. */
+/* Sends statements to PostgreSQL in a pipeline, preparing each once, waits for their results, and
+ * turns the server's errors and warnings into ours. It notices if a connection pooler switches
+ * sessions, and converts values between C and PostgreSQL's binary format. */
 #include "store/postgresql/connection/connection.h"
 
 #include <assert.h>
@@ -11,7 +12,8 @@
 
 enum { OID_BYTEA_ARRAY = 1001, OID_BIGINT_ARRAY = 1016, BINARY = 1 };
 
-/* A setting that does not exist. Errors quote its name, in any language. */
+/* The name of a setting that does not exist. check_session() provokes an error by reading it, and
+ * we recognise that error by the name, which the server quotes in any language. */
 #define OTHER_SESSION PG_SESSION_SETTING "_of_another_connection"
 
 /* Our errors by the beginning of the SQLSTATE; any other is X4_EIO. Missing tables or rights count
@@ -39,8 +41,9 @@ static const struct {
 
 /* ---- errors ---------------------------------------------------------------------------------- */
 
-/* Shortens a message of libpq. That has a line for each attempt, often the same, and indented
- * hints. It begins with the server, which pg_open() names more briefly. */
+/* Keeps a shortened message of libpq as the connection's text. Such a message has a line for each
+ * attempt, often the same one, and indented hints; repetitions and hints are dropped. So is the
+ * server's name at the beginning of a line, which pg_open() gives more briefly. */
 static void keep_text(struct pg_connection *conn, const char *text)
 {
     static const char opening[] = "connection to ", closing[] = " failed: ";
@@ -81,7 +84,8 @@ static bool shows_other_session(const char *state, const char *message)
     return strcmp(state, "26000") == 0 || (message && strstr(message, OTHER_SESSION));
 }
 
-/* Only a plain ERROR says that nothing was committed. Its detail is left out: it quotes rows. */
+/* Only the severity ERROR proves that nothing was committed; anything else counts as a lost
+ * connection. The error's detail is left out of the text, because it quotes rows. */
 static int error_of(struct pg_connection *conn, const PGresult *result)
 {
     const char *state = PQresultErrorField(result, PG_DIAG_SQLSTATE);
@@ -127,9 +131,10 @@ static bool announces_shutdown(const PGresult *notice)
 }
 
 /* Most warnings have the same SQLSTATE, and words in the server's language, so they are told apart
- * by the source file that they come from. The dangerous one says that a commit has not waited for
- * the standby, and a warning without a file may be that one. Two are our own doing and are dropped:
- * VACUUM has skipped a locked table, or a process that was to be ended has gone already. */
+ * by the server's source file that they come from. The dangerous one says that a commit has not
+ * waited for the standby, and a warning without a file may be that one. Two warnings are caused by
+ * us and are dropped: that VACUUM has skipped a locked table, and that a process which we wanted to
+ * end has gone already. */
 void pg_take_notice(void *ctx, const PGresult *notice)
 {
     struct pg_connection *conn = ctx;
@@ -206,7 +211,9 @@ static void follow_schema(struct pg_connection *conn)
     conn->generation++;
 }
 
-/* VACUUM has to be alone in its transaction, and does no harm in any session. */
+/* The first statement of a transaction is preceded by checks of the server, the version of the
+ * tables and the session. VACUUM goes without the last, because it has to be alone in its
+ * transaction, and does no harm in any session. */
 static void begin_statement(struct pg_connection *conn, const char *sql)
 {
     if (conn->sent != conn->answered)
@@ -373,7 +380,7 @@ int pg_commit(struct pg_connection *conn, PGresult **rows)
         if (rc == X4_ELOST)
             pg_close(conn);
     }
-    conn->answered = conn->sent; /* a failed commit is an answer to no command */
+    conn->answered = conn->sent; /* the error of a failed commit belongs to no command */
     rc = conn->pq ? rc : X4_ELOST;
     if (conn->observe)
         conn->observe(conn->observer, conn, rc);

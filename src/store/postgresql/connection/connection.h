@@ -5,7 +5,7 @@
  * A connection is used by one thread at a time, and its functions wait for the server up to a
  * timeout. It is always in pipeline mode: all statements up to pg_commit() are one transaction and
  * one round trip. Values are binary and of two types only, BIGINT and BYTEA, so that neither the
- * encoding nor the locale of the database matters. This room knows nothing of our tables. */
+ * encoding nor the locale of the database matters. This folder knows nothing of our tables. */
 #pragma once
 
 #include "store/engine.h"
@@ -28,7 +28,7 @@ enum {
  * enum x4_error. */
 #define PG_REFUSAL "X4"
 
-/* Holds pg_connection.session in the server. */
+/* The server's setting in which each session keeps its pg_connection.session. */
 #define PG_SESSION_SETTING "x400.session"
 
 struct pg_statement {
@@ -47,7 +47,7 @@ union pg_value {
 };
 #define PG_VALUES(...) ((const union pg_value[PG_VALUES_MAX]){__VA_ARGS__})
 
-/* The way to one server. */
+/* Where one server is reached, and which server was found there. */
 struct pg_server {
     char host[256];
     char address[64]; /* numeric; empty for a socket in the file system */
@@ -62,8 +62,8 @@ struct pg_connection {
     int timeout_ms;          /* for silence of the server */
     const atomic_bool *stop; /* may be NULL; once set, the timeout is stopping_ms */
     int stopping_ms;
-    /* May be NULL. If its server has another identity than this, the connection is closed instead
-     * of used. */
+    /* May be NULL. If the server's identity differs from this value, the connection is closed
+     * instead of used. */
     const _Atomic int64_t *wanted_identity;
     /* May be NULL. The version of the tables, which pg_check_schema() sets for all connections of a
      * node. Statements use the columns that this version has. */
@@ -78,40 +78,41 @@ struct pg_connection {
     bool warned;               /* the server has given up waiting for the standby */
     bool unfit;                /* a table, column or right is missing */
     bool lost_session;         /* a pooler has given the transaction another session */
-    int waited_ms;             /* at least */
+    int waited_ms;             /* how long it has waited for the server, at least */
     char warning[ENGINE_TEXT]; /* any other warning, for observe() */
     /* May be NULL. Called at the end of each pg_commit(). */
     void (*observe)(void *observer, const struct pg_connection *conn, int result);
     void *observer;
-    int role; /* the observer's own */
+    int role; /* for the observer's own use */
     struct {
         const struct pg_statement *statement;
         uint64_t command;
     } prepared[PG_PREPARED_MAX];
     unsigned prepared_count;
-    int prepared_for;       /* that version of the tables */
-    unsigned generation;    /* counts its changes, and is part of the names of statements */
+    int prepared_for;       /* the version of the tables for which they were prepared */
+    unsigned generation;    /* counts changes of prepared_for; part of statement names */
     char text[ENGINE_TEXT]; /* of the last error */
 };
 
-/* Connects to a server that takes writes. If only is NULL, it tries those of the address, beginning
- * with conn->server. name: for pg_stat_activity. X4_ELOST: the text says why each server has
- * failed. */
+/* Connects to a server that takes writes: to `only`, or if that is NULL to one of the servers of
+ * the address, beginning with conn->server. name is shown in pg_stat_activity. X4_ELOST: conn->text
+ * says why each server has failed. */
 int pg_open(struct pg_connection *conn, const char *address, const char *name,
             const struct pg_server *only);
 void pg_close(struct pg_connection *conn);
-/* Closes it after a failure, and returns X4_ELOST. why NULL: the text comes from libpq. */
+/* Closes the connection after a failure, and returns X4_ELOST. If why is NULL, the text of the
+ * error comes from libpq. */
 int pg_drop(struct pg_connection *conn, const char *why);
 /* Sets the text of the last error, and returns the error. text NULL: the error's own. */
 int pg_fail(struct pg_connection *conn, int error, const char *text);
-/* Closes it if its server is not the wanted one. */
+/* Closes the connection if its server is not the one of wanted_identity. */
 void pg_close_if_wrong_server(struct pg_connection *conn);
 /* Is it time to stop waiting for a server that has been silent for so long? */
 bool pg_is_stopped(const struct pg_connection *conn, int silent_ms);
 void pg_take_notice(void *conn, const PGresult *notice); /* for libpq */
 
-/* Failures of these two show in pg_commit(). The statement must be static, because it is prepared
- * once and known by its address. */
+/* These two send a statement; a failure shows only in pg_commit(). The statement of pg_send() must
+ * be static, because it is prepared once and recognised by its address. */
 void pg_send(struct pg_connection *conn, const struct pg_statement *statement,
              const union pg_value *values);
 void pg_send_once(struct pg_connection *conn, const char *sql);
@@ -122,20 +123,23 @@ int pg_commit(struct pg_connection *conn, PGresult **rows);
 /* Sends and commits. */
 int pg_run(struct pg_connection *conn, const struct pg_statement *statement,
            const union pg_value *values, PGresult **rows);
-/* The same for one row of numbers, which are 0 if there is none. out: from PG_INTO(). */
+/* As pg_run(), for a result of one row of numbers. They are stored through out, which is made with
+ * PG_INTO(), and are 0 if there is no row. */
 #define PG_INTO(...) ((int64_t *const[]){__VA_ARGS__, NULL})
 int pg_run_ints(struct pg_connection *conn, const struct pg_statement *statement,
                 const union pg_value *values, int64_t *const *out);
-/* The same for a single number. */
+/* As pg_run_ints(), for a single number. */
 int pg_run_int(struct pg_connection *conn, const struct pg_statement *statement,
                const union pg_value *values, int64_t *out);
-/* The same for a commit that must have reached the synchronous standby, if there is one. */
+/* As pg_run_int(), but fails unless the commit has reached the synchronous standby, if there is
+ * one. */
 int pg_run_durably(struct pg_connection *conn, const struct pg_statement *statement,
                    const union pg_value *values, int64_t *out);
 /* Reads what the server has sent unasked, such as notifications. X4_ELOST. */
 int pg_receive(struct pg_connection *conn);
 
-/* A place in a result; each call takes a column. NULL is 0, or absent. */
+/* A position in a result. Each of the functions below reads at it and advances the column. An SQL
+ * NULL gives 0, or an absent slice. */
 struct pg_row {
     const PGresult *rows;
     int row;

@@ -1,7 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Keeps the conditions of the database (store/database.h), such as slow, full or unreachable. Any
- * thread may see a sign of one, however often. The store's caller is told once when a condition
- * begins, and once when it has ended. */
+/* Keeps track of the conditions of the database (store/database.h): lasting problems such as being
+ * slow, full or unreachable. It derives some of them from the errors, warnings and response times
+ * of each connection. Any thread may see a sign of a condition, however often. The store's caller
+ * is told once when it begins, and once when it has ended. */
 #include "clock/clock.h"
 #include "store/postgresql/node/node.h"
 
@@ -17,7 +18,8 @@ static const int hold_ms[DATABASE_CONDITIONS] = {
     [DATABASE_SLOW] = 10 * 1000,
 };
 
-/* While commits are slow, nodes hold their locks for long. That is not reported as a lock too. */
+/* While commits are slow, nodes hold their locks for long. Those locks are only an effect, and are
+ * not reported as a condition of their own. */
 static bool is_mere_effect(const struct pg_exchange *x, enum database_condition condition)
 {
     return condition == DATABASE_LOCKED &&
@@ -126,7 +128,7 @@ static void note_warning(struct engine_pg *e, const char *text)
         x->warning_count = 0;
     while (at < x->warning_count && x->warnings[at] != kind)
         at++;
-    if (!c->has_changed || !c->holds) { /* else it would replace an unreported one */
+    if (!c->has_changed || !c->holds) { /* do not replace a warning not yet reported */
         if (at == x->warning_count && at < PG_WARNINGS) {
             x->warnings[x->warning_count++] = kind;
             c->has_changed = true;

@@ -1,20 +1,21 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Keeps all connections of a node at the same server, when an address names several and the primary
- * changes.
+/* Opens the database connections of a node, and keeps them all at the same server when the address
+ * names several and the primary changes. It reports the database as unreachable when they fail.
  *
  * The writer chooses the server, because only the writer finds out whether a server has all our
- * commits. The others follow once it has seen that the tables there are complete. In half a copy a
- * reader would take good mail for damaged, and the maintenance would remove contents whose owners
- * have not arrived yet. */
+ * commits. The others follow once it has seen that the tables there are complete. In a half-filled
+ * copy of the database a reader would take good mail for damaged, and the maintenance would remove
+ * contents whose owners have not arrived yet. */
 #include "clock/clock.h"
 #include "store/postgresql/node/node.h"
 
 #include <stdio.h>
 
 enum {
-    /* After a failover or a restart the others may fail until the writer has noticed it. */
+    /* After a failover or a restart the other connections may fail until the writer has noticed it,
+     * so their failures are reported only after this time. */
     FOLLOWING_MS = 2000,
-    /* A reader tries again only when it is needed. */
+    /* A reader tries again only when it is needed, so a failure counts as current for this long. */
     FAILURE_LASTS_MS = 10 * 1000,
 };
 

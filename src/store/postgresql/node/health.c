@@ -1,7 +1,10 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Asks the server about itself once a second: whether its settings are safe, whether commits wait
  * for a standby, whether an old snapshot keeps space from being reclaimed, and how large our tables
- * are. Our role has no special rights, so much of what other roles do is hidden from us. */
+ * are. The same check verifies the tables, and ends problems (conditions) that no longer show. Our
+ * role has no special rights, so much of what other roles do is hidden from us.
+ *
+ * This file also ends the server sessions of nodes that have stalled while they hold locks. */
 #include "clock/clock.h"
 #include "store/postgresql/node/node.h"
 
@@ -12,8 +15,9 @@ enum {
 
 /* clang-format off */
 
-/* Not every receiver of the WAL is a standby. Logical subscribers are connected to a database.
- * Backups replay nothing, but mostly we may not see that, and so go by their usual names. */
+/* Not every receiver of the WAL is a standby. Logical subscribers are recognised by being connected
+ * to a database. Backup programs could be recognised by replaying nothing, but our role mostly may
+ * not see that, and then we go by their usual names. */
 #define ASYNCHRONOUS_STANDBYS                                                                      \
     "(SELECT 'none of its standbys is synchronous: ' || string_agg(r.application_name, ', ')"      \
     " FROM pg_stat_replication r WHERE standbys = ''"                                              \
@@ -51,7 +55,8 @@ static const struct pg_statement health = {
 
 /* clang-format on */
 
-/* NULL for NULL. libpq ends each value with a NUL. */
+/* Returns the next column as a C string, or NULL for an SQL NULL. libpq ends each value with a
+ * NUL. */
 static const char *take_text(struct pg_row *row)
 {
     return (const char *)pg_octets(row).p;
@@ -100,7 +105,8 @@ int pg_check_health(struct engine_pg *e, struct pg_connection *conn)
     return X4_OK;
 }
 
-/* A node that is alive loses nothing by this: it reconnects and goes on. */
+/* Ending a session does no harm if its node is in fact alive, because the node reconnects and goes
+ * on. */
 int pg_end_stalled(struct pg_connection *conn)
 {
     static const struct pg_statement end = {

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Keeps the history of a node's heartbeat, compares it with the database to find commits that were
- * lost, and keeps a note of each loss until it is acknowledged (lost_commits.h). */
+/* Finds commits that the database has lost. It keeps a history of the node's heartbeat (its count
+ * of commits), in memory and in a file, and compares that with the database. Each loss is recorded
+ * in the table `notes`, and is reported until an operator has acknowledged it (lost_commits.h). */
 #include "store/postgresql/node/lost_commits.h"
 
 #include "base/units.h"
@@ -14,15 +15,17 @@
 
 enum { SAMPLE_MS = 100, TIME_TEXT = 32 };
 
-/* The note of a loss has the epoch as its name. Its until_ms is UNTOLD at first, and UNTOLD minus
- * the event's seq once that event is stored, so it does not expire. After the acknowledgement it
- * stays for a while, so that the node's next start does not report the loss again. */
+/* The note of a loss is named after the node's epoch. Its until_ms is UNTOLD at first, and UNTOLD
+ * minus the event's seq once the event is stored; both are too large ever to expire. After the
+ * acknowledgement the note stays for a while, so that the node's next start does not report the
+ * loss again. */
 #define TOPIC  "'lost-commits'"
 #define UNTOLD "9223372036854775807"
 
 /* ---- the history ----------------------------------------------------------------------------- */
 
-/* Drops the sample that leaves the smallest gap for its age. The first and the last stay. */
+/* Makes space by dropping the sample whose removal leaves the smallest gap in proportion to its
+ * age. The first and the last sample stay. */
 static void thin_out(struct pg_history *h)
 {
     const struct pg_sample *s = h->samples;
@@ -42,7 +45,8 @@ static void thin_out(struct pg_history *h)
     h->count--;
 }
 
-/* Everything that was acknowledged before the time of a sample has at most its heartbeat. */
+/* Adds a sample if the heartbeat has advanced, and copies the history to out. No commit that was
+ * acknowledged before the time of a sample has a higher heartbeat than the sample. */
 static void take_sample(struct engine_pg *e, struct pg_history *out)
 {
     struct pg_history *h = &e->exchange.history;
@@ -119,8 +123,9 @@ static void print_time(int64_t ms, char text[TIME_TEXT])
         snprintf(text, TIME_TEXT, "the beginning");
 }
 
-/* The text is looked for in the JSON of events, so it has nothing that would be escaped there. A
- * node that was killed may have committed a little after its last sample. */
+/* The text is later searched for in the JSON of events, so it must have no character that JSON
+ * would escape. The span ends a little after the last sample, because a node that was killed may
+ * still have committed then. */
 static void describe(const struct engine_pg *e, const struct pg_history *h, int64_t from_ms,
                      char text[ENGINE_TEXT])
 {
@@ -184,7 +189,7 @@ int pg_fence_node(struct engine_pg *e, struct pg_connection *conn, bool is_certa
     if (*text) {
         pg_set_condition(e, DATABASE_FORGETFUL, text);
         rc = leave_note(conn, h.epoch, text);
-    } else if (!rc && is_certain) { /* only the bulk connection's, so this needs no alarm */
+    } else if (!rc && is_certain) { /* only bulk commits are lost, so no note is left */
         pg_set_condition(e, DATABASE_FORGETFUL, "only parts of messages that were still arriving");
     }
     if (rc == X4_ELOST || rc == X4_ETIMEOUT)
@@ -192,7 +197,7 @@ int pg_fence_node(struct engine_pg *e, struct pg_connection *conn, bool is_certa
     return pg_fail(conn, X4_EFENCED, *text || is_certain ? "the database has lost commits" : NULL);
 }
 
-/* A database without tables is a new beginning. */
+/* A database without tables counts as a deliberate new beginning, not as a loss. */
 int pg_check_last_start(struct engine_pg *e, struct pg_connection *conn)
 {
     struct history_file file;

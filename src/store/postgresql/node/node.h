@@ -1,13 +1,13 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* What the threads of one node share in the PostgreSQL engine: struct engine_pg, the choice of the
- * server (failover.c), the conditions that are reported to operators (conditions.c, health.c), lost
+ * server (failover.c), the problems that are reported to operators (conditions.c, health.c), lost
  * commits, and notifications.
  *
  * Each role has a connection of its own, which only one thread uses. The writer and the bulk writer
- * run on the store's two threads, the reader on the caller's, the watcher and the maintenance on
- * threads of the engine. Each reading thread of the store has a further engine, of which only the
- * reader is used. What passes between threads is atomic, or in the exchange under its lock. Read
- * failover.c first. */
+ * (for long contents) run on the store's two threads, the reader on the caller's, the watcher and
+ * the maintenance on threads of the engine. Each reading thread of the store has a further engine,
+ * of which only the reader is used. What passes between threads is atomic, or in struct pg_exchange
+ * under its lock. Read failover.c first. */
 #pragma once
 
 #include "store/database.h"
@@ -67,8 +67,8 @@ struct pg_writer {
     struct { /* of the current transaction */
         bool begun;
         bool only_deletes_item; /* and changes no other item, delivery or object */
-        bool has_bare_object;   /* "made" is its own, and has got no item yet */
-        size_t object_at;       /* the values of that one's row */
+        bool has_bare_object;   /* it has created `made`, which has no item yet */
+        size_t object_at;       /* where the group has the values of that object */
     } txn;
 };
 
@@ -86,7 +86,7 @@ struct pg_window {
     uint64_t offset;
     uint64_t content_len;
     PGresult *rows; /* a row for each chunk; NULL: it is free */
-    size_t len;     /* of those that are sound */
+    size_t len;     /* octets before the first damaged chunk */
 };
 
 struct pg_reader {
@@ -124,7 +124,7 @@ struct pg_exchange {
     size_t warning_count;
     struct pg_history history;
     struct pg_condition conditions[DATABASE_CONDITIONS];
-    int64_t slow_commit_ms, slow_read_ms; /* when the last one ended */
+    int64_t slow_commit_ms, slow_read_ms; /* when the last slow one ended */
 };
 
 struct engine_pg {
@@ -155,7 +155,7 @@ struct engine_pg {
     _Atomic int64_t identity;       /* of exchange.server */
     _Atomic int64_t schema_version; /* see pg_connection */
     atomic_bool stop, stop_reading;
-    _Atomic uint32_t contents_drawn; /* by both writers */
+    _Atomic uint32_t contents_drawn; /* content numbers that both writers have used */
     atomic_bool upkeep;              /* this node does the upkeep */
     atomic_bool wants_poll;
     _Atomic int64_t size, reusable; /* octets of our files, and free octets within them */
@@ -175,7 +175,8 @@ void pg_sleep(struct pg_thread *thread, int ms);
 /* ---- failover.c ---- */
 /* Gives a connection its role, once. From then on its failures become conditions. */
 void pg_set_role(struct engine_pg *e, enum pg_role role, struct pg_connection *conn);
-/* Opens it unless it is open: the writer's at any server, the others at the writer's. X4_ELOST. */
+/* Opens the connection unless it is open: the writer's to any server, the others to the writer's
+ * server. X4_ELOST. */
 int pg_connect(struct pg_connection *conn);
 /* Says which server the other connections are to use. NULL: none, for now. */
 void pg_publish_server(struct engine_pg *e, const struct pg_server *server);
@@ -200,7 +201,8 @@ void pg_observe(void *engine, const struct pg_connection *conn, int result); /* 
 /* ---- health.c ---- */
 /* Asks the server about its settings, standbys, snapshots and size, and sets the conditions. */
 int pg_check_health(struct engine_pg *e, struct pg_connection *conn);
-/* The watcher's check of each second. It also checks the tables, and ends conditions. */
+/* The check that the watcher runs each second: pg_check_health(), then the tables. It also ends the
+ * conditions that no longer show. */
 void pg_review_conditions(struct engine_pg *e);
 /* Ends the connections of nodes that hold locks and have stopped talking to the server. */
 int pg_end_stalled(struct pg_connection *conn);
@@ -212,7 +214,8 @@ void pg_notify(struct engine_pg *e, const struct buf *notifications);
 struct buf pg_take_notifications(struct engine_pg *e, struct buf *list);
 /* A list that has overflowed counts as one STORE_NOTIFY_MISSED. */
 const struct store_notification *pg_notifications_of(const struct buf *list, size_t *count);
-/* The others use the watcher's connection. Listening again also reports STORE_NOTIFY_MISSED. */
+/* The following functions use the watcher's connection. pg_listen_again() also reports
+ * STORE_NOTIFY_MISSED, because notifications may have been lost meanwhile. */
 int pg_listen(struct engine_pg *e);
 void pg_listen_again(struct engine_pg *e);
 /* Sends unless it is too early. Returns how long the watcher may sleep, at most longest_ms. */

@@ -1,8 +1,10 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Notifications between nodes, by LISTEN and NOTIFY on the watcher's connection.
+/* Sends and receives the notifications by which nodes tell each other of changes, with LISTEN and
+ * NOTIFY on the connection of the watcher thread (watcher.c).
  *
  * The server lets commits that contain a NOTIFY through one at a time. So the writer does not send
- * them with its commit, but hands them to the watcher, which uses transactions of its own. */
+ * notifications with its commit, but hands them to the watcher, which uses transactions of its
+ * own. */
 #include "base/throttle.h"
 #include "clock/clock.h"
 #include "store/postgresql/node/node.h"
@@ -22,7 +24,8 @@ enum {
 
 static const struct store_notification missed = {.kind = STORE_NOTIFY_MISSED};
 
-/* If they do not fit, the list keeps that as its error, which pg_notifications_of() finds. */
+/* If the notifications do not fit, the list remembers the error, and pg_notifications_of() reports
+ * them as missed. */
 static void put_notifications(struct engine_pg *e, struct buf *list, const void *notifications,
                               size_t octets)
 {

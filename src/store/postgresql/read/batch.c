@@ -1,7 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The reads of store/batch.h, each in one round trip. A statement takes its keys as an array, and n
- * is the place of a key in it, counted from 1. "OFFSET 0" makes the server look each key up by
- * itself, whatever it thinks of the size of the table. */
+/* Reads many rows from PostgreSQL in one round trip (store/batch.h): queue items and mailbox
+ * entries with their messages, digests, tracking records, counts of mailboxes, and notes. A
+ * statement takes its keys as an array, and n is the place of a key in it, counted from 1. "OFFSET
+ * 0" makes the server look each key up by itself, whatever it thinks of the size of the table. */
 #include "store/postgresql/read/read.h"
 
 enum { OCTETS_AT_ONCE = 4 * 1024 * 1024, RECORDS_AT_ONCE = 1000 };
@@ -21,8 +22,9 @@ int pg_scan_ids(struct engine *engine, const int64_t *ids, size_t count, store_q
 }
 
 /* clang-format off */
-/* The answer ends with the row that takes it to $1 octets; taking the length of a value does not
- * read it. $2 is the length of a chunk, and $4 has numbers of enum store_part. */
+/* The result ends with the row at which its size reaches $1 octets. Adding up the sizes is cheap,
+ * because length() does not read a value. $2 is the length of a chunk, and $4 has numbers of enum
+ * store_part. */
 #define ROWS(columns, table, own_octets)                                                           \
     "SELECT " columns ", oid, {object*}, stored,"                                                  \
     " CASE WHEN oid IS NOT NULL THEN" PG_SUMS("oid", "1", "16") " END, CASE WHEN has_head THEN"    \

@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Reads contents and partials, and compares their checksums. Callers ask for a content in small
- * pieces, from front to end, and it never changes. So one round trip fetches a window of several
- * chunks, from which the next pieces are served. A thread reads one content at a time, and so needs
- * only one window. */
+/* Reads the contents of messages, and partials (the saved parts of unfinished receptions), and
+ * verifies their checksums. Callers ask for a content in small pieces, from front to end, and it
+ * never changes. So one round trip fetches a window of several chunks, from which the next pieces
+ * are served. A thread reads one content at a time, and so needs only one window. */
 #include "base/limits.h"
 #include "store/postgresql/read/read.h"
 #include "store/record.h"
@@ -31,8 +31,8 @@ static struct slice chunk_of(const struct pg_window *w, size_t nth)
     return pg_octets(&(struct pg_row){w->rows, (int)nth, SEQ_COLUMN + 1});
 }
 
-/* The length of the chunks that come before the first one that is damaged. A gap or a wrong length
- * shows without sums too. */
+/* Returns the length of the chunks that come before the first damaged one. A missing chunk or one
+ * of the wrong length is detected even if there are no checksums. */
 static size_t sound_part(struct checksummer *checksummer, const struct pg_window *w,
                          struct slice sums)
 {
@@ -94,7 +94,7 @@ static size_t give(struct content_span *span, struct slice octets, uint64_t from
     return part.len;
 }
 
-/* A read from the front always asks, and so finds out whether the object is still there. */
+/* A read at offset 0 always asks the server, and so finds out whether the object is still there. */
 int pg_read_content(struct engine *engine, int64_t object_id, struct content_span *span)
 {
     struct pg_window *w = &pg_of(engine)->reader.window;

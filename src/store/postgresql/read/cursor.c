@@ -58,7 +58,7 @@ struct pg_cursor pg_cursor(struct engine *engine, const struct pg_scan *scan,
     return c;
 }
 
-/* Completes the parameter from an array that has been added to. */
+/* Points the parameter at an array again after something has been added to it. */
 static void use_array(struct pg_cursor *c, size_t parameter, const struct buf *array)
 {
     c->values[parameter].b = buf_view(array);

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Reads the state of the cluster (struct store_poll): its nodes, queues and calls. That is a single
- * statement, so that it shows one moment. */
+/* Reads the state of the cluster (struct store_poll): its nodes, queues and incoming associations
+ * (calls), the version of the configuration, and the database's clock. That is a single statement,
+ * so that it shows one moment. */
 #include "store/postgresql/read/read.h"
 
 /* All rows have one form: their kind, three texts, and numbers. */

@@ -3,8 +3,8 @@
  *
  * Each thread that reads has a connection of its own. Each statement is a transaction of its own,
  * and its rows arrive at once; a long scan is read in pages (cursor.c, which is the file to read
- * first). So callbacks may read too, and no snapshot stays open for them and keeps VACUUM from its
- * work. A read fails with X4_EAGAIN while the database does not answer. */
+ * first). So callbacks may read too, and no snapshot stays open while they run, which would keep
+ * VACUUM from its work. A read fails with X4_EAGAIN while the database does not answer. */
 #pragma once
 
 #include "store/postgresql/node/node.h"
@@ -38,8 +38,8 @@ struct pg_cursor {
 /* values: from PG_VALUES(), without the size of the page. */
 struct pg_cursor pg_cursor(struct engine *engine, const struct pg_scan *scan,
                            const union pg_value *values);
-/* The same for a statement whose last parameters are arrays with an element for each of so many
- * keys. Before the first row is read, pg_add_key() gives the elements of each key. */
+/* As pg_cursor(), for a statement whose last parameters are arrays with one element for each of
+ * `count` keys. Before the first row is read, call pg_add_key() with the elements of each key. */
 struct pg_cursor pg_cursor_for_keys(struct engine *engine, const struct pg_scan *scan,
                                     const union pg_value *values, size_t count);
 void pg_add_key(struct pg_cursor *c, const union pg_value *elements);

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The statements that read single records and scan tables, one function for each read of the
- * engine. Where they say "id + 0", they select a particular index, see sql/schema.c. */
+/* Reads single records from PostgreSQL and scans its tables, with one function for each read of the
+ * engine, and checks that the tables are consistent with each other. Where a statement says "id +
+ * 0", it selects a particular index; see sql/schema.c. */
 #include "store/postgresql/read/read.h"
 #include "store/record.h"
 
@@ -66,7 +67,8 @@ int pg_give_queued(struct pg_cursor c, store_queued_fn *each, void *ctx)
     " FROM items WHERE queue = " queue " AND (rank, arrival_ms, id + 0) > ($2, $3, $4)"            \
     " ORDER BY rank, arrival_ms, id + 0 LIMIT $1"
 
-/* The index is by queue: so this hops from queue to queue, and merges their next pages. */
+/* The index is ordered by queue first. So the statement hops from queue to queue, and merges the
+ * next page of each. */
 int pg_scan_items(struct engine *engine, store_queued_fn *each, void *ctx)
 {
     static const struct pg_scan scan = {
@@ -207,7 +209,8 @@ int pg_directory_version(struct engine *engine, int64_t *out)
     return pg_end(&c);
 }
 
-/* The directory is not read in pages, because they might be of different versions. */
+/* The directory is not read in pages, because a change between two pages would mix two versions of
+ * it. */
 int pg_scan_entries(struct engine *engine, store_entry_fn *each, void *ctx)
 {
     static const struct pg_scan scan = {{"", "SELECT dn, {entry*} FROM entries ORDER BY dn"}};
@@ -228,7 +231,8 @@ static int give_notes(struct pg_cursor c, store_note_fn *each, void *ctx)
     return pg_end(&c);
 }
 
-/* The first page includes its bound; the others, for which $3 is 1, do not. */
+/* The first page includes the key at which it begins ($2). Later pages, for which $3 is 1, begin
+ * after it. */
 #define NOTES(between, order)                                                                      \
     "SELECT " PG_NOTE ", name, 1 FROM notes WHERE topic = $5 AND name BETWEEN " between            \
     " AND ($3 = 0 OR name <> $2) ORDER BY name " order " LIMIT $1"
@@ -288,7 +292,8 @@ int pg_scan_all_notes(struct engine *engine, store_note_fn *each, void *ctx)
     return give_notes(pg_cursor(engine, &scan, NULL), each, ctx);
 }
 
-/* The id of a delivery is the value of a counter, followed by 12 bits. */
+/* Deliveries get their ids from counters, so they may lie beyond the current epoch. Such an id is
+ * the counter's value followed by 12 bits, so the value shifted by 20 is its epoch. */
 int pg_highest_epoch(struct engine *engine, int64_t *out)
 {
     static const struct pg_scan get = {

@@ -1,7 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Fragments of SQL that store and find the checksums of store/checksum.h. They lie in notes, which
- * nodes of release 0.2 neither write nor delete. So whatever such a node does beside us must not
- * leave a sum that is wrong, or one that stays for ever. */
+/* Fragments of SQL that store and find the checksums of envelopes and contents (store/checksum.h).
+ * The sums are rows of the table `notes`. Nodes of release 0.2 may use the database at the same
+ * time, and neither write nor delete them. So whatever such a node does must not leave a sum that
+ * is wrong, or one that stays for ever. */
 #pragma once
 
 #include "store/checksum.h"
@@ -13,11 +14,12 @@
 #define PG_SUMS_TOPIC      "'" SQL_OBJECT_SUMS "'"
 #define PG_SUMS_NAME(id)   id "::TEXT::BYTEA"
 #define PG_ARE_SUMS_OF(id) " topic = " PG_SUMS_TOPIC " AND name = " PG_SUMS_NAME(id)
-/* So many octets of its list from that one on, counted from 1; NULL if there is none. */
+/* Selects so many octets of an object's list of sums, beginning at octet `from`, counted from 1.
+ * NULL if the object has no list. */
 #define PG_SUMS(id, from, octets)                                                                  \
     " (SELECT substr(json, " from ", " octets ") FROM notes WHERE" PG_ARE_SUMS_OF(id) ")"
-/* For the column id of these rows. With "name = ANY" a plan made for an empty table would go
- * through the whole topic. */
+/* Deletes the sums of the objects whose ids the clause `from` gives in its column id. With "name =
+ * ANY" a plan made for an empty table would go through the whole topic. */
 #define PG_DELETE_SUMS(from)                                                                       \
     "(DELETE FROM notes WHERE ctid = ANY (ARRAY(SELECT"                                            \
     " (SELECT ctid FROM notes WHERE" PG_ARE_SUMS_OF("id") ")" from ")))"
@@ -36,7 +38,7 @@
     " ON CONFLICT (topic, name) DO UPDATE SET until_ms = excluded.until_ms, json = excluded.json)"
 #define PG_RECEIVED_SUM(topic, name, row)                                                          \
     " (SELECT json FROM notes n WHERE topic = " topic " AND name = " name " AND n.xmin = " row ".xmin)"
-/* Of the row of chunks, or of partials, that has this alias. */
+/* The sum of the row of `chunks`, or of the tail in the row of `partials`, that has this alias. */
 #define PG_CHUNK_SUM(row) PG_RECEIVED_SUM(PG_CHUNK_TOPIC, PG_CHUNK_NAME(row ".content", row ".seq"), row)
 #define PG_TAIL_SUM(row)  PG_RECEIVED_SUM(PG_TAIL_TOPIC, PG_SUMS_NAME(row ".object_id"), row)
 

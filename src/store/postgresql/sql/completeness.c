@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The statements that look for missing rows in a copy of the database, and that record which tables
- * must not be empty in one (completeness.h). */
+/* Keeps a node from using an incomplete copy of the database (completeness.h). It has the
+ * statements that look for missing rows in a copy, that record which tables must not be empty in
+ * one, and that mark the tables as the original. */
 #include "store/postgresql/sql/completeness.h"
 
 #include "base/limits.h"
@@ -16,7 +17,8 @@ enum { SAMPLE = 500 }; /* rows at each end of a table */
 #define AT_END(name, columns, rows, order, dangles)                                                \
     " UNION ALL SELECT '" name "', COUNT(*) FILTER (WHERE " dangles "), COUNT(*)"                  \
     " FROM (SELECT " columns " FROM " rows " ORDER BY " order " LIMIT $1) r"
-/* name: of the table that lacks a row, if one of these dangles. */
+/* Counts the rows at both ends of a table for which `dangles` holds. name is the table that then
+ * lacks the rows they refer to. */
 #define AT_ENDS(name, columns, rows, key, dangles)                                                 \
     AT_END(name, columns, rows, key, dangles) AT_END(name, columns, rows, key " DESC", dangles)
 
@@ -31,8 +33,9 @@ enum { SAMPLE = 500 }; /* rows at each end of a table */
 #define HAD_ROWS_AT_STOP(table) META("stopped with " table) " = NULLIF(" META("epoch") ", 0)"
 #define WAS_CONFIGURED          META("directory") " > 0 OR EXISTS (SELECT FROM queues)"
 #define DIGESTS_ARE_NOT_DUE     META("digests until") " > EXTRACT(EPOCH FROM now() + INTERVAL '1 hour') * 1000"
-/* A queue's length is up to a second old, and the record of its oldest message two seconds. But a
- * transaction that has ended that message since has also changed its tracking. */
+/* A queue's stored length is up to a second old, and the record of the oldest queued message two
+ * seconds, so that message may have left since. But the transaction that ended it would also have
+ * changed its tracking records. */
 #define MESSAGE_IS_STILL_QUEUED                                                                    \
     "EXISTS (SELECT FROM queues WHERE length > 0)"                                                 \
     " AND " META("queued tracking") " = " TRACKING_OF(META("queued object"))
@@ -40,8 +43,9 @@ enum { SAMPLE = 500 }; /* rows at each end of a table */
     " UNION ALL SELECT '" table "', (" ABSENT(table) ")::INTEGER, 1"                               \
     " WHERE " HAD_ROWS_AT_STOP(table) " OR " evidence
 
-/* Tables without the mark may be an original of release 0.2, so single faults are let through
- * there. With the mark -1 an operator has accepted the loss. */
+/* Finds a table that lacks rows. Tables that were never marked as the original may be an original
+ * of release 0.2, so there it is an error only if more than half of the sample is missing. An
+ * operator sets the mark to -1 to accept the loss. */
 static const struct pg_statement find_gap = {"ii",
     "SELECT name, missing, seen FROM (SELECT '', 0, 0"
     NOT_EMPTY_IF("entries", WAS_CONFIGURED)
@@ -58,10 +62,11 @@ static const struct pg_statement find_gap = {"ii",
     " ) gaps (name, missing, seen), (SELECT MAX(value) FROM meta WHERE name = 'original') m (mark)"
     " WHERE missing > CASE WHEN mark IS NULL THEN seen / 2 WHEN mark >= 0 THEN 0 END LIMIT 1"};
 
-/* A copy writes the sums of a reception apart from its octets, so that they no longer count
- * (checksums.h). This writes them together again where no node of release 0.2 can have replaced the
- * octets. Such a node would have given the reception an id of its own epoch, under which the tail
- * has no sum. */
+/* The checksums of an unfinished reception count only if the same transaction wrote them and the
+ * octets (checksums.h), and copying the database destroys that link. So besides setting the mark,
+ * this statement rewrites both, but only where no node of release 0.2 can have replaced the octets.
+ * Such a node would have given the reception an id of its own epoch, under which the tail has no
+ * sum. */
 const struct pg_statement pg_mark_original = {"",
     "WITH l AS MATERIALIZED (SELECT content FROM loose WHERE content >> 32 = object_id >> 32 AND " PG_IS_COPIED "),"
     " c AS (UPDATE chunks SET seq = seq WHERE content = ANY (ARRAY(TABLE l))),"

@@ -10,11 +10,11 @@
 
 /* ---- rows that are updated again and again ---- */
 
-/* Ends a search for the row that has that key. An index has an entry for each page with versions of
- * the row, in the order of the pages, and a table whose pages cannot be cleaned grows at its end:
- * so a scan backward meets the living version first. After a vacuum has freed earlier pages, new
- * versions go there, and a search reads the later pages too; that cost does not go on growing.
- * With "=" the planner would drop the order. */
+/* The end of a query that finds the row with that key. An index has an entry for each page with
+ * versions of the row, in the order of the pages, and a table whose pages cannot be cleaned grows
+ * at its end: so a scan backward meets the living version first. After a vacuum has freed earlier
+ * pages, new versions go there, and a search reads the later pages too; that cost does not go on
+ * growing. BETWEEN is used because with "=" the planner would ignore the ORDER BY. */
 #define PG_NEWEST(column, key) " WHERE " column " BETWEEN " key " AND " key " ORDER BY " column " DESC LIMIT 1"
 
 /* Whenever a row moves to another page, the server checks that its key is unique, and for that
@@ -33,16 +33,17 @@ static inline int64_t pg_session_column(int64_t session, int64_t heartbeat)
 
 /* ---- tables that are emptied in the order of their ids ---- */
 
-/* A search begins shortly before the id that was taken last. But ids are drawn before their
- * commits, so a row may appear further back: now and then the search begins earlier, seldom at the
- * start. */
+/* To skip the dead rows, a search begins shortly before the id that was taken last. But ids are
+ * drawn before their commits, so a row may appear further back. So now and then the search begins
+ * earlier, and seldom at the start of the table. */
 struct pg_lookback {
-    int64_t far_ms, whole_ms; /* when these are due */
+    int64_t far_ms, whole_ms; /* when a longer search, and a whole one, are next due */
 };
 /* How many ids to go back this time. */
 int64_t pg_lookback(struct pg_lookback *lookback, int64_t now_ms);
 
-/* The session remembers that id in a setting, which a failed transaction leaves as it was. */
+/* The session remembers the id that was taken last in a setting, which a failed transaction leaves
+ * as it was. */
 #define PG_LAST_TAKEN(setting)                                                                     \
     "COALESCE(NULLIF(current_setting('" setting "', TRUE), '')::BIGINT, 0)"
 #define PG_SET_TAKEN(setting, id) "set_config('" setting "', " id "::TEXT, FALSE)"

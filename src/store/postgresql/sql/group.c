@@ -1,7 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Sorts the rows of a group of transactions into rounds of statements, and sends them (group.h). A
- * hash table remembers where the last row with each key stands, to find rows that depend on each
- * other. */
+/* Batches the rows that a group of transactions writes into few statements, and sends them
+ * (group.h). Rows that depend on each other must keep their order, and go into successive rounds of
+ * statements if need be. To find them, a hash table remembers where the last row with each key
+ * stands. */
 #include "store/postgresql/sql/group.h"
 
 #include "base/hash.h"

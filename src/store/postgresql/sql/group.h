@@ -1,8 +1,9 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Collects the rows that a group of transactions writes, and sends all rows for the same statement
- * together, as arrays. So the number of statements does not grow with the group. The statements are
- * sent in a fixed order, which is called a round. A row that would overtake one that it depends on
- * begins a new round, so the effect is that of the order in which the rows were added. */
+/* Collects the rows that a group of transactions (those that are committed together) writes, and
+ * sends all rows for the same statement together, as arrays. So the number of statements does not
+ * grow with the group. The statements are sent in a fixed order, and one pass through that order is
+ * called a round. A row that would overtake one that it depends on begins a new round, so the
+ * effect is that of the order in which the rows were added. */
 #pragma once
 
 #include "store/postgresql/sql/statements.h"
@@ -21,14 +22,14 @@ struct pg_group {
     } marks[PG_MARKS];
 };
 
-/* Empties it; a zeroed one is ready afterwards. */
+/* Empties the group. It also initialises one that is all zeros. */
 void pg_group_clear(struct pg_group *group);
-/* Adds a row, and returns the place of its first value. values: the statement's own parameters,
- * from PG_VALUES(). record: what fills the columns of its last record; else NULL. No octets are
- * copied. */
+/* Adds a row, and returns the index of its first value. values are the statement's own parameters,
+ * from PG_VALUES(). record fills the columns of the statement's last record, or is NULL if it has
+ * none. No octets are copied. */
 size_t pg_group_add(struct pg_group *group, enum pg_statement_id id, const union pg_value *values,
                     const void *record);
-/* The values from that place on, so that a row can be amended. NULL: memory has run out. */
+/* Returns the values from that index on, so that a row can be amended. NULL: memory has run out. */
 union pg_value *pg_group_values(const struct pg_group *group, size_t at);
 /* Sends all rows, and may be repeated. X4_ENOMEM: the connection is closed if a part was sent. */
 int pg_group_send(struct pg_group *group, struct pg_connection *conn);

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* The tables of the PostgreSQL engine, and the code that creates them, checks that they are all
- * there, and upgrades them while the nodes are running. */
+ * there, and upgrades them while the nodes are running. It also registers a starting node in them,
+ * under a new epoch (the number of that start). */
 #include "store/postgresql/sql/schema.h"
 
 #include "store/postgresql/sql/completeness.h"
@@ -25,7 +26,7 @@
  * has "id + 0" instead. Otherwise the planner would take either index for the other while the table
  * is empty, and keep that plan. */
 static const char *const version_1[] = {
-    /* IF NOT EXISTS would need the right to create one, even if it exists. */
+    /* CREATE SCHEMA IF NOT EXISTS would need the right to create a schema even if it exists. */
     "DO $$BEGIN IF " PG_NAMESPACE " IS NULL"
     " THEN EXECUTE format('CREATE SCHEMA %I', " PG_SCHEMA_NAME "); END IF; END$$",
     "CREATE TABLE meta (name TEXT PRIMARY KEY, value" INT ")",
@@ -106,8 +107,8 @@ static void list_created(const struct pg_schema *schema, int64_t version, const 
 }
 
 /* Checks that all tables, keys, indexes and rights exist. A restore may have broken off, or have
- * been made by another user. It makes keys and indexes last, and without a key a duplicate would
- * not be noticed. */
+ * been made by another user. A restore makes keys and indexes last, and without a key a duplicate
+ * would not be noticed. */
 static int check_parts(struct pg_connection *conn, const struct pg_schema *schema, int64_t version)
 {
     /* clang-format off */
@@ -230,8 +231,8 @@ static void send_step(struct pg_connection *conn, const char *const *step)
     pg_send_once(conn, NEXT_VERSION);
 }
 
-/* Gives advice if the schema is missing and the role may not create it, and else "". This is asked
- * beforehand, because a refusal ends the connection. */
+/* Writes advice for the operator if the schema is missing and the role may not create it, and
+ * otherwise "". We ask before trying to create it, because a refusal ends the connection. */
 static void advise_on_schema(struct pg_connection *conn, char *advice, size_t size)
 {
     static const struct pg_statement ask = {
@@ -315,8 +316,9 @@ int pg_join(struct pg_connection *conn, const struct pg_schema *schema, const ch
     return pg_run_int(conn, &join, PG_VALUES({.b = slice_str(name)}, {schema->version}), epoch);
 }
 
-/* Runs the statement of that number in the step from that version; sql NULL ends the step. It gives
- * up on a lock sooner than the writers that wait behind it do. */
+/* Runs one statement of an upgrade: the one with that number in the step from that version. With
+ * sql NULL it ends the step. It gives up on a lock sooner than the writers that wait behind it
+ * do. */
 static int advance(struct pg_connection *conn, int64_t version, int64_t number, const char *sql)
 {
     static const struct pg_statement prove = {
@@ -332,8 +334,9 @@ static int advance(struct pg_connection *conn, int64_t version, int64_t number, 
     return pg_run(conn, &note, PG_VALUES({sql ? number + 1 : 0}), NULL);
 }
 
-/* Each statement has a transaction of its own. One that held a table while it waited for the next
- * would deadlock with the writers, and stop all nodes at each attempt. */
+/* Each statement of an upgrade has a transaction of its own. A transaction that kept one table
+ * locked while it waited for the next would deadlock with the writers, and stop all nodes at each
+ * attempt. */
 int pg_upgrade(struct pg_connection *conn, const struct pg_schema *schema)
 {
     static const struct pg_statement ask = {"i", "SELECT CASE WHEN " ALL_KNOW_NEXT " THEN " PROGRESS
@@ -356,7 +359,8 @@ int pg_upgrade(struct pg_connection *conn, const struct pg_schema *schema)
 }
 
 /* All releases can use either key, so this is no step of the schema, and a node can still go back
- * to its old program. It hardly waits for its lock, because the writers would queue behind it. */
+ * to its old program. The change waits only briefly for its lock, because the writers would queue
+ * behind it. */
 int pg_widen_key_of_nodes(struct pg_connection *conn)
 {
     static const struct pg_statement ask = {

@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Creates, checks and upgrades the tables, and lets a node join those that use them. */
+/* Creates, checks and upgrades the tables, repairs their sequences, and lets a node join the
+ * cluster of those that use them. */
 #pragma once
 
 #include "store/postgresql/sql/sql.h"
@@ -24,11 +25,13 @@ int pg_join(struct pg_connection *conn, const struct pg_schema *schema, const ch
 int pg_try_creating_tables(struct pg_connection *conn, const struct pg_schema *schema);
 /* Takes the next step of the schema, if there is one and all live nodes know it. */
 int pg_upgrade(struct pg_connection *conn, const struct pg_schema *schema);
-/* Gives tables that release 0.2 has made the key that dead_rows.h describes, if it can. */
+/* If release 0.2 has made the table `nodes`, adds the column `session` to its primary key
+ * (dead_rows.h says why). It does nothing if the table is locked or not ours to alter. */
 int pg_widen_key_of_nodes(struct pg_connection *conn);
 
 /* Raises each sequence that is behind its table (sequences.c). Unless counter_floor is NULL, it
  * gets the highest value that a counter of deliveries is known to have had. */
 int pg_repair_sequences(struct pg_connection *conn, int64_t *counter_floor);
-/* Was the connection's last X4_EEXIST due to a sequence, and not to what the transaction says? */
+/* Was the connection's last X4_EEXIST caused by a sequence that gave a number in use, and not by a
+ * real duplicate? */
 bool pg_drew_used_number(const struct pg_connection *conn);

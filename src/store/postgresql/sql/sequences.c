@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Raises sequences that are behind the numbers in use. None can be trusted, because logical
- * replication does not copy them and operators set them by hand. */
+/* Raises PostgreSQL sequences that are behind the numbers in use. No sequence can be trusted,
+ * because logical replication does not copy them and operators set them by hand. It also finds the
+ * value above which the counters for the ids of mailbox entries must go on. */
 #include "store/postgresql/sql/schema.h"
 
 /* clang-format off */
@@ -9,9 +10,10 @@
 #define BEYOND(table, column, more)                                                                \
     "(SELECT MAX(" column ") FROM " table " WHERE " column " > last" more ")"
 
-/* Only nodes of release 0.2 draw from the sequence of "loose", and they overwrite the chunks that
- * have their number. Our numbers begin at 2^32, so that sequence must also stay below that. Adding
- * 4096 skips the numbers that other nodes have drawn and not yet committed. */
+/* Only nodes of release 0.2 draw content numbers from the sequence of "loose", and they overwrite
+ * any chunks that have the number drawn. Our own content numbers begin at 2^32, so that sequence
+ * must also stay below that. Adding 4096 skips the numbers that other nodes have drawn and not yet
+ * committed. */
 static const struct pg_statement repair = {"",
     "WITH s AS MATERIALIZED (SELECT owner, sequence,"
     "  CASE WHEN has_sequence_privilege(sequence, 'UPDATE')"
@@ -31,8 +33,9 @@ static const struct pg_statement repair = {"",
 /* clang-format on */
 
 /* Finds the value above which all counters of deliveries must go on. The low 12 bits of a
- * delivery's id name its counter, and no counter makes ids beyond the limit here. In a copy of a
- * store on disk, deliveries that have been deleted may have had any id below the epoch. */
+ * delivery's id name its counter, and ids beyond the limit in this statement come from no counter.
+ * The epoch counts too: if the database was copied from an SQLite store, deliveries that were
+ * deleted there may have had any id below the epoch. */
 static const struct pg_statement count_of_deliveries = {
     "", "SELECT GREATEST(MAX(id) >> 12, (SELECT LEAST(value, 2000000000) << 20 FROM meta"
         " WHERE name = 'epoch')) FROM deliveries WHERE id < 9000000000000000000"};

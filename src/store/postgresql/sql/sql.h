@@ -14,8 +14,9 @@
 #include "store/postgresql/sql/checksums.h"
 #include "store/postgresql/sql/dead_rows.h"
 
-/* An expression that is true, or else fails the transaction with one of the errors below. Results
- * come only after the commit, so a statement has to prove itself. */
+/* An expression that fails the transaction with one of the errors below if the condition holds, and
+ * is true otherwise. Results reach us only after the commit, so a statement has to check its own
+ * conditions. */
 #define PG_UNLESS(condition, error, text, id)                                                      \
     " CASE WHEN " condition " THEN refuse(" error ", '" text "', " id ") ELSE TRUE END "
 #define PG_EUNSUPP   "-8"
@@ -40,8 +41,8 @@
     "SELECT pg_advisory_xact_lock(CASE " PG_SCHEMA_NAME " WHEN '" PG_DEFAULT_SCHEMA "' THEN 400"   \
     " ELSE hashtext(" PG_SCHEMA_NAME ") END, hashtext(" name "))"
 
-/* Of a row of pg_stat_activity: another backend in this database runs a statement, and needs
- * nothing from its client for that. */
+/* A condition on a row of pg_stat_activity: another backend in this database is running a
+ * statement, and is not waiting for its client. */
 #define PG_IS_AT_WORK                                                                              \
     " datname = current_database() AND pid <> pg_backend_pid() AND state = 'active'"               \
     " AND wait_event_type IS DISTINCT FROM 'Client'"

@@ -36,7 +36,7 @@ enum { CHUNKS_AT_ONCE = 4 };
     "(SELECT COALESCE((CASE WHEN $5 > 0 THEN current_setting('x400.expired') END::BIGINT[])[" n "],"\
     " -9223372036854775807))"
 #define LAST_KEY(gone) "(SELECT COALESCE(MAX(key), 9223372036854775807) FROM " gone ")"
-/* The newest stays, so that the numbers continue after it. */
+/* The newest row stays, so that the numbers continue after it. */
 #define EXPIRE_OLDEST(n, table, key, before)                                                       \
     "(DELETE FROM " table " WHERE time_ms < " before " AND " key " = ANY (ARRAY(SELECT " key       \
     " FROM " table " WHERE " key " >= " EXPIRED_TO(n) " AND " key " < (SELECT MAX(" key ") FROM " table ")" \

@@ -1,12 +1,13 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The statements that write. Each operation of a transaction becomes one or more rows of values for
- * these statements, which group.h collects and sends. */
+/* Declares the table of the SQL statements that write to PostgreSQL. Each operation of a
+ * transaction becomes one or more rows of values for these statements, which group.h collects and
+ * sends. */
 #pragma once
 
 #include "store/postgresql/sql/sql.h"
 
-/* The fence, which ends each commit: it changes a row of the node whose epoch is $1 and yields the
- * heartbeat, or fails the transaction if the node has been taken for dead. */
+/* The fence is the statement that ends each commit. It changes a row of the node whose epoch is $1
+ * and yields the heartbeat, or fails the transaction if the node has been taken for dead. */
 #define PG_FENCE(change, heartbeat)                                                                \
     "WITH f AS (" change " RETURNING " heartbeat " AS beat) SELECT MAX(beat)," PG_UNLESS(          \
         "COUNT(*) = 0", PG_EFENCED, "taken for dead: node", "$1") "FROM f"
@@ -21,8 +22,8 @@ enum pg_statement_id {
     STMT_COUNT
 };
 
-/* The values of STMT_NEW_OBJECTS include those of an item, whose id is 0 if there is none. Its id
- * is at this place, and its columns follow. */
+/* The values of STMT_NEW_OBJECTS include those of the object's first item. The item's id is at this
+ * index, and is 0 if there is no item. Its columns follow. */
 enum { PG_NEW_ITEM_AT = 5 };
 
 struct pg_write_statement {

@@ -13,11 +13,12 @@
 /* clang-format off */
 
 /* ---- locks ---- */
-/* Without this lock, two nodes that end the last two references at once would each leave the
- * object. */
+/* Without this lock, two nodes that delete the last two references to an object at the same time
+ * would each see the other's reference, and neither would delete the object. */
 STATEMENT(STMT_LOCK_OBJECTS, "", {"I",
     "SELECT COUNT(*) FROM (SELECT FROM objects WHERE id = ANY ($1) ORDER BY id FOR UPDATE) o"})
-/* The conflict locks a row that another node has just made. */
+/* Locks the counters of deliveries, and creates those that are missing. ON CONFLICT locks a row
+ * that another node has just made. */
 STATEMENT(STMT_LOCK_COUNTERS, "", {"I",
     "INSERT INTO meta SELECT wanted, 0 FROM"
     " (SELECT DISTINCT " COUNTER " AS wanted FROM unnest($1) counter ORDER BY 1 OFFSET 0) c"
@@ -109,10 +110,10 @@ STATEMENT(STMT_PUT_DELIVERIES, "Do", {"IIR",
     " SELECT * FROM unnest($1, $2, {delivery:$#}) n (id, object_id) WHERE" HAS_OBJECT
     "ON CONFLICT (id) DO UPDATE SET object_id = excluded.object_id, {delivery:# = excluded.#}",
     {&record_delivery}})
-/* All parts of the statement see the mailboxes as they were before it. "room" is how many
- * entries a mailbox may have had if each new one is to be within its quota. A counter keeps up
- * with the clock, so that a restored database does not reuse ids, and with $5, which is what
- * the stored ids have reached. */
+/* All parts of the statement see the mailboxes as they were before it. "room" is the most entries
+ * that a mailbox may have had before, if this new one is to be within its quota. A counter keeps up
+ * with the clock, so that a restored database does not reuse ids, and with $5, the value that the
+ * stored ids have reached. */
 STATEMENT(STMT_ADD_DELIVERIES, "o", {"IIIIIR",
     "WITH n AS (SELECT *, COUNT(NULLIF(attached, 1)) OVER (PARTITION BY counter ORDER BY place) AS nth,"
     "  quota - ROW_NUMBER() OVER (PARTITION BY mailbox ORDER BY place) AS room"
@@ -167,7 +168,8 @@ STATEMENT(STMT_DELETE_UNUSED, "o", {"I",
     " l AS (DELETE FROM loose WHERE object_id = ANY (ARRAY(SELECT id FROM g WHERE outside))"
     "  AND " KEPT("loose.object_id") " = 0 RETURNING content)"
     " INSERT INTO doomed (content) SELECT chunked FROM g WHERE chunked IS NOT NULL UNION ALL TABLE l"})
-/* For a transaction that does nothing else to any object, as when a message has been sent. */
+/* Deletes an item, and its object if that is then unused, in one statement. It is only for a
+ * transaction that does nothing else to any object, as when a message has been sent. */
 STATEMENT(STMT_DELETE_SENT, "io", {"II",
     "WITH i AS (DELETE FROM items WHERE id = ANY ($1)),"
     " g AS (DELETE FROM objects o WHERE id = ANY ($2)" IS_UNUSED(" AND id <> ALL ($1)") " RETURNING id, chunked),"
@@ -195,8 +197,8 @@ STATEMENT(STMT_PUT_DIGESTS, "G", {"BI",
     "INSERT INTO digests SELECT * FROM unnest($1, $2) ORDER BY 1"
     " ON CONFLICT (digest) DO UPDATE SET until_ms = excluded.until_ms"})
 STATEMENT(STMT_CLAIM_DIGESTS, "g", {"BI", "INSERT INTO digests SELECT unnest($1), unnest($2) ORDER BY 1"})
-/* It also sees what later transactions of its round write, and then fails once without
- * cause. */
+/* This also sees the digests that later transactions of its round write. Then it fails without
+ * cause, but only once. */
 STATEMENT(STMT_EXPECT_ABSENT, "", {"B",
     "SELECT" PG_UNLESS("COUNT(*) > 0", PG_EEXIST, "duplicate; digests known:", "COUNT(*)")
     "FROM digests WHERE digest = ANY ($1)"})
@@ -208,7 +210,8 @@ STATEMENT(STMT_NUMBER_EVENTS, NULL, {"i",
     " e AS (INSERT INTO events (seq, {event}) SELECT (SELECT COALESCE(MAX(seq), 0) FROM events)"
     "  + ROW_NUMBER() OVER (ORDER BY id), {event} FROM n)"
     " SELECT " PG_SET_TAKEN("x400.numbered", "MAX(id)") " FROM n HAVING COUNT(*) > 0"})
-/* The session remembers whether there may be more. */
+/* Deletes a portion of the expired rows. A setting of the session remembers whether there may be
+ * more (pg_expire_more()). */
 STATEMENT(STMT_EXPIRE, NULL, {"iiiii",
     "WITH t AS " EXPIRE_OLDEST("1", "track", "id", "$1") ", e AS " EXPIRE_OLDEST("2", "events", "seq", "$2") ","
     " d AS " EXPIRE_DUE("3", "digests") ", n AS " EXPIRE_DUE("4", "notes")
@@ -222,9 +225,9 @@ STATEMENT(STMT_EXPECT, NULL, {"i",
             "directory", "$1")})
 STATEMENT(STMT_SET_NODE, NULL, {"iiibbi",
     "UPDATE nodes SET directory = $2, flags = $3, addresses = $4, json = $5 WHERE epoch = $1 AND session = $6"})
-/* A node is not taken over while a slow statement ahead of its fence is running, just as if its
- * row were locked. Its connection is known by the node's name, which a later start would have
- * too. */
+/* A node is not taken over while the server is running a slow statement of its commit, just as if
+ * the fence had locked its row already. Its connection is recognised by the node's name, so the
+ * check is skipped if a later start of the node has that name too. */
 STATEMENT(STMT_REFUSE_IF_COMMITTING, NULL, {"ii",
     "SELECT" PG_UNLESS("TRUE", PG_ETIMEOUT, "it is committing: node", "epoch")
     "FROM nodes n WHERE epoch = $1 AND dead = 0"

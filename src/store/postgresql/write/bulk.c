@@ -1,11 +1,12 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The second writer of a node, which commits the chunks and partials of long contents on a
- * connection of its own (store/bulk.h).
+/* The second writer of a node. It commits long contents while they are being received, on a
+ * connection of its own, so that they do not hold up other commits (store/bulk.h).
  *
- * Like the main writer it ends each commit with a fence, and finds out after a lost connection
- * whether the commit was stored. But it uses a row of its own for that, because the node's row
- * would stay locked while megabytes are flushed. The connection begins as a lost one, so the first
- * long content opens it and makes the row. */
+ * Like the main writer it ends each commit with a fence, a statement that fails if the node has
+ * been taken for dead, and finds out after a lost connection whether the commit was stored. But it
+ * uses a row of its own for that, because the node's row would stay locked while megabytes are
+ * flushed. The connection begins as a lost one, so the first long content opens it and makes the
+ * row. */
 #include "store/postgresql/write/write.h"
 
 /* The row's value has the session in its high bits, and the heartbeat in its low ones. */
@@ -19,7 +20,8 @@ static struct pg_bulk *bulk_of(struct engine *engine)
     return (struct pg_bulk *)engine;
 }
 
-/* Whether a content is complete is checked when its object is put, so nothing is settled here. */
+/* Whether a content is complete is checked when its object is put, so this writer has no settle()
+ * function. */
 static int apply(struct engine *engine, const struct op *op)
 {
     struct pg_bulk *b = bulk_of(engine);

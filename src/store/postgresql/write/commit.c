@@ -1,10 +1,11 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Commits a group of transactions, and deals with what can get in its way: locks, a sequence that
- * was set back, and a lost connection.
+ * was set back, and a lost connection. It also continues long expiries of old records, and takes
+ * the node out of the cluster when it stops.
  *
- * Each commit ends with the fence, which advances the heartbeat in the node's row and fails if
- * another node has marked that row as dead. After a lost connection the heartbeat also shows
- * whether the last commit was stored. */
+ * Each commit ends with the fence, a statement that advances a counter in the node's row, the
+ * heartbeat, and fails if another node has marked that row as dead. After a lost connection the
+ * heartbeat also shows whether the last commit was stored. */
 #include "clock/clock.h"
 #include "store/postgresql/sql/completeness.h"
 #include "store/postgresql/write/write.h"
@@ -73,7 +74,8 @@ static void note_stored(struct engine_pg *e)
     pg_notify(e, &e->writer.notifications);
 }
 
-/* A group may fail before its fence because of what the node that has taken over has done. */
+/* If another node has taken this one over, its changes can make a group fail before the fence is
+ * reached. So after any failure we ask whether the node still counts as alive. */
 int pg_unless_fenced(struct pg_connection *conn, int64_t epoch, int error)
 {
     static const struct pg_statement lives = {"i", "SELECT " PG_IS_ALIVE("$1")};
@@ -127,7 +129,8 @@ static void note_lock(struct engine_pg *e, bool in_the_way, int64_t began_ms)
                      stays && !w->waits_for_nodes ? "another session holds a lock" : NULL);
 }
 
-/* Is the server at work on a commit of another node? That one ends even if the node has stalled. */
+/* Is the server working on a commit of another node? Such a commit ends, and frees its locks, even
+ * if that node has stalled. */
 static bool another_node_commits(struct pg_connection *conn)
 {
     static const struct pg_statement ask = {
@@ -160,8 +163,8 @@ static int run_group_waiting_for_locks(struct pg_writer *w, int64_t epoch)
     return rc;
 }
 
-/* A lock that stays is treated like a lost connection: the group waits, and each reconnecting
- * changes the node's row, which shows the others that it is alive. */
+/* A lock that stays is treated like a lost connection: the group waits and the writer reconnects.
+ * Each reconnection changes the node's row, which shows the other nodes that it is alive. */
 int pg_commit_group(struct engine *engine)
 {
     struct engine_pg *e = pg_of(engine);
@@ -220,10 +223,11 @@ static int connect_writer(struct engine_pg *e)
     return rc;
 }
 
-/* Raises the session in the node's row. That update waits for a commit that is still going on,
- * makes one that has not begun fail by its old session, and takes all earlier ones to the standby.
- * The heartbeat then says whether the last commit was stored. We choose the new session ourselves,
- * so that an attempt that arrives after a later one changes nothing. */
+/* Reconnects, and finds out whether the last commit was stored. For that it raises the session in
+ * the node's row. This update waits for a commit that is still going on, makes one that has not
+ * begun fail because of its old session, and ensures that all earlier ones have reached the
+ * standby. The heartbeat in the row then gives the answer. We choose the new session's number
+ * ourselves, so that an attempt that arrives after a later one changes nothing. */
 int pg_reconnect_writer(struct engine *engine, bool *committed)
 {
     static const struct pg_statement settle = {
@@ -265,8 +269,8 @@ int pg_expire_more(struct engine *engine, bool *more)
     return rc == X4_ELOST || rc == X4_ETIMEOUT ? X4_OK : rc;
 }
 
-/* If this fails, the others find out by the missing heartbeat. A tool that had the database to
- * itself leaves no row, because operators would see it as a node that has gone. */
+/* If this fails, the other nodes find out by the missing heartbeat. A tool that had the database to
+ * itself deletes its row, because operators would take that for a node that has gone. */
 void pg_leave(struct engine_pg *e)
 {
     struct pg_connection *conn = &e->writer.conn;

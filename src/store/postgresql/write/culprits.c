@@ -1,7 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Finds the transactions that have made a group fail, so that the others can run again as one
- * instead of being bisected. It knows the common causes: a duplicate, a full mailbox, and a
- * takeover. */
+/* When a group of transactions that were committed together fails, finds those that caused it. The
+ * others can then be committed again as one group, which is faster than halving the group until the
+ * cause is found. It knows the common causes: a duplicate message, a full mailbox, and a failed
+ * takeover of another node. */
 #include "store/postgresql/write/write.h"
 
 /* A transaction's claim to a digest, or to a place in a mailbox. */
@@ -29,7 +30,8 @@ static void add_claim(struct buf *claims, struct claim claim)
     buf_append(claims, &claim, sizeof(claim));
 }
 
-/* It stops at an expiry, because after that a digest that exists now may be free. */
+/* Collects the claims of the transactions. It stops at an expiry, because after that a digest that
+ * exists now may be free. */
 static void list_claims(struct list *from, const struct list *to, struct buf *digests,
                         struct buf *places)
 {
@@ -86,9 +88,10 @@ static bool mark_failed_claims(struct pg_connection *conn, const struct pg_state
     return found;
 }
 
-/* Takeovers are taken for the culprits without proof. After a lock, each further attempt would wait
- * for it again. And a takeover is mostly stale because commits are slow, which is when bisecting
- * takes longest. One that fails wrongly is repeated by its caller. */
+/* Transactions that take over another node are blamed without proof. If a lock was the cause, each
+ * further attempt would wait for it again. And X4_ESTALE mostly comes when commits are slow, which
+ * is when halving the group takes longest. A takeover that is blamed wrongly is repeated by its
+ * caller. */
 static void mark_takeovers(struct list *from, const struct list *to)
 {
     for (struct list *link = from; link != to; link = link->next) {
@@ -110,8 +113,9 @@ void pg_find_culprits(struct engine *engine, int error, struct list *from, const
     buf_init(&digests, TXN_OCTETS_MAX);
     buf_init(&places, TXN_OCTETS_MAX);
     list_claims(from, to, &digests, &places);
-    /* Duplicates go first, because they take no place in a mailbox. A message that is denied a
-     * place which stays free after all is decided again, and then gets it. */
+    /* Duplicates are looked for first, because they take no place in a mailbox. If a message is
+     * refused for a quota and the place stays free after all, the MTA decides on it again, and then
+     * delivers it. */
     if (!mark_failed_claims(&w->conn, &known_digests, &digests))
         mark_failed_claims(&w->conn, &beyond_quotas, &places);
     buf_free(&digests);

@@ -95,8 +95,8 @@ static void share_content(struct pg_writer *w, const struct op_share *share)
 }
 
 /* Returns whether the item is certainly new, which allows a cheaper statement. Only this node makes
- * ids of its epoch, so one that it has never named cannot be in the table. A transaction that is
- * run again has named its ids before, and takes the longer way. */
+ * ids of its epoch, so an id above all that its operations have used cannot be in the table. A
+ * transaction that is run again has used its ids before, and gets the general statement. */
 static bool name_item(struct pg_writer *w, int64_t epoch, int64_t id)
 {
     const bool is_new = store_epoch_of(id) == epoch && id > w->highest_item;
@@ -136,7 +136,8 @@ static void put_delivery(struct pg_writer *w, const struct store_delivery *d)
 }
 
 /* A delivery gets its id from a counter, which stays locked until the commit. Mailboxes are spread
- * over the first COUNTERS. For unordered deliveries each node uses one of as many more. */
+ * over the counters below COUNTERS. For unordered deliveries each node uses one of the next
+ * COUNTERS counters, so that nodes do not wait for each other. */
 static void add_delivery(struct pg_writer *w, int64_t epoch, const struct op_addition *a)
 {
     enum { COUNTERS = 1024 };
@@ -196,7 +197,8 @@ static void put_event(struct pg_writer *w, const struct store_event *event)
     ADD_RECORD(w, STMT_PUT_EVENTS, event, {0});
 }
 
-/* Numbers without gaps need a lock until the commit, so only one node gives them. */
+/* Numbering events without gaps needs a lock until the commit, so only the node that has the upkeep
+ * does it. */
 void pg_number_events(struct engine_pg *e)
 {
     struct pg_writer *w = &e->writer;

@@ -2,12 +2,13 @@
 /* The writing half of the PostgreSQL engine: the functions that store/writer.c calls to execute a
  * group of transactions (store/engine.h).
  *
- * Operations are only collected (operations.c). The commit sends them all, followed by the fence
- * that proves that the node is still alive, in one round trip (commit.c). So errors of operations
- * come from the commit, and after X4_ELOST only a new connection can tell whether it was stored.
+ * Operations are only collected (operations.c). The commit sends them all in one round trip
+ * (commit.c), followed by the fence, a statement that fails if the node has been taken for dead. So
+ * errors of operations come from the commit, and after X4_ELOST only a new connection can tell
+ * whether it was stored.
  *
- * It runs on the store's writer thread, and bulk.c on the store's second one. Read commit.c first.
- */
+ * This code runs on the store's writer thread, except bulk.c, which runs on the store's second one.
+ * Read commit.c first. */
 #pragma once
 
 #include "store/postgresql/node/node.h"
