@@ -150,8 +150,8 @@ static void refuse_second(const struct address_key *second, const struct address
                    conf_item(&slot->object, "addresses", second->item), first->slot->object.dn);
 }
 
-/* Combines the changes of the first address into one, and refuses a second holder. Returns how many
- * changes were combined. */
+/* Combines the leading changes, which all concern one address, into one, and adds an error if a
+ * second object would have that address. Returns how many changes were combined. */
 static size_t combine(const struct sorted *before, const struct sorted_change *all, size_t count,
                       struct sorted_change *out, struct conf_errors *errors)
 {

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Decides which objects must be checked after a change: those that have changed, and those that
- * may depend on them. Checking all would make every change to a large directory slow. */
+/* Validates a change of the configuration. It checks only the objects that have changed and those
+ * that may depend on them, because checking all would make every change to a large directory
+ * slow. */
 #include "conf/directory/conf_internal.h"
 
 struct checking {
@@ -58,7 +59,7 @@ static unsigned dependent_classes(const struct checking *c)
 
     if (c->changed & 1u << CONF_SITE)
         classes |= 1u << CONF_SERVER;
-    if (c->changed & 1u << CONF_STACK) /* they use its certificates */
+    if (c->changed & 1u << CONF_STACK) /* connectors use their stack's certificates */
         classes |= 1u << CONF_CONNECTOR;
     for (const struct conf_class *class_ = NULL; (class_ = conf_next_class(class_)) != NULL;) {
         if ((c->removed & 1u << class_->id) && conf_class_receives(class_))

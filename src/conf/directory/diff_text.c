@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Summarises a change of the directory in one line, for the event log and the list of revisions. */
+/* Summarises a change of the directory (the configuration) in one line, for the event log and the
+ * list of revisions. */
 #include "base/json.h"
 #include "conf/directory/directory.h"
 

@@ -1,7 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Builds the address map of each gateway to Internet mail from its aliases and mappings, as part
- * of a new snapshot. Building it is also how these objects are checked, so a contradiction
- * refuses the change. */
+/* Builds the address map of each gateway to Internet mail from its aliases and mappings, as part of
+ * a new version (snapshot) of the configuration. Building it is also how these objects are checked,
+ * so a change that makes them contradict each other is refused. This file also looks up gateways
+ * and their maps. */
 #include "conf/directory/gateway.h"
 
 #include "conf/directory/conf_internal.h"

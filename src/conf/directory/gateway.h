@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Gateways to Internet mail, with the aliases and mappings below them. A snapshot of the directory
- * has the address map of each, ready for any thread. */
+/* Finds the gateways to Internet mail in the configuration, and shows how one would map an address.
+ * Each version (snapshot) of the directory has an address map for each gateway, which is built from
+ * the aliases and mappings below the gateway and may be used on any thread. */
 #pragma once
 
 #include "conf/directory/directory.h"
@@ -14,7 +15,8 @@ const struct conf_object *conf_gateway_find(const struct directory *directory, c
 const struct address_map *conf_gateway_map(const struct directory *directory,
                                            const struct conf_object *gateway);
 
-/* What becomes of an Internet or O/R address in each role, and on its way back: a GatewayMap of the
- * API. X4_ESYNTAX: it is neither, and why says why. X4_ENOMEM. */
+/* Describes what becomes of an Internet or O/R address as originator, in a heading and as
+ * recipient, and what mapping the result back gives. *out is a GatewayMap of the API. X4_ESYNTAX:
+ * the text is neither kind of address, and `why` has the reason. X4_ENOMEM. */
 int conf_gateway_explain(const struct directory *directory, const struct conf_object *gateway,
                          const char *address, json_t **out, struct buf *why);

@@ -1,20 +1,23 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Works with the differences that revisions store, in the form of directory_diff_json(): takes
- * one back, or adds several up to compare two revisions. Differences contain no secrets. */
+/* Works with the differences that the history of the configuration stores for each revision, in the
+ * form of directory_diff_json(): reverts one, or adds several up to compare two revisions.
+ * Differences contain no secrets. */
 #pragma once
 
 #include "conf/directory/directory.h"
 
-/* Takes one change back. What must be applied to the present directory for that is added to
- * objects, the member of that name in a document. Attributes that have been changed again since
- * stay as they are, and secrets cannot be restored; each such case is appended to left as {object,
- * attribute, why}. X4_OK, X4_ENOMEM; X4_ESYNTAX: change is malformed. */
+/* Works out how to revert the change of one object. What must be applied to the present directory
+ * is added to `objects`, which is to become the member "objects" of a configuration document.
+ * Attributes that have been changed again since stay as they are, and secrets cannot be restored;
+ * each such case is appended to `left` as {object, attribute, why}. X4_OK, X4_ENOMEM; X4_ESYNTAX:
+ * change is malformed. */
 int conf_change_revert(const struct directory *present, const json_t *change, json_t *objects,
                        json_t *left);
 
-/* Adds a later change to a sum. The sum begins as an empty object, and has a member with the net
- * change of each object. It may keep a reference to the change and alter it. X4_OK, X4_ENOMEM,
- * X4_ESYNTAX; X4_ELIMIT: the change concerns a further object, and the sum already has most. */
+/* Adds a later change to a sum. The sum begins as an empty JSON object, and gets a member with the
+ * net change of each configuration object. It may keep a reference to the change and alter it.
+ * X4_OK, X4_ENOMEM, X4_ESYNTAX; X4_ELIMIT: the change concerns a further object, and the sum
+ * already has `most` objects. */
 int conf_change_add(json_t *sum, json_t *change, size_t most);
 /* Have the changes in this member of a sum cancelled each other? */
 bool conf_change_is_void(const json_t *change);

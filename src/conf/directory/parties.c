@@ -1,6 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Finds the recipients and senders that attributes name. Each such attribute has an index, made
- * with its object, so that no message has to wait for a search through a long list. */
+/* Finds the recipients and senders that attributes of the configuration name, and decides whether a
+ * sender is among those of an attribute, directly or through nested lists. Each such attribute has
+ * an index, which is built here with its object, so that no message has to wait for a search
+ * through a long list. */
 #include "conf/directory/parties.h"
 
 #include "base/limits.h"
@@ -241,7 +243,8 @@ static bool has_object(const struct party_index *index, const struct conf_object
     return false;
 }
 
-/* 1: found, and *n is its item; 0; X4_ENOMEM. */
+/* Returns 1 if an address space matches, with the number of its item in *n; 0 if none does; or
+ * X4_ENOMEM. */
 static int find_space(const struct party_index *index, const struct or_address *address, size_t *n)
 {
     struct route_candidates found;
@@ -346,13 +349,14 @@ static bool has_any(const struct directory *directory, const struct conf_object 
     return found;
 }
 
-/* Never 0, so that a search ends at the first of all keys with this text. */
+/* Never returns 0, so that a search ends at the first of all keys with this text. */
 static int compare_before(const void *text, const void *key)
 {
     return conf_party_key_compare(text, key) > 0 ? 1 : -1;
 }
 
-/* Adds the lists that have this text among their members. near: as in struct naming. */
+/* Adds the lists that have this text among their members. Unless near is NULL, only lists in the
+ * site of that DN count. */
 static bool add_lists(struct conf_sender *s, const struct directory *directory, const char *text,
                       const char *near)
 {

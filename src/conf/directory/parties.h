@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Looks up the parties that attributes name, that is, recipients and senders such as a deputy,
- * the members of a list or accept-from. An item is the name of a mailbox or list of the same
- * site ("ann"), the DN of one, or an O/R address. Among senders, an address stands for an
- * address space. */
+/* Looks up the recipients and senders ("parties") that attributes of the configuration name, such
+ * as a deputy, the members of a list or accept-from. Each item of such an attribute is the name of
+ * a mailbox or list of the same site ("ann"), the DN of one, or an O/R address. In a list of
+ * senders, an address stands for an address space. */
 #pragma once
 
 #include "conf/directory/directory.h"
@@ -11,16 +11,17 @@
 /* The mailbox or list that an item of holder names. NULL: the item is an address. */
 const struct conf_object *conf_party_object(const struct directory *directory,
                                             const struct conf_object *holder, const char *item);
-/* The O/R address of a recipient as text: the item itself, or the first of the object it names. */
+/* The O/R address of a recipient as text: the item itself, or the first address of the object that
+ * it names. */
 const char *conf_party_address(const struct directory *directory, const struct conf_object *holder,
                                const char *item);
-/* The recipient that an ASSIGNMENTS attribute has for an address, by the most specific space; NULL:
- * none. X4_OK, X4_ENOMEM. */
+/* Sets *item to the recipient that an ASSIGNMENTS attribute gives for an address, by the most
+ * specific address space that matches, or to NULL if none does. X4_OK, X4_ENOMEM. */
 int conf_assigned(const struct conf_object *holder, const char *attribute,
                   const struct or_address *address, const char **item);
 
-/* Do two objects have the same items in this attribute? They must be of one site, because short
- * names mean something else in another. */
+/* Do two objects name the same parties in this attribute? Objects of different sites never do,
+ * because a short name means something else in another site. */
 bool conf_same_parties(const struct conf_object *a, const struct conf_object *b,
                        const char *attribute);
 

@@ -5,7 +5,8 @@
 
 #include "conf/directory/directory.h"
 
-/* How well a short name fits a DN; the best fit that any object has counts. */
+/* How well a short name fits a DN, from worst to best. A name means the objects that fit it
+ * best. */
 enum conf_fit {
     CONF_FIT_NONE,
     CONF_FIT_LOOSE, /* "to-paris" for "to Paris" */

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The immutable sorted sets that hold the objects of a directory snapshot and its indexes. A
- * change copies only the pages that it touches, and a comparison skips the pages that two sets
- * share. */
+/* The immutable sorted sets that hold the objects of one version of the configuration, and its
+ * indexes. A change copies only the pages that it touches, and a comparison skips the pages that
+ * two sets share. */
 #include "conf/directory/sorted.h"
 
 #include "base/error.h"
@@ -237,8 +237,8 @@ static bool has_mark(const struct sorted *set, struct sorted_at at, unsigned mar
     return !set->kind->mark || (set->kind->mark(sorted_get(set, at)) & marks);
 }
 
-/* Advances to an item that has one of the marks, unless the present one has. Pages without such an
- * item are skipped whole. */
+/* Advances to the next item that has one of the marks, unless the present item has one. Pages
+ * without such an item are skipped whole. */
 static void skip(const struct sorted *set, struct sorted_at *at, unsigned marks)
 {
     while (at->page < set->page_count) {

@@ -41,7 +41,7 @@ struct sorted_at {
     size_t index;
 };
 
-/* Makes a new set in out, which is from with these changes. The changes must be sorted, with at
+/* Applies the changes to a copy of `from`, which becomes *out. The changes must be sorted, with at
  * most one for each item. X4_OK, X4_ENOMEM. */
 int sorted_change(const struct sorted *from, const struct sorted_change *changes, size_t count,
                   struct sorted *out);
@@ -59,7 +59,7 @@ void sorted_step(const struct sorted *set, struct sorted_at *at);
 void sorted_next(const struct sorted *set, struct sorted_at *at, unsigned marks);
 /* The first item that has one of the marks. */
 struct sorted_at sorted_first(const struct sorted *set, unsigned marks);
-/* Calls each, in order, for every item that is in only one of the sets (the other one is NULL), and
- * for equal items that are not the same object. */
+/* Calls each(), in order, for every item that is in only one of the sets, with NULL for the other,
+ * and for every pair of equal items that are not the same object. */
 void sorted_compare(const struct sorted *before, const struct sorted *after,
                     void (*each)(void *ctx, void *before_item, void *after_item), void *ctx);

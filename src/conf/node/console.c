@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The table of the keys of x400-admin.conf, and the checks that a row cannot express: listeners,
- * peers, and keys that need each other. */
+/* Reads x400-admin.conf, the settings of the web interface's server. It has the table of the file's
+ * keys, and the checks that the table cannot express: of listeners, of peers, and of keys that need
+ * each other. */
 #include "conf/node/console.h"
 
 #include "base/error.h"

@@ -14,8 +14,8 @@ struct conf_console {
     size_t peer_count, listener_count;
 };
 
-/* A document without root gives the defaults. X4_OK, X4_ECONFIG (errors tells); *out is to be freed
- * either way. */
+/* An empty document (one without a root) gives the defaults. Returns X4_OK, or X4_ECONFIG with the
+ * reasons in errors. *out is to be freed either way. */
 int conf_console_read(const struct conf_document *document, struct conf_console *out,
                       struct conf_errors *errors);
 void conf_console_free(struct conf_console *console);

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Reads one mapping of a node file by a table of keys, and the addresses on which programs
- * listen. */
+/* Helps programs to read their own settings files (node files): checks one YAML mapping against a
+ * table of keys, and parses the addresses on which a program listens. */
 #include "conf/node/keys.h"
 
 #include "conf/schema/normal_form.h"

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The parts from which x400-admin and the gateways describe and read their node files. Each key
- * is a row like an attribute of the schema, so it gets the same checks and messages. */
+/* The macros and functions with which x400-admin and the gateways describe and read their own
+ * settings files (node files). Each key is a row like an attribute of the schema, so it gets the
+ * same checks and messages. */
 #pragma once
 
 #include "conf/node/node.h"
@@ -28,7 +29,7 @@
         .count = sizeof(keys) / sizeof((keys)[0])                                                  \
     }
 
-/* The position of a key within the mapping at the spot. */
+/* Returns the position, for error messages, of a key within the YAML mapping at `spot`. */
 struct conf_spot conf_at_key(struct conf_spot spot, const char *key);
 /* Checks a mapping against the rows of a class, leaving out its NESTED keys. Errors are added at
  * the spot. The result needs conf_node_free() in any case. */
@@ -36,5 +37,6 @@ struct conf_object conf_read_mapping(struct conf_spot spot, const struct conf_cl
                                      json_t *value);
 /* Reads "192.0.2.1:102", "[::1]:102" or the path of a Unix socket. False: it is none of them. */
 bool conf_parse_listener(const char *text, struct conf_listener *out);
-/* Can only this machine connect to it? That holds for Unix sockets and loopback addresses. */
+/* Can only this machine connect to the address? That holds for Unix sockets and loopback
+ * addresses. */
 bool conf_is_local(const char *address);

@@ -16,16 +16,17 @@ bool conf_dn_equal(const char *a, const char *b);
 struct slice conf_dn_key(struct slice dn, char key[CONF_DN_MAX + 1]);
 /* <0, 0, >0: parents before children, case-insensitive. */
 int conf_dn_compare(const char *a, const char *b);
-/* At any depth? Everything is below "". */
+/* Is dn below the other DN, at any depth? Everything is below "". */
 bool conf_dn_is_below(const char *dn, const char *above);
 
-/* The normal form of a DN that may be relative to base (NULL: may not). NULL after an error. */
+/* Returns the normal form of a DN, or NULL after an error. The text may be relative to base, unless
+ * base is NULL. */
 char *conf_dn_normal(const struct conf_spot *spot, const char *base, const char *text);
-/* Does the DN have the class's shape? */
+/* Does the DN fit a shape, that is, a pattern such as "/o=*" that a class has for its DNs? */
 bool conf_dn_has_shape(const char *dn, const char *shape);
-/* The next step of a name or shape, such as "cn=EX1"; *p goes on behind it. */
+/* Returns the next component of a DN or shape, such as "cn=EX1", and moves *p behind it. */
 struct slice conf_dn_step(const char **p);
-/* Does a step of a name fit one of a shape? "cn=*" fits any cn. */
+/* Does a component of a DN fit one of a shape? "cn=*" fits any cn. */
 bool conf_dn_step_fits(struct slice step, struct slice shape);
 /* Length of the DN of the object above; 0: there is none. */
 size_t conf_dn_parent_len(const char *dn);

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Finds classes and attributes of the schema by name, and has the words for types and for the
- * moments when a change takes effect, as manual pages and error messages use them. */
+/* Finds classes and attributes of the schema by name, and collects the defaults of a class. It also
+ * has the words for types and for the moments when a change takes effect, as manual pages and error
+ * messages use them. */
 #include "conf/schema/schema.h"
 
 #include "base/json.h"

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Checks a whole object against its class: unknown attributes, missing ones, and secrets that
- * are written as "***". Each single value is checked in value.c. */
+/* Brings a whole configuration object into the form in which it is stored. It reports unknown and
+ * missing attributes, and replaces a secret that is written as "***" by its present value. Each
+ * single value is checked in value.c. */
 #include "conf/schema/normal_form.h"
 
 /* The present value of a secret, if the document has "***" for it. */

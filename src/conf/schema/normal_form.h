@@ -7,14 +7,14 @@
 #include "conf/schema/dn.h"
 #include "conf/schema/schema.h"
 
-/* The normal form of a value (a new reference), or NULL after an error was added. old: the present
- * value in its normal form, or NULL; what it holds stays valid when the rules get stricter. base:
- * for DNs. */
+/* Returns the normal form of a value (a new reference), or NULL after an error was added. old is
+ * the present value in its normal form, or NULL; what it holds is still accepted when the rules
+ * have become stricter. Relative DNs are resolved against base. */
 json_t *conf_normal_value(const struct conf_spot *spot, const struct conf_attribute *attribute,
                           const json_t *value, const json_t *old, const char *base);
-/* The normal form of an object's attributes in the order of the schema, "class" left out. old (may
- * be NULL) is the present one, which also gives the values of secrets written as "***". Errors are
- * added for everything wrong. */
+/* Returns the normal form of an object's attributes in the order of the schema, with "class" left
+ * out. old is the object as it is now, or NULL; it also gives the values of secrets written as
+ * "***". An error is added for everything that is wrong. */
 json_t *conf_normal_object(const struct conf_spot *spot, const struct conf_class *class_,
                            const json_t *object, const json_t *old, const char *base);
 

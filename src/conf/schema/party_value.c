@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Checks the syntax of values that name recipients and senders. Whether a mailbox or list of that
- * name exists can only be checked later, when the whole directory is known. */
+/* Checks the syntax of configuration values that name recipients and senders, and brings them into
+ * their stored form. Whether a mailbox or list of that name exists can only be checked later, when
+ * the whole directory is known. */
 #include "conf/schema/normal_form.h"
 
 #include "conf/schema/values.h"

@@ -21,8 +21,9 @@
     A("message-size-limit", INT, 0, KIB_MAX, "0", "KiB", LIVE, 0,                                  \
       "Largest content to send over this connector; 0 = no limit")
 
-/* The MTA reads these of every connector, whatever its kind. X.400 connectors list them one by one,
- * and have a stack in place of the server. */
+/* The MTA reads these attributes of every connector, whatever its kind. The class of X.400
+ * connectors does not use this macro: it lists them one by one, and has a stack in place of the
+ * server. */
 #define CONNECTOR_ATTRIBUTES                                                                       \
     A("enabled", BOOL, 0, 0, "true", "", LIVE, 0, "false = messages stay in the queue"),           \
         REFERENCE("server", SERVER, LIVE, CONF_REQUIRED, "Server on which the connector runs"),    \
