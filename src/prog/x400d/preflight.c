@@ -1,6 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The course of x400d -t: checks the node file, the configuration that a start would use, and its
- * certificates, and prints what it has found and what it could not check. */
+/* Runs x400d -t, the test of whether x400d could start. It checks the node's own settings file, the
+ * configuration that a start would use (from the store, or else from the site file) and its
+ * certificates, and calls the checks in preflight_*.c. It prints what it has found and what it
+ * could not check. */
 #include "prog/x400d/preflight.h"
 
 #include "base/error.h"
@@ -30,8 +32,8 @@ static void warn_if_readable(const char *path, const struct directory *directory
         printf("%s: contains passwords, but everybody can read it\n", path);
 }
 
-/* Root becomes the user of the node file, as at a start. Anybody else cannot try that user's
- * rights. */
+/* Checks the paths with the rights of the user that the node file names. Root becomes that user, as
+ * at a start. If a third user runs the test, those rights cannot be checked. */
 static int test_as_user(struct daemon *d)
 {
     const char *user = conf_str(&d->node, "user");
@@ -51,8 +53,9 @@ static int test_as_user(struct daemon *d)
     return X4_OK;
 }
 
-/* Opening the store would replace the index of its write-ahead log, which the start needs to find
- * and repair the damage. If the files cannot be read, opening says so. */
+/* A store with a damaged write-ahead log must not be opened, because that would replace the log's
+ * index, which the start needs to find and repair the damage. If the files cannot be read, this
+ * returns false, and opening the store reports the error. */
 static bool has_damaged_log(const struct daemon *d)
 {
     struct log_audit audit = {.files = &files_system, .database = d->storage.file};

@@ -13,17 +13,18 @@
 int preflight_run(struct daemon *d);
 
 /* Could this process write the store, the control socket and the logs? Also remarks on paths that
- * the systemd unit would keep from it. Returns X4_OK or X4_ECONFIG. */
+ * the systemd unit would not let x400d write. Returns X4_OK or X4_ECONFIG. */
 int preflight_paths(const struct daemon *d);
 
-/* Warns of each private key that everybody can read, or the group of the control socket, in which
- * x400gw and x400-admin are. A real start calls this too, and then the warnings are events. */
+/* Warns of each private key that is readable by everybody, or by the group of the control socket,
+ * to which x400gw and x400-admin belong. A real start calls this too, and then the warnings are
+ * events. */
 void preflight_find_exposed_keys(const struct daemon *d, const struct directory *directory);
 
 /* Checks the store's lock and the control socket, and sets d->beside_another. Returns X4_ECONFIG if
  * a socket is left over that the start could not remove. */
 int preflight_files_in_use(struct daemon *d);
-/* Checks the ports of the server's stacks. Call it after the function above. */
+/* Checks the ports of the server's stacks. Call it after preflight_files_in_use(). */
 void preflight_ports_in_use(const struct daemon *d, const struct directory *directory,
                             const struct conf_object *server);
 

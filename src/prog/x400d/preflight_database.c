@@ -68,7 +68,7 @@ static const char *why_unfit(enum tls_content content, const struct tls_files *f
     const struct tls_trial trial = {.now_ms = clock_wall_ms()};
     struct tls_bundle *offered = tls_bundle_parse(content, files, outcome->text), *taken;
 
-    if (!offered) /* That advice names an attribute of stacks, not of libpq. */
+    if (!offered) /* Advice about passphrase-file would not apply to libpq. */
         return strstr(outcome->text, "passphrase-file") ? "its key needs sslpassword"
                                                         : outcome->text;
     taken = tls_renew(offered, NULL, &trial, outcome);
@@ -100,8 +100,8 @@ static void test_file(struct daemon *d, const char *keyword, enum tls_content co
     buf_wipe(&text);
 }
 
-/* Without a key that we can read, such as one of an engine (NAME:KEY), the certificate is tried by
- * itself. */
+/* Checks our own certificate with its key. If we cannot read the key, for example because it is in
+ * an OpenSSL engine (NAME:KEY), the certificate is checked by itself. */
 static void test_identity(struct daemon *d)
 {
     char path[PATH_MAX], passphrase[PATH_MAX];

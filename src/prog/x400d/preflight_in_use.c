@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The part of x400d -t that checks what only one process can have: the lock of the store, the
- * control socket, and the ports. */
+/* The part of x400d -t (the test before a start) that checks whether another process has the lock
+ * of the store, the control socket, or the ports. */
 #include "prog/x400d/preflight.h"
 
 #include "base/error.h"
@@ -44,7 +44,8 @@ static void test_port(const struct daemon *d, const struct conf_object *stack,
     char address[IO_ADDR_TEXT], why[DAEMON_TEXT];
     const int error = io_uv_try_address(params, why, sizeof(why));
 
-    /* Whoever listens on all addresses does not miss IPv6 on a machine that has none. */
+    /* A stack that listens on all addresses does not need IPv6, so a machine without it is no
+     * problem. */
     if (!error || (error == X4_EUNSUPP && conf_count(stack, "local-addresses") == 0))
         return;
     io_addr_print(&params->local, true, address);

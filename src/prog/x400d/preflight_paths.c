@@ -46,7 +46,8 @@ static const char *why_not_writable(const char *path, bool is_directory)
     return why_no_access(path, is_directory ? R_OK | W_OK | X_OK : W_OK);
 }
 
-/* The store follows no links, and sets the modes of its files, which only their owner may do. */
+/* The store follows no symbolic links, and sets the modes of its files, which only their owner may
+ * do. */
 static const char *why_not_own_file(const char *path)
 {
     struct stat st;
@@ -74,7 +75,7 @@ static const char *why_no_socket(const struct daemon *d, const char *path)
     } else if (errno != ENOENT) {
         return strerror(errno);
     }
-    /* The start has made the store's directory by then. */
+    /* A socket in the store's directory is fine, because the start makes that directory first. */
     return strcmp(directory_of(path, copy), d->storage.name) == 0 ? NULL : why_not_made(path);
 }
 

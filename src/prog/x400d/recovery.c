@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* x400d --check, which reads a whole store and lists what is damaged, and x400d --restore, which
- * makes a store from a backup and checks it in the same way. */
+/* x400d --check, which reads a whole store, lists what is damaged and says how to remove it, and
+ * x400d --restore, which makes a store from a backup and checks it in the same way. It also
+ * prepares x400d --inquiry, a start on an existing store that moves no mail. */
 #include "prog/x400d/recovery.h"
 
 #include "base/error.h"
@@ -289,7 +290,8 @@ int recovery_make_directory(struct daemon *d)
     return recovery_fail(X4_EDENIED, d->storage.name, strerror(errno));
 }
 
-/* Opening for writing brings an older store up to date, and marks what it lacks. */
+/* The unpacked store is opened for writing, because that upgrades one of an older release, and
+ * marks the contents that a truncated backup lacks. */
 static int unpack_and_check(struct daemon *d, struct store_restore *r, FILE *backup,
                             const char *path, bool force)
 {
@@ -337,7 +339,7 @@ static int restore_from(struct daemon *d, FILE *backup, const char *path, bool f
     return error;
 }
 
-/* The backup is opened first, because it may be for root alone. */
+/* The backup is opened before we give up root's rights, because perhaps only root may read it. */
 int recovery_restore(struct daemon *d, const char *path, bool force)
 {
     const bool piped = strcmp(path, "-") == 0;
@@ -367,8 +369,8 @@ int recovery_check_exists(const struct storage *s)
     return access(s->file, F_OK) == 0 ? X4_OK : recovery_fail(X4_ECONFIG, s->file, strerror(errno));
 }
 
-/* A new store would answer every question with "nothing". A database is tested when it is opened,
- * as the user of the daemon. */
+/* The store must exist, because a start would make an empty one, and every query would find
+ * nothing. For a database this is tested later, when it is opened as the user of the daemon. */
 int recovery_prepare_inquiry(struct daemon *d)
 {
     d->inquiry = true;

@@ -12,11 +12,11 @@ int recovery_check(struct daemon *d);
  * X4_EDAMAGED if the backup is refused. With force that happens only if its database cannot be
  * opened. */
 int recovery_restore(struct daemon *d, const char *path, bool force);
-/* Prepares a start that only answers questions and moves no mail. Returns X4_ECONFIG if there is no
- * store. */
+/* Prepares --inquiry, a start that only answers an operator's queries and moves no mail. Returns
+ * X4_ECONFIG if there is no store. */
 int recovery_prepare_inquiry(struct daemon *d);
 
-/* Steps of these commands that --copy-from takes too. Each prints its error. */
+/* These steps of the commands above are also used by --copy-from. Each prints its error. */
 int recovery_fail(int error, const char *subject, const char *text);
 int recovery_make_directory(struct daemon *d); /* of a store on disk, for the daemon's user */
 int recovery_become_user(struct daemon *d);

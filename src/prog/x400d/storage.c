@@ -1,6 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Opens the store of x400d, in files or in PostgreSQL, connects it to the event loop, and raises
- * the events for its faults and for the conditions of the database. */
+/* Chooses and opens the store of x400d, in files or in PostgreSQL, and connects it to the event
+ * loop. It raises the events for the store's faults, for damage to its write-ahead log and for
+ * lasting problems of the database, and stops the daemon if the other nodes have taken it for
+ * dead. */
 #include "prog/x400d/daemon.h"
 
 #include "base/error.h"
@@ -31,11 +33,11 @@ int storage_choose_for(const struct daemon *d, const char *place, const char *se
         fprintf(stderr, "%s: %s\n", setting, s->address);
         return X4_ECONFIG;
     }
-    /* Otherwise libpq looks for certificates in the home of whoever started us, and gives up TLS if
-     * it may not read there. */
+    /* With HOME set, libpq would look for certificates in the home of whoever started us, and give
+     * up TLS if it may not read there. */
     if (conf_str(&d->node, "user"))
         unsetenv("HOME");
-    /* The default of libpq is 1.2, and would replace the machine's minimum. */
+    /* libpq's default minimum is TLS 1.2, which would override the machine's stricter one. */
     if (tls_machine_needs_1_3())
         setenv("PGSSLMINPROTOCOLVERSION", "TLSv1.3", 0);
     s->engine = module->engine;
@@ -130,7 +132,7 @@ static void on_fenced(void *ctx)
 
 /* ---- opening --------------------------------------------------------------------------------- */
 
-/* For a database, the event of the failed start says it all. */
+/* A database needs no event here, because the event of the failed start already has the reason. */
 static void tell_not_opened(struct daemon *d, int error)
 {
     if (d->storage.engine == &engine_sqlite)
@@ -159,8 +161,9 @@ void storage_log_wal_damage(struct daemon *d)
                   EV_INT("offset", audit->damaged_at));
 }
 
-/* Beside other nodes an inquiry would be given queues that it never sends. Opening for reading also
- * fails if the database has no tables, which opening for writing would make. */
+/* Checks that no node uses the database, because a start with --inquiry would be given queues
+ * beside the others, and never send their mail. Opening for reading also fails if the database has
+ * no tables, which opening for writing would make. */
 static int test_for_inquiry(struct daemon *d)
 {
     const struct store_params params = {
@@ -180,8 +183,8 @@ static int test_for_inquiry(struct daemon *d)
 }
 
 /* Makes the file in which the node records its commits, so that it notices a database that has lost
- * some. With a database the node file names no directory, but the service manager does. Returns
- * NULL if there is no such file. */
+ * some. With a database the node file names no directory for it, so we use the one that the service
+ * manager gives. Returns NULL if there is no such file. */
 static const char *make_history(struct daemon *d, char path[PATH_MAX])
 {
     const char *directories = getenv("STATE_DIRECTORY");

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The store of x400d as the node file names it: chooses SQLite or PostgreSQL, opens it, and turns
- * what it reports into events. */
+/* Opens the store that x400d's settings (the node file) name: chooses SQLite or PostgreSQL, opens
+ * it, and turns what it reports into events. */
 #pragma once
 
 #include "store/database.h"
@@ -17,13 +17,14 @@ struct storage {
     char file[PATH_MAX]; /* the main one of a store in files; else empty */
     struct store_listener listener;
     int64_t since_ms[DATABASE_CONDITIONS];
-    bool fenced; /* The event loop was stopped because this node has lost its lease. */
+    bool fenced; /* The event loop was stopped because other nodes took this one for dead. */
 };
 
 /* Chooses the engine by the node file. Call it before the process is confined. After X4_ECONFIG,
  * standard error has the reason. */
 int storage_choose(struct daemon *d);
-/* Does the same for another store. setting says for the error message where the place was given. */
+/* Chooses the engine for another store, whose path or address is `place`. The error message begins
+ * with `setting`, which says where that was given. */
 int storage_choose_for(const struct daemon *d, const char *place, const char *setting,
                        struct storage *s);
 int storage_open(struct daemon *d);

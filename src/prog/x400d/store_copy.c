@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The command x400d --copy-from: opens a stopped store and a new one, has store/copy fill and
- * verify the new one, and tells the operator how it went. */
+/* The command x400d --copy-from, which moves a site's store to another place or engine. It opens a
+ * stopped store and a new one, has store/copy fill and verify the new one, and tells the operator
+ * how it went. It also keeps x400d from starting on an unfinished copy. */
 #include "prog/x400d/store_copy.h"
 
 #include "base/error.h"
@@ -41,8 +42,8 @@ int copy_refuse_unfinished(struct daemon *d, struct store *store)
     return error == X4_ESTATE ? X4_ECONFIG : error;
 }
 
-/* A store is first tried without writing, because opening it for writing would make one where there
- * is none, and would join running nodes. */
+/* A store is first checked without writing, because opening it for writing would make one where
+ * there is none, and would join the cluster of any nodes that are running on it. */
 static int open_end(struct daemon *d, struct end *end, bool must_exist)
 {
     struct store_params params = {.engine = end->storage.engine,
@@ -115,8 +116,8 @@ static int copy_between(const struct end *from, const struct end *to)
     return error;
 }
 
-/* If the write-ahead log has lost commits, a start would raise an event. A copy has no log of
- * events, so it stops and says so. */
+/* If the write-ahead log has lost commits, a start would raise an event. This command has no event
+ * log, so it stops and tells the operator. */
 static int check_log(const struct end *from)
 {
     const struct log_audit *audit = store_log_audit(from->store);
