@@ -143,7 +143,7 @@ static void look(struct io_conn *conn)
         uv_conn_lost(conn, UV_ETIMEDOUT);
 }
 
-void uv_conns_look(struct io_uv *loop)
+void uv_conns_check(struct io_uv *loop)
 {
     struct list seen;
 

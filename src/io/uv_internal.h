@@ -12,7 +12,7 @@ enum {
     UV_READ_BUFFER = 256 * 1024, /* one per loop: a read is consumed before the next one starts */
     UV_BACKLOG = 511,
     UV_TEXT = 192, /* an error in words */
-    UV_LOOK_MS = 5000,
+    UV_CHECK_MS = 5000,
 };
 
 /* A part of the loop that io_uv_free() ends if its owner has not. */
@@ -124,8 +124,8 @@ void uv_op_listener_free(struct io_listener **l);
 /* Accepts the connection that waits at listener, still without an owner. NULL: there is no memory
  * or no file descriptor for it, or it has already ended; *status says which. */
 struct io_conn *uv_conn_incoming(struct io_uv *loop, uv_stream_t *listener, int *status);
-/* Ends the connections whose peers are gone. To be called every UV_LOOK_MS. */
-void uv_conns_look(struct io_uv *loop);
+/* Ends the connections whose peers are gone. To be called every UV_CHECK_MS. */
+void uv_conns_check(struct io_uv *loop);
 /* Closes it at once, without on_closed(). */
 void uv_conn_drop(struct io_conn *conn, bool reset);
 /* Ends the connection because of libuv's status, and calls on_closed(). Only from the loop. */

@@ -178,9 +178,9 @@ static void on_flush(uv_prepare_t *handle)
         uv_idle_start(&loop->again, on_again);
 }
 
-static void on_look(uv_timer_t *handle)
+static void on_check(uv_timer_t *handle)
 {
-    uv_conns_look(handle->data);
+    uv_conns_check(handle->data);
 }
 
 /* ---- waking ---------------------------------------------------------------------------------- */
@@ -380,7 +380,7 @@ struct io *io_uv_new(void)
     uv_prepare_start(&loop->flush, on_flush);
     uv_timer_init(&loop->loop, &loop->look);
     loop->look.data = loop;
-    uv_timer_start(&loop->look, on_look, UV_LOOK_MS, UV_LOOK_MS);
+    uv_timer_start(&loop->look, on_check, UV_CHECK_MS, UV_CHECK_MS);
     signal(SIGPIPE, SIG_IGN);
     return &loop->io;
 }

@@ -113,7 +113,7 @@ void link_defer_events(struct link *l, bool deferring)
 }
 
 /* Stops reading from a peer that sends without reading: our acknowledgements would pile up. */
-static void look_at_reader(struct link *l)
+static void check_reader(struct link *l)
 {
     const size_t waiting = l->conn ? l->io->ops->write(l->conn, SLICE_NONE) : 0;
     const uint64_t taken = l->sent - waiting;
@@ -172,7 +172,7 @@ static void work(struct link *l)
         if (l->deferring)
             stack_input(l->stack, SLICE_LIT(""), now(l));
         if (l->stack)
-            look_at_reader(l);
+            check_reader(l);
         if (!l->over)
             at = look(l);
     } while (send_octets(l) || l->due || end_with_tls(l));

@@ -169,7 +169,8 @@ static void judge(const struct sim_node *n, const struct x400_assoc *a)
 {
     const char *name = conf_dn_leaf(a->connector->base.dn);
     const int peer = *name == 'N' ? (int)strtol(name + 1, NULL, 10) : 0;
-    const X509 *shown = a->line.tls ? tls_bundle_certificate(tls_peer(a->line.tls), 0) : NULL;
+    const X509 *shown =
+        a->tcp_link.tls ? tls_bundle_certificate(tls_peer(a->tcp_link.tls), 0) : NULL;
 
     if (!shown && calls_with_tls(n->world->plan, a->initiator ? n->number : peer,
                                  a->initiator ? peer : n->number))

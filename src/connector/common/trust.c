@@ -14,7 +14,7 @@
 #include <stdlib.h>
 
 enum {
-    LOOK_MS = 10 * 1000,
+    POLL_MS = 10 * 1000,
     TIME_TEXT = 24,
 };
 
@@ -262,7 +262,7 @@ static struct file *file_of(struct connectors *all, struct trust_source s)
         .key = memcpy(f->names + path_size, s.key, key_size),
         .passphrase = memcpy(f->names + path_size + key_size, s.passphrase, passphrase_size)};
     if (list_empty(&all->files))
-        all->io->ops->timer_set(all->files_timer, LOOK_MS);
+        all->io->ops->timer_set(all->files_timer, POLL_MS);
     list_push_back(&all->files, &f->link);
     return f;
 }
@@ -301,10 +301,10 @@ static bool try_kind(struct connectors *all, enum trust_kind kind, bool others_c
 
 /* The time to the next check of the files, or -1 if there are none. A certificate that becomes
  * valid before the regular check is taken at that moment. */
-static int64_t until_next_look(const struct connectors *all)
+static int64_t until_next_poll(const struct connectors *all)
 {
     const int64_t now = connectors_wall(all);
-    int64_t next = now + LOOK_MS;
+    int64_t next = now + POLL_MS;
 
     LIST_FOR(const struct file, f, &all->files, link) {
         if (f->user && f->offered && f->due_ms < next)
@@ -322,7 +322,7 @@ static void try_all(struct connectors *all, bool configured)
 
     for (size_t i = 0; i < TRUST_KINDS; i++)
         renewed = try_kind(all, order[i], renewed || configured) || renewed;
-    all->io->ops->timer_set(all->files_timer, until_next_look(all));
+    all->io->ops->timer_set(all->files_timer, until_next_poll(all));
     if (!renewed)
         return;
     /* Blocked callers get a new chance with the new files. But a change of the configuration has
@@ -445,14 +445,14 @@ void trust_configure(struct connectors *all)
     renew(all, true);
 }
 
-static void look_at_files(void *ctx)
+static void poll_files(void *ctx)
 {
     trust_renew(ctx);
 }
 
 int trust_init(struct connectors *all)
 {
-    all->files_timer = all->io->ops->timer_new(all->io, look_at_files, all);
+    all->files_timer = all->io->ops->timer_new(all->io, poll_files, all);
     return all->files_timer ? X4_OK : X4_ENOMEM;
 }
 

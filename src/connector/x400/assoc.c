@@ -20,7 +20,7 @@ static struct x400_assoc *assoc_new(struct x400 *x)
     list_init(&a->in_connector);
     a->number = ++x->last_number;
     a->idle_since = x400_now(x);
-    if (link_init(&a->line, x->io, &link_user, a)) {
+    if (link_init(&a->tcp_link, x->io, &link_user, a)) {
         free(a);
         return NULL;
     }
@@ -43,18 +43,18 @@ static void connected(void *ctx)
     struct io_addr local;
     int error;
 
-    if (link_local_addr(&a->line, &local))
+    if (link_local_addr(&a->tcp_link, &local))
         io_addr_print(&local, true, a->local_text);
     a->state = X400_OPENING;
     a->connector->round_trip_ms = x400_now(a->x) - a->idle_since;
-    error = x400_secure_call(a->x, &a->line, &a->connector->profile);
+    error = x400_secure_call(a->x, &a->tcp_link, &a->connector->profile);
     x400_recover_plan(a, &opening);
     if (!error)
-        error = x400_start_open(a->x, &a->line, &a->connector->profile, &opening);
-    a->stack = a->line.stack;
+        error = x400_start_open(a->x, &a->tcp_link, &a->connector->profile, &opening);
+    a->stack = a->tcp_link.stack;
     if (error) {
         x400_connector_failed(a->connector, a, x400_failure_to_bind(&a->connector->profile, error));
-        link_end(&a->line);
+        link_end(&a->tcp_link);
     }
 }
 
@@ -62,7 +62,7 @@ static void disconnected(void *ctx, int error, const char *text)
 {
     struct x400_assoc *a = ctx;
 
-    a->line_failed = error == X4_ETIMEOUT;
+    a->connection_failed = error == X4_ETIMEOUT;
     if (a->state == X400_CONNECTING) {
         LOG_EVENT(a->x->log, x400_wall(a->x), EVENT_CONNECT_FAILED,
                   EV_STR("connector", a->connector->base.dn), EV_STR("peer", a->peer_text),
@@ -125,10 +125,10 @@ bool x400_assoc_incoming(void *state, struct connector_stack *s, struct io_conn 
     a->state = X400_OPENING;
     io_addr_print(remote, true, a->peer_text);
     io_addr_print(local, true, a->local_text);
-    if (link_accept(&a->line, conn, &params))
+    if (link_accept(&a->tcp_link, conn, &params))
         x400_assoc_free(a);
     else
-        a->stack = a->line.stack;
+        a->stack = a->tcp_link.stack;
     return true;
 }
 
@@ -156,7 +156,7 @@ void x400_assoc_call(struct x400_connector *c, const struct io_addr *remote, boo
     params.local = source;
     if (source)
         io_addr_print(source, false, a->local_text);
-    error = link_connect(&a->line, &params);
+    error = link_connect(&a->tcp_link, &params);
     if (error) {
         x400_connector_failed(c, a, x400_failure(X400_CAUSE_TCP, x4_strerror(error)));
         x400_assoc_free(a);
@@ -183,7 +183,7 @@ static void tell_wrong_selector(const struct x400_assoc *a, const struct stack_r
 static void no_bind(struct x400_assoc *a, enum event_number number, enum stack_layer layer,
                     const char *text, bool blame)
 {
-    if (a->refused_here || (!a->line.received && !a->line.conn))
+    if (a->refused_here || (!a->tcp_link.received && !a->tcp_link.conn))
         return;
     if (x400_call_may_tell(a))
         LOG_EVENT(a->x->log, x400_wall(a->x), number, EV_INT("association", a->number),
@@ -215,9 +215,9 @@ static void refused(struct x400_assoc *a, const struct stack_refusal *r)
                   EV_STR("layer", x400_layer_name(r->layer)), EV_STR("peer", a->peer_text),
                   EV_STR("local", a->local_text), EV_STR("detail", r->text));
         if (r->bind_error == P1_BIND_UNACCEPTABLE_DIALOGUE_MODE && offers_two_way(a->connector))
-            fall_back_to_monologue(a->connector, x400_failure_of_refusal(r, a->line.tls));
+            fall_back_to_monologue(a->connector, x400_failure_of_refusal(r, a->tcp_link.tls));
         else
-            x400_connector_failed(a->connector, a, x400_failure_of_refusal(r, a->line.tls));
+            x400_connector_failed(a->connector, a, x400_failure_of_refusal(r, a->tcp_link.tls));
     } else {
         /* X.228 lets peers try to recover their old associations: this is no failed bind. */
         no_bind(a, EVENT_REMOTE_OPEN_REFUSED, r->layer, r->text, !(r->recover && a->ticket.known));
@@ -237,7 +237,8 @@ static enum x400_loss loss_by(const struct x400_assoc *a, const struct stack_abo
         return X400_COMPLETED;
     if (ab->put_off)
         return X400_PUT_OFF;
-    if (a->abort_why || !ab->by_peer || a->line_failed || ab->reason == RT_ABORT_TEMPORARY_PROBLEM)
+    if (a->abort_why || !ab->by_peer || a->connection_failed ||
+        ab->reason == RT_ABORT_TEMPORARY_PROBLEM)
         return X400_LOST;
     return ab->unconfirmed ? X400_DROPPED : ab->at_end ? X400_HUNG_UP : X400_LOST;
 }
@@ -343,7 +344,7 @@ static void handle(void *ctx, const struct stack_event *ev)
 static void throttle(struct x400_assoc *a)
 {
     const bool paused =
-        a->line.unheard || a->resuming.fetching || (a->in && mta_in_congested(a->in));
+        a->tcp_link.unheard || a->resuming.fetching || (a->in && mta_in_congested(a->in));
 
     if (a->paused && !paused && a->in)
         x400_receive_allow(a); /* the time that the peer waited for us does not count */
@@ -360,7 +361,7 @@ static bool may_stay(const struct x400_assoc *a)
                                      !(a->initiator && x400_off_hours(a->connector)));
 }
 
-static int64_t next_look(const struct x400_assoc *a)
+static int64_t next_check(const struct x400_assoc *a)
 {
     const int64_t poll = x400_now(a->x) + X400_CONGESTION_POLL_MS;
     int64_t at = x400_timeouts_next(a);
@@ -387,7 +388,7 @@ static int64_t look(void *ctx)
         x400_postponed_poll(a, a->initiator ? x400_opened : x400_accept);
     if (a->reservation && (caller = x400_reservation_poll(a, &error)) != NULL) {
         x400_answer_bind(a, caller, error);
-        link_wake(&a->line);
+        link_wake(&a->tcp_link);
     }
     if (a->put_off)
         x400_send_poll(a);
@@ -403,7 +404,7 @@ static int64_t look(void *ctx)
     if (!a->abort_why && x400_receive_is_too_much(a))
         x400_receive_shed(a);
     for_sending = x400_send_check(a);
-    for_others = next_look(a);
+    for_others = next_check(a);
     return for_sending < for_others ? for_sending : for_others;
 }
 

@@ -240,10 +240,10 @@ static void use_open(struct x400_connector *c)
             continue;
         if (x400_assoc_can_send(a) && (a->initiator || a->two_way)) {
             x400_send_next(a);
-            link_wake(&a->line);
+            link_wake(&a->tcp_link);
         } else if (a->two_way) {
             x400_want_turn(a);
-            link_wake(&a->line);
+            link_wake(&a->tcp_link);
         }
     }
 }
@@ -255,7 +255,7 @@ static void give_turns_back(struct x400_connector *c)
     LIST_FOR_SAFE(struct x400_assoc, a, &c->associations, in_connector) {
         if (a->state == X400_OPEN && a->two_way && (!a->initiator || a->peer_wants_turn) &&
             stack_has_turn(a->stack))
-            link_wake(&a->line);
+            link_wake(&a->tcp_link);
     }
 }
 

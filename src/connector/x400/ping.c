@@ -31,7 +31,7 @@ struct x400_ping {
     bool draft;
     unsigned next_host;         /* of profile */
     char unresolved[PING_TEXT]; /* why the last name has no address */
-    struct link line;
+    struct link tcp_link;
     struct x400_spending spending; /* of the responder's token */
     int64_t began, deadline;       /* monotonic */
     char failed[PING_TEXT];        /* the addresses that did not answer, and why */
@@ -75,7 +75,7 @@ static void finish(struct x400_ping *p)
               EV_STR("peer", peer), EV_STR("detail", p->ok ? "opened and closed" : why));
     p->x->io->ops->resolve_end(&p->lookup);
     x400_cancel_spending(&p->spending);
-    link_free(&p->line);
+    link_free(&p->tcp_link);
     list_remove(&p->link);
     directory_unref(&p->directory);
     p->done(p->ctx, json_pack("{s:b, s:s, s:s, s:o, s:o*}", "ok", p->ok, "peer", p->peer, "local",
@@ -114,7 +114,7 @@ static void token_spent(void *ctx, int result)
     struct x400_proof proof = {.signer = NULL};
     struct x400_failure problem;
 
-    link_defer_events(&p->line, false);
+    link_defer_events(&p->tcp_link, false);
     if (p->over)
         return;
     if (x400_strong_spent(&proof, result)) {
@@ -124,7 +124,7 @@ static void token_spent(void *ctx, int result)
         problem.permanent = true;
         refuse_ping(p, problem);
     }
-    stack_close(p->line.stack, x400_now(p->x));
+    stack_close(p->tcp_link.stack, x400_now(p->x));
 }
 
 static void spend_token(struct x400_ping *p, const uint8_t digest[TLS_DIGEST])
@@ -136,7 +136,7 @@ static void spend_token(struct x400_ping *p, const uint8_t digest[TLS_DIGEST])
     if (error)
         token_spent(p, error);
     else
-        link_defer_events(&p->line, true);
+        link_defer_events(&p->tcp_link, true);
 }
 
 static void opened(struct x400_ping *p, const struct stack_open *open)
@@ -156,7 +156,7 @@ static void opened(struct x400_ping *p, const struct stack_open *open)
     if (proof.signer)
         spend_token(p, proof.digest);
     else
-        stack_close(p->line.stack, x400_now(p->x));
+        stack_close(p->tcp_link.stack, x400_now(p->x));
     buf_free(&space);
     tls_bundle_free(&proof.signer);
 }
@@ -170,10 +170,10 @@ static bool check_called(void *ctx, const struct tls_bundle *shown, struct tls_v
 
 static void note_tls(struct x400_ping *p)
 {
-    if (p->secured || !p->line.tls || link_is_shaking(&p->line))
+    if (p->secured || !p->tcp_link.tls || link_is_shaking(&p->tcp_link))
         return;
     p->secured = true;
-    step(p, "TLS", x400_tls_json(&p->line), "the certificate is as expected");
+    step(p, "TLS", x400_tls_json(&p->tcp_link), "the certificate is as expected");
 }
 
 /* Where TLS has failed, the layers above know only that the connection is gone. */
@@ -181,7 +181,8 @@ static void fail(struct x400_ping *p, struct x400_failure failure)
 {
     struct tls_verdict verdict;
 
-    refuse_ping(p, link_tls_failed(&p->line, &verdict) ? x400_failure_of_tls(&verdict) : failure);
+    refuse_ping(p,
+                link_tls_failed(&p->tcp_link, &verdict) ? x400_failure_of_tls(&verdict) : failure);
 }
 
 static void handle(void *ctx, const struct stack_event *ev)
@@ -190,7 +191,7 @@ static void handle(void *ctx, const struct stack_event *ev)
 
     switch (ev->type) {
     case STACK_EV_OPENED: opened(p, &ev->u.open); break;
-    case STACK_EV_REFUSED: fail(p, x400_failure_of_refusal(&ev->u.refusal, p->line.tls)); break;
+    case STACK_EV_REFUSED: fail(p, x400_failure_of_refusal(&ev->u.refusal, p->tcp_link.tls)); break;
     case STACK_EV_ABORTED: fail(p, x400_failure_of_abort(&ev->u.abort)); break;
     case STACK_EV_CLOSED: step(p, "association", NULL, "released"); break;
     default: break;
@@ -203,12 +204,12 @@ static int64_t look(void *ctx)
 
     note_tls(p);
     if (x400_now(p->x) >= p->deadline) {
-        const enum x400_cause cause = p->line.stack ? X400_CAUSE_NO_ANSWER
-                                      : p->lookup   ? X400_CAUSE_NO_ADDRESS
-                                                    : X400_CAUSE_TCP;
+        const enum x400_cause cause = p->tcp_link.stack ? X400_CAUSE_NO_ANSWER
+                                      : p->lookup       ? X400_CAUSE_NO_ADDRESS
+                                                        : X400_CAUSE_TCP;
 
         fail(p, x400_failure(cause, "no answer in time"));
-        link_end(&p->line);
+        link_end(&p->tcp_link);
     }
     return p->deadline;
 }
@@ -221,15 +222,15 @@ static void connected(void *ctx)
     struct io_addr local;
     int error;
 
-    if (link_local_addr(&p->line, &local))
+    if (link_local_addr(&p->tcp_link, &local))
         io_addr_print(&local, true, p->local);
     step(p, "TCP", json_pack("{s:s, s:s}", "local", p->local, "remote", p->peer), "connected");
-    error = x400_secure_call(p->x, &p->line, &p->profile);
+    error = x400_secure_call(p->x, &p->tcp_link, &p->profile);
     if (!error)
-        error = x400_start_open(p->x, &p->line, &p->profile, &opening);
+        error = x400_start_open(p->x, &p->tcp_link, &p->profile, &opening);
     if (error) {
         refuse_ping(p, x400_failure_to_bind(&p->profile, error));
-        link_end(&p->line);
+        link_end(&p->tcp_link);
     }
 }
 
@@ -261,13 +262,13 @@ static void call_next(struct x400_ping *p)
 
         io_addr_print(remote, true, p->peer);
         p->deadline = x400_now(p->x) + PING_TIMEOUT_MS;
-        error = link_connect(&p->line, &params);
+        error = link_connect(&p->tcp_link, &params);
         if (!error)
             return;
         not_connected(p, x4_strerror(error));
     }
     conclude(p, x400_failure(X400_CAUSE_TCP, p->failed));
-    link_end(&p->line);
+    link_end(&p->tcp_link);
 }
 
 static void disconnected(void *ctx, int error, const char *text)
@@ -275,7 +276,7 @@ static void disconnected(void *ctx, int error, const char *text)
     struct x400_ping *p = ctx;
 
     (void)error;
-    if (!p->line.stack)
+    if (!p->tcp_link.stack)
         not_connected(p, text);
 }
 
@@ -283,7 +284,7 @@ static void ended(void *ctx)
 {
     struct x400_ping *p = ctx;
 
-    if (p->line.stack || p->over)
+    if (p->tcp_link.stack || p->over)
         finish(p);
     else
         call_next(p);
@@ -350,7 +351,7 @@ static void gather(struct x400_ping *p)
                                 *p->unresolved
                                     ? p->unresolved
                                     : "no address of the connector's remote-hosts is known"));
-    link_end(&p->line);
+    link_end(&p->tcp_link);
 }
 
 static int begin_ping(struct x400_ping *p, const json_t *params)
@@ -412,8 +413,8 @@ static struct x400_ping *ping_new(struct x400 *x, struct directory *directory,
     p->began = x400_now(x);
     p->steps = json_array();
     p->deadline = x400_now(x) + PING_TIMEOUT_MS;
-    if (link_init(&p->line, x->io, &link_user, p) || !p->steps) {
-        link_free(&p->line);
+    if (link_init(&p->tcp_link, x->io, &link_user, p) || !p->steps) {
+        link_free(&p->tcp_link);
         json_decref(p->steps);
         free(p);
         return NULL;
@@ -421,7 +422,7 @@ static struct x400_ping *ping_new(struct x400 *x, struct directory *directory,
     p->tag = json_copy(json_object_get(request->params, "tag"));
     p->directory = directory_ref(directory);
     list_push_back(&x->pings, &p->link);
-    link_wake(&p->line); /* starts the timer for the deadline */
+    link_wake(&p->tcp_link); /* starts the timer for the deadline */
     return p;
 }
 
@@ -466,7 +467,7 @@ int x400_ping(void *state, const struct connector_ping *request)
     error = begin_ping(p, request->params);
     if (error) {
         refuse_ping(p, x400_failure(X400_CAUSE_NO_ADDRESS, x4_strerror(error)));
-        link_end(&p->line);
+        link_end(&p->tcp_link);
     }
     return X4_OK;
 }
@@ -478,10 +479,10 @@ static const char *awaited(const struct x400_ping *p)
 {
     if (p->opened)
         return "release";
-    if (link_is_shaking(&p->line))
+    if (link_is_shaking(&p->tcp_link))
         return "TLS";
-    if (p->line.stack)
-        return stack_has_transport(p->line.stack) ? "bind" : "transport";
+    if (p->tcp_link.stack)
+        return stack_has_transport(p->tcp_link.stack) ? "bind" : "transport";
     return p->lookup ? "names" : "TCP";
 }
 

@@ -89,9 +89,10 @@ static int64_t reader_timeout_ms(const struct x400_assoc *a)
 
 static int64_t reader_until(const struct x400_assoc *a)
 {
-    if (a->line.unread_since == INT64_MAX) /* the usual case, which saves looking up the timeout */
+    if (a->tcp_link.unread_since ==
+        INT64_MAX) /* the usual case, which saves looking up the timeout */
         return INT64_MAX;
-    return a->line.unread_since + reader_timeout_ms(a);
+    return a->tcp_link.unread_since + reader_timeout_ms(a);
 }
 
 static void does_not_read(struct x400_assoc *a)

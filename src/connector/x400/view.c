@@ -112,7 +112,7 @@ static json_t *assoc_json(const struct x400_assoc *a)
         "idle-ms", (json_int_t)(x400_now(a->x) - a->idle_since), "sent", (json_int_t)a->sent,
         "received", (json_int_t)a->received, "transfer", transfer_json(a), "idle-s",
         (json_int_t)((x400_now(a->x) - a->idle_since) / SECOND_MS), "receiving", a->in != NULL,
-        "tls", x400_tls_json(&a->line));
+        "tls", x400_tls_json(&a->tcp_link));
 }
 
 void x400_list_associations(const void *state, json_t *list)

@@ -63,7 +63,7 @@ static void drain(void *state, bool overdue)
         else if (a->initiator && a->state < X400_OPEN)
             x400_assoc_free(a); /* nothing is being transferred yet */
         else if (a->state == X400_CLOSING)
-            link_wake(&a->line); /* its timeout is shorter during a stop */
+            link_wake(&a->tcp_link); /* its timeout is shorter during a stop */
         else
             x400_assoc_finish(a);
     }

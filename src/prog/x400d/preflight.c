@@ -60,7 +60,7 @@ static bool has_damaged_log(const struct daemon *d)
 {
     struct log_audit audit = {.files = &files_system, .database = d->storage.file};
 
-    return d->storage.engine == &engine_sqlite && log_audit_look(&audit) == 0 && audit.damaged;
+    return d->storage.engine == &engine_sqlite && log_audit_run(&audit) == 0 && audit.damaged;
 }
 
 /* Reads the directory from a store that may be in use. Returns X4_ENOTFOUND if there is no store,

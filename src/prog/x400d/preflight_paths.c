@@ -156,7 +156,7 @@ int preflight_paths(const struct daemon *d)
 
 /* ---- keys ------------------------------------------------------------------------------------ */
 
-static void look_at_key(const struct daemon *d, const char *path)
+static void check_key(const struct daemon *d, const char *path)
 {
     char text[DAEMON_TEXT];
     struct stat st;
@@ -180,7 +180,7 @@ void preflight_find_exposed_keys(const struct daemon *d, const struct directory 
     for (const struct conf_object *o = NULL; (o = directory_next(directory, CONF_STACK, o));) {
         const char *key = conf_str(o, "private-key"), *other = conf_str(o, "client-private-key");
 
-        look_at_key(d, key ? key : conf_str(o, "certificate"));
-        look_at_key(d, other ? other : conf_str(o, "client-certificate"));
+        check_key(d, key ? key : conf_str(o, "certificate"));
+        check_key(d, other ? other : conf_str(o, "client-certificate"));
     }
 }

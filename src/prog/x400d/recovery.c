@@ -237,7 +237,7 @@ static bool check_log(const struct storage *s, int *error)
 {
     const char *name = s->name, *path = s->file;
     struct log_audit audit = {.files = &files_system, .database = path};
-    const int rc = log_audit_look(&audit);
+    const int rc = log_audit_run(&audit);
 
     *error = audit.damaged || audit.has_copy ? X4_EDAMAGED : X4_OK;
     if (rc < 0) {

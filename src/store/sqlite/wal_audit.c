@@ -511,7 +511,7 @@ static int run(struct log_audit *a, bool settles)
 
 /* A frame that a running writer is just replacing looks damaged. So damage counts only if a second
  * look finds it at the same place. */
-int log_audit_look(struct log_audit *a)
+int log_audit_run(struct log_audit *a)
 {
     int rc = run(a, false);
     const int64_t first_at = a->damaged_at;

@@ -32,7 +32,7 @@ struct log_audit {
 };
 
 /* Only examines the log, so another process may be writing to it. */
-int log_audit_look(struct log_audit *audit);
+int log_audit_run(struct log_audit *audit);
 /* Repairs the log if it can. Otherwise it keeps a copy, unless there is an earlier one or no space,
  * and cuts off what is lost. */
 int log_audit_settle(struct log_audit *audit);

@@ -196,7 +196,7 @@ static void test_turn_is_kept_for_what_has_just_been_read(void **state)
     assert_int_equal(site_messages(&p->a), 0);
     c->base.queue->prefetch.request = NULL;
     c->base.queue->pending_io--;
-    link_wake(&LIST_ITEM(c->associations.next, struct x400_assoc, in_connector)->line);
+    link_wake(&LIST_ITEM(c->associations.next, struct x400_assoc, in_connector)->tcp_link);
     pair_advance(p, MINUTE);
     assert_int_equal(site_messages(&p->a), 1);
     pair_free(&p);

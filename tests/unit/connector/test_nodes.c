@@ -501,10 +501,10 @@ static void a_peer_is_held_back_while_what_it_resumes_is_fetched(void **state)
             sim_set_time(t->net, sim_time(t->net) + 1);
         }
     }
-    received = a->line.received;
+    received = a->tcp_link.received;
     while (store_dispatch(t->paris.store) || sim_step(t->net))
         ;
-    assert_int_equal(a->line.received, received);
+    assert_int_equal(a->tcp_link.received, received);
     x400_assoc_abort(a, "a test"); /* it is gone before the answer */
     while (sim_step(t->net))
         ;

@@ -42,8 +42,8 @@ static int64_t lives(bool waits, bool acknowledges)
     began = kernel.now;
     kernel.waits = waits;
     while (!client.closed && kernel.now < began + HOUR_MS) {
-        uv_conns_look((struct io_uv *)(void *)b->io);
-        kernel.now += UV_LOOK_MS;
+        uv_conns_check((struct io_uv *)(void *)b->io);
+        kernel.now += UV_CHECK_MS;
         if (acknowledges && kernel.now % EVERY_MS == 0)
             kernel.acknowledged_at = kernel.now - 1;
     }
@@ -59,7 +59,7 @@ static int64_t lives(bool waits, bool acknowledges)
 static void who_is_gone_is_noticed(void **state)
 {
     (void)state;
-    assert_in_range(lives(true, false), IO_SILENT_MS, IO_SILENT_MS + 2 * UV_LOOK_MS);
+    assert_in_range(lives(true, false), IO_SILENT_MS, IO_SILENT_MS + 2 * UV_CHECK_MS);
 }
 
 static void who_does_not_read_is_there(void **state)

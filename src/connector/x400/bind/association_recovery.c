@@ -36,7 +36,7 @@ static bool may_recover(const struct x400_connector *c)
 static bool make_stamp(const struct x400_assoc *a, const struct x400_profile *p,
                        enum stack_mode mode, bool two_way, uint8_t stamp[MTA_DIGEST])
 {
-    const uint32_t facts[] = {a->initiator, mode, two_way, p->evidence, a->line.tls != NULL};
+    const uint32_t facts[] = {a->initiator, mode, two_way, p->evidence, a->tcp_link.tls != NULL};
     struct slice parts[] = {SLICE_NONE, slice_make(facts, sizeof(facts)), slice_str(p->remote_name),
                             slice_str(p->remote_password)};
     char host[IO_ADDR_TEXT];
@@ -98,11 +98,11 @@ void x400_recover_failed(struct x400_assoc *a, const struct stack_refusal *refus
 {
     struct x400_connector *c = a->connector;
     struct x400_resume_point *b = x400_resume_point_of(c, a->resuming.item);
-    const bool line_broke = refusal->layer == STACK_LAYER_TRANSPORT;
+    const bool connection_broke = refusal->layer == STACK_LAYER_TRANSPORT;
 
     LOG_EVENT(a->x->log, x400_wall(a->x), EVENT_RECOVER_REFUSED, EV_STR("connector", c->base.dn),
               EV_STR("peer", a->peer_text), EV_STR("detail", refusal->text));
-    if (!line_broke && !(b && b->restored))
+    if (!connection_broke && !(b && b->restored))
         x400_peer_refused(c, X400_RECOVER);
     if (!a->resuming.item)
         c->recovery.calls_due++;
@@ -112,7 +112,7 @@ void x400_recover_failed(struct x400_assoc *a, const struct stack_refusal *refus
     /* A permanent refusal means that the peer does not resume transfers, with two exceptions. If
      * the last association confirmed nothing, the peer may have no record of it and yet have the
      * octets. And after a failover the peer may only object to the address that we call from. */
-    if (!refusal->transient && !line_broke && !b->fruitless && !b->restored) {
+    if (!refusal->transient && !connection_broke && !b->fruitless && !b->restored) {
         x400_peer_refused(c, X400_RESUME);
         x400_resume_point_end(c, b);
     }
@@ -142,7 +142,7 @@ static bool end_old(struct x400_connector *c, const struct rt_connection *lost,
 
     if (!old || old->resuming.ambiguous || memcmp(old->resuming.stamp, stamp, MTA_DIGEST) != 0)
         return false;
-    link_reset(&old->line);
+    link_reset(&old->tcp_link);
     x400_assoc_cut(old, "the peer recovers it on a new connection");
     return true;
 }

@@ -428,7 +428,7 @@ static void settle_stack(struct x400_assoc *a, struct slice tsel)
 {
     struct io_addr local;
 
-    if (link_local_addr(&a->line, &local))
+    if (link_local_addr(&a->tcp_link, &local))
         a->called = connector_stack_called(a->called, &local, tsel);
 }
 

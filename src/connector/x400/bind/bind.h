@@ -35,7 +35,7 @@ struct x400_opening {
 };
 
 /* Opens an association after TCP has connected. Returns an enum x4_error. */
-int x400_start_open(struct x400 *x, struct link *line, const struct x400_profile *p,
+int x400_start_open(struct x400 *x, struct link *tcp_link, const struct x400_profile *p,
                     const struct x400_opening *opening);
 /* For OPENED: checks that it is the MTA that we wanted, and begins to send. */
 void x400_opened(struct x400_assoc *a, const struct stack_open *open);

@@ -7,7 +7,7 @@
 
 #include <stdlib.h>
 
-int x400_start_open(struct x400 *x, struct link *line, const struct x400_profile *p,
+int x400_start_open(struct x400 *x, struct link *tcp_link, const struct x400_profile *p,
                     const struct x400_opening *opening)
 {
     const struct conf_object *server = mta_server(x->mta);
@@ -41,7 +41,7 @@ int x400_start_open(struct x400 *x, struct link *line, const struct x400_profile
     buf_init(&bind, X400_BIND_MEMORY);
     error = x400_bind_build(x, p, P1_CREDENTIALS_IA5, true, &bind);
     if (!error)
-        error = link_open(line, &params, buf_view(&bind));
+        error = link_open(tcp_link, &params, buf_view(&bind));
     buf_wipe(&bind);
     return error;
 }
@@ -132,7 +132,7 @@ static void after_claim(struct x400_assoc *a, int result)
         begin_work(a);
     else
         reject(a, &proof, x400_failure_of_proof(&proof));
-    link_wake(&a->line);
+    link_wake(&a->tcp_link);
 }
 
 static void claimed(void *claim, int result)

@@ -203,7 +203,7 @@ static void hand_over(struct x400_assoc *a)
     a->connector->collect.before_turn = a->received;
     if (stack_has_turn(a->stack))
         x400_turn_please(a, X400_PLEASE_NON_URGENT);
-    link_wake(&a->line);
+    link_wake(&a->tcp_link);
 }
 
 static void begin(struct x400_assoc *a)

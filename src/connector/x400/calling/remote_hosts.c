@@ -17,7 +17,7 @@ enum {
     DOUBLINGS = 4,            /* limits the doubling of AGAIN_MS */
     REFRESH_MS = 5 * 1000,    /* a younger answer is not refreshed after a failed call */
     REFRESH_ALL_MS = 10 * 1000,
-    LOOK_MS = 1000,
+    POLL_MS = 1000,
 };
 
 struct x400_lookup {
@@ -66,7 +66,7 @@ static struct x400_host *host_of(const struct x400_lookup *l)
  * there may be thousands. */
 static void look_at(struct x400 *x, int64_t at)
 {
-    const int64_t soonest = x400_now(x) + LOOK_MS;
+    const int64_t soonest = x400_now(x) + POLL_MS;
 
     if (at >= x->names_at)
         return;

@@ -106,7 +106,7 @@ static void abort_stranded(struct x400 *x, struct slice elsewhere)
     LIST_FOR(struct x400_assoc, a, &x->associations, link) {
         struct io_addr local;
 
-        if (a->state >= X400_OPEN && link_local_addr(&a->line, &local) &&
+        if (a->state >= X400_OPEN && link_local_addr(&a->tcp_link, &local) &&
             is_among(&local, elsewhere))
             x400_assoc_abort(a, "its address has left this machine");
     }

@@ -23,7 +23,7 @@ static void recheck(struct x400_assoc *a)
     a->recheck_due = false;
     if (!c || c->base.removed || a->abort_why)
         return;
-    if (a->stack && !link_is_shaking(&a->line) && !x400_tls_admits(a, &c->profile, &verdict))
+    if (a->stack && !link_is_shaking(&a->tcp_link) && !x400_tls_admits(a, &c->profile, &verdict))
         withdraw(a, &verdict, "it no longer passes the checks of TLS");
     else if (a->state >= X400_OPEN && c->profile.strong &&
              !x400_check_certificate(a->x, &c->profile, a->signer, TLS_SIGNER, &verdict))

@@ -16,7 +16,7 @@ bool x400_check_certificate(struct x400 *x, const struct x400_profile *p,
                             const struct tls_bundle *shown, enum tls_role role,
                             struct tls_verdict *verdict);
 /* Begins TLS on an outgoing connection, if the connector calls with it. X4_ENOMEM. */
-int x400_secure_call(struct x400 *x, struct link *line, const struct x400_profile *p);
+int x400_secure_call(struct x400 *x, struct link *tcp_link, const struct x400_profile *p);
 /* For struct link_user; ctx is the association. */
 void x400_tls_greeted(void *ctx, bool with_tls);
 bool x400_tls_check_called(void *ctx, const struct tls_bundle *shown, struct tls_verdict *verdict);
@@ -33,7 +33,7 @@ bool x400_tls_ended(struct x400_assoc *a);
 /* Logs the TLS of an association that has been opened, if it has any. */
 void x400_tls_tell_open(const struct x400_assoc *a);
 /* A Tls of the API; NULL if there is none, or not yet. */
-json_t *x400_tls_json(const struct link *line);
+json_t *x400_tls_json(const struct link *tcp_link);
 
 /* ---- strong_bind.c --------------------------------------------------------------------------- */
 

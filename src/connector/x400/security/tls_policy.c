@@ -26,11 +26,11 @@ bool x400_check_certificate(struct x400 *x, const struct x400_profile *p,
 
 /* ---- calling --------------------------------------------------------------------------------- */
 
-int x400_secure_call(struct x400 *x, struct link *line, const struct x400_profile *p)
+int x400_secure_call(struct x400 *x, struct link *tcp_link, const struct x400_profile *p)
 {
     if (p->tls == CONF_TLS_OFF)
         return X4_OK;
-    return link_secure(line, trust_client_identity(x->all, p->stack), TLS_CLIENT,
+    return link_secure(tcp_link, trust_client_identity(x->all, p->stack), TLS_CLIENT,
                        is_only_1_3(p->stack));
 }
 
@@ -67,7 +67,7 @@ static const struct connector_stack *who_answers(const struct x400_assoc *a, boo
 
     if (a->called->profile.tls != refusing)
         return a->called;
-    count = link_local_addr(&a->line, &local) ? connector_stacks_at(a->called, &local, at) : 0;
+    count = link_local_addr(&a->tcp_link, &local) ? connector_stacks_at(a->called, &local, at) : 0;
     for (unsigned i = 0; i < count; i++) {
         if (at[i]->profile.tls != refusing)
             return at[i];
@@ -81,8 +81,8 @@ void x400_tls_greeted(void *ctx, bool with_tls)
     const struct connector_stack *s = who_answers(a, with_tls);
     struct tls_verdict verdict;
 
-    if (s && (!with_tls || link_secure(&a->line, trust_identity(a->x->all, s->object), TLS_SERVER,
-                                       is_only_1_3(s->object)) == X4_OK))
+    if (s && (!with_tls || link_secure(&a->tcp_link, trust_identity(a->x->all, s->object),
+                                       TLS_SERVER, is_only_1_3(s->object)) == X4_OK))
         return;
     if (s)
         tls_fail(&verdict, TLS_CHECK_HANDSHAKE, "%s", x4_strerror(X4_ENOMEM));
@@ -92,7 +92,7 @@ void x400_tls_greeted(void *ctx, bool with_tls)
         tls_fail(&verdict, TLS_CHECK_REQUIRED, "it is in the clear, but the stack requires TLS");
     x400_tls_tell_refusal(a, NULL, &verdict);
     x400_call_failed(a);
-    link_end(&a->line);
+    link_end(&a->tcp_link);
 }
 
 /* ---- both ------------------------------------------------------------------------------------ */
@@ -100,7 +100,7 @@ void x400_tls_greeted(void *ctx, bool with_tls)
 bool x400_tls_admits(const struct x400_assoc *a, const struct x400_profile *p,
                      struct tls_verdict *verdict)
 {
-    const struct tls_session *tls = a->line.tls;
+    const struct tls_session *tls = a->tcp_link.tls;
 
     if (!tls)
         return (a->initiator ? p->tls == CONF_TLS_OFF : p->tls != CONF_TLS_REQUIRED) ||
@@ -116,10 +116,10 @@ bool x400_tls_ended(struct x400_assoc *a)
 {
     struct tls_verdict verdict;
 
-    if (a->abort_why || a->refused_here || !link_tls_failed(&a->line, &verdict))
+    if (a->abort_why || a->refused_here || !link_tls_failed(&a->tcp_link, &verdict))
         return false;
     if (a->state != X400_OPENING) {
-        a->abort_why = tls_failure(a->line.tls)->text;
+        a->abort_why = tls_failure(a->tcp_link.tls)->text;
         return false;
     }
     if (a->initiator) {
@@ -143,7 +143,7 @@ static const char *version_of(const struct tls_session *tls)
 
 void x400_tls_tell_open(const struct x400_assoc *a)
 {
-    const struct tls_session *tls = a->line.tls;
+    const struct tls_session *tls = a->tcp_link.tls;
     struct tls_summary peer;
 
     if (!tls)
@@ -155,15 +155,15 @@ void x400_tls_tell_open(const struct x400_assoc *a)
               EV_STR("fingerprint", peer.fingerprint));
 }
 
-json_t *x400_tls_json(const struct link *line)
+json_t *x400_tls_json(const struct link *tcp_link)
 {
     struct tls_summary peer;
 
-    if (!line->tls || link_is_shaking(line))
+    if (!tcp_link->tls || link_is_shaking(tcp_link))
         return NULL;
-    tls_bundle_summary(tls_peer(line->tls), &peer);
-    return json_pack("{s:s, s:s, s:s, s:s, s:s, s:I}", "version", version_of(line->tls), "cipher",
-                     tls_cipher(line->tls), "subject", peer.subject, "issuer", peer.issuer,
-                     "fingerprint", peer.fingerprint, "ends-ms",
+    tls_bundle_summary(tls_peer(tcp_link->tls), &peer);
+    return json_pack("{s:s, s:s, s:s, s:s, s:s, s:I}", "version", version_of(tcp_link->tls),
+                     "cipher", tls_cipher(tcp_link->tls), "subject", peer.subject, "issuer",
+                     peer.issuer, "fingerprint", peer.fingerprint, "ends-ms",
                      (json_int_t)(peer.ends_ms == INT64_MAX ? 0 : peer.ends_ms));
 }

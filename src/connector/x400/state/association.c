@@ -73,7 +73,7 @@ void x400_reception_end_fetching(struct x400_assoc *a)
 {
     a->resuming.fetching = false;
     mta_refresh_cancel(&a->resuming.partials);
-    link_defer_events(&a->line, false);
+    link_defer_events(&a->tcp_link, false);
 }
 
 void x400_reception_stop_fetching(struct x400_assoc *a)
@@ -101,7 +101,7 @@ void x400_assoc_finish(struct x400_assoc *a)
         stack_close(a->stack, now);
     else
         stack_turn_please(a->stack, 0, now); /* 0: to release the association */
-    link_wake(&a->line);
+    link_wake(&a->tcp_link);
 }
 
 void x400_assoc_abort(struct x400_assoc *a, const char *why)
@@ -110,5 +110,5 @@ void x400_assoc_abort(struct x400_assoc *a, const char *why)
     x400_postponed_free(a);
     x400_reception_stop_fetching(a);
     stack_abort(a->stack, RT_ABORT_TEMPORARY_PROBLEM, x400_now(a->x));
-    link_wake(&a->line);
+    link_wake(&a->tcp_link);
 }

@@ -77,7 +77,7 @@ static void answered(void *ctx, int result)
     }
     s->step = RESERVATION_ANSWERED;
     s->result = result;
-    link_wake(&s->a->line);
+    link_wake(&s->a->tcp_link);
 }
 
 /* The bind goes on even if the list of partly received messages could not be read, because a
@@ -87,7 +87,7 @@ static void partials_refreshed(void *ctx, int result)
     struct x400_reservation *s = ctx;
 
     (void)result;
-    link_wake(&s->a->line);
+    link_wake(&s->a->tcp_link);
 }
 
 /* Asks the store for a reservation. While the commit runs, the list of partly received messages is

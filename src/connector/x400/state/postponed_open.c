@@ -31,7 +31,7 @@ static void answered(void *ctx, int result)
 
     answer->step = ANSWERED;
     answer->result = result;
-    link_wake(&answer->a->line);
+    link_wake(&answer->a->tcp_link);
 }
 
 static struct x400_postponed *postponed_new(struct x400_assoc *a, const struct stack_open *open)
@@ -65,7 +65,7 @@ bool x400_postpone(struct x400_assoc *a, const struct stack_open *open)
         return false;
     a->postponed->again = true;
     if (a->initiator)
-        link_defer_events(&a->line, true);
+        link_defer_events(&a->tcp_link, true);
     return true;
 }
 
@@ -80,7 +80,7 @@ void x400_postponed_free(struct x400_assoc *a)
     mta_refresh_cancel(&p->partials_wait);
     buf_wipe(&p->bind);
     free(p);
-    link_defer_events(&a->line, false);
+    link_defer_events(&a->tcp_link, false);
 }
 
 /* After a change of the configuration another key may verify the token, which changes the digest.
@@ -134,5 +134,5 @@ void x400_postponed_poll(struct x400_assoc *a,
     if (a->postponed && !a->postponed->again)
         x400_postponed_free(a);
     if (!a->postponed)
-        link_wake(&a->line);
+        link_wake(&a->tcp_link);
 }

@@ -106,16 +106,16 @@ struct x400_assoc {
     struct x400_reservation *reservation; /* responder in an active/active cluster */
     struct x400_assoc **claim;            /* initiator: sends nothing until its token is claimed */
     struct x400_postponed *postponed;     /* its open, while that waits for the store */
-    struct link line;
+    struct link tcp_link;
     struct stack *stack;       /* of line */
     struct tls_bundle *signer; /* of its strong bind, or NULL */
     uint32_t number;
     bool recheck_due; /* files have been renewed since its certificates were checked */
     bool initiator, urgent;
-    bool refused_here;     /* refused by us, and the reason is in the log */
-    bool done_with;        /* aborted because it is idle, the only way for a responder to end it */
-    bool line_failed;      /* TCP timed out; neither side ended it */
-    const char *abort_why; /* why we abort it, for the log; NULL: we do not */
+    bool refused_here;      /* refused by us, and the reason is in the log */
+    bool done_with;         /* aborted because it is idle, the only way for a responder to end it */
+    bool connection_failed; /* TCP timed out; neither side ended it */
+    const char *abort_why;  /* why we abort it, for the log; NULL: we do not */
     enum x400_state state;
     struct io_addr peer;
     char peer_text[IO_ADDR_TEXT], local_text[IO_ADDR_TEXT];

@@ -74,7 +74,7 @@ static void make_room(struct x400_connector *c)
  * connection carries before it breaks. */
 static unsigned suitable_window(const struct x400_assoc *a)
 {
-    const uint64_t kib = (a->line.sent + a->line.received) / KIB / WINDOWS_PER_BREAK;
+    const uint64_t kib = (a->tcp_link.sent + a->tcp_link.received) / KIB / WINDOWS_PER_BREAK;
     const uint64_t window = a->checkpoint_kib ? kib / a->checkpoint_kib : LIMIT_WINDOW;
 
     return window < WINDOW_MIN     ? WINDOW_MIN
@@ -92,7 +92,8 @@ void x400_window_narrow(const struct x400_assoc *a)
 
     if (!a->initiator || !x400_may_ask(c, X400_RESUME))
         return;
-    if ((a->line.sent + a->line.received) / KIB >= (uint64_t)2 * a->window * a->checkpoint_kib)
+    if ((a->tcp_link.sent + a->tcp_link.received) / KIB >=
+        (uint64_t)2 * a->window * a->checkpoint_kib)
         return; /* the connection carried two windows, or has no checkpoints */
     if (x400_now(c->x) >= c->recovery.window_until)
         c->recovery.window = 0;

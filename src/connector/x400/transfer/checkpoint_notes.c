@@ -238,7 +238,7 @@ static void fetched(void *ctx, int result, struct store_notes notes)
     }
     LIST_FOR(struct x400_assoc, a, &x->associations, link) {
         if (a->postponed)
-            link_wake(&a->line);
+            link_wake(&a->tcp_link);
     }
 }
 

@@ -33,7 +33,7 @@ static bool must_wait(const struct x400_assoc *a)
 
 void x400_assoc_room_changed(struct x400_assoc *a)
 {
-    link_hold(&a->line, a->paused || must_wait(a));
+    link_hold(&a->tcp_link, a->paused || must_wait(a));
 }
 
 static void enter(struct x400 *x, enum x400_room room)

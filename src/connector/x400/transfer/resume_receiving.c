@@ -111,7 +111,7 @@ static void secured(void *ctx, uint32_t checkpoint, int result)
         a->resuming.advanced = true;
         stack_checkpoint_secured(a->stack, checkpoint, x400_now(a->x));
     }
-    link_wake(&a->line);
+    link_wake(&a->tcp_link);
 }
 
 static void resumed(void *ctx, int result)
@@ -181,7 +181,7 @@ static void fetch_old(struct x400_assoc *a, const struct rt_point *old)
     a->resuming.old = *old;
     a->resuming.fetching = true;
     a->resuming.partials = (struct mta_refresh_wait){.done = partials_refreshed, .ctx = a};
-    link_defer_events(&a->line, true);
+    link_defer_events(&a->tcp_link, true);
     if (mta_node_ops(a->x->mta)->shares_partials)
         mta_in_refresh_partials(a->x->mta, &a->resuming.partials);
     else

@@ -11,10 +11,10 @@
 #include "base/units.h"
 
 enum {
-    SHORT = 4 * KIB, /* less content never holds anything up */
-    LONG = 64 * KIB, /* so much counts as long even before its transfer is slow */
-    MUCH = 8,        /* only what is so many times shorter overtakes */
-    LOOKS = 1024,    /* so many ready items are searched for one that may overtake */
+    SHORT = 4 * KIB,     /* less content never holds anything up */
+    LONG = 64 * KIB,     /* so much counts as long even before its transfer is slow */
+    MUCH = 8,            /* only what is so many times shorter overtakes */
+    SEARCHED_MAX = 1024, /* so many ready items are searched for one that may overtake */
 };
 
 static bool is_much_shorter(const struct mta_item *item, uint64_t than)
@@ -73,7 +73,7 @@ static struct mta_item *shortest_from(struct mta_item *best)
 {
     struct mta_item *item = best;
 
-    for (unsigned n = 0; n < LOOKS && best->content_len >= SHORT; n++) {
+    for (unsigned n = 0; n < SEARCHED_MAX && best->content_len >= SHORT; n++) {
         item = mta_queue_after(item);
         if (!item || item->rank != best->rank)
             break;

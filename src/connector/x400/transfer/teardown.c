@@ -33,7 +33,7 @@ void x400_assoc_free(struct x400_assoc *a)
         /* Without a delay, a peer that hangs up at once would be called again and again. */
         x400_connector_hung_up(c);
     }
-    link_free(&a->line);
+    link_free(&a->tcp_link);
     tls_bundle_free(&a->signer);
     list_remove(&a->link);
     list_remove(&a->in_connector);
@@ -74,6 +74,6 @@ void x400_assoc_evict(struct guard_ticket *ticket)
     struct x400_assoc *a = LIST_ITEM(ticket, struct x400_assoc, ticket);
 
     assert(ticket->unbound);
-    link_reset(&a->line);
+    link_reset(&a->tcp_link);
     x400_assoc_free(a);
 }

@@ -43,7 +43,7 @@ static void fetched(void *ctx)
     struct x400_assoc *a = ctx;
 
     if (a->put_off)
-        link_wake(&a->line);
+        link_wake(&a->tcp_link);
 }
 
 static void begin_transfer(struct x400_assoc *a, bool in_turn)
@@ -151,7 +151,7 @@ void x400_send_segment(struct x400_assoc *a, size_t want)
     }
     /* The rest of this turn of the loop may outlast the lease. */
     if (mta_node_ops(a->x->mta)->shares_queues)
-        link_no_collecting(&a->line);
+        link_no_collecting(&a->tcp_link);
     a->out_offset += octets.len;
     stack_send_segment(a->stack, octets, x400_now(a->x));
 }
@@ -167,7 +167,7 @@ void x400_send_poll(struct x400_assoc *a)
     a->out_deadline += x400_now(a->x) - a->put_off_at; /* it is not the peer that is slow */
     x400_send_segment(a, want);
     if (!a->put_off)
-        link_wake(&a->line);
+        link_wake(&a->tcp_link);
 }
 
 int64_t x400_send_check(struct x400_assoc *a)
@@ -192,7 +192,7 @@ void x400_send_done(struct x400_assoc *a)
         mta_out_sent(&a->out);
     }
     if (!a->two_way) /* else the peer may want to send something itself */
-        link_no_separate_ack(&a->line);
+        link_no_separate_ack(&a->tcp_link);
     a->sent++;
     a->connector->base.sent++;
     x400_connector_got_through(a->connector);
@@ -273,7 +273,7 @@ static void allow_kib(struct x400_assoc *a)
     a->in_deadline = x400_now(a->x) + a->connector->profile.timeout_ms_per_kib[MTS_NORMAL];
 }
 
-static void look_at_rate(struct x400_assoc *a)
+static void check_transfer_rate(struct x400_assoc *a)
 {
     const int64_t rate = conf_int(mta_server(a->x->mta), "minimum-rate");
 
@@ -284,7 +284,7 @@ static void look_at_rate(struct x400_assoc *a)
 void x400_receive_allow(struct x400_assoc *a)
 {
     allow_kib(a);
-    look_at_rate(a);
+    check_transfer_rate(a);
 }
 
 /* Are we waiting for the peer to go on with something that it has begun? */
@@ -309,13 +309,13 @@ void x400_receive_octets(struct x400_assoc *a)
 {
     const uint64_t before = a->heard_octets;
 
-    a->heard_octets = a->line.received;
+    a->heard_octets = a->tcp_link.received;
     if (a->heard_octets == before || !a->connector)
         return;
     if (a->heard_octets / KIB != before / KIB)
         allow_kib(a);
     if (a->heard_octets >= a->rate_goal)
-        look_at_rate(a);
+        check_transfer_rate(a);
 }
 
 void x400_receive_look(struct x400_assoc *a)
@@ -433,13 +433,13 @@ static void secured(void *ctx, int result)
                   EV_STR("detail", x4_strerror(result)));
         x400_assoc_abort(a, "the received object cannot be stored");
     }
-    link_wake(&a->line);
+    link_wake(&a->tcp_link);
 }
 
 void x400_receive_end(struct x400_assoc *a)
 {
     a->owes_checkpoint = false;
-    link_no_separate_ack(&a->line);
+    link_no_separate_ack(&a->tcp_link);
     if (a->in)
         a->pending = mta_in_end(&a->in, secured, a);
 }

@@ -60,7 +60,7 @@ static void send_what_is_ready(struct x400_assoc *a)
         return;
     x400_send_next(a);
     if (a->out)
-        link_wake(&a->line);
+        link_wake(&a->tcp_link);
 }
 
 void x400_pass_turn(struct x400_assoc *a)
