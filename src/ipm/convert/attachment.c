@@ -4,7 +4,8 @@
  * octets are not copied: the new body part refers to them in the old content. */
 #include "ipm/convert/internal.h"
 
-/* Do the parameters tell a reader more than the octets do? */
+/* Tells whether the parameters describe the file, by a name or a date for example. That is lost
+ * when only the octets are kept. */
 static bool is_described(const struct ipm_file_parameters *p)
 {
     const struct ipm_file_attributes *a = p->file_attributes;

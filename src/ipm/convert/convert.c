@@ -1,7 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* The driver of a content conversion. It walks the body parts of a message and of the messages that
  * it forwards, keeps those that the peer accepts, and passes the others to the file that converts
- * their kind. The walk has a stack of its own, so that it can pause after any step. */
+ * their kind, unless they are signed. For a peer of 1984 it also has headings and notifications
+ * edited. The walk has a stack of its own, so that it can pause after any step. */
 #include "ipm/convert/internal.h"
 
 #include "base/limits.h"
@@ -106,7 +107,8 @@ static int enter_forwarded(struct ipm_conversion *c, const struct ipm_located *x
     return error ? error : enter(c, &x->data.value, opened);
 }
 
-/* A message in which nothing has changed keeps its octets, whatever forms of length it has. */
+/* Ends the walk over a message. If nothing in it has changed, its original octets are used, so that
+ * even the encoding of its lengths stays the same. */
 static int leave(struct ipm_conversion *c)
 {
     const struct ipm_level *level = &c->level[--c->depth];
@@ -143,7 +145,7 @@ static bool is_taken(const struct ipm_target *target, enum ipm_extended type,
                      const struct ber_list *sets)
 {
     if (type == IPM_EXT_GENERAL_TEXT && !sets->count && target->refused_sets)
-        return false; /* only its escape sequences tell */
+        return false; /* its sets are not named, so we have to read its escape sequences */
     for (size_t i = 0; i < sets->count; i++) {
         if (!ipm_takes_set(target, *BER_ITEM(*sets, int64_t, i)))
             return false;
@@ -204,7 +206,7 @@ static int begin(struct ipm_conversion *c)
     if (error == X4_ENOMEM || error == X4_EIO ||
         (error == X4_ELIMIT && ipm_refuses_any(&c->target)))
         return error;
-    if (error) /* other octets altogether */
+    if (error) /* the content is not one well-formed TLV */
         return X4_ESYNTAX;
     if (object.tag == BER_CONTEXT(0))
         return enter(c, &object, 0);

@@ -1,12 +1,13 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Converts an interpersonal content into the form that a peer accepts: its kinds of text and
- * attachment, its character sets, and type 2 (P2) instead of 22. Forwarded messages are
- * converted too.
+ * attachment, its character sets, and content type 2 (X.400 of 1984) instead of 22. Forwarded
+ * messages are converted too. The encoded information types of the result are reported, and can be
+ * predicted for a probe.
  *
  * The work is done in small steps, so that the event loop can do other things in between. The
- * result is a list of pieces, which are made from the source whenever they are read. The same
- * source and target always give the same octets, because a peer recognises a repeated message by
- * them. Begin with convert.c. */
+ * result is a list of pieces (ipm/source/pieces.h), whose octets are computed from the original
+ * whenever they are read. The same source and target always give the same octets, because a peer
+ * recognises a repeated message by them. Begin with convert.c. */
 #pragma once
 
 #include "ipm/source/pieces.h"
@@ -32,8 +33,10 @@ struct ipm_target {
     unsigned refused_forms; /* enum ipm_form */
     unsigned refused_sets;  /* of general text, 1 << enum charset */
     bool basic_only;        /* no extended body part may be made */
-    bool to_1984;           /* existing ones are replaced too, see to_1984.h */
-    bool first_edition;     /* texts are read and spelt as by release 0.2, for the same octets */
+    bool to_1984;           /* existing extended parts are replaced too (to_1984.h) */
+    /* Texts are decoded and given substitutes as in release 0.2, so that a message queued by that
+     * release is sent again with the same octets. */
+    bool first_edition;
 };
 
 static inline bool ipm_refuses_any(const struct ipm_target *target)
@@ -41,12 +44,12 @@ static inline bool ipm_refuses_any(const struct ipm_target *target)
     return target->refused_forms || target->refused_sets;
 }
 
-/* Encoded information types */
+/* The encoded information types of a content, which tell an MTA what kinds of body part it has. */
 enum { IPM_TYPES_SETS = 32 };
 struct ipm_types {
     uint32_t built_in; /* 1 << enum mts_eit */
     bool file;
-    uint16_t sets[IPM_TYPES_SETS]; /* registrations */
+    uint16_t sets[IPM_TYPES_SETS]; /* ISO-IR numbers of the character sets of general text */
     unsigned set_count;
 };
 
@@ -61,14 +64,15 @@ enum ipm_obstacle {
 
 struct ipm_converted {
     struct ipm_pieces content;
-    struct ipm_types types;     /* of all body parts afterwards */
-    bool edited;                /* for type 2, more has changed than forms of length */
-    bool converted;             /* a body part became something else than its basic form */
-    bool adapted;               /* it did so because its form or set is refused */
-    bool extended;              /* an extended body part was made, which needs type 22 */
-    bool lost;                  /* characters, a file's name, the type of a part, heading fields */
+    struct ipm_types types; /* of all body parts afterwards */
+    bool edited;            /* the conversion to type 2 changed more than BER lengths */
+    bool converted;         /* a body part changed by more than getting its basic form */
+    bool adapted;           /* a body part changed because its form or set is refused */
+    bool extended;          /* an extended body part was made, which needs type 22 */
+    /* Something was lost: characters, a file's name, the type of a part, or heading fields. */
+    bool lost;
     uint64_t replaced;          /* characters that the new set does not have */
-    enum ipm_obstacle obstacle; /* with X4_EUNSUPP */
+    enum ipm_obstacle obstacle; /* the reason, if the conversion fails with X4_EUNSUPP */
 };
 
 struct ipm_conversion;
@@ -78,9 +82,9 @@ struct ipm_conversion;
 struct ipm_conversion *ipm_conversion_new(const struct ipm_source *source,
                                           const struct ipm_target *target, struct arena *arena,
                                           struct ipm_converted *out);
-/* Goes on by a body part or a block of text. X4_EAGAIN: there is more; X4_OK: *out is complete.
- * Errors: X4_EUNSUPP see obstacle; X4_ELIMIT; X4_ENOMEM; those of read(); any other: the content is
- * malformed. */
+/* Converts the next body part or block of text. Returns X4_EAGAIN if there is more to do, and X4_OK
+ * when the result is complete. Errors: X4_EUNSUPP (the result's obstacle says why), X4_ELIMIT,
+ * X4_ENOMEM, those of read(). Any other error means that the content is malformed. */
 int ipm_conversion_step(struct ipm_conversion *c);
 /* Runs a whole conversion without pausing. */
 int ipm_convert(const struct ipm_source *source, const struct ipm_target *target,
@@ -91,10 +95,11 @@ int ipm_convert(const struct ipm_source *source, const struct ipm_target *target
  * impossible. */
 int ipm_convert_types(const struct mts_eits *eits, const struct ipm_target *target,
                       struct ipm_converted *out);
-/* Extended types of other kinds count as "unknown". */
+/* Reads the types of an envelope. Extended types other than character sets and file transfer count
+ * as "unknown". */
 struct ipm_types ipm_types_of(const struct mts_eits *eits);
 /* Returns the TLV of EncodedInformationTypes, which is absent if memory is short. With of_1984 the
  * extended types are written as "unknown". */
 struct slice ipm_types_encode(const struct ipm_types *types, bool of_1984, struct arena *arena);
-/* "ia5-text, general-text (ISO 8859-1)" */
+/* Appends the types for people to read, as in "ia5-text, general-text (ISO 8859-1)". */
 void ipm_types_print(const struct ipm_types *types, struct buf *out);

@@ -16,7 +16,7 @@ static void read_literally(struct slice in, enum charset upper, struct buf *out)
     (void)text_decoder_run(decoder, in, out);
 }
 
-/* Frees utf8. */
+/* Moves the text into the arena, and frees utf8. */
 static int keep_text(struct buf *utf8, struct arena *arena, struct slice *out)
 {
     *out = arena_keep(arena, utf8);

@@ -35,7 +35,7 @@ static int drop(void *ctx, const struct ber_tlv *tlv, struct buf *out)
 
 /* ---- names ----------------------------------------------------------------------------------- */
 
-/* An O/R name that is optional where it stands: without a 1984 form it is left out. */
+/* Gives an optional O/R name its 1984 form, or leaves it out if it has none. */
 static int edit_name(void *ctx, const struct ber_tlv *tlv, struct buf *out)
 {
     struct ipm_edit *e = ctx;
@@ -49,7 +49,8 @@ static int edit_name(void *ctx, const struct ber_tlv *tlv, struct buf *out)
         return error;
     if (readable && error)
         return drop(e, tlv, out);
-    if (!readable || slice_present(name.raw)) /* nothing to change, or nothing that we can */
+    /* A name that we cannot decode, or that needs no change, is copied. */
+    if (!readable || slice_present(name.raw))
         buf_slice(out, tlv->raw);
     else
         ber_encode_tagged(&ber_type_or_name, tlv->tag, &name, out, NULL);
@@ -75,7 +76,8 @@ static struct slice relative_name(struct ipm_edit *e, const struct ber_tlv *set)
     return arena_keep(e->arena, &b);
 }
 
-/* Appends " (Ann Miller, Sales, GB)", as far as there is room: RFC 1615 4.4. */
+/* Appends a directory name as text, such as " (Ann Miller, Sales, GB)", as far as the free-form
+ * name has room (RFC 1615 4.4). */
 static void put_directory_name(struct ipm_edit *e, struct slice name, struct buf *out)
 {
     struct slice part[NAMES_MAX];
@@ -86,7 +88,7 @@ static void put_directory_name(struct ipm_edit *e, struct slice name, struct buf
         return;
     while (sequence.value.len && count < NAMES_MAX && ber_next(&sequence.value, &set) == X4_OK)
         part[count++] = relative_name(e, &set);
-    while (count-- > 0) { /* the last is the person's own */
+    while (count-- > 0) { /* the last is the person's own name, and is shown first */
         if (!part[count].len || out->len + part[count].len + 3 > FREE_FORM_MAX)
             continue;
         buf_text(out, put++ ? ", " : out->len ? " (" : "(");
@@ -142,7 +144,8 @@ static int edit_descriptor(void *ctx, const struct ber_tlv *tlv, struct buf *out
         return ber_edit_within(e, tlv, descriptor_rules, out);
     buf_init(&members, LIMIT_ENVELOPE);
     error = ber_edit_members(e, tlv->value, named_descriptor_rules, &members);
-    e->lost = lost; /* it stands in the text now */
+    /* The free-form name that was dropped here is no loss, because it is written again below. */
+    e->lost = lost;
     if (!error)
         error = put_free_form(e, tlv, name.directory_name, &members);
     if (!error)
@@ -181,7 +184,8 @@ static int edit_identifiers(void *ctx, const struct ber_tlv *tlv, struct buf *ou
 
 /* ---- heading --------------------------------------------------------------------------------- */
 
-/* id-rfc-822-field-list (RFC 2156 appendix D): SEQUENCE OF IA5String */
+/* Appends the Internet header fields of the extension id-rfc-822-field-list (RFC 2156 appendix D),
+ * a SEQUENCE OF IA5String, to e->fields. Returns false if they cannot be preserved. */
 static bool take_fields(struct ipm_edit *e, struct slice list)
 {
     struct ber_tlv tlv, field;
@@ -225,8 +229,9 @@ static bool has_subject(struct slice fields)
     return false;
 }
 
-/* An extended subject that says more than the subject can goes on as a header field, like one that
- * is too long for a heading. A gateway makes the subject of it again. */
+/* If the ordinary subject cannot hold all characters of the extended subject, the latter is passed
+ * on as an Internet header field, as is done with a subject that is too long for a heading. A mail
+ * gateway restores the subject from that field. */
 static void take_subject(struct ipm_edit *e, struct slice value)
 {
     struct slice utf8 = SLICE_NONE;
@@ -234,7 +239,7 @@ static void take_subject(struct ipm_edit *e, struct slice value)
 
     if (!e->fields || has_subject(buf_view(e->fields)))
         return;
-    /* A malformed subject stays absent, and so loses nothing below. */
+    /* If the subject is malformed, utf8 stays empty and no field is written below. */
     if (ipm_extended_subject(value, e->arena, &utf8) == X4_ENOMEM)
         buf_fail(e->fields, X4_ENOMEM);
     buf_init(&spelt, IPM_SUBJECT_MAX);
@@ -309,7 +314,8 @@ static int edit_names(void *ctx, const struct ber_tlv *tlv, struct buf *out)
     return edit_each(ctx, tlv, edit_name, out);
 }
 
-/* built-in [0] stands where 1984 has its ContentType. */
+/* Writes the built-in content type, which has the tag [0], under the tag that ContentType has in
+ * 1984. */
 static int edit_content_type(void *ctx, const struct ber_tlv *tlv, struct buf *out)
 {
     int64_t type;
@@ -321,7 +327,8 @@ static int edit_content_type(void *ctx, const struct ber_tlv *tlv, struct buf *o
     return error ? error : out->error;
 }
 
-/* The set of extended types is empty here, and 1984 has no such member. */
+/* Drops the member for extended types, which 1984 lacks. is_expressible() has made sure that it is
+ * empty. */
 static int edit_information_types(void *ctx, const struct ber_tlv *tlv, struct buf *out)
 {
     struct ipm_edit *e = ctx;

@@ -6,7 +6,8 @@
 
 #include "mts/amend.h"
 
-/* id-eit-file-transfer; id-cs-eit-authority, which a registration follows */
+/* The object identifiers id-eit-file-transfer and id-cs-eit-authority. The registration number of a
+ * character set is appended to the latter. */
 #define FILE_TRANSFER SLICE_LIT("\x56\x01\x0c\x00")
 #define CHARACTER_SET SLICE_LIT("\x28\xce\x25\x07\x01\x00")
 /* Marks the conversion by a mail gateway (RFC 2156 5.1.5); no body part has this type. */
@@ -115,7 +116,7 @@ struct slice ipm_types_encode(const struct ipm_types *types, bool of_1984, struc
     if (count && !hidden)
         eits.extended = (struct ber_list){oids, count};
     (void)mts_encode(&ber_type_encoded_information_types, &eits, arena,
-                     &out); /* else it is absent */
+                     &out); /* On failure out stays absent, which tells the caller. */
     return out;
 }
 
@@ -195,7 +196,8 @@ static int predict_extended(const struct ber_list *oids, const struct ipm_target
                             struct ipm_converted *out)
 {
     const bool refused = target->refused_forms & IPM_AS_GENERAL_TEXT;
-    bool lower = false, upper = false; /* halves of general text that go */
+    /* Whether general text in ASCII (lower), or in another set (upper), has to be converted. */
+    bool lower = false, upper = false;
     int error = X4_OK;
 
     for (size_t i = 0; i < oids->count && !error; i++) {

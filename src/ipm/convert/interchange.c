@@ -1,7 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Moves an EDI interchange (EDIFACT, X12) into a kind of body part that the peer accepts.
+/* Moves an EDI interchange (business data in EDIFACT or X12) that came as a text into a kind of
+ * body part that the peer accepts.
  *
- * Unlike a letter, an interchange must keep its octets: the usual substitute for a missing
+ * Unlike a text for people, an interchange must keep its octets: the usual substitute for a missing
  * character, '?', is EDIFACT's release character and would change the data. So it goes as a text if
  * that preserves the octets, else as an attachment, else not at all. It is read a block at a time,
  * because the MTA's other work waits during each step. */
@@ -152,7 +153,8 @@ int ipm_interchange_step(struct ipm_conversion *c)
     return put_part(c, r);
 }
 
-/* A page of teletex may end in the midst of a segment. */
+/* A page of teletex may end in the middle of an EDI segment, so the pages are joined without form
+ * feeds. */
 static int join_pages(struct ipm_conversion *c, const struct ipm_located *x,
                       struct ipm_repacking *r)
 {

@@ -36,7 +36,8 @@ void ipm_frame_value(struct ipm_frame *frame, const struct ber_type *type, const
     buf_free(&tlv);
 }
 
-/* An EXTERNAL under this tag, up to its encoding. */
+/* Opens an EXTERNAL under this tag and writes its object identifier. The caller adds the
+ * encoding. */
 static void open_external(struct ipm_frame *frame, uint32_t tag, struct slice oid)
 {
     ipm_frame_open(frame, tag, true);
@@ -71,7 +72,8 @@ void ipm_frame_extended(struct ipm_frame *frame, enum ipm_extended type, const v
     buf_free(&tlv);
 }
 
-/* RFC 1502 3.3: the lower half is designated too. */
+/* The text begins with escape sequences that name its sets, including ASCII for the lower half, as
+ * RFC 1502 3.3 asks. */
 static void open_general_text(struct ipm_frame *frame, enum charset set)
 {
     int64_t sets[] = {CHARSET_IR_C0, CHARSET_IR_ASCII, charset_registration(set)};
@@ -98,7 +100,7 @@ void ipm_frame_text(struct ipm_frame *frame, struct ipm_text_form form)
     }
     ipm_frame_open(frame, teletex ? BER_CONTEXT(5) : BER_CONTEXT(0), true);
     ipm_pieces_put(frame->out, SLICE_LIT("\x31\x00"));
-    if (teletex) /* of one page */
+    if (teletex) /* the whole text is one page */
         ipm_frame_open(frame, BER_T_SEQUENCE, true);
     ipm_frame_open(frame, teletex ? BER_T_TELETEX : BER_T_IA5, false);
 }

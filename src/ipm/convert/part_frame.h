@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Frames a new body part: opens the TLVs around its data, to be closed together once that has been
- * appended. Errors stay in the pieces. Private to ipm/. */
+/* Writes the frame of a new body part, that is, the nested TLVs around its data. The caller opens
+ * the frame, appends the data, and closes all TLVs with one call. Errors are recorded in the output
+ * (struct ipm_pieces). Private to ipm/. */
 #pragma once
 
 #include "ipm/convert/convert.h"
@@ -8,7 +9,7 @@
 #include "ipm/types/types.h"
 
 struct ipm_frame {
-    struct ipm_pieces *out; /* the rest begins zeroed */
+    struct ipm_pieces *out; /* set this, and leave the other members zero */
     struct {
         size_t opened;
         uint32_t tag;
@@ -28,7 +29,7 @@ void ipm_frame_value(struct ipm_frame *frame, const struct ber_type *type, const
 /* Opens an extended body part up to the TLV of its data. parameters is their TLV, or absent. */
 void ipm_frame_any(struct ipm_frame *frame, struct slice oid, struct slice parameters_oid,
                    struct slice parameters);
-/* The same for a type of X.420, with the struct of its parameters. */
+/* Like ipm_frame_any(), for a type that X.420 defines. parameters points to their struct. */
 void ipm_frame_extended(struct ipm_frame *frame, enum ipm_extended type, const void *parameters);
 /* These open a text up to its first character, and a file of unstructured octets up to its first
  * octet. */

@@ -1,9 +1,11 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Converts a text body part into a kind and a character set that the peer accepts.
+/* Converts a text body part into a kind and a character set that the peer accepts. A text that
+ * turns out to be EDI data is handed to interchange.c.
  *
  * A text may be larger than memory, so it is read three times, a block at a time: to find the set
  * that holds most of it, to learn its new length, and when it is sent. Only the state of the
- * decoder and the speller at the start of each block is kept. */
+ * decoder and of the speller (the encoder, which finds substitutes) at the start of each block is
+ * kept. */
 #include "ipm/convert/internal.h"
 
 #include "ipm/source/filter.h"
@@ -68,7 +70,9 @@ static int put_block(struct ipm_conversion *c, struct ipm_recoding *t)
 
 static struct spelling_cost cost_in(const struct ipm_conversion *c, enum charset set)
 {
-    if (set == CHARSET_UTF8) /* in the others it is U+FFFD that counts */
+    /* UTF-8 loses only what could not be decoded. For the other sets the census includes that loss,
+     * because they lack U+FFFD. */
+    if (set == CHARSET_UTF8)
         return (struct spelling_cost){.lost = c->text->recoder.from.report.lost};
     return spelling_cost_in(c->census, set);
 }
@@ -89,7 +93,8 @@ static int choose(struct ipm_conversion *c)
             c->text->to = forms[i];
         }
     }
-    /* A Japanese letter is better returned than delivered as question marks. */
+    /* A text in a set such as a Japanese one is better not delivered at all than delivered as
+     * question marks. */
     if (least.lost && c->text->recoder.from.report.other_set)
         return ipm_cannot(c->result, IPM_UNKNOWN_SET);
     if (c->text->to.form != IPM_AS_IA5)

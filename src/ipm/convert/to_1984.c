@@ -14,7 +14,9 @@
 
 enum {
     TEXT_MAX = 1024 * 1024, /* a longer text goes as it is, in base64 */
-    QUOTED_MAX = 73,        /* characters of a quoted-printable line, before one more of three */
+    /* A quoted-printable line is broken once it has this many characters, which leaves room for one
+     * more escape of three. */
+    QUOTED_MAX = 73,
 };
 
 /* How a basic body part is made of an extended one (X.420 annex B, RFC 1496 3.1). */
@@ -71,7 +73,8 @@ static void put_text(struct ipm_conversion *c, struct slice text)
     ipm_frame_close(&frame);
 }
 
-/* type: the Content-type, with its parameters */
+/* Writes a range of the content as an IA5 text in base64. type is its Content-type with the
+ * parameters. */
 static int put_base64(struct ipm_conversion *c, struct slice type, uint64_t from, uint64_t len)
 {
     struct ipm_frame frame = open_text(c);
@@ -97,7 +100,8 @@ static int put_any_part(struct ipm_conversion *c, const struct ipm_element *part
     return put_base64(c, slice_str(type), part->at, part->end - part->at);
 }
 
-/* A blank at the end of a line would get lost. */
+/* Tells whether octet i is the last of its line. A blank there has to be quoted, or it may get lost
+ * in transport. */
 static bool ends_line(struct slice in, size_t i)
 {
     return i + 1 == in.len || in.p[i + 1] == '\r' || in.p[i + 1] == '\n';
@@ -128,7 +132,8 @@ static void put_quoted_printable(struct slice in, bool exact, struct buf *out)
     }
 }
 
-/* charset: its name, of which "ISO 8859-1" and "iso-8859-1" both become "ISO-8859-1". */
+/* Writes the octets as an IA5 text in quoted-printable. charset is the name of their set; "ISO
+ * 8859-1" and "iso-8859-1" are both written as "ISO-8859-1". */
 static int put_quoted(struct ipm_conversion *c, struct slice octets, const char *charset,
                       bool exact)
 {
@@ -248,7 +253,8 @@ static int put_general_text(struct ipm_conversion *c, const struct ipm_located *
     return c->out->error;
 }
 
-/* name="...", or as RFC 2231 has it when there is more than ASCII in it. */
+/* Appends the parameter name="...", or its form of RFC 2231 if the name has more than ASCII in
+ * it. */
 static void put_file_name(struct slice name, struct buf *out)
 {
     const bool plain = charset_choose(name) == CHARSET_ASCII;
@@ -288,7 +294,8 @@ static int describe_file(struct ipm_conversion *c, const struct ipm_located *x, 
     return error ? error : type->error;
 }
 
-/* The octets of a file, if they lie in one run; false: they do not. */
+/* Finds the range that a file's octets take in the content. Returns false unless they are
+ * contiguous. */
 static bool find_file(struct ipm_conversion *c, const struct ipm_located *x, uint64_t *from,
                       uint64_t *len)
 {
@@ -339,7 +346,7 @@ int ipm_extended_to_1984(struct ipm_conversion *c, const struct ipm_located *x)
     return put_any_part(c, &x->part, x->data.oid);
 }
 
-/* RFC 2156 appendix B */
+/* The body part has the form of RFC 2156 appendix B. */
 void ipm_fields_to_1984(struct ipm_conversion *c, struct slice fields)
 {
     struct ipm_frame frame = open_text(c);

@@ -1,9 +1,11 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* An interpersonal content of 1988 (22, P22) as one of 1984 (2, P2): RFC 1615 4.4, RFC 1496.
+/* Declares the editing of headings and notifications that turns a content of X.400 1988 (type 22,
+ * P22) into one of 1984 (type 2, P2), after RFC 1615 4.4 and RFC 1496.
  *
  * Headings lose the elements that are new in 1988, and their addresses get their 1984 form. A body
  * part with an extended and a basic form gets the basic one; any other that 1984 does not know
- * becomes an IA5 text in the manner of MIME, so that none is lost. Everything else is unchanged. */
+ * becomes an IA5 text with MIME headers, so that none is lost (to_1984.c). Everything else is
+ * unchanged. */
 #pragma once
 
 #include "base/arena.h"
@@ -20,5 +22,5 @@ struct ipm_edit {
 /* Each takes a TLV and appends its 1984 form. */
 int ipm_heading_to_1984(struct ipm_edit *e, struct slice heading, struct buf *out);
 int ipm_notification_to_1984(struct ipm_edit *e, struct slice notification, struct buf *out);
-/* MessageParameters of a forwarded message */
+/* This one takes the MessageParameters of a forwarded message. */
 int ipm_forwarding_to_1984(struct ipm_edit *e, struct slice parameters, struct buf *out);

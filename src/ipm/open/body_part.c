@@ -48,7 +48,9 @@ static int open_text(struct ipm_elements *e, const struct ipm_located *x,
     out->about.kind = IPM_PART_TEXT;
     if (!error && x->type == IPM_EXT_TELETEX)
         error = ipm_interchange_head(&out->undecoded, &head);
-    if (!error && head.is_one) /* a page may end in the midst of a segment */
+    /* In EDI data a page may end in the middle of a segment, so no form feeds may be put between
+     * its pages. */
+    if (!error && head.is_one)
         error = ipm_text_octets(e, x, false, &out->undecoded);
     return error ? error : ipm_open_text(out, e->arena);
 }
@@ -73,7 +75,7 @@ static int open_file(struct ipm_elements *e, const struct ipm_located *x,
         error = X4_EUNSUPP;
     if (error && !ipm_is_malformed(error))
         return error;
-    /* Also the octets of a file that we cannot interpret are of use to its recipient. */
+    /* Even if we cannot interpret the file, its octets may be of use to the recipient. */
     ipm_pieces_init(&octets, e->source, e->arena);
     gathered = ipm_gather_file(e, x, &p, &octets);
     if (!gathered)
@@ -84,7 +86,8 @@ static int open_file(struct ipm_elements *e, const struct ipm_located *x,
     return error;
 }
 
-/* ForwardedContent: only interpersonal ones are messages to us. */
+/* Opens a ForwardedContent. We treat it as a message or notification only if it is an interpersonal
+ * content. */
 static int open_content(struct ipm_elements *e, const struct ipm_located *x,
                         struct ipm_opened_part *out)
 {
@@ -115,7 +118,8 @@ static int open_forwarded(struct ipm_elements *e, const struct ipm_located *x,
 
     if (error == X4_ENOMEM)
         return error;
-    if (!error) /* a message is worth reading even if the account of its delivery is not */
+    /* Malformed delivery parameters are ignored, because the message is still worth reading. */
+    if (!error)
         out->delivered = p.delivery_time;
     if (x->type == IPM_EXT_CONTENT)
         return open_content(e, x, out);

@@ -11,7 +11,7 @@
 #include "ipm/types/names.h"
 
 enum {
-    MEMBERS_MOST = 32, /* that are looked at; X.420 has 17 */
+    MEMBERS_MOST = 32, /* no more members are looked at; X.420 has 17 */
     FIELD_MAX = 1150,  /* octets; an extended subject has up to 1,024 of text */
     TAG_IDENTIFIER = 11,
     TAG_SUBJECT = 8,
@@ -32,7 +32,7 @@ static bool enter(struct slice *in, uint32_t tag)
     return true;
 }
 
-/* False at the end, also of an indefinite length. */
+/* Takes the next member. Returns false at the end of the input or at the end-of-contents octets. */
 static bool next_member(struct slice *in, struct ber_tlv *member)
 {
     return in->len > 0 && in->p[0] != 0 && ber_next(in, member) == X4_OK;
@@ -81,7 +81,8 @@ size_t ipm_excerpt(struct slice beginning, uint8_t to[IPM_EXCERPT_MAX])
     }
     if (!is_kept(identifier) && !is_kept(subject) && !is_kept(extended))
         return 0;
-    /* Indefinite lengths need no arithmetic. A heading must have a this-IPM, even an empty one. */
+    /* We write indefinite lengths, so that none has to be computed. A heading must have a this-IPM,
+     * so an empty one is written if there is none. */
     len = append(to, 0, SLICE_LIT("\xa0\x80\x31\x80"));
     len = append(to, len, is_kept(identifier) ? identifier : SLICE_LIT("\x6b\x02\x13\x00"));
     len = append(to, len, subject);

@@ -8,6 +8,6 @@
 enum { IPM_EXCERPT_MAX = 3600 };
 
 /* Writes a content for ipm_open_beginning() whose heading has only this-IPM and the subject, as far
- * as they lie in the beginning. Of a notification it has the subject-ipm as this-IPM. Returns the
- * length; 0: nothing was found. */
+ * as they lie within beginning, the first octets of the original. For a notification, its
+ * subject-ipm is written as this-IPM. Returns the length, or 0 if nothing was found. */
 size_t ipm_excerpt(struct slice beginning, uint8_t to[IPM_EXCERPT_MAX]);

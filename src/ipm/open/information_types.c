@@ -7,7 +7,8 @@
 
 #include "base/error.h"
 
-/* id-eit-file-transfer; id-cs-eit-authority, which a registration of ISO 2375 follows */
+/* The object identifiers id-eit-file-transfer and id-cs-eit-authority. The registration number (ISO
+ * 2375) of a character set is appended to the latter. */
 #define FILE_TRANSFER "2.6.1.12.0"
 #define CHARACTER_SET "1.0.10021.7.1.0"
 

@@ -12,8 +12,9 @@ enum { HEAD = 256 }; /* enough for designations, empty lines, UNA and the beginn
 
 /* ---- the beginning --------------------------------------------------------------------------- */
 
-/* How interchanges begin. '9' is a digit, 'a' a letter, '_' neither, '.' any octet. The
- * first element of X12 is a code below 10, and a letter may begin "ISA 95". */
+/* Patterns for the beginning of an interchange. '9' matches a digit, 'a' a letter, '_' neither, and
+ * '.' any octet. The pattern for X12 asks for a first element below 10, because an ordinary text
+ * may well begin with "ISA 95". */
 static const char *const BEGINNINGS[] = {
     "UNA_____.UNB_",  "UNA_____.UIB_", "UNA_____.\r\nU", "UNA_____.\nU",
     "UNA_____. UNB_", "UNB_UNOa_",     "UNB_aaaa_9",     "UIB_aaaa_9",
@@ -143,7 +144,8 @@ static size_t unescape_block(void *state, struct slice in, bool more, struct buf
         } else if (c == ESC || u->introducer) {
             u->introducer = c < '0' ? c : 0;
         } else if ((c == SHIFT_OUT || c == SHIFT_IN) && (u->upper || !u->begun)) {
-            u->shifted = c == SHIFT_OUT && u->upper; /* with nothing to shift to they are data */
+            /* While no upper half is designated, shifts within the text count as data. */
+            u->shifted = c == SHIFT_OUT && u->upper;
         } else {
             buf_u8(out, u->shifted && c > ' ' ? c | 0x80u : c);
             u->begun = true;
@@ -157,7 +159,8 @@ struct ipm_filter ipm_unescaping_filter(struct ipm_unescaping *state)
     return (struct ipm_filter){unescape_block, state, sizeof(*state)};
 }
 
-/* UNOX says ISO 2022: the escape sequences within it are its own. */
+/* The syntax identifier UNOX declares ISO 2022, so the escape sequences in such an interchange
+ * belong to its data. */
 static bool keeps_escapes(struct ipm_interchange_head head, const struct text_report *reading)
 {
     return reading->other_set || reading->unknown_set || (head.is_one && head.level == 'X');
@@ -166,8 +169,9 @@ static bool keeps_escapes(struct ipm_interchange_head head, const struct text_re
 enum ipm_verbatim_way ipm_verbatim_way(struct ipm_interchange_head head, bool is_general,
                                        const struct text_report *reading)
 {
-    /* UNOW says UTF-8. Escape sequences are the work of a user agent that took the interchange
-     * for a letter and chose a set for it, which decoding undoes. */
+    /* The syntax identifier UNOW declares UTF-8. If there are escape sequences all the same, a user
+     * agent has taken the interchange for ordinary text and recoded it into a set of its choice.
+     * Decoding undoes that. */
     if (head.is_one && head.level == 'W' && head.lead && !reading->lost)
         return IPM_VERBATIM_DECODED;
     return is_general && !keeps_escapes(head, reading) ? IPM_VERBATIM_UNESCAPED

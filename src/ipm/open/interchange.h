@@ -1,21 +1,23 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* EDI interchanges in text parts: EDIFACT, X12 and TRADACOMS. An interchange names its own
- * character set and may use any octet as a separator, so whoever saves, converts or passes one on
- * takes its octets from here, and not its characters. */
+/* Recognises EDI interchanges (business data in EDIFACT, X12 or TRADACOMS) in text body parts, and
+ * recovers the octets that a text was made of. An interchange names its own character set and may
+ * use any octet as a separator. So whoever saves, converts or passes one on must take its octets
+ * from here, and not the decoded text. */
 #pragma once
 
 #include "ipm/open/open.h"
 #include "ipm/source/filter.h"
 
-/* Is the first octet of the text that of an interchange? */
+/* Tells whether an interchange begins at the very first octet of the text. */
 bool ipm_begins_interchange(struct slice text);
 
 /* What the beginning of a text shows. */
 struct ipm_interchange_head {
+    /* The text is an EDI interchange. */
     bool is_one;
     /* The last letter of EDIFACT's syntax identifier, 'C' of UNB+UNOC; 0: there is none. */
     uint8_t level;
-    size_t lead; /* octets of escape sequences and shifts, with which a body part begins */
+    size_t lead; /* length of the escape sequences and shifts before the text */
 };
 /* Examines the beginning of a text in any set that contains ASCII. Blanks, a byte order mark,
  * escape sequences and the ends of pages are skipped. Errors: those of read(). */
@@ -26,9 +28,11 @@ enum charset ipm_interchange_set(uint8_t level);
 /* The ways to get an interchange from the octets of its body part. Callers that work a block at a
  * time need to know which one applies. */
 enum ipm_verbatim_way {
-    IPM_VERBATIM_AS_SENT,   /* all behind the lead */
-    IPM_VERBATIM_UNESCAPED, /* by the filter below; but as sent if that finds a change of set */
-    IPM_VERBATIM_DECODED,   /* as UTF-8 */
+    IPM_VERBATIM_AS_SENT, /* the octets as sent, without the leading escape sequences */
+    /* Escape sequences are removed by ipm_unescaping_filter(). If that finds a change of set, the
+     * octets are taken as sent after all. */
+    IPM_VERBATIM_UNESCAPED,
+    IPM_VERBATIM_DECODED, /* the text decoded to UTF-8 */
 };
 enum ipm_verbatim_way ipm_verbatim_way(struct ipm_interchange_head head, bool is_general,
                                        const struct text_report *reading);
@@ -38,7 +42,8 @@ struct ipm_unescaping {
     uint8_t introducer; /* within an escape sequence: its last octet so far */
     bool begun, shifted, changes_set;
 };
-/* The state begins as zeros. */
+/* Returns a filter that removes the escape sequences and shifts of ISO 2022. *state must be
+ * zeroed. */
 struct ipm_filter ipm_unescaping_filter(struct ipm_unescaping *state);
 
 struct ipm_verbatim {
@@ -49,6 +54,6 @@ struct ipm_verbatim {
 /* Gives the octets that a text body part was made of. The escape sequences and shifts by which
  * general text names its character sets are removed, since MIME has a label for that. */
 int ipm_verbatim(const struct ipm_opened_part *part, struct arena *arena, struct ipm_verbatim *out);
-/* The same for a part that is an interchange. X4_ENOTFOUND: it is none. */
+/* Like ipm_verbatim(), but returns X4_ENOTFOUND unless the part is an interchange. */
 int ipm_interchange(const struct ipm_opened_part *part, struct arena *arena,
                     struct ipm_verbatim *out);

@@ -83,7 +83,7 @@ static int open_message(struct ipm_elements *e, const struct ipm_element *ipm,
 static int split_returned(struct ipm_elements *e, const struct ipm_element *parent, unsigned depth,
                           struct ipm_pieces *rest, struct ipm_source *returned)
 {
-    /* choice, non-receipt-fields, returned-ipm */
+    /* These tags lead through choice and non-receipt-fields to returned-ipm. */
     static const uint32_t path[] = {BER_CONTEXT(0), BER_CONTEXT(0), BER_CONTEXT(3)};
     const size_t opened = ipm_pieces_open(rest);
     struct ipm_element child = {.end = 0};
@@ -122,7 +122,7 @@ static int open_notification(struct ipm_elements *e, const struct ipm_element *o
 
 int ipm_open(const struct ipm_source *content, struct arena *arena, struct ipm_opened *out)
 {
-    const struct ipm_source source = *content; /* which may be in *out */
+    const struct ipm_source source = *content; /* a copy, because content may point into *out */
     struct ipm_elements e = {.source = &source, .arena = arena, .patient = true};
     struct ipm_element object;
     int error = ipm_element_only(&e, &object);
@@ -132,7 +132,8 @@ int ipm_open(const struct ipm_source *content, struct arena *arena, struct ipm_o
         error = object.tag == BER_CONTEXT(0)   ? open_message(&e, &object, out)
                 : object.tag == BER_CONTEXT(1) ? open_notification(&e, &object, out)
                                                : X4_ESYNTAX;
-    if (arena->full) /* which may have passed for a limit that one part exceeds */
+    /* A full arena fails the whole, even if it was taken for the problem of a single body part. */
+    if (arena->full)
         error = X4_ELIMIT;
     if (error)
         *out = (struct ipm_opened){.heading = NULL};

@@ -3,8 +3,9 @@
  * contents, so every program understands a message alike.
  *
  * The heading and the parameters of the body parts are decoded into the arena. The data of each
- * body part is a source, which needs the arena and whatever the content reads from. A malformed
- * body part does not fail the whole: it is marked with its problem. Begin with open.c. */
+ * body part is a source (ipm/source/source.h), which is valid as long as the arena and the data
+ * behind the content. A malformed body part does not fail the whole: it is marked with its problem.
+ * Begin with open.c. */
 #pragma once
 
 #include "ipm/ipm.h"
@@ -19,14 +20,15 @@ struct ipm_opened_part {
     struct ipm_part about;
     unsigned number;         /* of its tag; 15: extended */
     const char *oid;         /* of an extended one, in dots; else NULL */
-    enum ipm_extended type;  /* also of the basic ones that are taken apart, and of a fax */
+    enum ipm_extended type;  /* also set for the basic parts that we open, and for a fax */
     struct slice parameters; /* TLV; absent: none */
     struct slice delivered;  /* MESSAGE, NOTIFICATION: UTCTime; absent: not stated */
     struct ipm_source tlv;   /* the whole BodyPart */
-    /* TEXT: UTF-8 without NULs, line ends as they are, a form feed between pages.
-     * FILE (also an unknown extended type that holds octets), BILATERAL: the octets.
-     * MESSAGE, NOTIFICATION: a content for ipm_open(); the caller limits the depth.
-     * Others: the TLV of the data of a fax or an extended part, else as tlv. */
+    /* What this holds depends on the kind. For TEXT it is UTF-8 without NULs, with the line ends as
+     * they came and a form feed between pages. For FILE (which includes an unknown extended type
+     * that holds octets) and BILATERAL it is the octets. For MESSAGE and NOTIFICATION it is a
+     * content for ipm_open(), and the caller limits the depth. For a fax or another extended part
+     * it is the TLV of the data, and for anything else the same as tlv. */
     struct ipm_source data;
     /* The octets of a text as they were sent. Also those of a file with a problem, of a forwarded
      * content of another type, and of a basic NATIONAL. read is NULL where there are none. */
@@ -41,13 +43,13 @@ struct ipm_opened {
     struct ipm_opened_part *parts;
     size_t part_count;
 
-    const struct ipm_ipn *ipn;  /* IPN, else NULL; without its returned-ipm, */
-    struct ipm_source returned; /* which is this content; len 0: none */
+    const struct ipm_ipn *ipn;  /* a notification without its returned-ipm; else NULL */
+    struct ipm_source returned; /* the returned-ipm as a content; len 0: none */
 };
 
 /* Errors: X4_ELIMIT, X4_ENOMEM, those of read(); any other: the content is malformed. */
 int ipm_open(const struct ipm_source *content, struct arena *arena, struct ipm_opened *out);
-/* The same for a content in memory, which has to live as long as the result. */
+/* Like ipm_open(), for a content in memory, which has to live as long as the result. */
 int ipm_open_slice(struct slice content, struct arena *arena, struct ipm_opened *out);
 /* Opens a message without its body, or a notification, from the beginning of a content. X4_EAGAIN:
  * more octets may help. */
@@ -63,10 +65,11 @@ struct ipm_information_types {
     const char *names[IPM_INFORMATION_TYPES_MAX];
     size_t count;
 };
-/* Errors: those of ipm_open(), X4_ELIMIT there are more. */
+/* Errors: those of ipm_open(), and X4_ELIMIT if there are more types than fit. */
 int ipm_information_types(struct slice content, struct arena *arena,
                           struct ipm_information_types *out);
 
 /* Appends a well-formed content with those heading fields and body parts that are complete in the
- * beginning of a message. Errors: X4_ESYNTAX it does not begin like one, those of the buffer. */
+ * beginning of a message. Errors: X4_ESYNTAX if it does not begin like a message, and those of the
+ * buffer. */
 int ipm_salvage(struct slice beginning, struct buf *out);

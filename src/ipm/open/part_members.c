@@ -146,7 +146,8 @@ int ipm_gather_external(struct ipm_elements *e, const struct ipm_external *exter
     return external->aligned.end ? ipm_gather(e, &external->aligned, to) : X4_ESYNTAX;
 }
 
-/* Teletex has pages (RFC 2157 6.7), ISO 6937 has lines. */
+/* Joins a sequence of strings. In teletex each string is a page (RFC 2157 6.7), and in ISO 6937 a
+ * line. */
 static int gather_strings(struct ipm_elements *e, const struct ipm_element *strings, bool lines,
                           bool paged, struct ipm_pieces *to)
 {
@@ -231,7 +232,8 @@ static int gather_data_element(struct ipm_elements *e, const struct ipm_file_par
     }
     if (!data.aligned.end && data.value.tag != BER_T_OCTET_STRING)
         return X4_EUNSUPP;
-    /* The size tells a file that looks like an OCTET STRING from one that is wrapped in it. */
+    /* A file's own octets may happen to look like an OCTET STRING. If the stated size equals the
+     * whole length, they are the file and not a wrapper around it. */
     if (data.aligned.end && a && a->object_size.which == 2 &&
         (uint64_t)a->object_size.octets == data.aligned.value_end - data.aligned.value)
         return ipm_gather(e, &data.aligned, to);

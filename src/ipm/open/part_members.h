@@ -8,7 +8,7 @@
 
 enum { IPM_PARAMETERS_MAX = 256 * 1024 };
 
-/* An EXTERNAL: what it is, and the TLV in it. */
+/* An ASN.1 EXTERNAL: the object identifier of its type, and where its value lies. */
 struct ipm_external {
     struct slice oid;
     struct ipm_element value;   /* end 0: it holds none */
@@ -16,7 +16,8 @@ struct ipm_external {
     bool bare;                  /* the octets are no TLV, so value is the same as aligned */
 };
 
-/* A body part where it lies. Of a basic text, only the type is known. */
+/* The offsets of a body part and of its members in the content. For a basic text, parameters and
+ * data are not filled in. */
 struct ipm_located {
     struct ipm_element part;
     enum ipm_extended type;
@@ -37,7 +38,8 @@ int ipm_located_parameters(struct ipm_elements *e, const struct ipm_located *x,
                            const struct ber_type *type, void *value);
 /* Appends the octets of a string, which may be in segments. */
 int ipm_gather(struct ipm_elements *e, const struct ipm_element *string, struct ipm_pieces *to);
-/* The same for the string with this tag that an EXTERNAL holds, or for its bare octets. */
+/* Like ipm_gather(), for the string with this tag that an EXTERNAL holds, or for its bare
+ * octets. */
 int ipm_gather_external(struct ipm_elements *e, const struct ipm_external *external, uint32_t tag,
                         struct ipm_pieces *to);
 /* Makes a source of the octets of any kind of text. With paged, a form feed stands between the

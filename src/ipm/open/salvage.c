@@ -7,7 +7,7 @@
 #include "ber/walk.h"
 #include "ipm/open/open.h"
 
-/* The complete TLVs at the start of the walk's next node. */
+/* Moves to the walk's next node, and returns those of its members that are complete. */
 static struct slice take_complete(struct ber_walk *walk)
 {
     struct ber_node node;

@@ -12,7 +12,8 @@ struct text_decoder ipm_text_decoder(enum ipm_extended type, const struct ber_li
     return text_decoder_for_set(type == IPM_EXT_TELETEX ? CHARSET_T61 : CHARSET_IA5, NULL);
 }
 
-/* Is a third of the text or more unreadable? What could be read is counted in octets. */
+/* Tells whether a third of the text or more is unreadable. The readable rest is measured in octets
+ * of UTF-8, not in characters. */
 static bool is_largely_lost(const struct ipm_opened_part *part)
 {
     const uint64_t lost = part->reading.lost, replacements = lost * strlen("\ufffd");

@@ -1,7 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The subjects, names and file names whose reading is doubtful (text/decoder.h), so that a reader
- * can be told and get them as they came. Each is appended as a line: what it is, a colon, a blank,
- * its octets, CR LF. An error is the buffer's. */
+/* Lists the subjects, names and file names of a message whose character set was guessed or could
+ * not be read in full (text/decoder.h), so that the recipient can be warned and given the original
+ * octets. Each is appended as a line such as "Subject: " followed by its octets and CR LF. Errors
+ * are recorded in the buffer. */
 #pragma once
 
 #include "ipm/open/open.h"

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Decides what a person gets of a body part: which octets are saved, under which harmless file
- * name, and with which warning. All programs ask here, so a download is the same from each. */
+/* Decides what a person gets of a body part: which text is displayed, which octets are saved, under
+ * which harmless file name, and with which warning. All programs ask here, so a download is the
+ * same from each. */
 #include "ipm/show/extract.h"
 
 #include "base/ascii.h"
@@ -20,7 +21,7 @@ enum {
 
 /* ---- reading --------------------------------------------------------------------------------- */
 
-/* What follows the first Content-Type that a mail gateway has given a file; NULL: it has none. */
+/* Returns the value of the first Content-Type that a mail gateway has given a file, or NULL. */
 static const char *mime_type(const struct ipm_part *about)
 {
     const struct slice name = SLICE_LIT("Content-Type: ");

@@ -8,7 +8,7 @@
 #include "ipm/source/elements.h"
 #include "ipm/source/filter.h"
 
-/* G3FacsimileNonBasicParameters */
+/* The numbers of the bits in G3FacsimileNonBasicParameters. */
 enum {
     TWO_DIMENSIONAL = 8,
     FINE = 9,
@@ -29,7 +29,8 @@ enum {
 
 enum { EOL_ZEROS = 11, PAGES_MAX = 10000 };
 
-/* TIFF 6.0: types of fields, and a directory with the two resolutions behind it */
+/* The field types of TIFF 6.0, and the sizes of a page's directory without and with the two
+ * resolutions that follow it. */
 enum { SHORT = 3, LONG = 4, RATIONAL = 5 };
 enum { FIELDS = 16, DIRECTORY = 2 + FIELDS * 12 + 4, PAGE_HEAD = DIRECTORY + 16 };
 
@@ -49,12 +50,12 @@ struct scan {
     bool at_tag, in_line, begun;
     bool begins_with_eol;
     uint32_t lines;
-    uint32_t eols, most_eols; /* with nothing between them: six end the page */
+    uint32_t eols, most_eols; /* EOLs in a row, now and at most; six end the page */
 };
 
 static void scan_bit(struct scan *s, bool one)
 {
-    if (s->at_tag) { /* it says how the next line is coded */
+    if (s->at_tag) { /* the tag bit after an EOL says how the next line is coded */
         s->at_tag = false;
         return;
     }

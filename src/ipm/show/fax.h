@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* A G3 facsimile body part as a TIFF file. The pages are not decoded: each becomes one strip. */
+/* Turns a G3 facsimile body part into a TIFF file for image viewers. The pages are not decoded:
+ * each becomes one strip of the TIFF. */
 #pragma once
 
 #include "ipm/open/open.h"

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Recovers what a mail gateway has packed into an X.400 message: the original header fields, the
- * exact names of people, and the exact text of a letter. The gateway's own rules for fitting names
- * and letters into X.400's character sets are here too, because a reader recognises its work by
+ * exact names of people, and the exact text of the mail. The gateway's own rules for fitting names
+ * and texts into X.400's character sets are here too, because we recognise the gateway's work by
  * applying them again. */
 #include "ipm/show/internet_mail.h"
 
@@ -23,7 +23,8 @@ enum {
     NAME_CUT = 63, /* a free-form name that was cut has at least these octets */
     SPELT_MAX = NAME_MAX_OCTETS * SPELLING_GROWTH * UTF8_MAX,
     PASSED_MAX = 4, /* named mailboxes in a row that the heading may lack */
-    /* Octets of an identifier. A peer can ignore the bound of 64, and readers ask for each part. */
+    /* Only this many octets of an identifier are searched. A peer can ignore the bound of 64, and
+     * the search is repeated for each body part. */
     SEARCHED_MAX = 1024,
 };
 
@@ -79,7 +80,7 @@ struct slice ipm_mail_text(const struct ipm_opened *message, const char *name, s
 
 struct list_reader {
     const char *at;
-    struct encoded_word word; /* the next one, within which no sign counts */
+    struct encoded_word word; /* the next encoded word, in which no separator counts */
     bool has_word;
     struct buf phrase; /* without its quotes */
 };
@@ -120,7 +121,7 @@ static bool take_phrase(struct list_reader *r)
     return has_at;
 }
 
-/* "ann@example.org", or "ann@example.org (Ann)" */
+/* Parses a mailbox without angle brackets: "ann@example.org" or "ann@example.org (Ann)". */
 static struct ipm_mailbox without_brackets(struct slice text)
 {
     const struct slice address = slice_take_until(&text, '(');
@@ -195,8 +196,8 @@ static size_t count_letters(struct slice t61)
     return count;
 }
 
-/* Appends one word in T.61. Returns whether it has a character without a substitute. One question
- * mark stands for a run of those, and a word of nothing else is left out. */
+/* Appends one word in T.61, and returns whether it has a character without a substitute. A run of
+ * such characters becomes one question mark, and a word with no letter or digit left is omitted. */
 static bool spell_word(struct slice word, struct buf *out)
 {
     const size_t before = out->len;
@@ -215,7 +216,8 @@ static bool spell_word(struct slice word, struct buf *out)
     return true;
 }
 
-/* These may have stood between a name and the same name in another script, which is left out. */
+/* These are trimmed off a name, because they may have separated it from its version in another
+ * script, which is left out. */
 #define SEPARATORS " /|,;:-"
 
 void ipm_spell_name(struct slice utf8, struct buf *out)
@@ -239,8 +241,8 @@ void ipm_spell_name(struct slice utf8, struct buf *out)
     buf_free(&t61);
 }
 
-/* The two need not be equal. The gateway cuts a long name, uses the local part if nothing is left
- * of a name, and may have had no room for a downgraded address. */
+/* The free-form name need not equal the display name. The gateway cuts a long name, uses the local
+ * part if nothing is left of a name, and may have had no room for a downgraded address. */
 bool ipm_name_stands_for(struct slice free_form_name, const struct ipm_mailbox *mailbox)
 {
     const bool is_cut = free_form_name.len >= NAME_CUT;
@@ -291,16 +293,17 @@ struct slice ipm_exact_name(const struct ipm_or_descriptor *person, struct ipm_m
 
 enum { COMPARED_MAX = 256 * 1024 }; /* octets of a letter; a longer one is shown in both forms */
 
-/* Marks of direction, invisible operators, and what Apple Mail leaves in the place of an
- * attachment. The overrides are not among them, since they turn a number around, and neither are
- * the marks for right to left, behind which "100 500" is displayed as "500 100". */
+/* The characters that may be dropped unnoticed: marks of direction, invisible operators, and what
+ * Apple Mail leaves in the place of an attachment. The overrides are not among them, since they
+ * turn a number around, and neither are the marks for right to left, behind which "100 500" is
+ * displayed as "500 100". */
 static bool is_invisible(uint32_t code)
 {
     return code == 0x200e || code == 0x202a || code == 0x202c ||
            (code >= 0x2061 && code <= 0x2069 && code != 0x2067) || code == 0xfffc;
 }
 
-/* They choose among the shapes of the characters beside them. */
+/* Joiners and variation selectors only choose among the shapes of the characters beside them. */
 static bool is_shaping(uint32_t code)
 {
     return code == 0x200c || code == 0x200d || (code >= 0xfe00 && code <= 0xfe0d);
@@ -316,7 +319,8 @@ static size_t drop_invisible(void *state, struct slice in, bool more, struct buf
         struct slice rest;
         uint32_t code;
 
-        if (in.p[i] != 0xe2 && in.p[i] != 0xef) /* all of them begin so */
+        /* In UTF-8, every character that we drop begins with one of these two octets. */
+        if (in.p[i] != 0xe2 && in.p[i] != 0xef)
             continue;
         rest = slice_from(in, i);
         code = utf8_next(&rest);
@@ -329,7 +333,7 @@ static size_t drop_invisible(void *state, struct slice in, bool more, struct buf
     return in.len;
 }
 
-/* The filter's state is copied with the source. */
+/* The filter may point to a local variable, because its state is copied into the new source. */
 static int without_invisible(const struct ipm_source *utf8, bool keeps_shapes, struct arena *arena,
                              struct ipm_source *out)
 {
@@ -360,7 +364,7 @@ int ipm_fit_letter(struct ipm_source *utf8, unsigned sets, struct arena *arena, 
     return error;
 }
 
-/* A line may end in LF in one and in CR LF in the other. */
+/* Compares two texts, taking LF and CR LF for the same line end. */
 static bool has_same_lines(struct slice a, struct slice b)
 {
     size_t i = 0, k = 0;
@@ -401,8 +405,8 @@ static enum charset put_rendition(const struct ipm_opened_part *file, struct are
     return speller.set;
 }
 
-/* Is part i the text that was made of the next one, a file with this stem? Returns its set if so,
- * else CHARSET_NONE. */
+/* Tells whether part i is the text that the gateway made of the next part, a file whose name has
+ * this stem. Returns the text's character set if so, and else CHARSET_NONE. */
 static enum charset find_rendition(const struct ipm_opened *message, size_t i, const char *stem)
 {
     const struct ipm_opened_part *text = &message->parts[i];
@@ -426,8 +430,8 @@ static enum charset find_rendition(const struct ipm_opened *message, size_t i, c
     return set;
 }
 
-/* Release 0.2 gave text.txt no label, and no text in front of it where much would have been lost.
- */
+/* Recognises the text of a mail as release 0.2 stored it: a file text.txt without a Content-Type,
+ * and with no text part before it if much would have been lost there. */
 static bool is_unlabelled_letter(const struct ipm_opened *message, size_t i)
 {
     const struct ipm_opened_part *file = &message->parts[i];

@@ -1,10 +1,10 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Turns opened contents into what people see and keep: a printed message (show.c), every field
- * by its name (dump.c), the text or file of a body part (extract.h, fax.h), and the letter that
- * a mail gateway has packed into a message (internet_mail.h).
+/* Turns opened contents into what people see and keep: a printed message (show.c), every field by
+ * its name (dump.c), the text or file of a body part (extract.h, fax.h), and the original text and
+ * fields that a mail gateway has packed into a message (internet_mail.h).
  *
- * Nothing here changes a content or does I/O. What is malformed is said in the output, and never
- * hides the rest of the message. */
+ * Nothing here changes a content or does I/O. What is malformed is reported in the output, and
+ * never hides the rest of the message. */
 #pragma once
 
 #include "ipm/ipm.h"

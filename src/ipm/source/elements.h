@@ -10,8 +10,10 @@ enum { IPM_WINDOW = 4096 };
 
 struct ipm_elements {
     const struct ipm_source *source;
-    struct arena *arena;        /* of what ipm/open/part_members.h loads */
-    bool patient;               /* limits grow with the source: nobody else waits for this thread */
+    struct arena *arena; /* for what the functions of ipm/open/part_members.h load */
+    /* Set this if no other work waits for the thread. Deeper nesting is then allowed, and the limit
+     * on the number of headers grows with the length of the source. */
+    bool patient;
     uint8_t window[IPM_WINDOW]; /* what was read last */
     uint64_t window_at;
     size_t window_len;
@@ -38,5 +40,6 @@ int ipm_element_next(struct ipm_elements *e, const struct ipm_element *parent,
 int ipm_element_load(struct ipm_elements *e, const struct ipm_element *element, size_t max,
                      struct arena *arena, struct slice *out);
 
-/* Is it the fault of the octets, rather than of memory or of reading them? */
+/* Tells whether an error is the fault of the content, rather than a lack of memory or a failure to
+ * read. */
 bool ipm_is_malformed(int error);

@@ -11,10 +11,10 @@
 struct block {
     struct ipm_source in;
     uint64_t at;
-    struct ipm_filter filter; /* with the state before it */
+    struct ipm_filter filter; /* with its state as it was before this block */
 };
 
-/* Makes *out, which the caller frees. */
+/* Filters the block at *at into *out, which this initialises and the caller frees. */
 static int run(const struct ipm_filter *filter, const struct ipm_source *in, uint64_t *at,
                struct buf *out)
 {

@@ -22,7 +22,7 @@ struct ipm_piece {
     const uint8_t *octets; /* OWN */
     const struct ipm_source *other;
     uint64_t from, taken; /* RUN, BASE64: of the source */
-    uint64_t at, len;     /* in what is made */
+    uint64_t at, len;     /* the place of the piece in the result */
 };
 
 void ipm_pieces_init(struct ipm_pieces *p, const struct ipm_source *source, struct arena *arena)
@@ -136,8 +136,8 @@ void ipm_pieces_undo(struct ipm_pieces *p, size_t opened)
 
 /* ---- reading --------------------------------------------------------------------------------- */
 
-/* Encodes several lines from the one that holds offset on. *got is the number of octets wanted, and
- * may become smaller. */
+/* Encodes several lines, beginning with the one that holds offset. *got is the number of octets
+ * wanted, and may become smaller. */
 static int read_base64(const struct ipm_pieces *p, const struct ipm_piece *piece, uint64_t offset,
                        uint8_t *to, size_t *got)
 {
@@ -179,7 +179,7 @@ static int read_piece(const struct ipm_pieces *p, const struct ipm_piece *piece,
     return X4_EINVAL;
 }
 
-/* The piece that holds the octet at offset; there is one. */
+/* Returns the piece that holds the octet at offset, which must be within the result. */
 static const struct ipm_piece *find(const struct ipm_pieces *p, uint64_t offset)
 {
     size_t low = 0, high = p->count;

@@ -1,9 +1,10 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* A content that is made of new octets and of runs of another content. The runs are read where they
- * lie, when their turn comes, so that an attachment of any size needs no memory.
+/* Builds a content from pieces, which are new octets or runs (ranges) of another content. A run is
+ * not copied, but read from the original when it is needed, so that an attachment of any size needs
+ * no memory.
  *
- * As with a buffer the first error stays, and what follows it does nothing: look at it at the end.
- */
+ * As with a buffer, the first error is kept and later calls do nothing, so it is enough to check at
+ * the end. */
 #pragma once
 
 #include "ipm/source/source.h"
@@ -31,16 +32,17 @@ void ipm_pieces_run(struct ipm_pieces *p, uint64_t from, uint64_t len);
 void ipm_pieces_base64(struct ipm_pieces *p, uint64_t from, uint64_t len);
 /* Appends all of a further source. What it reads from has to live as long as the pieces. */
 void ipm_pieces_other(struct ipm_pieces *p, const struct ipm_source *other);
-/* Appends pieces of the same content and arena. */
+/* Appends the pieces of another list, which must have the same source and arena. */
 void ipm_pieces_append(struct ipm_pieces *p, const struct ipm_pieces *more);
 
 /* Octets appended between these calls become the contents of a TLV. Pass open's result to close. */
 size_t ipm_pieces_open(struct ipm_pieces *p);
 void ipm_pieces_close(struct ipm_pieces *p, size_t opened, uint32_t tag, bool constructed);
-/* Instead of closing: forgets the TLV and all that is in it. */
+/* Discards an opened TLV and all that is in it, instead of closing it. */
 void ipm_pieces_undo(struct ipm_pieces *p, size_t opened);
 
 /* Reads from the finished pieces. *got is less than len only at the end, or with an error. */
 int ipm_pieces_read(const struct ipm_pieces *p, uint64_t offset, void *to, size_t len, size_t *got);
-/* The same as a source, which needs the arena but not *p. Returns the error of the pieces. */
+/* Makes a source of the finished pieces, which needs the arena but not *p. Returns the error of the
+ * pieces. */
 int ipm_pieces_source(const struct ipm_pieces *p, struct ipm_source *out);

@@ -21,7 +21,7 @@ struct ipm_source {
 
 /* Makes a source of octets in memory. It borrows both the octets and the slice. */
 struct ipm_source ipm_source_of(struct slice *octets);
-/* The same, but the slice is copied into the arena. */
+/* Like ipm_source_of(), but only the octets are borrowed; the slice is copied into the arena. */
 int ipm_source_borrow(struct slice octets, struct arena *arena, struct ipm_source *out);
 /* Makes a source of a range of another one. out may be the same as whole. */
 int ipm_source_run(const struct ipm_source *whole, uint64_t from, uint64_t len, struct arena *arena,

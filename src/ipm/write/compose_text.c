@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Writes the text body part of a new message. It counts the characters of the text to choose the
- * character set that loses least, and then spells the text in that set, a block at a time. */
+ * character set that loses least. Then it encodes the text in that set, a block at a time, with
+ * substitutes for the characters that the set lacks. */
 #include "ipm/write/compose.h"
 
 #include "ipm/convert/internal.h"
@@ -30,7 +31,9 @@ static size_t take_census(void *state, struct slice in, bool more, struct buf *o
     return s->error ? 0 : in.len;
 }
 
-/* The Greek set has curly apostrophes, but that does not make English a text for it. */
+/* Tells whether the set is for a script of which the text has no letter. Such a set is not chosen:
+ * the Greek one has curly apostrophes, but an English text should not be sent in it for their
+ * sake. */
 static bool is_of_another_script(const struct spelling_census *census, enum charset set)
 {
     static const struct {

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Writes the receipt or non-receipt notification that a mailbox sends about a delivered message,
- * from the opened heading of that message. */
+ * from the opened heading of that message. It also finds a recipient in the heading, and the
+ * notifications that are requested of that recipient. */
 #include "ipm/write/notification.h"
 
 #include "base/ascii.h"

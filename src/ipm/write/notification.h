@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Which notifications a message asks of a recipient, and writing them (X.420 7.1.2, 8). */
+/* Finds out which receipt and non-receipt notifications a message requests of a recipient, and
+ * writes them (X.420 7.1.2, 8). */
 #pragma once
 
 #include "ipm/open/open.h"
@@ -7,19 +8,20 @@
 /* The first primary, copy or blind copy recipient with this address, or NULL. */
 const struct ipm_recipient_specifier *ipm_find_recipient(const struct ipm_heading *heading,
                                                          const struct or_address *address);
-/* IPM_REQUEST_*; none for NULL. */
+/* Returns the requests as a mask of IPM_REQUEST_*, or 0 if specifier is NULL. */
 unsigned ipm_requests_of(const struct ipm_recipient_specifier *specifier);
 
 struct ipm_notice {
     enum ipm_notification_kind kind; /* a non-receipt says that the message was discarded */
     const struct ipm_opened *message;
-    const struct ipm_recipient_specifier *specifier; /* that asks for it */
+    const struct ipm_recipient_specifier *specifier; /* which requests the notification */
     const struct or_name *recipient;                 /* who got the message */
-    const struct mts_eits *converted;                /* NULL: it was not */
+    const struct mts_eits *converted;                /* NULL: no conversion took place */
     int64_t time_ms;
     bool automatic;
     struct slice returned; /* non-receipt: the whole content, or absent */
 };
-/* Appends the content. Names and identifier are the octets of the message, so that its originator
- * recognizes them whatever they hold. Errors: those of ber_encode(). */
+/* Appends the content of the notification. Names and identifier are copied from the message octet
+ * for octet, so that its originator recognizes them whatever they hold. Errors: those of
+ * ber_encode(). */
 int ipm_notify(const struct ipm_notice *notice, struct buf *out);
