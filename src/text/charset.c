@@ -81,15 +81,16 @@ struct slice charset_utf8_block(struct slice in, bool more)
 
 /* ---- from UTF-8 ----------------------------------------------------------------------------- */
 
-/* What later editions of ISO 8859 added: the registered sets, which the escape sequences name, have
- * nothing there. */
+/* Tells whether a later edition of ISO 8859 added the character. We do not write these, because our
+ * escape sequences name the registered sets, which lack them. */
 static bool is_later_addition(enum charset set, uint32_t code)
 {
     return (set == CHARSET_8859_7 && (code == 0x20ac || code == 0x20af || code == 0x037a)) ||
            (set == CHARSET_8859_8 && (code == 0x200e || code == 0x200f));
 }
 
-/* At most 4 octets into octets; 0: the set does not have it. */
+/* Looks the character up in the upper half of the set. Returns the number of octets written, or 0
+ * if the set lacks it. */
 static size_t encode_upper(uint32_t code, enum charset set, uint8_t octets[4])
 {
     if (is_later_addition(set, code))

@@ -1,7 +1,10 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The character sets in which we write X.400: IA5, T.61 (teletex), parts of ISO 8859, with the
- * escape sequences of ISO 2022 that general-text uses (RFC 1502), and UTF-8 as ISO-IR 196.
- * decoder.h reads these and many more; spelling.h writes a text that its set cannot hold. */
+/* Names the character sets in which we write X.400, and encodes UTF-8 text in them. They are IA5,
+ * T.61 (teletex), parts of ISO 8859 with the escape sequences of ISO 2022 that general-text uses
+ * (RFC 1502), and UTF-8 as ISO-IR 196. It also makes a stranger's text safe for a terminal.
+ *
+ * decoder.h reads these sets and many more; spelling.h finds substitutes for the characters that a
+ * set lacks. */
 #pragma once
 
 #include "base/buf.h"
@@ -41,29 +44,32 @@ int charset_registration(enum charset set);
 /* CHARSET_NONE: not one of ours. The registrations of lower halves (2, 6, 102) and of control
  * characters (1, 77, 106, 107) are CHARSET_ASCII. */
 enum charset charset_by_registration(int64_t registration);
-/* Also of the sets that are only read: "KS X 1001". NULL: we do not have it. */
+/* Returns the name of a registered set, including those that we only read, such as "KS X 1001".
+ * Returns NULL for a set that we do not have. */
 const char *charset_registration_name(int64_t registration);
 
 /* Returns the part of a block of UTF-8 that can be processed. If more follows, the last character
  * is left out, because it may be incomplete. */
 struct slice charset_utf8_block(struct slice in, bool more);
-/* The character of an octet. The five that have none stand for the controls of their number. */
+/* Returns the character of an octet in windows-1252. The five undefined octets give the control
+ * characters with the same numbers. */
 uint32_t charset_windows_1252(uint8_t octet);
 
-/* The octets of one character; 0: the set does not have it. */
+/* Encodes one character, and returns the number of its octets, or 0 if the set lacks it. */
 size_t charset_encode(uint32_t code, enum charset set, uint8_t octets[UTF8_MAX]);
-/* Appends UTF-8 in the given set, without escape sequences; missing characters and invalid UTF-8
- * become '?'; returns their number. limit: maximum octets, or SIZE_MAX. */
+/* Converts UTF-8 to the given set and appends at most limit octets (SIZE_MAX for no limit), without
+ * escape sequences. Missing characters and invalid UTF-8 become '?'. Returns how many did. */
 size_t charset_from_utf8(struct slice utf8, enum charset set, size_t limit, struct buf *out);
-/* Appends UTF-8 as the contents of a BMPString, or of a UniversalString when a character needs it;
- * returns the octets of a character, 2 or 4. */
+/* Converts UTF-8 to the contents of a BMPString, or of a UniversalString if a character needs that,
+ * and appends them. Returns the octets per character, 2 or 4. */
 unsigned charset_utf8_to_wide(struct slice utf8, size_t max_chars, struct buf *out);
-/* The first set, in the order of enum charset without T.61, that holds all of it. */
+/* Returns the first set that holds the whole text, in the order of enum charset but skipping
+ * T.61. */
 enum charset charset_choose(struct slice utf8);
 /* Appends the escape sequence that designates the set's upper half (ESC 2/13 4/1). */
 void charset_put_designation(enum charset set, struct buf *out);
 
-/* Appends in for a terminal: control characters but line feed and tab become '?', CR before LF and
- * control sequences for emphasis go away, broken UTF-8 becomes U+FFFD. After each line feed comes
- * indent blanks. */
+/* Appends a text in a form that is safe for a terminal. Control characters other than line feed and
+ * tab become '?', a CR before LF and control sequences for emphasis are dropped, and broken UTF-8
+ * becomes U+FFFD. Each line feed is followed by indent blanks. */
 void utf8_put_safe(struct slice in, unsigned indent, struct buf *out);

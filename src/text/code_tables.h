@@ -1,7 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Which character stands where in each set. make_code_tables.c asks iconv when the program is
- * built. At run time iconv would have to load modules, which a confined process cannot, and its
- * state could not be copied to read a text from the middle. Private to text/. */
+/* Declares the tables that map the octets of each character set to Unicode. make_code_tables.c
+ * generates them from iconv when the program is built. We do not use iconv at run time, because it
+ * has to load modules, which a confined process cannot, and because its state cannot be copied to
+ * read a text from the middle. Private to text/. */
 #pragma once
 
 #include <stdint.h>
@@ -16,8 +17,9 @@ enum code_table_id {
 #undef OCTETS
 #undef TABLE
 
-/* Row and cell are the two octets of a character, with their high bits set in a set of 94 by 94.
- * A set of single octets has only row 0. Four octets of GB 18030 are two numbers of two digits. */
+/* Row and cell are the two octets of a character, with their high bits set in a set of 94 by 94. A
+ * set of single octets has only row 0. For the four-octet codes of GB 18030, the first two octets
+ * give the row and the last two the cell. */
 struct code_table {
     unsigned first_row, rows, first_cell, cells;
     const uint32_t *codes;
@@ -25,10 +27,11 @@ struct code_table {
 
 extern const struct code_table code_tables[TABLE_COUNT];
 
-/* A few places hold a letter and its accent, as letter << 16 | accent, which is more than this. */
+/* A few entries hold a letter and its accent, as letter << 16 | accent. They are told from single
+ * characters by being greater than this value. */
 enum { CODE_TABLE_SINGLE_MAX = 0x10ffff };
 
-/* 0: nothing is there. */
+/* Returns the character at this place of the table, or 0 if there is none. */
 static inline uint32_t code_table_at(enum code_table_id id, unsigned row, unsigned cell)
 {
     const struct code_table *t = &code_tables[id];

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The control sequences of ISO 6429 5.4, which teletex and terminals have: behind the introducer
- * (ESC [ or CSI) come parameters, intermediate octets and a final one. Private to text/. */
+/* A state machine that finds the end of a control sequence (ISO 6429 5.4), as teletex and terminals
+ * use them, and tells whether it only changes the look of the text. Behind the introducer (ESC [ or
+ * CSI) come parameters, intermediate octets and a final octet. Private to text/. */
 #pragma once
 
 #include <stdbool.h>
@@ -10,8 +11,8 @@ enum sequence_state {
     SEQUENCE_NONE,
     SEQUENCE_PARAMETERS, /* where a sequence begins */
     SEQUENCE_INTERMEDIATES,
-    SEQUENCE_OF_LOOKS,  /* ended: emphasis, spacing or page format, without which the text holds */
-    SEQUENCE_OF_EFFECT, /* ended: it moves or erases, so what it leaves is not known */
+    SEQUENCE_OF_LOOKS,  /* ended: it sets emphasis, spacing or page format; safe to drop */
+    SEQUENCE_OF_EFFECT, /* ended: it moves or erases, so the resulting text is unknown */
     SEQUENCE_BROKEN,    /* the octet is no part of it */
 };
 
@@ -28,7 +29,8 @@ static inline enum sequence_state sequence_next(enum sequence_state state, uint8
         return SEQUENCE_INTERMEDIATES;
     if (octet < 0x40)
         return state == SEQUENCE_PARAMETERS ? state : SEQUENCE_BROKEN;
-    /* With K, programs that colour their output clear the empty rest of a line. */
+    /* K (erase in line) counts as harmless, because programs that colour their output use it to
+     * clear the empty rest of a line. */
     return state == SEQUENCE_INTERMEDIATES || octet == 'm' || octet == 'K' ? SEQUENCE_OF_LOOKS
                                                                            : SEQUENCE_OF_EFFECT;
 }

@@ -27,7 +27,8 @@ void text_decoder_rewind(struct text_decoder *d)
     d->at.has_g1 = d->claimed != ENCODING_UTF8 || !d->x400;
 }
 
-/* A fallback says what octets above 127 are, in a text that is not UTF-8. */
+/* A fallback only says what the octets above 127 mean in a text that is not UTF-8. So it must be a
+ * stateless encoding that has ASCII below. */
 static bool can_fall_back(uint8_t encoding)
 {
     const enum scheme scheme = encodings[encoding].scheme;
@@ -147,7 +148,8 @@ void text_decoder_take_literally(struct text_decoder *d)
 
 /* ---- blocks ---------------------------------------------------------------------------------- */
 
-/* The number of octets at the front that stand for themselves. Most text is that. */
+/* Returns how many octets at the front are ASCII that can be copied as it is. This is the fast path
+ * for most text. */
 static size_t plain_run(const struct text_decoder *d, struct slice in)
 {
     const enum scheme scheme = encodings[d->encoding].scheme;
@@ -199,7 +201,8 @@ static void hold(struct text_position *at, struct slice rest)
         memcpy(at->held, rest.p, rest.len);
 }
 
-/* Decodes what the last block has left, with the help of the front of *in, which moves on. */
+/* Decodes the octets that were held back from the last block, completing them from the front of
+ * *in, and moves *in behind what was used. */
 static void take_held(struct decoding *x, struct slice *in, bool more)
 {
     struct text_position *at = &x->decoder->at;
@@ -269,7 +272,7 @@ size_t charset_to_utf8(struct slice in, enum charset upper, struct buf *out)
     return (size_t)text_decoder_run(text_decoder_for_set(upper, NULL), in, out).lost;
 }
 
-/* Surrogate pairs are no part of BMPString, but are sent. */
+/* BMPString has no surrogate pairs, but senders use them, so we read it as UTF-16. */
 size_t charset_wide_to_utf8(struct slice in, unsigned width, struct buf *out)
 {
     const struct text_decoder d = {.claimed = width == 2 ? ENCODING_UTF16_BE : ENCODING_UTF32_BE,

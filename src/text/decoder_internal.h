@@ -10,9 +10,9 @@
 /* How octets are grouped into characters. Those before ISO 2022 have no state. */
 enum scheme {
     SCHEME_UTF8,
-    SCHEME_OCTETS,     /* one each, ASCII below */
-    SCHEME_OCTETS_ALL, /* one each, all from the table */
-    SCHEME_PAIRS,      /* ASCII, or two */
+    SCHEME_OCTETS,     /* one octet per character; ASCII below 128 */
+    SCHEME_OCTETS_ALL, /* one octet per character, all from the table */
+    SCHEME_PAIRS,      /* one octet for ASCII, two for any other character */
     SCHEME_SHIFT_JIS,
     SCHEME_GB18030,
     SCHEME_EUC_JP,
@@ -39,7 +39,7 @@ struct encoding {
     const char *mistaken_for[MISTAKEN_MAX]; /* what programs write under this label by mistake */
 };
 
-/* Places in encodings[]. */
+/* Indices into encodings[]. */
 enum {
     ENCODING_NONE,
     ENCODING_UNSTATED, /* labels that say nothing about octets above 127 */
@@ -72,10 +72,10 @@ struct decoding {
  * TEXT_LOOKAHEAD octets or all that are left. */
 size_t scheme_take(struct decoding *x, const struct encoding *encoding, struct slice in);
 size_t iso2022_take(struct decoding *x, struct slice in);
-/* At the end of the text. */
+/* These are called at the end of the text, and count what is unfinished as lost. */
 void iso2022_end(struct decoding *x);
 void scheme_end(struct decoding *x);
-/* Appends what a code table has given; 0: a character is lost. */
+/* Appends a character that a code table has given. The code 0 counts as a lost character. */
 void decoding_put(struct decoding *x, uint32_t code);
 /* A character of a set of 94 by 94; the high bits of the octets do not matter. */
 uint32_t scheme_square_at(enum code_table_id table, uint8_t row, uint8_t cell);

@@ -9,10 +9,13 @@
 enum {
     LABEL_MAX = 40, /* RFC 2978 2.3 */
     LAST_LATIN = 0x24f,
-    ONE_CROWDED_IN = 8, /* accented letters stand alone or in twos, but for so few */
-    ONE_LOST_IN = 8,    /* octets above 127; fewer are damage, and not another set */
-    /* So many two-octet sequences of UTF-8 are no longer chance. The number depends on the kind of
-     * set that the label names. */
+    /* In a Latin alphabet, at most one in this many octets above 127 follows two others. */
+    ONE_CROWDED_IN = 8,
+    /* If at most one in this many octets above 127 is lost, the text is damaged rather than in
+     * another set. */
+    ONE_LOST_IN = 8,
+    /* From this many two-octet sequences of UTF-8 on, they are no longer chance. The number depends
+     * on the kind of set that the label names. */
     TELLING_IN_LATIN = 2,
     TELLING_IN_ALPHABETS = 4,
     TELLING_IN_PAIRS = 8,
@@ -71,7 +74,8 @@ static void see_as_utf8(struct text_evidence *seen, uint8_t octet)
     }
 }
 
-/* Terminals have escape sequences too, such as ESC ( B and ESC [ m, but not these. */
+/* Notes the escape sequences that show ISO 2022. Those that terminals use too, such as ESC ( B and
+ * ESC [ m, do not count. */
 static void see_escape(struct text_evidence *seen, uint8_t intermediate, uint8_t next)
 {
     if (intermediate == '$' ? next && strchr("@AB()*+", next) : intermediate == '(' && next == 'I')
@@ -158,7 +162,7 @@ static size_t byte_order_mark(const struct text_decoder *d, struct slice in, uin
     return 0;
 }
 
-/* Without a mark, the zeros of Latin letters and blanks show the order. */
+/* Without a byte order mark, the zero octets of Latin letters and blanks show the byte order. */
 static uint8_t wide_order(uint8_t encoding, struct slice in)
 {
     int big_endian = 0;
@@ -201,14 +205,15 @@ static bool is_latin(enum code_table_id table)
     return code_table_at(table, 0, 0xe9) <= LAST_LATIN;
 }
 
-/* Runs of octets above 127 are no text in a Latin alphabet. */
+/* Tells whether there are too many runs of octets above 127 for a text in a Latin alphabet. */
 static bool is_crowded(const struct text_evidence *seen)
 {
     return seen->crowded > seen->high / ONE_CROWDED_IN;
 }
 
-/* Short words in capitals are UTF-8 by chance, as ФЗ is in ISO 8859-5. So a label under which
- * nothing is lost gives way only to what no text in its set has. */
+/* Tells whether the evidence for UTF-8 outweighs a label under which nothing was lost. Short words
+ * in capitals can be valid UTF-8 by chance, as ФЗ is in ISO 8859-5. So it takes octets that no real
+ * text in the labelled set would have. */
 static bool outweighs_label(const struct text_decoder *d)
 {
     const struct text_evidence *seen = &d->seen;
@@ -222,8 +227,9 @@ static bool outweighs_label(const struct text_decoder *d)
                            : seen->likely >= TELLING_IN_ALPHABETS;
 }
 
-/* Is it UTF-8, although another set is stated? Chinese and Korean names of two characters are that
- * by chance, so these labels are not given up as easily. */
+/* Tells whether the text is UTF-8 although another set is stated. Chinese and Korean names of two
+ * characters can be valid UTF-8 by chance, so the labels of these sets are not given up as
+ * easily. */
 static bool is_utf8_instead(const struct text_decoder *d)
 {
     const struct text_evidence *seen = &d->seen;
@@ -235,8 +241,8 @@ static bool is_utf8_instead(const struct text_decoder *d)
         return false;
     if (d->report.lost)
         return seen->likely > 0;
-    /* A designation is no label that a program sets by habit, and neither is T.61: they hold if
-     * the octets are theirs. */
+    /* Programs set MIME labels by habit, but choose an escape sequence or T.61 on purpose. So we
+     * believe these as long as the octets are valid in the set. */
     if (d->encoding == ENCODING_X400 && !seen->has_c1 &&
         (!d->at.g1_presumed || d->first_g1 == CHARSET_T61))
         return false;
@@ -245,9 +251,10 @@ static bool is_utf8_instead(const struct text_decoder *d)
     return seen->likely > seen->unlikely && outweighs_label(d);
 }
 
-/* One character is all that speaks for UTF-8, and by the label it is a capital letter and a sign
- * that may follow one: "AMANHÃ…" in windows-1252 is "AMANHÅ". Few words end in the letter of 0xc2,
- * which begins UTF-8's own signs. */
+/* Tells whether the label may be right after all. That is so if the only evidence for UTF-8 is one
+ * character, which by the label is a capital letter and a sign that may follow one: "AMANHÃ…" in
+ * windows-1252 reads "AMANHÅ" in UTF-8. The first octet 0xc2 is excepted, because few words end in
+ * that letter, while common signs of UTF-8 begin with it. */
 static bool may_be_as_labelled(const struct text_decoder *d)
 {
     enum { NO_BREAK_SPACE = 0xa0, EN_DASH = 0x2013, ELLIPSIS = 0x2026, FIRST_OF_C3 = 0xc0 };
@@ -269,14 +276,16 @@ static enum text_basis fallback_basis(const struct text_decoder *d)
     return d->unknown_label || (latin && is_crowded(&d->seen)) ? TEXT_GUESSED : TEXT_ASSUMED;
 }
 
-/* Only what T.61 does not have can show it: the ü of ISO 8859-1 is a good þ there. */
+/* Tells whether a teletex string is really ISO 8859-1. Only octets without a meaning in T.61 can
+ * show that: the ü of ISO 8859-1, for example, is a valid þ there. */
 static bool is_latin1_instead_of_t61(const struct text_decoder *d)
 {
     return d->first_g1 == CHARSET_T61 && !d->at.g1_designated && d->at.strays > d->at.accents &&
            d->seen.letter_in_word && !is_crowded(&d->seen);
 }
 
-/* General text that uses a half without designating it: its parameters have to tell. */
+/* If a general text uses the left or right half of the code without an escape sequence for it, we
+ * choose the set from its parameters. */
 static bool judge_undesignated(struct text_decoder *d)
 {
     const bool variant = graphic_set_is_variant(d->named_g0);
@@ -292,7 +301,8 @@ static bool judge_undesignated(struct text_decoder *d)
         d->first_g1 = CHARSET_8859_1;
     choose(d, ENCODING_X400,
            right_open || !variant || d->rivals_g0 ? TEXT_GUESSED : TEXT_AS_LABELLED);
-    d->settled = variant || !d->first_g0; /* a set of pairs is only tried */
+    /* A two-octet set in the left half is only a trial, which the next pass may revoke. */
+    d->settled = variant || !d->first_g0;
     return true;
 }
 
@@ -310,7 +320,8 @@ static bool judge_x400(struct text_decoder *d)
         d->upper_half = ENCODING_1252;
         return choose(d, ENCODING_X400, TEXT_GUESSED);
     }
-    if (d->report.unknown_set && !d->report.lost) /* it may be a coding that changes both halves */
+    /* The unknown set may be a coding that changes both halves, so even the ASCII is in doubt. */
+    if (d->report.unknown_set && !d->report.lost)
         d->report.basis = TEXT_GUESSED;
     if (d->at.g[1] != CHARSET_ASCII || d->labelled || d->report.unknown_set || !d->report.lost ||
         !d->seen.high)
@@ -319,7 +330,7 @@ static bool judge_x400(struct text_decoder *d)
     return choose(d, ENCODING_X400, fallback_basis(d));
 }
 
-/* It was read as UTF-8, by its label or for want of one. */
+/* Judges a text that was read as UTF-8, because its label said so or because it had none. */
 static bool judge_utf8(struct text_decoder *d)
 {
     if (d->x400 && d->seen.designates) {
@@ -334,8 +345,8 @@ static bool judge_utf8(struct text_decoder *d)
     return choose(d, d->fallback, fallback_basis(d));
 }
 
-/* The sets that its label is known to be mistaken for are tried in turn. One that loses nothing is
- * taken; else the label stands. */
+/* Tries in turn the sets that programs are known to send under this label by mistake. The first
+ * that loses nothing is taken; if there is none, the label stands. */
 static bool try_mistaken(struct text_decoder *d)
 {
     const char *next =
@@ -367,7 +378,9 @@ bool detect_at_end(struct text_decoder *d)
         return judge_x400(d);
     if (d->attempt > 0)
         return d->report.lost && try_mistaken(d);
-    if (is_wide(d->encoding)) /* line ends of one octet each: the text was recoded, the label not */
+    /* CR LF in single octets shows that a text labelled UTF-16 or UTF-32 was recoded without a
+     * change of its label. */
+    if (is_wide(d->encoding))
         return d->seen.has_crlf && !d->seen.has_nul && !d->seen.bad &&
                choose(d, ENCODING_UTF8, TEXT_EVIDENT);
     if (d->seen.designates_pairs && !d->seen.high && scheme != SCHEME_ISO_2022)

@@ -15,7 +15,7 @@ enum { LABEL_MAX = 64 };
 struct words {
     const char *fallback;
     struct buf octets;         /* that wait to be decoded together */
-    char label[LABEL_MAX + 1]; /* theirs */
+    char label[LABEL_MAX + 1]; /* the character set of those octets */
     size_t doubts;
     struct buf *out;
 };
@@ -91,8 +91,8 @@ static void add_raw(struct words *w, struct slice raw)
         decode(w, raw, NULL);
 }
 
-/* Programs cut words in the middle of a character, so neighbours of one set are decoded together.
- * Not in UTF-7, where the end of a word ends a run of base64. */
+/* Some programs split a character between two encoded words, so neighbouring words of one set are
+ * decoded together. UTF-7 is excepted, because there the end of a word ends a run of base64. */
 static void add_word(struct words *w, const struct encoded_word *word)
 {
     char label[sizeof(w->label)];

@@ -8,7 +8,7 @@
 
 enum { LABEL_MAX = 48 };
 
-/* Labels are as simplify() leaves them. */
+/* The labels of each row are written in the form that simplify() produces. */
 const struct encoding encodings[] = {
     [ENCODING_NONE] = {"", SCHEME_UTF8, 0, ""},
     [ENCODING_UNSTATED] = {"us-ascii", SCHEME_UTF8, 0,
@@ -134,7 +134,7 @@ const struct encoding encodings[] = {
 };
 enum { ENCODINGS = sizeof(encodings) / sizeof(encodings[0]) };
 
-/* "windows1252", "cp1252" and "ibm00858" are their numbers. */
+/* Reduces labels such as "windows1252", "cp1252" and "ibm00858" to their numbers. */
 static struct slice without_vendor(struct slice label)
 {
     static const char *const vendors[] = {"windows", "cswindows", "win", "cp", "mscp",
@@ -157,7 +157,8 @@ static struct slice without_vendor(struct slice label)
     return label;
 }
 
-/* Programs differ in case, punctuation and "x-", and add a year (:1987) or a language (*de). */
+/* Reduces a label to a form that can be compared. Programs differ in case, punctuation and "x-",
+ * and some add a year (:1987) or a language (*de). */
 static struct slice simplify(const char *label, uint8_t room[LABEL_MAX])
 {
     size_t len = 0;

@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The sets of the International Register that ISO 2022 can designate. Private to text/. */
+/* Declares the table of the character sets that a text of ISO 2022 can switch to, with their
+ * numbers in the International Register and their escape sequences. Private to text/. */
 #pragma once
 
 #include "text/charset.h"
@@ -13,10 +14,10 @@ struct graphic_set {
     enum set_size size;
     uint8_t final; /* the last octet of the escape sequence that designates it */
     enum code_table_id table;
-    const char *mime_name; /* of a text that has it above ASCII; NULL: there is none */
+    const char *mime_name; /* for a text with ASCII below and this set above; or NULL */
 };
 
-/* Places in graphic_sets[], which begins with enum charset. */
+/* Indices into graphic_sets[]. Its first rows have the values of enum charset as their indices. */
 enum {
     SET_UNKNOWN = CHARSET_COUNT,
     SET_UNKNOWN_PAIRS,
@@ -33,6 +34,7 @@ static inline bool graphic_set_is_variant(uint8_t place)
     return graphic_sets[place].table >= TABLE_646_JP && graphic_sets[place].table <= TABLE_646_YU;
 }
 
-/* Both give a place. SET_UNKNOWN, SET_UNKNOWN_PAIRS: we do not have it. */
+/* Both return an index into graphic_sets[], which is SET_UNKNOWN or SET_UNKNOWN_PAIRS for a set
+ * that we do not have. */
 uint8_t graphic_set_by_final(enum set_size size, uint8_t final);
 uint8_t graphic_set_by_registration(int64_t registration);

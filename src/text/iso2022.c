@@ -10,7 +10,8 @@
 
 #include <uchar.h>
 
-/* Each of these is also written as ESC and the octet that is C1_BY_ESCAPE less. */
+/* Control characters of the upper half (C1). Each can also be written as ESC followed by its code
+ * minus C1_BY_ESCAPE. */
 enum {
     PARTIAL_LINE_DOWN = 0x8b,
     PARTIAL_LINE_UP = 0x8c,
@@ -22,7 +23,7 @@ enum {
 
 /* ---- control functions ----------------------------------------------------------------------- */
 
-/* Those of T.61 3.3.3; any other is lost. */
+/* Carries out the control functions of T.61 3.3.3. Any other counts as a lost character. */
 static void obey_control(struct decoding *x, uint8_t control)
 {
     struct text_position *at = &x->decoder->at;
@@ -38,7 +39,8 @@ static void obey_control(struct decoding *x, uint8_t control)
     }
 }
 
-/* False: the octet is no part of the control sequence, which is lost. */
+/* Returns false if the octet cannot be part of the control sequence. The unfinished sequence then
+ * counts as a lost character. */
 static bool continue_sequence(struct decoding *x, uint8_t octet)
 {
     struct text_position *at = &x->decoder->at;
@@ -56,8 +58,9 @@ void iso2022_end(struct decoding *x)
         (void)continue_sequence(x, 0);
 }
 
-/* Above or below the line, digits and signs become Unicode's own. Anything else is left to the
- * caller, behind a ^ or _. True: the octet is done with. */
+/* Handles an octet of raised or lowered text. Digits and signs become Unicode's superscripts or
+ * subscripts, and true is returned. Anything else is left to the caller, after a ^ or _ has been
+ * written to mark the run. */
 static bool put_off_line(struct decoding *x, uint8_t octet)
 {
     static const char plain[] = "0123456789+-=()";
@@ -91,7 +94,7 @@ static void designate(struct text_decoder *d, unsigned g, uint8_t set)
         d->report.other_set = true;
 }
 
-/* A shift to G2 or G3 while nothing is there means nothing. */
+/* Carries out a shift. One to G2 or G3 is ignored while no set has been designated there. */
 static void shift(struct text_position *at, uint8_t final)
 {
     const uint8_t g = strchr("Nn}", final) ? 2 : strchr("Oo|", final) ? 3 : 0;
@@ -108,7 +111,8 @@ static void shift(struct text_position *at, uint8_t final)
         at->right = g;
 }
 
-/* ESC 2/5: UTF-8, in which the right half is all that differs. */
+/* ESC 2/5 switches to another coding system. We know only UTF-8, and treat it as a set in the right
+ * half, since its left half is ASCII. */
 static uint8_t other_coding(struct slice sequence)
 {
     if (slice_eq(sequence, SLICE_LIT("%G")) ||
@@ -117,7 +121,8 @@ static uint8_t other_coding(struct slice sequence)
     return SET_UNKNOWN;
 }
 
-/* sequence: the intermediate octets, of which there is one at least, and the final one. */
+/* Carries out an escape sequence, given as its intermediate octets (at least one) and its final
+ * octet. */
 static void obey(struct text_decoder *d, struct slice sequence)
 {
     const bool pairs = sequence.p[0] == '$';
@@ -137,7 +142,8 @@ static void obey(struct text_decoder *d, struct slice sequence)
     /* Announcers, revisions and sets of control characters change nothing that we keep. */
 }
 
-/* Release 0.2 had one upper half, and whatever did not designate G0, C0 or C1 replaced it. */
+/* Carries out an escape sequence as release 0.2 did. That knew only one upper half, and any
+ * sequence that did not designate G0, C0 or C1 replaced it. */
 static void obey_literally(struct text_decoder *d, struct slice sequence)
 {
     const uint8_t target = sequence.p[0], next = sequence.p[1];
@@ -177,7 +183,7 @@ static size_t take_escape(struct decoding *x, struct slice in)
 
 /* ---- characters ------------------------------------------------------------------------------ */
 
-/* An accent of T.61 takes the letter after it. */
+/* In T.61 an accent comes before its letter, so both octets are decoded together. */
 static size_t take_t61(struct decoding *x, struct slice in)
 {
     const uint8_t octet = in.p[0] | 0x80, base = in.len > 1 ? in.p[1] : 0;
@@ -186,12 +192,14 @@ static size_t take_t61(struct decoding *x, struct slice in)
 
     x->decoder->at.accents += code != 0;
     if (!accent || base < 0x20 || base >= 0x7f) {
-        /* An accent at the very end shows only that the string was cut. */
+        /* An accent at the very end is no evidence against T.61; it only shows that the string was
+         * cut. */
         x->decoder->at.strays += accent ? in.len > 1 : !t61_code(octet);
         decoding_put(x, accent ? 0 : t61_code(octet));
         return 1;
     }
-    if (base == ' ' && (octet == 0xc1 || octet == 0xc3 || octet == 0xc4)) /* on their own */
+    /* Before a blank, these three accents are the ASCII characters of the same shape. */
+    if (base == ' ' && (octet == 0xc1 || octet == 0xc3 || octet == 0xc4))
         code = octet == 0xc1 ? '`' : octet == 0xc3 ? '^' : '~';
     decoding_put(x, code ? code : base);
     if (!code)
@@ -258,7 +266,8 @@ static size_t take_right(struct decoding *x, struct slice in)
         obey_control(x, octet);
         return 1;
     }
-    /* Programs on Windows call their quotes and their euro ISO 8859-1. */
+    /* Programs on Windows declare ISO 8859-1 but use the quotes and the euro sign of windows-1252,
+     * so we read these octets as windows-1252. */
     decoding_put(x, set == CHARSET_8859_1 && !d->literal ? code_table_at(TABLE_1252, 0, octet) : 0);
     return 1;
 }

@@ -15,7 +15,7 @@ static const struct extent {
 } extents[] = {
     [SINGLE] = {0, 1, 0, 256},       [PAIRS] = {0x81, 126, 0x40, 191},
     [SQUARE] = {0xa1, 94, 0xa1, 94}, [SQUARE_7] = {0xa1, 94, 0xa1, 94},
-    [FOURS] = {0, 32, 0, 1260}, /* the rest follows from a formula */
+    [FOURS] = {0, 32, 0, 1260}, /* higher codes follow from a formula */
 };
 
 #define OCTETS(id, name)                            {#id, SINGLE, name, NULL, ""},
@@ -48,7 +48,8 @@ static size_t octets_of(const struct table *t, unsigned row, unsigned cell, uint
     return len;
 }
 
-/* 0: the octets are no character, or a control of the upper half, which no text means. */
+/* Returns the character that iconv makes of the octets. Returns 0 if they are no character, or a C1
+ * control, which no real text intends. */
 static uint32_t ask(iconv_t converter, uint8_t *octets, size_t len)
 {
     uint8_t utf32[8] = {0};
@@ -57,7 +58,8 @@ static uint32_t ask(iconv_t converter, uint8_t *octets, size_t len)
     const bool read = iconv(converter, &in, &len, &out, &room) == 0;
     uint32_t codes[2] = {0, 0};
 
-    /* This gives up a letter that waits for its accent, and returns to the initial state. */
+    /* This call flushes a letter that iconv holds back in case an accent follows, and resets its
+     * state. */
     if (iconv(converter, NULL, NULL, &out, &room) != 0 || !read)
         return 0;
     for (size_t i = 0; i < sizeof(utf32); i++)

@@ -5,10 +5,11 @@
 
 #include "text/utf8.h"
 
-/* RFC 3492 5. With so few characters no delta overflows. */
+/* The parameters of section 5. A label has at most CODES_MAX characters, so no delta can
+ * overflow. */
 enum { BASE = 36, T_MIN = 1, T_MAX = 26, SKEW = 38, DAMP = 700, FIRST_BIAS = 72, CODES_MAX = 63 };
 
-/* 6.1 */
+/* The bias adaptation function (6.1). */
 static uint32_t next_bias(uint32_t delta, uint32_t points, bool first)
 {
     uint32_t k = 0;
@@ -19,7 +20,7 @@ static uint32_t next_bias(uint32_t delta, uint32_t points, bool first)
     return k + (BASE - T_MIN + 1) * delta / (delta + SKEW);
 }
 
-/* 3.3 */
+/* Writes a generalized variable-length integer (3.3). */
 static void put_number(uint32_t number, uint32_t bias, struct buf *out)
 {
     static const uint8_t digits[] = "abcdefghijklmnopqrstuvwxyz0123456789";

@@ -1,8 +1,9 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Punycode (RFC 3492): labels of domain names in ASCII. */
+/* Encodes a label of an international domain name in ASCII by Punycode (RFC 3492). */
 #pragma once
 
 #include "base/buf.h"
 
-/* Appends the encoding of UTF-8 text. false: it is malformed, or too long for a label. */
+/* Appends the Punycode of a UTF-8 text. Returns false if the text is malformed, or too long for a
+ * label. */
 bool punycode_put(struct slice text, struct buf *out);

@@ -1,9 +1,9 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Decodes one character of each encoding scheme other than ISO 2022: single octets, UTF-8, UTF-16
- * and UTF-7, and the multi-octet codes of East Asia.
+/* Decodes one character of each encoding scheme other than ISO 2022: single octets, UTF-8, UTF-16,
+ * UTF-32 and UTF-7, and the multi-octet codes of East Asia.
  *
- * After a bad character the decoder must be in step again. So a first octet takes its second with
- * it, unless that is ASCII and may be the next character. */
+ * After a bad character the decoder has to find the start of the next. So a bad first octet is
+ * dropped together with its second, unless that is ASCII and may be the next character. */
 #include "base/ascii.h"
 #include "text/decoder_internal.h"
 #include "text/transfer.h"
@@ -26,7 +26,7 @@ static size_t put_taking(struct decoding *x, uint32_t code, size_t octets)
     return octets;
 }
 
-/* Beyond the end there is 0, which continues no character. */
+/* Returns 0 beyond the end of the input, since 0 is never the continuation of a character. */
 static uint8_t octet_at(struct slice in, size_t i)
 {
     return i < in.len ? in.p[i] : 0;
@@ -89,7 +89,7 @@ static size_t take_gb18030(struct decoding *x, struct slice in)
     return put_taking(x, code_table_at(TABLE_GB18030, row, cell), 4);
 }
 
-/* The two octets of EUC that follow a prefix. */
+/* Decodes the two octets of an EUC character, which follow a prefix of the given length. */
 static size_t take_square(struct decoding *x, enum code_table_id table, struct slice in,
                           size_t prefix)
 {
@@ -122,7 +122,7 @@ static size_t take_euc_tw(struct decoding *x, struct slice in)
     return take_square(x, plane == 15 ? TABLE_CNS_15 : TABLE_NONE, in, 2);
 }
 
-/* RFC 1843 */
+/* Decodes HZ (RFC 1843). */
 static size_t take_hz(struct decoding *x, struct slice in)
 {
     bool *shifted = &x->decoder->at.shifted;
@@ -218,7 +218,7 @@ static void leave_utf7(struct decoding *x)
     at->bits = at->bit_count = 0;
 }
 
-/* RFC 2152 */
+/* Decodes UTF-7 (RFC 2152). */
 static size_t take_utf7(struct decoding *x, struct slice in)
 {
     struct text_position *at = &x->decoder->at;

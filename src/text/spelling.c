@@ -36,7 +36,8 @@ static size_t character_before(struct slice text, size_t at)
     return at;
 }
 
-/* Can normalising join it to what stands before it? Hangul has its vowels and finals as letters. */
+/* Tells whether normalising can join the character to the one before it. That holds for marks, and
+ * for the vowels and finals of Hangul, which Unicode classes as letters. */
 static bool joins(uint32_t code)
 {
     return code >= FIRST_ACCENT &&
@@ -74,8 +75,9 @@ static bool is_plainly_normal(uint32_t code)
     return false;
 }
 
-/* Has it a character from the first accent on? Eight octets are looked at together: adding to the
- * low seven bits carries into the eighth. */
+/* Tells whether the text has a character from FIRST_ACCENT on; if not, normalising changes nothing.
+ * Eight octets are tested at once: the addition to the low seven bits of each carries into its
+ * eighth bit if they are large enough. */
 static bool may_change(struct slice utf8)
 {
     const uint64_t ones = UINT64_MAX / 0xff;
@@ -93,7 +95,8 @@ static bool may_change(struct slice utf8)
     return found & ones * 0x80;
 }
 
-/* The library is slow, so it gets only the runs of other characters, each with the one before. */
+/* libunistring is slow, so it gets only the runs of characters that are not plainly normal, each
+ * with the character before it. */
 void spelling_normalize(struct slice utf8, struct buf *out)
 {
     size_t copied = 0;
@@ -135,8 +138,8 @@ struct writing {
     struct buf *out;
     size_t room;
     struct spelling_cost cost;
-    bool after_digit;  /* the last octet is a digit, */
-    bool after_number; /* and ends a number of its own, such as 1/2 or ^3 */
+    bool after_digit;  /* the last octet written is a digit */
+    bool after_number; /* the last octet ends a number of its own, such as 1/2 or ^3 */
     struct character known[REMEMBERED];
 };
 
@@ -161,7 +164,8 @@ static const struct character *look_up(struct writing *w, uint32_t code)
     return c;
 }
 
-/* is_number: the octets must not run into digits beside them, as in 1½. */
+/* With is_number, a blank keeps the octets apart from digits beside them, so that 1½ does not
+ * become 11/2. */
 static void put(struct writing *w, struct slice octets, bool is_number)
 {
     const bool apart = octets.len && ascii_is_digit(octets.p[0]) && w->after_digit &&
@@ -188,8 +192,8 @@ static void put_character(struct writing *w, const struct character *c)
     put(w, slice_make(c->spelling.octets, c->spelling.len), c->is_number);
 }
 
-/* A run of raised or lowered characters is spelt as a whole: 10²⁴ is 10^24, also in a set that has
- * the ². Takes it off the text. */
+/* Takes a run of raised or lowered characters off the text and spells it as a whole, so 10²⁴
+ * becomes 10^24 even in a set that has the ². */
 static void put_script(struct writing *w, uint8_t script, struct slice *text)
 {
     struct slice run = *text;
@@ -242,7 +246,8 @@ static void put_next(struct writing *w, struct slice *text)
         put_script(w, c->script, text);
         return;
     }
-    /* Between digits the dot may be a decimal point as well as a product. */
+    /* After a digit the middle dot may be a decimal point as well as a multiplication sign, so it
+     * becomes '?' rather than '*'. */
     if (c->code == MIDDLE_DOT && w->after_digit && c->spelling.fit != FIT_EXACT &&
         !w->rules.first_edition)
         c = look_up(w, UTF8_REPLACEMENT);
@@ -300,7 +305,8 @@ struct spelling_cost spelling_write_printable(struct slice utf8, struct buf *out
 
 /* ---- blocks ---------------------------------------------------------------------------------- */
 
-/* Is its spelling the same whatever stands beside it, and does it leave theirs alone? */
+/* Tells whether the character is spelt the same whatever stands beside it, and has no effect on how
+ * its neighbours are spelt. */
 static bool is_independent(uint32_t code)
 {
     ucs4_t parts[UC_DECOMPOSITION_MAX_LENGTH];
@@ -338,7 +344,8 @@ static size_t settled_part(struct slice text)
     return whole;
 }
 
-/* Makes *joined, which the caller frees, and returns the part of it that can be spelt now. */
+/* Joins the held octets and the new block in *joined, which the caller frees, and returns the part
+ * that can be spelt now. The rest is held for the next call. */
 static struct slice next_block(struct speller *s, struct slice utf8, bool more, struct buf *joined)
 {
     struct slice text, rest;
@@ -434,7 +441,8 @@ struct spelling_cost spelling_cost_in(const struct spelling_census *census, enum
         if (census->count[code])
             add_cost(&cost, spelling_of(code, &rules).fit, census->count[code]);
     }
-    /* Nothing missing in ASCII must mean that the octets stay: the sign for kelvin becomes K. */
+    /* Callers take a cost of zero in ASCII to mean that the octets stay as they are. But
+     * normalising may have changed them, as when the kelvin sign becomes K. */
     if (set == CHARSET_ASCII && census->normalized && !spelling_missing(cost))
         cost.substituted = 1;
     return cost;

@@ -3,8 +3,8 @@
  * a table and from Unicode's decompositions.
  *
  * A message that is sent again after an upgrade must have the same octets, or the peer would not
- * recognise the repetition. So a new substitute needs a new edition of these rules, and the MTA
- * stores the edition with each item (mta/convert/rules.c). */
+ * recognise the repetition. So a new substitute needs a new edition (version) of these rules, and
+ * the MTA stores the edition with each queued message (mta/convert/rules.c). */
 #include "text/substitutes.h"
 
 #include "text/t61.h"
@@ -15,7 +15,8 @@
 
 enum { OMEGA = 0x3a9, OHM = 0x2126, DEPTH_MAX = 3 };
 
-/* In ASCII. What is not here is made from Unicode's decompositions. */
+/* The substitutes are in ASCII. A character that is not listed gets one from Unicode's
+ * decompositions. */
 static const struct substitute {
     const char16_t *characters;
     const char *text;
@@ -84,7 +85,8 @@ static const struct substitute *listed(uint32_t code, bool first_edition)
     return NULL;
 }
 
-/* The lower half of T.61 lacks eight characters of ASCII; five are in the upper. NULL: another. */
+/* The lower half of T.61 lacks eight characters of ASCII. Returns the octets for the five that its
+ * upper half has, "" for the other three, and NULL for any other character. */
 static const char *moved_in_t61(uint32_t code)
 {
     switch (code) {
@@ -114,7 +116,8 @@ uint8_t script_of(uint32_t code, uint32_t *plain)
 
 /* ---- making one ------------------------------------------------------------------------------ */
 
-/* Each of these appends to s. False: there is no way, or no room. */
+/* Each of these functions appends to s, and returns false if it has no spelling or s has no
+ * room. */
 
 static bool add_octets(struct spelling *s, struct slice octets, enum fit fit)
 {
@@ -133,7 +136,8 @@ static bool add_exact(struct spelling *s, uint32_t code, const struct spelling_r
     uint8_t octets[UTF8_MAX];
     struct slice exact = slice_str(moved);
 
-    if (t61 && code == OMEGA && !rules->first_edition) /* what normalising makes of the ohm */
+    /* T.61 has the ohm sign, which normalising has turned into an omega. */
+    if (t61 && code == OMEGA && !rules->first_edition)
         code = OHM;
     if (!moved)
         exact = slice_make(octets, charset_encode(code, rules->set, octets));
@@ -142,7 +146,8 @@ static bool add_exact(struct spelling *s, uint32_t code, const struct spelling_r
 
 static bool add(struct spelling *s, uint32_t code, const struct spelling_rules *rules, int depth);
 
-/* A raised letter, such as ª, is an abbreviation; a raised digit needs its mark. */
+/* Writes a raised or lowered digit or sign behind a '^' or '_'. A raised letter, such as ª, is only
+ * an abbreviation and needs no such mark. */
 static bool add_script(struct spelling *s, uint32_t code, const struct spelling_rules *rules)
 {
     uint32_t plain = 0;

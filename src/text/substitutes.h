@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* One character in a smaller set: its octets, or those of a substitute. Private to text/. */
+/* Finds the octets for one character in a smaller character set, or those of a substitute if the
+ * set lacks it, and says how much meaning is lost. Private to text/. */
 #pragma once
 
 #include "text/charset.h"
@@ -17,11 +18,11 @@ struct spelling {
 struct spelling_rules {
     enum charset set;
     bool first_edition; /* see struct speller */
-    bool keeps_ascii;   /* also the characters that T.61 has elsewhere, or not at all */
+    bool keeps_ascii;   /* keep even the ASCII that T.61 lacks or has at other codes */
 };
 
 struct spelling spelling_of(uint32_t code, const struct spelling_rules *rules);
 
-/* '^' for a raised digit or sign, '_' for a lowered one, and *plain is what it stands for; else 0.
- */
+/* Returns '^' for a raised digit or sign and '_' for a lowered one, and sets *plain to the ordinary
+ * character. Returns 0 for any other character. */
 uint8_t script_of(uint32_t code, uint32_t *plain);

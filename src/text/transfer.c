@@ -12,7 +12,7 @@ const char *transfer_encoding_name(enum transfer_encoding encoding)
     return names[encoding];
 }
 
-/* The value of each digit, plus one. */
+/* The value of each digit plus one, so that 0 marks the octets that are no digits. */
 static const uint8_t base64_values[256] = {
     ['A'] = 1,  ['B'] = 2,  ['C'] = 3,  ['D'] = 4,  ['E'] = 5,  ['F'] = 6,  ['G'] = 7,  ['H'] = 8,
     ['I'] = 9,  ['J'] = 10, ['K'] = 11, ['L'] = 12, ['M'] = 13, ['N'] = 14, ['O'] = 15, ['P'] = 16,
@@ -120,7 +120,8 @@ static void put_quoted(struct transfer_encoder *e, uint8_t c, bool literal, stru
     e->column += written.len;
 }
 
-/* A blank waits for the next character, because at the end of a line it would get lost. */
+/* A blank is held back until the next character is known, because at the end of a line it has to be
+ * quoted, or it may get lost. */
 static void release_blank(struct transfer_encoder *e, bool literal, struct buf *out)
 {
     if (e->held_len)

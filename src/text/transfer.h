@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The transfer encodings of RFC 2045, block by block. */
+/* Encodes base64 and quoted-printable, the transfer encodings of MIME (RFC 2045), and decodes
+ * base64. Data can be passed block by block. */
 #pragma once
 
 #include "base/buf.h"
@@ -8,23 +9,25 @@ enum { BASE64_LINE_IN = 57, BASE64_LINE_OUT = 78 /* with CR LF */ };
 
 /* Writes four characters for each three octets or part of them; returns their number. */
 size_t base64_write(struct slice in, uint8_t *to);
-/* The same for at most BASE64_LINE_IN octets, and CR LF. */
+/* Writes one line of base64 with its CR LF, from at most BASE64_LINE_IN octets. Returns its
+ * length. */
 size_t base64_write_line(struct slice in, uint8_t *to);
 
 /* The six bits that a digit stands for, or -1 if it is no digit. */
 int base64_value(uint8_t c);
-/* Zeroed at the beginning. */
+/* The state of decoding base64. It must be zeroed at the beginning. */
 struct base64_reader {
     unsigned bits, count;
 };
-/* Returns the number of octets made; to may be in.p, or before it. Goes on behind padding, needs
- * none, and skips what is no digit. */
+/* Decodes base64 and returns the number of octets made. It can work in place: to may be in.p, or
+ * before it. It continues behind padding, needs none, and skips characters that are no digits. */
 size_t base64_read(struct base64_reader *reader, struct slice in, uint8_t *to);
 
 enum transfer_encoding { TRANSFER_7BIT, TRANSFER_QUOTED_PRINTABLE, TRANSFER_BASE64 };
 const char *transfer_encoding_name(enum transfer_encoding encoding);
 
-/* Zeroed but for the encoding. Quoted-printable is for text whose lines end in CR LF or LF. */
+/* The state of an encoder. Set the encoding and leave the rest zero. Quoted-printable is only for
+ * text whose lines end in CR LF or LF. */
 struct transfer_encoder {
     enum transfer_encoding encoding;
     uint8_t held[BASE64_LINE_IN];
@@ -33,5 +36,6 @@ struct transfer_encoder {
 };
 
 void transfer_encode(struct transfer_encoder *e, struct slice in, struct buf *out);
-/* Quoted-printable and base64 end with CR LF, which adds nothing to what they stand for. */
+/* Writes what is still held back. Quoted-printable and base64 are ended with a CR LF that does not
+ * become part of the decoded data. */
 void transfer_end(struct transfer_encoder *e, struct buf *out);
