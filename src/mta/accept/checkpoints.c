@@ -1,7 +1,9 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Makes a reception durable before its checkpoints are confirmed. A peer may discard what we have
- * confirmed, and after a broken connection goes on from there (resumption.c). Saving is delayed a
- * little, so that a message that arrives without a pause is not written twice. */
+/* Saves an incoming transfer in the store before its checkpoints are confirmed, because the peer
+ * may discard what we have confirmed and resumes from there after a broken connection
+ * (resumption.c). Saving is delayed a little, so that a message that arrives without a pause is not
+ * written twice. This file also suspends a broken transfer, and records a completed one for a peer
+ * that misses our acknowledgement. */
 #include "mta/accept/resumable.h"
 
 #include "store/bulk.h"
@@ -11,11 +13,11 @@
 enum {
     SAVE_DELAY_MS =
         10, /* a checkpoint waits so long for the end of the APDU, or for further ones */
-    UNCOMPARED_MAX = 4 * LIMIT_CHUNK, /* with more repeated octets the peer has to wait */
+    UNCOMPARED_MAX = 4 * LIMIT_CHUNK, /* the peer has to wait while more octets await comparison */
 };
 
-/* A shared store does not answer, or another node has been quicker. The peer should then ask
- * again. */
+/* These errors mean that a shared store does not answer, or that another node has taken over the
+ * reception first. The peer should then try again. */
 static bool is_transient(int error)
 {
     return error == X4_EAGAIN || error == X4_ESTALE;
@@ -96,7 +98,7 @@ static void stop_confirming(struct mta_in *in)
     in->mta->io->ops->timer_free(&in->resumable->timer);
 }
 
-/* Setting the error stops all further writing. */
+/* The error that is set here keeps the reception from writing anything more to the store. */
 void mta_resumable_leave(struct mta_in *in)
 {
     struct mta_resumable *r = in->resumable;
@@ -260,7 +262,8 @@ static void checkpoint_saved(void *ctx, int result)
     mta_in_step_done(in, result);
 }
 
-/* With half of the window left, the peer can go on sending while we flush. */
+/* Saving begins at the latest when the peer has used half of its window of checkpoints, so that it
+ * can go on sending while we flush. */
 void mta_resumable_save_if_due(struct mta_in *in)
 {
     struct mta_resumable *r = in->resumable;
@@ -303,7 +306,9 @@ void mta_in_checkpoint(struct mta_in *in, uint32_t checkpoint)
     if (!r)
         return;
     s = &r->state;
-    if (!s->mark_count) /* from now on the peer may try to resume it, saved or not */
+    /* From the first checkpoint on, the peer may try to resume this transfer, even if it has not
+     * been saved. */
+    if (!s->mark_count)
         mta_partial_reuse(in->mta, in->source, &s->keys[MTA_KEY_LAST]);
     if (s->mark_count == MTA_MARKS)
         memmove(s->marks, s->marks + 1, --s->mark_count * sizeof(s->marks[0]));
@@ -324,8 +329,8 @@ void mta_resumable_end(struct mta_in *in)
     stop_confirming(in);
     if (r->resumed)
         mta_resumption_end(in);
-    /* The last checkpoint is confirmed just before the end, and the connection may break in
-     * between. */
+    /* The peer gets the last checkpoint confirmed just before the APDU is acknowledged. If the
+     * connection breaks in between, it will ask to resume, so the reception must be in the list. */
     if (!r->partial && r->state.mark_count && !r->is_unsavable && !in->error)
         mta_resumable_fail(in, enter_in_list(in));
     if (!r->partial)
@@ -340,14 +345,16 @@ void mta_resumable_accept(struct mta_in *in, struct store_txn *txn)
 {
     struct mta_partial *k = in->pending->partial;
 
-    /* Another node would not see that the peer repeats its names. */
+    /* A cluster keeps no record of completed receptions, because the other nodes would not notice
+     * when the peer uses the same key for a new transfer. */
     if (!k || in->mta->node.ops->shares_partials)
         return;
     in->resumable->state.kind = MTA_PARTIAL_COMPLETE;
     in->resumable->state.ambiguous |=
-        k->state.ambiguous; /* since it ended, see mta_partial_reuse() */
+        /* The peer may have reused the key since the APDU ended, see mta_partial_reuse(). */
+        k->state.ambiguous;
     if (mta_partial_set(in->mta, k, &in->resumable->state))
-        return; /* the peer would send it again, and the digest tell */
+        return; /* at worst the peer sends it again, and its digest shows the duplicate */
     k->id = store_new_id(in->mta->store);
     k->chunks = 0;
     mta_partial_drop_previous(in->mta, k);

@@ -1,13 +1,14 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Watches the free space on the disk. New mail is refused below minimum-free-disk, and a long
- * reception is stopped early if the disk cannot hold it. Otherwise it would fill the disk at each
- * attempt, and all other mail would be refused meanwhile. */
+/* Keeps minimum-free-disk free on the disk of the store. When space is short, this first discards
+ * interrupted receptions that wait to be resumed. If that is not enough, new mail is refused. A
+ * long reception is stopped early if the disk cannot hold it; otherwise it would fill the disk at
+ * each attempt, and all other mail would be refused meanwhile. */
 #include "base/units.h"
 #include "mta/accept/reception.h"
 #include "mta/retain/sweep.h"
 
-/* Other receptions use the disk too, and a length may be indefinite. So the check is repeated after
- * so many octets. */
+/* The check is repeated after this many octets of content, because other receptions use the disk
+ * too, and because an APDU with an indefinite length does not announce its size. */
 enum { CHECK_EVERY = 16 * LIMIT_CHUNK };
 
 static uint64_t held_for_resumption(const struct mta *mta)
@@ -20,8 +21,8 @@ static uint64_t held_for_resumption(const struct mta *mta)
     return chunks * LIMIT_CHUNK;
 }
 
-/* The first chunk is taken on trust: a short APDU whose length is garbled belongs in quarantine,
- * and must not be refused for ever. */
+/* Nothing is checked before the first chunk is full. A short APDU whose length is garbled belongs
+ * in quarantine, and must not be refused for ever for lack of space. */
 uint64_t mta_in_lacking(struct mta_in *in)
 {
     struct mta *mta = in->mta;

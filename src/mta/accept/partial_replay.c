@@ -10,7 +10,9 @@
 
 #include <stdlib.h>
 
-enum { PORTION = 8 }; /* chunks that one fetch digests, so that other contents have their turn */
+/* One fetch digests only this many chunks, so that other contents get their turn on the reading
+ * thread. */
+enum { PORTION = 8 };
 
 struct mta_replay {
     struct store *store;
@@ -27,8 +29,8 @@ struct mta_replay {
     /* What the reading thread changes: */
     struct store *reader;
     struct p1_in split; /* has taken all that was read or skipped */
-    uint32_t seq;       /* of the chunk, */
-    size_t got;         /* which has so many octets */
+    uint32_t seq;       /* number of the chunk in the buffer below */
+    size_t got;         /* octets in that chunk */
     uint8_t chunk[LIMIT_CHUNK];
     uint8_t excerpt[IPM_EXCERPT_MAX];
     size_t excerpt_len;

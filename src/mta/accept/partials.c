@@ -1,6 +1,9 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Keeps the list of saved receptions (partials.h): encodes their state, finds them by the names
- * that a peer gives, and gives them up when they are too old, too many or too large. */
+/* Keeps the list of partials, the receptions that are saved so that a peer can resume them
+ * (partials.h). This file encodes their state for the store, loads them at the start, and finds
+ * them by the key that a peer gives, unless the peer has used that key twice. It gives them up when
+ * they are too old, too many or too large, or the disk is nearly full. In a cluster it also merges
+ * the partials of the other nodes into the list. */
 #include "mta/accept/reception.h"
 
 #include "base/cursor.h"
@@ -80,8 +83,9 @@ int mta_partial_decode(struct slice encoded, struct mta_partial_state *out)
 }
 
 /* A sender that was restarted goes back to the checkpoint that it has stored, which may be older
- * than our marks. Senders cut evenly, so its place can be worked out. If that is wrong, the octets
- * that it repeats differ from ours. */
+ * than all whose offsets we keep. Senders set checkpoints at equal distances, so the offset can be
+ * worked out. A wrong estimate is noticed, because the octets that the sender repeats then differ
+ * from ours. */
 static bool estimate_mark(const struct mta_partial_state *s, uint32_t checkpoint,
                           struct mta_mark *out)
 {
@@ -196,7 +200,8 @@ int mta_partials_load(struct mta *mta)
     return store_scan_partials(mta->store, load, mta);
 }
 
-/* Has the partial this name? If activity is NULL, any activity of the connection will do. */
+/* Does one of the partial's keys have this connection and activity? If activity is NULL, any
+ * activity of the connection will do. */
 static bool is_called(const struct mta_partial *k, struct slice connection,
                       const struct slice *activity)
 {
@@ -266,8 +271,9 @@ static void doubt_completed(struct mta *mta, struct mta_partial *k)
     buf_free(&encoded);
 }
 
-/* A peer may use the same names again. A completed partial would then answer "accepted before" for
- * the one that is lost, and the peer would delete a message that we do not have. */
+/* A peer may use the same key for several transfers. If it asked to resume the lost one, a
+ * completed partial could answer "accepted before" in its place, and the peer would delete a
+ * message that we do not have. */
 void mta_partial_lose(struct mta *mta, struct mta_partial **partial)
 {
     if (!*partial)
@@ -313,7 +319,8 @@ void mta_partial_drop_previous(struct mta *mta, const struct mta_partial *partia
             slice_eq(k->state.keys[MTA_KEY_LAST].connection, connection) &&
             slice_eq(k->state.note, partial->state.note) &&
             slice_eq(k->state.connector, partial->state.connector)) {
-            /* Not with the reception, whose first transaction may be given up. */
+            /* The deletion gets a transaction of its own, because the first transaction of the
+             * reception may be given up. */
             struct store_txn *txn = store_begin(mta->store);
 
             if (!txn)
@@ -345,8 +352,8 @@ static void give_up(struct mta *mta, struct mta_partial *k, const char *why)
         partial_free(&k);
 }
 
-/* The oldest go first. Complete ones are counted apart, so that a busy peer does not push out what
- * another has left unfinished. */
+/* The oldest partials are given up first. Completed ones are counted separately, so that those of a
+ * busy peer do not push out what another peer has left unfinished. */
 int64_t mta_partials_trim(struct mta *mta, int64_t lacking)
 {
     const int64_t oldest_ms = mta_is_halted(mta) ? 0 : mta_wall(mta) - MTA_PARTIAL_MS;
@@ -385,8 +392,8 @@ int64_t mta_partials_trim(struct mta *mta, int64_t lacking)
 
 /* ---- several nodes --------------------------------------------------------------------------- */
 
-/* Only the node that has made an id writes under it. Who resumes another's reception moves it to an
- * id of its own, so whatever the other still has on its way does no harm. */
+/* Only the node that has made an id writes under it. A node that resumes the reception of another
+ * moves it to an id of its own, so writes of the other node that are still under way do no harm. */
 bool mta_partial_is_foreign(const struct mta *mta, const struct mta_partial *k)
 {
     return mta->node.ops->maker_of(mta, k->id) != MTA_THIS_NODE;
@@ -452,12 +459,13 @@ static void forget_taken(struct mta *mta)
             continue;
         if (k->owner)
             mta_resumable_leave(k->owner);
-        mta_drop_chunks(mta, k->id); /* that we have put since */
+        mta_drop_chunks(mta, k->id); /* those that we have written since it was taken */
         partial_free(&k);
     }
 }
 
-/* The fetch may run before the commits that are under way, so it need not find their partials. */
+/* Marks the partials that the fetch must find unless another node has taken them. Those whose
+ * commit is still under way are left out, because the fetch may run before that commit. */
 void mta_partials_begin_refresh(struct mta *mta)
 {
     LIST_FOR(struct mta_partial, k, &mta->accept->partials, link) {

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* In a cluster a peer may resume its transfer at any node. This fetches the partials of the shared
- * store, so that our list has those of the other nodes too. One fetch serves all who were waiting
- * when it began. */
+/* In a cluster a peer may resume its transfer at any node. This fetches all partials (saved
+ * receptions) from the shared store, so that our list has those of the other nodes too. One fetch
+ * serves all callers that were waiting when it began. */
 #include "mta/accept/accept.h"
 #include "mta/accept/partials.h"
 #include "mta/core/state.h"
@@ -12,12 +12,12 @@
 enum { REFRESH_MEMORY = 256 * 1024 * 1024 };
 
 struct mta_refresh {
-    struct mta *mta; /* NULL: it is gone, and the fetch under way frees this */
+    struct mta *mta; /* NULL: the MTA is gone, and the fetch under way frees this struct */
     struct store_fetch fetch;
     bool is_fetching;
     bool outdated;
-    struct list served, waiting; /* by the fetch under way, and for the next one */
-    /* The reading thread's: */
+    struct list served, waiting; /* callers that wait for this fetch, and for the next */
+    /* These belong to the reading thread during a fetch. */
     struct arena states;
     struct buf partials; /* an array of struct store_partial */
     bool lacks_memory;

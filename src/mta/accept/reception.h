@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The state of one reception, which inbound.c shares with checkpoints.c and resumption.c, where it
- * is made to outlive its connection. */
+/* The state of one reception, that is of an APDU or a local submission while it comes in. inbound.c
+ * shares it with checkpoints.c and resumption.c, which let a transfer be resumed after its
+ * connection has broken. */
 #pragma once
 
 #include "mta/accept/accept.h"
@@ -10,7 +11,7 @@
 
 struct mta_in {
     struct list link;       /* of mta_works.deciding, or by itself */
-    struct io_timer *timer; /* for the next portion of a decision; NULL: it was one */
+    struct io_timer *timer; /* for the next portion of a decision; NULL if one was enough */
     struct mta *mta;
     char *source; /* DN; "" = submitted here */
     bool from_other_md;
@@ -24,11 +25,11 @@ struct mta_in {
     uint32_t association;
     struct mta_work *work; /* submission: already decoded */
     struct p1_in split;
-    struct p1_in_result framed; /* reception: the splitter's result, */
-    int framing;                /* and its error */
+    struct p1_in_result framed; /* the splitter's result for a received APDU */
+    int framing;                /* the splitter's error */
     struct ber_error decoding;  /* of its envelope */
     struct mta_digest *digest;
-    uint8_t apdu_digest[MTA_DIGEST], checksum[MTA_CHECKSUM]; /* its results */
+    uint8_t apdu_digest[MTA_DIGEST], checksum[MTA_CHECKSUM]; /* the results of the digest */
     struct mta_decision decision;
     int64_t object_id;
     struct content_buffer *in_memory; /* the chunks so far, see mta_write_chunk(); or NULL */
@@ -54,14 +55,15 @@ void mta_in_step_done(void *in, int result);
 /* Passes the octets on, like mta_in_put(). False: it is not resumable. */
 bool mta_resumable_put(struct mta_in *in, struct slice octets);
 size_t mta_resumable_memory(const struct mta_in *in);
-/* Has the peer sent more checkpoints than its window since the saving began that is under way, or
- * repeated much that is not compared yet? */
+/* Must the peer pause? It must if it has sent more checkpoints than its window since the current
+ * save began, or if many octets that it has repeated still wait to be compared. */
 bool mta_resumable_is_overrun(const struct mta_in *in);
-/* May the store have chunks or a partial? */
+/* May the store already have chunks or a partial of this reception? */
 bool mta_in_is_in_store(const struct mta_in *in);
-/* The splitter has finished. Completes the digest, as one of the outstanding. */
+/* Is called when the splitter has finished. For a resumed reception it starts making the digest,
+ * which counts in in->outstanding. */
 void mta_resumable_end(struct mta_in *in);
-/* The transaction that accepts the APDU also notes that it is complete. */
+/* Adds a record that the reception is complete to the transaction that accepts the APDU. */
 void mta_resumable_accept(struct mta_in *in, struct store_txn *txn);
 /* Leaves what is in the store to whoever resumes it; the reception fails. */
 void mta_resumable_leave(struct mta_in *in);

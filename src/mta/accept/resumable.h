@@ -9,8 +9,8 @@
 enum { MTA_RESUMABLE_NAMES = (2 * MTA_KEYS + 1) * MTA_IN_NAME };
 
 struct mta_resumable {
-    void (*secured)(void *ctx, uint32_t checkpoint, int result); /* NULL: nobody listens any more */
-    mta_done_fn *on_resumed;                                     /* likewise */
+    void (*secured)(void *ctx, uint32_t checkpoint, int result); /* NULL: no longer wanted */
+    mta_done_fn *on_resumed;                                     /* NULL: no longer wanted */
     void *ctx;
     unsigned window;
     struct io_timer *timer;
@@ -21,10 +21,10 @@ struct mta_resumable {
     struct mta_replay *replay; /* while the peer repeats what we have, and for the digest */
     uint64_t to_repeat;        /* octets that we have, and that the peer is still to send again */
     struct buf repeated;       /* those that it has sent, and that are still to be compared */
-    bool comparing;            /* until then nothing is saved, so no checkpoint is confirmed */
-    unsigned unsaved;          /* checkpoints */
-    uint32_t checkpoint;       /* the last one, */
-    uint32_t being_saved;      /* and the last one when saving began */
+    bool comparing;            /* while this is set nothing is saved or confirmed */
+    unsigned unsaved;          /* checkpoints received since saving last began */
+    uint32_t checkpoint;       /* the last checkpoint received */
+    uint32_t being_saved;      /* the last checkpoint when saving began */
     bool saving;
     bool eager;        /* the peer is slow, or waits for us, so saving is not delayed */
     bool is_unsavable; /* it is malformed, or exceeds a limit */
@@ -37,21 +37,24 @@ struct mta_resumable {
 
 /* ---- checkpoints.c --------------------------------------------------------------------------- */
 
-/* Makes this the reception's error, unless it is X4_OK or there is one. */
+/* Sets the error of the reception, unless it has one already. X4_OK changes nothing. */
 void mta_resumable_fail(struct mta_in *in, int error);
-/* The same, and logs why, if what the peer sends does not fit what is kept. */
+/* Fails the reception with X4_EINVAL and logs why. This is for a peer that sends something that
+ * does not fit the saved part. */
 void mta_resumable_refuse(struct mta_in *in, const char *why);
 /* Copies a key into r->names. */
 struct mta_in_key mta_resumable_copy_key(struct mta_resumable *r, const struct mta_in_key *key);
-/* Saves all that has come, as one of the outstanding transactions. If there is nothing to write, an
- * empty transaction still calls done in its turn. If this commit takes the partial over from
- * another node, former_state is its state as it was read. */
+/* Saves all that has been received, in a transaction that counts in in->outstanding. If there is
+ * nothing to write, an empty transaction still calls done in its turn. If this commit takes the
+ * partial over from another node, former_state is the partial's state as it was read. */
 void mta_resumable_save(struct mta_in *in, struct slice former_state, mta_done_fn *done);
 void mta_resumable_save_if_due(struct mta_in *in);
 
 /* ---- resumption.c ---------------------------------------------------------------------------- */
 
-/* Has those octets compared that the peer repeats, and returns the rest. */
+/* Starts comparing the octets that the peer repeats with the saved ones, and returns the rest,
+ * which are new. */
 struct slice mta_resumption_put(struct mta_in *in, struct slice octets);
-/* The splitter has finished: makes the digest, as one of the outstanding. */
+/* Is called when the splitter has finished. Checks the length of the APDU, and starts making its
+ * digest, which counts in in->outstanding. */
 void mta_resumption_end(struct mta_in *in);

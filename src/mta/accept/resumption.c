@@ -1,7 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Takes up a reception that was saved (checkpoints.c). It always goes on from the store, so a
- * broken connection and a restart are the same case. Taking it up reads no content: the digest is
- * made once, at the end, however often the connection has broken. */
+/* Resumes an incoming transfer that checkpoints.c has saved, and checks that the octets which the
+ * peer repeats equal the saved ones. The state always comes from the store, so a broken connection
+ * and a restart are the same case. The content is not read back as a whole at each resumption: its
+ * digest is made once, at the end, however often the connection has broken. */
 #include "mta/accept/resumable.h"
 
 #include "mta/retain/track.h"
@@ -74,7 +75,8 @@ struct slice mta_resumption_put(struct mta_in *in, struct slice octets)
 
 /* ---- taking it up ---------------------------------------------------------------------------- */
 
-/* Puts the splitter where it was after all that is stored, and the replay at offset. */
+/* Brings the reception's splitter to the end of the stored octets, and the replay to offset, from
+ * where the peer will send them again. */
 static int wind(struct mta_in *in, int64_t id, uint64_t offset)
 {
     struct mta_resumable *r = in->resumable;
@@ -167,8 +169,9 @@ static int find(const struct mta_in *in, const struct mta_in_key *old, uint32_t 
     const struct mta_partial *namesake = k ? mta_partial_find(in->mta, in->source, old, k) : NULL;
 
     *out = k;
-    /* Another node may have taken over the one that is being stored here, which then fails and
-     * goes. */
+    /* Two partials may have the key because another node has taken over the one that is being
+     * stored here. Our commit will then fail and remove ours, so the peer should ask again
+     * later. */
     if (namesake &&
         (mta_partial_awaits_commit(in->mta, k) || mta_partial_awaits_commit(in->mta, namesake)))
         return X4_EBUSY;
@@ -195,7 +198,7 @@ static int go_on(struct mta_in *in, const struct resumption *f, int result)
         result == X4_ESTATE)
         return X4_EBUSY;
     if (in->mta->node.ops->shares_partials && result == X4_ENOTFOUND)
-        return X4_EBUSY; /* it is listed, so it is moving */
+        return X4_EBUSY; /* it is in our list, so it must be moving to another id */
     error = result ? result : restore(in, f);
     if (!error)
         take_up(in, k, f->partial.state);
@@ -295,6 +298,6 @@ void mta_resumption_end(struct mta_in *in)
 
     if (in->framing || in->framed.ignored || in->split.trailing != r->state.trailer || r->to_repeat)
         mta_resumable_refuse(in, "the parts do not add up to the APDU's length");
-    if (!r->comparing) /* or else when that has ended */
+    if (!r->comparing) /* otherwise compared() makes the digest */
         make_digest(in);
 }
