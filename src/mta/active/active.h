@@ -27,8 +27,9 @@ void mta_cluster_free(struct mta *mta); /* also on a single node */
 
 /* ---- the rows of nodes ----------------------------------------------------------------------- */
 
-/* These three go into this node's row: the version of the directory in force, its figures for
- * operators, and the addresses that its connectors can call from. Texts are copied (X4_ENOMEM). */
+/* These three functions set what this node publishes in its row: the version of the directory in
+ * force, its figures for operators, and the addresses that its connectors can call from. Texts are
+ * copied, which may fail with X4_ENOMEM. */
 void mta_node_set_directory(struct mta *mta, int64_t version);
 int mta_node_set_json(struct mta *mta, struct slice json);
 int mta_node_set_addresses(struct mta *mta, struct slice addresses);
@@ -47,13 +48,13 @@ int64_t mta_node_skew_ms(const struct mta *mta);
 /* Gives a queue to the node with this epoch, as soon as none of its items is in use. X4_ESTATE: it
  * is not ours; X4_ENOTFOUND: that node cannot take it. */
 int mta_give_queue(struct mta *mta, const char *dn, int64_t to);
-/* The peer offers to take its mail at this node, so we ask the home for the queue; with again, only
- * if the home is known not to reach the peer. It does nothing if the queue is ours, so a single
- * node may call it too. */
+/* Asks the queue's home to give the queue to this node, because the peer has offered to take its
+ * mail here. If again is set, we ask only if the home is known not to reach the peer. Nothing
+ * happens if the queue is ours, so a single node may call this too. */
 void mta_want_queue(struct mta *mta, const struct mta_queue *queue, bool again);
 /* Sends a notification about a queue, in a transaction of its own. */
 void mta_notify_about(struct mta *mta, const struct mta_queue *queue,
                       enum store_notification_kind kind, int64_t id);
-/* May it be about this queue? It carries only a hash of the name. */
+/* May the notification be about this queue? It carries only a hash of the queue's name. */
 bool mta_notification_concerns(const struct store_notification *notification,
                                const struct mta_queue *queue);

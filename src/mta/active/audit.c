@@ -1,13 +1,15 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Nodes notify each other of new queue items. In case a notification is lost, each node counts the
- * rows of all queues once a minute, on a reading thread, and compares them with the items in
- * memory. A queue cannot have more rows than it had items before the count, plus those that it has
- * got until a while after. If it has more, our queues are read again. */
+ * rows of all queues once a minute, on a reading thread. It compares that with the items that the
+ * queue had in memory before the count, plus those that arrive until shortly after it. If the store
+ * has more, all our queues are read again. The same timer refreshes the list of saved
+ * receptions. */
 #include "mta/active/cluster.h"
 
 #include "mta/accept/inbound.h"
 
-/* The items that the count has seen may take so long to arrive in memory. */
+/* The comparison waits this long after the count, so that the counted items can arrive in
+ * memory. */
 enum { NOTIFICATION_WAIT_MS = 15 * 1000 };
 
 static bool note_length(void *lengths, struct slice queue, int64_t items)
@@ -39,7 +41,8 @@ static void counted(void *ctx, int result)
 
 static void begin(struct mta *mta, struct mta_audit *audit)
 {
-    /* This also keeps the list of partials fresh, from which those of dead nodes are trimmed. */
+    /* The list of partials is refreshed too, so that those of dead nodes are found and can be given
+     * up. */
     mta_in_refresh_partials(mta, NULL);
     for (struct mta_queue *q = NULL; (q = mta_next_queue(mta, q)) != NULL;)
         q->ownership.ceiling = q->count + q->ownership.undeleted;

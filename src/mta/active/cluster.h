@@ -22,8 +22,10 @@ struct mta_member {
     int64_t lived_at;      /* the latest time at which it is known to have lived */
     int64_t still_since;   /* its silence counts from here, which may lie in the future */
     int64_t moved_at;      /* when its heartbeat was last seen to advance */
-    int64_t our_heartbeat; /* at that time */
-    bool is_slow; /* a takeover has found it committing, and its heartbeats are far apart since */
+    int64_t our_heartbeat; /* our own heartbeat at moved_at */
+    /* A takeover has failed because the node was committing, and its heartbeats have been far apart
+     * since. */
+    bool is_slow;
     bool takes_queues;
     size_t queues;          /* that it has or is about to get; counted anew at each poll */
     struct slice addresses; /* valid only while a poll is being handled */
@@ -53,11 +55,11 @@ struct mta_cluster {
 
     /* Polls, and the trial fetch that finds out whether reads are answered again (node.c). */
     uint64_t polls;
-    int64_t answered_at;    /* the last poll */
+    int64_t answered_at;    /* when the last poll was answered */
     bool is_shown_alive;    /* the last poll came in time, and this node counted as alive in it */
     bool poll_again;        /* the poll under way may be too old */
-    bool poll_failed;       /* the last one */
-    int64_t read_outage_ms; /* in which commits have worked, but polls or fetches have not */
+    bool poll_failed;       /* the last poll had no answer */
+    int64_t read_outage_ms; /* time in which commits have worked, but reads have not */
     bool probing;
     struct store_fetch probe;
 
@@ -78,10 +80,10 @@ struct mta_cluster {
     /* The items of our queues (items.c, item_fetch.c, audit.c). */
     struct mta_table unsettled; /* those that a commit of ours is adding or deleting */
     struct io_timer *reader;
-    unsigned page;                     /* how many are read at a time; the simulator uses few */
-    struct buf notified;               /* the ids of those that are still to be read */
+    unsigned page;                     /* items read at a time; the simulator uses few */
+    struct buf notified;               /* ids of notified items that are still to be read */
     bool wants_directory;              /* the directory's version is to be read with them */
-    int64_t gather_until;              /* before this they are not fetched, unless they are many */
+    int64_t gather_until;              /* until then, ids are only fetched if many */
     struct mta_item_fetch *item_fetch; /* NULL: none is under way */
     struct mta_audit audit;
 };
@@ -92,23 +94,26 @@ struct mta_cluster {
 
 /* Reads the clock anew, because the process may have been stopped within this turn of the loop. */
 int64_t mta_fresh_now(const struct mta *mta);
-/* When the lease ends, or would if there had been a commit at the start. So this measures how long
- * commits take, and gives no right to anything. */
+/* Returns when the lease ends. Before the first commit, the lease is counted from the start of the
+ * node. So this only measures how long commits take, and does not prove that the node has a
+ * lease. */
 int64_t mta_lease_end(const struct mta *mta);
 /* Asks for a poll that is newer than this moment. */
 void mta_poll_soon(struct mta *mta);
-/* The store has shown this version of the directory. */
+/* Notes that the store has this version of the directory. */
 void mta_note_directory(struct mta *mta, int64_t version);
 
 /* ---- members.c: who lives -------------------------------------------------------------------- */
 
-/* is_continuous: the store has served us ever since the last poll. X4_ENOMEM. */
+/* Updates the list of living nodes from a poll. is_continuous says that the store has served us
+ * ever since the previous poll. X4_ENOMEM. */
 int mta_members_review(struct mta *mta, const struct store_poll *poll, bool is_continuous);
 /* NULL: it is dead, or no poll has shown it yet. */
 struct mta_member *mta_member(const struct mta *mta, int64_t epoch);
 /* NULL: this node has been taken for dead. */
 const struct store_node *mta_own_row(const struct mta *mta, const struct store_poll *poll);
-/* Has a poll shown that it no longer lives? That holds for epoch 0, which is nobody. */
+/* Has a poll shown that the node with this epoch no longer lives? Epoch 0, which stands for no
+ * node, counts as dead. */
 bool mta_epoch_is_dead(const struct mta *mta, int64_t epoch);
 enum mta_maker mta_members_maker_of(const struct mta *mta, int64_t id);
 
@@ -142,7 +147,8 @@ bool mta_placement_has_handed_over(const struct mta *mta);
 
 /* The queue has become ours. Begins to read its items. */
 void mta_queue_adopt(struct mta *mta, struct mta_queue *queue);
-/* Drops its items from memory. Returns the latest arrival of one in doubt, or 0. */
+/* Drops the queue's items from memory. Returns the latest arrival time of an item in doubt (one
+ * that the peer may already have), or 0. */
 int64_t mta_queue_unload(struct mta *mta, struct mta_queue *queue);
 void mta_items_announce(struct mta *mta, struct store_txn *txn, struct list *items);
 void mta_items_committed(struct mta *mta, struct list *items);
@@ -158,8 +164,8 @@ void mta_items_read_again(struct mta *mta);
 void mta_items_fetch_by_id(struct mta *mta, const struct mta_queue *queue, int64_t id);
 /* Begins the next fetch that is due. This is the callback of the timer mta_cluster.reader. */
 void mta_items_read(void *mta);
-/* Two things make the rows of the fetch under way out of date: an item or its tombstone leaves the
- * memory, and a queue comes or goes. */
+/* These report the two changes that make the rows of the current fetch out of date: an item or its
+ * tombstone leaves the memory, or a queue comes to this node or leaves it. */
 void mta_items_note_departure(struct mta *mta, int64_t id);
 void mta_items_note_move(struct mta *mta);
 

@@ -21,13 +21,15 @@
 
 enum {
     IDS_AT_ONCE = 256,
-    PAGE_MS = 100, /* sorting into a long list of waiting items must not cost the lease */
+    /* The time for taking in one page is limited, because sorting items into a long waiting list
+     * could otherwise make the node lose its lease. */
+    PAGE_MS = 100,
     PAGE_OCTETS = 8 * 1024 * 1024,
     ROWS_OCTETS_MAX = 256 * 1024 * 1024,
     DEPARTED_OCTETS_MAX = 1024 * 1024,
     AFTER_ERROR_MS = 5000,
-    /* A fetch costs the server more than its rows do. So after a burst of them, ids are gathered
-     * for a moment; a lone message never waits. */
+    /* The database spends more on a fetch as such than on its rows. So after a burst of fetches,
+     * ids are gathered for a moment. A lone message never waits. */
     BURST = 16,
     GATHER_MS = 10,
 };
@@ -90,8 +92,8 @@ void mta_items_read_again(struct mta *mta)
     mta_receipts_expect(mta->receipts);
 }
 
-/* The items of such a queue are routed anew, which is wrong if they were queued under a newer
- * directory than ours. So the directory's version is read with them. */
+/* The items of a queue without a connector are routed anew. That would be wrong if they were queued
+ * under a newer directory than ours, so the directory's version is read with them. */
 static bool lacks_connector(const struct mta_queue *q)
 {
     return *q->dn == '/' && !q->ops;
@@ -195,8 +197,8 @@ static bool has_departed(const struct mta_item_fetch *f, int64_t id)
            bsearch(&id, f->departed.p, f->departed.len / sizeof(id), sizeof(id), compare_ids);
 }
 
-/* May an earlier home have sent it? Such an item comes with the first reading of the queue, unless
- * a commit of ours was still adding it then. */
+/* May an earlier home of the queue have sent this item? Such an item is found when the queue is
+ * first read, unless a commit of ours was still adding it at that time. */
 static bool may_have_been_sent(const struct mta *mta, const struct mta_item *item)
 {
     return item->arrival_ms <= item->queue->ownership.doubt_until_ms &&
@@ -300,9 +302,9 @@ static void rows_free(struct rows *rows)
     buf_free(&rows->list);
 }
 
-/* If a queue has lost its connector meanwhile, its page is read again, with the directory's
- * version. Fetched by id, its items would arrive when the queue counts as loaded, and so not be in
- * doubt. */
+/* If a queue has lost its connector during the fetch, its page is read again, this time with the
+ * directory's version. Fetching the items by id would not do: they would arrive when the queue
+ * counts as loaded, and so would not be marked as in doubt. */
 static bool is_outdated(const struct mta_item_fetch *f)
 {
     return f->outdated || (f->queue && lacks_connector(f->queue) && !f->with_directory);
@@ -344,8 +346,8 @@ static void rows_init(struct rows *rows)
     buf_init(&rows->list, ROWS_OCTETS_MAX);
 }
 
-/* The failed opens that earlier homes have counted are read with the first page, because the
- * attempts of each item depend on them. */
+/* Earlier homes have counted the failed attempts to open an association. That record is read with
+ * the first page, because each item's number of attempts depends on it. */
 static void ask_for_page(struct mta_item_fetch *f, struct mta_queue *q)
 {
     snprintf(f->dn, sizeof(f->dn), "%s", q->dn);
@@ -421,7 +423,7 @@ static int64_t ids_due_at(const struct mta_cluster *c, int64_t now)
     return c->notified.len >= IDS_AT_ONCE * sizeof(int64_t) ? now : c->gather_until;
 }
 
-/* It does nothing during a fetch or a stall, whose end calls it again. */
+/* This does nothing during a fetch or a stall. It is called again when either ends. */
 void mta_items_read(void *ctx)
 {
     struct mta *mta = ctx;

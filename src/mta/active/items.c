@@ -1,7 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Keeps exactly the items of this node's queues in memory, while queues come from and go to other
  * nodes, and while our own commits add and delete items. A new item for another node's queue is
- * announced to that node instead. item_fetch.c does the reading. */
+ * announced to that node instead. A sent item leaves a tombstone until its deletion is durable, so
+ * that it is not read back from the store. item_fetch.c does the reading. */
 #include "mta/active/cluster.h"
 
 #include "mta/receipt/receipt.h"

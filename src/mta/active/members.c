@@ -1,7 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Finds out which nodes of the cluster live. Each poll shows their heartbeats. When one has stood
- * still for longer than a lease can last, this node marks that node dead in the store, so that its
- * queues can be given to others. */
+/* Finds out which nodes of the cluster live. Each poll of the store shows their heartbeats. When
+ * one has stood still for longer than a lease can last, this node marks that node dead in the
+ * store, so that its queues can be given to others. It then reads its own queues again, in case the
+ * dead node has added items unannounced. Old rows of dead nodes are deleted here too. */
 #include "mta/active/cluster.h"
 
 #include "base/error.h"
@@ -14,7 +15,8 @@ enum {
     /* A starting node reads the directory before its first heartbeat. It has no queue yet, so the
      * others can be patient. */
     STARTING_MS = 60 * 1000,
-    /* After an outage, the others may need so much longer than we to find the store again. */
+    /* After an outage, the other nodes may need this much longer than we do to reach the store
+     * again. */
     RECONNECT_MS = 2000,
     NAME_MAX_LEN = 256,
     DEAD_ROWS = 16, /* rows of dead nodes that stay for operators to see */
@@ -89,7 +91,8 @@ static void taken(void *ctx, int result)
     struct takeover *t = ctx;
     struct mta_member *m = mta_member(t->mta, t->epoch);
 
-    /* It is committing, so it lives. Each further attempt would only hold up our own commits. */
+    /* The node is committing, so it lives. Each further attempt to mark it dead would only hold up
+     * our own commits. */
     if (result == X4_EBUSY && m) {
         m->is_slow = true;
         count_silence_from(m, mta_fresh_now(t->mta));

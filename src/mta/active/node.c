@@ -1,8 +1,9 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Runs this node as a member of a cluster. A timer sends the heartbeats that keep its lease, and
- * asks for polls. From those and from notifications this file works out the node's state (ready,
- * frozen, and so on), and passes them on to the other files of the room. The member's table of
- * operations is at the end. */
+ * polls the store for the state of the other nodes. From the answers this file works out the node's
+ * state (ready, frozen, and so on), compares our clock with the store's, and pauses work on items
+ * while reads fail. It passes polls and notifications on to the other files of this folder. The
+ * table of operations by which a member differs from a single node is at the end. */
 #include "mta/active/cluster.h"
 
 #include "base/error.h"
@@ -43,13 +44,15 @@ static bool has_lease(const struct mta *mta)
     return mta_fresh_now(mta) < store_lease(mta->store);
 }
 
-/* After a jump of the wall clock, the next poll compares it with the store's. */
+/* After a jump the wall clock is not trusted until the next poll has compared it with the
+ * store's. */
 static bool trusts_clock(const struct mta *mta)
 {
     return llabs(mta_wall(mta) - mta_fresh_now(mta) - mta->cluster->wall_lead_ms) <= SKEW_WRONG_MS;
 }
 
-/* A node that wakes from a pause may miss rows because the next home has sent their items. */
+/* A missing row counts as an outage if we have no lease: while this node was paused, another may
+ * have taken the queue and sent the item. */
 static bool is_outage(const struct mta *mta, int result)
 {
     return result == X4_EAGAIN || (result == X4_ENOTFOUND && !has_lease(mta));
@@ -84,8 +87,8 @@ static int64_t slow_commit_patience_ms(const struct mta_cluster *c)
 }
 
 /* Has the lease run out only because a commit takes long, as far as we can tell? Then the node need
- * not freeze. The last octet of a transfer waits for the lease anyway, and all else is a commit,
- * which fails if the node has been taken for dead. */
+ * not freeze. The last octet of a transfer is never sent without a lease anyway, and every other
+ * effect needs a commit, which fails if the node has been taken for dead. */
 static bool awaits_slow_commit(const struct mta *mta)
 {
     const struct mta_cluster *c = mta->cluster;
@@ -124,8 +127,8 @@ static enum mta_node_state present_state(const struct mta *mta)
     return mta->node.is_draining ? MTA_NODE_DRAINING : MTA_NODE_READY;
 }
 
-/* A database that is merely too slow freezes the node again and again. It has an event of its own,
- * so those freezes are not logged. */
+/* A database that is merely too slow freezes the node again and again. Slowness has an event of its
+ * own, so those freezes are not logged. */
 static void log_freeze(struct mta *mta)
 {
     struct mta_cluster *c = mta->cluster;
@@ -280,8 +283,8 @@ static void probed(void *ctx, int result)
         resume_work(mta);
 }
 
-/* A poll was answered. That says nothing about fetches, which have connections of their own: after
- * one has failed, only a trial fetch ends the stall. */
+/* Is called when a poll was answered. That does not show that fetches work, because they use other
+ * connections to the database. So after a fetch has failed, only a trial fetch ends the stall. */
 static void review_reads(struct mta *mta)
 {
     struct mta_cluster *c = mta->cluster;
@@ -443,7 +446,8 @@ int mta_cluster_start(struct mta *mta)
     c->audit.next_at = c->started_at + MTA_AUDIT_MS;
     store_set_clock(mta->store, lease_clock, mta);
     store_listen(mta->store, &c->listener);
-    /* If the database is away, the rows of the queues will say nearly the same later. */
+    /* A failure does no harm, because the rows of the queues will later give us nearly the same
+     * profiles of the peers. */
     (void)mta_profile_load(mta);
     arena_init(&arena, POLL_MEMORY);
     error = store_poll_now(mta->store, &arena, &poll);

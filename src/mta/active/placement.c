@@ -1,8 +1,9 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Decides which node of a cluster serves which queue, and moves queues accordingly. A living home
- * gives its queue away itself. A queue without one is taken by the node that suits it best, which
- * all nodes work out from the same rows. If two disagree, the store lets only one of the moves
- * pass. */
+/* Decides which node of a cluster serves which queue (is its "home"), and moves queues accordingly:
+ * when a node dies or drains, to even out the load, or to a node that can reach the peer. A living
+ * home gives its queue away itself. A queue without a home is taken by the node that suits it best,
+ * which all nodes work out from the same rows. If two disagree, the store lets only one of the
+ * moves pass. The rows of unused queues are dropped here too. */
 #include "mta/active/cluster.h"
 
 #include "base/error.h"
@@ -189,8 +190,8 @@ void mta_placement_wanted(struct mta *mta, struct mta_queue *q, int64_t by)
 
 /* ---- at each poll ---------------------------------------------------------------------------- */
 
-/* Other queues are not moved to even out the load: that would forget their retry timer, or be
- * undone by the peer's next call. */
+/* Only a queue that passes this test is moved to even out the load. Moving any other would lose its
+ * retry timer, or be undone by the peer's next call. */
 static bool is_easy_to_move(const struct mta_queue *q)
 {
     return mta_queue_is_loaded(q) && associations_of(q) == MTA_NO_ASSOCIATION &&
@@ -232,7 +233,7 @@ static struct mta_member *next_home(const struct mta *mta, const struct mta_queu
 
 /* Takes a queue without a home if this node suits it best. Nodes list their queues in different
  * orders, so two may each leave a queue to the other. That soon ends, because the node with the
- * fewest takes its first, and the next poll follows at once. */
+ * fewest queues always takes the first on its own list, and the next poll follows at once. */
 static void place(struct mta *mta, struct mta_queue *q, const struct mta_member *self)
 {
     struct mta_member *best = best_home(mta, q);

@@ -1,8 +1,9 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Reads and writes the rows through which nodes inform each other: one for each node, with its
- * state, and one for each queue, with its home, its length and what is known of its peer. A node
- * writes its own rows whenever a poll shows that they are out of date, so a commit that fails needs
- * no repair. */
+ * state, and one for each queue, with the node that serves it, its length and what is known of its
+ * peer. When a row shows that a queue has become ours, this adopts it. It also sends notifications
+ * about queues. A node writes its own rows whenever a poll shows that they are out of date, so a
+ * commit that fails needs no repair. */
 #include "mta/active/cluster.h"
 
 #include "base/error.h"
@@ -66,8 +67,8 @@ bool mta_notification_concerns(const struct store_notification *notification,
     return notification->about == mta_queue_tag(q);
 }
 
-/* A failure does not matter, because the notification is only a hint. But a transaction without a
- * completion would wait for other commits. */
+/* A failure does not matter, because the notification is only a hint. This empty callback exists
+ * because a transaction without a callback would wait for other commits. */
 static void notification_sent(void *ctx, int result)
 {
     (void)ctx;
@@ -85,8 +86,8 @@ void mta_notify_about(struct mta *mta, const struct mta_queue *q, enum store_not
     store_commit(&txn, notification_sent, NULL);
 }
 
-/* What a peer has shown at any node decides how its copies are encoded at every later home, so all
- * nodes have to learn it. */
+/* What one node learns about a peer decides how copies for that peer are encoded, whichever node
+ * sends them later. So all nodes have to learn it. */
 static int64_t packed_profile(const struct mta_queue *q)
 {
     return mta_profile_pack(&q->profile);
@@ -130,9 +131,9 @@ static void read_profile(struct mta_queue *q, const struct store_queue *row)
         mta_queue_learn_profile(q, traits);
 }
 
-/* Notifications can be lost. So every node also takes the profile from the row, and a node to which
- * the peer has shown something repeats its notification until the home has written that into the
- * row. */
+/* Notifications can be lost, so every node also takes the peer's profile from the row. A node that
+ * has learnt something about the peer repeats its notification until the home has written that into
+ * the row. */
 static void follow_profile(struct mta_queue *q, const struct store_queue *row)
 {
     struct mta_ownership *t = &q->ownership;
@@ -148,10 +149,10 @@ static void follow_profile(struct mta_queue *q, const struct store_queue *row)
         t->is_profile_unsaved && q->profile.shown && !mta_profile_is_shown(t->row_profile);
 }
 
-/* Finds out which items an earlier home may have sent. After a takeover that holds for all items
- * that were cleared for sending, as after a restart. A home that has given the queue away has left
- * a limit in the row. The first home doubts only the items from before its own start, because the
- * store may be a copy of another. */
+/* Finds out which items an earlier home may have sent. After a takeover these are all items that
+ * were cleared for sending, as after a restart. A home that has given the queue away has left the
+ * latest arrival time of such an item in the row. The first home of a queue doubts only the items
+ * from before its own start, because the store may be a copy of another. */
 static void read_handover(struct mta *mta, struct mta_queue *q, const struct store_queue *row)
 {
     const int64_t started_ms = mta_wall(mta) - (mta_fresh_now(mta) - mta->started_ms);
@@ -296,8 +297,9 @@ static void write_queue(struct writing *w, const struct store_queue *row)
 void mta_published_hand_over(struct store_txn *txn, const struct mta_queue *q,
                              int64_t doubt_until_ms)
 {
-    /* The limit holds only for the next home, which the row shows by its count of moves. Without a
-     * successor that takes two moves: to nobody, and to whoever takes the queue. */
+    /* doubt_until_ms holds only for the next home, so the row also says which count of moves that
+     * home will see. Without a successor the queue gets there in two moves: to nobody, and then to
+     * whichever node takes it. */
     const int64_t given = q->ownership.moves + (q->ownership.successor ? 1 : 2);
     struct store_queue_state state;
     char json[JSON_MAX];
