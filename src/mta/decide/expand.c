@@ -1,6 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Expands a distribution list (R3.4): its members become the recipients of further messages, which
- * are decided upon like any other. So lists within lists need nothing special. */
+ * are decided upon like any other. So lists within lists need nothing special. Before that, this
+ * checks that the list accepts the message and has not had it before. Members who are exempted or
+ * get the message another way are left out. A probe is answered for the list itself. */
 #include "mta/dedup/claim.h"
 #include "mta/retain/track.h"
 #include "mta/routing/resubmission_loops.h"
@@ -67,9 +69,10 @@ static void leave_out(struct mta_work *w, const struct mta_party *party)
     mta_claim_note(w, (struct mta_claim){.fact = MTA_FACT_LISTED, .party = party->key});
 }
 
-/* Notes a portion of those who get no copy from a list: whom the originator has exempted, and the
- * message's own recipients. Lists among the recipients are not noted, because they may refuse the
- * originator and yet accept this list. False: there are more to note. */
+/* Notes the next portion of the parties that get no copy from a list: those whom the originator has
+ * exempted, and the message's own recipients. Lists among the recipients are not noted, because
+ * they may refuse the originator and yet accept the message from this list. Returns false if there
+ * are more to note. */
 static bool note_others(struct mta_work *w)
 {
     struct mta_work *root = w->root;
@@ -119,8 +122,9 @@ static bool has_passed(const struct expansion *x, const char *key)
     return false;
 }
 
-/* Is this member to get a copy? For a mailbox or list of ours a note is enough here, because it
- * makes a lasting claim of its own when it gets the message. */
+/* Is this member to get a copy? A claim (dedup/claim.h) keeps it from getting two. For a mailbox or
+ * list of ours the claim need not be stored, because these store a claim of their own when they get
+ * the message. */
 static bool is_due(struct mta_work *w, const struct mta_party *member)
 {
     const struct mta_claim claim = {.fact = MTA_FACT_LISTED, .party = member->key};
@@ -131,8 +135,9 @@ static bool is_due(struct mta_work *w, const struct mta_party *member)
            mta_claim_exists(w, (struct mta_claim){.fact = MTA_FACT_ABSENT, .party = member->key});
 }
 
-/* A recipient whose deputy is a list does not count as served. If it is a member too, it gets a
- * copy, which comes back to the list. Were it left out, the message could end in silence. */
+/* A recipient whose deputy is a list does not count as served. If it is also a member of that list,
+ * it gets a copy, which comes back to the list. If it were left out, the message could reach nobody
+ * without anybody being told. */
 static void note_absent(struct mta_work *w, uint32_t i)
 {
     struct arena scratch;
@@ -155,8 +160,8 @@ static uint8_t bit(unsigned n)
     return (uint8_t)(0x80 >> n);
 }
 
-/* Members are asked for no report that the list would drop: systems of 1984 report straight to the
- * originator (R3.4d). */
+/* The members' copies request no report that the list would drop, because systems of 1984 send
+ * reports straight to the originator, bypassing the list (R3.4d). */
 static uint8_t member_requests(const struct ber_bits *asked, struct mta_list_policy policy)
 {
     const struct mts_report_rule *rule = mts_report_rule(asked);
@@ -268,9 +273,10 @@ static void release(struct mta_task *task)
     directory_unref(&LIST_ITEM(&task->link, struct expansion, task.link)->directory);
 }
 
-/* Returns the chain of mailboxes whose redirection has led to this expansion, for the restrictions
- * of connectors. If the message also names the list itself, the members are served for that too,
- * and then a mailbox whose deputy the list is must not bar their way. */
+/* Returns the chain of mailboxes whose redirection has led to this expansion, because a connector
+ * may refuse mail that they have redirected. If the message also names the list directly, the
+ * members are owed their copies anyway, so the mailbox that has the list as its deputy is not
+ * added. */
 static const struct mta_redirectors *redirectors_of(struct mta_work *w, const struct expansion *x)
 {
     const struct mta_claim named = {.fact = MTA_FACT_SERVED, .party = x->list->dn};
@@ -350,8 +356,8 @@ static bool reaches_nobody(struct mta_work *w, const struct conf_object *list)
     return result > 0;
 }
 
-/* The list has had the message. That is no failure, unless its members are redirected back to it
- * and nobody is left. */
+/* Ends a recipient that leads to a list which has already had the message. That is no failure,
+ * unless the list's members are redirected back to it and none is left to take the message. */
 static void end_second_visit(struct mta_work *w, uint32_t i, const struct conf_object *list,
                              bool is_loop)
 {
@@ -383,7 +389,8 @@ static void decide(struct mta_work *w, uint32_t i, const struct conf_object *lis
     struct arena scratch;
     bool is_loop;
 
-    /* not in the work's arena, since a peer may name the list thousands of times */
+    /* The history is not read into the work's arena, since a peer may name the list thousands of
+     * times. */
     arena_init(&scratch, LIMIT_ENVELOPE_ARENA);
     read_passed(w, &x, &scratch);
     is_loop = has_passed(&x, list->dn);

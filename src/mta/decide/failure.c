@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Ends a recipient that cannot be served. It first gets the chance of an alternate recipient, and
- * its failure is reported only once, however many copies of the message arrive. */
+/* Fails a recipient that cannot be served: logs and tracks the failure, and notes it for a
+ * non-delivery report. The recipient first gets the chance of an alternate recipient. Its failure
+ * is reported only once, however many copies of the message arrive. */
 
 #include "mta/decide/decide.h"
 #include "mta/decide/redirect.h"

@@ -7,14 +7,15 @@
 #include <stdlib.h>
 #include <string.h>
 
-/* Of all further envelopes in a transaction: each repeats the extensions that a peer has sent. */
+/* The total size of the further envelopes in a transaction is limited, because each of them repeats
+ * all extensions that the peer has sent. */
 enum { DERIVED_OCTETS_MAX = 32 * 1024 * 1024 };
 
 struct further {
     struct mta_task task;
     struct slice stored;
     const struct mta_redirectors *redirectors;
-    struct mta_work *work; /* from its first portion on: thousands may be waiting */
+    struct mta_work *work; /* made only when its turn comes, as thousands may be waiting */
 };
 
 static int begin_further(struct mta_work *parent, struct further *f)
@@ -57,7 +58,7 @@ static void release_further(struct mta_task *task)
     struct further *f = LIST_ITEM(&task->link, struct further, task.link);
 
     if (f->work)
-        f->work->txn = NULL; /* the root's */
+        f->work->txn = NULL; /* the transaction belongs to the root work */
     mta_work_free(&f->work);
 }
 

@@ -1,9 +1,10 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Handles a list that is the deputy of its own members. When the copy of a member comes back to the
- * list, this looks for a "taker": one member who does not lead back. That member gets the message,
- * or its failure is reported, so the message cannot end in silence. The directory shows where our
- * own mailboxes lead. Members at other MTAs count as takers until their copies come back, and then
- * the last of them fails. */
+/* Handles a list that is the deputy of its own members, so that the copy of an absent member is
+ * redirected back to the list. This then looks for a "taker": one member whose mail does not lead
+ * back. That member gets the message, or its failure is reported. Without a taker the message is
+ * returned, so it cannot vanish unreported. The directory shows where our own mailboxes lead.
+ * Members at other MTAs count as takers until their copies come back; the last copy to come back
+ * fails. */
 #include "mta/dedup/claim.h"
 #include "mta/routing/resolve.h"
 
@@ -25,8 +26,9 @@ static struct mta_claim led_back(const struct conf_object *deputy_list, const ch
         .fact = MTA_FACT_LED_BACK, .party = member, .passage = deputy_list->dn};
 }
 
-/* What is known of the list as a whole. The words are a stored format. */
-#define EXPANDED  "expanded"             /* for the recipient of one number */
+/* These words name the claims about the list as a whole. They go into stored digests, so they must
+ * not change. */
+#define EXPANDED  "expanded"             /* for the recipient with this number */
 #define RELIED_ON "relied on"            /* only members elsewhere may have the message */
 #define UNNAMED   "unnamed has returned" /* a copy without histories, perhaps a member's */
 
@@ -60,8 +62,9 @@ static const char *key_of(struct mta_work *w, const struct or_name *name, struct
     return party.key;
 }
 
-/* In a cluster two nodes may each take the other's member for a taker. So each copy that comes back
- * claims the next free number, and a node that loses its number decides again. */
+/* In a cluster, the copies of two members may come back at two nodes at once, and each node may
+ * count the other's member as a taker. So each copy that comes back claims the next free number.
+ * Both then claim the same one, and the node that loses decides again. */
 static void number_return(struct mta_work *w, const struct conf_object *deputy_list)
 {
     struct mta_claim claim = led_back(deputy_list, deputy_list->dn);
@@ -72,14 +75,15 @@ static void number_return(struct mta_work *w, const struct conf_object *deputy_l
     do
         claim.number++;
     while (!mta_claim_add(w, claim) && claim.number <= MTA_MEMBERS_AT_ONCE);
-    /* Asks for as many again, or each earlier return would take a round of the decision. */
+    /* As many numbers again are looked up in advance. Otherwise the decision would have to be
+     * repeated once for each copy that has come back before. */
     for (const int64_t last = 2 * (claim.number - 1); claim.number++ < last;)
         (void)mta_claim_is_stored(w, claim);
 }
 
-/* Notes whose copy has come back: the name with which its redirections began. If that came through
- * a list of another MTA, the whole of that list stops counting, because nothing shows that it has
- * anybody else. */
+/* Notes whose copy has come back, by the name with which its redirections began. If the copy came
+ * through a list of another MTA, that whole list stops counting as a taker, because nothing shows
+ * that it has any other member. */
 static void note_return(struct mta_work *w, uint32_t i, const struct conf_object *deputy_list)
 {
     const struct mts_recipient *r = mta_work_fields(w, i);
@@ -125,7 +129,8 @@ static enum taker follow_mailbox(struct search *s, const struct mta_party *membe
     struct mta_route_resolved f;
     int error;
 
-    /* The message may have filled it. */
+    /* The mailbox has the message. It is not asked again, because this very message may have filled
+     * it. */
     if (mta_claim_exists(w, (struct mta_claim){.fact = MTA_FACT_SERVED, .party = member->key}))
         return HERE;
     error = mta_route_resolve(mta_work_lookups(w), question, arena, &f);
@@ -163,9 +168,9 @@ static enum taker judge_member(struct search *s, const struct conf_object *list,
                          : judge_elsewhere(w, &member.name.address);
 }
 
-/* Reads at most MTA_MEMBERS_AT_ONCE members. After the first taker it goes on for as many members
- * as have come back. Their lookups are then fetched at once, and do not each take a round of the
- * decision. */
+/* Reads at most MTA_MEMBERS_AT_ONCE members. After the first taker it reads as many more members as
+ * have come back so far. What the store knows of these is then fetched together, so that the
+ * decision need not be repeated for each of them. */
 static enum taker find_taker(struct mta_work *w, const struct conf_object *deputy_list)
 {
     struct search s = {.w = w, .lists = {deputy_list}, .count = 1};
@@ -227,8 +232,9 @@ void mta_list_deputy_note_expansion(struct mta_work *w, uint32_t recipient,
     mta_claim_add(w, of_list(list, EXPANDED, mta_work_recipient_number(w, recipient)));
 }
 
-/* A copy without histories can only be recognized by its number, which members share with their
- * list. Nothing shows whose copy it is, so from now on no member elsewhere counts as a taker. */
+/* A copy that has lost its histories can only be recognized by its recipient number, which all
+ * members share with their list. Nothing shows whose copy it is, so from now on no member at
+ * another MTA counts as a taker. */
 bool mta_list_deputy_fail_unnamed(struct mta_work *w, uint32_t recipient,
                                   const struct conf_object *list)
 {

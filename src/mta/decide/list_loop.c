@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Detects a message that comes back to a list from the very connector behind which all its members
- * are. 1984 P1 drops the history of expansions, so such a message looks like a second copy, and
- * would be dropped although perhaps nobody has got it. */
+ * are, and fails it as a loop. 1984 P1 drops the history of expansions, so such a message looks
+ * like a second copy, and would otherwise be dropped although perhaps nobody has got it. */
 #include "mta/decide/list_loop.h"
 #include "mta/decide/decide.h"
 #include "mta/dedup/claim.h"

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Finds out when the members of a list all lead back to it, so that a message would otherwise end
- * in silence. */
+/* Finds out when the members of a list all lead back to it. The returning copies would be dropped
+ * as duplicates, so the message would reach nobody and its originator would get no report. */
 #pragma once
 
 #include "mta/work/work.h"
@@ -28,7 +28,8 @@ bool mta_list_deputy_has_taker(struct mta_work *work, uint32_t recipient,
 /* Notes that the list is being expanded for this recipient. */
 void mta_list_deputy_note_expansion(struct mta_work *work, uint32_t recipient,
                                     const struct conf_object *list);
-/* For a recipient that is the list or leads to it, and may be a member's copy whose histories 1984
- * P1 has dropped. True: the list has counted on members elsewhere, so the recipient has failed. */
+/* Checks a recipient that is the list or leads to it, and that may be a member's copy whose
+ * histories 1984 P1 has dropped. Returns true if it has failed the recipient, because only members
+ * at other MTAs were left to take the message. */
 bool mta_list_deputy_fail_unnamed(struct mta_work *work, uint32_t recipient,
                                   const struct conf_object *list);

@@ -193,9 +193,9 @@ static const char *read_trace_start(struct mta_work *w)
     return start;
 }
 
-/* The claim that a copy was redirected whose internal trace began like this one's. 1984 P1 drops
- * that trace, so it begins anew in a copy that has gone round a loop, but not in a mere
- * repetition. */
+/* Returns the claim that we have redirected a copy whose internal trace began like this one's. That
+ * tells a loop from a duplicate: 1984 P1 drops the internal trace, so it begins anew in a copy that
+ * has gone round a loop, but not in one that was merely sent twice. */
 static struct mta_claim claim_of_start(struct mta_work *w, uint32_t i)
 {
     struct mta_claim claim = mta_claim_for(w, i, MTA_FACT_REDIRECTED);
@@ -207,7 +207,8 @@ static struct mta_claim claim_of_start(struct mta_work *w, uint32_t i)
     return claim;
 }
 
-/* R3.3c. For later copies of the message the recipient counts as delivered to. */
+/* Gives the recipient its new name in a further message (R3.3c). For later copies of the message
+ * the recipient counts as delivered to. */
 static int rename_recipient(struct mta_work *w, struct redirection *r)
 {
     struct mts_recipient fields = *mta_work_fields(w, r->recipient);
@@ -284,15 +285,16 @@ static bool give_up_circle(struct mta_work *w, uint32_t i)
 }
 
 /* 1984 P1 has no history, so a recipient that has gone round a circle looks like a second copy of
- * one that was redirected. It must not be dropped as such. False: no redirection has
- * sent it away from here. */
+ * one that was redirected. It must be failed instead of being dropped as a duplicate. Returns false
+ * if no redirection has sent it away from here, or if the loop has been reported before. */
 static bool end_hidden_loop(struct mta_work *w, uint32_t i)
 {
     return *w->source && was_redirected(w, i) && !has_led_here(w, i) && give_up_circle(w, i);
 }
 
-/* A neighbour that keeps the identifier and begins the trace anew makes each round look like a
- * repetition. But the trace of a repetition begins in the domain of its identifier. */
+/* A neighbour that keeps the identifier and begins the trace anew makes each round of a loop look
+ * like a duplicate. But the trace of a real duplicate begins in the domain that its identifier
+ * names. */
 static bool is_back_with_new_trace(struct mta_work *w, uint32_t i)
 {
     const struct mts_envelope *env = mta_work_envelope(w);
@@ -301,8 +303,8 @@ static bool is_back_with_new_trace(struct mta_work *w, uint32_t i)
            mta_resubmission_has_returned(w) && !was_redirected(w, i);
 }
 
-/* For a recipient that looks like a duplicate or a loop: if this name is a list, it may be the copy
- * of a member that has come back. True: the recipient has failed for that. */
+/* A recipient that looks like a duplicate or a loop may be a member's copy that has come back, if
+ * this name is a list. Returns true if the recipient has been failed for that reason. */
 static bool end_at_deputy_list(struct mta_work *w, uint32_t i, const struct or_name *name)
 {
     const struct conf_object *list = mta_work_list(w, name);
@@ -310,7 +312,9 @@ static bool end_at_deputy_list(struct mta_work *w, uint32_t i, const struct or_n
     return list && mta_list_deputy_fail_unnamed(w, i, list);
 }
 
-/* Has it left for an MTA of this domain, and may it have passed 1984 P1 since? */
+/* May this copy have come back round a loop, rather than be a duplicate? It may if the new name is
+ * routed to an MTA of our domain, and the message may have passed 1984 P1 since we sent it
+ * there. */
 static bool may_be_back(struct mta_work *w, const struct redirection *r)
 {
     const struct mta_route route = mta_route_address(w, &r->to.address);

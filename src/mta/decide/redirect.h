@@ -6,13 +6,15 @@
 
 #include "mta/work/work.h"
 
-/* Does what a mailbox has answered instead of accepting the message: redirects the recipient to its
- * deputy, or fails it. */
+/* Acts on the verdict of a mailbox that has not accepted the message: redirects the recipient to
+ * the mailbox's deputy, or fails it. */
 void mta_redirect_or_fail(struct mta_work *work, uint32_t recipient,
                           const struct mta_verdict *verdict);
 /* Tries the last chances of a recipient that fails: the originator's alternate recipient, and the
- * default recipient. False: it fails, perhaps for another reason now. */
+ * default recipient. Returns false if the caller must still fail it; *failure may then give another
+ * reason. */
 bool mta_redirect_failed(struct mta_work *work, struct mts_outcome *failure);
 /* Notes that a redirected recipient has ended at this MTA. A later copy under its first name is
- * then a duplicate, and not this one come back in a loop. */
+ * then known to be a duplicate, because the first copy never left and so cannot have come back in a
+ * loop. */
 void mta_redirect_note_end(struct mta_work *work, uint32_t recipient);
