@@ -1,7 +1,9 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Makes and submits the receipts and non-receipts of mailboxes. A note under the number of the
- * mailbox's entry records that one was sent. It is written in the transaction of the submission, so
- * there is never a second. */
+/* Makes and submits the receipt and non-receipt notifications (X.420) for messages in mailboxes, on
+ * a user's request or by a rule of the mailbox. A rule first queues its request in a system
+ * mailbox, which is worked off in the background. A note (a small value in the store) under the id
+ * of the mailbox's entry records that a notification was sent. It is written in the transaction of
+ * the submission, so no entry gets two. */
 #include "mta/receipt/receipt.h"
 
 #include "base/json.h"
@@ -11,8 +13,8 @@
 
 #include <stdlib.h>
 
-/* A note outlives its entry by this time, because a rule may still be waiting to be applied to
- * that. */
+/* A note outlives its entry by this time, because a rule may still be waiting to be applied to the
+ * entry. */
 #define NOTE_KEPT_MS (INT64_C(60) * 24 * 3600 * 1000)
 
 enum { NOTE_MAX = 1024, CHECKED_AT_ONCE = MTA_RECEIPT_PORTION };
@@ -24,9 +26,9 @@ struct mta_receipts {
     struct check *check; /* under way, or NULL */
 };
 
-/* A notification whose note a fetch may still miss, so that only this list prevents a second one.
- * It is listed from its submission until its check, which runs after all fetches that began before
- * its commit had ended. */
+/* A notification that is being sent. A fetch may still miss its note, so only the list of these
+ * prevents a second notification. It stays listed from its submission until its check (see below),
+ * which runs after all fetches that began before its commit had ended. */
 struct sending {
     struct list link;
     struct mta *mta;
@@ -35,14 +37,14 @@ struct sending {
     char *subject;    /* MTS identifier */
     json_t *note;
     bool is_committed;
-    bool lasting;    /* its note has no end, because the entry was there */
-    bool deleted;    /* the entry, meanwhile */
+    bool lasting;    /* its note never expires, because the entry still existed */
+    bool deleted;    /* the entry has been deleted meanwhile */
     json_t *details; /* for tracking and the event */
     struct mta_done done;
 };
 
-/* A deletion and a notification that are committed side by side have not seen each other, and the
- * note would then stay for ever. So after the commit the entries are looked for once more. */
+/* If an entry is deleted while its notification is being committed, neither sees the other, and the
+ * note would stay for ever. So after the commit we check whether the entries still exist. */
 struct check {
     struct store_fetch fetch;
     struct mta_receipts *receipts; /* NULL: they are gone */
@@ -113,8 +115,8 @@ void mta_receipt_forget(struct mta *mta, struct store_txn *txn,
 
 /* ---- what is requested ----------------------------------------------------------------------- */
 
-/* Is the entry in the mailbox that has the address of its recipient, or had it on arrival? A dead
- * letter is not, and gets no notification. */
+/* Is the entry in the mailbox that has the recipient's address, or that had it when the message
+ * arrived? A dead letter is not, and so gets no notification. */
 static int has_reached(const struct notification *o, bool *reached)
 {
     const struct mta_receipt_facts *f = o->facts;
@@ -128,7 +130,7 @@ static int has_reached(const struct notification *o, bool *reached)
     return error;
 }
 
-/* Fills in the notice; it has no specifier if the message asks nothing of this mailbox. */
+/* Fills in the notice. Its specifier stays NULL if the message asks nothing of this mailbox. */
 static int find_request(struct notification *o)
 {
     const struct mta_receipt_facts *f = o->facts;
@@ -259,8 +261,8 @@ static void checked(void *ctx, int result)
     check_next(r);
 }
 
-/* Starts the check of the notifications that are committed. If memory is short, they wait for the
- * next one that is sent. */
+/* Starts the check of the notifications that are committed. If memory is short, they are checked
+ * when the next notification has been sent. */
 static void check_next(struct mta_receipts *r)
 {
     struct check *c = r->check ? NULL : calloc(1, sizeof(*c));
@@ -305,8 +307,8 @@ static void sent(void *ctx, int result)
     done.fn(done.ctx, result);
 }
 
-/* Adds the note to the transaction of the submission. The claim is for a cluster, in which another
- * node may not have seen the note either. */
+/* Adds the note to the transaction of the submission. In a cluster another node may be sending the
+ * same notification, so a claim makes sure that only one of the two commits succeeds. */
 static int record(void *sending, struct store_txn *txn)
 {
     const struct sending *s = sending;
@@ -452,7 +454,8 @@ static enum mta_swept judge(const struct notification *o, int error)
     case X4_OK: return MTA_SWEPT_BUSY;
     case X4_ESTATE:
     case X4_EEXIST: return MTA_SWEPT_REMOVE;
-    case X4_EBUSY: /* as after two deletions at once; other receipts must not wait for that */
+    case X4_EBUSY:
+        /* This happens after two deletions at once. Other receipts must not wait for this one. */
         mta_sweep_expect(o->mta->receipts->sweep);
         return MTA_SWEPT_KEEP;
     case X4_EFULL:

@@ -3,10 +3,10 @@
  * rule of the mailbox. See docs/internals/receipts.md.
  *
  * An entry gets at most one notification, and only if its message asks for it. A rule only leaves
- * an entry in a system mailbox, in the transaction that delivers, marks or deletes the message; a
- * sweep sends the notification later, also after a crash. The room runs on the event loop, and
- * expects its callers to have fetched the facts about an entry (receipt_facts.h). Read receipt.c
- * first. */
+ * an entry in a system mailbox, in the transaction that delivers, marks or deletes the message. A
+ * background pass through that mailbox sends the notification later, also after a crash. The code
+ * runs on the event loop, and expects its callers to have fetched the facts about an entry
+ * (receipt_facts.h). Read receipt.c first. */
 #pragma once
 
 #include "mta/receipt/receipt_facts.h"
@@ -32,8 +32,9 @@ void mta_receipt_forget(struct mta *mta, struct store_txn *txn,
                         const struct mta_receipt_facts *facts);
 /* Sets *out to a Receipt of the API, or to NULL if none is requested and none was sent. */
 int mta_receipt_state(struct mta *mta, const struct mta_receipt_facts *facts, json_t **out);
-/* Confirms by hand. done is called when that is durable; out, an object, gets the state.
- * X4_ESTATE: no receipt is requested; X4_EEXIST: it has been sent; X4_EBUSY: it is being sent. */
+/* Sends a receipt at a user's request. done is called when that is durable. The new state is added
+ * to out, which is a JSON object. X4_ESTATE: no receipt is requested; X4_EEXIST: it has been sent;
+ * X4_EBUSY: it is being sent. */
 int mta_receipt_confirm(struct mta *mta, const struct mta_receipt_facts *facts,
                         struct mta_done done, json_t *out);
 /* Explains an error of mta_receipt_confirm() for people. */
@@ -42,8 +43,8 @@ const char *mta_receipt_why(int error);
 /* For mta.c. NULL: out of memory. */
 struct mta_receipts *mta_receipts_new(struct mta *mta);
 void mta_receipts_free(struct mta_receipts **receipts);
-/* Sends those that are due, as after a start. */
+/* Sends the notifications that rules have ordered and that are still waiting, as after a start. */
 void mta_receipts_catch_up(struct mta_receipts *receipts);
-/* The same, even if a pass is under way, because another node has added an entry to the system
- * mailbox. */
+/* Like mta_receipts_catch_up(), but it takes effect even if a pass is under way. It is for entries
+ * that another node has added to the system mailbox. */
 void mta_receipts_expect(struct mta_receipts *receipts);

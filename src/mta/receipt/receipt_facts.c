@@ -1,6 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Reads, on a reading thread, the facts that receipts need for many entries at once: their notes,
- * messages, requests and former addresses. Each kind takes one round trip, and a message is decoded
+/* Reads from the store what is needed to send receipts for many mailbox entries at once: whether
+ * one was sent already, what the message requests, whether the entry still exists, and who had the
+ * recipient's address on arrival. It runs on a reading thread, also for the background pass that
+ * applies the rules of mailboxes. Each kind of fact takes one round trip, and a message is decoded
  * once for all its entries. */
 #include "mta/receipt/receipt_facts.h"
 
@@ -13,7 +15,7 @@
 #include <stdlib.h>
 
 enum {
-    SEARCH_SPEEDUP = 4,                 /* octets of a heading searched for one that is decoded */
+    SEARCH_SPEEDUP = 4,                 /* searching a heading is this much faster than decoding */
     KEPT_OCTETS_MAX = 32 * 1024 * 1024, /* of decoded messages, from one portion to the next */
 };
 
@@ -64,8 +66,8 @@ int mta_find_gone_entries(struct store *reader, const int64_t *entries, size_t c
 
 /* ---- what is requested ----------------------------------------------------------------------- */
 
-/* The heading names the recipient that the originator wrote down: the first list, or the one before
- * the first redirection (X.420 8.1.3). */
+/* Finds the recipient in the heading. The heading has the name that the originator wrote down,
+ * which may be that of the first list, or the one before the first redirection (X.420 8.1.3). */
 static int find_specifier(struct mta_receipt_facts *f, const struct mts_recipient *r)
 {
     const struct mts_envelope *env = &f->mail->apdu.message.envelope;
@@ -114,13 +116,15 @@ static int read_request(struct store *reader, struct mta_receipt_facts *f,
         return error ? error : X4_EDAMAGED;
     if (!f->mail->ipm.heading || (uint64_t)f->entry.recipient >= env->recipients.count)
         return X4_OK;
-    /* Its recipients are searched, even if it was decoded before. */
+    /* Searching the heading's recipients counts as work too, even if the message was decoded
+     * before. */
     *octets += f->mail->ipm.heading->raw.len / SEARCH_SPEEDUP;
     f->recipient = BER_ITEM(env->recipients, struct mts_recipient, (size_t)f->entry.recipient);
     return find_specifier(f, f->recipient);
 }
 
-/* The message goes back if that is requested and it has not been converted (X.420 8.2.4). */
+/* A non-receipt includes the message if that is requested and the message has not been converted
+ * (X.420 8.2.4). */
 static int read_returned(struct store *reader, struct mta_receipt_facts *f, struct arena *arena)
 {
     const uint64_t len = f->mail->object.content_len;
@@ -251,9 +255,9 @@ int mta_receipt_read(struct store *reader, struct mta_receipt_facts *facts, size
 
 /* ---- the sweep ------------------------------------------------------------------------------- */
 
-/* The messages of a portion, each decoded only once. A long list makes one for every few hundred
- * members, and with PostgreSQL their rows are mingled in the system mailbox, because ids go by
- * mailbox. */
+/* The messages of a portion, each decoded only once. A portion may need several, because a long
+ * list makes one message for every few hundred members. With PostgreSQL their rows are mingled in
+ * the system mailbox, because ids are assigned by mailbox. */
 struct mails {
     struct mta_mail *mail[MTA_RECEIPT_PORTION];
     size_t count;

@@ -16,7 +16,9 @@ enum {
     /* A portion costs about ten round trips however large it is, and its notifications are
      * committed side by side. */
     MTA_RECEIPT_PORTION = 256,
-    MTA_RECEIPT_OCTETS = 1024 * 1024, /* of its messages: a reading thread decodes them in time */
+    /* A portion reads only this much of its messages, so that decoding them does not take too
+     * long. */
+    MTA_RECEIPT_OCTETS = 1024 * 1024,
 };
 
 struct mta_entry {
@@ -29,25 +31,27 @@ struct mta_entry {
 struct mta_receipt_facts {
     struct mta_entry entry;
     struct mta_mail *mail; /* gets the message; entries with the same one may share it */
-    bool for_non_receipt;  /* which may return the content */
+    bool for_non_receipt;  /* a non-receipt may return the content */
 
     struct slice note; /* absent: nothing has been sent */
     int error;         /* of reading the message */
-    /* The rest only if its heading asks something of the recipient: */
+    /* The remaining members are set only if the heading asks something of the recipient. */
     const struct mts_recipient *recipient;
     const struct ipm_recipient_specifier *specifier;
-    const char *former_holder; /* DN of who had its address then, and has lost it since; or NULL */
-    struct slice content;      /* if it is to be returned, */
-    int content_error;         /* or why not */
-    bool is_gone;              /* the entry */
+    /* The DN of the holder of the recipient's address on arrival, if that has lost the address
+     * since; otherwise NULL. */
+    const char *former_holder;
+    struct slice content; /* set if the content is to be returned */
+    int content_error;    /* of reading that content */
+    bool is_gone;         /* the entry has been deleted */
 };
 
 struct slice mta_receipt_key(int64_t entry, char key[MTA_RECEIPT_KEY]);
-/* Lowers *count, which is at most MTA_RECEIPT_PORTION, when it has read MTA_RECEIPT_OCTETS, but not
- * to 0. Texts are in the arena. */
+/* Fills in the facts of *count entries, at most MTA_RECEIPT_PORTION. It stops early when it has
+ * read MTA_RECEIPT_OCTETS, and then lowers *count, but never to 0. Texts are in the arena. */
 int mta_receipt_read(struct store *reader, struct mta_receipt_facts *facts, size_t *count,
                      struct arena *arena);
-/* Only the notes, which is enough for a deletion; no mail is needed. */
+/* Reads only the member note, which is enough for a deletion. The member mail need not be set. */
 int mta_receipt_read_notes(struct store *reader, struct mta_receipt_facts *facts, size_t count,
                            struct arena *arena);
 /* Sets is_gone[n] for each entry. One that is 0, or cannot be read, does not count as gone. */
