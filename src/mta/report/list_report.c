@@ -11,14 +11,15 @@
 #include <stdlib.h>
 
 /* Returns the name before the list in the report's history, to which the report goes next, or NULL.
- * The first place of the list counts, so a history that has it twice cannot send the report
- * round. */
+ * If the history has the list twice, the first place counts, so that the report cannot go round in
+ * a circle. */
 static const struct or_name *way_back(struct mta_work *w, const struct mta_reporting_list *list)
 {
     const struct ber_list history = mta_work_history(w, &w->apdu.report.envelope.extensions,
                                                      MTS_EXT_ORIGINATOR_AND_DL_EXPANSION_HISTORY);
     const struct mts_dl_expansion *passed = history.items;
-    /* The list may have lost this address. */
+    /* The report's destination is compared too, because the list may no longer have that
+     * address. */
     const char *destination = mta_work_party(w, &w->apdu.report.envelope.destination).key;
 
     for (size_t i = 0; i < history.count; i++) {
@@ -82,8 +83,9 @@ void mta_report_pass_on(struct mta_work *w, const struct mta_reporting_list *lis
     arena_free(next.arena);
 }
 
-/* The owner's MTA delivers by the originator's request (R4.2c), so the list puts in its own. The
- * content is not the owner's to read. */
+/* The owner's MTA delivers a report only if the originator has requested it (R4.2c), so the list
+ * puts in a request of its own. Returned content is left out, because the owner is not entitled to
+ * read it. */
 static void report_to_owner(struct mta_work *w, const struct mta_reporting_list *list,
                             struct mts_apdu copy)
 {
@@ -145,8 +147,8 @@ static void apply_policy(struct mta_work *w, const struct mta_reporting_list *li
         mta_track_work(w, "report-absorbed", json_pack("{s:s}", "list", list->dn));
 }
 
-/* There is no way back if the list was the originator, or a system of 1984 has dropped the
- * history. Then the owner stands in. */
+/* The report shows no way back to the sender if the list was the originator, or if a system of 1984
+ * has dropped the history. The list's owner then gets the report instead. */
 bool mta_list_report(struct mta_work *w, const struct mta_reporting_list *list)
 {
     const bool for_owner =
