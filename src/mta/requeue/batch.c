@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Runs the batches of batch.h: returns expired items, routes deferred ones whose time has come, and
- * finds other routes for those whose connector fails or was removed. */
+/* Works through queued items in small batches, so that the event loop is not held up (batch.h). It
+ * returns expired items to their originators, routes deferred ones whose time has come, and finds
+ * other routes for those whose connector fails or was removed. */
 #include "mta/requeue/batch.h"
 #include "mta/requeue/item_decision.h"
 
@@ -59,9 +60,10 @@ static void expire(struct mta *mta, struct mta_item *item)
     mta_item_return(mta, item, &why, MTA_NO_CALLBACK);
 }
 
-/* When an item expires. An item in doubt gets more time, because a report of failure could be
- * wrong: if it is sent again, the next hop either recognizes it or judges its age itself. That time
- * may have passed while the MTA was down, so the item also gets some minutes after a start. */
+/* Returns the time at which an item expires. An item in doubt (one that the next hop may already
+ * have) gets more time, because a report of failure could be wrong: if it is sent again, the next
+ * hop either recognizes it or judges its age itself. The extra time may have passed while the MTA
+ * was down, so the item also gets some minutes after a start. */
 static int64_t end_of(const struct mta *mta, const struct mta_item *item)
 {
     const int64_t running_ms = mta_now(mta) - mta->started_ms;
@@ -75,8 +77,8 @@ static int64_t end_of(const struct mta *mta, const struct mta_item *item)
                                                          : after_start;
 }
 
-/* Returns at most so many expired items to their originators, and says how many; most if there may
- * be more. */
+/* Sends up to most expired items back to their originators. The result is their number, or most if
+ * there may be more to do. */
 static size_t expire_some(struct mta *mta, size_t most)
 {
     const int64_t now = mta_wall(mta);
@@ -117,8 +119,8 @@ static bool is_orphan(const struct mta *mta, const struct mta_queue *q)
 }
 
 /* The waiting items of a removed connector are made ready at once, or a new connector of that name
- * would get them. But an item also waits after it could not be read or written, so this is done
- * only once a minute. */
+ * would get them. This is done only once a minute, because an item also waits after it could not be
+ * read or written, and must not be retried without a pause. */
 static void wake_orphans(const struct mta *mta, struct mta_queue *q)
 {
     const int64_t now = mta_now(mta);
@@ -156,7 +158,7 @@ static size_t leave_what_fails(struct mta *mta, size_t most)
 
 /* ---- a batch --------------------------------------------------------------------------------- */
 
-/* A batch that waits is run again by what it waits for. */
+/* A batch that waits needs no timer, because the end of what it waits for runs it again. */
 static bool batch_waits(const struct mta *mta)
 {
     return mta->batch->request || mta_item_decisions_are_busy(mta) || mta_is_halted(mta);

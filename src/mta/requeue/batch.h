@@ -13,9 +13,9 @@ struct mta_batch {
     unsigned awaiting_lookups;   /* decisions upon items that wait for a fetch */
 };
 
-/* Runs one batch of what can be much at once: returns expired items, routes deferred ones whose
- * time has come, and those whose connector was removed. More batches follow by themselves, and
- * after a crash too. */
+/* Runs one batch: returns expired items, routes deferred ones whose time has come, and reroutes
+ * those whose connector fails or was removed. More batches follow by themselves, also after a
+ * crash. */
 void mta_run_batch(void *mta);
 /* Must the batch wait until this item is cached? It then runs again by itself. expired says that
  * the item comes from mta_ages_next(), and not from the ready items of its queue. */

@@ -1,8 +1,10 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Runs a decision upon a queued item through its rounds and commits it. Each round starts from the
- * work as it was loaded. A round may be long, because a message that is released or goes to an
- * alternate recipient may be for a large list. It is then done in portions, and only one such round
- * goes on at a time, because each holds its whole transaction in memory. */
+/* Decides anew upon a queued item, as when it is rerouted or returned, and commits the result in
+ * place of the item. A decision guesses what the store has, and is repeated in another "round" if
+ * it has guessed wrongly. Each round starts from the item as it was loaded. A round may be long,
+ * because a message that is released or goes to an alternate recipient may be for a large list. It
+ * is then done in portions, and only one such round goes on at a time, because each holds its whole
+ * transaction in memory. */
 #include "mta/work/derive.h"
 
 #include "mta/report/report.h"
@@ -24,7 +26,7 @@ struct mta_item_decision {
     struct arena arena;     /* of the round under way */
     struct mta_decision decision;
     mta_decide_fn *decide;
-    bool has_changes; /* what that has returned */
+    bool has_changes; /* what decide() has returned */
     bool is_waiting;  /* it counts in mta_batch.awaiting_lookups */
     struct mta_pending *pending;
     struct mta_done done;
@@ -44,7 +46,7 @@ static void decision_free(struct mta_item_decision *c)
     free(c);
 }
 
-/* The work goes first, because its tasks lie in the arena of the round. */
+/* The work is freed first, because its tasks lie in the arena of the round. */
 void mta_item_abandon(struct mta_work **work)
 {
     struct mta_item_decision *c = (*work)->requeue.decision;

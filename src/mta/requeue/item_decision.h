@@ -1,5 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Decides anew upon an item that is in a queue, and replaces it by the result. */
+/* Decides anew upon an item that is in a queue, and replaces it by the result. This declares the
+ * common frame (item_decision.c) and the decisions that use it: returning an item to its
+ * originator, rerouting it, and releasing it from quarantine. */
 #pragma once
 
 #include "mta/work/work.h"
@@ -8,15 +10,16 @@
 struct mta_command {
     const char *user;           /* the operator who has given it, or NULL */
     const char *to;             /* DN of a connector to reroute to, or NULL */
-    struct mta_failed why;      /* the item is rerouted or returned */
-    bool or_return;             /* if it cannot be rerouted */
+    struct mta_failed why;      /* why the item is rerouted or returned */
+    bool or_return;             /* return the item if it cannot be rerouted */
     struct ber_optint released; /* when a deferred item was released before its time */
     struct slice detail; /* a struct of the caller's; what that points to must outlive the work */
 };
 
-/* Makes one round of a decision upon an item. It may leave the rest to work->requeue.step, which is
- * then called until it returns true. False means that the item is to stay as it is. That must not
- * rest on a digest being absent, because without a commit nothing checks the guess. */
+/* Makes one round (one attempt) of a decision upon an item. It may leave the rest to
+ * work->requeue.step, which is then called until it returns true. False means that the item is to
+ * stay as it is. That answer must not rest on the guess that a digest is absent from the store,
+ * because only a commit checks such a guess. */
 typedef bool mta_decide_fn(struct mta_work *work, const struct mta_command *command);
 /* Runs the first round on a work that has changed nothing yet. The command and its texts are copied
  * for further rounds. False: the item stays, and the work is as it was. Otherwise the caller
@@ -31,9 +34,9 @@ int mta_item_carry_out(struct mta *mta, struct mta_item *item, mta_decide_fn *de
                        struct mta_command command, struct mta_done done);
 /* Frees a work that has been decided upon, instead of committing it. */
 void mta_item_abandon(struct mta_work **work);
-/* A delivery does not read the content, and yet reports success. So a stored content is checked
- * before its item is routed anew. False: this round is over, because the check has yet to be
- * fetched or has failed. A damaged item will be held. */
+/* A delivery does not read the content, and so would report success even if the content is damaged.
+ * A stored content is therefore checked before its item is routed anew. False: this round is over,
+ * because the check has yet to be fetched or has failed. A damaged item will be held. */
 bool mta_item_check_content(struct mta_work *work);
 
 /* Must batches wait for decisions upon items? These run the batch again when they are done. */
@@ -52,14 +55,15 @@ bool mta_return_recipients(struct mta_work *work, const struct mta_command *comm
 
 /* ---- reroute.c ------------------------------------------------------------------------------- */
 
-/* Moves those recipients of an item to other connectors that have a working route; the others stay.
- * The traces of the copies record the attempt (R2.14). why: what is wrong with this connector.
- * False: nothing was moved. An item in doubt is only moved as the last resort. If it shows only
- * later that nothing can be moved, the item is put back, or with or_return returned for that
- * reason. */
+/* Moves those recipients of an item that have a working route over another connector; the others
+ * stay. The traces of the copies record the attempt (R2.14). why says what is wrong with the
+ * present connector. Returns false if nothing was moved. An item in doubt is only moved as the last
+ * resort. If only a later round finds that nothing can be moved, the item is put back, or, if
+ * or_return is set, returned to its originator with why as the reason. */
 bool mta_item_reroute(struct mta *mta, struct mta_item *item, bool last_resort,
                       const struct mta_failed *why, bool or_return);
-/* After a failed open: tries other routes for at most so many items. Returns how many it tried. */
+/* Tries other routes for up to most items of a queue whose connector could not open an association.
+ * Returns how many it has tried. */
 size_t mta_queue_reroute(struct mta *mta, struct mta_queue *queue, size_t most);
 /* Routes one item anew. is_early: it is a deferred one that is released before its time, which the
  * traces will show. */
@@ -73,8 +77,9 @@ void mta_reroute_rejected(struct mta_work *work, const bool *cannot,
 
 /* ---- quarantine.c ---------------------------------------------------------------------------- */
 
-/* Release: processes the APDU as if it had just arrived; X4_ESYNTAX: it still cannot be decoded.
- * Return: reports its recipients as failed; X4_ESYNTAX: originator or recipients cannot be read. */
+/* The first function processes the APDU as if it had just arrived, and returns X4_ESYNTAX if it
+ * still cannot be decoded. The second reports its recipients as failed, and returns X4_ESYNTAX if
+ * originator or recipients cannot be read. */
 int mta_quarantine_release(struct mta *mta, struct mta_item *item, struct mta_done done);
 int mta_quarantine_return(struct mta *mta, struct mta_item *item, const struct mta_failed *why,
                           struct mta_done done);

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Returns a queued item to its originator with a non-delivery report, because it has expired,
- * cannot be transferred, or an operator says so. A report that cannot be sent becomes a dead letter
- * instead. */
+ * cannot be transferred, or an operator says so. If the item is itself a report, it becomes a dead
+ * letter instead. */
 #include "mta/decide/decide.h"
 #include "mta/dedup/dedup.h"
 #include "mta/dedup/resend.h"

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Carries out the commands of operators on one item: hold, release, change its rank, reroute,
- * delete and return. */
+/* Carries out an operator's command on one queued item: hold it, release it or undo the hold,
+ * change its rank (its urgency in the queue), reroute it, delete it, or return it to its
+ * originator. */
 #include "mta/retain/track.h"
 
 #include "mta/convert/rules.h"
@@ -72,9 +73,10 @@ static int release_to_wait(struct mta *mta, struct mta_item *item, struct mta_do
 
 /* ---- releasing ------------------------------------------------------------------------------- */
 
-/* A held item stays in the queue of a removed connector. A new connector of that name takes over
- * the queue, but may lead to quite another MTA. An older message may have been rerouted to the new
- * one, so what counts is when the item came to the queue. */
+/* Finds out whether the item's connector has been removed while the item was held. The item then
+ * stays in the queue, and a new connector of that name takes over the queue but may lead to quite
+ * another MTA. An older message may also have been rerouted to the new connector, so what counts is
+ * when the item came to the queue, not when it arrived. */
 static int check_outlived(struct mta_lookups *lookups, struct mta_item *item, bool *has_outlived)
 {
     struct mta_recipients recipients;

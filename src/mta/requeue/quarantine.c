@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* An APDU that cannot be decoded is kept in quarantine. This releases or returns it when an
- * operator says so: a later release of x400d or a higher limit may be able to decode it. */
+/* An APDU that cannot be decoded is kept in quarantine. This reads as much of it as possible for
+ * display, and carries out an operator's command to process it again or to return it to its
+ * originator. Processing it again may succeed with a later version of x400d or a higher limit. */
 #include "mta/decide/decide.h"
 #include "mta/requeue/item_decision.h"
 #include "mta/requeue/requeue.h"

@@ -16,22 +16,24 @@
 /* These return X4_ENOTFOUND if there is no such item, and X4_ESTATE while it is being sent. After
  * X4_OK, done is called when the command is durable. */
 
-/* The reason is stored with the item until its release; NULL: the usual one. */
+/* Holds an item. The reason is stored with it until its release; NULL stands for the usual
+ * reason. */
 int mta_hold(struct mta *mta, int64_t item, const char *reason, struct mta_done done);
 /* Releases a held item; a waiting one is tried at once. A deferred item still waits for its
  * deferred delivery time (X4_EAGAIN if it does so already), unless now is set. */
 int mta_release(struct mta *mta, int64_t item, bool now, struct mta_done done);
 /* Puts a held item back where it was, with its attempts and the time of the next. */
 int mta_undo_hold(struct mta *mta, int64_t item, struct mta_done done);
-/* Changes its place in the queue; the envelope keeps its priority. */
+/* Changes the item's place in the queue; the envelope keeps its priority. */
 int mta_set_rank(struct mta *mta, int64_t item, enum mta_rank rank, struct mta_done done);
-/* Moves an item of a connector to another, or (to NULL) to where its recipients would be routed
- * now, with today's conversion rules. Recipients without another route stay; X4_EEXIST: nothing
- * would change. The caller decides about items in doubt. */
+/* Moves an item from its connector to the connector to. If to is NULL, the recipients go where they
+ * would be routed now, with the present conversion rules. Recipients without another route stay.
+ * X4_EEXIST: nothing would change. It is up to the caller whether an item in doubt may be moved. */
 int mta_reroute(struct mta *mta, int64_t item, const char *to, struct mta_done done);
 int mta_delete(struct mta *mta, int64_t item, struct mta_done done);
-/* Returns the message to its originator with this reason. In quarantine, X4_ESYNTAX: originator or
- * recipients cannot be read; from mta_release(): it still cannot be decoded. */
+/* Returns the message to its originator with this reason. For an item in quarantine, X4_ESYNTAX
+ * means that originator or recipients cannot be read. From mta_release() that error means that the
+ * item still cannot be decoded. */
 int mta_return(struct mta *mta, int64_t item, int64_t reason, int64_t diagnostic,
                struct mta_done done);
 /* Decodes an object in quarantine as far as possible. False: originator or recipients are

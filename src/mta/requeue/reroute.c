@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Finds other routes: for items whose connector fails or cannot take them, and for those whose
- * connector was removed. */
+/* Routes queued items anew: those whose connector fails, cannot take them or was removed, and
+ * deferred ones whose time has come. It also counts a connector's failures to open an association,
+ * and returns items to their originators when they have had too many attempts. */
 #include "mta/retain/track.h"
 #include "mta/spool/send_clearance.h"
 
@@ -30,7 +31,8 @@ static bool take_working_route(struct mta_work *w, uint32_t recipient)
     return true;
 }
 
-/* The next copies name this next hop as attempted (R2.14a); its domain only if it is configured. */
+/* Records the failed next hop, so that the traces of the new copies name it as attempted (R2.14a).
+ * Its domain is named only if that is configured. */
 static void note_attempt(struct mta_work *w)
 {
     struct mta_next_hop hop;
@@ -64,7 +66,8 @@ static bool reroute(struct mta_work *w)
     return true;
 }
 
-/* Another MTA would only return an expired item, although it may have arrived in time. */
+/* An item in doubt is not rerouted once it has expired: the other MTA would only return it,
+ * although the first may have got it in time. */
 static bool may_reroute(const struct mta *mta, const struct mta_item *item, bool last_resort)
 {
     return (!item->in_doubt || (last_resort && item->expires_ms > mta_wall(mta))) &&
@@ -84,7 +87,7 @@ static bool decide_rerouting(struct mta_work *w, const struct mta_command *r)
         w->replaced->no_route = w->mta->route_changes;
     if (!r->or_return || w->decision->rounds == 1)
         return false;
-    w->routing.group_count = w->routing.group_capacity = 0; /* nobody is kept */
+    w->routing.group_count = w->routing.group_capacity = 0; /* no recipient stays */
     return mta_return_recipients(w, r);
 }
 
@@ -104,7 +107,8 @@ bool mta_item_reroute(struct mta *mta, struct mta_item *item, bool last_resort,
     return true;
 }
 
-/* This counts as a reroute, so that two such connectors do not pass an item to and fro for ever. */
+/* This counts as a reroute, so that two connectors that both reject an item do not pass it to and
+ * fro for ever. */
 void mta_reroute_rejected(struct mta_work *w, const bool *cannot, const struct mta_failed *failed)
 {
     struct mta_queue *here = w->replaced->queue;
@@ -153,8 +157,8 @@ static enum outcome after_open_failed(struct mta *mta, struct mta_item *item)
     return ITEM_LEFT;
 }
 
-/* Walks the ready items to their end, or until MTA_REROUTE_BATCH in a row have stayed. The next
- * failed open goes on from there. */
+/* Walks the ready items to their end, or until MTA_REROUTE_BATCH in a row have found no other
+ * route. After the next failure to open an association, the walk goes on from there. */
 size_t mta_queue_reroute(struct mta *mta, struct mta_queue *q, size_t most)
 {
     struct mta_rerouting *r = &q->rerouting;
@@ -183,7 +187,7 @@ static bool works(const struct mta_queue *q)
 }
 
 /* An item that has found no other route is read again only when there may be one: after a change of
- * the configuration, or when a connector works that it would have taken. */
+ * the configuration, or when a connector that the item would have taken works again. */
 static void look_for_routes(struct mta *mta)
 {
     LIST_FOR(struct mta_queue, q, &mta->queues->all, link) {
