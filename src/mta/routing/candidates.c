@@ -1,7 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Ranks the connectors whose address spaces match a recipient. A message may have thousands of
- * recipients and an address space hundreds of connectors, so the ranking is remembered for the
- * further recipients of the same object. */
+/* Chooses the best of the connectors whose address spaces match a recipient. It rules out those
+ * that cannot take the message (restrictions, size limit, no 1984 form, the way back), and ranks
+ * the others. A message may have thousands of recipients and an address space hundreds of
+ * connectors, so the ranking is remembered for the further recipients of the same object. */
 #include "mta/routing/candidates.h"
 
 #include "mta/config/restrictions.h"
@@ -21,8 +22,8 @@ bool mta_candidate_works(const struct mta_hop_candidate *c)
 
 /* Compares candidates with equally specific address spaces, as Exchange does: first by activation,
  * then whether the last open failed, then by cost, then 1988 before 1984 (R9.4), then by length of
- * the queue. But a report rather waits than goes round, where it would be dropped and nobody told
- * (R4.8d). */
+ * the queue. Before all that, a report avoids a next hop that it has already passed, even if it
+ * must then wait: it would be dropped there as a loop, and nobody would be told (R4.8d). */
 static bool better(const struct mta_hop_candidate *a, const struct mta_hop_candidate *b)
 {
     if (a->passed != b->passed)
@@ -61,7 +62,8 @@ static const struct mts_recipient *redirected(const struct mta_route_query *quer
     return r && mts_extension_find(&r->extensions, MTS_EXT_REDIRECTION_HISTORY) ? r : NULL;
 }
 
-/* redirect: the recipient whose redirections count, or NULL. */
+/* redirect is the recipient whose redirection history is checked against the connector's
+ * restrictions, or NULL. */
 static enum mta_no_route obstacle(struct mta *mta, const struct mta_next_hop *hop,
                                   const struct mta_route_query *query,
                                   const struct mts_recipient *redirect)
@@ -120,7 +122,7 @@ struct traces {
     struct mts_identity shown; /* the MTA that was found last; many connectors may lead to it */
 };
 
-/* If it cannot be read, it shows nobody. */
+/* An internal trace that cannot be read counts as empty. */
 static const struct ber_list *internal_trace(struct traces *t)
 {
     int error = X4_OK;
@@ -133,8 +135,8 @@ static const struct ber_list *internal_trace(struct traces *t)
     return &t->internal;
 }
 
-/* A next hop in our domain is known by its name, another one by the domain that the operator has
- * given. */
+/* Do the report's traces show this next hop? One in our domain is recognized by its MTA name, and
+ * any other by the domain that the operator has configured for it. */
 static bool has_passed(const struct mta *mta, struct traces *t, const struct mta_next_hop *hop)
 {
     const bool elsewhere = hop->trace == MTA_TRACE_EXTERNAL;
@@ -148,7 +150,7 @@ static bool has_passed(const struct mta *mta, struct traces *t, const struct mta
     if (slice_present(t->shown.mta_name) && slice_eq(next.mta_name, t->shown.mta_name) &&
         mts_gdi_equal(&next.gdi, &t->shown.gdi))
         return true;
-    limits.reroutes = 0; /* other MTAs need not allow for them */
+    limits.reroutes = 0; /* other MTAs need not tolerate a second visit after rerouting */
     loop = mts_loop_check(&next, &t->report->envelope.trace, elsewhere ? NULL : internal_trace(t),
                           elsewhere, &limits);
     if (loop != MTS_LOOP_EXTERNAL && loop != MTS_LOOP_INTERNAL)
@@ -173,8 +175,8 @@ struct search {
     struct traces *traces; /* of a report for which more than one connector matches; else NULL */
 };
 
-/* Keeps the better route, or else the weightier reason. False: out of memory, which ends the
- * search. */
+/* Keeps the better of two routes or, while there is none, the more telling reason for that. Returns
+ * false if memory is short, which ends the search. */
 static bool prefer(struct mta_hop_candidate *best, const struct mta_hop_candidate *c)
 {
     if (c->why == MTA_ROUTE_NOMEM || (c->queue && (!best->queue || better(c, best))))
@@ -212,7 +214,7 @@ static struct mta_hop_candidate best_in_space(const struct search *s,
     for (size_t i = 0; i < space->count; i++) {
         struct mta_hop_candidate c = candidate_of(s, &space->rows[i], s->redirect);
 
-        /* The traces are not searched for one that loses anyway. */
+        /* The traces are not searched for a candidate that loses anyway. */
         if (s->traces && c.queue && (!best.queue || better(&c, &best)))
             c.passed = has_passed(s->mta, s->traces, c.hop);
         if (!prefer(&best, &c))
@@ -228,7 +230,7 @@ static struct mta_hop_candidate best_in_space(const struct search *s,
 struct ranking {
     struct mta_hop_candidate *candidates;
     size_t count;
-    size_t checked; /* the first ones, see drop_alike() */
+    size_t checked; /* candidates that drop_alike() has dealt with */
 };
 
 /* The remembered result for one address space. obstacle() depends on only two properties of a
@@ -238,11 +240,11 @@ struct mta_choice {
     const struct route_candidate *rows;
     const char *exclude;
     bool must_work, has_sender;
-    bool asks_for_1984, asks_for_redirections; /* one of its connectors does */
+    bool asks_for_1984, asks_for_redirections; /* true if any of its connectors needs that test */
     struct {
-        struct mta_hop_candidate best; /* if redirections do not count, */
+        struct mta_hop_candidate best; /* used if redirections do not matter */
         bool is_known;
-        struct ranking ranking; /* and if they do */
+        struct ranking ranking; /* used if redirections matter */
     } by_1984[2];               /* by whether the recipient lacks a 1984 form */
 };
 
@@ -305,9 +307,9 @@ static bool rank(const struct search *s, const struct route_match *space, struct
     return true;
 }
 
-/* The candidate at this place has rejected a recipient. Those right behind it that have the same
- * reject-from can never do better, and are taken out. That pays because a site tends to give all
- * its connectors the same. */
+/* The candidate at this place has rejected a recipient. The candidates right behind it that have
+ * the same reject-from can never do better, and are taken out of the ranking. That pays because a
+ * site tends to give all its connectors the same reject-from. */
 static void drop_alike(struct ranking *r, size_t at)
 {
     const struct conf_object *rejecting = r->candidates[at].hop->restricted;
@@ -346,7 +348,8 @@ static struct mta_hop_candidate first_to_permit(const struct search *s, struct r
     return (struct mta_hop_candidate){.why = MTA_ROUTE_RESTRICTED};
 }
 
-/* The same as best_in_space(), but it compares only for the first recipient of a kind. */
+/* Gives the same result as best_in_space(), but compares the candidates only for the first of the
+ * recipients that are alike (see struct mta_choice). */
 static struct mta_hop_candidate recall_best(const struct search *s, const struct route_match *space)
 {
     const struct mta_route_query *query = s->query;

@@ -8,8 +8,8 @@
 
 /* A connector whose address space matches, with the properties by which it is ranked. */
 struct mta_hop_candidate {
-    struct mta_queue *queue; /* NULL: there is none, */
-    enum mta_no_route why;   /* for this reason */
+    struct mta_queue *queue; /* NULL: no connector can be used */
+    enum mta_no_route why;   /* why queue is NULL */
     const struct route_candidate *row;
     unsigned group; /* of equally specific address spaces */
     const struct mta_next_hop *hop;

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Collects the recipients of a work by the queue that they go to, and writes one item for each of
- * these groups. */
+/* Collects the routed recipients of an object by the queue that they go to, and writes one queue
+ * item for each of these groups, with its rank and time of expiry. An item that replaces one in the
+ * same queue inherits its attempts and the rest of its state. */
 #include "mta/convert/rules.h"
 #include "mta/dedup/resend.h"
 #include "mta/routing/hidden_loops.h"
@@ -15,7 +16,7 @@ enum { GROUPS_MIN = 8 };
 
 /* ---- groups ---------------------------------------------------------------------------------- */
 
-/* Where the queue's group is, or would be. */
+/* Returns the slot of the hash table that has the queue's group, or in which that would be put. */
 static struct mta_group **place_of(const struct mta_work *w, const struct mta_queue *queue)
 {
     const size_t mask = 2 * w->routing.group_capacity - 1;

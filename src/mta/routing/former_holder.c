@@ -1,9 +1,12 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Writes and reads the notes on who has had an address before (former_holder.h). The key of a note
- * is a digest of the address followed by the time of the change, so the first note after a given
- * time tells who had the address then. A removed object also leaves a note under its DN, by which
- * it is told from a later object of the same name. For a connector, that note says where it has
- * led. */
+/* Remembers which mailbox or list has had an address before, and to which MTA a removed connector
+ * has led, so that late reports still find their way and a renamed connector is recognized
+ * (former_holder.h).
+ *
+ * Each change leaves a note (a small value in the store). Its key is a digest of the address
+ * followed by the time of the change, so the first note after a given time tells who had the
+ * address then. A removed object also leaves a note under its DN, by which it is told from a later
+ * object of the same name. For a connector, that note says where it has led. */
 #include "mta/routing/former_holder.h"
 
 #include "base/json.h"
@@ -221,8 +224,8 @@ int mta_follow_removal(const struct mta *mta, struct slice note, const char **dn
     return error;
 }
 
-/* The DN is copied, because a work may outlast the directory. An object that is just arriving has
- * no past in which its connector was renamed. A mere preview does not ask the store. */
+/* The DN is copied, because a work may outlast the directory. The store is not asked for an object
+ * that is just arriving, whose connector cannot have been renamed since, nor for a mere preview. */
 const char *mta_current_source(struct mta_work *w)
 {
     const char *dn = w->source;
@@ -244,7 +247,7 @@ const char *mta_current_source(struct mta_work *w)
 /* What the note of an address says. */
 struct holder {
     const char *dn;   /* in the arena; NULL: there is no note */
-    bool was_removed; /* since then, so an object that has the DN now is only a namesake */
+    bool was_removed; /* the holder was removed since; an object with its DN is another one */
     struct mta_reporting_list list;
 };
 
@@ -253,7 +256,8 @@ static struct holder find_holder(struct mta_lookups *lookups, const struct or_ad
                                  int64_t time_ms, struct arena *arena)
 {
     struct name name;
-    const int error = name_of_address(address, &name); /* nobody has had one that is too long */
+    /* This fails for an address that is too long, but nobody can have had such an address. */
+    const int error = name_of_address(address, &name);
     const struct slice text = error ? SLICE_NONE : find_note(lookups, &name, time_ms);
     json_t *note = slice_present(text) ? x4_json_parse(text) : NULL;
     const json_t *list = json_object_get(note, "list");
@@ -290,7 +294,8 @@ int mta_former_holder_at(struct mta_lookups *lookups, const struct or_address *a
     return lookups->error;
 }
 
-/* MTS_NO_TIME: tracking has forgotten the report's subject, or that is arriving right now. */
+/* Finds when the report's subject arrived here. That is MTS_NO_TIME if tracking has forgotten the
+ * subject, or if the subject is arriving right now. */
 static int find_arrival(struct mta_work *w, int64_t *time_ms)
 {
     struct buf id;

@@ -2,7 +2,8 @@
 /* Reports and receipts come back to the address under which a message has left, perhaps days later.
  * By then the mailbox or list may have another address, or be gone. So a change of the directory
  * notes who has had each address that it takes away, and where each removed connector has led.
- * These notes are in the store, so a result holds only if it leaves the lookups complete. */
+ * These notes are in the store. A result is therefore only provisional while the lookups that were
+ * passed in still have something to fetch. */
 #pragma once
 
 #include "mta/config/lists.h"
@@ -15,7 +16,7 @@ struct mta_work;
 void mta_former_holder_note(struct store_txn *txn, const struct directory *directory_before,
                             const struct conf_object *before, const struct conf_object *after,
                             int64_t now_ms);
-/* The same for a connector that is removed, so that a successor can be recognized. */
+/* Notes to which MTA a removed connector has led, so that a successor can be recognized. */
 void mta_former_peer_note(const struct mta *mta, struct store_txn *txn,
                           const struct conf_object *connector, int64_t now_ms);
 
@@ -34,7 +35,9 @@ const char *mta_current_source(struct mta_work *work);
 struct mta_former_holder {
     bool is_noted;                    /* there was one */
     const struct conf_object *object; /* the mailbox or list, if it is still there */
-    struct mta_reporting_list list;   /* also of one that is removed; dn NULL: it was no list */
+    /* This is set even for a list that has been removed. Its dn is NULL if the holder was no
+     * list. */
+    struct mta_reporting_list list;
 };
 
 /* Finds who had the address at that time and has lost it since, or for MTS_NO_TIME who has lost it
@@ -42,9 +45,9 @@ struct mta_former_holder {
  * X4_ENOMEM. */
 int mta_former_holder_at(struct mta_lookups *lookups, const struct or_address *address,
                          int64_t time_ms, struct arena *arena, struct mta_former_holder *out);
-/* The same for the destination of a report, at the time when its subject was here. If that tells
- * nobody, it is the last holder, unless the address is in use: here, or behind a route. An error is
- * the work's. */
+/* Finds who had the destination address of a report at the time when the report's subject was here.
+ * If that finds nobody, the result is the last holder, unless is_in_use says that the address
+ * exists here or behind a route. An error becomes the work's error. */
 struct mta_former_holder mta_former_holder_of_report(struct mta_work *work, bool is_in_use);
 
 /* ---- for fetches ----------------------------------------------------------------------------- */
@@ -64,7 +67,9 @@ int mta_follow_removal(const struct mta *mta, struct slice note, const char **dn
 struct mta_holder_query {
     const struct or_address *address;
     int64_t time_ms;
-    const char *dn; /* who had it then and has lost it since, unless that was removed; or NULL */
+    /* The result: the mailbox or list that had the address at that time and has lost it since. It
+     * is NULL if there is none, or if that has been removed. */
+    const char *dn;
 };
 /* As mta_former_holder_at(), for a reading thread. It takes at most two round trips. */
 int mta_read_former_holders(struct store *reader, struct mta_holder_query *queries, size_t count,

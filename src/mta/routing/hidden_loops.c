@@ -1,8 +1,9 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Loops that the trace does not show. If one MTA in a loop inside a domain speaks 1984 P1, or gets
- * no internal trace, the message has the same octets each time round. The next hop would drop it as
- * a duplicate, and nobody would get a report. So this MTA remembers what it has sent to such a
- * neighbour, and recognizes it when it comes back. */
+/* Detects loops that the trace does not show. If one MTA in a loop inside a domain speaks 1984 P1,
+ * or gets no internal trace, the message has the same octets each time round. The next hop would
+ * drop it as a duplicate, and nobody would get a report. So this MTA stores a claim (a digest) for
+ * each "passage" of a recipient to such a neighbour, and recognizes the message when it comes back.
+ * Passages to other neighbours in the domain are remembered for one second. */
 #include "mta/routing/hidden_loops.h"
 
 #include "mta/dedup/claim.h"
@@ -73,10 +74,10 @@ static void claim_passage(struct mta_work *w, const struct passage *p)
         mta_claim_add(w, passage_of(w, p, form));
 }
 
-/* Has the object made this passage before? A next hop with 1984 P1 gets no histories, so for it the
- * claim without them counts: it would drop a copy that differs only by a redirection or a list as a
- * duplicate. The exception is a list's copy for a member who has gone there under the same number
- * before, which is compared with its histories. */
+/* Has the object made this passage before? A next hop with 1984 P1 gets no histories, and would
+ * drop a copy that differs only by a redirection or a list as a duplicate. So for such a next hop
+ * the claim without histories counts. The exception is a list's copy for a member who has gone
+ * there under the same recipient number before; that copy is compared with its histories. */
 static bool was_sent_there(struct mta_work *w, const struct passage *p, bool to_1984)
 {
     const struct mta_claim member = passage_as_member(w, p);
@@ -86,8 +87,9 @@ static bool was_sent_there(struct mta_work *w, const struct passage *p, bool to_
     return is_stored(w, p, bare ? FORM_BARE : FORM_FULL);
 }
 
-/* An item that is routed anew may find the claim that it has made itself, or that of an earlier
- * round. A further claim, which includes the number of the stored object, tells them apart. */
+/* An item that is routed anew may find the claim that it has made itself, or one from an earlier
+ * trip round a loop. A further claim, which includes the id of the stored object, tells the two
+ * apart. */
 static struct mta_claim own_passage(struct mta_work *w, const struct passage *p,
                                     uint8_t space[MTA_DIGEST])
 {
@@ -113,8 +115,8 @@ static bool has_claimed_it_itself(struct mta_work *w, const struct passage *p)
     return mta_claim_is_stored(w, own_passage(w, p, space));
 }
 
-/* Includes the recipient's octets, because a next hop that gets the trace recognizes duplicates by
- * octets alone. */
+/* The key includes the recipient's octets, because a next hop that gets the trace recognizes
+ * duplicates by octets alone. */
 static void make_recent_key(struct mta_work *w, const struct passage *p, uint8_t key[MTA_DIGEST])
 {
     const struct mts_envelope *env = mts_apdu_envelope(&w->apdu);
@@ -144,9 +146,9 @@ static void forget_passages(struct mta_decision *d)
     mta_loop_cache_remove(d->lookups.mta->loop_cache, d->sender);
 }
 
-/* Notes the passage for one second. True: it was noted already, and on a single node by another
- * APDU. In a cluster the loop may come back to another node, so there the note is a claim in the
- * store. */
+/* Notes the passage for one second, and returns true if it was noted already. On a single node only
+ * a note by another APDU counts. In a cluster the loop may come back to another node, so there the
+ * note is a claim in the store. */
 static bool was_just_sent_there(struct mta_work *w, const struct passage *p, int64_t second,
                                 const uint8_t sender[MTA_DIGEST])
 {
@@ -173,10 +175,10 @@ static bool was_just_sent_there(struct mta_work *w, const struct passage *p, int
 }
 
 /* Two mechanisms are needed. A next hop that does not get our trace sees the same octets however
- * long the loop takes, so that takes a claim on disk. One that gets it sees the same octets only if
- * another MTA removes the trace and the message is back within the second. Memory is enough for
- * that; a claim would cost a write for each relayed recipient, and reject later, distinct copies.
- */
+ * long the loop takes, so the passage is claimed on disk. A next hop that gets our trace sees the
+ * same octets only if another MTA removes the trace and the message is back within the second.
+ * Memory is enough for that case; a claim would cost a write for each relayed recipient, and would
+ * reject later, distinct copies. */
 bool mta_loop_is_found(struct mta_work *w, uint32_t recipient, const struct mta_route *route)
 {
     struct passage p = {.recipient = recipient, .queue = route->queue};
@@ -215,9 +217,10 @@ const char *mta_loop_log(struct mta_work *w)
 
 /* ---- converted copies ------------------------------------------------------------------------ */
 
-/* What comes back has the content that was sent, so a converted copy is claimed under its own
- * checksum too. A further claim, under both checksums, says which content it was made from: an item
- * that is sent again finds that one, and so does not take the first for a loop. */
+/* A copy that comes back has the content that was sent, so a converted copy is also claimed under
+ * its own checksum (sent). A further claim under both checksums (made) records from which content
+ * it was converted. An item that is merely sent again finds this second claim, and so does not
+ * mistake the first for a loop. */
 struct converted_passage {
     struct passage sent, made;
 };
@@ -234,8 +237,8 @@ static enum mta_copy_passage pass_hidden(struct mta_work *w, const struct conver
     return MTA_COPY_CLAIMED;
 }
 
-/* For a next hop that gets our trace. That has the time of arrival, so only an object that comes
- * back within the same second would have the same octets. */
+/* This is for a next hop that gets our trace. The trace has the time of arrival, so only an object
+ * that comes back within the same second would have the same octets. */
 static enum mta_copy_passage pass_shown(struct mta_work *w, const struct converted_passage *p)
 {
     const int64_t second = this_second(w);

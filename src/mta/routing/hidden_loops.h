@@ -23,7 +23,7 @@ enum mta_copy_passage {
     MTA_COPY_LOOPS,   /* another object has gone there with the content that this one would have */
 };
 
-/* For a recipient of an item that is about to be sent within our domain. checksum: that of
- * mta_content_checksum(). A read that fails is the work's error. */
+/* Checks a recipient of an item that is about to be sent within our domain. checksum is the result
+ * of mta_content_checksum(). A read that fails becomes the work's error. */
 enum mta_copy_passage mta_loop_pass_converted(struct mta_work *work, uint32_t recipient,
                                               const struct mta_route *route, struct slice checksum);

@@ -31,7 +31,8 @@ static const char *destination(struct mta_work *w, struct mta_settings *settings
     return dn ? dn : "";
 }
 
-/* supposed has the choices under the new settings; the work has those under the present ones. */
+/* Would the new settings send this recipient elsewhere? supposed caches the choices of connectors
+ * under the new settings, and the work caches those under the present ones. */
 static bool goes_elsewhere(struct mta_work *w, uint32_t recipient, const struct mta_preview *f,
                            struct mta_choices *supposed)
 {
@@ -73,7 +74,7 @@ static int preview_item(struct mta *mta, struct mta_item *item, struct mta_previ
     return error;
 }
 
-/* An item of another home is not in memory, so its row stands in for it. */
+/* An item whose queue another node serves is not in our memory, so its row stands in for it. */
 static int preview_stored(struct mta *mta, int64_t id, struct mta_preview *preview)
 {
     struct mta_item item = {.id = id, .rows = mta_rows_find(mta, id)};

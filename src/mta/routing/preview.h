@@ -6,7 +6,7 @@
 #include "mta/config/config.h"
 #include "mta/queue/queue.h"
 
-/* Valid during the call. */
+/* The pointers in this are valid only during the call of changed(). */
 struct mta_route_change {
     const struct mta_item *item;
     const char *mts_id;
@@ -21,7 +21,7 @@ struct mta_preview {
     size_t octets; /* of the envelopes read so far */
 };
 
-/* Does it wait in the queue of a connector? */
+/* Does the item wait in the queue of a connector? */
 bool mta_item_is_routed(const struct mta *mta, const struct mta_item *item);
 /* Calls changed() if the item would go elsewhere; one that has left is no error. No settings may be
  * in preparation meanwhile. */

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Follows an address through deputies and lists to its mailbox or connector, or to the obstacle at
- * which mail for it would be returned (resolve.h). */
+/* Follows an address through the deputies of mailboxes, without sending anything, until it reaches
+ * a mailbox, a list, a connector, or an obstacle at which mail would be returned (resolve.h). Lists
+ * are not expanded. For an unknown name it finds the default recipient. */
 #include "mta/routing/resolve.h"
 
 #include "mta/config/lists.h"
@@ -52,8 +53,8 @@ static enum mta_obstacle obstacle_at(struct mta *mta, const char *dn, const stru
     return mailbox && conf_bool(mailbox, "enabled") ? MTA_OBSTACLE_FULL : MTA_OBSTACLE_DISABLED;
 }
 
-/* Restrictions judge the mailboxes that have redirected, so the envelope of the question gets a
- * recipient with their history. */
+/* Delivery restrictions also apply to the mailboxes that have redirected a message. So the envelope
+ * of the question gets a recipient whose redirection history names them. */
 static int record_redirection(struct mta *mta, struct mta_route_question *q, struct arena *arena)
 {
     struct mts_envelope *env = arena_alloc(arena, sizeof(*env));
@@ -115,7 +116,7 @@ static int follow(struct mta_lookups *lookups, struct mta_route_question q, stru
     if (!error && q.sent_as)
         error = record_redirection(mta, &q, arena);
     q.to = &out->redirection[out->count++].to;
-    if (q.from) /* it may go back now */
+    if (q.from) /* a redirected message may go back the way it came */
         q.choices = NULL;
     q.from = NULL;
     return error ? error : follow(lookups, q, arena, out);

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Finds out where a message to an address would end, following the redirections on its way, without
- * sending anything. Operators ask this, and so does a list that is the deputy of its members. */
+ * sending anything. This answers the questions of operators, and shows whether the members of a
+ * list are redirected back to it (decide/list_deputy.c). */
 #pragma once
 
 #include "mta/routing/routes.h"
@@ -17,7 +18,7 @@ enum mta_obstacle {
     MTA_OBSTACLE_DISABLED,
     MTA_OBSTACLE_FULL,
     MTA_OBSTACLE_CIRCLE,
-    MTA_OBSTACLE_EMPTY_LIST, /* as a deputy */
+    MTA_OBSTACLE_EMPTY_LIST, /* the deputy is a list that reaches nobody */
 };
 
 struct mta_route_resolved {
@@ -28,11 +29,13 @@ struct mta_route_resolved {
     } redirection[MTA_REDIRECTIONS];
     size_t count;
     struct mta_route_explained route; /* of the last address */
-    const char *default_recipient;    /* without a route: if the originator allows it; or NULL */
+    /* For an unknown name, the address that gets its mail if the originator allows that; or
+     * NULL. */
+    const char *default_recipient;
     enum mta_obstacle obstacle;
 };
-/* Quotas need the store. So the result is final only if it does not leave the lookups
- * incomplete. */
+/* The check of quotas needs the store. So the result is final only if the lookups have nothing left
+ * to fetch afterwards. */
 int mta_route_resolve(struct mta_lookups *lookups, struct mta_route_question question,
                       struct arena *arena, struct mta_route_resolved *out);
 

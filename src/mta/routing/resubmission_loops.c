@@ -1,11 +1,13 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Counts how often a content comes back to a list or a redirection as a new message, and ends the
- * loop at a limit. The difficulty is to tell a loop from a "bulletin": a content that its sender
- * repeats on purpose, as weather services do.
+/* Ends loops through a neighbour that submits our mail anew, under a new identifier. This counts
+ * how often a content comes back to a list or a redirection, and stops it at a limit. The
+ * difficulty is to tell a loop from a "bulletin": a content that its sender repeats on purpose, as
+ * weather services do. It also limits our failure reports to a list that would send them out as new
+ * messages.
  *
- * A counter is a series of marks in the table of digests, one for each round, so it outlasts a
- * restart and holds for all nodes. Two transactions may set the same mark; a loop then lasts one
- * round longer. */
+ * A counter is a series of marks in the store's table of digests, one for each round of the loop,
+ * so it outlasts a restart and holds for all nodes. Two transactions may set the same mark; a loop
+ * then lasts one round longer. */
 #include "mta/routing/resubmission_loops.h"
 
 #include "mta/dedup/claim.h"
@@ -13,12 +15,13 @@
 enum {
     MEMORY_MS = 24 * 3600 * 1000,
     PERIOD_MS = 10 * 60 * 1000,      /* rounds count in their own period and in the next */
-    ROUNDS = 4,                      /* of a content that has another originator than at first */
-    SLOW_MEMORY_MS = 14 * MEMORY_MS, /* of a content that names itself */
-    SLOW_ROUNDS = 6,                 /* of it in that time, over a connector by which it has left */
-    REPETITIONS = 100,               /* of any: its sender may be repeating himself */
-    REPORTS = 8,                     /* on one member, to a list that submits anew */
-    REPORTS_ON_OURS = 2, /* the same, if the message was made of something that we had sent */
+    ROUNDS = 4,                      /* limit if the originator is not the first one */
+    SLOW_MEMORY_MS = 14 * MEMORY_MS, /* for a content with its own identifier */
+    SLOW_ROUNDS = 6,                 /* limit in that time, over a connector by which it has left */
+    REPETITIONS = 100,               /* limit for any content, even a bulletin */
+    /* The limit of reports on one member to a list that submits anew. */
+    REPORTS = 8,
+    REPORTS_ON_OURS = 2, /* the limit if the message was made from something we had sent */
 };
 
 struct mark {
@@ -26,7 +29,7 @@ struct mark {
     int64_t memory_ms;
 };
 
-/* The words are a stored format. */
+/* The words that callers pass go into stored digests, so they must not change. */
 static struct mark mark_of(struct mta_work *w, const char *word, struct slice subject,
                            const char *first, const char *second)
 {
@@ -62,8 +65,8 @@ static struct mark nth(struct mark counter, unsigned n)
 }
 
 /* The marks are set in order, so the first free one is found by a binary search. Most counters are
- * 0. For the others all marks are looked up first, so that one fetch gets them and the search does
- * not take a round of the decision for each step. */
+ * 0. For the others all marks are looked up first, so that one fetch gets them; otherwise the
+ * decision would have to be repeated for each step of the search. */
 static unsigned value_of(struct mta_work *w, struct mark counter, unsigned limit)
 {
     unsigned low = 0, high = limit;
@@ -98,8 +101,8 @@ static struct mark in_period(struct mark counter, int64_t period)
     return counter;
 }
 
-/* The same for a counter that only covers this period and the last. A loop turns as fast as it can,
- * and a bulletin does not. */
+/* Like count(), for a counter that only covers this period and the last. A loop turns as fast as it
+ * can and so reaches the limit in that time, which a bulletin does not. */
 static bool count_recent(struct mta_work *w, struct mark counter, unsigned limit)
 {
     const int64_t period = mta_wall(w->mta) / PERIOD_MS;
@@ -162,8 +165,9 @@ bool mta_resubmission_has_returned(struct mta_work *w)
     return *w->source && has_content(w) && is_set(w, content_mark(w, "left by", w->source, NULL));
 }
 
-/* In a loop the first originator has sent the content once, but a bulletin he repeats. And one
- * refusal ends a loop, so a content that still comes a day later is a bulletin too. */
+/* In a loop the first originator has sent the content only once, whereas the originator of a
+ * bulletin repeats it. Also, one refusal ends a loop, so a content that still arrives a day after
+ * we have refused it is a bulletin too. */
 static bool may_be_a_bulletin(struct mta_work *w)
 {
     return !names_itself(w) || is_set(w, content_mark(w, "repeated", NULL, NULL)) ||
@@ -217,7 +221,8 @@ static bool count_round(struct mta_work *w, const char *party)
     return count_recent(w, content_mark(w, "repetition", party, NULL), REPETITIONS);
 }
 
-/* A content that has never left cannot be in a loop. Copies of one message are one round. */
+/* A content that has never left this MTA cannot be in a loop. Several copies of one message count
+ * as one round. */
 bool mta_resubmission_ends_loop(struct mta_work *w, uint32_t recipient)
 {
     const struct mts_recipient *r = mta_work_fields(w, recipient);
@@ -243,8 +248,9 @@ bool mta_resubmission_ends_loop(struct mta_work *w, uint32_t recipient)
 
 /* ---- reports --------------------------------------------------------------------------------- */
 
-/* A list that expands within the MTS marks the trace, and passes reports back (R4.7c). One that
- * submits anew is a user of the MTS, and may take our report for a message to its members. */
+/* Returns the list that has submitted this message anew, or NULL. A list that expands within the
+ * MTS marks the trace, and passes reports back (R4.7c). One that submits anew is a user of the MTS,
+ * and may mistake our report for a message to its members. */
 static const struct or_name *submitting_list(struct mta_work *root)
 {
     const struct ber_list *trace = &mta_work_envelope(root)->trace;
@@ -257,7 +263,8 @@ static const struct or_name *submitting_list(struct mta_work *root)
     return lists.count ? &BER_ITEM(lists, struct mts_dl_expansion, lists.count - 1)->name : NULL;
 }
 
-/* The message that PP makes of a report has a new identifier, and the trace of the report. */
+/* When the MTA PP turns a report of ours into a message, that message has a new identifier but
+ * keeps the trace of the report. */
 static bool is_made_of_ours(const struct mta_work *root)
 {
     const struct mts_envelope *env = mta_work_envelope(root);
@@ -266,8 +273,9 @@ static bool is_made_of_ours(const struct mta_work *root)
     return mts_trace_begins_with(&env->trace, own) && !mts_gdi_equal(&env->identifier.gdi, own);
 }
 
-/* Each round has a new content, so what is counted is that the same is said to the same people.
- * Failures in a queue are left alone: after an outage there are many, and they are no loop. */
+/* Each round of such a loop has a new content, so we count reports with the same list, originator
+ * and failed recipient instead. Failures of queued items are not counted: after an outage there are
+ * many, and they are no loop. */
 bool mta_resubmission_withholds_report(struct mta_work *w, uint32_t recipient)
 {
     struct mta_work *root = w->root;

@@ -16,8 +16,8 @@ struct mta_route_query {
     uint64_t content_len; /* 0 for reports, which have no size limit (R4.8b) */
     const struct mts_envelope *envelope; /* to see whether it has a 1984 form; NULL: a report */
     const struct mts_envelope *sent_as;  /* for delivery restrictions; NULL: none apply */
-    const struct mta_redirectors *redirectors; /* likewise, or NULL */
-    const struct mts_report *report;           /* to see where it has been; NULL: it is none */
+    const struct mta_redirectors *redirectors; /* also for restrictions; or NULL */
+    const struct mts_report *report;           /* to see where it has been; NULL: not a report */
     uint32_t recipient;                        /* index in the envelope */
     bool must_work;                            /* only routes that work at present are wanted */
     struct mta_queue *stand_in;                /* see mta_suppose_route(); else NULL */
@@ -28,7 +28,7 @@ struct mta_route_query {
 enum mta_no_route {
     MTA_ROUTE_FOUND,      /* there is one */
     MTA_ROUTE_UNKNOWN,    /* no address space matches */
-    MTA_ROUTE_NOT_SHARED, /* an address of our own mailboxes' kind, but no mailbox */
+    MTA_ROUTE_NOT_SHARED, /* the address is of the kind that our mailboxes have, but none has it */
     MTA_ROUTE_BACK,       /* the only route leads back */
     MTA_ROUTE_NO_ADDRESS, /* the recipient has only a directory name */
     MTA_ROUTE_RESTRICTED, /* the sender may not use any connector left */
@@ -38,8 +38,8 @@ enum mta_no_route {
 };
 
 struct mta_route {
-    struct mta_queue *queue; /* NULL: there is no route, */
-    enum mta_no_route why;   /* for this reason */
+    struct mta_queue *queue; /* NULL: there is no route */
+    enum mta_no_route why;   /* why there is no route */
     bool to_1984;            /* as in struct mta_next_hop */
     enum mta_trace_visibility trace;
 };
@@ -48,8 +48,9 @@ struct mta_route {
 struct mta_route mta_find_route(struct mta *mta, const struct mta_route_query *query);
 /* The same, unless its connector does not send at present. */
 struct mta_route mta_find_working_route(struct mta *mta, const struct mta_route_query *query);
-/* The DN of the best connector, or NULL, under settings that the connectors do not know yet. One
- * that is new or has been closed counts as working, and no queue is made for it. */
+/* Returns the DN of the best connector, or NULL, under settings that the connectors do not know
+ * yet. A connector that is new, or closed only under the present settings, counts as working, and
+ * no queue is made for it. */
 const char *mta_suppose_route(struct mta *mta, const struct mta_route_query *query);
 
 /* The query for one recipient of a work, or for its report. */
@@ -93,7 +94,8 @@ struct mta_route_question {
     const char *from; /* DN of the connector that the message comes from, or NULL */
     uint64_t content_len;
     const struct mts_envelope *sent_as; /* for delivery restrictions; NULL: none apply */
-    /* For who asks about many addresses, since to explain each row costs far more than to route: */
+    /* These two are for callers that ask about many addresses, because explaining each row costs
+     * far more than routing. */
     bool is_brief;               /* the only candidate is the chosen one, without texts */
     struct mta_choices *choices; /* shared by questions that differ only in to; or NULL */
 };

@@ -1,18 +1,18 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Chooses the connector for each recipient that does not end here (routes.h, the file to read
- * first), makes sure that this is no loop which the trace hides (hidden_loops.h,
+ * first), makes sure that the route is not part of a loop which the trace hides (hidden_loops.h,
  * resubmission_loops.h), and makes the queue items.
  *
  * Routing fails no recipient and delivers nothing: it says why there is no route, and the caller
  * decides what follows. Recipients that go the same way are collected in a group, and each group
- * becomes one item in the transaction of the work. All of it runs on the event loop, but for the
- * fetches of former_holder.h. */
+ * becomes one item in the transaction of the decision. Everything runs on the event loop, except
+ * for the fetches of former_holder.h. */
 #pragma once
 
 #include "mta/routing/routes.h"
 #include "mta/work/work.h"
 
-/* The recipient (of a report: 0) goes to this queue. */
+/* Adds the recipient to the group for the route's queue. For a report, recipient is 0. */
 void mta_enqueue_recipient(struct mta_work *work, const struct mta_route *route,
                            uint32_t recipient);
 /* The recipient stays in the queue of the item being processed. */
