@@ -1,7 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* A peer that only receives never shows how it encodes extensions, so the copies that it may have
- * discarded (silent_discard.h) would wait in vain. The MTA therefore sends it a probe without
- * extensions. No user gets that probe, and the report that answers it shows the encoding. */
+/* Sends a probe to a peer to learn how that peer encodes extensions. Some peers silently discard
+ * mail in the other encoding, so we keep copies until we know (silent_discard.h). A peer that only
+ * receives would never show its encoding. The probe has no extensions and reaches no user, but the
+ * report that answers it shows the encoding. */
 
 #include "mta/convert/extension_encoding.h"
 #include "mta/routing/routing.h"
@@ -23,8 +24,9 @@ static int new_identifier(struct mta *mta, struct arena *arena, struct mts_ident
     return X4_OK;
 }
 
-/* Only a message or probe will do. A report names nobody who could be the originator of the probe:
- * its destination may be a list, which would pass the answer on to its owner. */
+/* Takes the probe's originator and recipient from the kept copy, which must be a message or probe.
+ * A report names nobody who could be the originator: its destination may be a list, which would
+ * pass the answer on to its owner. */
 static int find_ends(const struct mta_work *copy, const struct or_name **from,
                      const struct or_name **to)
 {

@@ -1,8 +1,9 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Deletes items that were sent. Nobody waits for this: after a crash the item is sent again, and
- * the peer drops the duplicate. So a deletion is written with the next flush instead of causing one
- * (store_set_lazy()). If it fails it is tried again, because the item would otherwise be sent once
- * more after a later restart, when the peer no longer remembers it. */
+/* Deletes queue items that were sent. Nobody waits for the deletion: after a crash the item is sent
+ * again, and the peer drops the duplicate. So it is written with the next flush instead of causing
+ * one (store_set_lazy()). If it fails it is tried again, because the item would otherwise be sent
+ * once more after a later restart, when the peer no longer remembers it. The same transaction keeps
+ * a copy of what the peer may have discarded (silent_discard.h). */
 
 #include "base/units.h"
 #include "mta/send/send.h"
@@ -35,11 +36,12 @@ static void committed(void *ctx, int result)
         gone_free(g);
         return;
     }
-    if (result == X4_ENOTFOUND) /* a commit that seemed to fail has done it */
+    if (result == X4_ENOTFOUND) /* an earlier commit has succeeded after all */
         g->label_len = 0;
     if (list_empty(&mta->send->unfinished_deletes)) {
         mta_log_write_failure(mta, result);
-        /* Soon, if that logs nothing: until then the queue cannot move to another node. */
+        /* The queue cannot move to another node until the deletion is done. So it is retried soon,
+         * unless each further failure would be logged. */
         mta->send->retry_deletes_at =
             mta_wall(mta) +
             (store_reports_as_condition(mta->store, result) ? SECOND_MS : MTA_REPAIR_MS);

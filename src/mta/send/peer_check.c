@@ -12,7 +12,7 @@
 #include "mta/routing/routing.h"
 #include "mta/send/send.h"
 
-enum { DOUBT_WAITS = 6 }; /* of MTA_DOUBT_MS together */
+enum { DOUBT_WAITS = 6 }; /* waits of an item in doubt, which add up to MTA_DOUBT_MS */
 
 /* Recipients that cannot use this association, and the error they get if there is no other route.
  */
@@ -23,9 +23,9 @@ struct rejected {
     struct mta_failed failed;
 };
 
-/* May the peer have this item? After a start, every item of an older release is in doubt. But one
- * that was above the size limit then, and for which no transfer has failed, can hardly have been
- * sent. */
+/* May the peer have this item? After a start, every item that an older version of x400d has queued
+ * is in doubt. But one that was above the size limit at the start, and for which no transfer has
+ * failed, can hardly have been sent. */
 static bool was_sent(const struct mta_item *item)
 {
     return item->in_doubt && (!item->too_long_at_start || item->attempts > 0 || item->refusals > 0);
@@ -99,8 +99,8 @@ static void log_unconvertible(struct mta_work *w, const struct mta_failed *why)
               EV_STR("detail", why->text));
 }
 
-/* A copy that the peer may have got in 1988 P1 cannot be offered again in 1984 P1. A report of
- * failure could be wrong, and another route could double it. */
+/* An item that the peer may have got in 1988 P1 waits if it cannot be offered again in 1984 P1. A
+ * report of failure could be wrong, and another route could deliver it twice. */
 static bool must_wait(const struct mta_item *item, const struct mta_peer *peer)
 {
     return peer->to_1984 && mta_peer_may_have_1988(item) && item->waits < DOUBT_WAITS;
@@ -172,7 +172,7 @@ static int find_rejected(struct mta_work *w, const struct mta_peer *peer,
         if (error != X4_EUNSUPP)
             return error;
         if (mta_rules_are_outdated(w) &&
-            !(rejected.waits && w->replaced->form)) { /* they never made a copy */
+            !(rejected.waits && w->replaced->form)) { /* no copy was made under the old rules */
             renew_rules(w);
             *decided = true;
             return X4_OK;
@@ -240,13 +240,14 @@ static bool decide_passages(struct mta_work *w, const struct mta_command *comman
     return true;
 }
 
-/* A transfer needs a claim now, durable before the first octet is sent, if its content is
- * converted, or if the item was routed while the connector sent the trace and this association does
- * not: the peer has opened it in another mode, or the configuration has changed. A loop may be
- * found then. False: nothing has to be stored.
+/* To detect loops, a transfer is recorded as a claim (routing/hidden_loops.h), normally when it is
+ * routed. It needs one now, durable before the first octet is sent, if its content is converted. It
+ * also needs one if the connector sent the trace when the item was routed and this association does
+ * not, because the peer has opened it in another mode or the configuration has changed. A loop may
+ * be found then. Returns false if nothing has to be stored.
  *
- * Only the store knows that a converted copy has its claims. So the item keeps that answer, or its
- * next transfer would be put off for the same question. */
+ * Only the store knows whether a converted copy has its claims. So the item remembers the answer,
+ * or its next transfer would be put off to ask the store again. */
 static bool claim_passages(struct mta_work *w, const struct mta_peer *peer, struct slice checksum)
 {
     const bool hides = hides_visits(peer);

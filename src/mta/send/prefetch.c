@@ -28,7 +28,7 @@ static void fetched_for_sending(void *ctx, int result, size_t count)
     if (!result)
         mta_kick(q);
     else if (result != X4_ESTATE &&
-             !mta_is_stalled(q->prefetch.mta)) /* the end of a stall kicks it */
+             !mta_is_stalled(q->prefetch.mta)) /* the end of a stall wakes the queue anyway */
         fail(q);
 }
 
@@ -72,7 +72,8 @@ bool mta_out_prefetch(struct mta *mta, struct mta_item *item)
         prefetch(mta, item);
         return false;
     }
-    mta_item_linger(item); /* its present user may be gone before the item is taken */
+    /* Keep the rows cached, because whoever uses them now may be done before the item is taken. */
+    mta_item_linger(item);
     if (++item->queue->prefetch.takes % TAKES_PER_REQUEST == 0)
         prefetch(mta, item);
     return true;

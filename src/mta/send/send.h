@@ -28,8 +28,8 @@ void mta_prefetch_review(struct mta_queue *queue);
 
 /* ---- peer_check.c ---------------------------------------------------------------------------- */
 
-/* Can a copy be made for this peer? If not, *decided is true, and the work has the decision that
- * replaces the transfer. For *converted and X4_EAGAIN see mta_content_open(). */
+/* Checks whether a copy can be made for this peer. If not, *decided is true, and the work holds the
+ * decision that replaces the transfer. For *converted and X4_EAGAIN see mta_content_open(). */
 int mta_peer_check(struct mta_work *w, const struct mta_peer *peer, struct mta_content **converted,
                    bool *decided);
 

@@ -1,7 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Keeps the copies that a peer may have confirmed and discarded (silent_discard.h), and reviews
- * them: they are sent again if the peer turns out to be PP, and deleted if it does not or they grow
- * old. */
+/* The MTA PP confirms and then discards mail whose extensions it cannot decode (silent_discard.h).
+ * This keeps the sent copies while a peer may be PP, and reviews them in the background. They are
+ * sent again if the peer turns out to be PP, and deleted if it does not, if they grow old, or if
+ * the disk is full. A peer that sends nothing is probed to find out. */
 #include "mta/send/silent_discard.h"
 
 #include "mta/routing/former_holder.h"
@@ -18,7 +19,7 @@
  * probes then doubles, because a peer may also ignore them. */
 enum { PROBE_AFTER_MS = 2 * 60 * 1000, PROBE_AGAIN_MS = 30 * 60 * 1000, PROBE_DOUBLINGS = 6 };
 
-/* The time after which a copy that another node has just sent is in the system mailbox for sure. */
+/* After this time, a copy that another node has just sent is sure to be in the system mailbox. */
 enum { KEPT_WITHIN_MS = 10 * 1000 };
 
 /* The label of a kept copy, which is stored as the `envelope` of its entry. The texts end with
@@ -94,7 +95,7 @@ void mta_discard_review_if_due(struct mta *mta)
 
 void mta_discard_note_sent(struct mta *mta, const struct mta_queue *queue)
 {
-    if (queue->profile.shown) /* while the copy was under way */
+    if (queue->profile.shown) /* the peer has shown its encoding during the transfer */
         mta_sweep_expect(mta->discard_review);
     else if (!queue->profile.heard && mta_now(mta) >= queue->profile.next_probe_at)
         review_in(mta, PROBE_AFTER_MS);
@@ -112,8 +113,8 @@ void mta_discard_keep_copy(struct mta *mta, struct store_txn *txn, int64_t objec
                                                          .envelope = label});
 }
 
-/* Another node may have done the upkeep a moment ago, and be sending the same copy again. Only one
- * of the two commits may succeed. */
+/* The upkeep may just have moved here from another node, which may still be queueing the same copy
+ * again. The claim lets only one of the two commits succeed. */
 static void claim_row(struct mta_work *w, int64_t row)
 {
     char key[32];
@@ -228,7 +229,8 @@ static enum mta_swept queue_from(struct mta *mta, const struct store_delivery *r
     return MTA_SWEPT_BUSY;
 }
 
-/* What the peer reads, as the operator has configured or as it has shown itself. */
+/* Returns which encoding of extensions the peer can read, as the operator has configured it or as
+ * the peer has shown it. */
 static enum mta_reads known_of(const struct mta *mta, const struct mta_next_hop *hop)
 {
     const struct mta_queue *queue = mta_find_queue(mta, hop->dn);

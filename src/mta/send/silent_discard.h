@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Guards against a peer that loses mail silently. In X.410 mode, the MTA PP confirms an object
- * whose extensions it cannot decode, and discards it. Until a peer has sent an extension itself,
- * nothing tells it from one that keeps to X.411. So the copies that it has confirmed stay in a
- * system mailbox, and are sent again if it turns out to be PP. */
+/* Guards against a peer that loses mail silently. In X.410 mode, PP (another MTA product) confirms
+ * an object whose extensions it cannot decode, and discards it. Until a peer has sent an extension
+ * itself, we cannot tell whether it is PP or keeps to X.411. So the copies that it has confirmed
+ * stay in a system mailbox, and are sent again if it turns out to be PP. */
 #pragma once
 
 #include "mta/retain/sweep.h"
@@ -28,7 +28,8 @@ extern const struct mta_sweep_ops mta_discard_review;
 
 /* ---- encoding_probe.c ------------------------------------------------------------------------ */
 
-/* Queues a probe for the peer of this queue, in the transaction of the work of a kept copy. It has
- * the originator and the first recipient of that copy, because the peer is known to accept these
- * and to have a way back through us. If the copy lacks them, its error becomes X4_EMISSING. */
+/* Queues a probe for the peer of this queue, in the transaction of the work of a kept copy. The
+ * probe has the originator and the first recipient of that copy, because the peer is known to
+ * accept these and to have a way back through us. If the copy lacks them, the work's error becomes
+ * X4_EMISSING. */
 void mta_encoding_probe_queue(struct mta_work *copy, struct mta_queue *queue);

@@ -1,15 +1,15 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Keeps a message that breaks associations from blocking its queue. When transfers break, the cause
- * is either a message or the peer. An item that has had repeated breaks of its own is a suspect.
- * All others go before it, whatever their rank, until they have had some seconds of working
- * transfers.
+/* Chooses the next item to send, so that a message that breaks associations does not block its
+ * queue. An item whose transfers have broken repeatedly is a suspect. All other items go before it,
+ * whatever their rank, until transfers have worked for some seconds.
  *
- * If the breaks go on, the peer is in trouble and should be left in peace. Or all these items were
- * too long for it, so one that is much shorter is still worth a try. */
+ * If transfers go on breaking, the peer is probably at fault, and further items are not worth a
+ * call. But all those items may just have been too long for it, so a much shorter one is still
+ * tried. */
 #include "mta/send/suspect_items.h"
 
 enum {
-    WAIT_MS = 10 * 1000, /* of suspects, after another item has got through */
+    WAIT_MS = 10 * 1000, /* how long suspects wait after another item has got through */
     BLAME_THE_PEER = 6,  /* breaks in a row */
     ASIDE_MS = 2000,     /* until an item that was passed is looked at again */
     TOGETHER_MS = 500,   /* associations that break within this time count as one */
@@ -42,7 +42,8 @@ void mta_suspects_note_sent(const struct mta *mta, struct mta_queue *q)
         q->suspects.wait_until = mta_now(mta) + WAIT_MS;
 }
 
-/* Returns the first ready item that is no suspect and has less content than that, or NULL. */
+/* Returns the first ready item that is no suspect and whose content is shorter than below, or
+ * NULL. */
 static struct mta_item *first_other(const struct mta_queue *q, enum mta_rank worst, uint64_t below)
 {
     struct mta_item *item = mta_queue_first(q, worst);

@@ -5,7 +5,7 @@
 
 #include "mta/queue/queue.h"
 
-/* The next item to send of at least that urgency, or NULL. */
+/* Returns the next item to send whose rank is worst or more urgent, or NULL. */
 struct mta_item *mta_out_next(const struct mta *mta, const struct mta_queue *queue,
                               enum mta_rank worst);
 /* Is called before this item is taken. More urgent items that it passes are made to wait for a
