@@ -1,7 +1,9 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The periodic work of the MTA, every five seconds and whenever a retry is due: it wakes waiting
- * items, starts batches, trims caches, watches the disk and the length of the queues, and once an
- * hour removes old records. */
+/* The periodic work of the MTA, done every five seconds and whenever a retry is due. It wakes
+ * waiting items, starts the batches that expire and reroute items, repeats failed deletions, trims
+ * caches, and watches the disk and the length of the queues. Once an hour it removes old records
+ * and archived mail, sends overdue receipts, and reviews the copies that a peer may have
+ * discarded. */
 #include "mta/housekeeping.h"
 #include "base/units.h"
 #include "mta/accept/accept.h"
@@ -14,9 +16,9 @@
 
 enum { CLEAN_UP_MS = 3600 * 1000 };
 
-/* What a retention removes is gone for good. The store may be an old backup, or the clock wrong,
- * and the operator can change a retention only in a running MTA. So nothing is removed in the first
- * hour after a start. */
+/* Records that are removed for their age are gone for good. The store may be an old backup, or the
+ * clock wrong, and the operator can change a retention period only in a running MTA. So nothing is
+ * removed in the first hour after a start. */
 static void clean_up(struct mta *mta, int64_t now)
 {
     const int64_t grace_ms = mta->started_ms + CLEAN_UP_MS - mta_now(mta);
