@@ -7,8 +7,8 @@
 
 #include "store/store.h"
 
-/* What can be wrong with a database for a while. Each has an event at its beginning and at its end
- * (docs/internals/postgresql.md). */
+/* What can be wrong with a database for a while. Each has an event at its beginning, and most have
+ * one at their end (docs/internals/postgresql.md). */
 enum database_condition {
     DATABASE_UNREACHABLE,
     DATABASE_WRONG_SERVER, /* a connection reaches another server than the writer's */

@@ -147,7 +147,7 @@ struct op {
         struct store_node node;
         struct store_queue queue;
         struct op_call call;
-        struct store_request order;
+        struct store_request request;
         int64_t number;
     } u;
 };

@@ -246,7 +246,7 @@ static int take_call(struct engine_memory *e, int64_t self, const struct op *op)
 
 static int put_order(struct engine_memory *e, int64_t self, const struct op *op)
 {
-    struct store_request order = op->u.order;
+    struct store_request order = op->u.request;
     const struct memory_key key = memory_key_of('o', order.id);
     const struct store_request *row = memory_get(e, 'o', order.id);
 

@@ -17,15 +17,15 @@ enum {
 enum mta_associations x400_open_associations(void *connector)
 {
     const struct x400_connector *c = connector;
-    enum mta_associations lines = MTA_NO_ASSOCIATION;
+    enum mta_associations found = MTA_NO_ASSOCIATION;
 
     LIST_FOR(const struct x400_assoc, a, &c->associations, in_connector) {
         if (a->initiator)
             return MTA_OWN_ASSOCIATION;
         if (a->two_way && a->state == X400_OPEN)
-            lines = MTA_PEERS_ASSOCIATION;
+            found = MTA_PEERS_ASSOCIATION;
     }
-    return lines;
+    return found;
 }
 
 /* ---- ending associations --------------------------------------------------------------------- */

@@ -8,7 +8,7 @@
 #include "mta/spool/row_fetch.h"
 
 enum {
-    FAR_MS = 20,      /* from this round trip on, the line is slower than the disks, */
+    FAR_MS = 20,      /* from this round trip on, the network is slower than the disks, */
     FAR_MESSAGES = 4, /* and every so many messages get another association */
 };
 

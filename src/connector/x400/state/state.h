@@ -107,7 +107,7 @@ struct x400_assoc {
     struct x400_assoc **claim;            /* initiator: sends nothing until its token is claimed */
     struct x400_postponed *postponed;     /* its open, while that waits for the store */
     struct link tcp_link;
-    struct stack *stack;       /* of line */
+    struct stack *stack;       /* of tcp_link */
     struct tls_bundle *signer; /* of its strong bind, or NULL */
     uint32_t number;
     bool recheck_due; /* files have been renewed since its certificates were checked */
@@ -146,7 +146,7 @@ struct x400_assoc {
     /* receiving */
     struct mta_in *in;
     struct mta_pending *pending; /* waits for the disk before the ACTIVITY END ACK */
-    uint64_t heard_octets;       /* of line.received, seen by x400_receive_octets() */
+    uint64_t heard_octets;       /* of tcp_link.received, seen by x400_receive_octets() */
     size_t memory;               /* of the stack, as it is in x400.memory */
     size_t set_aside;            /* of x400.receiving, for what it receives */
     bool unfinished; /* a known peer has sent a part of a TPDU or TSDU but not the rest; in_deadline

@@ -224,7 +224,7 @@ void x400_send_failed(struct x400_assoc *a, const struct stack_failure *f)
     x400_send_next(a);
 }
 
-/* Soon at first, because mostly just the line failed; then with growing delays up to
+/* Soon at first, because mostly just the connection failed; then with growing delays up to
  * recovery-timeout. */
 static int64_t again_after(const struct x400_connector *c, const struct mta_item *item)
 {

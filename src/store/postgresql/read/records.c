@@ -198,7 +198,7 @@ int pg_scan_events(struct engine *engine, const struct store_event_filter *range
     return pg_end(&c);
 }
 
-/* ---- directory, notes, orders ---------------------------------------------------------------- */
+/* ---- directory, notes, requests -------------------------------------------------------------- */
 
 int pg_directory_version(struct engine *engine, int64_t *out)
 {

@@ -242,7 +242,7 @@ static int apply_shared(struct pg_writer *w, int64_t epoch, const struct op *op)
 {
     const struct store_node *n = &op->u.node;
     const struct store_queue *q = &op->u.queue;
-    const struct store_request *order = &op->u.order;
+    const struct store_request *request = &op->u.request;
 
     switch (op->kind) {
     case OP_NOTIFY:
@@ -283,9 +283,11 @@ static int apply_shared(struct pg_writer *w, int64_t epoch, const struct op *op)
         break;
     case OP_END_CALL: ADD(w, STMT_END_CALL, {op->u.number}); break;
     case OP_PUT_REQUEST:
-        ADD(w, STMT_PUT_REQUEST, {order->id}, {order->to}, {.b = order->what});
+        ADD(w, STMT_PUT_REQUEST, {request->id}, {request->to}, {.b = request->what});
         break;
-    case OP_ANSWER_REQUEST: ADD(w, STMT_ANSWER_REQUEST, {order->id}, {.b = order->answer}); break;
+    case OP_ANSWER_REQUEST:
+        ADD(w, STMT_ANSWER_REQUEST, {request->id}, {.b = request->answer});
+        break;
     case OP_DELETE_REQUEST: ADD(w, STMT_DELETE_REQUEST, {op->u.number}); break;
     default: return apply_copy(w, op);
     }
