@@ -182,6 +182,36 @@ def test_an_open_association_does_not_outlast_the_trust_in_its_peer(s, world):
     assert s.failures(1) == [('incoming', 'chain')]
 
 
+def test_an_idle_association_ends_with_the_trust_in_its_peer(s, world):
+    s.x.send(['eve'], 'confidential')
+    s.x.wait_mails(1)
+    put(s.ca.path, Certificate(world.directory, 'other', AUTHORITY).path.read_bytes())
+    assert s.failures(1)[0] == ('incoming', 'chain')
+
+
+def test_a_certificate_that_the_mta_refuses_is_not_blamed_on_the_password(s):
+    s.restart_with(s.ca.issue('wrong').attributes())
+    [reply] = s.x.post(letter('confidential'))
+    assert reply.startswith(WAITS) and "does not accept the gateway's certificate" in reply
+    s.restart_with(s.ca.issue('gate', days=(-9, -1)).attributes())
+    [reply] = s.x.post(letter('confidential'))
+    assert reply.startswith(WAITS) and 'TLS has failed' in reply
+    assert 'own certificate expired' in s.gateway.wait_event(TLS_FAILED)[0]['fields']['detail']
+
+
+def test_a_key_that_everybody_can_read_is_warned_of(s):
+    def warnings():
+        return [e for e in s.gateway.events(20064) if e['fields']['measure'] == 'private-key']
+
+    s.of_gateway.key.chmod(0o600)
+    assert 'has a private key' not in s.gateway.run('-t')[1]
+    s.of_gateway.key.chmod(0o644)
+    status, output = s.gateway.run('-t')
+    assert status == 0 and f'{s.of_gateway.key}: has a private key, but everybody can read it' in output
+    s.gateway.restart()
+    wait_for(warnings, 'the start warns')
+
+
 def test_the_check_and_the_start_name_what_cannot_be_used(s):
     good, missing = dict(s.gateway.node), str(s.gateway.directory / 'missing')
     assert s.gateway.run('-t')[0] == 0

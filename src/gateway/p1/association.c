@@ -16,6 +16,18 @@ enum { CHECKPOINT_KIB = 32, OPEN_MS = 30 * SECOND_MS, BIND_MEMORY = 64 * 1024 };
 
 /* ---- what the link calls --------------------------------------------------------------------- */
 
+/* x400d checks a caller's certificate together with its name and password, and answers alike for
+ * all three. So with TLS the usual text about name and password would lead the operator astray. */
+static void explain_refusal(struct p1_association *a, const struct stack_refusal *refusal)
+{
+    if (!a->link.tls || refusal->bind_error != P1_BIND_AUTHENTICATION_ERROR)
+        why_set(&a->why, X4_ENET, "%s", refusal->text);
+    else if (credentials_check_own(a->gateway, &a->verdict))
+        why_set(&a->why, X4_ENET,
+                "the MTA does not accept the gateway's certificate, name or password; its log says "
+                "which");
+}
+
 static void on_event(void *ctx, const struct stack_event *event)
 {
     struct p1_association *a = ctx;
@@ -25,7 +37,7 @@ static void on_event(void *ctx, const struct stack_event *event)
     if (a->result < 0) /* The handler's reason is the better one. */
         return;
     if (event->type == STACK_EV_REFUSED)
-        why_set(&a->why, X4_ENET, "%s", event->u.refusal.text);
+        explain_refusal(a, &event->u.refusal);
     else if (event->type == STACK_EV_ABORTED)
         why_set(&a->why, X4_ENET, "%s", event->u.abort.text);
     else if (event->type == STACK_EV_CLOSED)
@@ -172,9 +184,13 @@ bool p1_association_is_outdated(const struct p1_association *a)
     return a->generation != credentials_generation(a->gateway);
 }
 
-int p1_association_recheck(struct p1_association *a)
+bool p1_association_is_trusted(struct p1_association *a)
 {
-    return check_peer(a, tls_peer(a->link.tls), &a->verdict) ? X4_OK : X4_EDENIED;
+    if (!p1_association_is_outdated(a) || check_peer(a, tls_peer(a->link.tls), &a->verdict))
+        return true;
+    log_tls_failure(a);
+    a->verdict.failed = TLS_PASSED; /* It has been logged once. */
+    return false;
 }
 
 /* ---- the bind -------------------------------------------------------------------------------- */

@@ -41,8 +41,9 @@ void p1_association_free(struct p1_association **association);
 int p1_association_run(struct p1_association *a, p1_handler *handle, void *ctx);
 /* Says whether the credentials for TLS have been renewed since the peer was checked. */
 bool p1_association_is_outdated(const struct p1_association *a);
-/* Checks the peer's certificate again. After X4_EDENIED the handler must return that error. */
-int p1_association_recheck(struct p1_association *a);
+/* Checks the certificate of an open association again if the credentials have been renewed. If it
+ * no longer passes, that is logged, and the caller must end the association. */
+bool p1_association_is_trusted(struct p1_association *a);
 /* Sends the gateway's name and password, to open the association or to accept it. */
 int p1_association_bind(struct p1_association *a);
 /* Returns X4_EDENIED unless the bind has the MTA's name and password. */

@@ -7,7 +7,9 @@
 #include "mts/time.h"
 
 #include <stdatomic.h>
+#include <stdio.h>
 #include <stdlib.h>
+#include <sys/stat.h>
 
 /* Our own certificate comes last, because it is tried against the anchors. */
 enum { ANCHORS, PINS, OWN, FILES };
@@ -66,6 +68,26 @@ static void log_file(const struct gateway *g, size_t i, bool taken)
                       EV_STR("ends", ends));
 }
 
+static void warn_of_readable_key(const struct gateway *g, bool is_test)
+{
+    const char *own_file = conf_str(&g->node, "private-key");
+    const char *path = own_file ? own_file : conf_str(&g->node, keys[OWN]);
+    struct why why;
+    struct stat st;
+
+    if (stat(path, &st) || !(st.st_mode & S_IROTH))
+        return;
+    why_set(&why, X4_OK,
+            "%s: has a private key, but everybody can read it; give it to the user of %s, with "
+            "mode 600",
+            path, g->program->name);
+    if (is_test)
+        puts(why.text);
+    else
+        GATEWAY_EVENT(g, EVENT_LESS_PROTECTED, EV_STR("measure", "private-key"),
+                      EV_STR("detail", why.text));
+}
+
 int credentials_open(struct gateway *g, bool is_test, struct why *why)
 {
     if (!conf_enum(&g->node, "tls"))
@@ -92,6 +114,7 @@ int credentials_open(struct gateway *g, bool is_test, struct why *why)
         if (!is_test)
             log_file(g, i, true);
     }
+    warn_of_readable_key(g, is_test);
     return X4_OK;
 }
 
@@ -134,6 +157,22 @@ int credentials_secure(const struct gateway *g, struct link *link, enum tls_role
     error = link_secure(link, c->files[OWN].in_use, own_role, c->only_1_3);
     pthread_mutex_unlock(&c->lock);
     return error;
+}
+
+bool credentials_check_own(const struct gateway *g, struct tls_verdict *verdict)
+{
+    struct credentials *c = g->credentials;
+    char text[TIME_TEXT];
+    int64_t ends;
+
+    pthread_mutex_lock(&c->lock);
+    ends = tls_bundle_ends(c->files[OWN].in_use);
+    pthread_mutex_unlock(&c->lock);
+    if (clock_wall_ms() <= ends)
+        return true;
+    mts_time_print_iso(ends, text);
+    tls_fail(verdict, TLS_CHECK_OWN, "the gateway's own certificate expired at %s", text);
+    return false;
 }
 
 bool credentials_check(const struct gateway *g, const struct tls_bundle *shown,

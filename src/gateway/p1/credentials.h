@@ -23,3 +23,5 @@ int credentials_secure(const struct gateway *g, struct link *link, enum tls_role
 /* Says whether the certificates that a peer has shown are those of the MTA. */
 bool credentials_check(const struct gateway *g, const struct tls_bundle *shown,
                        enum tls_role peer_role, struct tls_verdict *verdict);
+/* Returns false, with the reason, if the gateway's own certificate has expired. */
+bool credentials_check_own(const struct gateway *g, struct tls_verdict *verdict);

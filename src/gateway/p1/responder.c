@@ -58,7 +58,7 @@ static void forget_apdu(struct responder *r)
 /* An association can stay open for days, and must not outlast the trust in its peer. */
 static int on_start(struct responder *r)
 {
-    if (p1_association_is_outdated(r->association) && p1_association_recheck(r->association))
+    if (!p1_association_is_trusted(r->association))
         return X4_EDENIED;
     forget_apdu(r);
     r->receiving = true;
@@ -108,13 +108,23 @@ static int on_event(void *ctx, const struct stack_event *event)
     return error;
 }
 
-/* Returns true when the association has become idle, and false when it is over. */
+/* Returns true when the association has become idle, and false when it is over. With TLS an idle
+ * one is checked every few seconds. Otherwise the MTA would find out only by trying each of its
+ * associations in turn, with a growing delay after each. */
 static bool run_until_idle(struct responder *r)
 {
+    struct p1_association *a = r->association;
+    const int64_t silence_ends = clock_ms() + SILENCE_MS;
+    const bool is_checked = a->link.tls && stack_is_open(a->link.stack);
+    int error;
+
     r->active = false;
-    r->association->io.deadline = clock_ms() + SILENCE_MS;
-    return p1_association_run(r->association, on_event, r) == X4_ETIMEOUT && r->active &&
-           !r->receiving;
+    do {
+        a->io.deadline = is_checked ? clock_ms() + IDLE_MS : silence_ends;
+        error = p1_association_run(a, on_event, r);
+    } while (error == X4_ETIMEOUT && !r->active && clock_ms() < silence_ends && is_checked &&
+             p1_association_is_trusted(a));
+    return error == X4_ETIMEOUT && r->active && !r->receiving;
 }
 
 void p1_respond(const struct gateway *g, int fd)
