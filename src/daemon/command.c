@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Parses a daemon's command line, both the options that all our daemons have and its own, and turns
- * the daemon's result into an exit status. */
+/* Parses a daemon's command line, both the options that all our daemons have and its own, answers
+ * --help, --version and wrong usage, and turns the daemon's result into an exit status. */
 #include "base/error.h"
 #include "confine/confine.h"
 #include "daemon/daemon.h"

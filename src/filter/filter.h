@@ -5,7 +5,9 @@
  *
  * A filter selects rows of a list, such as the queue or the events, and all its terms must hold.
  * a,b means either value, a leading - negates a term, and "..." quotes (with \" and \\ inside). A
- * word without a field is looked for in all texts. Each list has its own table of fields. */
+ * word without a field is looked for in all texts. Each list has its own table of fields. The
+ * functions parse a filter, test rows against it, tell which fields and period of time it concerns,
+ * and write a term for programs that build filters. */
 #pragma once
 
 #include "base/arena.h"

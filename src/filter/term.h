@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The parsed form of a filter, for code that has to look into its terms. Those who only test rows
+/* The parsed form of a filter, for code that has to look into its terms, with functions that
+ * compare a term's values and read quantities such as sizes and times. Those who only test rows
  * need no more than filter.h. */
 #pragma once
 

@@ -2,7 +2,8 @@
 /* The half of a gateway that makes it the neighbour of an X.400 MTA. It knows nothing of the other
  * side's protocol or of how messages are converted; the program gives that as a struct
  * gateway_program and its listeners. HACKING.md has the recipe, and prog/x400gw/main.c is an
- * example.
+ * example. Its main() calls the functions below to load the configuration, and to test it or run
+ * the gateway.
  *
  * A gateway has no queue. It acknowledges a message to one side only after the other side has taken
  * it. Each connection has a thread, in which every function waits for its result, so the order of

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Keeps the chunks of a received content in memory for as long as a transaction or the MTA refers
- * to them (content_buffer.h). */
+ * to them (content_buffer.h). The content can be read from there at any offset, without the
+ * store. */
 #include "store/content_buffer.h"
 
 #include "base/limits.h"

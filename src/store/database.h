@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* What the daemon needs to know of a store in a database server: how to load its engine, its
- * parameters, and the conditions (lasting problems) that it reports. The engine is a loadable
- * module (store/postgresql), so that a node without a database neither needs nor loads libpq and
- * the twenty libraries behind it. */
+ * parameters, and the conditions (lasting problems) that it reports, with functions that ask which
+ * of them hold now. The engine is a loadable module (store/postgresql), so that a node without a
+ * database neither needs nor loads libpq and the twenty libraries behind it. */
 #pragma once
 
 #include "store/store.h"

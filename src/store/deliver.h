@@ -1,8 +1,9 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Operations that add deliveries to mailboxes, or move them to another mailbox. The commit gives
- * new deliveries their ids, and delivery->id is ignored. If the id were chosen before, a delivery
- * with a higher id could be committed first, and a client that reads on after the last id it has
- * seen would miss the other one. */
+/* Operations that add deliveries to mailboxes, or move them to another mailbox. A delivery can be
+ * refused by the mailbox's quota, and its entry says which recipient of the message it is for. The
+ * commit gives new deliveries their ids, and delivery->id is ignored. If the id were chosen before,
+ * a delivery with a higher id could be committed first, and a client that reads on after the last
+ * id it has seen would miss the other one. */
 #pragma once
 
 #include "store/store.h"

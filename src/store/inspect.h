@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Reads that go through a whole store, to find out what it keeps and what of that is damaged. They
- * serve x400d --check, copies of a store and the status. */
+ * list objects, mailboxes and deliveries, verify contents, and report the space in use and what a
+ * truncated file has lost. They serve x400d --check, copies of a store and the status. */
 #pragma once
 
 #include "store/store.h"

@@ -1,7 +1,9 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* What a store offers when several nodes have it open at once (docs/internals/active.md): rows for
  * nodes and queues; polls, which read those rows; notifications and API requests between nodes; and
- * the lease, the time for which a node may act without reaching the database again.
+ * the lease, the time for which a node may act without reaching the database again. Its operations
+ * take over a dead node, move a queue to another node, and count incoming associations against a
+ * limit for all nodes.
  *
  * store_open() joins the cluster: it adds a row for this start of the node, named params.owner,
  * under a new epoch (the number of that start). store_close() marks that row dead if it can. A

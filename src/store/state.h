@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The members of struct store, for the files of this folder and its sub-folders. Users of the store
- * see only a pointer. */
+/* The members of struct store, for the files of this folder and its sub-folders. They include the
+ * state of its writers and, in a shared store, of the node's lease. Users of the store see only a
+ * pointer. */
 #pragma once
 
 #include "store/fetcher.h"

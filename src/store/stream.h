@@ -1,7 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Lets the event loop read a long content without waiting for the store. The content is fetched in
  * windows, ahead of a reader that goes through it from front to end. A reader that jumps has to
- * wait for one fetch. */
+ * wait for one fetch. A stream can also give octets that are computed from stored data, such as a
+ * converted content. */
 #pragma once
 
 #include "store/store.h"

@@ -1,7 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Operations of transactions beyond those of store.h. Some save the caller a read: the commit
  * checks that digests are absent, and the rows that were just put can be taken from the transaction
- * itself. The others serve copies and backups of a whole store. */
+ * itself. Commits are numbered, so that a caller can ask whether one has completed. The other
+ * operations serve copies and backups of a whole store. */
 #pragma once
 
 #include "store/store.h"

@@ -1,7 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Makes HTTP requests to the API with libcurl, which is loaded at run time. libcurl works with
  * callbacks, but our callers want to write a body and read an answer step by step. So each function
- * runs libcurl only until its step is done, and the transfer is paused between the steps. */
+ * runs libcurl only until its step is done, and the transfer is paused between the steps. The file
+ * also builds the target of a request, with its parameters percent-encoded. */
 #include "api/client/client.h"
 
 #include "base/ascii.h"

@@ -9,7 +9,9 @@
  *     api_call_close(&call);
  *
  * The functions wait, so they are not for an event loop. They hold only a piece of either body in
- * memory. A call belongs to one thread; different threads may have calls at the same time. */
+ * memory. A call belongs to one thread; different threads may have calls at the same time. Further
+ * functions keep a connection open between calls, read an answer as JSON, and build the target of a
+ * request. */
 #pragma once
 
 #include "base/buf.h"

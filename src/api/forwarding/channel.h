@@ -2,7 +2,8 @@
 /* Carries requests to other nodes, and their answers back, through rows of the shared store. The
  * node that asks inserts a row, the other node writes its answer into it, and the first one deletes
  * it. The database notifies a node of its rows at once. In case a notification is lost, the node's
- * periodic poll of the store finds them too.
+ * periodic poll of the store finds them too. Each answer states which queues it covers, so that a
+ * queue that has moved meanwhile is noticed.
  *
  * Nodes of different releases meet here during an upgrade, so the contents of a row are fixed:
  *

@@ -1,7 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* What api/forwarding needs of the server, so that one node can answer a request that another has
  * received: a request is described as a JSON value, which can travel, and such a description can be
- * performed without an HTTP connection. */
+ * performed without an HTTP connection. A hook lets the forwarding take a request over before its
+ * handler runs, and finish the reply itself. */
 #pragma once
 
 #include "api/server/server.h"

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* What the API is, for all who serve or use it: its routes, the rights that they need, the shapes
- * of their bodies and answers, and the limits of a request.
+ * of their bodies and answers, and the limits of a request. This header declares the table of
+ * routes, and finds the route of a request in it.
  *
  * Each of these facts is written down once, here. x400d makes its dispatch, its checks of
  * parameters, its forwarding between nodes and the OpenAPI document from them. x400-admin checks

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Limits on the target of an HTTP request, which is its path and query. The servers of x400d and
- * x400-admin both apply them, so that an overlong URL gets a proper error. */
+ * x400-admin both apply them, so that an overlong URL gets a proper error. They limit its length
+ * and the number of its parameters. */
 #pragma once
 
 #include <stdbool.h>

@@ -2,7 +2,7 @@
 /* Finds the recipients and senders that attributes of the configuration name, and decides whether a
  * sender is among those of an attribute, directly or through nested lists. Each such attribute has
  * an index, which is built here with its object, so that no message has to wait for a search
- * through a long list. */
+ * through a long list. It also finds the recipient that an attribute assigns to an address. */
 #include "conf/directory/parties.h"
 
 #include "base/limits.h"

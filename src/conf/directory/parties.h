@@ -2,7 +2,9 @@
 /* Looks up the recipients and senders ("parties") that attributes of the configuration name, such
  * as a deputy, the members of a list or accept-from. Each item of such an attribute is the name of
  * a mailbox or list of the same site ("ann"), the DN of one, or an O/R address. In a list of
- * senders, an address stands for an address space. */
+ * senders, an address stands for an address space. The functions also decide whether a sender is in
+ * such a list, directly or through nested distribution lists, and find the recipient that an
+ * attribute assigns to an address. */
 #pragma once
 
 #include "conf/directory/directory.h"

@@ -1,7 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Immutable sorted sets, which consist of pages. A set that is made from another one shares the
  * unchanged pages with it. So the time to make it, or to compare the two, depends on the number of
- * changes, not on that of items. */
+ * changes, not on that of items. The functions also find an item, and walk through all items or
+ * only those with certain marks. */
 #pragma once
 
 #include <stdatomic.h>

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The settings of x400-admin, the server of the web interface, as x400-admin.conf(5) describes
- * them. */
+/* Reads and checks the settings of x400-admin, the server of the web interface, as
+ * x400-admin.conf(5) describes them. */
 #pragma once
 
 #include "conf/document/document.h"

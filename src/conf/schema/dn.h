@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Distinguished names (DNs), such as /o=Acme/ou=London, by which the objects of the directory are
- * known. They are compared without regard to case (ASCII). */
+ * known. The functions check a DN and bring it into its normal form, take it apart, match it
+ * against the pattern of a class, and compare and order DNs, without regard to case (ASCII). */
 #pragma once
 
 #include "base/slice.h"

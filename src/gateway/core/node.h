@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Reads a gateway's node file, the local configuration file that says where its neighbours are and
- * how it binds to the MTA. The file is read once, at the start. Its keys are those of node_keys.inc
- * and the program's own. */
+/* Reads and checks a gateway's node file, the local configuration file that says where its
+ * neighbours are and how it binds to the MTA. The file is read once, at the start. Its keys are
+ * those of node_keys.inc and the program's own. */
 #pragma once
 
 #include "conf/node/node.h"

@@ -1,7 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Sets up a P1 association of the gateway on link/, with TLS if the gateway's configuration (the
  * node file) requires it. It sends our name and password in the bind, checks those of the MTA, and
- * lets the calling thread wait for the association's events. */
+ * lets the calling thread wait for the association's events. When the certificates have been
+ * renewed, it checks the MTA's certificate again. */
 #include "gateway/p1/association.h"
 
 #include "gateway/p1/credentials.h"

@@ -1,7 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* One P1 association between the gateway and its MTA, in either role. link/ moves the octets, and
- * runs TLS and the timers. This adds the gateway's parameters and its bind, and lets a thread wait
- * for the stack's events. One thread at a time may use an association. */
+ * runs TLS and the timers. This adds the gateway's parameters and its bind, checks the MTA's name,
+ * password and certificate, and lets a thread wait for the stack's events. After a renewal of the
+ * certificates the MTA is checked again. One thread at a time may use an association. */
 #pragma once
 
 #include "gateway/p1/blocking_io.h"

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Keeps the certificates and the key for TLS between a gateway and its MTA, renews them from their
- * files, and checks the MTA's certificate with them. */
+ * files, and checks the MTA's certificate with them. It also begins TLS on a connection, and checks
+ * that our own certificate has not expired. */
 #include "gateway/p1/credentials.h"
 
 #include "daemon/certificate_file.h"

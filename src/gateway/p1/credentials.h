@@ -1,7 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* What a gateway needs for TLS with its MTA: its own certificate and key, and the certificates by
  * which it knows the MTA. They come from the files that the node file names, and are replaced while
- * the gateway runs. Any thread may use them. */
+ * the gateway runs. The functions load and renew them, begin TLS on a connection, and check the
+ * MTA's certificate and the expiry of our own. Any thread may call them. */
 #pragma once
 
 #include "gateway/core/core.h"

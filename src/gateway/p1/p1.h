@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The gateway's P1 endpoint, which has one peer: the MTA. Both sides prove themselves with a name
- * and a password, and with certificates if the node file requires TLS.
+/* The gateway's P1 endpoint, which has one peer: the MTA. It sends APDUs over a pool of
+ * associations, and answers the MTA's calls, whose APDUs it gives to the program. Both sides prove
+ * themselves with a name and a password, and with certificates if the node file requires TLS.
  *
  * An APDU counts as passed in either direction only with its acknowledgement, and a broken transfer
  * is never resumed. pool.c sends and responder.c receives; both use association.h, which is the

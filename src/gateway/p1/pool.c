@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Calls the MTA and transfers APDUs to it, over a pool of associations that all threads share. */
+/* Calls the MTA and transfers APDUs to it, over a pool of associations that all threads share. It
+ * opens an association when one is needed, and releases those that are idle. */
 #include "gateway/p1/p1.h"
 
 #include "gateway/core/node.h"

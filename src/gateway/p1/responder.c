@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Answers a P1 association that the MTA opens to the gateway: checks the bind, spools each APDU,
- * and gives it to the program's struct p1_receiver. */
+ * and gives it to the program's struct p1_receiver. It acknowledges an APDU only when the program
+ * has taken it, and ends the association if the MTA's certificate is no longer trusted. */
 #include "gateway/p1/p1.h"
 
 #include "gateway/p1/association.h"

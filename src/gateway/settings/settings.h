@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Defines one version of a gateway's settings, which come from x400d's configuration or from a
- * local site file with such objects. In this folder, in_force.h keeps the version that is in force,
- * and api.h has the gateway's other questions to x400d.
+/* Fetches and builds one version of a gateway's settings, which come from x400d's configuration or
+ * from a local site file with such objects. In this folder, in_force.h keeps the version that is in
+ * force, and api.h has the gateway's other questions to x400d.
  *
  * Settings exist in two forms. The extract is JSON without secrets: the objects that concern the
  * gateway, and a few keys of its node file. In that form settings are compared, stored, and passed

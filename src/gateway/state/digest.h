@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* SHA-256 digests, by which the gateway recognises a message when its sender repeats it. */
+/* SHA-256 digests, by which the gateway recognises a message when its sender repeats it, and tells
+ * versions of its settings apart. */
 #pragma once
 
 #include "gateway/state/spool.h"

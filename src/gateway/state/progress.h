@@ -1,7 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Remembers what has become of each recipient of an APDU from the MTA. P1 has one answer for all
  * recipients, so the MTA repeats the APDU while any of them has to wait, and also after a crash.
- * With this record the program gives nobody the message a second time. */
+ * With this record the program gives nobody the message a second time. A repeated APDU waits while
+ * its first copy is still being passed on. */
 #pragma once
 
 #include "base/cursor.h"

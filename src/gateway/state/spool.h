@@ -1,7 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Holds a message on its way through the gateway. It is never flushed to the disk, because the
- * sender has the message until the gateway answers. Writes return no errors; the first one is
- * remembered, and spool_end() returns it. */
+/* Holds a message on its way through the gateway, in memory or in a temporary file, and lets it be
+ * read back at any offset or in pieces. It is never flushed to the disk, because the sender has the
+ * message until the gateway answers. Writes return no errors; the first one is remembered, and
+ * spool_end() returns it. */
 #pragma once
 
 #include "gateway/core/core.h"

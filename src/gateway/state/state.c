@@ -1,7 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Implements the gateway's persistent store of keys and values (state.h) in the SQLite file
- * state.db, and refuses a file of an unknown version. All rows are in one SQL table, whose column
- * "kind" tells the tables of state.h apart. All threads share one connection under a lock. */
+ * state.db, and refuses a file of an unknown version. It also keeps lists and counters, and deletes
+ * rows that have expired. All rows are in one SQL table, whose column "kind" tells the tables of
+ * state.h apart. All threads share one connection under a lock. */
 #include "gateway/state/state.h"
 
 #include <errno.h>

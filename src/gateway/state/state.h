@@ -5,9 +5,9 @@
  * converted.
  *
  * This file, to be read first, is the store for what the gateway remembers from one message to the
- * next. It keeps keys and values in the SQLite file state.db, in tables that each say how long
- * their rows are kept. Any thread may call its functions. A failure is logged here, and returned as
- * X4_EIO. */
+ * next. It keeps values, lists and counters under keys in the SQLite file state.db, in tables that
+ * each say how long their rows are kept. Any thread may call its functions. A failure is logged
+ * here, and returned as X4_EIO. */
 #pragma once
 
 #include "base/arena.h"

@@ -1,7 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* The nodes and queues of a cluster, as the last poll of the shared store has shown them. Each node
  * publishes its figures in its row, so any node can describe the whole MTA without asking the
- * others. */
+ * others. The functions also tell whether a node has fallen silent, and whether the database is in
+ * such trouble that a commit would hang. */
 #pragma once
 
 #include "management/common/common.h"

@@ -1,5 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* What every room (sub-folder) of management/ uses to answer a request of the API.
+/* What every room (sub-folder) of management/ uses to answer a request of the API. This header
+ * gives access to the MTA, the store and the clock, spells addresses, texts and ids as JSON, adds
+ * up the figures of nodes, and sets the sizes of portions of work.
  *
  * A handler is given a reply object and must finish it exactly once, immediately or later. It runs
  * on the event loop and never waits there: task.h lets it read the store, commit, and print a long

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Answers in JSON that are printed element by element while the client reads them. A list can be as
- * long as the directory, and to build it as a whole would hold up the event loop. */
+ * long as the directory, and to build it as a whole would hold up the event loop. One function
+ * answers with a list of all configuration objects of a class. */
 #pragma once
 
 #include "management/common/common.h"

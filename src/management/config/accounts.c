@@ -1,9 +1,9 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Gives x400-admin the accounts with which it signs people in, stores their preferences and the
- * time step of their last one-time code, and logs changes of accounts. An account is an object of
- * the configuration. The preferences and the time step change in daily use, so they are kept in
- * notes (small values in the store) instead. Notes reach all nodes too, but add nothing to the
- * history of the configuration. */
+ * time step of their last one-time code, logs changes of accounts, and forgets what was stored for
+ * a removed one. An account is an object of the configuration. The preferences and the time step
+ * change in daily use, so they are kept in notes (small values in the store) instead. Notes reach
+ * all nodes too, but add nothing to the history of the configuration. */
 #include "base/error.h"
 #include "base/json.h"
 #include "base/limits.h"

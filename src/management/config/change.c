@@ -2,7 +2,8 @@
 /* Carries out a change of the configuration. The API's thread prepares the new settings and the
  * transaction. The event loop then collects warnings about what the change would leave behind,
  * commits it, puts it in force, and waits until the other nodes have done so too. A dry run stops
- * before the commit. Whatever grows with the size of the change is done in portions. */
+ * before the commit, and shows which queued messages would be rerouted. Whatever grows with the
+ * size of the change is done in portions. */
 #include "base/error.h"
 #include "base/limits.h"
 #include "management/common/cluster_view.h"

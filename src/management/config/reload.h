@@ -1,7 +1,9 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Lets a node of a cluster follow the changes that other nodes make to the configuration. So that
  * mail is not held up, a reading thread fetches the directory, the API's thread prepares it like a
- * change of this node's own, and the event loop only puts it in force. */
+ * change of this node's own, and the event loop only puts it in force. The header also has the read
+ * of the stored directory with its version, and tells the other nodes which version is in force
+ * here. */
 #pragma once
 
 #include "management/config/revision.h"

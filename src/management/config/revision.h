@@ -1,9 +1,9 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The history of the configuration. Each change is a revision, and is stored in notes (small values
- * in the store). One note is the record of who made the change, when and why. Further notes hold
- * its difference, the list of changed objects, in parts that are small enough to be read one at a
- * time. Parts are numbered consecutively across all revisions, and beyond a fixed count each new
- * one removes the oldest, which bounds the size of the history. */
+/* Writes the history of the configuration, and reads it back. Each change is a revision, and is
+ * stored in notes (small values in the store). One note is the record of who made the change, when
+ * and why. Further notes hold its difference, the list of changed objects, in parts that are small
+ * enough to be read one at a time. Parts are numbered consecutively across all revisions, and
+ * beyond a fixed count each new one removes the oldest, which bounds the size of the history. */
 #pragma once
 
 #include "management/common/common.h"

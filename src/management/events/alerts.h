@@ -1,7 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Alerts are the warnings and errors that nobody has acknowledged, grouped by event number and
  * connector. They are kept in memory, so asking is cheap. After a start they are counted in the
- * background. */
+ * background. The functions list and total them, and have them counted again after new events or
+ * acknowledgements. They also pick out the alerts about lost commits and refused callers. */
 #pragma once
 
 #include "management/common/common.h"

@@ -1,7 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Events with the same number and connector form a group. Operators acknowledge a group up to one
  * of its events, so an acknowledgement is one note (a small value in the store) however many events
- * it covers. */
+ * it covers. The functions find an event's group, write the notes that acknowledge, silence or take
+ * a group, and read those notes for many events at once. */
 #pragma once
 
 #include "management/common/common.h"

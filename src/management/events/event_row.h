@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The JSON form in which the API shows a stored event. */
+/* Turns a stored event into the JSON that the API shows, either as it was logged or with its
+ * acknowledgement and advice for the operator. */
 #pragma once
 
 #include "management/events/event_group.h"

@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The event log in the store: recording it, searching it, and acknowledging warnings and errors.
+/* The event log in the store: recording it, searching it, passing new events to clients that follow
+ * it, and acknowledging warnings and errors.
  *
  * Events are collected for a tenth of a second and then committed together without a flush, so a
  * crash may lose the last ones. An acknowledgement is stored as a small value (a note) about a

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Writes the events of the log into the store, many in one transaction, and reads the new ones for
- * clients that follow the log. */
+ * clients that follow the log. The routine events of each message are normally left out, because
+ * tracking records the same steps. */
 #include "base/error.h"
 #include "management/common/context.h"
 #include "management/common/task.h"

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* The number of entries in the dead-letter mailbox. It is kept in memory, so that the status needs
- * no read of the store. */
+ * no read of the store, and is counted again in the background when it is old or the mailbox has
+ * changed. */
 #pragma once
 
 #include "management/common/common.h"

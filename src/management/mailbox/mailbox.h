@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Mailboxes and their entries: listing and searching both, showing, marking and deleting an entry,
- * and counting the dead letters.
+ * confirming it with a receipt, and counting the dead letters.
  *
  * Mailboxes are in the configuration and their entries in the store, so every request reads on a
  * reading thread and answers on the event loop. A recipient sees no more of an envelope than its

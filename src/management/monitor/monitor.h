@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The state of the running MTA: its status and metrics, its connectors and nodes with the commands
- * that pause or drain them, and the series of its traffic over time.
+/* The state of the running MTA: its status, problems and metrics, its connectors and nodes with the
+ * commands that control them, such as pause and drain, the test of a peer by a bind, and the series
+ * of its traffic over time.
  *
  * The status is most needed when something is wrong. So it is answered from memory on the event
  * loop, and never waits for a database. Figures that take long to count are kept up to date in the

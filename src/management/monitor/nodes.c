@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Describes the nodes of the MTA for operators, in the API, the status and the metrics, and carries
- * out the commands to drain, resume and forget a node. An x400d that is not part of an
- * active/active cluster is shown as the only node. */
+ * out the commands to drain, resume and forget a node. It judges whether this node is ready or
+ * broken. An x400d that is not part of an active/active cluster is shown as the only node. */
 #include "base/error.h"
 #include "base/json.h"
 #include "management/common/cluster_view.h"

@@ -1,7 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* The first step of every request about one queued item or one entry of a mailbox. The handler
- * fills in a struct lookup; control_look_up() reads the row from the store and then calls run() on
- * the event loop. */
+ * fills in a struct lookup; control_look_up() reads the row from the store, with as much of its
+ * message as is wanted, and then calls run() on the event loop. If there is no such row, it answers
+ * "not found" itself. */
 #pragma once
 
 #include "management/common/common.h"

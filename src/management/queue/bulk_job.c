@@ -2,7 +2,8 @@
 /* Carries out an operator's command about many queued items, such as to delete all that match a
  * filter. A job selects the items first and then treats them in portions, so that the event loop
  * handles other work in between and the disk can catch up. A deletion with a delay holds the items
- * first, so that it can still be undone.
+ * first, so that it can still be undone. The file also keeps the list of jobs, and ends them when
+ * the MTA stops.
  *
  * Its states are selecting, selected, (holding, waiting,) running and done. A job that the operator
  * stops goes on to undoing and stopped. */

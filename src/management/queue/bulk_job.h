@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* A job carries out one command about many queued items, such as to hold all that match a filter.
- * bulk_job.c runs it, and bulk_requests.c answers the API about it. */
+ * It first selects its items, is then run, and can be stopped, which undoes the holds that it has
+ * made. bulk_job.c runs it, and bulk_requests.c answers the API about it. */
 #pragma once
 
 #include "management/common/task.h"

@@ -1,7 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Searches the queued items. Their state is in the event loop's memory, which a reading thread must
- * not touch, so the loop copies a few thousand items at a time for that thread to test. Items that
- * come or go during a search may be found or not. */
+/* Searches the queued items with a filter, for a page of the queue's list or to select the items of
+ * a command about many (a job). Their state is in the event loop's memory, which a reading thread
+ * must not touch, so the loop copies a few thousand items at a time for that thread to test. Items
+ * that come or go during a search may be found or not. */
 #pragma once
 
 #include "management/queue/queue.h"

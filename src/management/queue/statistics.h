@@ -1,7 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Figures about the items of each queue by priority and age. A few items are counted at once. Many
- * are counted in the background at a fixed pace, so that asking costs the same however long the
- * queues are; the figures are then a little older. */
+/* Figures about the items of each queue by priority and age, for the status and the list of what
+ * needs attention. A few items are counted at once. Many are counted in the background at a fixed
+ * pace, so that asking costs the same however long the queues are; the figures are then a little
+ * older. */
 #pragma once
 
 #include "management/common/common.h"

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* The two things that a search can see of a content: the subject and the identifier of an
- * interpersonal message. Only users who may read contents can search by them. */
+ * interpersonal message. The functions take them from a content or a tracking record, and match a
+ * filter's terms against them. Only users who may read contents can search by them. */
 #pragma once
 
 #include "ipm/open/open.h"

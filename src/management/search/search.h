@@ -2,7 +2,8 @@
 /* The search that all filtered lists of the API share. Tracking, events, queue, mailboxes and
  * archive each supply rows as a "source", whose code lies in the folder of its subject. This folder
  * filters and pages the rows on one of the store's reading threads, one portion after the other,
- * and knows no particular source.
+ * and knows no particular source. It also reads a request's filter, page and sort order, checks the
+ * right to search contents, and matches addresses as people type them.
  *
  * A search makes one or more passes over rows. In a pass, scan() goes through what is cheap to
  * read, and takes the rows that the filter does not rule out. Then load() reads the rest of many

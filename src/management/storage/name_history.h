@@ -2,7 +2,8 @@
 /* Tells a mailbox or connector from an earlier one of the same name. The archive and the traffic
  * statistics record under the DN, and a new object must not inherit what was recorded for a removed
  * one. So each removal leaves a note (a small value in the store), and so does the revert of the
- * configuration that brings the object back. */
+ * configuration that brings the object back. The functions write these notes, and read them to find
+ * out which object had a name at a given time. */
 #pragma once
 
 #include "management/common/common.h"

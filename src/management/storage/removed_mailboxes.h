@@ -2,7 +2,8 @@
 /* Remains are the entries of a mailbox that has been removed. A new mailbox of the same name must
  * not show them. So the transaction that removes a mailbox moves its entries to a system mailbox
  * named "(removed in REVISION)DN". Only a revert of that revision, or an operator, takes them from
- * there. */
+ * there. The functions add these moves to a change of the configuration, and tell remains from the
+ * mail of an existing mailbox. */
 #pragma once
 
 #include "management/common/common.h"

@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Messages and probes that a client submits through the API.
+/* Messages and probes that a client submits through the API. The functions receive a submission
+ * step by step, send a probe, and end the open submissions when the MTA stops.
  *
  * The envelope comes as JSON and the content as an upload, which is passed on to the MTA as it
  * arrives. The answer is sent only when the message is durable. A client that repeats a request

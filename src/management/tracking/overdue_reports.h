@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* How many messages, of those submitted here within the last day, still lack a delivery report that
- * should have come by now. */
+ * should have come by now. They are counted in the background, and only while somebody asks. */
 #pragma once
 
 #include "management/common/common.h"

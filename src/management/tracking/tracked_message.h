@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The state of one message as its tracking records give it, with an outcome for each recipient. The
- * API shows it as a TrackedMessage (api/spec/types/events.d.ts). */
+/* Adds up the tracking records of one message to its state, with an outcome for each recipient, and
+ * finds out whether its delivery report is overdue. The API shows it as a TrackedMessage
+ * (api/spec/types/events.d.ts). */
 #pragma once
 
 #include "management/common/common.h"

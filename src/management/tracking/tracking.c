@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Answers /v1/track/search, which finds out what has become of messages. It supplies one row for
- * each tracked message, newest first, to the common search (search/search.h).
+ * each tracked message, newest first, to the common search (search/search.h). A search by subject
+ * or by a content's identifier is logged for the audit trail.
  *
  * There is no index by address, because every relayed message would pay for it. So the scan reads
  * the arrival records of the period, and the other records of a message are loaded only if its

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Unpacks a backup, checks its members against their checksums, and moves them into the store's
- * directory (restore.h). */
+ * directory (restore.h). It also has the backup's write-ahead log checked, and repaired if its
+ * damage is harmless. */
 #include "store/backup/restore.h"
 
 #include "base/error.h"

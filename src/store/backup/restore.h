@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Turns a backup into a store, for x400d --restore. The files are unpacked into a subdirectory,
- * where they can be examined, and become the store only when the caller calls store_restore_take().
- * So neither a rejected backup nor a crash leaves half a store. Functions return an enum x4_error,
- * and explain it in the member `text`. */
+ * where they are checked against their checksums and can be examined, and become the store only
+ * when the caller calls store_restore_take(). So neither a rejected backup nor a crash leaves half
+ * a store. Functions return an enum x4_error, and explain it in the member `text`. */
 #pragma once
 
 #include "store/backup/sha256sums.h"

@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Stores and reads partials, the durable parts of messages that are still being received, so that a
- * transfer can resume after a restart. A partial's row lists its full blocks in the file of
- * contents. The octets that do not fill a block yet are kept in the row itself, so that each block
- * is written only once. */
+/* Stores, reads and deletes partials, the durable parts of messages that are still being received,
+ * so that a transfer can resume after a restart. A partial's row lists its full blocks in the file
+ * of contents. The octets that do not fill a block yet are kept in the row itself, so that each
+ * block is written only once. */
 #include "store/record.h"
 #include "store/sqlite/sqlite.h"
 

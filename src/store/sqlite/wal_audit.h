@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Finds and repairs damage in SQLite's write-ahead log, before SQLite opens it.
+/* Finds and repairs damage in SQLite's write-ahead log, before SQLite opens it. If commits are
+ * lost, a copy of the log is kept for the operator, and the lost part is cut off.
  *
  * SQLite takes the first frame that does not fit its checksum for the end of the log, as after a
  * crash, and silently drops all later commits. The audit tells such damage from the torn end that a

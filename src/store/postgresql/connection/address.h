@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Parses and prints the address of a database as the node's configuration file has it: a connection
- * URI of libpq, with one more parameter, "schema", which lets several sites share a database. */
+ * URI of libpq, with one more parameter, "schema", which lets several sites share a database. The
+ * printed form leaves out the password. */
 #pragma once
 
 #include <libpq-fe.h>

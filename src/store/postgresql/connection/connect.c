@@ -1,7 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Opens a connection to one of the servers that an address names, and sets up its session. libpq
  * can go through a list of hosts itself, but it stops at the first that answers and refuses, such
- * as a standby without a free connection. So it is given one server at a time. */
+ * as a standby without a free connection. So it is given one server at a time, beginning with the
+ * last good one, until one takes writes. If none does, the error names each refusal. */
 #include "clock/clock.h"
 #include "store/postgresql/connection/connection.h"
 

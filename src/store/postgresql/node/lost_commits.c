@@ -1,7 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Finds commits that the database has lost. It keeps a history of the node's heartbeat (its count
  * of commits), in memory and in a file, and compares that with the database. Each loss is recorded
- * in the table `notes`, and is reported until an operator has acknowledged it (lost_commits.h). */
+ * in the table `notes`, and is reported until an operator has acknowledged it (lost_commits.h). A
+ * running node that finds a loss is stopped from committing (fenced). */
 #include "store/postgresql/node/lost_commits.h"
 
 #include "base/units.h"

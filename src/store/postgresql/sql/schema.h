@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Creates, checks and upgrades the tables, repairs their sequences, and lets a node join the
- * cluster of those that use them. */
+/* Creates, checks and upgrades the tables, accepts a copy of them if it is complete, repairs their
+ * sequences, and lets a node join the cluster of those that use them. */
 #pragma once
 
 #include "store/postgresql/sql/sql.h"

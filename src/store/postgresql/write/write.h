@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* The writing half of the PostgreSQL engine: the functions that store/writer.c calls to execute a
- * group of transactions (store/engine.h).
+ * group of transactions (store/engine.h). They also find the transactions that made a group fail,
+ * reconnect, go on with long expiries, and take a stopping node out of the cluster.
  *
  * Operations are only collected (operations.c). The commit sends them all in one round trip
  * (commit.c), followed by the fence, a statement that fails if the node has been taken for dead. So
