@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Helpers for parsers of text protocols that work on slices. They do for a slice what strspn(),
- * strpbrk() and strcasecmp() do for a string. A NUL is never among a set of characters. */
+ * strpbrk() and strcasecmp() do for a string, skip a prefix, and read an octet in hexadecimal. A
+ * NUL is never among a set of characters. */
 #pragma once
 
 #include "base/ascii.h"

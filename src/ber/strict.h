@@ -6,7 +6,8 @@
  *
  * A relay and a report repeat what others wrote, right or wrong, and often from a struct that no
  * longer has the received octets. So the decoder remembers the faulty values that it reads, and
- * exactly those values may be written again. */
+ * exactly those values may be written again. Drafts and tests can encode and decode without the
+ * check. */
 #pragma once
 
 #include "ber/constraint.h"

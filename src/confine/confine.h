@@ -1,6 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Restrictions that a daemon puts on its own process, for good and in all threads, so that an
- * intruder gains little from it. daemon/ applies them in the right order. */
+ * intruder gains little from it. They hide its memory and filter its system calls. Two further
+ * functions raise its limit of open files and make sure that its standard descriptors are open.
+ * daemon/ calls them all in the right order. */
 #pragma once
 
 #include <stdbool.h>

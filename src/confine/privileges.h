@@ -1,7 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Makes a daemon that root has started run as its own user. That happens before anything is opened
  * and before any thread is started. Only the right to open ports below 1024 is kept, because
- * listeners are opened whenever the configuration changes, and not only at the start. */
+ * listeners are opened whenever the configuration changes, and not only at the start. Users and
+ * groups can also be looked up by name. */
 #pragma once
 
 #include <stddef.h>

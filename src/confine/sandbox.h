@@ -2,7 +2,8 @@
 /* Sandboxes: child processes for parsing what strangers have sent. Each serves one connection to
  * the program, knows no key or password, can open no file or socket, and has limits on time and
  * memory for its whole life. They are forked by a fork server, which is itself forked before the
- * program has threads or secrets. */
+ * program has threads or secrets. The program starts that server, opens sandboxes, and exchanges
+ * octets with them through these functions. */
 #pragma once
 
 #include "base/slice.h"

@@ -1,7 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Opens the sockets on which our programs listen, TCP and Unix. The event loop, the control socket
- * and the daemons with threads all get theirs here. The sockets do not block. A function that makes
- * one returns its descriptor, or -1 with errno, because each caller words failures differently. */
+ * and the daemons with threads all get theirs here. A Unix socket that a dead process has left
+ * behind can be recognised and removed. The sockets do not block. A function that makes one returns
+ * its descriptor, or -1 with errno, because each caller words failures differently. */
 #pragma once
 
 #include "io/io.h"

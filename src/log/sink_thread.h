@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Buffers the lines of one log sink and writes them on a separate thread. A blocked journal, pipe,
- * terminal or disk stalls only that thread. While the buffer is full, new lines are refused. */
+ * terminal or disk stalls only that thread. While the buffer is full, new lines are refused. It
+ * tells how far the sink is behind, and how many lines could not be written. */
 #pragma once
 
 #include "base/slice.h"

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* The state of rendering one HTML text as plain text: the stack of open elements, and the current
- * lists and table. Private to html.c and html_element.c. */
+ * lists and table. It also declares the rows and the lookup of the table that says what each
+ * element does. Private to html.c and html_element.c. */
 #pragma once
 
 #include "base/scan.h"

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* The tokeniser for HTML. It reads a source through a window of fixed size, and yields characters,
- * with their references resolved, and tags with the attributes that we know. No input is an
- * error. */
+ * with their references resolved, and tags with the attributes that we know. No input is an error.
+ * The text of style sheets is collected, and scripts are skipped. */
 #include "mime/html_token.h"
 
 #include "base/ascii.h"

@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Writes the header fields and text parts of Internet mail (RFC 5322, 2045, 2047, 2231).
+/* Writes the header fields and text parts of Internet mail (RFC 5322, 2045, 2047, 2231). It also
+ * surveys the lines of a text to choose its character set and transfer encoding.
  *
  * Whatever is handed in, the result is ASCII in lines of legal length. Control characters in values
  * become blanks, so that one call never makes more than one field. Errors are recorded in the

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Shorthands by which the parts of a conversion call the address mapping of mixer/address, with the
- * map, the memory and the arena of that conversion. */
+ * map, the memory and the arena of that conversion. One more turns the refusal of an address into
+ * an SMTP reply. */
 #pragma once
 
 #include "mixer/address/address.h"

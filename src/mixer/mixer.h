@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The interface of the conversion between Internet mail and X.400 (MIXER: RFC 2156, RFC 2157). A
- * gateway program needs nothing else.
+/* The interface of the conversion between Internet mail and X.400 (MIXER: RFC 2156, RFC 2157). It
+ * also checks senders and recipients before a mail's data arrive, and makes the X.400 reports on
+ * what has become of recipients. A gateway program needs nothing else.
  *
  * A conversion depends only on its input and on what the gateway has stored (the "memory",
  * address/memory.h). So a conversion that is repeated after a crash gives the same octets, and is

@@ -1,7 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* The kinds of rows in the tables "ids" and "sent", in which the gateway remembers things from one
- * message to the next (address/memory.h). A key is the letter of the kind and a digest of the row's
- * name. The rows outlive a release, so letters, names and values must not change. */
+ * message to the next (address/memory.h), and the functions that read and write one row. A key is
+ * the letter of the kind and a digest of the row's name. The rows outlive a release, so letters,
+ * names and values must not change. */
 #pragma once
 
 #include "mixer/mixer.h"

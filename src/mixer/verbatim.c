@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Scans a text for what a conversion would spoil: an EDI interchange or an OpenPGP signature. Both
- * directions pass such a text on with its octets unchanged. */
+ * directions pass such a text on with its octets unchanged. A second scan tells whether a text is
+ * plain ASCII, which no conversion changes. */
 #include "mixer/verbatim.h"
 
 #include "ipm/open/interchange.h"

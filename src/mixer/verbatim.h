@@ -1,7 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Recognises texts that programs read, and that must therefore keep their octets in a conversion.
  * An EDI interchange names its own character set and may use any octet as a separator, and an
- * OpenPGP signature holds only for exactly what was signed. */
+ * OpenPGP signature holds only for exactly what was signed. It also tells whether a text is plain
+ * ASCII, which no conversion changes. */
 #pragma once
 
 #include "ipm/source/pieces.h"

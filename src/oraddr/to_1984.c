@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Downgrades an O/R name for a system of X.400 (1984), which knows neither extension attributes nor
- * directory names. The name is refused if it would no longer identify its owner (RFC 1328). */
+ * directory names. The name is refused if it would no longer identify its owner (RFC 1328). It also
+ * decodes an O/R name that stands under another tag than its own. */
 #include "oraddr/to_1984.h"
 
 #include "ber/edit.h"

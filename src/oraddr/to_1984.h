@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Downgrades O/R names to the form of X.400 (1984), for envelopes and for the headings of contents.
- */
+ * It also decodes an O/R name that stands under another tag than its own. */
 #pragma once
 
 #include "oraddr/oraddr.h"

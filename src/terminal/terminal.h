@@ -1,5 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Keeps control characters (text/control.h) out of standard output and standard error.
+/* Keeps control characters (text/control.h) out of standard output and standard error. A program
+ * can declare its output to be JSON, in which they are escaped, or data, which is filtered only for
+ * a terminal. It can also send escape sequences of its own past the filter.
  *
  * Programs print subjects, names and reasons that strangers wrote. A terminal takes some characters
  * for commands, and others reverse the direction in which a line is shown. Both kinds are caught in

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Encodes characters in the sets that we write into X.400, and gives the names, registration
- * numbers and escape sequences of these sets. It also makes a stranger's text safe to display. */
+ * numbers and escape sequences of these sets. It also chooses a set that holds a text, and makes a
+ * stranger's text safe to display. */
 #include "text/charset.h"
 
 #include "text/control_sequence.h"

@@ -1,7 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Names the character sets in which we write X.400, and encodes UTF-8 text in them. They are IA5,
  * T.61 (teletex), parts of ISO 8859 with the escape sequences of ISO 2022 that general-text uses
- * (RFC 1502), and UTF-8 as ISO-IR 196. It also makes a stranger's text safe for a terminal.
+ * (RFC 1502), and UTF-8 as ISO-IR 196. It also chooses a set that holds a text, and makes a
+ * stranger's text safe for a terminal.
  *
  * decoder.h reads these sets and many more; spelling.h finds substitutes for the characters that a
  * set lacks. */

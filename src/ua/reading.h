@@ -1,7 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Presents contents and envelopes as JSON for the web interface, whose types are in
- * web/src/mail.d.ts. Any input gives a result, even the mere beginning of a content. NULL means
- * that memory is short. */
+ * web/src/mail.d.ts: as a readable message, as a tree of BER values, or only the subject. It also
+ * finds a body part and extracts it for a download. Any input gives a result, even the mere
+ * beginning of a content. NULL means that memory is short. */
 #pragma once
 
 #include "ipm/open/open.h"

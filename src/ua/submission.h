@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Turns an interpersonal message into the content and envelope that POST /v1/messages takes. Both
- * x400ctl and x400-admin submit messages with it. */
+ * x400ctl and x400-admin submit messages with it. It also makes the message's identifier, checks
+ * its subject, and chooses the body part for a text. */
 #pragma once
 
 #include "ipm/ipm.h"

@@ -1,8 +1,9 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* The driver of a content conversion. It walks the body parts of a message and of the messages that
  * it forwards, keeps those that the peer accepts, and passes the others to the file that converts
- * their kind, unless they are signed. For a peer of 1984 it also has headings and notifications
- * edited. The walk has a stack of its own, so that it can pause after any step. */
+ * their kind. If such a part is signed, the conversion fails. For a peer of 1984 it also has
+ * headings and notifications edited. The walk has a stack of its own, so that it can pause after
+ * any step. */
 #include "ipm/convert/internal.h"
 
 #include "base/limits.h"

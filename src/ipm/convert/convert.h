@@ -2,7 +2,7 @@
 /* Converts an interpersonal content into the form that a peer accepts: its kinds of text and
  * attachment, its character sets, and content type 2 (X.400 of 1984) instead of 22. Forwarded
  * messages are converted too. The encoded information types of the result are reported, and can be
- * predicted for a probe.
+ * predicted for a probe; such types can also be read, encoded and printed.
  *
  * The work is done in small steps, so that the event loop can do other things in between. The
  * result is a list of pieces (ipm/source/pieces.h), whose octets are computed from the original

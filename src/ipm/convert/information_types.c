@@ -1,7 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Answers which body parts and character sets a peer accepts, and keeps account of the encoded
  * information types that a converted content has, for the envelope and its trace. It also predicts
- * a conversion from the types alone, because a probe has no content to look at. */
+ * a conversion from the types alone, because a probe has no content to look at. The types of an
+ * envelope are read, encoded and printed here too. */
 #include "ipm/convert/internal.h"
 
 #include "mts/amend.h"

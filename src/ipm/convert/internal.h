@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* The state of a conversion, and the functions by which its driver (convert.c) reaches the
- * converters of the several kinds of body part. Private to ipm/. */
+ * converters of the several kinds of body part. It also declares how they ask what the peer
+ * accepts, and note the resulting information types. Private to ipm/. */
 #pragma once
 
 #include "ipm/convert/convert.h"

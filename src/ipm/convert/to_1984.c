@@ -1,7 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Replaces the extended body parts of 1988 for a system of X.400 (1984), which does not know them.
  * A body part that has a basic form gets that form. Any other becomes an IA5 text with MIME
- * headers, as RFC 1496 describes, so that its recipient can still recover it. */
+ * headers, as RFC 1496 describes, so that its recipient can still recover it. The Internet header
+ * fields that a heading carried become a text part too. */
 #include "ipm/convert/internal.h"
 
 #include "base/ascii.h"

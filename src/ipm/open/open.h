@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Reads an interpersonal content of any size without copying it. This is the one reader of
- * contents, so every program understands a message alike.
+ * contents, so every program understands a message alike. It also lists the encoded information
+ * types of a content, and salvages what is complete in one that is cut off.
  *
  * The heading and the parameters of the body parts are decoded into the arena. The data of each
  * body part is a source (ipm/source/source.h), which is valid as long as the arena and the data

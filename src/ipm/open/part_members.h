@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Locates the members of a body part as offsets into its content, so that a text or file of any
- * size can be used without being loaded. Private to ipm/. */
+ * size can be used without being loaded. It also decodes the parameters, and joins the segments or
+ * pages of a text or file. Private to ipm/. */
 #pragma once
 
 #include "ipm/open/part.h"

@@ -2,7 +2,8 @@
 /* Recovers the header fields, exact names and exact text of an Internet mail from the X.400 message
  * that a gateway made of it. What a heading cannot hold, the gateway puts into the extension
  * rfc-822-field-list (RFC 2156 5.1.2). The gateway's rules for fitting names and texts into X.400's
- * character sets are declared here too. */
+ * character sets are declared here too. So is the choice that lets a view show a text only once if
+ * the gateway has sent it twice. */
 #pragma once
 
 #include "ipm/open/open.h"

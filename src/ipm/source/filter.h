@@ -1,8 +1,9 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Makes a source (source.h) whose octets a filter computes from another one, a block at a time, for
- * example to decode a text. Only the filter's state at the start of each block is kept, so the
- * result can be read anywhere and needs almost no memory. Each read computes the blocks that it
- * touches again, so callers should read 64 KB at once. */
+ * example to decode a text into UTF-8, for which the filter is here. A filter may also merely
+ * examine its input. Only the filter's state at the start of each block is kept, so the result can
+ * be read anywhere and needs almost no memory. Each read computes the blocks that it touches again,
+ * so callers should read 64 KB at once. */
 #pragma once
 
 #include "ipm/source/pieces.h"

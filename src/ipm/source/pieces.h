@@ -1,7 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Builds a content from pieces, which are new octets or runs (ranges) of another content. A run is
  * not copied, but read from the original when it is needed, so that an attachment of any size needs
- * no memory.
+ * no memory. A run can also be given in base64, and pieces can be wrapped in TLVs. The finished
+ * content is read at any offset.
  *
  * As with a buffer, the first error is kept and later calls do nothing, so it is enough to check at
  * the end. */

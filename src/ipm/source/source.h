@@ -1,7 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Contents may be far larger than memory, so ipm/ handles them as sources: things from which any
  * range of octets can be read. The caller supplies the first source, over the store, a file or a
- * buffer, and that is the only way in which ipm/ reaches the outside.
+ * buffer, and that is the only way in which ipm/ reaches the outside. The functions here make a
+ * source of memory or of a range of another one, and read or load it.
  *
  * Further sources are made from it without copying: by joining ranges and new octets (pieces.h),
  * or by computing them a block at a time (filter.h). elements.h walks the TLVs of a source. A

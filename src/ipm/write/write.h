@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Writes interpersonal messages and notifications from the structs of ipm/ipm.h, and says which
- * content type and information types the envelope must declare.
+ * content type and information types the envelope must declare. It also chooses the character set
+ * in which a text loses least.
  *
  * A message may be of any size. Its content is not copied together, but is a source that reads
  * the data of each body part when its turn comes. Texts are also read once beforehand, to learn

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Maps Internet addresses to O/R addresses and back (RFC 2156 4.3), and checks who may send through
- * the gateway and to where.
+ * the gateway and to where. It also has helpers that identifiers and notices share, such as
+ * printing an O/R address and making a digest.
  *
  * Addresses in the envelope and in the heading follow the same rules, so that a reply to all
  * arrives. The result depends only on the address, the configured map (map.h) and the short

@@ -1,7 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* The address map, which holds what a gateway is configured to know about addresses: its own, the
  * aliases, the mapping tables of RFC 2156 4.2, and who may send where. A map is filled, sealed, and
- * never changed again. It copies what it is given.
+ * never changed again. It copies what it is given. Tables in the text format of RFC 2156 appendix F
+ * are read here too, into a map or line by line.
  *
  * A call that fails appends one line to why, which may be NULL. It returns X4_EINVAL if the
  * Internet side of a line is wrong, X4_ESYNTAX if the X.400 side is, X4_EDUP for two lines with the

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Translates why a message was not delivered between X.400's reason and diagnostic and the status
- * codes of Internet mail (RFC 2156 5.1.8.4, 5.3.8.2). */
+ * codes of Internet mail (RFC 2156 5.1.8.4, 5.3.8.2). It also prints and parses X.400's codes as
+ * text, and explains them in plain words. */
 #pragma once
 
 #include "mixer/mixer.h"

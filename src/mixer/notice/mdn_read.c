@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Converts a read receipt from the Internet, a message disposition notification (MDN), into an
- * X.400 interpersonal notification (RFC 8098 8.2). */
+ * X.400 interpersonal notification (RFC 8098 8.2). It also finds the Message-ID that a receipt or
+ * bounce answers. */
 #include "base/limits.h"
 #include "base/words.h"
 #include "ipm/write/write.h"

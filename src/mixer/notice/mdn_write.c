@@ -1,6 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Converts an X.400 receipt or non-receipt notification into a read receipt for the Internet, a
- * message disposition notification (RFC 8098 8.1), with the words of RFC 2156 5.3.5. */
+ * message disposition notification (RFC 8098 8.1), with the words of RFC 2156 5.3.5. It sends that,
+ * or drops a notification that cannot be passed on. Notifications that were forwarded as body parts
+ * are converted here too. */
 #include "ber/walk.h"
 #include "ipm/open/open.h"
 #include "ipm/show/extract.h"

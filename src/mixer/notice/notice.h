@@ -1,7 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* This folder converts notices, which are messages about messages: X.400 reports to and from
  * delivery status notifications (DSN), and X.400 receipts to and from message disposition
- * notifications (MDN). It also answers probes. mixer.c calls it.
+ * notifications (MDN). It also answers probes, and builds the X.400 reports that the gateway itself
+ * originates. mixer.c calls it.
  *
  * A notice is never answered. One from the Internet that X.400 cannot express goes on as a message,
  * and one from X.400 that cannot be sent is dropped. Read sent.h first: it is how a notice finds

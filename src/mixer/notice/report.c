@@ -2,7 +2,7 @@
 /* Builds the X.400 reports that the gateway itself originates: for recipients that it cannot pass
  * on or that the mail server refuses, as the answer to a probe, and for the results that a DSN has
  * brought. A report that is made again has the same octets, so that the MTA recognises the
- * duplicate. */
+ * duplicate. An SMTP refusal is turned into a recipient's outcome here too. */
 #include "base/ascii.h"
 #include "base/limits.h"
 #include "mixer/date.h"

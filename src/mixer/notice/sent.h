@@ -1,7 +1,9 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* What the gateway remembers of a message that has crossed it, so that later reports and receipts
- * can be matched with it. A record is found only together with the message's sender, so a notice
- * that is addressed to anybody else reveals nothing of it.
+/* Stores and finds what the gateway remembers of a message that has crossed it, so that later
+ * reports and receipts can be matched with it. A record is found only together with the message's
+ * sender, so a notice that is addressed to anybody else reveals nothing of it. The records also
+ * show whether an Internet address may stand in From, and whether a recipient has been reported
+ * already.
  *
  * A row that is missing or damaged is no error. Errors: X4_ENOMEM, and those of the stored tables
  * (address/memory.h). */

@@ -1,7 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Assembles a delivery status notification or a read receipt for the Internet as a
  * multipart/report, from the pieces that dsn_write.c and mdn_write.c have filled, and sends it from
- * the null sender. */
+ * the null sender. A small returned content is attached. A forwarded notice is handed back to the
+ * caller instead of being sent. */
 #include "mixer/notice/writer.h"
 
 #include "base/limits.h"

@@ -1,7 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Writes a multipart/report (RFC 6522), which is what delivery status notifications and read
- * receipts for the Internet have in common. Its pieces are filled in any order. As with a buffer,
- * the first error stays and is checked at the end. */
+ * receipts for the Internet have in common. Its pieces are filled in any order, and then it is
+ * sent, embedded in a forwarding message, or dropped. As with a buffer, the first error stays and
+ * is checked at the end. */
 #pragma once
 
 #include "mixer/addresses.h"

@@ -1,7 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Restores the Internet header fields that X.400 has carried as text, in an rfc-822-field-list or
  * an ia5-text (RFC 2156 5.1.2, appendix B). Any X.400 user can write such fields, so those that
- * name people, trace or checks are never copied into the header. */
+ * name people, trace or checks are never copied into the header. The other steps also look up
+ * carried fields and the original display names here. */
 #include "mixer/to_internet/draft.h"
 
 #include "base/scan.h"

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Builds the P1 envelope for a mail from the Internet, with its priority, report requests and
- * trace, from the SMTP envelope and the header (RFC 2156 5.1.5 to 5.1.7, appendix A). */
+ * trace, from the SMTP envelope and the header (RFC 2156 5.1.5 to 5.1.7, appendix A). It also
+ * counts the mail's earlier conversions, by which a loop is detected. */
 #include "mime/write.h"
 #include "mixer/addresses.h"
 #include "mixer/date.h"

@@ -1,7 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Chooses and writes the Internet header fields that travel through X.400 as text, in an
  * rfc-822-field-list (RFC 2156 5.1.2), because the heading or a body part has no place for them or
- * holds them only in part. */
+ * holds them only in part. The file name of an enclosed message and the parameters of a multipart
+ * travel in the same way. */
 #include "base/scan.h"
 #include "ipm/show/internet_mail.h"
 #include "mime/write.h"

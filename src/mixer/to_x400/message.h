@@ -1,7 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* This folder converts an Internet mail into an X.400 interpersonal message (RFC 2156 5.1, RFC
  * 2157). mixer.c calls it with the tree that mime/read has made. The same mail always gives the
- * same octets, because a repetition is recognised by them. Read message.c first. */
+ * same octets, because a repetition is recognised by them. A single mailbox can also be converted
+ * into a person of a heading. Read message.c first. */
 #pragma once
 
 #include "ipm/ipm.h"

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The identifiers of session connections and activities, by which RTSE recovers a lost association
- * and resumes an interrupted transfer. The structs contain no pointers, because they outlive the
- * association. */
+/* Builds and compares the identifiers of session connections and activities, and defines the
+ * checkpoints, by which RTSE recovers a lost association and resumes an interrupted transfer. The
+ * structs contain no pointers, because they outlive the association. */
 #pragma once
 
 #include "base/limits.h"

@@ -1,8 +1,9 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* x400-admin, the web console: serves the Administrator's page over HTTPS, signs people in, and
- * asks x400d on their behalf. This file reads the command line, starts and stops the server, and
- * does the housekeeping once a second: it closes slow connections, ends expired sessions and
- * rereads changed certificates. */
+ * asks x400d on their behalf. This file reads the command line, runs the test (-t) or a command
+ * about an account if that is asked for, starts and stops the server, and does the housekeeping
+ * once a second: it closes slow connections, ends expired sessions and rereads changed
+ * certificates. */
 #include "api/client/client.h"
 #include "base/error.h"
 #include "daemon/daemon.h"

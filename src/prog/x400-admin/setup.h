@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Makes the parts of x400-admin from its configuration, and frees them. The functions that can fail
- * say why on standard error, and return X4_ECONFIG or another error. */
+/* Reads the configuration of x400-admin, makes the parts of the program from it or only tests its
+ * files, and frees the parts. The functions that can fail say why on standard error, and return
+ * X4_ECONFIG or another error. */
 #pragma once
 
 #include "prog/x400-admin/http/request.h"

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* x400d -t, which finds out whether x400d could start, without making or changing anything. Faults
- * go to standard error, and remarks to standard output.
+/* x400d -t, which finds out whether x400d could start, without making or changing anything. It
+ * checks the configuration, certificates, rights to paths, exposed private keys, the files of
+ * libpq, and what is already in use. Faults go to standard error, and remarks to standard output.
  *
  * The test is also run beside the daemon that is about to be restarted, and on a standby node that
  * lacks the cluster's addresses. So a lock, socket or port that is not free gets a remark, and is

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The commands of x400d for a store that is damaged or lost: --check, --restore and --inquiry.
- * Results go to standard output, and errors to standard error. */
+/* The commands of x400d for a store that is damaged or lost: --check reads all of it, --restore
+ * makes it from a backup, and --inquiry starts on it without moving mail. --copy-from shares some
+ * of their steps. Results go to standard output, and errors to standard error. */
 #pragma once
 
 #include "prog/x400d/daemon.h"

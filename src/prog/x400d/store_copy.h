@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* x400d --copy-from, with which a site moves its store from SQLite to PostgreSQL, or back. */
+/* x400d --copy-from, with which a site moves its store from SQLite to PostgreSQL, or back. It also
+ * keeps x400d from starting on an unfinished copy. */
 #pragma once
 
 #include "prog/x400d/daemon.h"

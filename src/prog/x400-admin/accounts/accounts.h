@@ -3,9 +3,10 @@
  * protect them (secret.h), and the file that keeps both across a restart (state_file.h).
  *
  * The accounts belong to the configuration of x400d. This room holds the copy that x400d sent last,
- * so that people can sign in while it is down. It never asks x400d itself; upstream/account_sync.c
- * does. Any thread may call it. An account is the JSON of Api.Account in
- * api/spec/types/accounts.d.ts. Read sessions.h next. */
+ * so that people can sign in while it is down. The functions here find an account by name or
+ * certificate, and give its rights and a digest that shows when it has changed. The room never asks
+ * x400d itself; upstream/account_sync.c does. Any thread may call it. An account is the JSON of
+ * Api.Account in api/spec/types/accounts.d.ts. Read sessions.h next. */
 #pragma once
 
 #include "prog/x400-admin/common/person.h"

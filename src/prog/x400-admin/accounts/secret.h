@@ -1,5 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The cryptography of signing in: random tokens, SHA-256 digests, and password hashes. */
+/* The cryptography of signing in: random tokens, SHA-256 digests, and password hashes. It also
+ * verifies a password, checks whether a new one is acceptable, and compares secrets in constant
+ * time. */
 #pragma once
 
 #include "base/slice.h"

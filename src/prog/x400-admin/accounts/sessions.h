@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* The sessions of those who are signed in, with each account's last sign-in and the one-time codes
- * that are used up.
+ * that are used up. The functions begin, find and end sessions, say when one is over, and export
+ * and import everything for the state file.
  *
  * A session is the JSON of Console.OpenSession in web/src/server.d.ts, with the members "stamp"
  * (see account_stamp()) and "confirmed-ms" added. Its key is the digest of the cookie, so that

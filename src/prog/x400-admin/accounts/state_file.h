@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The file state.json, which carries across a restart of x400-admin the accounts, the sessions, and
- * the events that x400d has not stored yet. */
+/* Checks, loads and saves the file state.json, which carries across a restart of x400-admin the
+ * accounts, the sessions, and the events that x400d has not stored yet. The function that replaces
+ * any file atomically is here too. */
 #pragma once
 
 #include "prog/x400-admin/common/common.h"

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* What all rooms of x400-admin share: struct console, which leads to every part of the program, the
- * audit log, the limiters, and small parsers for HTTP.
+ * audit log, the limiters, and small parsers for HTTP. Two helpers copy a shared JSON value under
+ * its lock, and print an error.
  *
  * Any thread may use any part, because each has a lock of its own. A part hands out copies of its
  * JSON values and never references, since jansson does not order the last reads of one thread

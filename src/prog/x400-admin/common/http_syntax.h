@@ -1,6 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Parses those parts of an HTTP request that libmicrohttpd leaves to us: the path, and the headers
- * that name a host, an origin or a client's address. It does no I/O. */
+ * that name a host, an origin or a client's address. It also tells whether a request comes from our
+ * own page, compares and groups the addresses of clients, and recognises the names of static files
+ * that never change. It does no I/O. */
 #pragma once
 
 #include "base/buf.h"

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* The HTTP server of x400-admin, on libmicrohttpd. Each connection has a thread, so a handler may
- * wait.
+ * wait. It also serves the static files of the page.
  *
  * The server hands a request to its handler only after it has found it well-formed, not forged by
  * another site, not too long, and made by somebody with the rights that the handler needs. The

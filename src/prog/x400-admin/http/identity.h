@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Finds out who has made a request: by the session cookie, a client certificate, or the header of a
- * trusted reverse proxy. */
+ * trusted reverse proxy. It also sets the session cookie, and describes the session to the page. */
 #pragma once
 
 #include "prog/x400-admin/http/request.h"

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* A browser's request as a handler sees it, and the functions with which the handler replies. If it
- * replies more than once, the first reply counts. */
+/* A browser's request as a handler sees it, and the functions that find its handler, read its
+ * headers and body, check the person's rights, and reply. If a handler replies more than once, the
+ * first reply counts. */
 #pragma once
 
 #include "base/buf.h"

@@ -1,7 +1,9 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* The certificates of x400-admin: its own, the authorities of client certificates, and those of the
  * peers (the consoles of other MTAs). GnuTLS serves the browsers, because libmicrohttpd is built on
- * it, but the files are read and checked by src/tls, by the same rules as those of x400d.
+ * it, but the files are read and checked by src/tls, by the same rules as those of x400d. The
+ * functions give credentials to connections and to calls to peers, check the certificates of
+ * clients, and warn before ours expires.
  *
  * A file that changes is taken into use without a restart, unless it would work worse than the
  * present one. A connection keeps the credentials with which it began. Testing, opening, renewing

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Runs a GnuTLS client and server against each other in memory, to try a new certificate before it
- * is taken into use. */
+ * is taken into use. It also names the TLS versions and ciphers that x400-admin allows. */
 #include "prog/x400-admin/https/trial_handshake.h"
 
 #include "base/buf.h"

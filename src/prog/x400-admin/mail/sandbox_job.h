@@ -2,7 +2,7 @@
 /* The protocol between a handler and the sandbox (a confined child process) that decodes or
  * composes a message for it. The sandbox reads a struct job, and then its input up to the end. It
  * writes a struct job_result followed by octets; for JOB_COMPOSE it does so once for each
- * submission. */
+ * submission. The functions start a sandbox, pass it a content from x400d, and read its results. */
 #pragma once
 
 #include "base/limits.h"

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Opens calls of api/client for the Administrator: to x400d in the name of the person who is signed
- * in, or to the x400-admin of another site with our certificate. */
+ * in, or to the x400-admin of another site with our certificate. A call is refused if too many are
+ * under way. One function makes a whole call with JSON in both directions. */
 #pragma once
 
 #include "api/client/client.h"

@@ -6,7 +6,8 @@
  * The poller fills the feed from which the browsers read (live_feed.h), keeps the accounts up to
  * date, and delivers the audit events. It owns two more threads: one follows the events of x400d,
  * and one checks the peers. Requests on behalf of a person are made by the thread of that person's
- * connection (call.h). Read status_poller.c first. */
+ * connection (call.h). This room also ends the sessions that are over, and has x400d store
+ * preferences and used one-time codes. Read status_poller.c first. */
 #pragma once
 
 #include "prog/x400-admin/common/common.h"

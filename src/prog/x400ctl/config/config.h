@@ -1,8 +1,9 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The commands that show and change the configuration, with its revisions, and those that
- * concern the MTA as a whole: status and backup. Each is a row of commands.c, and returns its
- * exit status. All changes go through send_change(), which adds --dry-run, --force and the comment,
- * and shows the difference. */
+/* The commands that show and change the configuration, with its revisions, and those that concern
+ * the MTA as a whole: status and backup. Others show distribution lists, and try or import the
+ * address mappings of a gateway. Each is a row of commands.c, and returns its exit status. All
+ * changes go through send_change(), which adds --dry-run, --force and the comment, and shows the
+ * difference. */
 #pragma once
 
 #include "prog/x400ctl/request/request.h"

@@ -1,7 +1,9 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The commands that send messages and read them, from mailboxes and from the archive. Each is a
- * row of commands.c, and returns its exit status. Contents are written and opened here with
- * ipm/; the daemon only sees their octets. */
+/* The commands that send messages, probes, replies and receipts, and that list, read, export and
+ * delete the messages of mailboxes. Others list, export, delete and prune the archive, and list,
+ * export, give away or delete what removed mailboxes have left. Each command is a row of
+ * commands.c, and returns its exit status. Contents are written and opened here with ipm/; the
+ * daemon only sees their octets. */
 #pragma once
 
 #include "prog/x400ctl/request/request.h"

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* The commands with which an operator watches and steers the flow of mail: queue, connectors,
- * nodes, tracking and events. Each is a row of commands.c, and returns its exit status. */
+ * associations, nodes, tracking, events, the live view "top", and the tests "route" and "ping".
+ * Each is a row of commands.c, and returns its exit status. */
 #pragma once
 
 #include "prog/x400ctl/request/request.h"

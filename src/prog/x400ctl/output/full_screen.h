@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* A view that fills the terminal and is drawn line by line. The terminal is left as it was
- * found, even if a signal ends the program. */
+/* A view that fills the terminal and is drawn line by line, and the reading of single keys. The
+ * terminal is left as it was found, even if a signal ends the program. */
 #pragma once
 
 #include <stdbool.h>

@@ -1,7 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The output of x400ctl: tables, objects, times and error messages, and also its exit statuses. On
- * a terminal the output is fitted to its width and times carry their zone. A pipe gets every value
- * whole, so that scripts can rely on it. Nothing here knows the command line or asks the daemon. */
+/* The output of x400ctl: tables, objects, times and error messages, and also its exit statuses and
+ * a helper that reads an input file. On a terminal the output is fitted to its width and times
+ * carry their zone. A pipe gets every value whole, so that scripts can rely on it. Nothing here
+ * knows the command line or asks the daemon. */
 #pragma once
 
 #include "base/json.h"

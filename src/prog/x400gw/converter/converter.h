@@ -4,9 +4,9 @@
  *
  * This file is the side of the main process. A thread hands a spooled message to a converter,
  * waits, and collects the APDUs or mails that it makes (the products). Every answer of a converter
- * is checked for being well-formed. pool.h keeps the processes, frame.h is the protocol, process.c
- * runs in them, and mapping.h gives both sides the settings. The member context of the struct
- * gateway must point to the pool. */
+ * is checked for being well-formed. New settings are passed to the converters here too. pool.h
+ * keeps the processes, frame.h is the protocol, process.c runs in them, and mapping.h gives both
+ * sides the settings. The member context of the struct gateway must point to the pool. */
 #pragma once
 
 #include "base/list.h"

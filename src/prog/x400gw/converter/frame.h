@@ -1,7 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* The protocol between x400gw's main process and a converter: frames with a kind and a body of
- * packed values. A converter may have been taken over by the message that it reads, so everything
- * that is unpacked from a frame is checked. */
+ * packed values. It also packs SMTP envelopes and the result for each recipient, in forms that the
+ * gateway's database stores too. A converter may have been taken over by the message that it reads,
+ * so everything that is unpacked from a frame is checked. */
 #pragma once
 
 #include "gateway/state/pack.h"

@@ -3,7 +3,8 @@
  * recognises a repetition by its octets, but those may differ if another release of the gateway
  * made the first attempt. The MTS identifier stays the same, so we look for it in x400d's tracking
  * records, which are written in the transaction that accepts a message. What is not found there is
- * sent again, so that no mail is lost in case of doubt. */
+ * sent again, so that no mail is lost in case of doubt. The identifiers of reports cannot be
+ * derived again, so they are stored here before sending. */
 #pragma once
 
 #include "prog/x400gw/converter/converter.h"

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Records with which settings and recipients a mail was offered to the MTA, so that a repetition of
- * the mail is converted to the same octets. */
+ * the mail is converted to the same octets. It reads the earlier attempts back, and makes the
+ * digest from which their MTS identifiers are derived. */
 #include "prog/x400gw/to_x400/attempt.h"
 
 #include "prog/x400gw/converter/frame.h"

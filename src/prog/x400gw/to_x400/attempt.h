@@ -3,7 +3,8 @@
  * The MTA recognises a repeated mail only by its octets. Those depend on the settings and on the
  * list of recipients, and both may have changed when the mail server tries again. So they are
  * stored first, and the attempt is repeated as it was, unless the MTA is found to have the mail
- * already (arrival.h). */
+ * already (arrival.h). The functions store and list attempts, and make the digest for their MTS
+ * identifiers. */
 #pragma once
 
 #include "gateway/settings/settings.h"
