@@ -1,7 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* A link is a TCP connection with the OSI stack above it, and perhaps TLS in between, driven by the
  * event loop. Its user (the code that owns it) handles the stack's events and makes requests to the
- * stack. The link moves octets, runs timers and stops reading when necessary.
+ * stack. The link makes or accepts the connection, starts TLS on request, moves octets, runs timers
+ * and stops reading when necessary.
  *
  * All work happens in callbacks of the event loop. After a request to the stack from outside the
  * link's callbacks, the user calls link_wake(). So a request has no effects before it returns, and

@@ -2,7 +2,8 @@
 /* Tests our own certificate, trust anchors, pinned certificates or revocation lists that were just
  * read from a file, before they replace those in use. A renewal that has gone wrong, such as a
  * certificate that is not valid yet or an older list, is held back, so that it cannot stop the mail
- * or undo a revocation. */
+ * or undo a revocation. Revocation lists are renewed for each issuer separately, and those in use
+ * that are newer than the file's are carried over. */
 #include "tls/renewal.h"
 
 #include "base/error.h"

@@ -1,6 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Decides whether certificates or revocation lists that were read from a file replace those in use.
- * They do, unless a trial shows that they would work less well. */
+ * They do, unless a trial shows that they would work less well. Revocation lists in use that are
+ * newer than the file's stay in use beside them. The outcome names the most serious fault that was
+ * found. */
 #pragma once
 
 #include "tls/certificate.h"

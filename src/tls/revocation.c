@@ -1,7 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Checks a certificate and its issuers against the certificate revocation lists (RFC 5280 5), and
  * compares such lists with each other. Every list counts, whether complete or delta and whatever
- * its dates, because a revocation does not end with the list that reports it. */
+ * its dates, because a revocation does not end with the list that reports it. This file also merges
+ * sets of lists, and finds when they expire. */
 #include "tls/internal.h"
 
 static bool has_list(STACK_OF(X509_CRL) * lists, const X509_CRL *list)

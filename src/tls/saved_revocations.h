@@ -1,7 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Saves revocation lists beyond the life of the process, so that the next renewal (renewal.h) knows
- * which have been in use. Of a list that is too large only its head is saved: issuer, dates, scope
- * and number. A head revokes nobody, but it shows when a file has been replaced by an older one. */
+/* Writes revocation lists as PEM for the caller to store, and reads them back, so that after a
+ * restart the next renewal (renewal.h) knows which have been in use. Of a list that is too large
+ * only its head is saved: issuer, dates, scope and number. A head revokes nobody, but it shows when
+ * a file has been replaced by an older one. */
 #pragma once
 
 #include "base/buf.h"

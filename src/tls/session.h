@@ -1,7 +1,9 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* TLS on one connection, where both sides always show a certificate. This code does no I/O: octets
  * from TCP go into tls_input(), and those for TCP come from tls_output(). There is no resumption
- * and no renegotiation, so each connection shows its certificates exactly once. */
+ * and no renegotiation, so each connection shows its certificates exactly once. The functions also
+ * give the state of the session, why it has failed, and the peer's certificates, version and
+ * cipher. */
 #pragma once
 
 #include "base/buf.h"

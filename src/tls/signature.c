@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Signs and verifies data with the keys of X.509 certificates, for the tokens of strong
- * authentication in an X.400 bind. */
+ * authentication in an X.400 bind. It also makes the digest by which a replayed token is
+ * recognized, and supplies random octets and certificates as DER. */
 #include "tls/signature.h"
 
 #include <openssl/err.h>

@@ -1,7 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Makes and verifies signatures with the keys of certificates, for strong authentication in a bind.
  * It supports RSA (PKCS #1 v1.5) and ECDSA with SHA-256, SHA-384 or SHA-512, and Ed25519. An
- * algorithm is given as the contents octets of its OID. */
+ * algorithm is given as the contents octets of its OID. This code also makes the digest by which a
+ * replayed value is recognized, and supplies random octets and certificates as DER. */
 #pragma once
 
 #include "tls/certificate.h"

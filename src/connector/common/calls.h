@@ -3,7 +3,8 @@
  * guard limits connections that have not bound yet, and blocks addresses whose binds keep failing.
  * These functions make the server's limits hold for all kinds of connector together, and they log
  * and store the blocks. A kind asks calls_admit() before it accepts a connection, and later reports
- * whether the bind has succeeded. */
+ * whether the bind has succeeded. The functions also limit how often events about a caller are
+ * logged. */
 #pragma once
 
 #include "connector/common/guard.h"

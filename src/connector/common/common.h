@@ -5,9 +5,10 @@
  *
  * This folder has what all kinds share. It creates and removes connectors as the configuration (the
  * directory) says, and keeps their pauses, the listening sockets with their limits on callers, and
- * the certificate files. It passes everything else on to the connector's kind. It knows no
- * protocol: an association is only something that a kind counts and lists. To write a new kind,
- * read kind.h instead of this file, and then connectors.c.
+ * the certificate files. It also looks up host names, and checks certificate files before a change
+ * of the configuration. It passes everything else on to the connector's kind. It knows no protocol:
+ * an association is only something that a kind counts and lists. To write a new kind, read kind.h
+ * instead of this file, and then connectors.c.
  *
  * Everything runs on the event loop, unless its comment says otherwise. A function that takes the
  * DN of a connector returns X4_ENOTFOUND or NULL if this server has no such connector. */

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* The guard (guard.h) blocks addresses whose binds keep failing. These functions keep the blocks in
- * the store, so that a restart or a failover gives nobody new guesses at a password. */
+ * the store, so that a restart or a failover gives nobody new guesses at a password. They save and
+ * delete blocks, end all of them at once, and load those of earlier runs and of other nodes. */
 #pragma once
 
 #include "connector/common/guard.h"

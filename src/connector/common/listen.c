@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Opens and closes the listening sockets of the stacks (the configured addresses, ports and
  * selectors at which we can be called), offers each incoming connection to the kinds of connector,
- * and reports the sockets' state to the API.
+ * and reports the sockets' state to the API. It also tests whether this machine has an address.
  *
  * An address may appear later, for example when a cluster moves it here or IPv6 becomes ready after
  * boot, and a port may still be in use. So a socket that cannot be opened is retried, and the

@@ -1,7 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* An operator can pause a connector of any kind, which then sends nothing, or only what is urgent.
  * The code that sends for a connector obeys the pause by asking connector_sendable() and
- * connector_worst_rank(). */
+ * connector_worst_rank(). The other functions fetch the pauses that other nodes have made, pass a
+ * pause on when its connector is renamed, and delete it when the connector is removed. */
 #pragma once
 
 #include "mta/mta.h"

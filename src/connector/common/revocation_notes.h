@@ -1,7 +1,9 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Keeps the certificate revocation lists that are in use as notes (small values in the store),
  * under the name of their file. So an outdated copy of the file cannot admit a revoked peer again,
- * after a restart or at another node. */
+ * after a restart or at another node. The functions store the lists, read them back in the
+ * background for comparison with the file, and delete those of a file that is no longer configured.
+ */
 #pragma once
 
 #include "base/buf.h"

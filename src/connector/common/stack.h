@@ -1,7 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* A stack is a place where this server listens: addresses, a port and OSI selectors. stack.c keeps
- * one for each stack object of the server, and listen.c opens their sockets. Each incoming
- * connection is offered to the kinds of connector in turn. */
+ * one for each stack object of the server, and listen.c opens their sockets. The functions also
+ * parse configured selectors, find the stack that answers a call, and test whether this machine has
+ * an address. Each incoming connection is offered to the kinds of connector in turn. */
 #pragma once
 
 #include "base/list.h"

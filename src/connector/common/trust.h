@@ -1,8 +1,9 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Gives connectors the certificates, keys and revocation lists that are in use, for TLS and for
- * signed binds. trust_source.c lists the attributes by which stacks and connectors name these
- * files. A bundle (the parsed content of a file) is only lent, and is valid until the caller
- * returns to the event loop. */
+ * signed binds. It also declares the functions that load them as the configuration changes.
+ * trust_source.c lists the attributes by which stacks and connectors name these files. A bundle
+ * (the parsed content of a file) is only lent, and is valid until the caller returns to the event
+ * loop. */
 #pragma once
 
 #include "conf/schema/schema.h"

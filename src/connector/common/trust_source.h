@@ -1,6 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* A trust source is a file with certificates, a key or revocation lists, as an attribute of a stack
- * or connector names it. These functions keep no state; trust.c has what is in use. */
+ * or connector names it. These functions read such files, detect that they have changed, say what
+ * our own certificate must be fit for, and describe a file for the API. They keep no state; trust.c
+ * has what is in use. */
 #pragma once
 
 #include "conf/directory/directory.h"

@@ -1,8 +1,9 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* A partial is a reception that has been saved so that its peer can resume it. This declares the
  * list of them in memory, with the keys by which a peer may ask for each and the limits on how long
- * they stay. A completed reception stays too, for a peer that has missed our acknowledgement. In a
- * cluster, a refresh adds the partials of the other nodes to the list. */
+ * they stay. A completed reception stays too, for a peer that has missed our acknowledgement. The
+ * functions load, find and update partials, and give up those that exceed the limits or whose disk
+ * space is needed. In a cluster, a refresh adds the partials of the other nodes to the list. */
 #pragma once
 
 #include "mta/accept/inbound.h"

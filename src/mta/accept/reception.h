@@ -1,7 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* The state of one reception, that is of an APDU or a local submission while it comes in. inbound.c
  * shares it with checkpoints.c and resumption.c, which let a transfer be resumed after its
- * connection has broken. */
+ * connection has broken. It also declares the functions of checkpoints.c that inbound.c calls as a
+ * reception goes on and ends. */
 #pragma once
 
 #include "mta/accept/accept.h"

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* The state of a reception that can be resumed. checkpoints.c saves such a reception, and
- * resumption.c takes one up again. */
+ * resumption.c takes one up again and compares the octets that the peer repeats. This declares the
+ * functions by which they call each other. */
 #pragma once
 
 #include "mta/accept/partial_replay.h"

@@ -8,8 +8,9 @@
  * of a home even if notifications are lost. It expects of the store what store/shared.h says.
  *
  * The rest of the MTA reaches it through the table in mta/core/node.h, which also serves a single
- * node. This header is for setting it up, and for code that runs only in a cluster. Everything runs
- * on the event loop, except the reads that are handed to store_fetch(). Read node.c first. */
+ * node. This header is for setting it up, and for code that runs only in a cluster, which publishes
+ * the state of this node, asks about other nodes, moves queues and sends notifications. Everything
+ * runs on the event loop, except the reads that are handed to store_fetch(). Read node.c first. */
 #pragma once
 
 #include "mta/core/node.h"

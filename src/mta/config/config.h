@@ -3,8 +3,9 @@
  * next hop behind each connector, distribution lists and delivery restrictions.
  *
  * All of it is replaced at once, as one struct mta_settings, so that no decision sees half of a
- * change. New settings may be prepared on another thread; all else is for the event loop. Nothing
- * here changes a queue or decides upon a message. Read settings.h first. */
+ * change. New settings may be prepared on another thread; all else is for the event loop. This room
+ * also finds the node's server object, and makes MTS identifiers. Nothing here changes a queue or
+ * decides upon a message. Read settings.h first. */
 #pragma once
 
 #include "conf/directory/directory.h"

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Reads the members, owner and report policy of distribution lists from the directory, and decides
- * whether a list accepts a message. It also finds the mailbox or list that an address stands for,
- * and adds a list to the expansion history of an envelope. */
+ * whether a list accepts a message, and whether it reaches anybody. It also finds the mailbox or
+ * list that an address stands for, and adds a list to the expansion history of an envelope. */
 #include "mta/config/lists.h"
 
 #include "base/units.h"

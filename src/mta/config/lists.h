@@ -1,7 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Reads distribution lists in the directory: who their members and owners are, whom they accept
- * mail from, and which results they report (X.411 clause 14, R3.4, R4.4, R4.7). Lists are expanded
- * in decide/expand.c. */
+ * mail from, and which results they report (X.411 clause 14, R3.4, R4.4, R4.7). It also finds the
+ * mailbox or list that an address stands for, tells whether a list reaches nobody, and adds a list
+ * to the expansion history of an envelope. Lists are expanded in decide/expand.c. */
 #pragma once
 
 #include "mta/config/config.h"

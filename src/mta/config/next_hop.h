@@ -1,7 +1,9 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* The interface between routing and the kinds of connector. Each kind reads its own attributes, and
  * describes the next hop behind a connector in a struct mta_next_hop. The MTA sees only that
- * struct, so a new kind of connector changes nothing in routing. */
+ * struct, so a new kind of connector changes nothing in routing. The functions register the kinds,
+ * ask them about a connector's next hop and peer, and test whether a configuration would be
+ * accepted. */
 #pragma once
 
 #include "conf/directory/directory.h"

@@ -1,6 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Delivery restrictions: the attributes accept-from and reject-from say who may send to a mailbox
- * or list, or over a connector. */
+ * or list, or over a connector. These functions check a message's senders against them, and put a
+ * refusal into words. For a connector, a mailbox that has redirected the message counts as a sender
+ * too. */
 #pragma once
 
 #include "mta/config/config.h"

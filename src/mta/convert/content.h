@@ -1,7 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Converts the content of a copy if the next hop does not accept the stored one (R3.6). A content
- * is first examined, which yields a plan of its pieces, and is then converted while it is sent. The
- * store keeps the original, for other routes and for reports. */
+ * is first examined, which yields a plan of its pieces, and is then converted while it is sent. If
+ * the conversion is prohibited or impossible, the examination fails and says why. The store keeps
+ * the original, for other routes and for reports. */
 #pragma once
 
 #include "mta/convert/convert.h"

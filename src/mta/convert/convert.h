@@ -6,8 +6,9 @@
  * the peer may have already must be made in the same way again, even after a crash or a change of
  * the configuration. Whatever decides about the octets is therefore stored with the item before the
  * first one is sent: the conversion rules (rules.h), the traits of the peer, and the form of the
- * copy. This room makes no transaction of its own for that, and sends nothing. It runs on the event
- * loop, but converts long contents on a reading thread. Read copy_form.c first. */
+ * copy. This room makes no transaction of its own for that, and sends nothing. It learns what a
+ * peer can take from its traffic. It runs on the event loop, but converts long contents on a
+ * reading thread. Read copy_form.c first. */
 #pragma once
 
 #include "mta/queue/queue.h"

@@ -2,7 +2,8 @@
 /* Finds the encoding of extensions that a peer can read, from what it sends, accepts and refuses. A
  * refusal never says that extensions were its reason, and a temporary fault looks the same. So an
  * object is offered more than once in each encoding, first in those that lose nothing, and what is
- * concluded from refusals holds only for a while. */
+ * concluded from refusals holds only for a while. This file also recognizes the MTA's own probes
+ * for a peer's encoding, and the reports on them. */
 #include "mta/convert/extension_encoding.h"
 
 #include "mta/config/identifiers.h"

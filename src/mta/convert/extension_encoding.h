@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Implements "extensions: auto". Some peers cannot read extensions as X.411 encodes them: the MTA
  * software PP 6.0 wants an explicit tag on their type field, and others refuse all that are not
- * critical. These functions find the encoding that a peer can read, from what it sends, accepts and
- * refuses. */
+ * critical. These functions learn which encoding a peer can read from what it sends, accepts and
+ * refuses, choose the encoding of each copy, and recognize the MTA's own probes for it. */
 #pragma once
 
 #include "mta/convert/convert.h"

@@ -3,7 +3,8 @@
  * next hop accepted when the item entered the queue. They are stored with the item, before any
  * octet is sent. They follow a change of the connector only as long as the next hop cannot have a
  * copy. So a copy that is sent again has the same octets, by which the peer recognizes the
- * duplicate. */
+ * duplicate. The functions pack and unpack the rules, and say whether they are outdated and may
+ * still be replaced. */
 #pragma once
 
 #include "mta/work/work.h"

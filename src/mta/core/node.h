@@ -3,9 +3,10 @@
  * member of an active/active cluster do differently (docs/internals/active.md).
  *
  * The MTA, its connectors and the management call this table instead of asking whether the store is
- * shared. Every MTA begins with the table of a single node, which serves all queues for ever and
- * has nobody to tell. On a shared store mta/active replaces it. All of this runs on the event
- * loop. */
+ * shared. Further functions say what the node may do at present, stall its work on items when a
+ * read finds no answer, and tell an observer of changes. Every MTA begins with the table of a
+ * single node, which serves all queues for ever and has nobody to tell. On a shared store
+ * mta/active replaces it. All of this runs on the event loop. */
 #pragma once
 
 #include "base/list.h"

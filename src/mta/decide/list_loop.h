@@ -1,6 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Finds out when the members of a list all lead back to it. The returning copies would be dropped
- * as duplicates, so the message would reach nobody and its originator would get no report. */
+ * as duplicates, so the message would reach nobody and its originator would get no report. The
+ * functions detect a message that returns from the connector behind which all members are, or to a
+ * list that is the deputy of its own members, and have the recipient fail if no member takes it. */
 #pragma once
 
 #include "mta/work/work.h"

@@ -1,7 +1,9 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Redirection (R3.3): a recipient ends here, and goes on under another name in a further message.
  * That name is the deputy of its mailbox, the alternate recipient that the originator has named, or
- * the default recipient of this MTA. */
+ * the default recipient of this MTA. The functions redirect a recipient that a mailbox has not
+ * accepted or that is about to fail, and note where a redirected one has ended, so that later
+ * copies count as duplicates. */
 #pragma once
 
 #include "mta/work/work.h"

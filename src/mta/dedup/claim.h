@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* A claim records that something has happened to a recipient of an object. It is a digest of both,
  * which a transaction stores and which can be stored only once. So of two copies of a message, only
- * one can claim a delivery.
+ * one can claim a delivery. These functions make claims, look them up and add them to a decision.
  *
  * An MTS-identifier is not enough to identify an object: some systems make it from the clock and
  * use it for two messages within a second, or for a probe and the message after it. So the digest

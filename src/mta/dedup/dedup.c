@@ -4,7 +4,9 @@
  * same recipient then arrives here in other octets, and the digest of the APDU does not match. So
  * every recipient that ends here (delivered, reported, returned) is claimed in the same
  * transaction. A recipient that was returned can still be delivered to when a later copy makes that
- * possible, but is not reported as failed again. */
+ * possible, but is not reported as failed again. This file also spares a mailbox a second copy
+ * through lists or deputies, removes from a report the results that the originator already knows,
+ * and tells from reports that an unconfirmed item has arrived. */
 #include "mta/config/identifiers.h"
 #include "mta/dedup/claim.h"
 #include "mta/dedup/resend.h"

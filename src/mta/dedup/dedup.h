@@ -1,6 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Makes sure that each recipient gets a message once, and each originator a result once, although
- * neighbours send an object again whenever they have missed our acknowledgement.
+ * neighbours send an object again whenever they have missed our acknowledgement. It also spares a
+ * mailbox a second copy through lists or deputies, and tells from reports that an item in doubt has
+ * arrived.
  *
  * What has happened is remembered as digests in the store, for the time of duplicate-memory. They
  * are written in the transaction of the decision, which fails and is made anew if another one has

@@ -4,7 +4,8 @@
  * sent the object again because it can be delivered now: there is a new mailbox or connector, or a
  * limit was raised. So recipients that have not received it are processed once more. If the result
  * is the same, the copy is dropped like any duplicate, and no second report is sent. Recipients
- * that were delivered to or forwarded are left alone. */
+ * that were delivered to or forwarded are left alone. This file also records an operator's
+ * deletions, and keeps the first time of arrival for the trace of a resend. */
 #include "mta/dedup/resend.h"
 #include "mta/dedup/claim.h"
 

@@ -1,6 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Accepts a duplicate once more for those of its recipients that were returned or deleted the first
- * time, and so have never received it. */
+ * time, and so have never received it. For that it records an operator's deletions. It also keeps
+ * the first time of arrival, so that a resend gets the same trace and a next hop that has the
+ * message recognizes it. */
 #pragma once
 
 #include "mta/work/work.h"

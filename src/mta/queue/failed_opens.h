@@ -1,7 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Remembers in the store when attempts to open an association for a queue have failed. They count
  * as attempts for all items that were waiting, and that must still hold after a restart or a
- * failover. */
+ * failover. The functions record a failure, count those since a given time, and load them at the
+ * start or when a queue moves to this node. */
 #pragma once
 
 #include "base/buf.h"

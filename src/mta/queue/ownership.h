@@ -1,7 +1,9 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Which node of a cluster serves a queue, and how far this node is with taking it or giving it
  * away. mta/active keeps this up to date. On a single node it says for ever that the queue is ours,
- * so the functions here need not know whether there is a cluster. */
+ * so the functions here need not know whether there is a cluster. They say whether a queue is
+ * served and may be sent from here, give its length wherever it is served, and begin or end
+ * draining, in which the node serves no queue. */
 #pragma once
 
 #include "store/shared.h"

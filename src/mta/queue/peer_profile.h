@@ -2,7 +2,8 @@
 /* The profile of a peer is what the MTA has learnt about it from its traffic: whether it is in our
  * domain, and which encoding of extensions it can read. Connector attributes that are set to "auto"
  * follow the profile. It survives a restart as a note (a small value in the store), and in a
- * cluster also in the queue's row. */
+ * cluster also in the queue's row. The functions pack, merge, store and load profiles, and show
+ * them in the API. */
 #pragma once
 
 #include <jansson.h>

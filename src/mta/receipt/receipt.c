@@ -3,7 +3,8 @@
  * a user's request or by a rule of the mailbox. A rule first queues its request in a system
  * mailbox, which is worked off in the background. A note (a small value in the store) under the id
  * of the mailbox's entry records that a notification was sent. It is written in the transaction of
- * the submission, so no entry gets two. */
+ * the submission, so no entry gets two. This file also tells the API whether a receipt is requested
+ * or was sent. */
 #include "mta/receipt/receipt.h"
 
 #include "base/json.h"

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Sends receipt and non-receipt notifications (X.420) for the entries of mailboxes, by hand or by a
- * rule of the mailbox. See docs/internals/receipts.md.
+ * rule of the mailbox. It also tells the API whether one is requested or was sent. See
+ * docs/internals/receipts.md.
  *
  * An entry gets at most one notification, and only if its message asks for it. A rule only leaves
  * an entry in a system mailbox, in the transaction that delivers, marks or deletes the message. A

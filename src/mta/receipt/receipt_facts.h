@@ -1,7 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Reads what is needed to make a receipt for an entry of a mailbox: whether one was sent already,
- * and what the heading of the message requests. These functions are for a fetch in the lane
- * STORE_FETCH_ADMIN, because receipt.c relies on the order within that lane. */
+ * what the heading of the message requests, and whether the entry still exists. These facts serve
+ * commands and the background pass that applies the rules of mailboxes. These functions are for a
+ * fetch in the lane STORE_FETCH_ADMIN, because receipt.c relies on the order within that lane. */
 #pragma once
 
 #include "ipm/write/notification.h"

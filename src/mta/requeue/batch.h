@@ -1,7 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Work that may concern a million items at once, such as their expiry, is done in small batches, so
- * that it never holds up the event loop. A batch keeps no list of what is left to do. It finds that
- * in the queues, and so goes on after a crash too. */
+ * that it never holds up the event loop. A batch returns expired items, routes deferred ones whose
+ * time has come, and reroutes those whose connector fails or was removed. It keeps no list of what
+ * is left to do. It finds that in the queues, and so goes on after a crash too. */
 #pragma once
 
 #include "mta/spool/row_fetch.h"

@@ -1,6 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Everything that happens to a queued item other than being sent: it is rerouted, released at its
  * deferred delivery time, returned when it expires, or held, moved or deleted by an operator.
+ * Connectors report here that they cannot open an association, and an object in quarantine can be
+ * read, released or returned.
  *
  * An item is replaced in one transaction by what follows from it, so each of its recipients is in
  * exactly one queue at all times. If that transaction fails, the item stays and is tried again. The

@@ -2,7 +2,8 @@
 /* The archive keeps the messages that were submitted or delivered here. It is a system mailbox (one
  * that belongs to no person) with an entry for each submission and each delivery, which is written
  * in the same transaction. The label of an entry has the direction, the mailbox and the user, as
- * the API shows them. */
+ * the API shows them. The functions add entries, and a sweep in the background removes those that
+ * are older than archive-retention. */
 #pragma once
 
 #include "mta/core/local.h"

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Writes tracking records: one for each step of a message, in the transaction in which that step
- * happens. `x400ctl track` shows them. */
+ * happens. `x400ctl track` shows them. The record of an arrival may hide an excerpt of the content,
+ * which can be read back for those who may see contents. */
 #pragma once
 
 #include "ipm/open/excerpt.h"

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Chooses among the connectors whose address spaces match a recipient (R2.11). Only routes.c uses
- * this. */
+/* Chooses among the connectors whose address spaces match a recipient (R2.11). It says why a
+ * connector cannot take the recipient, tells whether a report has already passed a next hop, and
+ * picks the best of the usable ones. Only routes.c uses this. */
 #pragma once
 
 #include "mta/routing/routes.h"

@@ -1,9 +1,10 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Reports and receipts come back to the address under which a message has left, perhaps days later.
  * By then the mailbox or list may have another address, or be gone. So a change of the directory
- * notes who has had each address that it takes away, and where each removed connector has led.
- * These notes are in the store. A result is therefore only provisional while the lookups that were
- * passed in still have something to fetch. */
+ * notes who has had each address that it takes away, and where each removed connector has led. The
+ * functions write these notes to the store, and find in them the former holder of an address or the
+ * successor of a renamed connector. A result is only provisional while the lookups that were passed
+ * in still have something to fetch. */
 #pragma once
 
 #include "mta/config/lists.h"

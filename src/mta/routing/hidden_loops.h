@@ -1,7 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Detects loops inside our domain that the trace does not show, because an MTA on the way drops the
  * internal trace. Each transfer to such a next hop, called a passage, is remembered; an object that
- * would make the same passage again is in a loop. */
+ * would make the same passage again is in a loop. A copy with a converted content is checked once
+ * more just before it is sent. */
 #pragma once
 
 #include "mta/routing/routes.h"

@@ -1,7 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Finds out where a message to an address would end, following the redirections on its way, without
  * sending anything. This answers the questions of operators, and shows whether the members of a
- * list are redirected back to it (decide/list_deputy.c). */
+ * list are redirected back to it (decide/list_deputy.c). A further function finds the default
+ * recipient for an unknown name. */
 #pragma once
 
 #include "mta/routing/routes.h"

@@ -1,7 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Detects loops through a neighbour that submits what it gets as a new message, with a new
  * identifier and trace and without our histories. No envelope shows such a loop. So we count how
- * often the same content comes back to a list or a redirection that has sent it out. */
+ * often the same content comes back to a list or a redirection that has sent it out, and have the
+ * recipient fail at a limit. Failure reports that would keep such a loop going are withheld. */
 #pragma once
 
 #include "mta/work/work.h"

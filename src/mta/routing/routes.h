@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Finds the route of one recipient, which is the connector that takes it next, and explains that
- * choice to operators. */
+ * choice to operators. It can also test the route over a given connector, or find one under
+ * settings that are not yet in force. */
 #pragma once
 
 #include "mta/config/next_hop.h"

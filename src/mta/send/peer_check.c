@@ -1,7 +1,9 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Checks an item against the peer of an association just before its copy is made. It may be too
  * long, have no 1984 form, need a conversion that is not allowed, or be in a loop that only this
- * association reveals. The item is then replaced by a new decision instead of being sent. */
+ * association reveals. The item is then replaced by a new decision instead of being sent, or waits
+ * if the peer may already have it. This file also renews outdated conversion rules, and records a
+ * transfer for the detection of loops if routing has not done so. */
 
 #include "mta/convert/content.h"
 #include "mta/convert/rules.h"

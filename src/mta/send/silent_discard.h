@@ -2,7 +2,9 @@
 /* Guards against a peer that loses mail silently. In X.410 mode, PP (another MTA product) confirms
  * an object whose extensions it cannot decode, and discards it. Until a peer has sent an extension
  * itself, we cannot tell whether it is PP or keeps to X.411. So the copies that it has confirmed
- * stay in a system mailbox, and are sent again if it turns out to be PP. */
+ * stay in a system mailbox, and are sent again if it turns out to be PP. A review in the background
+ * decides that, deletes the copies that are no longer needed, and probes a peer that sends nothing.
+ */
 #pragma once
 
 #include "mta/retain/sweep.h"

@@ -1,6 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Chooses the next item of a queue. That is normally the first, but an item in whose transfers
- * associations keep breaking lets the others pass, so that one message cannot block a queue. */
+ * associations keep breaking lets the others pass, so that one message cannot block a queue. The
+ * functions also record broken and confirmed transfers, and say whether any item is worth another
+ * call after breaks. */
 #pragma once
 
 #include "mta/queue/queue.h"

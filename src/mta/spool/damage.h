@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Deals with contents and envelopes that the store has lost, or whose checksum no longer fits. They
- * are never sent, delivered or shown. Their items are held for an operator, and the status warns
- * for as long as such an object exists. */
+ * are never sent, delivered or shown. The damage is logged, their items are held for an operator,
+ * and the status warns until a review finds that all such objects have been deleted. */
 #pragma once
 
 #include "mta/queue/queue.h"

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* The stored form of an item: which recipients of the object it stands for, and what has happened
- * to them so far. */
+ * to them so far. The functions encode and decode that record, restore an item in memory from it,
+ * and rewrite the row of an item that has changed. */
 #pragma once
 
 #include "mta/queue/queue.h"

@@ -1,7 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Before a queue item is sent, its row in the store must say that its transfer may have begun; the
  * item is then "cleared". So after a crash we know that the next hop cannot have any item that is
- * not cleared, and such items are free to take another route. */
+ * not cleared, and such items are free to take another route. Clearances are given in advance, at
+ * the pace at which the queue sends, and are withdrawn if it stands still. */
 #pragma once
 
 #include "mta/queue/queue.h"

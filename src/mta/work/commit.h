@@ -1,7 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Commits the transaction of a work (one message, probe or report in processing). Its new items
  * enter their queues only when that is durable, so nothing is sent that a crash could make us
- * forget. The functions that cache a new message while it is written are declared here too. */
+ * forget. After a failure the content of a reception is deleted. The functions that cache a new
+ * message while it is written are declared here too. */
 #pragma once
 
 #include "mta/spool/spool.h"

@@ -1,12 +1,14 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Lets the decision about a message look things up in the store without making the event loop wait.
  * A lookup returns at once: with what has been fetched before, or else with the guess that the
- * store has nothing.
+ * store has nothing. It can ask for digests, mailbox quotas, notes, tracking records and the
+ * soundness of a content. The digests that the decision writes are collected here too, and added to
+ * its transaction.
  *
- * The commit can check two kinds of such guesses, and an ordinary message makes no others: that a
- * digest is absent, and that a mailbox is below its quota. Any other guess leaves the lookups
- * incomplete. In that case, or if the commit finds a guess wrong, everything that was looked up is
- * fetched, and the caller decides again. */
+ * The commit can check two kinds of guesses, and an ordinary message makes no others: that a digest
+ * is absent, and that a mailbox is below its quota. Any other guess leaves the lookups incomplete.
+ * In that case, or if the commit finds a guess wrong, everything that was looked up is fetched, and
+ * the caller decides again. */
 #pragma once
 
 #include "mta/core/core.h"

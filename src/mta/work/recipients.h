@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Gives the originator and the recipients of a message in processing (a work) as text, and finds
- * the local mailbox or list that an address belongs to. */
+/* Gives the originator and the recipients of a message in processing (a work) or of a queued item
+ * as text, and finds the local mailbox or list that an address belongs to. */
 #pragma once
 
 #include "mta/config/lists.h"

@@ -1,7 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* A work is one object being processed: a message, probe or report that has just arrived, or an
  * item of a queue that is decided upon again. Everything that becomes of its recipients is
- * collected in one transaction, and takes effect when that is durable.
+ * collected in one transaction, and takes effect when that is durable. This header makes, loads and
+ * decodes a work, and reads the fields and histories of its envelope.
  *
  * This room is the frame in which the rooms above decide; it knows no rule of X.411 itself. It
  * decodes the object, lets a decision ask the store without waiting (lookups.h), repeats the

@@ -1,7 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* When, where and from where a connector may call its peer: its schedule, the delays after
  * failures, the addresses of the peer's host names, our own address, and calls that are only made
- * to collect mail. This folder opens no connection. ../dispatch.c asks it before each call, and the
+ * to collect mail. It also handles failed calls, and tells the guard how many calls to expect from
+ * an address. This folder opens no connection. ../dispatch.c asks it before each call, and the
  * neighbouring folders tell it how calls and transfers have ended. It all runs on the event loop.
  * Read attempts.c first.
  *

@@ -1,7 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Collects the mail of a peer that never calls. At the configured times, or on an operator's
  * command, we open a two-way alternate association, and give the peer the turn (the right to send)
- * although it has not asked for it. A collection is complete when the turn is back. */
+ * although it has not asked for it. A collection is complete when the turn is back. Failures are
+ * recorded and logged, and the state of collecting is shown in the API. */
 #include "connector/x400/calling/calling.h"
 
 #include "base/error.h"

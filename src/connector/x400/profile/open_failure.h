@@ -1,5 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Why an association could not be opened, and which attributes an operator should check. */
+/* The causes for which an association cannot be opened. The functions find the cause in a refusal,
+ * an abort or a TLS error, and describe it for the API with the attributes that an operator should
+ * check. */
 #pragma once
 
 #include "connector/x400/profile/profile.h"

@@ -1,7 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Strong authentication of a bind (X.411), in place of passwords: each MTA signs a token with the
  * other's name, the time and a random number. This file makes our credentials and checks the
- * peer's. The same code serves the bind argument and the bind result. */
+ * peer's, and logs who has signed or why the check has failed. The same code serves the bind
+ * argument and the bind result. */
 #include "connector/x400/security/security.h"
 
 #include "base/error.h"

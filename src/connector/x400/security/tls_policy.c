@@ -1,6 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Decides which connections use TLS, whose certificate passes for which connector, and what is
- * logged about that. TLS itself runs in link/ and tls/. */
+ * logged about that. It starts TLS on a connection, handles a failure of TLS that keeps an
+ * association from opening, and describes the TLS in use for the API. TLS itself runs in link/ and
+ * tls/. */
 #include "connector/x400/security/security.h"
 
 #include "base/error.h"

@@ -1,7 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Remembers the signed tokens of strong binds that have been used, so that none is accepted twice.
  * They are notes (small values in the store), so they outlast a restart or a failover. The latest
- * are in memory too, because a bind does not wait for the commit of its note. */
+ * are in memory too, because a bind does not wait for the commit of its note. In a cluster a token
+ * can also be claimed in a transaction, so that only one node accepts it. */
 #pragma once
 
 #include "mta/mta.h"

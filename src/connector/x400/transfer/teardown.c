@@ -1,6 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Frees an association, however it has ended. What it was sending goes back to the queue, and what
- * it was receiving is kept for a resumption or dropped. */
+ * it was receiving is kept for a resumption or dropped. This file also ends associations by force,
+ * with an abort or by cutting the connection, as for a caller that has not bound and must make way.
+ */
 #include "connector/x400/transfer/transfer.h"
 
 #include <assert.h>

@@ -1,8 +1,9 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Sends and receives messages on an open association. This folder decides which one is sent next,
  * who has the turn (the right to send), how much memory receptions may use, and how a broken
- * transfer is resumed. An item that has been taken from the queue is given back to the MTA exactly
- * once, however the association ends, and a received object is acknowledged only when it is
+ * transfer is resumed. It also watches that a sending peer is not too slow, and frees an
+ * association at its end. An item that has been taken from the queue is given back to the MTA
+ * exactly once, however the association ends, and a received object is acknowledged only when it is
  * durable. ../assoc.c calls these functions for the events of the OSI stack, on the event loop.
  * Read transfer.c first.
  *
