@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* The tables that translate X.400's reasons and diagnostics for a non-delivery into the enhanced
  * status codes of Internet mail and into plain words, and status codes back (RFC 2156 5.1.8.4,
- * 5.3.8.2). */
+ * 5.3.8.2). It also prints those codes as text for a notice, and reads them back from one. */
 #include "mixer/notice/codes.h"
 
 #include "base/ascii.h"
