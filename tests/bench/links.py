@@ -69,8 +69,9 @@ def await_sent(log: pathlib.Path, messages: int) -> float:
 def over_x400(build: pathlib.Path, directory: pathlib.Path, line: Line, load: Load) -> float:
     """Seconds from the start of the source until the relay logs the last message, as for Postfix."""
     with x400.Relay(build, directory, line=line) as relay:
-        sink = subprocess.Popen([*line.on('far'), *map(str, relay.command(
-            *relay.taking(), '-m', load.messages, '--wait', 300))], stdout=subprocess.PIPE)
+        # The sink runs until it is told to end, because its last acknowledgement may have to be repeated.
+        sink = subprocess.Popen([*line.on('far'), *map(str, relay.command(*relay.taking(), '-m', 0))],
+                                stdout=subprocess.PIPE)
         try:
             assert sink.stdout
             sink.stdout.readline()  # it listens
@@ -78,6 +79,7 @@ def over_x400(build: pathlib.Path, directory: pathlib.Path, line: Line, load: Lo
             relay.load(*relay.sending(load.messages), '-s', load.size, '-c',
                        min(4, load.messages))
             end = await_sent(relay.mta.log, load.messages)
+            sink.terminate()
             if sink.wait(600):
                 raise RuntimeError(f'x400load: {sink.stdout.read().decode()}')
             return end - start
