@@ -42,6 +42,16 @@ struct ctl {
 
 typedef int command_fn(struct ctl *ctl);
 enum { COMMAND_OPTIONS = 40 };
+/* The headings under which the help lists the commands, in this order. */
+enum command_group {
+    GROUP_AS_ABOVE,   /* that of the row before */
+    GROUP_WATCH,      /* whether all is well, and where a message is */
+    GROUP_SETUP,      /* making and changing the configuration */
+    GROUP_PEOPLE,     /* mailboxes, lists and contacts */
+    GROUP_MAIL,       /* writing and reading */
+    GROUP_FLOW,       /* connectors, routes, gateways and the queue */
+    GROUP_MAINTENANCE /* revisions, backups and nodes */
+};
 struct command {
     const char *name;  /* "queue list" */
     const char *words; /* "MAILBOX [ENTRY...]": [ ] may be left out, ... may be repeated */
@@ -49,6 +59,7 @@ struct command {
     const char *doc;
     const char *example; /* a command line */
     struct option_spec option[COMMAND_OPTIONS];
+    enum command_group group;
 };
 
 /* Sorts the arguments out; false after a message. Options and words may be mixed; "--" ends the
