@@ -95,7 +95,7 @@ _x400ctl_complete() {
         else
             word=$(sed -n "s/^$command //p" <<<"$commands")
         fi
-        [[ $current == -* ]] && word='--socket --json --help --version'
+        [[ $current == -* ]] && word='--socket --json --yes --help --version'
         mapfile -t COMPREPLY < <(compgen -W "$word" -- "$current")
         return
     fi

@@ -97,6 +97,8 @@ struct admin_change {
     struct directory *before, *after;
     json_t *diff; /* directory_diff_json() */
     bool dry_run;
+    bool if_harmless;           /* The backend is to withhold the change if it does harm. */
+    bool is_withheld;           /* It was meant in earnest, and has been made a dry run. */
     const char *user, *comment; /* for the revision; comment may be NULL */
     int64_t time_ms;
     int64_t reverts;      /* the revision that it takes back; 0: none */

@@ -186,10 +186,12 @@ static struct proposal *propose(struct request *request, change_fn *fn)
 {
     struct admin *admin = request->reply.admin;
     const char *comment = request_param(request, "comment");
+    int64_t reviewed = 0;
     struct proposal *p;
 
-    if (!comment_is_valid(request, comment) || admin_change_must_wait(request) ||
-        !request_conditions_hold(request))
+    if (!comment_is_valid(request, comment) || !request_check_flag(request, "if-harmless") ||
+        !request_int(request, "if-revision", &reviewed, 1, INT64_MAX) ||
+        admin_change_must_wait(request) || !request_conditions_hold(request))
         return NULL;
     p = calloc(1, sizeof(*p));
     if (!p) {
@@ -203,10 +205,13 @@ static struct proposal *propose(struct request *request, change_fn *fn)
         .is_json = request_is_json(request),
         .change = {.before = request_directory(request),
                    .dry_run = request_flag(request, "dry-run"),
+                   .if_harmless = request_flag(request, "if-harmless"),
                    .user = request->reply.user,
                    .comment = comment && *comment ? comment : NULL,
                    .time_ms = admin_wall_ms(admin)},
     };
+    if (!p->change.dry_run && reviewed && reviewed != directory_revision(p->change.before))
+        p->change.dry_run = p->change.is_withheld = true;
     conf_errors_init(&p->errors, fn ? NULL : request_param(request, "file"));
     request->before = directory_ref(p->change.before);
     admin->changing = request;

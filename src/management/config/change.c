@@ -124,6 +124,7 @@ struct change {
     struct task task;
     struct prepared *prepared;
     bool dry_run;
+    bool is_withheld;
     bool committing;
     bool abandoned; /* The MTA began to stop while entries were being counted. */
     /* Once the change is in force here, other nodes are awaited until this monotonic time. */
@@ -211,8 +212,9 @@ static json_int_t revision_in_force(const struct change *ch)
 /* The next change need not wait until a slow client has read the answer. */
 static void answer(struct change *ch)
 {
-    ch->rest = task_keep(
-        ch, json_pack("{s:I, s:O*}", "revision", revision_in_force(ch), "queued", ch->queued));
+    ch->rest =
+        task_keep(ch, json_pack("{s:I, s:O*, s:o*}", "revision", revision_in_force(ch), "queued",
+                                ch->queued, "withheld", ch->is_withheld ? json_true() : NULL));
     give_way(ch);
     task_wake_in(ch, -1);
     task_print(ch, "", NULL, print_some);
@@ -504,7 +506,8 @@ void control_change(void *ctx, const struct admin_change *request, struct admin_
     }
     *ch = (struct change){.task = ch->task,
                           .prepared = prepared.prepared,
-                          .dry_run = request->dry_run,
+                          .dry_run = prepared.dry_run,
+                          .is_withheld = prepared.is_withheld,
                           .changes = json_incref(request->diff),
                           .not_reverted = json_incref(request->not_reverted),
                           .reverts = request->reverts,

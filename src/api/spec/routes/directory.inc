@@ -4,6 +4,10 @@
 
 #define DRY_RUN {"dry-run", "boolean", "only return what would change"}
 #define REVISION_COMMENT {"comment", "string", "why; kept with the revision"}
+/* The parameters of every route that changes the configuration. */
+#define CHANGE_PARAMS DRY_RUN, REVISION_COMMENT, \
+    {"if-harmless", "boolean", "if the change does harm, withhold it: answer as for a dry run"}, \
+    {"if-revision", "integer", "withhold the change unless this revision is in force", 1}
 
 ROUTE(GET, "/v1/schema", VIEW, NONE, JSON, admin_get_schema, HERE(ALWAYS),
       "Classes and attributes of the configuration")
@@ -14,16 +18,15 @@ ROUTE(GET, "/v1/objects", VIEW, NONE, JSON, admin_get_objects, HERE(ALWAYS),
 ROUTE(GET, "/v1/objects{dn}", VIEW, NONE, JSON, admin_get_object, HERE(ALWAYS),
       "One object", PARAMS({"effective", "boolean", "include inherited values and defaults"}))
 ROUTE(PUT, "/v1/objects{dn}", CONFIGURE, JSON, JSON, admin_put_object, HERE(STORE),
-      "Create or replace an object", PARAMS(DRY_RUN, REVISION_COMMENT))
+      "Create or replace an object", PARAMS(CHANGE_PARAMS))
 ROUTE(PATCH, "/v1/objects{dn}", CONFIGURE, JSON, JSON, admin_patch_object, HERE(STORE),
       "Change attributes of an object; null resets an attribute to its default",
-      PARAMS(DRY_RUN, REVISION_COMMENT))
+      PARAMS(CHANGE_PARAMS))
 ROUTE(DELETE, "/v1/objects{dn}", CONFIGURE, NONE, JSON, admin_delete_object, HERE(STORE),
-      "Remove an object", PARAMS(DRY_RUN, REVISION_COMMENT))
+      "Remove an object", PARAMS(CHANGE_PARAMS))
 ROUTE(POST, "/v1/apply", CONFIGURE, DOCUMENT, JSON, admin_apply, HERE(STORE),
       "Apply a site file, all of it or nothing; returns the changes",
-      PARAMS(DRY_RUN,
-             REVISION_COMMENT,
+      PARAMS(CHANGE_PARAMS,
              {"replace", "boolean", "remove objects that the file does not name"},
              {"file", "string", "name of the file, for error messages"}))
 ROUTE(GET, "/v1/export", VIEW, NONE, TEXT, admin_export, HERE(ALWAYS),
@@ -52,4 +55,4 @@ CALL(GET, "/v1/revisions/{id}", VIEW, NONE, JSON, revision, HERE(STORE),
      "One revision with its difference",
      PARAMS({"limit", "integer", "at most so many of its objects", 1}))
 ROUTE(POST, "/v1/revisions/{id}/revert", CONFIGURE, NONE, JSON, admin_revert, HERE(STORE),
-      "Take a revision back; later changes stay", PARAMS(DRY_RUN, REVISION_COMMENT))
+      "Take a revision back; later changes stay", PARAMS(CHANGE_PARAMS))

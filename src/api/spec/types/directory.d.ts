@@ -159,9 +159,24 @@ declare namespace Api {
     routes: ChangedRoute[];
   }
 
+  /** Something that a change will break. docs/harms.md lists the kinds. */
+  interface Harm {
+    kind: string;
+    /** The object that causes it; of several, the first. */
+    object: Dn;
+    /** How many objects cause it. Beyond the first few of a kind, one harm stands for the rest. */
+    count: Integer;
+    text: string;
+  }
+
   interface ChangeResult {
     changes: ObjectChange[];
+    /** The texts of the harms, and then remarks. */
     warnings: string[];
+    /** Absent if there are none. */
+    harms?: Harm[];
+    /** Nothing was changed, because of if-harmless or if-revision. The rest is as in a dry run. */
+    withheld?: boolean;
     /** The revision in force; after a dry run, the one to name in If-Match of an apply or revert. */
     revision: Integer;
     /** Of a dry run that concerns routing while messages are queued. */

@@ -2,8 +2,7 @@
 /* The commands that show and change the configuration, with its revisions, and those that concern
  * the MTA as a whole: status and backup. Others show distribution lists, and try or import the
  * address mappings of a gateway. Each is a row of commands.c, and returns its exit status. All
- * changes go through send_change(), which adds --dry-run, --force and the comment, and shows the
- * difference. */
+ * changes go through request_change(). */
 #pragma once
 
 #include "prog/x400ctl/request/request.h"
@@ -17,10 +16,19 @@ command_fn cmd_set;
 
 /* Begins a request about the object that the command's first word names. */
 struct request object_request(struct ctl *ctl, const char *method);
-/* Sends a request that changes the configuration, shows the difference, and ends the request. */
+/* Sends a request that changes the configuration, and prints the answer with show(), which should
+ * call show_consequences(). It passes on --dry-run and --comment, and at a terminal it asks before
+ * a change that does harm, unless --yes is given. The request may be sent more than once, so its
+ * body must be in memory. Returns whether it has succeeded; the caller ends the request. */
+bool request_change(struct request *r, show_fn *show);
+/* Calls request_change() with show_changes(), ends the request, and returns the exit status. */
 int send_change(struct request *r);
 /* Applies the text of a site file with send_change(). file is the name by which error messages
  * refer to it. */
 int apply_document(struct ctl *ctl, const char *file, struct slice text);
-/* Prints the answer to a change: the difference, warnings, and the effect on queued messages. */
+/* Prints the answer to a change: its difference, and then its consequences. */
 show_fn show_changes;
+/* Prints the changed objects of an answer or a revision, but at most so many. */
+void show_difference(const json_t *json, size_t most);
+/* Prints the warnings of a change, what a revert has left, and the effect on queued messages. */
+show_fn show_consequences;

@@ -29,7 +29,7 @@ static void show_attributes(const json_t *attributes)
     }
 }
 
-static void show_difference(const json_t *json)
+void show_difference(const json_t *json, size_t most)
 {
     static const struct {
         const char *change, *mark;
@@ -42,6 +42,10 @@ static void show_difference(const json_t *json)
     {
         const char *mark = "?";
 
+        if (i == most) {
+            printf("... and %zu more\n", json_array_size(changes) - most);
+            break;
+        }
         for (size_t m = 0; m < sizeof(marks) / sizeof(marks[0]); m++)
             if (x4_json_text_is(item, "change", marks[m].change))
                 mark = marks[m].mark;
@@ -69,19 +73,14 @@ static void show_changed_route(const json_t *route)
     printf("%s\n", x4_json_int(route, "count") > (int64_t)i ? "\n    ..." : "");
 }
 
-void show_changes(const json_t *json)
+void show_consequences(const json_t *json)
 {
     const json_t *queued = json_object_get(json, "queued");
     size_t i;
     json_t *item;
 
-    show_difference(json);
-    if (json_array_size(json_object_get(json, "changes")) == 0)
-        printf("nothing to change\n");
     json_array_foreach(json_object_get(json, "warnings"), i, item)
-    {
-        printf("warning: %s\n", json_string_value(item));
-    }
+        print_line(stdout, "warning: %s", json_string_value(item));
     json_array_foreach(json_object_get(json, "not-reverted"), i, item)
     {
         print_labelled("not reverted: ", item, "object");
@@ -92,6 +91,14 @@ void show_changes(const json_t *json)
     json_array_foreach(json_object_get(queued, "routes"), i, item) show_changed_route(item);
     if (x4_json_int(queued, "not-examined"))
         printf("%lld queued messages were not examined\n", x4_json_int(queued, "not-examined"));
+}
+
+void show_changes(const json_t *json)
+{
+    show_difference(json, SIZE_MAX);
+    if (json_array_size(json_object_get(json, "changes")) == 0)
+        printf("nothing to change\n");
+    show_consequences(json);
 }
 
 static void show_revisions(const json_t *json)
@@ -140,7 +147,7 @@ static void show_revision(const json_t *json)
     if (json_is_false(json_object_get(json, "kept")))
         print_labelled("\nits difference is not kept: ", json, "summary");
     printf("\n");
-    show_difference(json);
+    show_difference(json, SIZE_MAX);
 }
 
 int cmd_revision_show(struct ctl *ctl)
@@ -154,7 +161,7 @@ static void show_comparison(const json_t *json)
 {
     const bool any = json_array_size(json_object_get(json, "changes")) > 0;
 
-    show_difference(json);
+    show_difference(json, SIZE_MAX);
     if (json_is_false(json_object_get(json, "complete")))
         printf("%s\n", any ? "(further objects were not compared)"
                            : "the changes between them are too old or too large to compare");

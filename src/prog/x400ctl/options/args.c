@@ -11,6 +11,7 @@
 static const struct option_spec global_options[] = {
     {"socket", "PATH", "control socket (X400_SOCKET, or /run/x400d/control)", NULL},
     {"json", NULL, "print the answer as JSON", NULL},
+    {"yes", NULL, "do not ask before a change that does harm", NULL},
     {"help", NULL, "show this help, or that of the command", NULL},
     {"version", NULL, "the version", NULL},
     {NULL, NULL, NULL, NULL},

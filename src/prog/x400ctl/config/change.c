@@ -1,0 +1,176 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* Sends a change of the configuration on behalf of any command, and shows what it did.
+ *
+ * A person at a terminal is asked before a change that does harm. x400d is told to withhold such a
+ * change, and answers as for a dry run. The change is then sent again for the revision of that
+ * answer only. If somebody else has changed the configuration while the question was open, x400d
+ * withholds it once more, and the question is asked about what it would do now. */
+#include "prog/x400ctl/config/config.h"
+
+#include <string.h>
+#include <unistd.h>
+
+enum { REVIEWED_OBJECTS = 20 }; /* More would push the question's subject off the screen. */
+
+/* ---- what a removal leaves behind ------------------------------------------------------------ */
+
+static bool removes(const json_t *changes)
+{
+    size_t i;
+    json_t *item;
+
+    json_array_foreach(changes, i, item)
+    {
+        if (x4_json_text_is(item, "change", "removed"))
+            return true;
+    }
+    return false;
+}
+
+/* Refuses a change that would leave messages or entries behind, which a dry run tells. Harms do not
+ * count here, although they are among the warnings: they never stop a script. */
+static void refuse_if_mail_is_left(struct request *r)
+{
+    const size_t len = r->target.len;
+    json_t *warning;
+    size_t i;
+
+    request_add(r, "dry-run", "1");
+    if (request_send(r) && removes(json_object_get(r->json, "changes")) &&
+        json_array_size(json_object_get(r->json, "warnings")) >
+            json_array_size(json_object_get(r->json, "harms"))) {
+        json_array_foreach(json_object_get(r->json, "warnings"), i, warning)
+            complain(0, "%s", json_string_value(warning));
+        r->status = complain(EXIT_REFUSED, "nothing was changed; use --force to do it anyway");
+    }
+    r->target.len = len;
+}
+
+/* In a file only the word null removes an object. Most have none, and a large one need not be
+ * judged twice. UTF-16 has zeros between its letters. */
+static bool has_null(struct slice text)
+{
+    for (size_t i = 0; i < text.len; i++) {
+        if (!text.p[i] || slice_eq_nocase(slice_sub(text, i, 4), SLICE_LIT("null")))
+            return true;
+    }
+    return false;
+}
+
+/* May the change take objects away, and has nobody said that this is meant? */
+static bool is_careless(const struct args *args, const struct upload *upload)
+{
+    bool may_remove = args->command->run == cmd_delete ||
+                      args->command->run == cmd_revision_revert || args_option(args, "replace") ||
+                      (args->command->run == cmd_apply && has_null(upload->body));
+
+    return may_remove && !args_option(args, "force") && !args_option(args, "dry-run");
+}
+
+/* ---- asking ---------------------------------------------------------------------------------- */
+
+static bool may_ask(const struct ctl *ctl)
+{
+    return isatty(STDIN_FILENO) && isatty(STDOUT_FILENO) && !ctl->json &&
+           !args_option(&ctl->args, "yes") && !args_option(&ctl->args, "dry-run");
+}
+
+/* Shows a withheld change, and returns whether the person wants it all the same. */
+static bool is_wanted(const json_t *withheld)
+{
+    char line[64];
+    struct slice word;
+
+    show_difference(withheld, REVIEWED_OBJECTS);
+    show_consequences(withheld);
+    printf("Apply it all the same? [y/N] ");
+    fflush(stdout);
+    if (!fgets(line, sizeof(line), stdin)) {
+        printf("\n");
+        return false;
+    }
+    word = slice_make(line, strcspn(line, " \r\n"));
+    return slice_eq_nocase(word, SLICE_LIT("y")) || slice_eq_nocase(word, SLICE_LIT("yes"));
+}
+
+/* Takes out of an answer the warnings that the person has just read and accepted. */
+static void drop_accepted(json_t *answer, const json_t *withheld)
+{
+    json_t *accepted = json_object(), *rest = json_array(), *warning;
+    size_t i;
+
+    json_array_foreach(json_object_get(withheld, "warnings"), i, warning)
+        json_object_set(accepted, json_string_value(warning), json_true());
+    json_array_foreach(json_object_get(answer, "warnings"), i, warning)
+    {
+        if (!json_object_get(accepted, json_string_value(warning)))
+            json_array_append(rest, warning);
+    }
+    json_object_set_new(answer, "warnings", rest);
+    json_object_del(answer, "harms");
+    json_object_del(answer, "not-reverted");
+    json_decref(accepted);
+}
+
+/* Sends the change until it is made or given up. Returns whether the person was asked. */
+static bool send_and_ask(struct request *r)
+{
+    const size_t len = r->target.len;
+    json_t *withheld = NULL;
+
+    request_add(r, "if-harmless", "1");
+    while (request_send(r) && x4_json_flag(r->json, "withheld")) {
+        if (withheld)
+            printf("Somebody has changed the configuration meanwhile. Your change would now be:\n");
+        json_decref(withheld);
+        withheld = json_incref(r->json);
+        if (!is_wanted(withheld))
+            r->status = complain(EXIT_REFUSED, "nothing was changed");
+        r->target.len = len;
+        request_add_int(r, "if-revision", x4_json_int(withheld, "revision"));
+    }
+    if (!withheld)
+        return false;
+    if (r->status == EXIT_DONE)
+        drop_accepted(r->json, withheld);
+    json_decref(withheld);
+    return true;
+}
+
+/* After a question the difference is still on the screen. */
+static void show_applied(const json_t *json)
+{
+    if (json_array_size(json_object_get(json, "changes")) == 0)
+        printf("nothing to change\n");
+    else
+        printf("Applied as revision %lld; x400ctl revision revert %lld takes it back.\n",
+               x4_json_int(json, "revision"), x4_json_int(json, "revision"));
+    show_consequences(json);
+}
+
+bool request_change(struct request *r, show_fn *show)
+{
+    const struct ctl *ctl = r->ctl;
+
+    r->too_long = "the name is too long";
+    if (is_careless(&ctl->args, &r->upload))
+        refuse_if_mail_is_left(r);
+    request_add_option(r, "dry-run");
+    request_add_option(r, "comment");
+    if (!may_ask(ctl))
+        request_send(r);
+    else if (send_and_ask(r) && show == show_changes)
+        show = show_applied;
+    if (r->status != EXIT_DONE)
+        return false;
+    print_result(ctl, r->json, show);
+    if (!ctl->json && args_option(&ctl->args, "dry-run"))
+        printf("(dry run: nothing was changed)\n");
+    return true;
+}
+
+int send_change(struct request *r)
+{
+    request_change(r, show_changes);
+    return request_end(r);
+}
