@@ -45,6 +45,7 @@ export const PAGES: Page[] = [
   page('track', 'Track', 't', () => import('./pages/track/track')),
   page('route', 'Routes', 'r', () => import('./pages/route/route')),
   page('events', 'Events', 'e', () => import('./pages/events/events')),
+  page('people', 'People', 'p', () => import('./pages/people/people')),
   page('mailboxes', 'Mailboxes', 'm', () => import('./pages/mailboxes/mailboxes')),
   page('directory', 'Directory', 'd', () => import('./pages/directory/directory')),
   page('changes', 'Changes', 'v', () => import('./pages/changes/changes')),

@@ -180,7 +180,29 @@ struct sorted_change *conf_changed_keys(const struct directory *before,
     return k.changes.items;
 }
 
-/* ---- what connectors inherit ----------------------------------------------------------------- */
+/* ---- what objects have from others ----------------------------------------------------------- */
+
+/* An existing entry cannot be changed, because it belongs to older snapshots, too. So copies take
+ * the places of those that depend on a changed object. Frees the builder. */
+static int put_copies(struct directory *directory, struct builder *copies)
+{
+    struct sorted *objects = &directory->objects;
+    struct sorted linked = {.kind = objects->kind};
+    struct changes c = {.items = calloc(copies->count + 1, sizeof(*c.items))};
+    int error = X4_ENOMEM;
+
+    for (size_t i = 0; c.items && i < copies->count; i++)
+        note(&c, &copies->items[i].entry->slot, false);
+    if (c.items && !copies->failed)
+        error = sorted_change(objects, c.items, c.count, &linked);
+    if (!error) {
+        sorted_free(objects);
+        *objects = linked;
+    }
+    free(c.items);
+    conf_builder_free(copies);
+    return error;
+}
 
 static struct slot *defaults_of(const struct directory *directory, const struct conf_object *object)
 {
@@ -203,51 +225,27 @@ static void inherit(struct entry *entry, const struct slot *defaults)
     entry->slot.object.defaults = defaults ? &defaults->object : NULL;
 }
 
-/* A copy of the object with other defaults; NULL: out of memory. */
-static struct entry *heir(const struct entry *of, const struct slot *defaults)
-{
-    const struct conf_object *object = &of->slot.object;
-    struct entry *entry = conf_entry_new(of->dn, object->class_, json_incref(of->json));
-
-    if (entry) {
-        entry->slot.object.fallback = object->fallback;
-        entry->slot.object.revision = object->revision;
-        inherit(entry, defaults);
-    }
-    return entry;
-}
-
-/* Replaces existing connectors whose defaults have changed by copies. They cannot be changed
- * themselves, because they belong to older snapshots, too. */
+/* Replaces existing connectors whose defaults have changed by copies. */
 static int link_old(struct directory *directory)
 {
     const unsigned connectors = 1u << CONF_CONNECTOR;
-    struct sorted *objects = &directory->objects;
-    struct sorted linked = {.kind = objects->kind};
+    const struct sorted *objects = &directory->objects;
     struct builder heirs = {.items = NULL};
-    struct changes c = {.items = NULL};
-    int error = X4_ENOMEM;
 
     for (struct sorted_at at = sorted_first(objects, connectors); sorted_get(objects, at);
          sorted_next(objects, &at, connectors)) {
         const struct slot *slot = sorted_get(objects, at);
         const struct slot *defaults = defaults_of(directory, &slot->object);
+        struct entry *heir;
 
-        if (slot->object.defaults != (defaults ? &defaults->object : NULL))
-            conf_builder_add(&heirs, heir(slot->entry, defaults), false);
+        if (slot->object.defaults == (defaults ? &defaults->object : NULL))
+            continue;
+        heir = conf_entry_copy(slot->entry);
+        if (heir)
+            inherit(heir, defaults);
+        conf_builder_add(&heirs, heir, false);
     }
-    c.items = calloc(heirs.count + 1, sizeof(*c.items));
-    for (size_t i = 0; c.items && i < heirs.count; i++)
-        note(&c, &heirs.items[i].entry->slot, false);
-    if (c.items && !heirs.failed)
-        error = sorted_change(objects, c.items, c.count, &linked);
-    if (!error) {
-        sorted_free(objects);
-        *objects = linked;
-    }
-    free(c.items);
-    conf_builder_free(&heirs);
-    return error;
+    return put_copies(directory, &heirs);
 }
 
 static int link_defaults(const struct builder *b, const struct directory *from,
@@ -262,6 +260,30 @@ static int link_defaults(const struct builder *b, const struct directory *from,
             inherit(entry, defaults_of(directory, &entry->slot.object));
     }
     return conf_changed_classes(from, directory) & inherited ? link_old(directory) : X4_OK;
+}
+
+/* The gateways have their maps by now. The old contacts come first, so that no new one is mapped
+ * twice. */
+static int link_contacts(const struct builder *b, const struct directory *from,
+                         struct directory *directory, struct conf_errors *errors)
+{
+    struct builder copies = {.items = NULL};
+    int error = X4_OK;
+
+    if (directory->gateways != from->gateways) {
+        error = conf_remap_contacts(directory, &copies, errors);
+        if (error)
+            conf_builder_free(&copies);
+        else
+            error = put_copies(directory, &copies);
+    }
+    for (size_t i = 0; !error && i < b->count; i++) {
+        struct entry *entry = b->items[i].entry;
+
+        if (is_new(&b->items[i]) && entry->slot.object.class_->id == CONF_CONTACT)
+            error = conf_resolve_contact(directory, entry, errors);
+    }
+    return error;
 }
 
 /* ---- the whole ------------------------------------------------------------------------------- */
@@ -283,14 +305,16 @@ static int build(struct builder *b, const struct directory *from, bool replace,
     error = take_over(b, from, replace, directory);
     if (!error)
         error = link_defaults(b, from, directory);
+    if (!error)
+        error = conf_index_gateways(from, directory, errors);
+    if (!error)
+        error = link_contacts(b, from, directory, errors);
     if (error)
         return error;
     conf_check_changes(from, directory, errors);
     error = conf_index_addresses(from, directory, errors);
     if (!error)
         error = conf_index_memberships(from, directory);
-    if (!error)
-        error = conf_index_gateways(from, directory, errors);
     return error ? error : errors->count > 0 ? X4_ECONFIG : X4_OK;
 }
 

@@ -35,6 +35,7 @@ static void check_parent(const struct check *c, const struct slot *slot)
         [CONF_CONNECTOR] = CONF_SITE,
         [CONF_MAILBOX] = CONF_SITE,
         [CONF_LIST] = CONF_SITE,
+        [CONF_CONTACT] = CONF_SITE,
         [CONF_ACCOUNT] = CONF_ORGANIZATION,
         [CONF_GATEWAY] = CONF_SITE,
         [CONF_ALIAS] = CONF_GATEWAY,
@@ -275,6 +276,8 @@ void conf_check_object(const struct directory *before, const struct directory *d
         check_stack(&c, slot);
     if (slot->object.class_->id == CONF_MAILBOX)
         check_mailbox(&c, slot);
+    if (slot->object.class_->id == CONF_CONTACT)
+        conf_check_contact(slot, errors);
     if (slot->object.class_->id == CONF_SERVER)
         check_server(&c, slot);
     if (slot->object.class_->id == CONF_MTA_DEFAULTS)

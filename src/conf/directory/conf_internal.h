@@ -28,6 +28,12 @@ struct address_key {
     size_t item; /* index in the list of addresses */
 };
 
+/* An item of an attribute that names recipients or senders. */
+struct party_key {
+    char *text; /* a name, or the key of an address */
+    struct entry *holder;
+};
+
 /* One object, shared by snapshots, and so by the threads that use them. */
 struct entry {
     atomic_uint refs;
@@ -38,6 +44,10 @@ struct entry {
     struct address_key *keys;
     size_t key_count;
     struct party_index *parties; /* a list, see parties.c */
+    /* of a contact, see contacts.c: */
+    char *address;           /* the O/R address of its target */
+    struct party_key target; /* the key of that */
+    bool is_mapped;          /* the target is an Internet address */
     /* used only while a snapshot is made, or two are compared: */
     const json_t *where;
     struct entry *next; /* of a list of entries */
@@ -58,6 +68,8 @@ struct directory {
 
 /* Takes over json. NULL: out of memory. */
 struct entry *conf_entry_new(const char *dn, const struct conf_class *class_, json_t *json);
+/* The same object in a new entry, without what it has from other objects. NULL: out of memory. */
+struct entry *conf_entry_copy(const struct entry *of);
 struct entry *conf_entry_ref(struct entry *entry);
 void conf_entry_unref(struct entry *entry);
 /* A snapshot without objects, which is to follow from. NULL: out of memory. */
@@ -136,14 +148,11 @@ unsigned conf_party_marks(const struct entry *entry);
 bool conf_index_parties(struct entry *entry); /* false: out of memory */
 void conf_free_parties(struct entry *entry);
 
-/* An item of an attribute that names recipients or senders. */
-struct party_key {
-    char *text; /* a name, or the key of an address */
-    struct entry *holder;
-};
 /* Compares a text with that of a key. */
 int conf_party_key_compare(const void *text, const void *key);
-conf_key_fn conf_member_key; /* the struct party_key of each member of a list */
+/* The struct party_key of each member of a list. A contact is indexed like a list whose one member
+ * is its target, so that a sender's address leads to it. */
+conf_key_fn conf_member_key;
 extern const struct sorted_kind conf_memberships; /* by member, then by list */
 /* X4_OK, X4_ENOMEM. */
 int conf_index_memberships(const struct directory *before, struct directory *after);
@@ -152,8 +161,17 @@ bool conf_type_names_parties(enum conf_type type);
 bool conf_class_receives(const struct conf_class *class_);
 /* The n-th recipient or sender in a value of such a type; NULL: no more. */
 const char *conf_party_item(const json_t *value, size_t n);
-/* The mailbox or list of this name in the site of the DN near. */
+/* The mailbox, list or contact of this name in the site of the DN near. */
 const struct conf_object *conf_find_in_site(const struct directory *directory, const char *near,
                                             const char *name, const struct conf_object *except);
 void conf_check_parties(const struct directory *before, const struct directory *directory,
                         const struct slot *slot, struct conf_errors *errors);
+
+/* These three add an error for a contact whose target is wrong. The first gives a new entry the O/R
+ * address of its target. X4_OK, X4_ENOMEM. */
+int conf_resolve_contact(const struct directory *directory, struct entry *entry,
+                         struct conf_errors *errors);
+/* Adds copies of the contacts whose Internet addresses are now mapped to other O/R addresses. */
+int conf_remap_contacts(const struct directory *directory, struct builder *copies,
+                        struct conf_errors *errors);
+void conf_check_contact(const struct slot *slot, struct conf_errors *errors);

@@ -26,6 +26,8 @@ void conf_entry_unref(struct entry *entry)
         free(entry->keys[i].text);
     free(entry->keys);
     conf_free_parties(entry);
+    free(entry->address);
+    free(entry->target.text);
     conf_entry_unref(entry->defaults);
     free(entry->dn);
     json_decref(entry->json);
@@ -74,6 +76,18 @@ struct entry *conf_entry_new(const char *dn, const struct conf_class *class_, js
     if (!entry->dn || !json || !make_keys(entry) || !conf_index_parties(entry)) {
         conf_entry_unref(entry);
         return NULL;
+    }
+    return entry;
+}
+
+struct entry *conf_entry_copy(const struct entry *of)
+{
+    const struct conf_object *object = &of->slot.object;
+    struct entry *entry = conf_entry_new(of->dn, object->class_, json_incref(of->json));
+
+    if (entry) {
+        entry->slot.object.fallback = object->fallback;
+        entry->slot.object.revision = object->revision;
     }
     return entry;
 }

@@ -85,12 +85,19 @@ const struct conf_object *conf_party_object(const struct directory *directory,
     return found && conf_class_receives(found->class_) ? found : NULL;
 }
 
+const char *conf_recipient_address(const struct conf_object *object)
+{
+    if (object->class_->id == CONF_CONTACT)
+        return ((const struct slot *)object)->entry->address;
+    return conf_class_receives(object->class_) ? conf_item(object, "addresses", 0) : NULL;
+}
+
 const char *conf_party_address(const struct directory *directory, const struct conf_object *holder,
                                const char *item)
 {
     const struct conf_object *object = conf_party_object(directory, holder, item);
 
-    return object ? conf_item(object, "addresses", 0) : item;
+    return object ? conf_recipient_address(object) : item;
 }
 
 bool conf_same_parties(const struct conf_object *a, const struct conf_object *b,
@@ -203,6 +210,8 @@ void *conf_member_key(const struct entry *entry, size_t n)
 {
     struct party_index *index = index_of(&entry->slot.object, "members");
 
+    if (entry->target.text)
+        return n == 0 ? &entry->slot.entry->target : NULL;
     return index && n < index->count ? &index->keys[n] : NULL;
 }
 

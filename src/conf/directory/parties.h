@@ -1,19 +1,26 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Looks up the recipients and senders ("parties") that attributes of the configuration name, such
  * as a deputy, the members of a list or accept-from. Each item of such an attribute is the name of
- * a mailbox or list of the same site ("ann"), the DN of one, or an O/R address. In a list of
- * senders, an address stands for an address space. The functions also decide whether a sender is in
- * such a list, directly or through nested distribution lists, and find the recipient that an
+ * a mailbox, list or contact of the same site ("ann"), the DN of one, or an O/R address. In a list
+ * of senders, an address stands for an address space. The functions also decide whether a sender is
+ * in such a list, directly or through nested distribution lists, and find the recipient that an
  * attribute assigns to an address. */
 #pragma once
 
 #include "conf/directory/directory.h"
 #include "oraddr/oraddr.h"
 
-/* The mailbox or list that an item of holder names. NULL: the item is an address. */
+/* The O/R address, as text, to which mail for an object is sent: the first of a mailbox or list, or
+ * that of a contact's target, as the gateway maps it if that is an Internet address. NULL: the
+ * object is no recipient. */
+const char *conf_recipient_address(const struct conf_object *object);
+/* Is the target of this contact an Internet address? */
+bool conf_contact_is_internet(const struct conf_object *contact);
+
+/* The mailbox, list or contact that an item of holder names. NULL: the item is an address. */
 const struct conf_object *conf_party_object(const struct directory *directory,
                                             const struct conf_object *holder, const char *item);
-/* The O/R address of a recipient as text: the item itself, or the first address of the object that
+/* The O/R address of a recipient as text: the item itself, or the address of the object that
  * it names. */
 const char *conf_party_address(const struct directory *directory, const struct conf_object *holder,
                                const char *item);
@@ -27,9 +34,9 @@ int conf_assigned(const struct conf_object *holder, const char *attribute,
 bool conf_same_parties(const struct conf_object *a, const struct conf_object *b,
                        const char *attribute);
 
-/* A cache of the objects that stand for one sender: its own mailbox or list, and the lists that
- * contain it at any depth. It is filled anew when another sender is asked for. Initialise it with
- * zeros, and use it with one directory only. */
+/* A cache of the objects that stand for one sender: its own mailbox or list, its contacts, and the
+ * lists that contain these at any depth. It is filled anew when another sender is asked for.
+ * Initialise it with zeros, and use it with one directory only. */
 struct conf_sender {
     char *key;
     const struct conf_object **objects; /* in the order in which they were found */

@@ -402,60 +402,7 @@ static const struct conf_attribute connector_attributes[] = {
     NOTE,
 };
 
-static const struct conf_attribute mailbox_attributes[] = {
-    A("display-name", TEXT, 0, 256, NULL, "", LIVE, 0, "Display name"),
-    A("addresses", ORADDRS, 1, 100, NULL, "", LIVE, CONF_REQUIRED | CONF_UNIQUE,
-      "O/R addresses of the mailbox; reports show the first", .label = "O/R addresses",
-      .example = "G=Ann; S=Smith; O=London; P=ACME; A= ; C=GB"),
-    A("message-size-limit", INT, 0, KIB_MAX, "0", "KiB", LIVE, 0,
-      "Largest content to deliver; 0 = no limit"),
-    CHOICE("receipts", ENUM, receipt_values, "\"manual\"", LIVE, 0,
-           "When a receipt that the originator has requested is sent: by hand only, when the entry "
-           "is first marked as read, or at delivery"),
-    A("non-receipts", BOOL, 0, 0, "false", "", LIVE, 0,
-      "Send a requested non-receipt notification when an entry is deleted unread",
-      .label = "Non-receipts"),
-    A("quota", INT, 0, 100000, "0", "entries", LIVE, 0,
-      "With so many messages and reports the mailbox is full, and takes only reports; 0 = no "
-      "limit"),
-    A("enabled", BOOL, 0, 0, "true", "", LIVE, 0,
-      "false = messages are returned, or go to the deputy; reports are still delivered"),
-    A("deputy", RECIPIENT, 0, 0, NULL, "", LIVE, 0,
-      "Mailbox, list or O/R address that gets messages in place of this mailbox",
-      .page = "Redirection", .example = "bob"),
-    CHOICE("deputy-when", FLAGS, deputy_values, "[\"away\",\"full\",\"disabled\"]", LIVE, 0,
-           "When the deputy gets them; away = always, unless away-from or away-until limit it"),
-    A("away-from", TIME, 0, 0, NULL, "", LIVE, 0,
-      "First day or time of the absence; UTC, unless an offset follows",
-      .example = "2030-12-23 17:00 +01:00"),
-    A("away-until", TIME, 0, 0, NULL, "", LIVE, 0,
-      "Last day of the absence, or the time at which it ends", .example = "2031-01-06"),
-    RESTRICTIONS,
-    NOTE,
-};
-
-static const struct conf_attribute list_attributes[] = {
-    A("display-name", TEXT, 0, 256, NULL, "", LIVE, 0, "Display name"),
-    A("addresses", ORADDRS, 1, 100, NULL, "", LIVE, CONF_REQUIRED | CONF_UNIQUE,
-      "O/R addresses of the list; members see the first", .label = "O/R addresses",
-      .example = "S=Sales; O=London; P=ACME; A= ; C=GB"),
-    A("owner", RECIPIENT, 0, 0, NULL, "", LIVE, 0, "Who is told of members that fail; not a list",
-      .example = "ann"),
-    A("message-size-limit", INT, 0, KIB_MAX, "0", "KiB", LIVE, 0,
-      "Largest content to distribute; 0 = no limit"),
-    CHOICE("report-failures-to", ENUM, failure_values, "\"both\"", LIVE, 0,
-           "Who gets the non-delivery report when a member fails; the other members are served in "
-           "any case",
-           .group = "Reports"),
-    CHOICE("report-delivery-of", ENUM, delivery_values, "\"list\"", LIVE, 0,
-           "What a requested delivery report is about: the list as soon as it is expanded, each "
-           "member, or both"),
-    A("members", RECIPIENTS, 0, 100000, "[]", "", LIVE, 0,
-      "Mailboxes, other lists, and any O/R addresses", .page = "Members",
-      .example = "S=Dupont; P=BISTRO; A= ; C=FR"),
-    RESTRICTIONS,
-    NOTE,
-};
+#include "conf/schema/schema_recipients.inc"
 
 static const struct conf_attribute account_attributes[] = {
     A("display-name", TEXT, 0, 256, NULL, "", LIVE, 0, "Display name"),
@@ -542,6 +489,8 @@ static const struct conf_class classes[] = {
           "A local recipient with a mailbox in the store"),
     CLASS(CONF_LIST, "/o=*/ou=*/cn=Distribution Lists/cn=*", list_attributes,
           "A distribution list: an address that stands for its members"),
+    CLASS(CONF_CONTACT, "/o=*/ou=*/cn=Contacts/cn=*", contact_attributes,
+          "A name for an address elsewhere, in X.400 or on the Internet"),
     CLASS(CONF_ACCOUNT, "/o=*/cn=Administrators/cn=*", account_attributes,
           "Somebody who may sign in to the Administrator"),
     CLASS(CONF_GATEWAY, GATEWAY_SHAPE, gateway_attributes,

@@ -28,6 +28,7 @@
     X(CONF_CONNECTOR, "connector")                                                                 \
     X(CONF_MAILBOX, "mailbox")                                                                     \
     X(CONF_LIST, "list")                                                                           \
+    X(CONF_CONTACT, "contact")                                                                     \
     X(CONF_ACCOUNT, "account")                                                                     \
     X(CONF_GATEWAY, "gateway")                                                                     \
     X(CONF_ALIAS, "alias")                                                                         \
@@ -63,9 +64,9 @@ enum conf_type {
     CONF_SINKS,     /* list of {to: stderr|system|FILE, level: debug|info|warning|error} */
 
     /* see conf/directory/parties.h */
-    CONF_RECIPIENT,   /* a mailbox or list by name, or an O/R address */
+    CONF_RECIPIENT,   /* a mailbox, list or contact by name, or an O/R address */
     CONF_RECIPIENTS,  /* list of them, min..max */
-    CONF_SENDERS,     /* list of mailboxes, lists (with their members) and address spaces */
+    CONF_SENDERS,     /* list of mailboxes, contacts, lists (with their members), address spaces */
     CONF_ASSIGNMENTS, /* list of {space: O/R address pattern, to: recipient} */
     CONF_TYPE_COUNT
 };
