@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 import { computed } from '@preact/signals';
+import { Fragment } from 'preact';
 import { count } from '../format';
 import { live } from '../live';
 import { PAGES } from '../pages';
@@ -42,17 +43,23 @@ function Count({ path }: { path: string }) {
   }
 }
 
+/** The headings of the navigation, each by the page with which its group begins. */
+const HEADINGS: Record<string, string> = {
+  track: 'Mail',
+  people: 'Configuration',
+  cluster: 'System',
+};
+
 export function Navigation() {
   return (
     <nav class="frame-pages" aria-label="Pages">
       {PAGES.map(({ path, title }) => (
-        <a
-          key={path}
-          href={`/${path}`}
-          aria-current={segments.value[0] === path ? 'page' : undefined}
-        >
-          {title} <Count path={path} />
-        </a>
+        <Fragment key={path}>
+          {HEADINGS[path] && <small class="frame-group">{HEADINGS[path]}</small>}
+          <a href={`/${path}`} aria-current={segments.value[0] === path ? 'page' : undefined}>
+            {title} <Count path={path} />
+          </a>
+        </Fragment>
       ))}
     </nav>
   );
