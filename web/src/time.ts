@@ -34,6 +34,12 @@ export function formatTime(ms: number, nowMs: number, style: TimeStyle = {}): st
   return `${Number(then.slice(8, 10))} ${month}${year} ${time}`;
 }
 
+/** "4 Dec", in UTC */
+export function formatDay(ms: number): string {
+  const then = iso(ms);
+  return `${Number(then.slice(8, 10))} ${MONTHS[Number(then.slice(5, 7)) - 1]}`;
+}
+
 /** "40 s", "12 min", "1 h 5 min", "14 h", "3 d" */
 export function duration(ms: number): string {
   const seconds = Math.floor(Math.max(0, ms) / 1000);

@@ -1,20 +1,26 @@
 // SPDX-License-Identifier: Apache-2.0
 // Values over time. All plots of a page share one cursor, which pointer and arrow keys move.
 import { signal } from '@preact/signals';
+import { useState } from 'preact/hooks';
 import { timeText } from '../clock';
 import { count } from '../format';
-import { roundTop, stairs, type Values } from './plot-scale';
+import { preferences } from '../preferences';
+import { duration, formatDay, formatTime } from '../time';
+import { DAY_MS, roundTop, stairs, timeTicks, type Values } from './plot-scale';
 import './plot.css';
 
 export interface PlotProps {
   title: string;
   fromMs: number;
   stepMs: number;
-  /** The first is drawn solid, the second dashed. */
+  /** The first is drawn blue and solid, the second orange and dashed. */
   lines: readonly { label: string; values: Values }[];
   /** Drawn as ticks below the axis. */
   marks?: readonly { ms: number; label: string }[];
 }
+
+/** As many labels of the time axis as fit below the narrowest plot. */
+const TICKS_MOST = 5;
 
 const cursorMs = signal<number | null>(null);
 const short = new Intl.NumberFormat('en', { notation: 'compact' });
@@ -32,11 +38,48 @@ function Lines({ all, top }: { all: readonly Values[]; top: number }) {
 }
 
 /** A line without axes, beside a figure that says the same in words. */
-export function Sparkline({ values }: { values: Values }) {
+export function Sparkline({ values, spanMs }: { values: Values; spanMs: number }) {
   return (
-    <span class="sparkline">
-      <Lines all={[values]} top={roundTop(values)} />
-    </span>
+    <>
+      <span class="sparkline">
+        <Lines all={[values]} top={roundTop(values)} />
+      </span>
+      <span class="sparkline-axis" aria-hidden="true">
+        <span>{spanMs > 0 && `${duration(spanMs)} ago`}</span>
+        <span>now</span>
+      </span>
+    </>
+  );
+}
+
+/** The round times within a period, each with its text and its place from the left. */
+function timeLabels(fromMs: number, toMs: number) {
+  const local = preferences.value.localTime;
+  const zoneMs = local ? -new Date(toMs).getTimezoneOffset() * 60_000 : 0;
+  const { stepMs, ticks } = timeTicks(fromMs, toMs, TICKS_MOST, zoneMs);
+  return ticks.map((ms) => ({
+    text:
+      stepMs >= DAY_MS || (ms + zoneMs) % DAY_MS === 0
+        ? formatDay(ms + zoneMs)
+        : formatTime(ms, ms, { local, precision: 'minute' }),
+    place: { left: `${(100 * (ms - fromMs)) / (toMs - fromMs)}%` },
+  }));
+}
+
+/** The values at the cursor. It stands on the side of the plot that the cursor is not on. */
+function Readout(props: Pick<PlotProps, 'lines'> & { index: number; when: string; note?: string }) {
+  const { lines, index, when, note } = props;
+  const isRight = 2 * index < (lines[0]?.values.length ?? 0);
+  return (
+    <div class={`plot-readout ${isRight ? 'plot-right' : ''}`} aria-hidden="true">
+      <b>{when}</b>
+      {lines.map(({ label, values }, i) => (
+        <span key={label} class={`plot-key-${i}`}>
+          {label} <b>{valueText(values[index])}</b>
+        </span>
+      ))}
+      {note}
+    </div>
   );
 }
 
@@ -51,10 +94,20 @@ export function Plot({ title, fromMs, stepMs, lines, marks = [] }: PlotProps) {
   const when = timeText(fromMs + index * stepMs, stepMs < 60_000 ? undefined : 'minute');
   const marked = marks.find((mark) => stepOf(mark.ms) === index)?.label;
   const spoken = lines.map(({ label, values }) => `${label} ${valueText(values[index])}`);
-  const leave = () => (cursorMs.value = null);
+  const labels = timeLabels(fromMs, fromMs + points * stepMs);
+  // The other plots of the page follow with their cursors and legends only.
+  const [isUsed, setUsed] = useState(false);
+  function leave() {
+    setUsed(false);
+    cursorMs.value = null;
+  }
+  function point(ms: number) {
+    setUsed(true);
+    cursorMs.value = ms;
+  }
   function onPointerMove(event: PointerEvent) {
     const box = (event.currentTarget as Element).getBoundingClientRect();
-    cursorMs.value = fromMs + ((event.clientX - box.left) / box.width) * points * stepMs;
+    point(fromMs + ((event.clientX - box.left) / box.width) * points * stepMs);
   }
   function onKeyDown(event: KeyboardEvent) {
     const by = {
@@ -67,7 +120,7 @@ export function Plot({ title, fromMs, stepMs, lines, marks = [] }: PlotProps) {
     }[event.key];
     if (!by) return;
     event.preventDefault();
-    cursorMs.value = fromMs + (index + by) * stepMs;
+    point(fromMs + (index + by) * stepMs);
   }
   return (
     <figure class="plot">
@@ -93,12 +146,15 @@ export function Plot({ title, fromMs, stepMs, lines, marks = [] }: PlotProps) {
         aria-valuemax={points - 1}
         aria-valuenow={index}
         aria-valuetext={[when, ...spoken, marked].filter(Boolean).join(', ')}
-        title={marked}
         onPointerMove={onPointerMove}
         onPointerLeave={leave}
         onKeyDown={onKeyDown}
+        onFocus={() => point(fromMs + index * stepMs)}
         onBlur={leave}
       >
+        {labels.map(({ text, place }) => (
+          <i key={text} class="plot-grid" style={place} />
+        ))}
         <Lines all={all} top={top} />
         {[...new Set(marks.map((mark) => stepOf(mark.ms)))]
           .filter((step) => step >= 0 && step < points)
@@ -106,10 +162,14 @@ export function Plot({ title, fromMs, stepMs, lines, marks = [] }: PlotProps) {
             <i key={step} class="plot-mark" style={left(step)} />
           ))}
         {cursorMs.value !== null && <i class="plot-cursor" style={left(index)} />}
+        {isUsed && <Readout {...{ lines, index, when }} note={marked} />}
       </div>
       <div class="plot-x" aria-hidden="true">
-        <span>{timeText(fromMs, 'minute')}</span>
-        {cursorMs.value === null ? <span>{when}</span> : <b>at {when}</b>}
+        {labels.map(({ text, place }) => (
+          <span key={text} style={place}>
+            {text}
+          </span>
+        ))}
       </div>
     </figure>
   );

@@ -1,18 +1,26 @@
 // SPDX-License-Identifier: Apache-2.0
+// Traffic and queue lengths over time, and the period in which they are best seen.
 import { call } from '../../api';
 import { now } from '../../clock';
+import { live } from '../../live';
 import { useLoad, type Resource } from '../../resource';
+import { firstActivity } from '../../ui/plot-scale';
 
 export const HOUR_MS = 3_600_000;
+const LONGEST_FITTED_MS = 6 * HOUR_MS;
+const FITTED_MS = [HOUR_MS / 6, HOUR_MS, LONGEST_FITTED_MS];
 
-/** The last `spanMs` of a connector, or of the whole MTA. Longer periods are renewed less often. */
+/**
+ * The last `spanMs` of a connector, or of the whole MTA; 0 loads nothing. Longer periods are renewed
+ * less often.
+ */
 export function useSeries(
   spanMs: number,
   points: number,
   connector?: Api.Dn,
 ): Resource<Api.Series> {
   return useLoad(
-    `${spanMs} ${connector}`,
+    spanMs ? `${spanMs} ${connector}` : null,
     (signal) => {
       const to = Math.round(now.peek()) + 1000;
       return call('GET /v1/series', {
@@ -22,4 +30,27 @@ export function useSeries(
     },
     { every: Math.max(5000, spanMs / 5000) },
   );
+}
+
+function fittedSpan({ counts, levels, points, 'step-s': stepS }: Api.Series): number {
+  const first = firstActivity([
+    ...Object.values(counts),
+    levels.queued?.max ?? [],
+    levels.associations?.max ?? [],
+  ]);
+  const ageMs =
+    first === undefined
+      ? (live.status.peek()?.['uptime-s'] ?? 0) * 1000
+      : (points - first) * stepS * 1000;
+  return FITTED_MS.find((span) => span >= ageMs) ?? LONGEST_FITTED_MS;
+}
+
+/**
+ * The shortest period that has all the traffic of the last six hours, so that a new MTA or
+ * connector shows its first minutes and not one spike at the edge. 0 until that is known.
+ */
+export function useFittedSpan(connector?: Api.Dn): number {
+  const { data, error } = useSeries(LONGEST_FITTED_MS, 181, connector);
+  if (data) return fittedSpan(data);
+  return error ? LONGEST_FITTED_MS : 0;
 }

@@ -12,6 +12,7 @@ import {
   Notice,
   quoteValue,
   Section,
+  Skeleton,
   State,
   Text,
   Time,
@@ -22,7 +23,7 @@ import { RecentEvents } from '../events/recent';
 import { health } from './health';
 import { eventFilter, fieldHref, queueHref } from './links';
 import { RefusalFacts } from './refusal';
-import { HOUR_MS, useSeries } from './series';
+import { HOUR_MS, useFittedSpan, useSeries } from './series';
 import { TestConnection } from './test';
 
 interface Props {
@@ -166,14 +167,13 @@ function Figures({ connector: c }: Props) {
 const stepText = (s: number) => (s < 60 ? `${s} s` : s < 3600 ? `${s / 60} min` : `${s / 3600} h`);
 
 function History({ dn }: { dn: Api.Dn }) {
-  const hours = RANGES.get(param('range')) ?? 6;
+  const fitted = useFittedSpan(dn);
+  const hours = RANGES.get(param('range')) ?? fitted / HOUR_MS;
   const series = useSeries(hours * HOUR_MS, hours <= 1 ? 361 : 121, dn); // an hour by 10 s
   const filter = `${eventFilter(dn)} severity:warning,error since:-${hours * 60}m`;
-  const events = useApi(
-    'GET /v1/events/search',
-    { query: { filter, limit: 200 } },
-    { every: 30_000 },
-  );
+  const events = useApi('GET /v1/events/search', hours ? { query: { filter, limit: 200 } } : null, {
+    every: 30_000,
+  });
   const marks = events.data?.items.map((event) => ({
     ms: event['time-ms'],
     label: `event ${event.number}`,
@@ -211,7 +211,7 @@ function History({ dn }: { dn: Api.Dn }) {
   }
   return (
     <Section title="History" actions={ranges}>
-      <Loaded resource={series}>{plots}</Loaded>
+      {hours ? <Loaded resource={series}>{plots}</Loaded> : <Skeleton />}
     </Section>
   );
 }

@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
-// The traffic of the last ten minutes, each figure over a line of six hours.
+// The traffic of the last ten minutes, each figure over a line of up to six hours.
 import { count, size, withQuery } from '../../format';
 import { live } from '../../live';
 import { Sparkline } from '../../ui/plot';
 import type { Values } from '../../ui/plot-scale';
 import { fieldHref } from '../connectors/links';
-import { HOUR_MS, useSeries } from '../connectors/series';
+import { HOUR_MS, useFittedSpan, useSeries } from '../connectors/series';
 
 const MIB = 1024 * 1024;
 const TRAFFIC = [
@@ -28,21 +28,24 @@ function Card(props: {
   note: string;
   href: string;
   values: Values;
+  /** The period of the line. */
+  spanMs: number;
 }) {
   return (
-    <a class="now-card" href={props.href} title="The line shows the last 6 hours">
+    <a class="now-card" href={props.href}>
       <span>{props.title}</span>
       <span>
         <b>{props.figure}</b> <small>{props.note}</small>
       </span>
-      <Sparkline values={props.values} />
+      <Sparkline values={props.values} spanMs={props.spanMs} />
     </a>
   );
 }
 
 export function Cards({ status: { disk, server } }: { status: Api.Status }) {
   const recent = useSeries(HOUR_MS / 6, 61).data;
-  const history = useSeries(6 * HOUR_MS, 73).data;
+  const spanMs = useFittedSpan();
+  const history = useSeries(spanMs, 73).data;
   const limited = Number.isSafeInteger(disk['free-mib'] * MIB);
   return (
     <div class="now-cards">
@@ -54,6 +57,7 @@ export function Cards({ status: { disk, server } }: { status: Api.Status }) {
           note="in 10 min"
           href={withQuery('/track', { q: `since:-10m${filter}` })}
           values={added(history, of)}
+          spanMs={spanMs}
         />
       ))}
       <Card
@@ -62,6 +66,7 @@ export function Cards({ status: { disk, server } }: { status: Api.Status }) {
         note={limited ? 'free' : 'no limit is set'}
         href={fieldHref(server, 'minimum-free-disk')}
         values={(limited && history?.levels['disk-free']?.min) || []}
+        spanMs={spanMs}
       />
     </div>
   );
