@@ -265,7 +265,7 @@ test('a reply goes to the author, and not to who sent it for him', async (world)
   const otto = await world.signIn(admin, 'otto', `/mailboxes/bob/${message?.id}`);
   await otto.sees('Authorized by');
   await otto.click('Reply');
-  assert.match(await otto.page.getByLabel('To', { exact: true }).inputValue(), /^\/S=carol\/.*$/);
+  assert.match(await otto.page.getByLabel('To', { exact: true }).inputValue(), /^S=carol; .*$/);
 });
 
 test('of Internet mail the author is From', async (world) => {

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // What a gateway to Internet mail makes of an address.
 import { useLayoutEffect, useState } from 'preact/hooks';
+import { shortAddress } from '../../address';
 import { live } from '../../live';
 import { useApi } from '../../resource';
 import { param, setParams } from '../../router';
@@ -17,7 +18,7 @@ function Crossing({ gateway, step }: { gateway: Api.Dn; step: Api.MappedAddress 
         {step.refused ? (
           <State tone="bad">refused, {step.refused}</State>
         ) : (
-          <Text>{step.address}</Text>
+          <Text>{shortAddress(step.address)}</Text>
         )}
       </div>
       <small>

@@ -2,6 +2,7 @@
 // Objects as a table, of which further pages are loaded as it is scrolled.
 import type { ComponentChildren } from 'preact';
 import { useRef, useState } from 'preact/hooks';
+import { shortAddress } from '../../address';
 import { call, type Answer } from '../../api';
 import { plural, type Query } from '../../format';
 import { live } from '../../live';
@@ -20,7 +21,12 @@ const COLUMNS: Column<Api.DirectoryNode>[] = [
     grow: 1,
     optional: true,
   },
-  { title: 'Address or DN', cell: (row) => row.address ?? row.dn, width: 260, grow: 4 },
+  {
+    title: 'Address or DN',
+    cell: (row) => shortAddress(row.address) || row.dn,
+    width: 260,
+    grow: 4,
+  },
 ];
 
 /** A column that is the same in every row only takes room from the addresses. */

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 import { useState } from 'preact/hooks';
+import { withAddresses } from '../../address';
 import { call } from '../../api';
 import { plural } from '../../format';
 import { Button, Dialog, SelectField, Text, TextField, toast } from '../../ui';
@@ -52,7 +53,7 @@ export function AcknowledgeDialog({
     >
       {seen.text && (
         <p class="card">
-          <Text>{seen.text}</Text>
+          <Text>{withAddresses(seen.text)}</Text>
         </p>
       )}
       <p class="dim">

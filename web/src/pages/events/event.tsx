@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // One event: what it says, what to do, and who looks after it.
+import { withAddresses } from '../../address';
 import { call } from '../../api';
 import { encodePath, nameOf, plural, withQuery } from '../../format';
 import { connectorHref, live } from '../../live';
@@ -68,10 +69,10 @@ function Fields({ event }: { event: Api.Event }) {
       name,
       href && value ? (
         <a href={href}>
-          <Text>{isDn(value) ? nameOf(value) : value}</Text>
+          <Text>{isDn(value) ? nameOf(value) : withAddresses(value)}</Text>
         </a>
       ) : (
-        value
+        withAddresses(value)
       ),
     ] as const;
   });

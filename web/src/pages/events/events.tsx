@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 import { useRef, useState } from 'preact/hooks';
+import { withAddresses } from '../../address';
 import { timeText } from '../../clock';
 import { count, nameOf, plural, withQuery } from '../../format';
 import { useKeys } from '../../keys';
@@ -62,7 +63,7 @@ function What({ last }: Row) {
           </span>{' '}
         </>
       )}
-      <span title={visible(last.text)}>
+      <span title={visible(withAddresses(last.text))}>
         <Text>{sentence(last)}</Text>
       </span>
     </span>

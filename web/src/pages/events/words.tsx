@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // How an event is worded and linked.
-import { personOf } from '../../address';
+import { personOf, withAddresses } from '../../address';
 import { localId, nameOf, withQuery } from '../../format';
 import { quoteValue, State, Text, type Tone } from '../../ui';
 
@@ -41,7 +41,9 @@ export function sentence({ text, fields }: Api.Event): string {
     else if (isDn(value) && name !== 'objects')
       short = short.replace(value, () => `“${nameOf(value)}”`);
   }
-  return short.replace(/\/o=[^/]+(\/(ou|cn)=[^/=]+)*\/cn=/g, '').replace(NO_DETAIL, '');
+  return withAddresses(short)
+    .replace(/\/o=[^/]+(\/(ou|cn)=[^/=]+)*\/cn=/g, '')
+    .replace(NO_DETAIL, '');
 }
 
 /** The filter of its group. */

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // The fields of the form for a message.
 import { useId, useState } from 'preact/hooks';
+import { shortAddress } from '../../address';
 import type { Refusal } from '../../api';
 import { size } from '../../format';
 import { useApi } from '../../resource';
@@ -52,7 +53,7 @@ function Sender(props: Props) {
       />
       <datalist id={id}>
         {boxes.data?.items.map((box) => (
-          <option key={box.mailbox} value={box.name} label={box.address} />
+          <option key={box.mailbox} value={box.name} label={shortAddress(box.address)} />
         ))}
       </datalist>
     </>

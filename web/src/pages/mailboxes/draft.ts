@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // What is typed into the form, how it starts, and how it is sent.
 import { signal } from '@preact/signals';
+import { shortAddress } from '../../address';
 import { ApiError, call } from '../../api';
 import { size } from '../../format';
 import { visible } from '../../text';
@@ -54,7 +55,7 @@ export function writeNew(from: string, start?: Partial<Draft>): void {
 export function writeTest(from: string, to = ''): void {
   writeNew(from, {
     title: 'Send a test message',
-    to,
+    to: shortAddress(to),
     subject: 'Test',
     text: 'This is a test. Please ignore it.',
     report: 'delivery',
@@ -95,8 +96,8 @@ export function writeReply(
   writeNew(from, {
     title: 'Reply',
     warning: reading.mail?.['reply-problem'],
-    to: to.join('\n'),
-    cc: toAll ? [...new Set(others)].join('\n') : '',
+    to: to.map(shortAddress).join('\n'),
+    cc: toAll ? [...new Set(others)].map(shortAddress).join('\n') : '',
     subject: prefixed('Re:', reading.subject),
     text: quoted ? `${visible(quoted, true)}\n\n` : '',
     about: { 'in-reply-to': isLegal(reading.id) ? reading.id : undefined },

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // A content as people read it.
-import { shortAddress } from '../../address';
+import { shortAddress, withAddresses } from '../../address';
 import { apiUrl } from '../../api';
 import { encodePath, size } from '../../format';
 import { useApi } from '../../resource';
@@ -129,7 +129,7 @@ export function Reading({ reading, source, originator, via, delivered, converted
         <details open={kind === 'notification'}>
           <summary class="dim">All fields</summary>
           <pre class="card">
-            <Text lines>{fields}</Text>
+            <Text lines>{withAddresses(fields)}</Text>
           </pre>
         </details>
       )}

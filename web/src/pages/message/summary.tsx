@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // Why an item is in the queue, and what will happen to it.
+import { withAddresses } from '../../address';
 import { nameOf } from '../../format';
 import { live } from '../../live';
 import { Notice, Text, Time, type Tone } from '../../ui';
@@ -50,7 +51,7 @@ export function Summary({ item }: { item: Api.QueueEntry }) {
       {why && (
         <>
           {' '}
-          (<Text>{why}</Text>)
+          (<Text>{withAddresses(why)}</Text>)
         </>
       )}
       {item['expires-ms'] > 0 && item.state !== 'sending' && (

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // How a queued item is shown in a line.
-import { shortAddress } from '../../address';
+import { shortAddress, withAddresses } from '../../address';
 import { nameOf, size } from '../../format';
 import { visible } from '../../text';
 import { Age, Relative, State, type Column, type Tone } from '../../ui';
@@ -21,7 +21,7 @@ export function ItemState({ item }: { item: Api.ItemPlace }) {
 
 export function whyItWaits(item: Api.ItemPlace): string {
   const ownReason = item.state === 'held' || item.connector === '(deferred)';
-  return (ownReason && item.reason) || item['waits-for'];
+  return withAddresses((ownReason && item.reason) || item['waits-for']);
 }
 
 function Rank({ kind, rank, priority }: Api.QueueItem) {

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // Where an address goes: a sentence, then every candidate.
+import { shortAddress, withAddresses } from '../../address';
 import { nameOf, withQuery } from '../../format';
 import { connectorHref, live } from '../../live';
 import { navigate } from '../../router';
@@ -31,7 +32,7 @@ function Deputies({ answer }: Props) {
       <a href={fieldHref(mailbox, 'deputy')}>
         <Text>{nameOf(mailbox)}</Text>
       </a>{' '}
-      redirects it to <Text>{to}</Text>: {why}.
+      redirects it to <Text>{shortAddress(to)}</Text>: {why}.
     </p>
   ));
 }
@@ -53,16 +54,16 @@ function NoRoute({ answer }: Props) {
     );
   return (
     <Notice tone="bad" actions={add}>
-      <p class="route-sentence">It would be returned: {answer['no-route']}.</p>
+      <p class="route-sentence">It would be returned: {withAddresses(answer['no-route'])}.</p>
       <Deputies answer={answer} />
       {answer['default-recipient'] && (
         <p>
-          If the sender allows an alternate recipient, <Text>{answer['default-recipient']}</Text>{' '}
-          gets it instead.
+          If the sender allows an alternate recipient,{' '}
+          <Text>{shortAddress(answer['default-recipient'])}</Text> gets it instead.
         </p>
       )}
       <p class="dim">
-        <Text>{answer['normal-form']}</Text>
+        <Text>{shortAddress(answer['normal-form'])}</Text>
       </p>
     </Notice>
   );
@@ -101,7 +102,7 @@ function Sentence({ answer }: Props) {
         </p>
       )}
       <p class="dim">
-        <Text>{to}</Text>
+        <Text>{shortAddress(to)}</Text>
       </p>
     </Notice>
   );

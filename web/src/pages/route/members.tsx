@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // Whom a distribution list reaches.
 import { useState } from 'preact/hooks';
+import { shortAddress, withAddresses } from '../../address';
 import { count, nameOf } from '../../format';
 import { live } from '../../live';
 import { useApi } from '../../resource';
@@ -33,12 +34,12 @@ function Row({ member }: { member: Api.Reached }) {
         <State tone={tone}>{word}</State>
       </td>
       <td>
-        <Text>{member.address}</Text>
+        <Text>{shortAddress(member.address)}</Text>
       </td>
       <td>{link(member.list)}</td>
       <td>{link(member.to)}</td>
       <td>
-        <Text>{member.why}</Text>
+        <Text>{withAddresses(member.why)}</Text>
       </td>
     </tr>
   );

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // What this MTA and its peers know about one message.
 import { useRef } from 'preact/hooks';
+import { shortAddress } from '../../address';
 import { asApiError, call } from '../../api';
 import { now } from '../../clock';
 import { useLoad } from '../../resource';
@@ -111,11 +112,13 @@ export function hotlineText({ message, results, steps }: History): string {
     'MTS identifier': message?.['mts-id'] ?? steps[0]?.['mts-id'],
     'Content identifier': message?.['content-id'],
     Priority: message?.priority,
-    Originator: message?.originator,
+    Originator: shortAddress(message?.originator),
   };
   return [
     ...Object.entries(facts).flatMap(([name, value]) => (value ? `${name}: ${value}` : [])),
-    ...results.map((r) => [`Recipient: ${r.address}`, outcomeOf(r)[1], ...codes(r)].join(', ')),
+    ...results.map((r) =>
+      [`Recipient: ${shortAddress(r.address)}`, outcomeOf(r)[1], ...codes(r)].join(', '),
+    ),
     '',
     ...steps.map((step) => `${iso(step['time-ms'])}  ${step.mta}  ${words(step)}`),
   ]

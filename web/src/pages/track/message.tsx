@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // What became of one message, why, and where to mend it.
+import { shortAddress, withAddresses } from '../../address';
 import { count, encodePath, localId, nameOf, size, withQuery } from '../../format';
 import { live } from '../../live';
 import { useApi } from '../../resource';
@@ -61,7 +62,7 @@ function Why({ result }: { result: Result }) {
         <Text>{ordered ? `${detail} returned it at ${mta}.` : `${advice} ${who}`}</Text>
       </p>
       <small>
-        <Text>{[reason, diagnostic, why].filter(Boolean).join(' · ')}</Text>
+        <Text>{withAddresses([reason, diagnostic, why].filter(Boolean).join(' · '))}</Text>
       </small>
       {!ordered && <Mend result={result} />}
     </div>
@@ -77,7 +78,7 @@ function Recipient({ result, mtsId }: { result: Result; mtsId: string }) {
     <li>
       <State tone={tone}>{word}</State>
       <div>
-        <Text>{result.address}</Text>
+        <Text>{shortAddress(result.address)}</Text>
         {result.reason && tone === 'bad' && <Why result={result} />}
         {result.outcome === 'sent' && (
           <p class="dim">
@@ -106,7 +107,7 @@ function Summary({ message, results }: { message: Api.TrackedMessage; results: R
   const shown = [...results].sort((a, b) => delivered(a) - delivered(b)).slice(0, RECIPIENTS_MOST);
   const rest = results.length - shown.length + (message['more-recipients'] ?? 0);
   const facts = {
-    From: message.originator,
+    From: shortAddress(message.originator),
     'MTS identifier': message['mts-id'],
     'Content identifier': message['content-id'],
     'Priority and size': `${message.priority} ${message.kind ?? ''}, ${size(message['content-length'] ?? 0)}`,

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 import { useRef } from 'preact/hooks';
-import { personOf } from '../../address';
+import { personOf, shortAddress } from '../../address';
 import { call, type Answer } from '../../api';
 import { count, localId, plural, size } from '../../format';
 import { useApi, useLoad } from '../../resource';
@@ -52,7 +52,11 @@ function recipients(message: Message) {
       {message.recipients.slice(0, NAMES_MOST).map((recipient) => {
         const [tone, word] = outcomeOf(recipient);
         return (
-          <span key={recipient.address} class="track-name" title={visible(recipient.address)}>
+          <span
+            key={recipient.address}
+            class="track-name"
+            title={visible(shortAddress(recipient.address))}
+          >
             <span role="img" aria-label={word} title={word}>
               <Shape tone={tone} />
             </span>{' '}

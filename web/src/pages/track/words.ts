@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // Tracking in words.
-import { personOf } from '../../address';
+import { personOf, withAddresses } from '../../address';
 import { count, nameOf, size } from '../../format';
 import type { Tone } from '../../ui';
 
@@ -175,5 +175,6 @@ export function stepOf({ action, detail }: Api.TrackRecord): [Tone, string] {
     returned: ['bad', `Returned${by}`],
     deleted: ['bad', `Deleted${by}, without a report`],
   };
-  return steps[action] ?? ['idle', action + by];
+  const [tone, text] = steps[action] ?? ['idle', action + by];
+  return [tone, withAddresses(text)];
 }

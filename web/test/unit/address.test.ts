@@ -1,0 +1,32 @@
+// SPDX-License-Identifier: Apache-2.0
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { domainOf, personOf, shortAddress, withAddresses } from '../../src/address';
+
+const ANN = '/G=Ann/S=Smith/O=London/PRMD=ACME/ADMD= /C=GB/';
+const SHOWN = 'G=Ann; S=Smith; O=London; P=ACME; A= ; C=GB';
+
+void test('an address is shown so that it can be pasted back', () => {
+  for (const [given, shown] of [
+    [ANN, SHOWN],
+    [SHOWN, SHOWN],
+    ['/S=a/OU=team/OU=sales/O=x/ADMD=BT/C=GB/', 'S=a; O=x; OU1=sales; OU2=team; A=BT; C=GB'],
+    ['/DD.RFC-822=a(u)b(a)x.org/ADMD= /C=GB/', 'DDA:RFC-822=a_b@x.org; A= ; C=GB'],
+    ['/S=a$/b;c/O=x, C$=FR/ADMD= /C=GB/', 'S=a/b;;c; O=x, C$=FR; A= ; C=GB'],
+    ['/S=Mueller*Müller/GQ=Jr/ADMD= /C=DE/', 'S=Mueller; Q=Jr; A= ; C=DE'],
+    ['/o=Acme/cn=ann', '/o=Acme/cn=ann'],
+    ['ann@example.org', 'ann@example.org'],
+  ])
+    assert.equal(shortAddress(given), shown);
+});
+
+void test('a person and a domain are taken from either form', () => {
+  assert.deepEqual([ANN, SHOWN].map(personOf), ['Ann Smith', 'Ann Smith']);
+  assert.deepEqual([ANN, SHOWN].map(domainOf), ['London, ACME, GB', 'London, ACME, GB']);
+  assert.equal(personOf('/DD.RFC-822=ann(a)x.org/ADMD= /C=GB/'), 'ann@x.org');
+});
+
+void test('in a text only the addresses change', () => {
+  const rest = '[/PRMD=ACME/ADMD= /C=GB/;EX1.1] over /o=Acme/cn=to Paris, see /etc/x400d/';
+  assert.equal(withAddresses(`${ANN} to ${ANN}: ${rest}`), `${SHOWN} to ${SHOWN}: ${rest}`);
+});
