@@ -12,6 +12,9 @@ struct run {
     struct builder builder;
     char *base;   /* NULL: none */
     bool loading; /* read from the store: what was valid once stays valid */
+    /* The snapshot whose gateways map Internet addresses; see directory_apply(). */
+    const struct directory *mapping;
+    bool *has_internet_addresses;
 };
 
 static const struct conf_class *class_of_shape(const char *dn)
@@ -97,6 +100,19 @@ static int64_t take_revision(json_t *stored)
     return revision > 1 ? revision : 1;
 }
 
+static json_t *normal_object(struct run *run, const struct conf_spot *spot,
+                             const struct conf_class *class_, json_t *object, const json_t *old)
+{
+    json_t *mapped = run->loading ? json_incref(object)
+                                  : conf_map_internet_parties(run->mapping, spot, class_, object);
+    json_t *json = mapped ? conf_normal_object(spot, class_, mapped, old, run->base) : NULL;
+
+    if (mapped != object)
+        *run->has_internet_addresses = true;
+    json_decref(mapped);
+    return json;
+}
+
 static void put_object(struct run *run, const struct conf_spot *spot, json_t *object)
 {
     const int64_t revision = run->loading ? take_revision(object) : run->from->revision + 1;
@@ -123,7 +139,7 @@ static void put_object(struct run *run, const struct conf_spot *spot, json_t *ob
         conf_error_add(spot, "a %s needs attributes; null removes the object", class_->name);
         return;
     }
-    json = conf_normal_object(spot, class_, object, old && !known ? old->json : known, run->base);
+    json = normal_object(run, spot, class_, object, old && !known ? old->json : known);
     if (old && json_equal(old->json, json) &&
         (!known || old->revision == revision)) { /* nothing changes */
         entry = conf_entry_ref(slot->entry);
@@ -232,10 +248,23 @@ static int apply(struct run run, const struct conf_document *document, enum dire
     return result;
 }
 
+/* A document may have Internet addresses as members or deputies, and also the gateway that maps
+ * them. So it is first applied without those addresses, and then again with the gateways of that
+ * result. */
 int directory_apply(const struct directory *from, const struct conf_document *document,
                     enum directory_mode mode, struct directory **out, struct conf_errors *errors)
 {
-    return apply((struct run){.from = from, .errors = errors}, document, mode, out);
+    bool again = false;
+    struct run run = {.from = from, .errors = errors, .has_internet_addresses = &again};
+    struct directory *without;
+    int result = apply(run, document, mode, out);
+
+    if (result != X4_OK || !again)
+        return result;
+    run.mapping = without = *out;
+    result = apply(run, document, mode, out);
+    directory_unref(&without);
+    return result;
 }
 
 /* Sets one object; object NULL: removes it. */

@@ -159,6 +159,11 @@ int conf_index_memberships(const struct directory *before, struct directory *aft
 
 bool conf_type_names_parties(enum conf_type type);
 bool conf_class_receives(const struct conf_class *class_);
+/* Returns an object of a document with O/R addresses in place of the Internet addresses among its
+ * parties, by the gateways of `mapping`. If that is NULL, they are left out. The result is a new
+ * reference, and is the object itself if it has no such address. NULL: out of memory. */
+json_t *conf_map_internet_parties(const struct directory *mapping, const struct conf_spot *spot,
+                                  const struct conf_class *class_, json_t *object);
 /* The n-th recipient or sender in a value of such a type; NULL: no more. */
 const char *conf_party_item(const json_t *value, size_t n);
 /* The mailbox, list or contact of this name in the site of the DN near. */

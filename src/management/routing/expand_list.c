@@ -4,6 +4,7 @@
  * expansion, so a member of several lists is shown under the one through which it would get the
  * message. */
 #include "base/error.h"
+#include "conf/directory/typed_address.h"
 #include "management/common/handlers.h"
 #include "management/common/printing.h"
 #include "management/common/task.h"
@@ -268,23 +269,18 @@ static void clear(void *ctx)
     mta_lookups_free(&((struct expansion *)ctx)->lookups);
 }
 
-static int read_name(struct expansion *w, const char *what, const char *text, struct or_name *name,
-                     struct buf *why)
+static int read_name(struct expansion *w, const char *what, struct conf_typed typed,
+                     struct or_name *name, struct buf *why)
 {
-    const char *kept = arena_str(&w->task.arena, slice_str(text));
-
     buf_reset(why);
     buf_printf(why, "%s: ", what);
-    if (!kept)
-        return X4_ENOMEM;
-    return or_name_check(slice_str(kept), &w->task.arena, name, why) ? X4_ESYNTAX : X4_OK;
+    return conf_meant_name(w->directory, typed, &w->task.arena, name, why);
 }
 
 static int read_question(struct expansion *w, const struct admin_query *query, struct buf *why)
 {
     const char *address = admin_query_text(query, "address");
     const char *originator = admin_query_text(query, "originator");
-    const struct conf_object *list = address ? directory_find(w->directory, address) : NULL;
     struct or_name name;
     int error;
 
@@ -292,12 +288,11 @@ static int read_question(struct expansion *w, const struct admin_query *query, s
         buf_text(why, "address: missing");
         return X4_ESYNTAX;
     }
-    if (list && list->class_->id == CONF_LIST)
-        address = conf_item(list, "addresses", 0);
-    error = read_name(w, "address", address, &name, why);
+    error = read_name(w, "address", (struct conf_typed){address, ADDRESS_HEADING}, &name, why);
     w->has_originator = originator != NULL;
     if (!error && originator)
-        error = read_name(w, "originator", originator, &w->top.envelope.originator, why);
+        error = read_name(w, "originator", (struct conf_typed){originator, ADDRESS_ORIGINATOR},
+                          &w->top.envelope.originator, why);
     return error ? error : mta_party_of(w->directory, &name, &w->task.arena, &w->asked);
 }
 

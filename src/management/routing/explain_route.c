@@ -3,6 +3,7 @@
  * considered and every redirection on the way. Nothing is sent. */
 #include "base/error.h"
 #include "base/limits.h"
+#include "conf/directory/typed_address.h"
 #include "management/common/handlers.h"
 #include "management/common/task.h"
 #include "mta/routing/resolve.h"
@@ -67,7 +68,7 @@ static bool is_connector(struct mta *mta, const char *dn)
 struct route_request {
     struct task task;
     const char *address;
-    struct or_address parsed;
+    struct or_name parsed;
     struct mts_envelope sent_as;
     struct mta_route_question question;
     struct mta_lookups lookups;
@@ -92,26 +93,39 @@ static void answer(void *route_request, int error)
     } else if (mta_lookups_are_incomplete(&q->lookups)) {
         mta_lookups_fetch(&q->lookups, answer, q);
     } else {
-        task_answer(q, answer_json(q->address, &q->parsed, &followed));
+        task_answer(q, answer_json(q->address, &q->parsed.address, &followed));
     }
+}
+
+/* Sets *out to the O/R address that a parameter means. False: the request has been refused. */
+static bool read_address(struct route_request *q, struct conf_typed typed, struct or_name *out,
+                         struct buf *why)
+{
+    const int error =
+        conf_meant_name(mta_directory(q->lookups.mta), typed, &q->task.arena, out, why);
+
+    if (error)
+        task_refuse(q, error, "%s%.*s", typed.role == ADDRESS_ORIGINATOR ? "originator: " : "",
+                    SLICE_ARG(buf_view(why)));
+    return !error;
 }
 
 static void begin(struct route_request *q, const struct admin_query *query, struct buf *why)
 {
-    const char *from = admin_query_text(query, "originator"),
-               *via = admin_query_text(query, "source");
-    const struct slice originator = arena_dup(&q->task.arena, slice_str(from));
+    const struct conf_typed to = {admin_query_text(query, "address"), ADDRESS_HEADING},
+                            from = {admin_query_text(query, "originator"), ADDRESS_ORIGINATOR};
+    const char *via = admin_query_text(query, "source");
     const char *source = via ? arena_str(&q->task.arena, slice_str(via)) : NULL;
 
-    q->address = arena_str(&q->task.arena, slice_str(admin_query_text(query, "address")));
-    q->question = (struct mta_route_question){
-        &q->parsed, source, (uint64_t)admin_query_int(query, "size", 0), from ? &q->sent_as : NULL};
-    if (!q->address || (from && !slice_present(originator)) || (via && !source))
+    if (!read_address(q, to, &q->parsed, why) ||
+        (from.text && !read_address(q, from, &q->sent_as.originator, why)))
+        return;
+    q->address = arena_str(&q->task.arena, slice_str(to.text));
+    q->question = (struct mta_route_question){&q->parsed.address, source,
+                                              (uint64_t)admin_query_int(query, "size", 0),
+                                              from.text ? &q->sent_as : NULL};
+    if (!q->address || (via && !source))
         task_refuse(q, X4_ENOMEM, "out of memory");
-    else if (or_address_check(slice_str(q->address), &q->task.arena, &q->parsed, why))
-        task_refuse(q, X4_ESYNTAX, "%.*s", SLICE_ARG(buf_view(why)));
-    else if (from && or_name_check(originator, &q->task.arena, &q->sent_as.originator, why))
-        task_refuse(q, X4_ESYNTAX, "originator: %.*s", SLICE_ARG(buf_view(why)));
     else if (source && !is_connector(q->lookups.mta, source))
         task_refuse(q, X4_ENOTFOUND, "source: there is no connector %s", source);
     else

@@ -1,7 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Questions about routing: where a message to an address would go (explain_route.c), whom a
  * distribution list would reach (expand_list.c), what a gateway makes of an address
- * (gateway_mapping.c), and which queued messages a change of the configuration would reroute.
+ * (gateway_mapping.c), whom a name or an Internet address means (meant_address.c), and which queued
+ * messages a change of the configuration would reroute.
  *
  * Nothing here sends or changes anything. The answers come from the code that routes real messages,
  * so they cannot differ from what the MTA does. All of it runs on the event loop, in portions.

@@ -3,6 +3,7 @@
 #include "prog/x400ctl/commands.h"
 
 #include "base/units.h"
+#include "prog/x400ctl/request/request.h"
 #include "terminal/terminal.h"
 
 #include <stdlib.h>
@@ -34,7 +35,9 @@ int main(int argc, char **argv)
     if (!ctl.connection)
         return complain(EXIT_TEMPORARY, "out of memory");
     arena_init(&ctl.names, NAMES_MAX);
-    status = ctl.args.command->run(&ctl);
+    status = resolve_address_options(&ctl);
+    if (status == EXIT_DONE)
+        status = ctl.args.command->run(&ctl);
     arena_free(&ctl.names);
     api_connection_free(&ctl.connection);
     api_client_stop();

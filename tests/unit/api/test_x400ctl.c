@@ -305,8 +305,7 @@ static void everything_comes_as_json(void **state)
 #define HOW_TO_WRITE                                                                               \
     "Write it as 'G=Ann; S=Smith; O=London; P=ACME; A= ; C=GB' or "                                \
     "'/G=Ann/S=Smith/O=London/PRMD=ACME/ADMD= /C=GB/'\n"
-#define NO_ADDRESS     "no \"=\" after \"paris\" (position 1)\n" HOW_TO_WRITE
-#define NO_ADDRESS_ANN "no \"=\" after \"ann\" (position 1)\n" HOW_TO_WRITE
+#define NO_ADDRESS "is not an O/R address: no \"=\" after \"Smith\" (position 8)\n" HOW_TO_WRITE
 
 static void wrong_command_lines_are_explained(void **state)
 {
@@ -350,9 +349,8 @@ static void wrong_command_lines_are_explained(void **state)
         {{"queue", "list", "--state", "lost"},
          "x400ctl: --state: 'lost' is not ready, held, deferred or sending\n"},
         {{"queue", "return", "1", "--reason", "-1"}, "x400ctl: --reason: '-1' is not a number\n"},
-        {{"route", "paris"}, "x400ctl: route: 'paris' is not an O/R address: " NO_ADDRESS},
-        {{"send", "--from", "ann"},
-         "x400ctl: --from: 'ann' is not an O/R address: " NO_ADDRESS_ANN},
+        {{"route", "G=Ann; Smith"}, "x400ctl: route: 'G=Ann; Smith' " NO_ADDRESS},
+        {{"send", "--from", "G=Ann; Smith"}, "x400ctl: --from: 'G=Ann; Smith' " NO_ADDRESS},
         {{"send", "--priority", "superb"},
          "x400ctl: --priority: 'superb' is not urgent, normal or non-urgent\n"},
         {{"probe", "--report", "all"},

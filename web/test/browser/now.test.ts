@@ -97,7 +97,7 @@ task(12, async (world) => {
 test('routes: the table, a wrong address, another source, no route', async (world) => {
   const { paris, admin } = await troubled();
   const ada = await world.signIn(admin, 'ada', '/route');
-  const address = ada.field('O/R address');
+  const address = ada.field('Address');
   await ada.sees(ada.row(/C=FR10to Berne/));
   await ada.type(HOSTILE, address);
   await ada.press('Enter');

@@ -25,16 +25,20 @@ CALL(GET, "/v1/associations", VIEW, NONE, JSON, associations, AT(AVAILABLE_NODES
      "Open associations")
 CALL(GET, "/v1/route", VIEW, NONE, JSON, route, HERE(ALWAYS),
      "Where a message to this address would go, with every candidate", LENIENT,
-     PARAMS({"address", "string", "O/R address", .need = API_REQUIRED},
+     PARAMS({"address", "string", "anything that /v1/address takes", .need = API_REQUIRED},
             {"source", "string", "as if it came from the connector with this DN"},
-            {"originator", "string", "as if this O/R address sent it, for delivery restrictions"},
+            {"originator", "string", "as if this address sent it, for delivery restrictions"},
             {"size", "integer", "as if its content had so many octets"}))
+CALL(GET, "/v1/address", VIEW, NONE, JSON, meant_address, HERE(ALWAYS),
+     "The O/R address that a recipient's name or an Internet address stands for",
+     PARAMS({"text", "string", "name, Internet address or O/R address", .need = API_REQUIRED},
+            {"sender", "boolean", "as the originator of a message, not as a recipient"}))
 CALL(GET, "/v1/lists", VIEW, NONE, JSON, lists, HERE(ALWAYS),
      "The distribution lists")
 CALL(GET, "/v1/expansion", VIEW, NONE, JSON, expansion, HERE(ALWAYS),
      "Whom a message to this address would reach through lists, and why",
-     PARAMS({"address", "string", "O/R address, or the DN of a list"},
-            {"originator", "string", "as if from this O/R address, for delivery restrictions"},
+     PARAMS({"address", "string", "anything that /v1/address takes"},
+            {"originator", "string", "as if from this address, for delivery restrictions"},
             {"size", "integer", "as if its content had so many octets"},
             {"failing", "boolean", "only those that would fail"},
             {"limit", "integer", "maximum number to return; default all", 1}))

@@ -300,7 +300,16 @@ declare namespace Api {
     roles: MappedRole[];
   }
 
+  interface MeantAddress {
+    address: string;
+    /** Whose name the text is. */
+    recipient?: Dn;
+    /** That has mapped an Internet address. */
+    gateway?: Dn;
+  }
+
   interface Routes {
+    'GET /v1/address': { answer: MeantAddress };
     'GET /v1/gateway/map': { answer: GatewayMap };
     'GET /v1/connectors': { answer: Connector[] };
     'GET /v1/connectors{dn}': { answer: Connector };

@@ -3,8 +3,6 @@
  * them would go. */
 #include "prog/x400ctl/config/config.h"
 
-#include <string.h>
-
 static void show_lists(const json_t *json)
 {
     static const struct column columns[] = {{"list", "=LIST", table_add_leaf},
@@ -42,7 +40,7 @@ int cmd_list(struct ctl *ctl)
     }
     r = request_begin(ctl, "GET", "/v1/expansion");
     r.too_long = "list: the addresses are too long";
-    request_add(&r, "address", strchr(name, '=') ? name : resolve(ctl, "list", name, &r.status));
+    request_add(&r, "address", name);
     request_add(&r, "originator", args_option(&ctl->args, "from"));
     request_add_option(&r, "size");
     request_add_option(&r, "failing");

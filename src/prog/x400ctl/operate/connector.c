@@ -146,7 +146,7 @@ int cmd_route(struct ctl *ctl)
 
     if (!value_check("route", "ADDRESS", args->word[0]))
         r.status = EXIT_USAGE;
-    request_add(&r, "address", args->word[0]);
+    request_add(&r, "address", resolve_address(ctl, args->word[0], false, &r.status));
     request_add(&r, "originator", args_option(args, "from"));
     request_add_option(&r, "size");
     request_add(&r, "source", resolve(ctl, "connector", args_option(args, "source"), &r.status));

@@ -7,6 +7,7 @@
 #include "base/error.h"
 #include "base/limits.h"
 #include "base/words.h"
+#include "conf/directory/typed_address.h"
 #include "oraddr/oraddr.h"
 
 #include <stdlib.h>
@@ -51,9 +52,11 @@ static bool check_by(read_address *read, const char *what, const char *value)
     return good;
 }
 
+/* Only the MTA knows names and Internet addresses; see resolve_address(). */
 static bool check_address(const char *what, const char *value)
 {
-    return check_by(or_address_check, what, value);
+    return conf_typed_kind(value) != CONF_TYPED_OR_ADDRESS ||
+           check_by(or_address_check, what, value);
 }
 
 /* One that was received, and may be anything. */

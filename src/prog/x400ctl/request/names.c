@@ -1,8 +1,9 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Which object a short name means. */
+/* Which object a short name means, and which O/R address a name or an Internet address means. */
 #include "prog/x400ctl/request/request.h"
 
 #include "conf/directory/search.h"
+#include "conf/directory/typed_address.h"
 #include "terminal/terminal.h"
 
 #include <string.h>
@@ -115,4 +116,39 @@ const char *resolve(struct ctl *ctl, const char *kind, const char *name, int *st
     }
     json_decref(objects);
     return dn;
+}
+
+const char *resolve_address(struct ctl *ctl, const char *text, bool is_sender, int *status)
+{
+    const char *address = NULL;
+    struct request r;
+
+    if (!text || *status != EXIT_DONE)
+        return NULL;
+    if (conf_typed_kind(text) == CONF_TYPED_OR_ADDRESS)
+        return text;
+    r = request_begin(ctl, "GET", "/v1/address");
+    request_add(&r, "text", text);
+    request_add(&r, "sender", is_sender ? "1" : NULL);
+    if (request_send(&r))
+        address = arena_str(&ctl->names, slice_str(x4_json_text_or(r.json, "address", "")));
+    if (r.status == EXIT_DONE && !address)
+        r.status = complain(EXIT_TEMPORARY, "out of memory");
+    /* An address that means nobody is a mistake in the command line, like one with bad syntax. */
+    *status = r.status == EXIT_REFUSED ? EXIT_USAGE : r.status;
+    request_end(&r);
+    return address;
+}
+
+int resolve_address_options(struct ctl *ctl)
+{
+    int status = EXIT_DONE;
+
+    for (size_t i = 0; i < ctl->args.option_count && status == EXIT_DONE; i++) {
+        struct given_option *o = &ctl->args.option[i];
+
+        if (o->spec->argument && strcmp(o->spec->argument, "ADDRESS") == 0)
+            o->value = resolve_address(ctl, o->value, strcmp(o->spec->name, "from") == 0, &status);
+    }
+    return status;
 }

@@ -98,3 +98,9 @@ const char *resolve(struct ctl *ctl, const char *kind, const char *name, int *st
 /* Like resolve(), but searches objects that the caller has already, {DN: ...}. Returns NULL if none
  * fits, or several do. */
 const char *only_one_named(const json_t *objects, const char *name);
+/* Returns the O/R address that a text means, which may also be the name of a recipient or an
+ * Internet address. NULL and *status are as for resolve(). */
+const char *resolve_address(struct ctl *ctl, const char *text, bool is_sender, int *status);
+/* Does that to all options whose placeholder is "ADDRESS", so that commands see only O/R addresses.
+ * Returns the exit status. */
+int resolve_address_options(struct ctl *ctl);

@@ -135,7 +135,7 @@ export function ComposeFields(props: Props) {
         {...props}
         label="To"
         name="to"
-        placeholder="O/R addresses or names of mailboxes, one a line"
+        placeholder="Names, O/R addresses or Internet addresses, one a line"
       />
       {copies ? (
         <>

@@ -16,7 +16,7 @@ export interface Draft {
   warning?: string;
   /** The name of a mailbox. */
   from: string;
-  /** Addresses or names of mailboxes, one a line. */
+  /** Names, O/R addresses or Internet addresses, one a line. */
   to: string;
   cc: string;
   bcc: string;
@@ -118,10 +118,20 @@ export const lines = (text: string): string[] =>
     .map((line) => line.trim())
     .filter(Boolean);
 
+/** The O/R address that a line means. A refusal names the field. */
+async function addressOf(text: string, where: string): Promise<string> {
+  try {
+    return (await call('GET /v1/address', { query: { text } })).address;
+  } catch (error) {
+    if (!(error instanceof ApiError) || error.status !== 400) throw error;
+    const message = error.message.includes(text) ? error.message : `${text}: ${error.message}`;
+    throw new ApiError(400, { error: 'bad-request', message, where }, 'GET /v1/address');
+  }
+}
+
 async function recipients(draft: Draft, field: 'to' | 'cc' | 'bcc'): Promise<string[]> {
   const found = [];
-  for (const line of lines(draft[field]))
-    found.push(/[=@]/.test(line) ? line : ((await loadMailbox(line, field)).address ?? line));
+  for (const line of lines(draft[field])) found.push(await addressOf(line, field));
   return found;
 }
 

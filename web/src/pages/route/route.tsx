@@ -25,8 +25,8 @@ function Question({ error }: { error?: string }) {
   return (
     <form class="route-question" onSubmit={submit}>
       <TextField
-        label="O/R address"
-        placeholder="G=Bob; S=Dupont; P=BISTRO; A= ; C=FR"
+        label="Address"
+        placeholder="A name, an Internet address, or G=Bob; S=Dupont; P=BISTRO; A= ; C=FR"
         spellcheck={false}
         error={error}
         value={form.to}

@@ -1,0 +1,232 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* Turns what people type for an address into an O/R address: it checks an O/R address, asks the
+ * gateways' maps about an Internet address, and searches the recipients for a name. */
+#include "conf/directory/typed_address.h"
+
+#include "base/ascii.h"
+#include "base/json.h"
+#include "base/limits.h"
+#include "base/words.h"
+#include "conf/directory/conf_internal.h"
+#include "conf/directory/gateway.h"
+#include "conf/directory/parties.h"
+#include "conf/directory/search.h"
+#include "conf/schema/normal_form.h"
+#include "conf/schema/values.h"
+
+#include <string.h>
+
+/* Both kinds of address may contain "@" and "=", but only an Internet address ends in a domain. */
+enum conf_typed_kind conf_typed_kind(const char *text)
+{
+    const char *at = strrchr(text, '@');
+    char why[CONF_WHY];
+
+    if (conf_dn_has_shape(text, "/o=*/ou=*/cn=*/cn=*"))
+        return CONF_TYPED_NAME;
+    if (at && !strpbrk(at, "=;/") && !conf_is_oraddr(text, why))
+        return CONF_TYPED_INTERNET;
+    return *text && conf_party_is_name(text) ? CONF_TYPED_NAME : CONF_TYPED_OR_ADDRESS;
+}
+
+/* ---- Internet addresses ---------------------------------------------------------------------- */
+
+/* Mail programs copy an address with its owner's name, and browsers with "mailto:". */
+static struct slice bare_address(const char *text)
+{
+    const struct slice scheme = SLICE_LIT("mailto:");
+    const char *open = strrchr(text, '<'), *close = open ? strchr(open, '>') : NULL;
+    struct slice address =
+        close ? slice_make(open + 1, (size_t)(close - open - 1)) : slice_str(text);
+
+    while (address.len && address.p[0] == ' ')
+        address = slice_from(address, 1);
+    while (address.len && address.p[address.len - 1] == ' ')
+        address.len--;
+    if (slice_eq_nocase(slice_sub(address, 0, scheme.len), scheme))
+        return slice_from(address, scheme.len);
+    return address;
+}
+
+/* A gateway takes any address that it does not know by wrapping it into an attribute of its own. */
+static int merit(const struct address_result *mapped)
+{
+    return mapped->refusal ? 0 : mapped->rule == ADDRESS_BY_DDA ? 1 : 2;
+}
+
+static int print_address(const struct or_address *address, struct arena *arena, const char **out)
+{
+    struct buf text;
+
+    buf_init(&text, LIMIT_ENVELOPE_ARENA);
+    *out = or_address_print(address, OR_TEXT_A, &text) ? NULL : arena_str(arena, buf_view(&text));
+    buf_free(&text);
+    return *out ? X4_OK : X4_ENOMEM;
+}
+
+int conf_map_internet_address(const struct directory *directory, struct conf_typed typed,
+                              struct arena *arena, struct conf_meant *out, struct buf *why)
+{
+    const struct slice internet = bare_address(typed.text);
+    struct sorted_at at = sorted_first(&directory->objects, 1u << CONF_GATEWAY);
+    struct address_result best = {.refusal = NULL}, mapped;
+    const struct slot *slot;
+
+    *out = (struct conf_meant){.address = NULL};
+    for (; (slot = sorted_get(&directory->objects, at));
+         sorted_next(&directory->objects, &at, 1u << CONF_GATEWAY)) {
+        const struct address_mapper mapper = {.map = conf_gateway_map(directory, &slot->object)};
+
+        if (address_to_x400(&mapper, internet, typed.role, arena, &mapped))
+            return X4_ENOMEM;
+        if (!out->gateway || merit(&mapped) > merit(&best)) {
+            out->gateway = &slot->object;
+            best = mapped;
+        }
+    }
+    if (!out->gateway)
+        buf_printf(why, "'%.200s' is an Internet address, and there is no gateway to Internet mail",
+                   typed.text);
+    else if (best.refusal)
+        buf_printf(why, "the gateway %s cannot map '%.200s': %s", conf_dn_leaf(out->gateway->dn),
+                   typed.text, best.refusal->text);
+    else
+        return print_address(&best.x400.address, arena, &out->address);
+    return X4_ESYNTAX;
+}
+
+/* ---- names ----------------------------------------------------------------------------------- */
+
+/* A name of an object always wins over a display name, which need not be unique. */
+enum { FIT_DISPLAY_NAME = 1, FIT_DN = FIT_DISPLAY_NAME + CONF_FIT_LEAF + 1 };
+
+enum { NEARNESS_TRIES = 20000 }; /* a suggestion is not worth holding up the event loop */
+
+struct name_search {
+    const char *name;
+    unsigned fit; /* of the best so far; 0: none fits */
+    size_t count;
+    const struct conf_object *found[2];
+};
+
+static const char *display_name(const struct conf_object *recipient)
+{
+    return x4_json_text_or(recipient->json, "display-name", "");
+}
+
+static unsigned fit_of(const struct conf_object *recipient, const char *name)
+{
+    const enum conf_fit fit = conf_name_fit(recipient->dn, name);
+
+    if (*name == '/' && conf_dn_equal(recipient->dn, name))
+        return FIT_DN;
+    if (fit != CONF_FIT_NONE)
+        return FIT_DISPLAY_NAME + (unsigned)fit;
+    return slice_eq_nocase(slice_str(display_name(recipient)), slice_str(name)) ? FIT_DISPLAY_NAME
+                                                                                : 0;
+}
+
+static void note_fit(struct name_search *s, const struct conf_object *recipient)
+{
+    const unsigned fit = fit_of(recipient, s->name);
+
+    if (fit == 0 || fit < s->fit)
+        return;
+    if (fit > s->fit)
+        *s = (struct name_search){.name = s->name, .fit = fit};
+    if (s->count < 2)
+        s->found[s->count] = recipient;
+    s->count++;
+}
+
+/* A name is near if at most a third of its letters are wrong. Most names are ruled out by their
+ * length or by both of their ends, and are not compared in full. */
+static void note_nearness(struct name_search *s, const struct conf_object *recipient)
+{
+    const struct slice typed = slice_str(s->name), name = slice_str(conf_dn_leaf(recipient->dn));
+    const size_t most = (typed.len + 2) / 3;
+    unsigned distance;
+
+    if (name.len > typed.len + most || typed.len > name.len + most ||
+        (ascii_lower(name.p[0]) != ascii_lower(typed.p[0]) &&
+         ascii_lower(name.p[name.len - 1]) != ascii_lower(typed.p[typed.len - 1])))
+        return;
+    if (s->count++ >= NEARNESS_TRIES)
+        return;
+    distance = words_distance(typed, name);
+    if (distance <= most && WORDS_FAR - distance > s->fit) {
+        s->fit = WORDS_FAR - distance;
+        s->found[0] = recipient;
+    }
+}
+
+static struct name_search search(const struct directory *directory, const char *name,
+                                 void (*note)(struct name_search *, const struct conf_object *))
+{
+    struct name_search s = {.name = name};
+    const struct slot *slot;
+    unsigned classes = 0;
+
+    for (int id = CONF_MAILBOX; id < CONF_NODE; id++)
+        if (conf_class_receives(conf_class((enum conf_class_id)id)))
+            classes |= 1u << id;
+    for (struct sorted_at at = sorted_first(&directory->objects, classes);
+         (slot = sorted_get(&directory->objects, at));
+         sorted_next(&directory->objects, &at, classes))
+        note(&s, &slot->object);
+    return s;
+}
+
+static int explain_name(const struct directory *directory, const struct name_search *s,
+                        struct buf *why)
+{
+    const struct conf_object *near;
+
+    if (s->count > 1) {
+        buf_printf(why, "'%.200s' is the name of %zu recipients; say which, such as %s or %s",
+                   s->name, s->count, s->found[0]->dn, s->found[1]->dn);
+        return X4_ESYNTAX;
+    }
+    near = search(directory, s->name, note_nearness).found[0];
+    buf_printf(why, "there is no mailbox, list or contact '%.200s'", s->name);
+    if (near)
+        buf_printf(why, "; did you mean %s?", conf_dn_leaf(near->dn));
+    return X4_ESYNTAX;
+}
+
+int conf_meant_address(const struct directory *directory, struct conf_typed typed,
+                       struct arena *arena, struct conf_meant *out, struct buf *why)
+{
+    const enum conf_typed_kind kind = conf_typed_kind(typed.text);
+    struct name_search s;
+    struct or_name name;
+    int error;
+
+    *out = (struct conf_meant){.address = NULL};
+    if (kind == CONF_TYPED_OR_ADDRESS) {
+        out->address = arena_str(arena, slice_str(typed.text));
+        error =
+            out->address ? or_name_check(slice_str(out->address), arena, &name, why) : X4_ENOMEM;
+        return error && out->address ? X4_ESYNTAX : error;
+    }
+    /* An object may be named like an Internet address, and then it is the one that is meant. */
+    s = search(directory, typed.text, note_fit);
+    if (kind == CONF_TYPED_INTERNET && (s.count != 1 || s.fit == FIT_DISPLAY_NAME))
+        return conf_map_internet_address(directory, typed, arena, out, why);
+    if (s.count != 1)
+        return explain_name(directory, &s, why);
+    out->recipient = s.found[0];
+    out->address = conf_recipient_address(out->recipient);
+    return X4_OK;
+}
+
+int conf_meant_name(const struct directory *directory, struct conf_typed typed, struct arena *arena,
+                    struct or_name *out, struct buf *why)
+{
+    struct conf_meant meant;
+    const int error = conf_meant_address(directory, typed, arena, &meant, why);
+
+    if (error)
+        return error;
+    return or_name_parse(arena_dup(arena, slice_str(meant.address)), arena, out, why);
+}

@@ -1,0 +1,41 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* Finds the O/R address that somebody means where an address is asked for. People may type the
+ * address itself, the name of a recipient, or an Internet address that a gateway maps. */
+#pragma once
+
+#include "conf/directory/directory.h"
+#include "mixer/address/address.h"
+
+/* What a text looks like. Only the directory can tell whether it means anybody. */
+enum conf_typed_kind {
+    CONF_TYPED_OR_ADDRESS, /* or a failed attempt at one */
+    CONF_TYPED_INTERNET,   /* "carol@example.org", or "Carol <carol@example.org>" */
+    CONF_TYPED_NAME,       /* "ann", "Ann Smith", or a DN */
+};
+enum conf_typed_kind conf_typed_kind(const char *text);
+
+struct conf_meant {
+    const char *address; /* as text, in the arena or the directory; it has been checked */
+    const struct conf_object *recipient; /* whose name the text is; NULL: nobody's */
+    const struct conf_object *gateway;   /* that has mapped the text; NULL: none */
+};
+
+struct conf_typed {
+    const char *text;
+    enum address_role role; /* ADDRESS_ORIGINATOR for a sender, otherwise ADDRESS_HEADING */
+};
+
+/* Maps a text of the kind CONF_TYPED_INTERNET, on any thread. Of several gateways, one that has a
+ * rule for the address is preferred. X4_ESYNTAX: there is no gateway, or it refuses the address,
+ * and `why` has the reason. X4_ENOMEM. */
+int conf_map_internet_address(const struct directory *directory, struct conf_typed typed,
+                              struct arena *arena, struct conf_meant *out, struct buf *why);
+
+/* The same for a text of any kind. A name may be what x400ctl takes for an object, or a display
+ * name. It is compared with all recipients, so this is for the event loop and for what one person
+ * types, not for the rows of a file. After X4_ESYNTAX `why` says what was probably meant. */
+int conf_meant_address(const struct directory *directory, struct conf_typed typed,
+                       struct arena *arena, struct conf_meant *out, struct buf *why);
+/* The same with the address as a name, which lies wholly in the arena. */
+int conf_meant_name(const struct directory *directory, struct conf_typed typed, struct arena *arena,
+                    struct or_name *out, struct buf *why);

@@ -1,0 +1,29 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* Answers /v1/address: which O/R address a name or an Internet address stands for. Programs that
+ * write a message ask this first, because its heading needs the address too. */
+#include "base/limits.h"
+#include "conf/directory/typed_address.h"
+#include "management/common/handlers.h"
+
+void control_meant_address(void *ctx, const struct admin_query *query, struct admin_reply *reply)
+{
+    const struct conf_typed typed = {admin_query_text(query, "text"),
+                                     admin_query_flag(query, "sender") ? ADDRESS_ORIGINATOR
+                                                                       : ADDRESS_HEADING};
+    struct conf_meant meant;
+    struct arena arena;
+    struct buf why;
+    int error;
+
+    arena_init(&arena, LIMIT_ENVELOPE_ARENA);
+    buf_init(&why, LIMIT_EVENT_TEXT);
+    error = conf_meant_address(mta_directory(control_mta(ctx)), typed, &arena, &meant, &why);
+    if (error)
+        admin_reply_error(reply, error, "%.*s", SLICE_ARG(buf_view(&why)));
+    else
+        admin_reply_json(reply, json_pack("{s:s, s:s*, s:s*}", "address", meant.address,
+                                          "recipient", meant.recipient ? meant.recipient->dn : NULL,
+                                          "gateway", meant.gateway ? meant.gateway->dn : NULL));
+    buf_free(&why);
+    arena_free(&arena);
+}
