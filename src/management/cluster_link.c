@@ -6,6 +6,7 @@
 #include "management/cluster_link.h"
 
 #include "base/error.h"
+#include "management/attention/attention.h"
 #include "management/common/cluster_view.h"
 #include "management/common/context.h"
 #include "management/common/task.h"
@@ -68,6 +69,7 @@ static void publish(void *ctx)
 
     queue_statistics_refresh(l->task.c->statistics);
     node = control_own_node(l->task.c);
+    json_object_set_new(node, "digest", attention_digest(l->task.c));
     text = json_equal(node, l->published) ? NULL : json_dumps(node, JSON_COMPACT);
     if (text && mta_node_set_json(l->task.c->p.mta, slice_str(text)) == X4_OK) {
         json_decref(l->published);

@@ -241,13 +241,18 @@ json_t *merge_connectors(json_t *answers, const json_t *request)
  * sorted its own list. The entry "more" stands for those that a list had no room for. */
 static int rank_of(const json_t *matter)
 {
+    const json_t *event = json_object_get(matter, "event");
     int level = ATTENTION_SOLVED;
 
     if (x4_json_text_is(matter, "id", "more"))
         return INT_MAX;
     while (level >= 0 && !x4_json_text_is(matter, "level", attention_levels[level]))
         level--;
-    return 4 * level + 2 * !!json_object_get(matter, "event") + !json_object_get(matter, "urgent");
+    return 8 * level +
+           (!event                                        ? 0
+            : x4_json_text_is(event, "severity", "error") ? 2
+                                                          : 4) +
+           !json_object_get(matter, "urgent");
 }
 
 static int worst_first(const void *x, const void *y)
@@ -271,6 +276,8 @@ static json_t *merge_matter(json_t *answers, const json_t *request)
     json_object_foreach(answers, node, other) count += x4_json_int(other, "count");
     json_object_set_new(matter, "count", json_integer(count));
     json_object_set_new(matter, "text", json_sprintf("and %lld more", count));
+    if (json_object_get(matter, "summary"))
+        json_object_set(matter, "summary", json_object_get(matter, "text"));
     return matter;
 }
 

@@ -12,6 +12,7 @@
 #include "base/error.h"
 #include "base/json.h"
 #include "conf/node/console.h"
+#include "management/attention/verdict.h"
 #include "management/common/handlers.h"
 #include "management/common/notes.h"
 #include "management/common/sorted_table.h"
@@ -219,6 +220,7 @@ static bool keep_as_solved(struct attention *a, struct matter *m, struct arena *
         .object = copy(arena, last.object),
         .headline = copy(arena, last.headline),
         .text = copy(arena, last.text),
+        .summary = copy(arena, last.summary),
         .count = last.count,
     };
     return now < m->forget_at;
@@ -263,7 +265,6 @@ static void evaluate(struct attention *a)
     a->count = kept;
     arena_free(old);
     arena_init(old, CONTROL_ARENA);
-    task_wake_in(a, EVALUATION_MS);
 }
 
 /* ---- the list -------------------------------------------------------------------------------- */
@@ -277,6 +278,9 @@ static int worst_first(const void *x, const void *y)
         return a->finding.level < b->finding.level ? -1 : 1;
     if (!a->finding.event != !b->finding.event)
         return a->finding.event ? 1 : -1;
+    if (a->finding.event && b->finding.event &&
+        a->finding.event->severity != b->finding.event->severity)
+        return a->finding.event->severity > b->finding.event->severity ? -1 : 1;
     if (a->finding.urgent != b->finding.urgent)
         return a->finding.urgent ? -1 : 1;
     if (a->since_ms != b->since_ms)
@@ -284,23 +288,34 @@ static int worst_first(const void *x, const void *y)
     return strcmp(a->id, b->id);
 }
 
+static json_t *event_json_of(const struct finding *f)
+{
+    json_t *related = f->related_count ? json_array() : NULL;
+
+    for (size_t i = 0; i < f->related_count; i++)
+        json_array_append_new(related, json_integer(f->related[i]));
+    return json_pack("{s:i, s:s, s:o*}", "number", (int)f->event->number, "severity",
+                     event_severity_name(f->event->severity), "related", related);
+}
+
 static json_t *matter_json(const struct matter *m)
 {
     const struct finding *f = &m->finding;
-    json_t *event = f->event ? json_pack("{s:i, s:s}", "number", (int)f->event->number, "severity",
-                                         event_severity_name(f->event->severity))
-                             : NULL;
+    json_t *event = f->event ? event_json_of(f) : NULL;
+    json_t *summary =
+        f->summary ? json_string(f->summary) : json_sprintf("%s: %s", f->headline, f->text);
     json_t *offers = json_array();
 
     for (size_t i = 0; i < ATTENTION_OFFERS && f->offers[i].action; i++)
         json_array_append_new(offers, json_pack("{s:s, s:s*}", "action", f->offers[i].action,
                                                 "with", f->offers[i].with));
     return json_pack(
-        "{s:s, s:s, s:s, s:s*, s:s, s:s, s:I, s:o*, s:I, s:b, s:o, s:s*, s:s*, s:o*, s:o*}", "id",
-        m->id, "rule", f->rule, "level", attention_levels[f->level], "object", f->object,
-        "headline", f->headline, "text", f->text, "since-ms", (json_int_t)m->since_ms, "solved-ms",
-        m->solved_ms ? json_integer(m->solved_ms) : NULL, "count", (json_int_t)f->count, "alarm",
-        f->alarm, "offers", offers, "owner", x4_json_text_or(m->note, "owner", f->owner), "comment",
+        "{s:s, s:s, s:s, s:s*, s:s, s:s, s:o, s:I, s:o*, s:I, s:b, s:o, s:s*, s:s*, s:o*, s:o*}",
+        "id", m->id, "rule", f->rule, "level", attention_levels[f->level], "object", f->object,
+        "headline", f->headline, "text", f->text, "summary", summary, "since-ms",
+        (json_int_t)m->since_ms, "solved-ms", m->solved_ms ? json_integer(m->solved_ms) : NULL,
+        "count", (json_int_t)f->count, "alarm", f->alarm, "offers", offers, "owner",
+        x4_json_text_or(m->note, "owner", f->owner), "comment",
         x4_json_text_or(m->note, "comment", f->comment), "event", event, "urgent",
         f->urgent ? json_true() : NULL);
 }
@@ -308,8 +323,9 @@ static json_t *matter_json(const struct matter *m)
 /* One entry stands for all matters that are not listed. first is the worst of them. */
 static json_t *rest_json(const struct matter *first, size_t count)
 {
-    return json_pack("{s:s, s:s, s:s, s:s, s:o, s:I, s:I, s:b, s:[]}", "id", "more", "rule", "more",
-                     "level", attention_levels[first->finding.level], "headline", "More", "text",
+    return json_pack("{s:s, s:s, s:s, s:s, s:o, s:o, s:I, s:I, s:b, s:[]}", "id", "more", "rule",
+                     "more", "level", attention_levels[first->finding.level], "headline", "More",
+                     "text", json_sprintf("and %zu more", count), "summary",
                      json_sprintf("and %zu more", count), "since-ms", (json_int_t)first->since_ms,
                      "count", (json_int_t)count, "alarm", false, "offers");
 }
@@ -404,6 +420,7 @@ static void evaluate_on_timer(void *ctx)
      * request after a long pause does not get old ones. */
     disk_usage_keep_fresh(a->task.c->disk_usage);
     dead_letters_count(a->task.c->dead_letters);
+    task_wake_in(a, EVALUATION_MS);
 }
 
 void control_attention(void *ctx, const struct admin_query *query, struct admin_reply *reply)
@@ -415,6 +432,22 @@ void control_attention(void *ctx, const struct admin_query *query, struct admin_
     evaluate(a);
     if (!fetch_notes(a, may_wait ? reply : NULL) || !may_wait)
         reply_list(a, reply);
+}
+
+json_t *attention_digest(struct control *c)
+{
+    struct attention *a = c->attention;
+    json_t *digest = verdict_digest_new(c);
+
+    if (!a) /* The MTA is still starting. */
+        return digest;
+    evaluate(a);
+    fetch_notes(a, NULL);
+    for (size_t i = 0; i < a->count; i++) {
+        if (a->by_id[i]->found)
+            verdict_digest_add(c, digest, &a->by_id[i]->finding, a->by_id[i]->since_ms);
+    }
+    return digest;
 }
 
 /* ---- owners and comments --------------------------------------------------------------------- */

@@ -2,9 +2,10 @@
 /* The list of what needs an operator, which the Administrator (the web interface) and x400ctl top
  * show.
  *
- * A rule tests the present state and yields a finding (rules.c, node_rules.c). attention.c runs all
- * rules for each request and at least every 30 seconds, and follows each finding over time as a
- * matter: since when it holds, who has taken it, and when it was solved.
+ * A rule tests the present state and yields a finding (rules.c, event_rules.c, node_rules.c).
+ * attention.c runs all rules for each request and at least every 30 seconds, and follows each
+ * finding over time as a matter: since when it holds, who has taken it, and when it was solved.
+ * verdict.c sums the matters up in one sentence.
  *
  * Rules run on the event loop and read only counters, never the store or single items. So the list
  * is cheap, and it is there when the store is in trouble. Read rules.c first; docs/attention.md
@@ -31,10 +32,14 @@ struct finding {
     /* The kind of event that the finding is about, or NULL. A finding about an event logs no event
      * of its own. */
     const struct event_entry *event;
+    /* The last event of each further group that belongs to the same incident. */
+    const int64_t *related;
+    size_t related_count;
     const char *object; /* DN, or NULL */
     const char *part;   /* tells several findings of one rule and object apart; or NULL */
     const char *headline, *text;
-    int64_t since_ms; /* 0: since it was first found */
+    const char *summary; /* see Attention in the API; NULL: the headline and the text */
+    int64_t since_ms;    /* 0: since it was first found */
     size_t count;
     bool urgent; /* urgent mail is affected */
     struct finding_offer {
@@ -52,6 +57,9 @@ struct finding {
 typedef void finding_fn(void *ctx, const struct finding *finding);
 void attention_find(struct control *c, const json_t *consoles, struct arena *arena,
                     finding_fn *found, void *ctx);
+
+/* Tests all rules, and returns the digest of this node's matters (verdict.h). */
+json_t *attention_digest(struct control *c);
 
 /* It is a task, which task_free() ends. NULL: out of memory. */
 struct attention *attention_new(struct control *c);

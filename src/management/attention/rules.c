@@ -19,23 +19,7 @@
 enum { HOUR_MIN = 60 };
 enum { CERTIFICATE_DAYS = 21, CLOCK_TOLERANCE_S = 30 };
 
-static void offer(struct finding *f, const char *action, const char *with)
-{
-    for (size_t i = 0; i < ATTENTION_OFFERS; i++) {
-        if (!f->offers[i].action) {
-            f->offers[i] = (struct finding_offer){action, with};
-            return;
-        }
-    }
-}
-
-static const char *plural(size_t count)
-{
-    return count == 1 ? "" : "s";
-}
-
-/* Returns a filter that selects this connector, with further terms. */
-static const char *filter_of(const struct subject *s, const char *connector, const char *more)
+const char *connector_filter(const struct subject *s, const char *connector, const char *more)
 {
     char quoted[2 * CONF_DN_MAX + 1];
     size_t len = 0;
@@ -248,7 +232,7 @@ static bool is_stopped(const struct subject *s)
 static void offer_items(const struct subject *s, struct finding *f, const char *terms,
                         const char *order)
 {
-    const char *filter = filter_of(s, s->name, terms);
+    const char *filter = connector_filter(s, s->name, terms);
 
     offer(f, "queue", filter);
     offer(f, order, filter);
@@ -274,7 +258,7 @@ static bool cannot_open(const struct subject *s, struct finding *f)
     offer(f, "test", NULL);
     if (field)
         offer(f, "edit", TEXT("%s", field));
-    offer(f, "reroute", filter_of(s, s->name, "-state:held"));
+    offer(f, "reroute", connector_filter(s, s->name, "-state:held"));
     return true;
 }
 
@@ -375,81 +359,6 @@ static bool held_long(const struct subject *s, struct finding *f)
     return true;
 }
 
-/* ---- events ---------------------------------------------------------------------------------- */
-
-static void describe_alert(const struct subject *s, struct finding *f)
-{
-    const struct control_alert *a = s->alert;
-    const char *terms = TEXT("number:%d acked:no", (int)a->entry->number);
-
-    f->event = a->entry;
-    f->object = a->connector && *a->connector == '/' ? TEXT("%s", a->connector) : NULL;
-    f->part = TEXT("%d", (int)a->entry->number);
-    f->text = TEXT("%s", a->text ? a->text : "");
-    f->since_ms = a->first_ms;
-    f->count = (size_t)a->count;
-    f->owner = a->owner ? TEXT("%s", a->owner) : NULL;
-    f->comment = a->comment ? TEXT("%s", a->comment) : NULL;
-    offer(f, "events", f->object ? filter_of(s, f->object, terms) : terms);
-    offer(f, "acknowledge", TEXT("%lld", (long long)a->last_seq));
-}
-
-/* Returns what would have to be added to the connector's remote-hosts to admit the last refused
- * caller, or NULL. Anybody can claim an MTA name, so the suggestion is a prefix (/32 or /128) and
- * not a plain address: we would call an address and send it our password, but we never call a
- * prefix. */
-static const char *missing_host(const struct subject *s, const char *connector)
-{
-    const struct control_alert *a = s->alert;
-    const char *port = a->peer ? strrchr(a->peer, ':') : NULL;
-    char text[IO_ADDR_TEXT];
-    struct io_addr caller;
-
-    if (a->entry->number != EVENT_NO_CONNECTOR || !connector || !port)
-        return NULL;
-    snprintf(text, sizeof(text), "%.*s", (int)(port - a->peer), a->peer);
-    if (io_addr_parse(text, 0, &caller) ||
-        !connectors_lacks_address(s->c->p.connectors, connector, &caller, slice_str(a->mta_name)))
-        return NULL;
-    io_addr_print(&caller, false, text);
-    return TEXT("%s/%s", text, strchr(text, ':') ? "128" : "32");
-}
-
-static bool peer_refused(const struct subject *s, struct finding *f)
-{
-    const char *field = control_alert_refusal(s->alert);
-    const char *host;
-
-    if (!field)
-        return false;
-    describe_alert(s, f);
-    f->headline = "A peer was refused";
-    host = missing_host(s, f->object);
-    if (host)
-        offer(f, "add-host", host);
-    else if (f->object && *field)
-        offer(f, "edit", field);
-    return true;
-}
-
-static bool commits_lost(const struct subject *s, struct finding *f)
-{
-    if (s->alert->entry->number != EVENT_DATABASE_FORGETFUL)
-        return false;
-    describe_alert(s, f);
-    f->headline = "Accepted mail may be lost";
-    return true;
-}
-
-static bool not_acknowledged(const struct subject *s, struct finding *f)
-{
-    if (control_alert_refusal(s->alert) || s->alert->entry->number == EVENT_DATABASE_FORGETFUL)
-        return false;
-    describe_alert(s, f);
-    f->headline = "Events are not acknowledged";
-    return true;
-}
-
 /* ---- the table ------------------------------------------------------------------------------- */
 
 enum scope {
@@ -458,7 +367,7 @@ enum scope {
     EACH_PROBLEM,
     EACH_CONNECTOR,
     EACH_QUEUE,
-    EACH_ALERT,
+    EACH_INCIDENT,
     EACH_CONSOLE,
     EACH_PEER,
     EACH_FILE,
@@ -475,7 +384,7 @@ static const struct rule {
 } rules[] = {
     {"store", EACH_PROBLEM, ATTENTION_STOPPED, true, store_refuses},
     {"listener", EACH_PROBLEM, ATTENTION_STOPPED, true, does_not_listen},
-    {"lost-commits", EACH_ALERT, ATTENTION_STOPPED, true, commits_lost},
+    {"lost-commits", EACH_INCIDENT, ATTENTION_STOPPED, true, commits_lost},
     {"cannot-open", EACH_QUEUE, ATTENTION_STOPPED, true, cannot_open},
     {"cannot-collect", EACH_CONNECTOR, ATTENTION_STOPPED, true, cannot_collect},
     {"late-urgent", EACH_QUEUE, ATTENTION_LATE, true, is_late},
@@ -484,12 +393,12 @@ static const struct rule {
     {"expiring", EACH_QUEUE, ATTENTION_LATE, false, expires_soon},
     {"backlog", EACH_QUEUE, ATTENTION_LATE, false, has_backlog},
     {"report-overdue", ONCE, ATTENTION_LATE, false, report_overdue},
-    {"refused", EACH_ALERT, ATTENTION_REFUSED, false, peer_refused},
+    {"refused", EACH_INCIDENT, ATTENTION_REFUSED, false, peer_refused},
     {"closed", EACH_QUEUE, ATTENTION_LOOK, false, is_closed},
     {"held", EACH_QUEUE, ATTENTION_LOOK, false, held_long},
     {"quarantine", QUARANTINE, ATTENTION_LOOK, false, in_quarantine},
     {"dead-letters", ONCE, ATTENTION_LOOK, false, dead_letters},
-    {"events", EACH_ALERT, ATTENTION_LOOK, false, not_acknowledged},
+    {"events", EACH_INCIDENT, ATTENTION_LOOK, false, not_acknowledged},
     {"disk", ONCE, ATTENTION_SOON, false, disk_fills},
     {"certificate", EACH_CONSOLE, ATTENTION_SOON, false, certificate_ends},
     {"mta-certificate", EACH_FILE, ATTENTION_SOON, false, file_needs_renewal},
@@ -522,14 +431,6 @@ static void test_rules(const struct subject *s, enum scope scope)
         if (r->holds(s, &f) && f.headline && f.text)
             s->found(s->ctx, &f);
     }
-}
-
-static void test_alert(void *ctx, const struct control_alert *alert)
-{
-    struct subject *s = ctx;
-
-    s->alert = alert;
-    test_rules(s, EACH_ALERT);
 }
 
 void attention_find(struct control *c, const json_t *consoles, struct arena *arena,
@@ -567,7 +468,8 @@ void attention_find(struct control *c, const json_t *consoles, struct arena *are
     test_rules(&s, QUARANTINE);
     s.duty = mta_find_queue(c->p.mta, MTA_UPKEEP_QUEUE);
     test_rules(&s, ONCE);
-    control_each_alert(c, test_alert, &s);
+    for (s.incident = incidents_of_alerts(&s); s.incident; s.incident = s.incident->next)
+        test_rules(&s, EACH_INCIDENT);
     for (size_t i = 0; (s.node = json_array_get(nodes, i)) != NULL; i++)
         test_rules(&s, EACH_NODE);
     json_decref(nodes);

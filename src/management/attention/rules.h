@@ -1,10 +1,19 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* The types shared by the rules that decide what needs an operator. rules.c has the table of all
- * rules and most of their functions, and node_rules.c has those about nodes. */
+ * rules and most of their functions, event_rules.c has those about events, and node_rules.c those
+ * about nodes. */
 #pragma once
 
 #include "management/attention/attention.h"
 #include "management/events/alerts.h"
+
+/* One thing that has gone wrong, with the alerts (groups of events that nobody has acknowledged)
+ * that it has caused. */
+struct incident {
+    struct incident *next;
+    const struct control_alert *alerts; /* The first is the one that says most. */
+    size_t count;
+};
 
 /* What a rule is tested against. The comments name the scope (enum scope) in which a member is
  * set. */
@@ -18,15 +27,36 @@ struct subject {
     const struct mta_queue *duty;
     const char *name;
     struct connector_figures connector;
-    const struct control_alert *alert; /* EACH_ALERT */
-    const json_t *console;             /* EACH_CONSOLE: what it has observed */
-    const json_t *peer;                /* EACH_PEER: of a console */
-    const json_t *file;                /* EACH_FILE: a CertificateFile */
-    const json_t *node;                /* EACH_NODE: a ClusterNode */
+    const struct incident *incident; /* EACH_INCIDENT */
+    const json_t *console;           /* EACH_CONSOLE: what it has observed */
+    const json_t *peer;              /* EACH_PEER: of a console */
+    const json_t *file;              /* EACH_FILE: a CertificateFile */
+    const json_t *node;              /* EACH_NODE: a ClusterNode */
 };
 
 #define TEXT(...) arena_printf(s->arena, __VA_ARGS__)
 
+static inline void offer(struct finding *f, const char *action, const char *with)
+{
+    for (size_t i = 0; i < ATTENTION_OFFERS; i++) {
+        if (!f->offers[i].action) {
+            f->offers[i] = (struct finding_offer){action, with};
+            return;
+        }
+    }
+}
+
+static inline const char *plural(size_t count)
+{
+    return count == 1 ? "" : "s";
+}
+
+/* Returns a filter that selects this connector, with further terms. */
+const char *connector_filter(const struct subject *s, const char *connector, const char *more);
+/* Returns a list in the arena, which is valid until the caller returns to the event loop. */
+const struct incident *incidents_of_alerts(const struct subject *s);
+
 /* Fills in the finding, and returns whether the rule holds. */
 typedef bool rule_fn(const struct subject *s, struct finding *f);
+rule_fn peer_refused, commits_lost, not_acknowledged;
 rule_fn node_is_not_ready, node_is_behind, node_is_gone;

@@ -13,7 +13,8 @@ struct cluster_node {
     bool dead;
     int flags;
     int64_t version; /* of the configuration that is in force there */
-    /* What control_own_node() gives on that node, as JSON. It is empty while the node starts. */
+    /* What control_own_node() gives on that node, and the "digest" of its matters, as JSON. It is
+     * empty while the node starts. */
     struct slice figures;
 };
 

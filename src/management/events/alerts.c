@@ -14,6 +14,7 @@
 #include "management/common/task.h"
 #include "management/events/event_batch.h"
 #include "management/events/event_row.h"
+#include "management/events/event_summary.h"
 #include "store/database.h"
 
 #include <assert.h>
@@ -46,7 +47,7 @@ struct group {
     json_t *taken; /* the note of who has taken it, or NULL */
     /* The last event that was counted, or else the first that was seen. It owns its JSON. */
     struct store_event last;
-    json_t *description; /* {text, connector, peer, mta-name} of the last event shown */
+    json_t *description; /* {text, summary, fields} of the last event shown */
 };
 
 /* What one fetch reads. */
@@ -176,10 +177,8 @@ static void describe_last(struct group *g)
     json_t *row = event_row_plain(&g->last);
 
     json_decref(g->description);
-    g->description =
-        json_pack("{s:O, s:s*, s:s*, s:s*}", "text", json_object_get(row, "text"), "connector",
-                  event_row_field(row, "connector"), "peer", event_row_field(row, "peer"),
-                  "mta-name", event_row_field(row, "mta-name"));
+    g->description = json_pack("{s:O, s:o*, s:O*}", "text", json_object_get(row, "text"), "summary",
+                               event_summary(row), "fields", json_object_get(row, "fields"));
     json_decref(row);
 }
 
@@ -429,14 +428,17 @@ static struct control_alert alert_of(const struct group *g)
 {
     return (struct control_alert){
         .entry = g->entry,
-        .connector = x4_json_text(g->description, "connector"),
+        .connector = event_row_field(g->description, "connector"),
         .count = g->shown.count,
         .first_ms = g->shown.first_ms,
         .last_ms = g->shown.last_ms,
         .last_seq = g->shown.last_seq,
         .text = g->description ? x4_json_text(g->description, "text") : g->entry->name,
-        .peer = x4_json_text(g->description, "peer"),
-        .mta_name = x4_json_text(g->description, "mta-name"),
+        .summary = x4_json_text(g->description, "summary"),
+        .peer = event_row_field(g->description, "peer"),
+        .mta_name = event_row_field(g->description, "mta-name"),
+        .mts_id = event_row_field(g->description, "mts-id"),
+        .association = x4_json_int(json_object_get(g->description, "fields"), "association"),
         .owner = x4_json_text(g->taken, "user"),
         .comment = x4_json_text(g->taken, "comment"),
     };

@@ -12,13 +12,16 @@ struct control_alert {
     const char *connector; /* the events' field of that name; NULL: they have none */
     int64_t count;
     int64_t first_ms, last_ms;
-    int64_t last_seq;            /* acknowledging this event ends the alert */
-    const char *text;            /* of the last event */
-    const char *peer, *mta_name; /* its fields; or NULL */
-    const char *owner, *comment; /* who has taken it; or NULL */
+    int64_t last_seq;                     /* acknowledging this event ends the alert */
+    const char *text;                     /* of the last event */
+    const char *summary;                  /* of the last event (event_summary.h); or NULL */
+    const char *peer, *mta_name, *mts_id; /* its fields; or NULL */
+    int64_t association;                  /* its field; or 0 */
+    const char *owner, *comment;          /* who has taken it; or NULL */
 };
 
-/* Visits the alerts in the order of their numbers. An alert is valid during the call. */
+/* Visits the alerts in the order of their numbers. The texts of an alert are valid until the caller
+ * returns to the event loop. */
 void control_each_alert(struct control *c,
                         void (*each)(void *ctx, const struct control_alert *alert), void *ctx);
 /* Returns {errors, warnings}, the numbers of events in all alerts. */

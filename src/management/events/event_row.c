@@ -8,6 +8,7 @@
 #include "management/common/handlers.h"
 #include "management/common/task.h"
 #include "management/events/event_batch.h"
+#include "management/events/event_summary.h"
 
 #include <inttypes.h>
 
@@ -56,6 +57,7 @@ json_t *event_row(const struct store_event *event, const struct event_notes *not
     const json_t *item = json_object_get(json_object_get(row, "fields"), "item");
 
     json_object_set_new(row, "time-ms", json_integer(event->time_ms));
+    json_object_set_new(row, "summary", event_summary(row));
     if (json_is_integer(item))
         json_object_set_new(row, "item-id", json_sprintf("%lld", json_integer_value(item)));
     if (entry && *entry->action)

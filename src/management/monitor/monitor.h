@@ -14,6 +14,8 @@
  * first of them. */
 void control_describe(const struct control *control, char *text, size_t size);
 
+/* The Status of the API, but for its verdict (management/attention/health.c). */
+json_t *control_status_json(struct control *c);
 /* All present problems of the MTA: [{kind, object, text}]. */
 json_t *control_problems(const struct control *c);
 /* Appends to such a list. Takes the reference of text. */

@@ -125,6 +125,7 @@ static json_t *other_node(const struct control *c, const struct cluster_node *n)
                              "self", false, "queues", queues_of(c, n->epoch));
     json_t *published = x4_json_parse(n->figures);
 
+    json_object_del(published, "digest");
     if (seen_state(c, n)) {
         json_object_del(published, "why");
         json_object_del(published, "problems");

@@ -1,9 +1,9 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Answers /v1/status, /v1/cluster and /metrics with the figures of the running MTA, and collects
- * its present problems, such as a full disk or a database that does not answer. */
+/* Gives the figures of the running MTA for /v1/status, /v1/cluster and /metrics, and collects its
+ * present problems, such as a full disk or a database that does not answer. */
 #include "base/units.h"
+#include "management/common/context.h"
 #include "management/common/handlers.h"
-#include "management/common/task.h"
 #include "management/events/alerts.h"
 #include "management/mailbox/dead_letters.h"
 #include "management/monitor/monitor.h"
@@ -200,7 +200,7 @@ json_t *control_counts(const struct control *c)
     return body;
 }
 
-static void reply_status(struct control *c, struct admin_reply *reply)
+json_t *control_status_json(struct control *c)
 {
     struct mta *mta = c->p.mta;
     json_t *warnings = json_array(), *body;
@@ -232,48 +232,7 @@ static void reply_status(struct control *c, struct admin_reply *reply)
     if (c->cluster_view)
         control_add_other_nodes(c, body);
     add_machine(c, body);
-    admin_reply_json(reply, body);
-}
-
-/* Whoever has just deleted the last damaged message expects the problem to be gone. So while damage
- * is known, the status first checks whether it is still there. */
-struct status_request {
-    struct task task;
-    struct mta_damage_review review;
-};
-
-static int review_damage(struct store *reader, void *ctx)
-{
-    return mta_damage_read(reader, &((struct status_request *)ctx)->review);
-}
-
-static void reply_after_review(void *ctx, int result)
-{
-    struct status_request *r = ctx;
-
-    (void)result; /* Without an answer the problem stays as it is. */
-    mta_damage_end_review(r->task.c->p.mta, &r->review);
-    reply_status(r->task.c, r->task.reply);
-    task_free(r);
-}
-
-/* The status never waits for a shared database, which may be unreachable. So in a cluster the check
- * for damage runs in the background, and the next status shows its result. */
-void control_status(void *ctx, const struct admin_query *query, struct admin_reply *reply)
-{
-    struct control *c = ctx;
-    const bool waits = mta_damage_remains(c->p.mta) && !c->cluster_view;
-    struct status_request *r = waits ? task_new(c, NULL, sizeof(*r), NULL) : NULL;
-
-    (void)query;
-    if (!r) {
-        mta_damage_review(c->p.mta);
-        reply_status(c, reply);
-        return;
-    }
-    r->task.reply = reply; /* Set only now, so that task_new() cannot send an error reply. */
-    mta_damage_begin_review(c->p.mta, &r->review);
-    task_try_read(r, review_damage, reply_after_review);
+    return body;
 }
 
 /* x400d does not run without the lock on a store of its own, so the node that answers has owned the

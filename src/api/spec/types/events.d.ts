@@ -35,6 +35,8 @@ declare namespace Api {
   }
 
   interface Event extends LoggedEvent {
+    /** The text in short: without the MTS identifier, with names in place of DNs and addresses. */
+    summary?: string;
     'time-ms': Instant;
     /** The value of fields.item as text, because JavaScript would round the number. */
     'item-id'?: Id;

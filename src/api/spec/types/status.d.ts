@@ -101,7 +101,23 @@ declare namespace Api {
     counts?: Counts;
   }
 
+  /** Does mail flow, and is an operator needed? In a cluster it is about all nodes. */
+  interface Verdict {
+    /** critical: a matter has the level stopped. warning: another is open, and not about events. */
+    level: 'ok' | 'warning' | 'critical';
+    /** One sentence without its full stop, such as "Mail to Oslo is stopped". */
+    text: string;
+    /** One or two more, such as "40 messages wait, the oldest for 9 min." */
+    detail: string;
+    /** The open matters by level. */
+    matters: { stopped: Integer; late: Integer; refused: Integer; look: Integer; soon: Integer };
+    /** A connector passes mail unless it fails, or is disabled, paused or out of schedule. */
+    connectors: { all: Integer; passing: Integer };
+  }
+
   interface Status extends Counts {
+    /** Absent in the answers of release 0.2.0. */
+    verdict?: Verdict;
     'mta-name': string;
     /** The server object of this MTA. */
     server: Dn;
@@ -193,6 +209,8 @@ declare namespace Api {
     /** A few words that can stand for the state of the MTA. */
     headline: string;
     text: string;
+    /** One line that can stand alone, without DNs. Absent if a node of release 0.2.0 reports it. */
+    summary?: string;
     'since-ms': Instant;
     'solved-ms'?: Instant;
     /** The number of items or events that are concerned. */
@@ -203,7 +221,12 @@ declare namespace Api {
     urgent?: boolean;
     offers: Offer[];
     /** If it is about events that nobody has acknowledged. */
-    event?: { number: Integer; severity: Severity };
+    event?: {
+      number: Integer;
+      severity: Severity;
+      /** Further groups of events that the incident has caused, each by the seq of its last. */
+      related?: Integer[];
+    };
     owner?: string;
     comment?: string;
   }

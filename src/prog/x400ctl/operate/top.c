@@ -4,7 +4,6 @@
 #include "prog/x400ctl/operate/operate.h"
 
 #include "base/units.h"
-#include "conf/directory/directory.h"
 #include "prog/x400ctl/output/full_screen.h"
 
 #include <stdlib.h>
@@ -73,7 +72,6 @@ static const char *rate(const struct top *t, size_t at, const char *counter, cha
 static void draw_head(const struct top *t)
 {
     const json_t *status = json_object_get(t->view, "status");
-    const json_t *worst = json_array_get(json_object_get(t->view, "attention"), 0);
     char now[CELL], up[CELL], free_space[CELL] = "";
 
     if (free_mib(status) != -1)
@@ -84,9 +82,7 @@ static void draw_head(const struct top *t)
                 now);
     screen_line(SCREEN_BOLD, "%s",
                 t->lost ? "x400d does not answer. This is its last state; trying again"
-                : worst && !json_object_get(worst, "solved-ms")
-                    ? x4_json_text_or(worst, "headline", "")
-                    : "Nothing needs you");
+                        : x4_json_text_or(json_object_get(status, "verdict"), "text", ""));
     screen_line(SCREEN_PLAIN, "%lld queued, %lld held; %lld in, %lld out, %lld not delivered%s",
                 status_int(t->view, "queued"), status_int(t->view, "held"),
                 status_int(t->view, "received") + status_int(t->view, "submitted"),
@@ -121,12 +117,12 @@ static int draw_attention(const struct top *t, int lines)
     screen_line(SCREEN_TITLES, "%-9s %7s  %s", "NEEDS YOU", "SINCE", "WHAT");
     for (size_t i = 0; i < shown; i++) {
         const json_t *m = json_array_get(list, i);
-        const char *object = x4_json_text(m, "object"), *owner = x4_json_text_or(m, "owner", "");
+        const char *owner = x4_json_text_or(m, "owner", "");
 
-        screen_line(x4_json_flag(m, "alarm") ? SCREEN_BOLD : SCREEN_PLAIN, "%-9s %7s  %s%s%s%s%s",
+        screen_line(x4_json_flag(m, "alarm") ? SCREEN_BOLD : SCREEN_PLAIN, "%-9s %7s  %s%s%s",
                     x4_json_text_or(m, "level", ""), span(t, x4_json_int(m, "since-ms"), since),
-                    object ? conf_dn_leaf(object) : "", object ? ": " : "",
-                    x4_json_text_or(m, "text", ""), *owner ? "; taken by " : "", owner);
+                    x4_json_text_or(m, "summary", x4_json_text_or(m, "text", "")),
+                    *owner ? "; taken by " : "", owner);
     }
     if (shown < count)
         screen_line(SCREEN_PLAIN, "and %zu more", count - shown + unlisted);

@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 // What the consoles of other nodes and MTAs say.
 import { asApiError, call } from '../../api';
-import { verdict, type Verdict } from '../now/verdict';
+import { banner, type Banner } from '../now/banner';
 
-export interface Peer extends Verdict {
+export interface Peer extends Banner {
   name: string;
   status?: Api.Status;
 }
@@ -12,13 +12,9 @@ export interface Peer extends Verdict {
 const AT_ONCE = 3;
 
 async function askPeer(name: string, signal: AbortSignal): Promise<Peer> {
-  const request = { peer: name, signal };
   try {
-    const status = await call('GET /v1/status', request);
-    const attention = await call('GET /v1/attention', request);
-    const list = await call('GET /v1/connectors', request);
-    const connectors = Object.fromEntries(list.map((one) => [one.connector, one]));
-    return { name, status, ...verdict({ status, attention, connectors }, false) };
+    const status = await call('GET /v1/status', { peer: name, signal });
+    return { name, status, ...banner({ status }, false) };
   } catch (thrown) {
     const { error, message } = asApiError(thrown).body;
     return error === 'mta-down'

@@ -8,9 +8,18 @@ import { session } from '../../session';
 import { visible } from '../../text';
 import { Age, Button, Dialog, Menu, Section, State, Text, TextField, Time } from '../../ui';
 import { keepOrder, type Line } from '../../ui/grid-order';
+import type { Tone } from '../../ui/state';
 import { objectHref } from '../connectors/links';
 import { Offer, type ShowDialog } from './offers';
-import { LEVEL_TONES } from './verdict';
+
+const LEVEL_TONES: Record<Api.AttentionLevel, Tone> = {
+  stopped: 'bad',
+  late: 'warn',
+  refused: 'bad',
+  look: 'off',
+  soon: 'warn',
+  solved: 'ok',
+};
 
 interface RowProps {
   matter: Api.Attention;

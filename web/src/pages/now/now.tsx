@@ -9,17 +9,17 @@ import { Grid, Section, Shape, Text } from '../../ui';
 import { COLUMNS, sorted } from '../connectors/columns';
 import { passesMail } from '../connectors/health';
 import { Jobs } from '../queue/jobs';
+import { banner } from './banner';
 import { Cards } from './cards';
 import { FirstSteps } from './first-steps';
 import { Matters } from './matters';
 import './now.css';
 import { SoundButton } from './sound';
-import { verdict } from './verdict';
 
 const FOLD_AT = 20;
 
 function Verdict() {
-  const { tone, headline, detail } = verdict(liveState.value, silentSince.value !== null);
+  const { tone, headline, detail } = banner(liveState.value, silentSince.value !== null);
   return (
     <div class="verdict" data-tone={tone}>
       <Shape tone={tone} />

@@ -1,0 +1,201 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* The rules about warnings and errors that nobody has acknowledged. One mishap is often logged by
+ * several parts of the MTA: mail for an unknown member of a list has no route, is not delivered,
+ * causes a report, and fails for the list. The operator should read and acknowledge that once. So
+ * alerts whose last events are about the same message, association or failed call are joined into
+ * one incident, and the rules test incidents. */
+#include "management/attention/rules.h"
+#include "management/common/context.h"
+
+#include <stdio.h>
+#include <stdlib.h>
+
+/* ---- incidents ------------------------------------------------------------------------------- */
+
+struct keyed_alert {
+    const char *about; /* "": it is an incident of its own */
+    struct control_alert alert;
+};
+
+struct collection {
+    const struct subject *s;
+    struct keyed_alert *all;
+    size_t count, room;
+};
+
+static const char *about(const struct subject *s, const struct control_alert *a)
+{
+    if (control_alert_refusal(a) || a->entry->number == EVENT_DATABASE_FORGETFUL)
+        return ""; /* These have rules of their own. */
+    if (a->association && a->connector)
+        return TEXT("association %lld %s", (long long)a->association, a->connector);
+    if (a->mts_id && *a->mts_id == '[')
+        return a->mts_id;
+    switch (a->entry->number) {
+    case EVENT_OPEN_FAILED:
+    case EVENT_CONNECT_FAILED:
+    case EVENT_NAME_FAILED:
+    case EVENT_TLS_CALL_FAILED:
+    case EVENT_LOCAL_OPEN_REFUSED: return a->connector;
+    default: return "";
+    }
+}
+
+static void count_alert(void *ctx, const struct control_alert *alert)
+{
+    (void)alert;
+    ((struct collection *)ctx)->room++;
+}
+
+static void collect(void *ctx, const struct control_alert *alert)
+{
+    struct collection *c = ctx;
+    const char *key = about(c->s, alert);
+
+    if (c->count < c->room)
+        c->all[c->count++] = (struct keyed_alert){key ? key : "", *alert};
+}
+
+/* The lower, the more an event says of the cause. Those named here follow from many causes. */
+static int vagueness(const struct control_alert *a)
+{
+    switch (a->entry->number) {
+    case EVENT_NON_DELIVERY: return 4;
+    case EVENT_DELIVERY_FAILED:
+    case EVENT_ASSOCIATION_ABORTED:
+    case EVENT_CONNECT_FAILED: return 3;
+    case EVENT_UNROUTABLE:
+    case EVENT_OPEN_FAILED: return 2;
+    default: return a->entry->severity == SEVERITY_ERROR ? 0 : 1;
+    }
+}
+
+static int by_incident(const void *x, const void *y)
+{
+    const struct keyed_alert *a = x, *b = y;
+    int order = strcmp(a->about, b->about);
+
+    if (!order)
+        order = vagueness(&a->alert) - vagueness(&b->alert);
+    return order ? order : a->alert.entry->number - b->alert.entry->number;
+}
+
+const struct incident *incidents_of_alerts(const struct subject *s)
+{
+    struct collection c = {.s = s};
+    struct incident *first = NULL, *incidents;
+    struct control_alert *alerts;
+
+    control_each_alert(s->c, count_alert, &c);
+    c.all = arena_array(s->arena, c.room, sizeof(*c.all));
+    alerts = arena_array(s->arena, c.room, sizeof(*alerts));
+    incidents = arena_array(s->arena, c.room, sizeof(*incidents));
+    if (!c.all || !alerts || !incidents)
+        return NULL;
+    control_each_alert(s->c, collect, &c);
+    qsort(c.all, c.count, sizeof(*c.all), by_incident);
+    for (size_t i = 0; i < c.count; i++) {
+        alerts[i] = c.all[i].alert;
+        if (!first || !*c.all[i].about || strcmp(c.all[i].about, c.all[i - 1].about) != 0) {
+            incidents[i] = (struct incident){.next = first, .alerts = &alerts[i]};
+            first = &incidents[i];
+        }
+        first->count++;
+    }
+    return first;
+}
+
+/* ---- the rules ------------------------------------------------------------------------------- */
+
+/* Returns a filter that selects the events of the incident. */
+static const char *events_of(const struct subject *s, const char *connector)
+{
+    const struct incident *incident = s->incident;
+    const char *numbers = TEXT("%d", incident->alerts->entry->number);
+
+    for (size_t i = 1; numbers && i < incident->count; i++) {
+        numbers = TEXT("%s,%d", numbers, incident->alerts[i].entry->number);
+        if (!incident->alerts[i].connector)
+            connector = NULL;
+    }
+    numbers = numbers ? TEXT("number:%s acked:no", numbers) : NULL;
+    return connector ? connector_filter(s, connector, numbers) : numbers;
+}
+
+static void describe_alert(const struct subject *s, struct finding *f)
+{
+    const struct control_alert *a = s->incident->alerts;
+    int64_t *related = arena_array(s->arena, s->incident->count, sizeof(*related));
+
+    f->event = a->entry;
+    f->object = a->connector && *a->connector == '/' ? TEXT("%s", a->connector) : NULL;
+    f->part = TEXT("%d", (int)a->entry->number);
+    f->text = TEXT("%s", a->text ? a->text : "");
+    f->summary = a->summary ? TEXT("%s", a->summary) : f->text;
+    f->related = related;
+    for (size_t i = 1; related && i < s->incident->count; i++)
+        related[f->related_count++] = a[i].last_seq;
+    f->since_ms = a->first_ms;
+    f->count = (size_t)a->count;
+    f->owner = a->owner ? TEXT("%s", a->owner) : NULL;
+    f->comment = a->comment ? TEXT("%s", a->comment) : NULL;
+    offer(f, "events", events_of(s, f->object));
+    offer(f, "acknowledge", TEXT("%lld", (long long)a->last_seq));
+}
+
+/* Returns what would have to be added to the connector's remote-hosts to admit the last refused
+ * caller, or NULL. Anybody can claim an MTA name, so the suggestion is a prefix (/32 or /128) and
+ * not a plain address: we would call an address and send it our password, but we never call a
+ * prefix. */
+static const char *missing_host(const struct subject *s, const char *connector)
+{
+    const struct control_alert *a = s->incident->alerts;
+    const char *port = a->peer ? strrchr(a->peer, ':') : NULL;
+    char text[IO_ADDR_TEXT];
+    struct io_addr caller;
+
+    if (a->entry->number != EVENT_NO_CONNECTOR || !connector || !port)
+        return NULL;
+    snprintf(text, sizeof(text), "%.*s", (int)(port - a->peer), a->peer);
+    if (io_addr_parse(text, 0, &caller) ||
+        !connectors_lacks_address(s->c->p.connectors, connector, &caller, slice_str(a->mta_name)))
+        return NULL;
+    io_addr_print(&caller, false, text);
+    return TEXT("%s/%s", text, strchr(text, ':') ? "128" : "32");
+}
+
+bool peer_refused(const struct subject *s, struct finding *f)
+{
+    const char *field = control_alert_refusal(s->incident->alerts);
+    const char *host;
+
+    if (!field)
+        return false;
+    describe_alert(s, f);
+    f->headline = "A peer was refused";
+    host = missing_host(s, f->object);
+    if (host)
+        offer(f, "add-host", host);
+    else if (f->object && *field)
+        offer(f, "edit", field);
+    return true;
+}
+
+bool commits_lost(const struct subject *s, struct finding *f)
+{
+    if (s->incident->alerts->entry->number != EVENT_DATABASE_FORGETFUL)
+        return false;
+    describe_alert(s, f);
+    f->headline = "Accepted mail may be lost";
+    return true;
+}
+
+bool not_acknowledged(const struct subject *s, struct finding *f)
+{
+    if (control_alert_refusal(s->incident->alerts) ||
+        s->incident->alerts->entry->number == EVENT_DATABASE_FORGETFUL)
+        return false;
+    describe_alert(s, f);
+    f->headline = "Events are not acknowledged";
+    return true;
+}

@@ -1,0 +1,56 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* Answers /v1/status: the figures of management/monitor, with the verdict on them. */
+#include "management/attention/verdict.h"
+#include "management/common/handlers.h"
+#include "management/common/task.h"
+#include "management/monitor/monitor.h"
+#include "mta/spool/damage.h"
+
+static void reply_status(struct control *c, struct admin_reply *reply)
+{
+    json_t *status = control_status_json(c);
+
+    json_object_set_new(status, "verdict", verdict_from(c, attention_digest(c)));
+    admin_reply_json(reply, status);
+}
+
+/* Whoever has just deleted the last damaged message expects the problem to be gone. So while damage
+ * is known, the status first checks whether it is still there. */
+struct status_request {
+    struct task task;
+    struct mta_damage_review review;
+};
+
+static int review_damage(struct store *reader, void *ctx)
+{
+    return mta_damage_read(reader, &((struct status_request *)ctx)->review);
+}
+
+static void reply_after_review(void *ctx, int result)
+{
+    struct status_request *r = ctx;
+
+    (void)result; /* Without an answer the problem stays as it is. */
+    mta_damage_end_review(r->task.c->p.mta, &r->review);
+    reply_status(r->task.c, r->task.reply);
+    task_free(r);
+}
+
+/* The status never waits for a shared database, which may be unreachable. So in a cluster the check
+ * for damage runs in the background, and the next status shows its result. */
+void control_status(void *ctx, const struct admin_query *query, struct admin_reply *reply)
+{
+    struct control *c = ctx;
+    const bool waits = mta_damage_remains(c->p.mta) && !c->cluster_view;
+    struct status_request *r = waits ? task_new(c, NULL, sizeof(*r), NULL) : NULL;
+
+    (void)query;
+    if (!r) {
+        mta_damage_review(c->p.mta);
+        reply_status(c, reply);
+        return;
+    }
+    r->task.reply = reply; /* Set only now, so that task_new() cannot send an error reply. */
+    mta_damage_begin_review(c->p.mta, &r->review);
+    task_try_read(r, review_damage, reply_after_review);
+}

@@ -1,0 +1,171 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* Shortens the text of an event. The full text has all that a search or a report of a bug needs, so
+ * its cause often comes after 200 characters. The summary is made from the same fields and the same
+ * wording of the catalogue, but with short values. The most frequent warnings, whose wording is
+ * long in itself, have a second one here. */
+#include "management/events/event_summary.h"
+
+#include "base/error.h"
+#include "base/limits.h"
+
+enum { ADDRESS_ARENA = 64 * 1024 };
+
+static const char *wording_of(const struct event_entry *entry)
+{
+    switch (entry->number) {
+    case EVENT_DELIVERY_FAILED:
+        return "not delivered to {to}: {detail|diagnostic|reason} (from {originator})";
+    case EVENT_UNROUTABLE: return "no route to {to}: {detail} (from {originator})";
+    case EVENT_NON_DELIVERY:
+        return "non-delivery report on {to} for {originator}: {detail|diagnostic|reason}";
+    case EVENT_LIST_MEMBER_FAILED:
+        return "member {to} of {list} was not reached: {diagnostic|reason}";
+    case EVENT_OPEN_FAILED: return "connection to {connector} could not be opened: {detail}";
+    case EVENT_CONNECT_FAILED: return "connect to {peer} for {connector} failed: {detail}";
+    case EVENT_UNKNOWN_MTA: return "unknown MTA {mta-name} attempted to bind from {peer}";
+    default: return entry->text;
+    }
+}
+
+/* Returns the value of an attribute in an address of the form "G=Ann; S=Smith", or an absent
+ * slice. */
+static struct slice attribute_of(struct slice address, const char *label)
+{
+    while (address.len) {
+        const uint8_t *end = slice_find(address, SLICE_LIT("; "));
+        const struct slice one = slice_sub(address, 0, end ? (size_t)(end - address.p) : SIZE_MAX);
+
+        if (slice_eq(slice_sub(one, 0, strlen(label)), slice_str(label)))
+            return slice_from(one, strlen(label));
+        address = slice_from(address, end ? one.len + 2 : one.len);
+    }
+    return (struct slice){.p = NULL};
+}
+
+static void put_name_in(struct buf *out, struct slice address)
+{
+    const struct slice given = attribute_of(address, "G="), surname = attribute_of(address, "S=");
+    const struct slice common = attribute_of(address, "CN=");
+
+    if (given.len && surname.len)
+        buf_printf(out, "%.*s ", SLICE_ARG(given));
+    buf_slice(out, surname.len ? surname : common.len ? common : address);
+}
+
+/* A value may go on after its address, as in "/S=Smith/C=GB/ and 2 more". */
+static void put_person(struct buf *out, const char *value)
+{
+    const char *rest = strrchr(value, '/') + 1;
+    struct or_address address;
+    struct arena arena;
+    struct buf text;
+
+    arena_init(&arena, ADDRESS_ARENA);
+    buf_init(&text, ADDRESS_ARENA);
+    if (!or_address_parse(slice_make(value, (size_t)(rest - value)), &arena, &address, NULL) &&
+        !or_address_print(&address, OR_TEXT_A, &text)) {
+        put_name_in(out, buf_view(&text));
+        value = rest;
+    }
+    event_escape(out, slice_str(value));
+    buf_free(&text);
+    arena_free(&arena);
+}
+
+/* "[/PRMD=ACME/ADMD= /C=GB/;LONDON-17]" is known as "LONDON-17". */
+static struct slice local_identifier(const char *mts_id)
+{
+    const char *semicolon = strchr(mts_id, ';');
+
+    if (*mts_id != '[' || !semicolon || mts_id[strlen(mts_id) - 1] != ']')
+        return slice_str(mts_id);
+    return slice_make(semicolon + 1, strlen(semicolon + 1) - 1);
+}
+
+/* Leaves only the last name of each DN in a text. */
+static void put_without_dns(struct buf *out, const char *text)
+{
+    for (const char *dn; (dn = strstr(text, "/o=")) != NULL;) {
+        event_escape(out, slice_make(text, (size_t)(dn - text)));
+        for (text = dn + strlen("/o=");; text += strlen("/cn=")) {
+            const char *next = text + strcspn(text, "/=");
+
+            if (strncmp(next, "/cn=", 4) != 0 && strncmp(next, "/ou=", 4) != 0)
+                break;
+            text = next;
+        }
+    }
+    event_escape(out, slice_str(text));
+}
+
+static void put_text(struct buf *out, const char *name, const char *value)
+{
+    if (strstr(name, "mts-id")) {
+        event_escape(out, local_identifier(value));
+    } else if (strncmp(value, "/o=", 3) == 0 && strcmp(name, "objects") != 0) {
+        buf_text(out, "“");
+        event_escape(out, slice_str(conf_dn_leaf(value)));
+        buf_text(out, "”");
+    } else if (*value == '/' && (strcmp(name, "to") == 0 || strcmp(name, "originator") == 0)) {
+        put_person(out, value);
+    } else {
+        put_without_dns(out, value);
+    }
+}
+
+/* names is one name of a field, or several with "|" between them, of which the first that has a
+ * value counts. */
+static void put_field(struct buf *out, const json_t *fields, struct slice names)
+{
+    char name[64];
+
+    for (; names.len; names = slice_from(names, strlen(name) + 1)) {
+        const json_t *value;
+
+        snprintf(name, sizeof(name), "%.*s", SLICE_ARG(names));
+        name[strcspn(name, "|")] = 0;
+        value = json_object_get(fields, name);
+        if (json_is_integer(value))
+            buf_printf(out, "%lld", json_integer_value(value));
+        else if (json_is_boolean(value))
+            buf_text(out, json_is_true(value) ? "true" : "false");
+        else if (json_string_length(value))
+            put_text(out, name, json_string_value(value));
+        else
+            continue;
+        return;
+    }
+    buf_u8(out, '-');
+}
+
+static void drop_ending(struct buf *text, const char *ending)
+{
+    const size_t len = strlen(ending);
+
+    if (text->len >= len &&
+        slice_eq(slice_from(buf_view(text), text->len - len), slice_str(ending)))
+        text->len -= len;
+}
+
+json_t *event_summary(const json_t *event)
+{
+    const struct event_entry *entry = event_find((int)x4_json_int(event, "number"));
+    const json_t *fields = json_object_get(event, "fields");
+    const char *rest = entry ? wording_of(entry) : "";
+    struct buf out;
+
+    if (!entry || !json_object_size(fields)) /* of a later release, or damaged */
+        return json_string(x4_json_text_or(event, "text", ""));
+    if (strncmp(rest, "{mts-id}: ", strlen("{mts-id}: ")) == 0)
+        rest += strlen("{mts-id}: ");
+    buf_init(&out, 16 * LIMIT_EVENT_TEXT);
+    for (const char *open, *close; (open = strchr(rest, '{')) && (close = strchr(open, '}'));) {
+        buf_append(&out, rest, (size_t)(open - rest));
+        put_field(&out, fields, slice_make(open + 1, (size_t)(close - open - 1)));
+        rest = close + 1;
+    }
+    buf_text(&out, rest);
+    drop_ending(&out, " (filter: -; reason: -)");
+    drop_ending(&out, ": -");
+    return control_string_of(&out, x4_json_text_or(event, "text", ""));
+}

@@ -1,0 +1,34 @@
+// SPDX-License-Identifier: Apache-2.0
+// What the banner of Now says: the verdict of x400d, or why there is none.
+import type { LiveState } from '../../live';
+import type { Tone } from '../../ui/state';
+
+export interface Banner {
+  tone: Tone;
+  headline: string;
+  detail: string;
+}
+
+const TONES: Record<Api.Verdict['level'], Tone> = { ok: 'ok', warning: 'warn', critical: 'bad' };
+
+/** `silent`: x400-admin itself is not heard. */
+export function banner({ link, status }: LiveState, silent: boolean): Banner {
+  const last = status ? 'Below is the last known state.' : '';
+  if (silent) return { tone: 'warn', headline: 'Whether mail flows is not known', detail: last };
+  if (link?.up === false)
+    return {
+      tone: 'bad',
+      headline: 'x400d does not answer',
+      detail: `Assume that no mail flows here. ${last}`,
+    };
+  if (!status) return { tone: 'busy', headline: 'Asking the MTA…', detail: '' };
+  if (!status.verdict)
+    return {
+      tone: 'idle',
+      headline: `x400d ${status.version} runs`,
+      detail: 'This release does not say whether mail flows.',
+    };
+  const { level, text, detail, connectors } = status.verdict;
+  const tone = level === 'ok' && !connectors.passing ? 'idle' : TONES[level];
+  return { tone, headline: text, detail };
+}
