@@ -16,6 +16,7 @@ _x400ctl_values() { # PLACEHOLDER DOC
     CONNECTOR*) _x400ctl_names connector ;;
     MAILBOX) _x400ctl_names mailbox ;;
     LIST) _x400ctl_names list ;;
+    WHO*) _x400ctl_names mailbox ;;
     GATEWAY) _x400ctl_names gateway ;;
     NAME) _x400ctl_names ;;
     CLASS) # The complaint about a wrong class lists all.

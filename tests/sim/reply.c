@@ -193,3 +193,8 @@ void admin_events_changed(struct admin *admin)
 {
     (void)admin;
 }
+
+void admin_reply_change_outdated(struct admin_reply *reply)
+{
+    admin_reply_error(reply, X4_ESTALE, "the configuration was changed meanwhile at another node");
+}

@@ -137,6 +137,7 @@ int admin_new(const struct admin_params *params, struct admin **out, char *text,
     admin->wake = -1;
     admin->epoll = -1;
     list_init(&admin->waiting);
+    list_init(&admin->outdated);
     list_init(&admin->stalled);
     list_init(&admin->local_requests);
     list_init(&admin->followers);
@@ -169,6 +170,7 @@ void admin_free(struct admin **admin)
     if (!a)
         return;
     a->stopping = true;
+    admin_repeat_outdated(a);
     while (!list_empty(&a->waiting)) {
         struct request *request = LIST_ITEM(a->waiting.next, struct request, link);
 
@@ -202,9 +204,9 @@ static int64_t sooner(int64_t least, int64_t then)
 int admin_timeout_ms(const struct admin *admin)
 {
     MHD_UNSIGNED_LONG_LONG wait;
-    int64_t least = INT64_MAX;
+    int64_t least = admin_outdated_wait_ms(admin);
 
-    if (MHD_get_timeout(admin->daemon, &wait) == MHD_YES)
+    if (MHD_get_timeout(admin->daemon, &wait) == MHD_YES && wait < (uint64_t)least)
         least = wait < INT32_MAX ? (int64_t)wait : INT32_MAX;
     if (!list_empty(&admin->clients))
         least = sooner(least, admin_clients_next_ms(admin));
@@ -234,6 +236,7 @@ void admin_run(struct admin *admin)
 
     (void)eventfd_read(admin->wake, &count);
     background_dispatch(admin->background);
+    admin_repeat_outdated(admin);
     admin_clients_check(admin);
     admin_follow_run(admin, false);
     admin_retry_uploads(admin, false);

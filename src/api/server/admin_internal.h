@@ -66,18 +66,22 @@ struct request {
     struct upload upload;
     uint64_t digest; /* of envelope and content: see idempotency.c */
     bool dispatched;
-    struct list link;         /* among admin->waiting or admin->stalled */
+    struct list link;         /* among admin->waiting, outdated or stalled */
     struct directory *before; /* of a change that runs */
     struct directory *after;
+    struct {
+        int64_t revision, until_ms;
+    } outdated; /* while it is among admin->outdated */
 };
 
 struct admin {
     struct admin_params params;
     char *socket;
     struct MHD_Daemon *daemon;
-    int epoll;           /* over MHD's own and wake: what the loop polls */
-    int wake;            /* eventfd: a connection was resumed, which MHD itself does not signal */
-    struct list waiting; /* requests whose change waits for the one that runs */
+    int epoll;            /* over MHD's own and wake: what the loop polls */
+    int wake;             /* eventfd: a connection was resumed, which MHD itself does not signal */
+    struct list waiting;  /* requests whose change waits for the one that runs */
+    struct list outdated; /* those whose change waits for that of another node, oldest first */
     struct request *changing; /* NULL: none */
     struct background *background;
     struct list stalled; /* uploads that the backend takes no more of for now */
@@ -173,6 +177,10 @@ void admin_local_run(struct admin *admin);
 bool admin_change_must_wait(struct request *request);
 /* The change that ran is answered: the next one may. */
 void admin_change_ended(struct request *request);
+/* Lets outdated changes begin anew, or refuses them when their time is up. */
+void admin_repeat_outdated(struct admin *admin);
+/* Milliseconds until that is next to be done; INT64_MAX: there are none. */
+int64_t admin_outdated_wait_ms(const struct admin *admin);
 
 /* ---- etag.c ---------------------------------------------------------------------------------- */
 

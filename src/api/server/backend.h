@@ -58,6 +58,10 @@ struct admin_pieces {
     bool is_endless; /* so it is not cut short when the MTA stops, but has reached its end */
 };
 void admin_reply_pieces(struct admin_reply *reply, const struct admin_pieces *pieces);
+/* Instead of finishing the reply to a change: another node has changed the configuration first. The
+ * request is carried out anew as soon as that change is in force here, and refused with X4_ESTALE
+ * if that takes more than a few seconds. */
+void admin_reply_change_outdated(struct admin_reply *reply);
 /* Who asks, for the event log: "root", "uid 1000", "ann". Lives as long as the reply. */
 const char *admin_reply_user(const struct admin_reply *reply);
 /* What that user may do: enum api_right. */

@@ -307,7 +307,9 @@ int directory_patch(const struct directory *from, const char *dn, const json_t *
         json_decref(merged);
         return json_is_object(changes) ? X4_ENOMEM : X4_EINVAL;
     }
-    result = apply_one(from, old->dn, merged, out, errors);
+    result = conf_edit_lists(from, old, changes, merged, errors);
+    if (result == X4_OK)
+        result = apply_one(from, old->dn, merged, out, errors);
     json_decref(merged);
     return result;
 }

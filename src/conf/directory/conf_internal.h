@@ -135,6 +135,12 @@ void conf_address_key(char *text);
 /* And back. */
 void conf_plain_key(const char *text, char *key, size_t size);
 
+/* Carries out the members "NAME-" and "NAME+" of a patch, in this order. attributes has those of
+ * the object with all members of the patch; these two kinds are taken out. X4_OK, X4_ECONFIG,
+ * X4_ENOMEM. */
+int conf_edit_lists(const struct directory *directory, const struct conf_object *object,
+                    const json_t *patch, json_t *attributes, struct conf_errors *errors);
+
 /* The object of a DN of len octets, NULL: none. */
 struct slot *conf_find_slot(const struct directory *directory, const char *dn, size_t len);
 /* Compares a DN with that of a slot, for sorted_find(). */

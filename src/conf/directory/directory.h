@@ -71,7 +71,8 @@ enum directory_mode {
  * given as "***" keep their value. X4_OK, X4_ECONFIG (errors tells, nothing changed), X4_ENOMEM. */
 int directory_apply(const struct directory *from, const struct conf_document *document,
                     enum directory_mode mode, struct directory **out, struct conf_errors *errors);
-/* A new snapshot with one object put, patched (attributes null are removed) or deleted. */
+/* A new snapshot with one object put, patched or deleted. In a patch, null removes an attribute.
+ * A member such as "members+" adds values to a list, and "members-" removes some. */
 int directory_put(const struct directory *from, const char *dn, const json_t *object,
                   struct directory **out, struct conf_errors *errors);
 int directory_patch(const struct directory *from, const char *dn, const json_t *changes,

@@ -100,6 +100,20 @@ const char *conf_party_address(const struct directory *directory, const struct c
     return object ? conf_recipient_address(object) : item;
 }
 
+char *conf_party_key(const struct directory *directory, const struct conf_object *holder,
+                     const char *item)
+{
+    const struct conf_object *object = conf_party_object(directory, holder, item);
+    char *key = object ? NULL : conf_oraddr_key(item);
+
+    if (key)
+        object = directory_find_address(directory, key);
+    if (!object)
+        return key;
+    free(key);
+    return conf_oraddr_key(conf_recipient_address(object));
+}
+
 bool conf_same_parties(const struct conf_object *a, const struct conf_object *b,
                        const char *attribute)
 {

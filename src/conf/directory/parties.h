@@ -24,6 +24,11 @@ const struct conf_object *conf_party_object(const struct directory *directory,
  * it names. */
 const char *conf_party_address(const struct directory *directory, const struct conf_object *holder,
                                const char *item);
+/* A text that is the same for all items that mean the same recipient, whether they give its name or
+ * any of its addresses: the key of its first address. The caller free()s it. NULL: the item means
+ * nobody, or memory is short. */
+char *conf_party_key(const struct directory *directory, const struct conf_object *holder,
+                     const char *item);
 /* Sets *item to the recipient that an ASSIGNMENTS attribute gives for an address, by the most
  * specific address space that matches, or to NULL if none does. X4_OK, X4_ENOMEM. */
 int conf_assigned(const struct conf_object *holder, const char *attribute,

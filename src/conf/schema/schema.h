@@ -128,6 +128,7 @@ const struct conf_attribute *conf_attribute_find(const struct conf_class *class_
                                                  const char *name); /* NULL: none */
 /* The defaults of a class as an object; a new reference, NULL: out of memory. */
 json_t *conf_class_defaults(const struct conf_class *class_);
+bool conf_type_is_list(enum conf_type type);
 const char *conf_type_name(enum conf_type type);  /* "integer", "list of hosts" */
 const char *conf_reload_name(enum conf_reload r); /* "live" */
 /* The nearest name to a mistyped one, or NULL when none is near. */

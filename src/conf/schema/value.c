@@ -540,6 +540,11 @@ static normal_fn *const item_normalisers[CONF_TYPE_COUNT] = {
     [CONF_SINKS] = normal_sink,
 };
 
+bool conf_type_is_list(enum conf_type type)
+{
+    return item_normalisers[type] || type == CONF_FLAGS;
+}
+
 json_t *conf_normal_value(const struct conf_spot *spot, const struct conf_attribute *attribute,
                           const json_t *value, const json_t *old, const char *base)
 {

@@ -174,10 +174,7 @@ static void clear_change(void *ctx)
 
 static void refuse_change(struct change *ch, int error)
 {
-    task_refuse(ch, error, "%s",
-                error == X4_ESTALE
-                    ? "the configuration was changed meanwhile at another node; nothing was done"
-                    : x4_strerror(error));
+    task_refuse(ch, error, "%s", x4_strerror(error));
 }
 
 /* ---- the answer ------------------------------------------------------------------------------ */
@@ -320,6 +317,11 @@ static void change_done(void *ctx, int result)
     struct change *ch = ctx;
 
     assert(ch->task.c->changing == ch && ch->committing);
+    if (result == X4_ESTALE) {
+        admin_reply_change_outdated(ch->task.reply);
+        task_free(ch);
+        return;
+    }
     if (result) {
         refuse_change(ch, result);
         return;

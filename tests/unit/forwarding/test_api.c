@@ -331,19 +331,34 @@ static void test_a_change_is_answered_when_all_have_it(void **state)
 static void test_a_node_that_lags_is_named_and_cannot_overwrite(void **state)
 {
     const json_t *answer;
+    int outdated;
 
     (void)state;
     trio_fault(1, MEMORY_LATE_NOTIFICATIONS | MEMORY_LATE_POLLS);
     answer = ask(0, PATCH, "{'window-size':7}", 200);
     assert_string_equal(json_string_value(json_array_get(json_object_get(answer, "warnings"), 0)),
                         "node ex1: the change is not in force there yet");
-    assert_text(ask(1, PATCH, "{'window-size':8}", 409), "error", "changed-meanwhile");
+    outdated = trio_begin(1, PATCH, "{'window-size':8}"); /* it waits in vain to catch up */
     ask(0, PATCH, "{'window-size':null}", 200);
+    assert_text(trio_finish(outdated, 409), "error", "changed-meanwhile");
     trio_fault(1, 0);
     trio_advance(500);
     assert_int_equal(connector(1, CONNECTOR "0")->revision, 3); /* its ETag */
     submit(1, "/S=Bob/PRMD=P0/ADMD= /C=FR/");
     ask(1, PATCH, "{'window-size':8}", 200);
+}
+
+static void test_values_that_are_added_at_all_nodes_at_once_all_arrive(void **state)
+{
+    int begun[NODES];
+
+    (void)state;
+    for (int n = 0; n < NODES; n++)
+        begun[n] = trio_begin(n, PATCH, TEXT("{'reject-from+':'C=FR; P=SPAM%d'}", n));
+    for (int n = 0; n < NODES; n++)
+        trio_finish(begun[n], 200);
+    for (int n = 0; n < NODES; n++)
+        assert_int_equal(conf_count(connector(n, CONNECTOR "0"), "reject-from"), NODES);
 }
 
 static void test_a_directory_of_a_later_version_is_a_problem(void **state)
@@ -718,6 +733,7 @@ int main(void)
         CASE(test_a_matter_keeps_its_owner_when_its_node_is_drained),
         CASE(test_a_change_is_answered_when_all_have_it),
         CASE(test_a_node_that_lags_is_named_and_cannot_overwrite),
+        CASE(test_values_that_are_added_at_all_nodes_at_once_all_arrive),
         CASE(test_a_directory_of_a_later_version_is_a_problem),
         CASE(test_a_mailbox_is_in_the_order_of_delivery),
         CASE(test_an_acknowledgement_counts_at_all_nodes),

@@ -20,7 +20,8 @@ ROUTE(GET, "/v1/objects{dn}", VIEW, NONE, JSON, admin_get_object, HERE(ALWAYS),
 ROUTE(PUT, "/v1/objects{dn}", CONFIGURE, JSON, JSON, admin_put_object, HERE(STORE),
       "Create or replace an object", PARAMS(CHANGE_PARAMS))
 ROUTE(PATCH, "/v1/objects{dn}", CONFIGURE, JSON, JSON, admin_patch_object, HERE(STORE),
-      "Change attributes of an object; null resets an attribute to its default",
+      "Change attributes of an object; null resets one to its default, and members such as "
+      "members+ and members- add values to a list and remove them",
       PARAMS(CHANGE_PARAMS))
 ROUTE(DELETE, "/v1/objects{dn}", CONFIGURE, NONE, JSON, admin_delete_object, HERE(STORE),
       "Remove an object", PARAMS(CHANGE_PARAMS))

@@ -23,7 +23,10 @@ declare namespace Api {
 
   /** A password reads "***", and keeps its value if it is written so. */
   type AttributeValue = boolean | Integer | string | string[] | AddressSpace[] | DomainIdentifier;
-  /** The attributes of an object, by name. In a change, null stands for the default. */
+  /**
+   * The attributes of an object, by name. In a change, null stands for the default. In a PATCH, the
+   * name of a list with "+" behind it has values to add, and with "-" values to remove.
+   */
   type Attributes = Record<string, AttributeValue | null>;
 
   /** JSON Schema, with what a form needs. "class" has only type and enum. */

@@ -13,6 +13,7 @@ command_fn cmd_list;
 command_fn cmd_gateway_map, cmd_gateway_import;
 command_fn cmd_revisions, cmd_revision_show, cmd_revision_compare, cmd_revision_revert;
 command_fn cmd_set;
+command_fn cmd_member_add, cmd_member_remove;
 
 /* Begins a request about the object that the command's first word names. */
 struct request object_request(struct ctl *ctl, const char *method);
@@ -30,5 +31,7 @@ int apply_document(struct ctl *ctl, const char *file, struct slice text);
 show_fn show_changes;
 /* Prints the changed objects of an answer or a revision, but at most so many. */
 void show_difference(const json_t *json, size_t most);
+/* Prints the values that a change of an attribute adds to a list, and those that it removes. */
+void show_list_difference(const json_t *change, const char *indent);
 /* Prints the warnings of a change, what a revert has left, and the effect on queued messages. */
 show_fn show_consequences;

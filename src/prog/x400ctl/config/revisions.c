@@ -6,6 +6,60 @@
 #include "conf/directory/directory.h"
 
 #include <string.h>
+#include <unistd.h>
+
+enum { SHORT_LIST = 3, VALUES_SHOWN = 20 };
+
+static const char *item_text(const json_t *item, struct buf *text)
+{
+    buf_reset(text);
+    value_text(item, text);
+    return buf_cstr(text) ? buf_cstr(text) : "...";
+}
+
+/* Prints the items of a list that another one lacks, and returns how many they are. */
+static size_t show_missing(const json_t *list, const json_t *other, const char *indent, char sign)
+{
+    json_t *there = json_object(), *item;
+    size_t i, count = 0;
+    struct buf text;
+
+    buf_init(&text, PATH_MAX_LEN);
+    json_array_foreach(other, i, item) json_object_set(there, item_text(item, &text), item);
+    json_array_foreach(list, i, item)
+    {
+        if (!json_object_get(there, item_text(item, &text)) && count++ < VALUES_SHOWN)
+            print_line(stdout, "%s%c %s", indent, sign, item_text(item, &text));
+    }
+    if (count > VALUES_SHOWN)
+        printf("%s%c ... and %zu more\n", indent, sign, count - VALUES_SHOWN);
+    buf_free(&text);
+    json_decref(there);
+    return count;
+}
+
+void show_list_difference(const json_t *change, const char *indent)
+{
+    const json_t *from = json_object_get(change, "from"), *to = json_object_get(change, "to");
+    const size_t added = show_missing(to, from, indent, '+');
+
+    if (show_missing(from, to, indent, '-') + added == 0)
+        printf("%s(in another order)\n", indent);
+}
+
+/* Nobody finds the one new member by comparing two long lists. A script gets them all the same. */
+static bool show_long_list(const char *name, const json_t *change)
+{
+    const size_t from = json_array_size(json_object_get(change, "from"));
+    const size_t to = json_array_size(json_object_get(change, "to"));
+
+    if (!isatty(STDOUT_FILENO) || (from <= SHORT_LIST && to <= SHORT_LIST) ||
+        json_array_size(json_object_get(change, "default")) > 0)
+        return false;
+    printf("    %s: %zu -> %zu\n", name, from, to);
+    show_list_difference(change, "        ");
+    return true;
+}
 
 static void show_attributes(const json_t *attributes)
 {
@@ -16,6 +70,8 @@ static void show_attributes(const json_t *attributes)
     {
         struct buf from, to;
 
+        if (show_long_list(name, change))
+            continue;
         buf_init(&from, PATH_MAX_LEN);
         buf_init(&to, PATH_MAX_LEN);
         value_text(json_object_get(change, "from"), &from);

@@ -1,10 +1,12 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* "x400ctl set": changes attributes of one object, given as NAME=VALUE on the command line.
+ * NAME+=VALUE adds to a list and NAME-=VALUE removes from it, which x400d carries out.
  * Without such arguments it lists the attributes that can be set. */
 #include "prog/x400ctl/config/config.h"
 
 #include "base/error.h"
 #include "conf/directory/directory.h"
+#include "conf/schema/values.h"
 
 #include <inttypes.h>
 #include <stdlib.h>
@@ -23,10 +25,7 @@ static const struct conf_attribute *find_attribute(const char *name)
 /* Is the value of the attribute a list or a mapping? a may be NULL. */
 static bool is_structured(const struct conf_attribute *a)
 {
-    return a && (a->type == CONF_ADDRESSES || a->type == CONF_HOSTS || a->type == CONF_SPACES ||
-                 a->type == CONF_ORADDRS || a->type == CONF_FLAGS || a->type == CONF_GDI ||
-                 a->type == CONF_RECIPIENTS || a->type == CONF_SENDERS ||
-                 a->type == CONF_ASSIGNMENTS || a->type == CONF_TEXTS);
+    return a && (conf_type_is_list(a->type) || a->type == CONF_GDI);
 }
 
 /* Returns the value of "name=value" as JSON. For a list or mapping, [a, b] and {a: b} are parsed.
@@ -54,6 +53,28 @@ static json_t *parse_value(const struct conf_attribute *a, const char *assignmen
     return result;
 }
 
+static bool is_list_edit(const char *name)
+{
+    return name[strlen(name) - 1] == '+' || name[strlen(name) - 1] == '-';
+}
+
+/* Puts an assignment among the changes, and takes the reference. Values that are added to a list or
+ * removed from it in several arguments are gathered. False: out of memory. */
+static bool put_assignment(json_t *changes, const struct conf_attribute *a, const char *name,
+                           json_t *value)
+{
+    json_t *earlier = json_object_get(changes, name), *items;
+    bool good;
+
+    if (!a || !is_list_edit(name))
+        return json_object_set_new(changes, name, value) == 0;
+    items = conf_list_items(a->type, value);
+    good = !(earlier ? json_array_extend(earlier, items) : json_object_set(changes, name, items));
+    json_decref(items);
+    json_decref(value);
+    return good;
+}
+
 /* Returns all assignments as one JSON object, or NULL after printing an error. */
 static json_t *parse_assignments(const struct args *args)
 {
@@ -62,22 +83,26 @@ static json_t *parse_assignments(const struct args *args)
     for (size_t i = 1; i < args->word_count; i++) {
         char *word = args->word[i];
         char *equals = strchr(word, '=');
-        const struct conf_attribute *a;
-        char name[128];
+        const struct conf_attribute *a = NULL;
+        char name[128], attribute[128];
         json_t *value = NULL;
 
         if (!equals || equals == word || equals - word >= (long)sizeof(name)) {
             complain(0, "%s is not ATTRIBUTE=VALUE", word);
+        } else if (!equals[1] && (equals[-1] == '+' || equals[-1] == '-')) {
+            complain(0, "%s needs the value to %s", word, equals[-1] == '+' ? "add" : "remove");
         } else {
             snprintf(name, sizeof(name), "%.*s", (int)(equals - word), word);
-            a = find_attribute(name);
+            snprintf(attribute, sizeof(attribute), "%.*s", (int)strlen(name) - is_list_edit(name),
+                     name);
+            a = find_attribute(attribute);
             value = parse_value(a, word);
             /* Overwrite a password, because everybody on the machine can read the arguments of a
              * process. */
             if (a && a->flags & CONF_SECRET)
                 memset(equals + 1, '*', strlen(equals + 1));
         }
-        if (!value || json_object_set_new(changes, name, value) != 0) {
+        if (!value || !put_assignment(changes, a, name, value)) {
             json_decref(changes);
             return NULL;
         }

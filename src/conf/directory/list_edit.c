@@ -1,0 +1,314 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* Adds single values to an attribute that is a list, and removes them: the members "NAME+" and
+ * "NAME-" of a patch. Such a patch says nothing about the other values, so it cannot undo what
+ * somebody else has added meanwhile. Values are compared by what they mean. A member is therefore
+ * found under its name and under each of its addresses, however these are spelt. */
+#include "base/error.h"
+#include "base/limits.h"
+#include "base/words.h"
+#include "conf/directory/conf_internal.h"
+#include "conf/directory/parties.h"
+#include "conf/directory/search.h"
+#include "conf/directory/typed_address.h"
+#include "conf/schema/values.h"
+#include "oraddr/attr.h"
+#include "text/caseless.h"
+
+#include <stdio.h>
+#include <stdlib.h>
+
+/* A name that is not spelt exactly is compared with all recipients, which a long request must not
+ * do for each of its values. */
+enum { SEARCHES_MAX = 20 };
+
+struct edit {
+    const struct directory *directory;
+    const struct conf_object *object;
+    const struct conf_attribute *attribute;
+    struct conf_spot spot;
+    struct arena arena; /* for one value at a time */
+    struct buf key;
+    unsigned searches;
+};
+
+/* ---- what a value means ---------------------------------------------------------------------- */
+
+static const char *text_of(const json_t *item)
+{
+    return json_string_value(json_is_object(item) ? json_object_get(item, "space") : item);
+}
+
+static bool is_party(const struct edit *e, const char *text)
+{
+    return e->attribute->type == CONF_RECIPIENTS ||
+           (e->attribute->type == CONF_SENDERS && conf_party_is_name(text));
+}
+
+/* The order of a space's attributes and the blanks between them mean nothing. */
+static const char *plain_space(struct edit *e, const char *text)
+{
+    struct or_attributes parts;
+
+    if (or_attributes_parse(slice_str(text), OR_PARSE_PATTERN, &e->arena, &parts, NULL) ||
+        or_attributes_print(&parts, OR_TEXT_A, &e->key))
+        return text;
+    return arena_str(&e->arena, buf_view(&e->key));
+}
+
+/* Returns a text that is the same for values that mean the same. It is valid until the next call,
+ * and NULL if memory is short. */
+static const char *key_of(struct edit *e, const json_t *item)
+{
+    const enum conf_type type = e->attribute->type;
+    const char *text = text_of(item) ? text_of(item) : "";
+    char *key = NULL;
+
+    arena_reset(&e->arena);
+    buf_reset(&e->key);
+    if (is_party(e, text))
+        key = conf_party_key(e->directory, e->object, text);
+    else if (type == CONF_ORADDRS)
+        key = conf_oraddr_key(text);
+    else if (type == CONF_SPACES || type == CONF_SENDERS || type == CONF_ASSIGNMENTS)
+        text = plain_space(e, text);
+    buf_reset(&e->key);
+    if (text)
+        caseless_put(slice_str(key ? key : text), &e->key);
+    free(key);
+    return text ? buf_cstr(&e->key) : NULL;
+}
+
+/* ---- who is meant ---------------------------------------------------------------------------- */
+
+struct candidates {
+    const struct conf_object *fitting; /* the last one of which the text is a name */
+    unsigned fits;
+    const struct conf_object *nearest;
+};
+
+static struct candidates search_recipients(const struct directory *directory, const char *name)
+{
+    const unsigned marks = 1u << CONF_MAILBOX | 1u << CONF_LIST | 1u << CONF_CONTACT;
+    const struct sorted *all = &directory->objects;
+    unsigned least = (unsigned)strlen(name) / 3 + 1;
+    struct candidates found = {.fits = 0};
+    const struct slot *slot;
+
+    for (struct sorted_at at = sorted_first(all, marks); (slot = sorted_get(all, at));
+         sorted_next(all, &at, marks)) {
+        const struct conf_object *o = &slot->object;
+        const unsigned distance = words_distance(slice_str(name), slice_str(conf_dn_leaf(o->dn)));
+
+        if (conf_name_fit(o->dn, name) != CONF_FIT_NONE ||
+            slice_eq_nocase(slice_str(conf_str(o, "display-name")), slice_str(name))) {
+            found.fitting = o;
+            found.fits++;
+        } else if (distance < least) {
+            found.nearest = o;
+            least = distance;
+        }
+    }
+    return found;
+}
+
+/* Returns how the object that is edited names the recipient that a person has called so. */
+static json_t *meant_name(struct edit *e, const char *name)
+{
+    struct candidates found = {.fits = 0};
+
+    if (e->searches++ < SEARCHES_MAX)
+        found = search_recipients(e->directory, name);
+    if (found.fits == 1) {
+        const char *leaf = conf_dn_leaf(found.fitting->dn);
+
+        return json_string(conf_party_object(e->directory, e->object, leaf) == found.fitting
+                               ? leaf
+                               : found.fitting->dn);
+    }
+    if (found.fits > 1)
+        conf_error_add(&e->spot, "%u recipients are called '%.200s'; give the whole name, as in %s",
+                       found.fits, name, found.fitting->dn);
+    else if (found.nearest)
+        conf_error_add(&e->spot, "there is no mailbox, list or contact '%.200s'; did you mean %s?",
+                       name, conf_dn_leaf(found.nearest->dn));
+    else
+        conf_error_add(&e->spot, "there is no mailbox, list or contact '%.200s'", name);
+    return NULL;
+}
+
+static json_t *mapped_address(struct edit *e, const char *text)
+{
+    const struct conf_typed typed = {text, e->attribute->type == CONF_SENDERS ? ADDRESS_ORIGINATOR
+                                                                              : ADDRESS_HEADING};
+    struct conf_meant meant;
+
+    buf_reset(&e->key);
+    if (conf_map_internet_address(e->directory, typed, &e->arena, &meant, &e->key) == X4_OK)
+        return json_string(meant.address);
+    conf_error_add(&e->spot, "%.*s",
+                   SLICE_ARG(e->key.len ? buf_view(&e->key) : SLICE_LIT("out of memory")));
+    return NULL;
+}
+
+/* Returns a value as the attribute would have it, or NULL after an error was added. */
+static json_t *meant_value(struct edit *e, json_t *typed)
+{
+    const enum conf_type type = e->attribute->type;
+    const char *text = json_string_value(typed);
+
+    if (!text || !*text || (type != CONF_RECIPIENTS && type != CONF_SENDERS) ||
+        conf_party_object(e->directory, e->object, text))
+        return json_incref(typed);
+    if (conf_typed_kind(text) == CONF_TYPED_INTERNET)
+        return mapped_address(e, text);
+    return conf_party_is_name(text) ? meant_name(e, text) : json_incref(typed);
+}
+
+/* ---- the edit -------------------------------------------------------------------------------- */
+
+/* A value that is there already stays as it is spelt. But one with a cost or a recipient of its own
+ * takes the place of the old one, which is how those are changed. */
+static int add_values(struct edit *e, const json_t *values, json_t *list)
+{
+    json_t *places = json_object(), *item;
+    bool good = places != NULL;
+    const char *key;
+    size_t i;
+
+    json_array_foreach(list, i, item)
+    {
+        key = key_of(e, item);
+        good = good && key && !json_object_set_new(places, key, json_integer((json_int_t)i));
+    }
+    for (i = 0; good && i < json_array_size(values); i++) {
+        const json_int_t end = (json_int_t)json_array_size(list);
+        const json_t *place;
+
+        item = meant_value(e, json_array_get(values, i));
+        if (!item)
+            continue;
+        key = key_of(e, item);
+        place = key ? json_object_get(places, key) : NULL;
+        if (!place)
+            good = key && !json_object_set_new(places, key, json_integer(end)) &&
+                   !json_array_append(list, item);
+        else if (json_is_object(item))
+            good = !json_array_set(list, (size_t)json_integer_value(place), item);
+        json_decref(item);
+    }
+    json_decref(places);
+    return good ? X4_OK : X4_ENOMEM;
+}
+
+/* A value that is not there is refused: it is mistyped, or is a member only through another list.
+ */
+static int remove_values(struct edit *e, const json_t *values, json_t *list)
+{
+    json_t *unwanted = json_object(), *found = json_object(), *rest = json_array(), *item;
+    bool good = unwanted && found && rest;
+    const char *key;
+    size_t i;
+
+    for (i = 0; good && i < json_array_size(values); i++) {
+        item = meant_value(e, json_array_get(values, i));
+        key = item ? key_of(e, item) : NULL;
+        good = !item || (key && !json_object_set(unwanted, key, json_array_get(values, i)));
+        json_decref(item);
+    }
+    json_array_foreach(list, i, item)
+    {
+        key = key_of(e, item);
+        good = good && key &&
+               !(json_object_get(unwanted, key) ? json_object_set(found, key, item)
+                                                : json_array_append(rest, item));
+    }
+    json_object_foreach(unwanted, key, item)
+    {
+        if (good && !json_object_get(found, key))
+            conf_error_add(&e->spot, "'%.200s' is not among them, so it cannot be removed",
+                           text_of(item) ? text_of(item) : "?");
+    }
+    good = good && !json_array_clear(list) && !json_array_extend(list, rest);
+    json_decref(unwanted);
+    json_decref(found);
+    json_decref(rest);
+    return good ? X4_OK : X4_ENOMEM;
+}
+
+/* The list that an edit starts from: that of the patch itself, or else the one in force. */
+static json_t *list_to_edit(const struct edit *e, const json_t *attributes)
+{
+    const struct conf_object *from;
+    const json_t *value = json_object_get(attributes, e->attribute->name);
+    json_t *items, *copy;
+
+    if (!value || json_is_null(value))
+        value = conf_default(e->object, e->attribute, &from);
+    items = value ? conf_list_items(e->attribute->type, value) : json_array();
+    copy = json_copy(items);
+    json_decref(items);
+    return copy;
+}
+
+static int edit_attribute(struct edit *e, const json_t *value, char sign, json_t *attributes)
+{
+    json_t *list = list_to_edit(e, attributes), *before = json_copy(list);
+    json_t *values = conf_list_items(e->attribute->type, value);
+    int error = X4_ENOMEM;
+
+    if (before && values)
+        error = sign == '+' ? add_values(e, values, list) : remove_values(e, values, list);
+    if (!error && !json_equal(list, before) &&
+        json_object_set(attributes, e->attribute->name, list))
+        error = X4_ENOMEM;
+    json_decref(values);
+    json_decref(before);
+    json_decref(list);
+    return error;
+}
+
+/* Finds the attribute of a member such as "members+". False after an error was added. */
+static bool choose_attribute(struct edit *e, const char *member)
+{
+    const struct conf_class *class_ = e->object->class_;
+    const char *near;
+    char name[128];
+
+    snprintf(name, sizeof(name), "%.*s", (int)strlen(member) - 1, member);
+    e->attribute = conf_attribute_find(class_, name);
+    e->spot.attribute = e->attribute ? e->attribute->name : member;
+    if (e->attribute && conf_type_is_list(e->attribute->type))
+        return true;
+    near = conf_suggest_attribute(class_, name);
+    if (e->attribute)
+        conf_error_add(&e->spot, "it has only one value, so none can be added or removed");
+    else
+        conf_error_add(&e->spot, "no such attribute of class %s%s%s%s", class_->name,
+                       near ? "; did you mean " : "", near ? near : "", near ? "?" : "");
+    return false;
+}
+
+int conf_edit_lists(const struct directory *directory, const struct conf_object *object,
+                    const json_t *patch, json_t *attributes, struct conf_errors *errors)
+{
+    struct edit e = {directory, object, .spot = {errors, NULL, object->dn, NULL}};
+    const char *member;
+    int error = X4_OK;
+    json_t *value;
+
+    arena_init(&e.arena, LIMIT_ENVELOPE_ARENA);
+    buf_init(&e.key, LIMIT_ENVELOPE_ARENA);
+    for (const char *sign = "-+"; *sign; sign++) {
+        json_object_foreach((json_t *)(uintptr_t)patch, member, value)
+        {
+            if (error || !*member || member[strlen(member) - 1] != *sign)
+                continue;
+            json_object_del(attributes, member);
+            if (choose_attribute(&e, member))
+                error = edit_attribute(&e, value, *sign, attributes);
+        }
+    }
+    buf_free(&e.key);
+    arena_free(&e.arena);
+    return error ? error : errors->count > 0 ? X4_ECONFIG : X4_OK;
+}
