@@ -371,6 +371,8 @@ EVENT(REDIRECTION_LOOP, 20321, WARNING, X400,
       "Follow the deputies with: x400ctl route ADDRESS")
 EVENT(SENDER_REFUSED, 20322, INFO, SECURITY,
       "{mts-id}: {originator} may not send to {to}: {detail}", "")
+EVENT(COPY_WITHHELD, 20323, INFO, X400,
+      "{mts-id}: delivered to {to}, but the deputy gets no copy: {detail}", "")
 EVENT(ASSOCIATION_RECOVERED, 20340, INFO, X400,
       "association {association} with {connector} continues a lost one, without a new bind", "")
 EVENT(TRANSFER_RESUMED, 20341, INFO, X400,

@@ -114,6 +114,16 @@ char *conf_party_key(const struct directory *directory, const struct conf_object
     return conf_oraddr_key(conf_recipient_address(object));
 }
 
+bool conf_is_away(const struct conf_object *mailbox, int64_t now_ms)
+{
+    int64_t from, until;
+
+    return conf_str(mailbox, "deputy") &&
+           (conf_flags(mailbox, "deputy-when") & 1u << CONF_WHEN_AWAY) &&
+           !(conf_time(mailbox, "away-from", false, &from) && now_ms < from) &&
+           !(conf_time(mailbox, "away-until", true, &until) && now_ms >= until);
+}
+
 bool conf_same_parties(const struct conf_object *a, const struct conf_object *b,
                        const char *attribute)
 {

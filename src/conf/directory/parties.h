@@ -34,6 +34,9 @@ char *conf_party_key(const struct directory *directory, const struct conf_object
 int conf_assigned(const struct conf_object *holder, const char *attribute,
                   const struct or_address *address, const char **item);
 
+/* Does the deputy of this mailbox get its mail at that time, because its owner is away? */
+bool conf_is_away(const struct conf_object *mailbox, int64_t now_ms);
+
 /* Do two objects name the same parties in this attribute? Objects of different sites never do,
  * because a short name means something else in another site. */
 bool conf_same_parties(const struct conf_object *a, const struct conf_object *b,

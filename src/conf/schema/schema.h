@@ -206,6 +206,7 @@ enum conf_evidence { /* identify-by; bit numbers */
 };
 /* Of stacks and connectors. MIXED is "optional" and "outgoing": callers may come in the clear. */
 enum conf_tls { CONF_TLS_OFF = 0, CONF_TLS_MIXED = 1, CONF_TLS_REQUIRED = 2 };
+enum conf_deputy_when { CONF_WHEN_AWAY = 0, CONF_WHEN_FULL = 1, CONF_WHEN_DISABLED = 2 };
 enum conf_switch { CONF_ON = 0, CONF_OFF = 1 };
 enum conf_downgrade {
     CONF_DOWNGRADE_AUTO = 0,

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Decides whether a mailbox accepts a message now. It refuses senders that its delivery
  * restrictions exclude, and all mail while it is disabled or full. If it is disabled or full, or
- * its owner is away, the message may go to a configured deputy instead. */
+ * its owner is away, the message may go to a configured deputy instead, or to both. */
 #include "connector/mailbox/mailbox.h"
 
 #include "conf/directory/parties.h"
@@ -9,14 +9,6 @@
 #include "mta/work/lookups.h"
 
 enum condition { AWAY, FULL, DISABLED, CONDITIONS }; /* as the values of deputy-when */
-
-static bool is_away(const struct conf_object *o, int64_t now_ms)
-{
-    int64_t from, until;
-
-    return !(conf_time(o, "away-from", false, &from) && now_ms < from) &&
-           !(conf_time(o, "away-until", true, &until) && now_ms >= until);
-}
 
 /* Sets the verdict if the mailbox is disabled or full, or its owner is away. If several of these
  * hold, one for which there is a deputy takes precedence. */
@@ -30,7 +22,7 @@ static void test_conditions(struct mta_lookups *lookups, const struct conf_objec
     const char *deputy = conf_str(o, "deputy");
     const unsigned when = deputy ? conf_flags(o, "deputy-when") : 0;
     const int64_t quota = conf_int(o, "quota");
-    const bool holds[CONDITIONS] = {[AWAY] = (when & 1u << AWAY) && is_away(o, mta_wall(mta)),
+    const bool holds[CONDITIONS] = {[AWAY] = deputy && conf_is_away(o, mta_wall(mta)),
                                     [FULL] = quota && mta_lookup_is_full(lookups, o->dn, quota),
                                     [DISABLED] = !conf_bool(o, "enabled")};
 
@@ -45,6 +37,8 @@ static void test_conditions(struct mta_lookups *lookups, const struct conf_objec
                 .deputy = deputizes ? conf_party_address(mta_directory(mta), o, deputy) : NULL,
             };
     }
+    if (holds[AWAY] && !holds[FULL] && !holds[DISABLED] && conf_bool(o, "deliver-to-both"))
+        v->delivered = v->keeps = true;
 }
 
 int mailbox_screen(void *ctx, const void *mailbox, const struct mts_envelope *envelope,

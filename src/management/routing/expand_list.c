@@ -105,6 +105,8 @@ static struct row route(struct expansion *w, const struct level *at, const struc
     if (e->no_route)
         return (struct row){FAILS, e->mailbox, e->no_route};
     why = f.count ? arena_printf(arena, "redirected: %s", f.redirection[0].why) : NULL;
+    if (f.copy_to)
+        why = arena_printf(arena, "%s%sthe deputy gets a copy", why ? why : "", why ? "; " : "");
     if (e->chosen >= 0)
         return (struct row){CONNECTOR, e->candidate[e->chosen].connector, why};
     return e->list ? (struct row){LIST, e->list, why} : (struct row){MAILBOX, e->mailbox, why};
@@ -165,7 +167,8 @@ static void ask_about(struct expansion *w, const struct level *at, const struct 
 {
     const struct conf_object *o = party->object;
 
-    if (o && o->class_->id == CONF_MAILBOX && (conf_int(o, "quota") || conf_str(o, "deputy")))
+    if (o && (o->class_->id == CONF_CONTACT ||
+              (o->class_->id == CONF_MAILBOX && (conf_int(o, "quota") || conf_str(o, "deputy")))))
         (void)route(w, at, &party->name.address, arena);
 }
 

@@ -49,12 +49,13 @@ static json_t *answer_json(const char *address, const struct or_address *parsed,
     const char *local = e->list ? e->list : e->mailbox;
     const char *chosen = e->chosen >= 0 ? e->candidate[e->chosen].connector : local;
 
-    return json_pack("{s:s, s:o, s:o, s:s?, s:s*, s:s*, s:s*, s:o*, s:s*, s:o*, s:s*}", "address",
-                     address, "normal-form", control_address(parsed), "candidates",
+    return json_pack("{s:s, s:o, s:o, s:s?, s:s*, s:s*, s:s*, s:o*, s:s*, s:o*, s:s*, s:s*}",
+                     "address", address, "normal-form", control_address(parsed), "candidates",
                      explained_json(e), "chosen", e->no_route ? NULL : chosen, "mailbox",
                      e->mailbox, "list", e->list, "no-route", e->no_route, "redirections",
                      redirections_json(f), "default-recipient", f->default_recipient, "unknown",
-                     e->is_unknown ? json_true() : NULL, "obstacle", obstacles[f->obstacle]);
+                     e->is_unknown ? json_true() : NULL, "obstacle", obstacles[f->obstacle],
+                     "copy-to", f->copy_to);
 }
 
 static bool is_connector(struct mta *mta, const char *dn)

@@ -40,6 +40,7 @@ static const struct meaning {
     {"transfer-out", "sent", RANK_SENT, {"connector"}},
     {"delivered", "delivered", RANK_FINAL, {"mailbox"}},
     {"redirected", "redirected", RANK_FINAL, {"to"}},
+    {"copied", "delivered", RANK_HERE, {NULL}}, /* follows the record of the delivery */
     {"distributed", "on-its-way", RANK_HERE, {"list"}},
     {"expanded", "expanded", RANK_FINAL, {"list"}},
     {"already-served", "delivered", RANK_SPARED, {"object"}},
@@ -128,13 +129,17 @@ static void add_redirection(struct tracked_message *m, const struct store_track 
 
         json_object_set(json_array_get(find_recipient(m, to), 0), "report-requested",
                         json_object_get(before, "report-requested"));
+    } else if (to && slice_eq(t->action, SLICE_LIT("copied"))) {
+        find_recipient(m, to);
     } else if (intended) {
         const char *name;
         json_t *step = json_pack("{s:O*}", "to", address), *known = find_recipient(m, intended);
 
         for (int n = 0; n < MTA_REDIRECTIONS && (name = redirected_to(known)); n++)
             known = json_object_get(m->by_address, name);
-        note_outcome(known, &elsewhere, t, step);
+        /* If the intended recipient has kept the message, the report is about a deputy's copy. */
+        if (!x4_json_text_is(json_array_get(known, 0), "outcome", "delivered"))
+            note_outcome(known, &elsewhere, t, step);
         json_decref(step);
     }
 }

@@ -48,6 +48,17 @@ bool mta_party_is_list(const struct mta_party *party)
     return party->object && party->object->class_->id == CONF_LIST;
 }
 
+bool mta_party_forwards(const struct mta_party *party, struct mta_verdict *verdict)
+{
+    if (!party->object || party->object->class_->id != CONF_CONTACT)
+        return false;
+    *verdict = (struct mta_verdict){.reason = MTS_UNABLE_TO_TRANSFER,
+                                    .diagnostic = MTS_RECIPIENT_UNAVAILABLE,
+                                    .text = "the recipient has another address",
+                                    .deputy = conf_recipient_address(party->object)};
+    return true;
+}
+
 static int reaches_nobody(const struct directory *directory, const struct conf_object *list,
                           struct arena *arena)
 {

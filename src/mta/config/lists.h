@@ -6,6 +6,7 @@
 #pragma once
 
 #include "mta/config/config.h"
+#include "mta/core/local.h"
 #include "mts/report.h"
 
 enum {
@@ -19,7 +20,7 @@ enum {
  * same mailbox or list, so parties are compared by their keys. */
 struct mta_party {
     struct or_name name;
-    const struct conf_object *object; /* the mailbox or list; NULL: there is none here */
+    const struct conf_object *object; /* who has this address here; NULL: nobody */
     const char *key;                  /* the object's DN, or else the canonical address */
 };
 /* These find the party of a value in an attribute of a list, or of a name. The results are in the
@@ -29,6 +30,9 @@ int mta_party_read(const struct directory *directory, const struct conf_object *
 int mta_party_of(const struct directory *directory, const struct or_name *name, struct arena *arena,
                  struct mta_party *out);
 bool mta_party_is_list(const struct mta_party *party);
+/* If the party is a local address of a contact, returns true and the verdict that sends its mail on
+ * to the contact's target, like that of a mailbox with a deputy. */
+bool mta_party_forwards(const struct mta_party *party, struct mta_verdict *verdict);
 
 /* Returns 1 if the list is empty, or contains only lists that reach nobody either. Otherwise it
  * returns 0, or X4_ENOMEM. To bound the cost, it reads at most MTA_MEMBERS_AT_ONCE members and then

@@ -105,6 +105,7 @@ int mta_prepare(struct mta *mta, struct directory *directory, struct mta_setting
     if (!error) {
         make_limits(s);
         s->has_lists = directory_next(directory, CONF_LIST, NULL) != NULL;
+        s->has_contacts = directory_next(directory, CONF_CONTACT, NULL) != NULL;
         error = mta_routes_make(mta, s, text, size);
     }
     if (error)

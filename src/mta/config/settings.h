@@ -28,7 +28,7 @@ struct mta_settings {
     int64_t track_ms, events_ms;
     bool keep_message_events;
     bool track_subjects;
-    bool has_lists;
+    bool has_lists, has_contacts;
     bool archive;
     int64_t archive_ms;
     char token[9]; /* of local identifiers, from the MTA name */

@@ -30,6 +30,7 @@ struct mta_verdict {
     const char *text;           /* supplementary information, static; or NULL */
     const char *detail;         /* for operators: the restriction that applied, or NULL */
     const char *deputy;         /* O/R address that gets the message instead; or NULL */
+    bool keeps;                 /* It is delivered, and the deputy gets a copy as well. */
 };
 
 /* Local recipients (connector/mailbox). */

@@ -233,30 +233,48 @@ static bool lacks_conversion(const struct mta_work *w, uint32_t i)
            !mts_converted_eits(&mta_work_envelope(w)->trace);
 }
 
-static void deliver(struct mta_work *w, uint32_t i, const void *mailbox)
+/* Returns true if the mailbox has got the message now. If it cannot take the message, *v says why.
+ * If it has had it before, *v is left alone. */
+static bool try_delivery(struct mta_work *w, uint32_t i, const void *mailbox, struct mta_verdict *v)
 {
     const struct mta_local *local = &w->mta->local;
     const struct mta_delivery d = mta_work_delivery(w, i);
-    struct mta_verdict v = {.delivered = false};
 
     if (demands_too_much(w, &mta_work_abridged(w)->extensions, MTS_ROLE_DELIVERY) ||
         demands_too_much(w, &mta_work_fields(w, i)->extensions, MTS_ROLE_DELIVERY)) {
-        mta_fail_recipient(w, i, MTS_UNABLE_TO_TRANSFER, MTS_UNSUPPORTED_CRITICAL_FUNCTION,
-                           "an extension critical for delivery is not supported");
-        return;
+        *v = (struct mta_verdict){.reason = MTS_UNABLE_TO_TRANSFER,
+                                  .diagnostic = MTS_UNSUPPORTED_CRITICAL_FUNCTION,
+                                  .text = "an extension critical for delivery is not supported"};
+        return false;
     }
     if (lacks_conversion(w, i)) {
-        mta_fail_recipient(w, i, MTS_CONVERSION_NOT_PERFORMED, MTS_CONVERSION_IMPRACTICAL,
-                           "a conversion was asked for, and this MTA makes none");
-        return;
+        *v = (struct mta_verdict){.reason = MTS_CONVERSION_NOT_PERFORMED,
+                                  .diagnostic = MTS_CONVERSION_IMPRACTICAL,
+                                  .text = "a conversion was asked for, and this MTA makes none"};
+        return false;
     }
     if (!mta_dedup_may_deliver(w, i) || is_served(w, i, local->dn(local->ctx, mailbox)))
-        return;
-    local->deliver(local->ctx, mailbox, &d, &v);
-    if (v.delivered)
-        delivered(w, i, &v, local->dn(local->ctx, mailbox));
-    else
-        mta_fail_recipient(w, i, v.reason, v.diagnostic, v.text);
+        return false;
+    local->deliver(local->ctx, mailbox, &d, v);
+    if (v->delivered)
+        delivered(w, i, v, local->dn(local->ctx, mailbox));
+    return v->delivered;
+}
+
+/* What a mailbox with deliver-to-both cannot keep goes to its deputy alone. */
+static void deliver(struct mta_work *w, uint32_t i, const void *mailbox,
+                    const struct mta_verdict *screened)
+{
+    const struct mta_local *local = &w->mta->local;
+    struct mta_verdict v = {.delivered = true};
+
+    if (try_delivery(w, i, mailbox, &v) && screened->keeps && w->kind == STORE_MESSAGE) {
+        mta_dedup_note_kept(w, i, local->dn(local->ctx, mailbox));
+        mta_redirect_copy(w, i, screened->deputy);
+    } else if (!v.delivered) {
+        v.deputy = screened->deputy;
+        mta_redirect_or_fail(w, i, &v);
+    }
 }
 
 /* A deputy comes before the tests of a delivery, which its MTA may pass. */
@@ -271,7 +289,7 @@ static void to_mailbox(struct mta_work *w, uint32_t i, const void *mailbox)
     if (error)
         w->error = error;
     else if (v.delivered)
-        deliver(w, i, mailbox);
+        deliver(w, i, mailbox, &v);
     else if (!mta_dedup_has_copy(w, i, dn))
         mta_redirect_or_fail(w, i, &v);
     else if (mta_dedup_may_deliver(w, i)) /* the first copy may have filled it */
@@ -339,6 +357,20 @@ static const void *mailbox_for_receipt(struct mta_work *w, const struct mts_reci
     return holder.object ? local->find_dn(local->ctx, holder.object->dn) : NULL;
 }
 
+/* Redirects a recipient that is a local address of a contact. False: it is none. */
+static bool to_contact(struct mta_work *w, uint32_t i)
+{
+    struct mta_party party = {.object = NULL};
+    struct mta_verdict v;
+
+    if (w->mta->settings->has_contacts)
+        party = mta_work_party(w, &mta_work_fields(w, i)->name);
+    if (!mta_party_forwards(&party, &v))
+        return false;
+    mta_redirect_or_fail(w, i, &v);
+    return true;
+}
+
 void mta_decide_recipient(struct mta_work *w, uint32_t i)
 {
     const struct mts_recipient *r = mta_work_fields(w, i);
@@ -366,7 +398,7 @@ void mta_decide_recipient(struct mta_work *w, uint32_t i)
                            "a recipient's extension critical for transfer is not supported");
         return;
     }
-    if (mta_expand(w, i))
+    if (mta_expand(w, i) || to_contact(w, i))
         return;
     choice = mta_route_recipient(w, i, "");
     if (!w->error && !choice.queue &&

@@ -23,6 +23,8 @@ void mta_decide_recipient(struct mta_work *work, uint32_t recipient);
  * errors (too large, trace full) the caller fails the recipient. */
 int mta_decide_further(struct mta_work *parent, const struct mts_envelope *envelope,
                        unsigned actions, const struct mta_redirectors *redirectors);
+/* The same for the courtesy copies of deputies (redirect.h). */
+int mta_decide_courtesy_copy(struct mta_work *parent, const struct mts_envelope *envelope);
 
 /* ---- failure.c ------------------------------------------------------------------------------- */
 

@@ -357,11 +357,13 @@ static bool reaches_nobody(struct mta_work *w, const struct conf_object *list)
 }
 
 /* Ends a recipient that leads to a list which has already had the message. That is no failure,
- * unless the list's members are redirected back to it and none is left to take the message. */
+ * unless the list's members are redirected back to it and none is left to take the message. A
+ * courtesy copy comes from a member who has taken it. */
 static void end_second_visit(struct mta_work *w, uint32_t i, const struct conf_object *list,
                              bool is_loop)
 {
-    if (is_redirected(w, i) && !mta_list_deputy_has_taker(w, i, list)) {
+    if (is_redirected(w, i) && !w->next_history.is_courtesy_copy &&
+        !mta_list_deputy_has_taker(w, i, list)) {
         mta_fail_recipient(w, i, MTS_UNABLE_TO_TRANSFER, MTS_REDIRECTION_LOOP_DETECTED,
                            "redirected to a list whose members all lead back to it");
     } else if (is_loop) {

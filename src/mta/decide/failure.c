@@ -11,7 +11,7 @@
 #include "mta/routing/hidden_loops.h"
 #include "mta/routing/resubmission_loops.h"
 
-static void record(struct mta_work *w, const struct mts_outcome *failure)
+static void report(struct mta_work *w, const struct mts_outcome *failure)
 {
     const uint32_t recipient = (uint32_t)failure->recipient;
 
@@ -19,6 +19,14 @@ static void record(struct mta_work *w, const struct mts_outcome *failure)
         mta_dead_letter(w, recipient, "its list has been told of this failure several times");
     else
         mta_report_add_outcome(w, failure);
+}
+
+static void record(struct mta_work *w, const struct mts_outcome *failure)
+{
+    const uint32_t recipient = (uint32_t)failure->recipient;
+
+    if (!w->next_history.is_courtesy_copy) /* the recipient itself has the message */
+        report(w, failure);
     mta_redirect_note_end(w, recipient);
     w->root->counters->non_delivered++;
     mta_track_failed(w, failure);

@@ -3,6 +3,7 @@
  * same content, which is decided upon here as a task of its parent, in the same transaction. */
 #include "mta/decide/decide.h"
 #include "mta/work/derive.h"
+#include "mts/amend.h"
 
 #include <stdlib.h>
 #include <string.h>
@@ -15,6 +16,7 @@ struct further {
     struct mta_task task;
     struct slice stored;
     const struct mta_redirectors *redirectors;
+    bool is_courtesy_copy;
     struct mta_work *work; /* made only when its turn comes, as thousands may be waiting */
 };
 
@@ -35,6 +37,7 @@ static int begin_further(struct mta_work *parent, struct further *f)
         return error;
     w->next_history.checksum = parent->next_history.checksum;
     w->next_history.composed = parent->next_history.composed;
+    w->next_history.is_courtesy_copy = f->is_courtesy_copy;
     mta_derive_put(parent, w, true);
     return X4_OK;
 }
@@ -62,12 +65,12 @@ static void release_further(struct mta_task *task)
     mta_work_free(&f->work);
 }
 
-int mta_decide_further(struct mta_work *parent, const struct mts_envelope *envelope,
-                       unsigned actions, const struct mta_redirectors *redirectors)
+/* Makes the task, in the arena of the work that is to run it. */
+static int make_further(struct mta_work *parent, struct mta_work *runner,
+                        const struct mts_envelope *envelope, unsigned actions, struct further **out)
 {
     const struct mts_apdu apdu = {
         .which = parent->apdu.which, .message.envelope = *envelope, .probe = *envelope};
-    struct further *f;
     struct slice stored;
     int error = X4_ELIMIT;
 
@@ -75,12 +78,65 @@ int mta_decide_further(struct mta_work *parent, const struct mts_envelope *envel
         error = mta_derive_encode(parent, apdu, actions, &stored);
     if (error)
         return error;
-    f = mta_work_array(parent, 1, sizeof(*f));
-    if (!f)
-        return X4_ENOMEM;
-    *f =
-        (struct further){{.step = decide_further, .release = release_further}, stored, redirectors};
+    if (runner != parent)
+        stored = arena_dup(runner->arena, stored);
+    *out = slice_present(stored) ? arena_alloc(runner->arena, sizeof(**out)) : NULL;
+    if (!*out)
+        return parent->error = X4_ENOMEM;
+    **out = (struct further){{.step = decide_further, .release = release_further}, stored};
     parent->root->decide.derived_octets += stored.len;
+    return X4_OK;
+}
+
+int mta_decide_further(struct mta_work *parent, const struct mts_envelope *envelope,
+                       unsigned actions, const struct mta_redirectors *redirectors)
+{
+    struct further *f;
+    const int error = make_further(parent, parent, envelope, actions, &f);
+
+    if (error)
+        return error;
+    f->redirectors = redirectors;
+    /* A list reports on its members by its own policy, so its owner learns of those that fail. */
+    f->is_courtesy_copy = parent->next_history.is_courtesy_copy && actions == MTS_REDIRECTED;
     mta_work_add_task(parent, &f->task);
+    return X4_OK;
+}
+
+/* Copies the chain into another arena, so that it outlives the works that it points into. */
+static int keep_redirectors(const struct mta_redirectors *from, struct arena *arena,
+                            const struct mta_redirectors **out)
+{
+    for (; from; from = from->before) {
+        struct mta_redirectors *kept = arena_alloc(arena, sizeof(*kept));
+        struct mts_recipient *recipient = arena_alloc(arena, sizeof(*recipient));
+        struct slice octets;
+
+        if (!kept || !recipient ||
+            mts_encode(&ber_type_per_recipient_fields, from->recipient, arena, &octets) ||
+            ber_decode(&ber_type_per_recipient_fields, octets, arena, recipient, NULL, NULL))
+            return X4_ENOMEM;
+        *kept = (struct mta_redirectors){.recipient = recipient};
+        *out = kept;
+        out = &kept->before;
+    }
+    return X4_OK;
+}
+
+/* A member of several lists is tried only once. If a courtesy copy reached him first, the reports
+ * that the originator has requested of another list would be lost. So these copies come last in
+ * the whole transaction. */
+int mta_decide_courtesy_copy(struct mta_work *parent, const struct mts_envelope *envelope)
+{
+    struct mta_work *root = parent->root;
+    struct further *f;
+    const int error = make_further(parent, root, envelope, MTS_REDIRECTED, &f);
+
+    if (error)
+        return error;
+    if (keep_redirectors(parent->routing.redirectors, root->arena, &f->redirectors))
+        return parent->error = X4_ENOMEM;
+    f->is_courtesy_copy = true;
+    mta_work_postpone_task(root, &f->task);
     return X4_OK;
 }

@@ -26,6 +26,7 @@ struct mta_redirected {
     struct mta_task task;
     struct renamed *first, **last;
     size_t count;
+    bool are_copies; /* see mta_redirect_copy() */
 };
 
 /* Copies all recipients without their responsibility bit, so that the further message only
@@ -52,6 +53,8 @@ static int derive(struct mta_work *w, const struct mta_redirected *batch, struct
                     env.recipients.count <= MTA_RECIPIENTS_AT_ONCE;
     struct mts_recipient *all =
         arena_array(arena, disclose ? env.recipients.count : batch->count, sizeof(*all));
+    const uint8_t without_return =
+        (uint8_t)(mts_first_bits(&env.indicators) & ~(0x80u >> MTS_CONTENT_RETURN_REQUEST));
     size_t n = 0;
 
     if (!all)
@@ -60,8 +63,25 @@ static int derive(struct mta_work *w, const struct mta_redirected *batch, struct
     for (const struct renamed *r = batch->first; r; r = r->next)
         all[disclose ? r->recipient : n++] = (struct mts_recipient){.raw = r->octets};
     env.recipients = (struct ber_list){.items = all, .count = disclose ? env.recipients.count : n};
-    return mta_decide_further(w, &env, MTS_REDIRECTED, w->routing.redirectors);
+    if (!batch->are_copies)
+        return mta_decide_further(w, &env, MTS_REDIRECTED, w->routing.redirectors);
+    if (ber_bit(&env.indicators, MTS_CONTENT_RETURN_REQUEST))
+        env.indicators = (struct ber_bits){.octets = slice_make(&without_return, 1)};
+    return mta_decide_courtesy_copy(w, &env);
 }
+
+static struct mta_redirected **open_batch(struct mta_work *w, bool are_copies)
+{
+    return are_copies ? &w->decide.copied : &w->decide.redirected;
+}
+
+static void withhold_copy(struct mta_work *w, uint32_t i, const char *why)
+{
+    MTA_WORK_EVENT(w, EVENT_COPY_WITHHELD, EV_STR("mts-id", w->mts_id),
+                   EV_STR("to", mta_work_recipient(w, i)), EV_STR("detail", why));
+}
+
+#define NO_ROOM "the envelope has no room for a redirection"
 
 static bool send_on(struct mta_work *w, struct mta_task *task)
 {
@@ -69,31 +89,36 @@ static bool send_on(struct mta_work *w, struct mta_task *task)
     struct arena arena;
     int error;
 
-    w->decide.redirected = NULL;
+    *open_batch(w, batch->are_copies) = NULL;
     arena_init(&arena, MTA_ARENA);
     error = derive(w, batch, &arena);
     arena_free(&arena);
-    for (const struct renamed *r = batch->first; r && error && !w->error; r = r->next)
-        mta_fail_finally(w, r->recipient, MTS_SIZE_CONSTRAINT_VIOLATION,
-                         "the envelope has no room for a redirection");
+    for (const struct renamed *r = batch->first; r && error && !w->error; r = r->next) {
+        if (batch->are_copies)
+            withhold_copy(w, r->recipient, NO_ROOM);
+        else
+            mta_fail_finally(w, r->recipient, MTS_SIZE_CONSTRAINT_VIOLATION, NO_ROOM);
+    }
     return true;
 }
 
-static int add_to_batch(struct mta_work *w, uint32_t i, const struct mts_recipient *fields)
+static int add_to_batch(struct mta_work *w, uint32_t i, const struct mts_recipient *fields,
+                        bool is_copy)
 {
     struct renamed *r = arena_alloc(w->arena, sizeof(*r));
-    struct mta_redirected *batch = w->decide.redirected;
+    struct mta_redirected *batch = *open_batch(w, is_copy);
     const int error =
         r ? mts_encode(&ber_type_per_recipient_fields, fields, w->arena, &r->octets) : X4_ENOMEM;
 
     if (error)
         return error;
     if (!batch || batch->count == MTA_RECIPIENTS_AT_ONCE) {
-        batch = w->decide.redirected = arena_alloc(w->arena, sizeof(*batch));
+        batch = *open_batch(w, is_copy) = arena_alloc(w->arena, sizeof(*batch));
         if (!batch)
             return X4_ENOMEM;
         batch->task = (struct mta_task){.step = send_on};
         batch->last = &batch->first;
+        batch->are_copies = is_copy;
         mta_work_add_task(w, &batch->task);
     }
     r->recipient = i;
@@ -110,6 +135,7 @@ struct redirection {
     enum mts_redirection_reason reason;
     const char *address; /* NULL: the originator's alternate recipient */
     const char *why;
+    bool is_copy; /* the recipient has been delivered to as well */
     /* set by redirect() */
     struct arena arena;
     struct or_name to;
@@ -154,6 +180,31 @@ static bool is_loop(const struct redirection *r)
     return loops;
 }
 
+/* A mailbox that has kept the message must not get it again under another of its addresses. */
+static bool leads_back_to_mailbox(struct mta_work *w, struct redirection *r)
+{
+    const struct directory *directory = mta_directory(w->mta);
+    struct mta_party to, passed = {.object = NULL};
+    int error = mta_party_of(directory, &r->to, &r->arena, &to);
+    bool found = false;
+
+    for (size_t i = 0; !error && to.object && !found && i < r->history.count; i++) {
+        const struct mts_redirection *step = BER_ITEM(r->history, struct mts_redirection, i);
+
+        error = mta_party_of(directory, &step->intended.name, &r->arena, &passed);
+        found = passed.object == to.object;
+    }
+    if (error)
+        w->error = error;
+    return found;
+}
+
+static bool is_circle(struct mta_work *w, struct redirection *r)
+{
+    return is_loop(r) ||
+           ((r->is_copy || w->next_history.is_courtesy_copy) && leads_back_to_mailbox(w, r));
+}
+
 static void log_redirection(struct mta_work *w, const struct redirection *r, enum result result)
 {
     const char *from = mta_work_recipient(w, r->recipient);
@@ -167,7 +218,7 @@ static void log_redirection(struct mta_work *w, const struct redirection *r, enu
                    EV_STR("intended", from), EV_SLICE("to", buf_view(&to)),
                    EV_STR("detail", r->why));
     if (result == REDIRECTED)
-        mta_track_work(w, "redirected",
+        mta_track_work(w, r->is_copy ? "copied" : "redirected",
                        json_pack("{s:s, s:I, s:s*, s:s*}", "address", from, "recipient",
                                  (json_int_t)number, "to", buf_cstr(&to), "detail", r->why));
     buf_free(&to);
@@ -207,22 +258,32 @@ static struct mta_claim claim_of_start(struct mta_work *w, uint32_t i)
     return claim;
 }
 
-/* Gives the recipient its new name in a further message (R3.3c). For later copies of the message
- * the recipient counts as delivered to. */
-static int rename_recipient(struct mta_work *w, struct redirection *r)
+/* Gives the recipient its new name in a further message (R3.3c). X.411 has no way to request less
+ * than a non-delivery report to the originating MTA, which keeps that from the originator. */
+static int add_renamed(struct mta_work *w, struct redirection *r)
 {
+    static const uint8_t least_requests =
+        0x80 >> MTS_RESPONSIBILITY | 0x80 >> MTS_ORIGINATING_MTA_NON_DELIVERY_REPORT;
     struct mts_recipient fields = *mta_work_fields(w, r->recipient);
-    const struct mta_claim claim = mta_claim_for(w, r->recipient, MTA_FACT_REDIRECTED);
     int error =
         mts_extension_set(&fields.extensions, MTS_EXT_REDIRECTION_HISTORY, &r->history, &r->arena);
 
     fields.raw = SLICE_NONE;
     fields.name = r->to;
-    if (!error && !r->address)
+    if (r->is_copy)
+        fields.indicators = (struct ber_bits){.octets = slice_make(&least_requests, 1)};
+    if (!error && (!r->address || r->is_copy))
         error = mts_extension_set(
             &fields.extensions, MTS_EXT_ORIGINATOR_REQUESTED_ALTERNATE_RECIPIENT, NULL, &r->arena);
-    if (!error)
-        error = add_to_batch(w, r->recipient, &fields);
+    return error ? error : add_to_batch(w, r->recipient, &fields, r->is_copy);
+}
+
+/* For later copies of the message the recipient counts as delivered to. */
+static int rename_recipient(struct mta_work *w, struct redirection *r)
+{
+    const struct mta_claim claim = mta_claim_for(w, r->recipient, MTA_FACT_REDIRECTED);
+    const int error = add_renamed(w, r);
+
     if (error)
         return error;
     mta_dedup_note_delivered(w, r->recipient);
@@ -332,7 +393,7 @@ static enum result redirect(struct mta_work *w, struct redirection r)
 
     arena_init(&r.arena, MTA_ARENA);
     error = prepare(w, &r);
-    if (!error && is_loop(&r)) {
+    if (!error && is_circle(w, &r)) {
         result = LOOPS;
         log_redirection(w, &r, result);
     } else if (!error && mta_dedup_may_deliver(w, r.recipient)) {
@@ -365,22 +426,50 @@ static void to_deputy(struct mta_work *w, uint32_t i, const struct mta_verdict *
         mta_fail_recipient(w, i, v->reason, v->diagnostic, v->text);
 }
 
+static bool is_prohibited(struct mta_work *w)
+{
+    return mts_extension_enum(&mta_work_abridged(w)->extensions,
+                              MTS_EXT_RECIPIENT_REASSIGNMENT_PROHIBITED);
+}
+
 void mta_redirect_or_fail(struct mta_work *w, uint32_t i, const struct mta_verdict *v)
 {
-    const struct ber_list *extensions = &mta_work_abridged(w)->extensions;
-
     if (v->detail)
         MTA_WORK_EVENT(w, EVENT_SENDER_REFUSED, EV_STR("mts-id", w->mts_id),
                        EV_STR("originator", mta_work_originator(w)),
                        EV_STR("to", mta_work_recipient(w, i)), EV_STR("detail", v->detail));
     if (!v->deputy)
         mta_fail_recipient(w, i, v->reason, v->diagnostic, v->text);
-    else if (mts_extension_enum(extensions, MTS_EXT_RECIPIENT_REASSIGNMENT_PROHIBITED))
+    else if (is_prohibited(w))
         mta_fail_recipient(
             w, i, MTS_UNABLE_TO_TRANSFER, MTS_RECIPIENT_REASSIGNMENT_NOT_ALLOWED,
             "the recipient has a deputy, and the originator has prohibited redirection");
     else
         to_deputy(w, i, v);
+}
+
+/* The delivery has claimed the recipient, so a second copy of the message does not get here. */
+void mta_redirect_copy(struct mta_work *w, uint32_t i, const char *deputy)
+{
+    struct redirection r = {i, MTS_REDIRECT_RECIPIENT_ASSIGNED, deputy,
+                            .why = "the recipient is away, and keeps a copy", .is_copy = true};
+    int error;
+
+    arena_init(&r.arena, MTA_ARENA);
+    error = prepare(w, &r);
+    if (is_prohibited(w))
+        withhold_copy(w, i, "the originator has prohibited redirection");
+    else if (!error && is_circle(w, &r))
+        withhold_copy(w, i, "it has come from there, or was redirected too often");
+    else if (!error && mta_resubmission_ends_loop(w, i))
+        withhold_copy(w, i, MTA_KEEPS_COMING_BACK);
+    else if (error || (error = add_renamed(w, &r)))
+        withhold_copy(w, i, NO_ROOM);
+    else
+        log_redirection(w, &r, REDIRECTED);
+    if (error == X4_ENOMEM && !r.arena.full)
+        w->error = error;
+    arena_free(&r.arena);
 }
 
 /* ---- alternate recipients -------------------------------------------------------------------- */
@@ -400,13 +489,15 @@ static bool to_default(struct mta_work *w, const struct mts_outcome *failure)
     return r.address && redirect(w, r) == REDIRECTED;
 }
 
-/* No alternate is tried if the message itself is at fault, or if the next MTA may have it. */
+/* No alternate is tried if the message itself is at fault, if the next MTA may have it, or if the
+ * intended recipient has it. */
 static bool may_go_elsewhere(struct mta_work *w, const struct mts_outcome *failure)
 {
     const int64_t latest = mts_latest_delivery_time(mta_work_abridged(w), w->arrival_ms);
 
     return !w->decide.refusal && !w->decide.is_returned_by_operator &&
-           w->kind != STORE_QUARANTINE && failure->diagnostic != MTS_PROTOCOL_VIOLATION &&
+           !w->next_history.is_courtesy_copy && w->kind != STORE_QUARANTINE &&
+           failure->diagnostic != MTS_PROTOCOL_VIOLATION &&
            (latest == MTS_NO_TIME || latest > mta_wall(w->mta)) &&
            !(w->replaced && w->replaced->in_doubt);
 }

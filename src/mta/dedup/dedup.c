@@ -129,6 +129,11 @@ void mta_dedup_note_copy(struct mta_work *w, uint32_t recipient, const char *dn,
     mta_claim_insist(w, served);
 }
 
+void mta_dedup_note_kept(struct mta_work *w, uint32_t recipient, const char *dn)
+{
+    mta_claim_add(w, copy_claim(w, recipient, dn, MTA_FACT_SERVED));
+}
+
 bool mta_dedup_spare_copy(struct mta_work *w, uint32_t recipient, const char *dn)
 {
     MTA_WORK_EVENT(w, EVENT_ALREADY_SERVED, EV_STR("mts-id", w->mts_id),

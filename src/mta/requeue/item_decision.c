@@ -192,7 +192,7 @@ static int complete_round(struct mta_item_decision *c)
 {
     struct mta_work *w = c->work;
     struct mta *mta = w->mta;
-    const bool is_long = w->requeue.step || !list_empty(&w->tasks);
+    const bool is_long = w->requeue.step || mta_work_has_tasks(w);
 
     if (!c->has_changes || w->error || (!is_long && w->report.count == 0))
         return end_round(c);

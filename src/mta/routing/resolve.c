@@ -94,17 +94,21 @@ static int follow(struct mta_lookups *lookups, struct mta_route_question q, stru
 
     if (mta_party_is_list(&party))
         return end_at_list(mta, &q, party.object, out);
-    if (!error)
+    if (mta_party_forwards(&party, &v))
+        *route = (struct mta_route_explained){.mailbox = party.object->dn, .chosen = -1};
+    else if (!error)
         error = mta_route_explain(mta, &q, arena, route);
     if (!error && route->is_unknown)
         return mta_default_recipient(mta, q.to, &out->default_recipient);
     if (!error && route->no_route)
         out->obstacle = MTA_OBSTACLE_RESTRICTED;
-    if (!error && route->mailbox)
+    if (!error && route->mailbox && v.delivered)
         error = local->screen(local->ctx, local->find_dn(local->ctx, route->mailbox), q.sent_as,
                               lookups, &v);
-    if (error || v.delivered)
+    if (error || v.delivered) {
+        out->copy_to = v.keeps ? v.deputy : NULL;
         return error;
+    }
     if (!v.deputy || out->count == MTA_REDIRECTIONS || has_passed(out, route->mailbox)) {
         route->no_route = v.deputy ? MTA_IN_A_CIRCLE : v.text;
         out->obstacle = obstacle_at(mta, route->mailbox, &v);
@@ -126,7 +130,7 @@ int mta_route_resolve(struct mta_lookups *lookups, struct mta_route_question que
                       struct arena *arena, struct mta_route_resolved *out)
 {
     out->count = 0;
-    out->default_recipient = NULL;
+    out->default_recipient = out->copy_to = NULL;
     out->obstacle = MTA_NO_OBSTACLE;
     return follow(lookups, question, arena, out);
 }

@@ -25,7 +25,7 @@ enum mta_obstacle {
 struct mta_route_resolved {
     struct {
         struct or_address to;
-        const char *mailbox; /* DN of the one that redirects */
+        const char *mailbox; /* DN of the mailbox or contact that redirects */
         const char *why;
     } redirection[MTA_REDIRECTIONS];
     size_t count;
@@ -33,6 +33,7 @@ struct mta_route_resolved {
     /* For an unknown name, the address that gets its mail if the originator allows that; or
      * NULL. */
     const char *default_recipient;
+    const char *copy_to; /* the deputy who gets a copy of what the mailbox keeps; or NULL */
     enum mta_obstacle obstacle;
 };
 /* The check of quotas needs the store. So the result is final only if the lookups have nothing left

@@ -55,6 +55,8 @@ static const struct ber_field history_fields[] = {
               BER_OPTIONAL, 0),
     BER_FIELD("form", struct mta_history, form, &ber_type_integer, BER_CONTEXT(6), BER_DEFAULT, 0),
     BER_FIELD("rank", struct mta_history, rank, &ber_type_integer, BER_CONTEXT(7), BER_OPTIONAL, 0),
+    BER_FIELD("courtesy-copy", struct mta_history, is_courtesy_copy, &ber_type_boolean,
+              BER_CONTEXT(8), BER_DEFAULT, 0),
     BER_FIELD("composed", struct mta_history, composed, &ber_type_boolean, BER_CONTEXT(20),
               BER_DEFAULT, 0),
     BER_FIELD("terms", struct mta_history, rules, &ber_type_integer, BER_CONTEXT(21), BER_DEFAULT,

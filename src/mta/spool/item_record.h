@@ -38,11 +38,12 @@ struct mta_history {
     int64_t resend_count;   /* how often the object was sent again and accepted, see resend.c */
     /* of an object that is sent again, if the next hop may have the first copy; else 0 */
     int64_t first_arrival_ms;
-    struct slice apdu; /* in quarantine: digest of the APDU */
-    int64_t form;      /* of the copy that the next hop may have, see mta_peer_form() */
-    int64_t rules;     /* by which the content is converted, see rules.h */
-    int64_t traits;    /* of the next hop, by which copies are made; see mta_profile_traits() */
-    bool composed;     /* by a user agent of this MTA */
+    struct slice apdu;     /* in quarantine: digest of the APDU */
+    int64_t form;          /* of the copy that the next hop may have, see mta_peer_form() */
+    int64_t rules;         /* by which the content is converted, see rules.h */
+    int64_t traits;        /* of the next hop, by which copies are made; see mta_profile_traits() */
+    bool composed;         /* by a user agent of this MTA */
+    bool is_courtesy_copy; /* for the deputy of a mailbox that has kept the message */
     struct ber_optint rank; /* enum mta_rank that an operator has given it */
     int64_t entered_ms;     /* when it came to its queue from another; 0: it has been in no other */
     /* failed opens up to this time are already in its attempts, or do not count; 0: none */

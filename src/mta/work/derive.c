@@ -87,6 +87,18 @@ void mta_work_add_task(struct mta_work *w, struct mta_task *task)
     list_push_back(&w->tasks, &task->link);
 }
 
+void mta_work_postpone_task(struct mta_work *root, struct mta_task *task)
+{
+    assert(root == root->root);
+    task->next_postponed = root->decide.postponed;
+    root->decide.postponed = task;
+}
+
+bool mta_work_has_tasks(const struct mta_work *w)
+{
+    return !list_empty(&w->tasks) || w->decide.postponed;
+}
+
 static void end_task(struct mta_task *task)
 {
     list_remove(&task->link);
@@ -96,18 +108,24 @@ static void end_task(struct mta_task *task)
 
 void mta_work_drop_tasks(struct mta_work *w)
 {
+    w->decide.postponed = NULL;
     while (!list_empty(&w->tasks))
         end_task(LIST_ITEM(w->tasks.next, struct mta_task, link));
 }
 
 bool mta_work_step_tasks(struct mta_work *w)
 {
-    struct list *last = w->tasks.prev;
-    struct mta_task *task;
+    struct mta_task *task = w->decide.postponed;
+    struct list *last;
     bool done;
 
-    if (list_empty(&w->tasks))
-        return true;
+    if (list_empty(&w->tasks)) {
+        if (!task)
+            return true;
+        w->decide.postponed = task->next_postponed;
+        mta_work_add_task(w, task);
+    }
+    last = w->tasks.prev;
     /* queues may have changed meanwhile */
     w->routing.choices = (struct mta_choices){.arena = NULL};
     task = LIST_ITEM(w->tasks.next, struct mta_task, link);
@@ -118,5 +136,5 @@ bool mta_work_step_tasks(struct mta_work *w)
         end_task(task);
     if (w->error)
         mta_work_drop_tasks(w);
-    return list_empty(&w->tasks);
+    return !mta_work_has_tasks(w);
 }

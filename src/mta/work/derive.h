@@ -33,8 +33,13 @@ struct mta_task {
     /* Does one portion. True: it was the last. Tasks that it adds come before its next portion. */
     bool (*step)(struct mta_work *work, struct mta_task *task);
     void (*release)(struct mta_task *task); /* when it is done or abandoned; may be NULL */
+    struct mta_task *next_postponed;
 };
 void mta_work_add_task(struct mta_work *work, struct mta_task *task);
+/* Adds a task to a root work that waits until all others are done, including those that come later.
+ * It is not released if it is abandoned while it waits. */
+void mta_work_postpone_task(struct mta_work *root, struct mta_task *task);
+bool mta_work_has_tasks(const struct mta_work *work);
 /* Does one portion of the first task. Returns true if no task is left. */
 bool mta_work_step_tasks(struct mta_work *work);
 void mta_work_drop_tasks(struct mta_work *work);

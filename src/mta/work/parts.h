@@ -62,12 +62,14 @@ struct mta_work_decide {
     const bool *excused;               /* per recipient: the trace is no loop for it; or NULL */
     bool is_returned_by_operator;      /* so no alternate recipient is tried */
     struct mta_redirected *redirected; /* the task that takes more redirections, or NULL */
+    struct mta_redirected *copied;     /* the same for courtesy copies */
     const char *trace_start;           /* see redirect.c; NULL: there is none */
     bool has_trace_start;              /* that has been looked for */
     /* These are used only in the root, which is the work that owns the transaction. */
-    size_t derived_octets;    /* of all envelopes of further messages */
-    uint32_t listed;          /* recipients that list expansion has noted, see expand.c */
-    struct ber_list exempted; /* dl-exempted-recipients that it has yet to note */
+    size_t derived_octets;      /* of all envelopes of further messages */
+    uint32_t listed;            /* recipients that list expansion has noted, see expand.c */
+    struct ber_list exempted;   /* dl-exempted-recipients that it has yet to note */
+    struct mta_task *postponed; /* see mta_work_postpone_task(); or NULL */
 };
 
 /* requeue/: a new decision upon a queued item, see item_decision.h. */

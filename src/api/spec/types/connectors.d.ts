@@ -220,6 +220,8 @@ declare namespace Api {
      * address.
      */
     redirections?: { mailbox: Dn; why: string; to: string }[];
+    /** The deputy who gets a copy, because the mailbox has deliver-to-both. */
+    'copy-to'?: string;
     /**
      * Who gets the message instead of its being returned, if the originator allows an alternate
      * recipient.

@@ -116,6 +116,8 @@ static void show_route(const json_t *json)
     show_fact("address", x4_json_text(json, "normal-form"), NULL);
     json_array_foreach(json_object_get(json, "redirections"), i, c)
         show_fact("to deputy", x4_json_text(c, "to"), x4_json_text(c, "why"));
+    if (x4_json_text(json, "copy-to"))
+        show_fact("copy to", x4_json_text(json, "copy-to"), "the mailbox delivers to both");
     printf("\n");
     table_begin(&table, "=|CONNECTOR|ADDRESS SPACE|>COST|=USABLE|+WHY");
     json_array_foreach(json_object_get(json, "candidates"), i, c)

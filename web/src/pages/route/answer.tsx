@@ -37,6 +37,14 @@ function Deputies({ answer }: Props) {
   ));
 }
 
+function CopyTo({ answer: { 'copy-to': to } }: Props) {
+  return to ? (
+    <p>
+      The deputy <Text>{shortAddress(to)}</Text> gets a copy.
+    </p>
+  ) : null;
+}
+
 function NoRoute({ answer }: Props) {
   const nearestFirst = new Set(
     [...answer.candidates, ...live.connectors.value].map((c) => c.connector),
@@ -56,6 +64,7 @@ function NoRoute({ answer }: Props) {
     <Notice tone="bad" actions={add}>
       <p class="route-sentence">It would be returned: {withAddresses(answer['no-route'])}.</p>
       <Deputies answer={answer} />
+      <CopyTo answer={answer} />
       {answer['default-recipient'] && (
         <p>
           If the sender allows an alternate recipient,{' '}

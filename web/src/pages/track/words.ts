@@ -157,6 +157,7 @@ export function stepOf({ action, detail }: Api.TrackRecord): [Tone, string] {
       'idle',
       `Redirected from ${who} to ${personOf(detail.to ?? '')}${detail.detail ? `: ${detail.detail}` : ''}`,
     ],
+    copied: ['idle', `Copied to ${personOf(detail.to ?? '')}, the deputy of ${who}`],
     'reported-delivered': ['ok', `Report: delivered to ${who}`],
     'reported-failed': ['bad', `Report: not delivered to ${who}`],
     expanded: ['ok', `Accepted by the list ${place}`],
