@@ -1,9 +1,14 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Undoes the escapes in an Internet address that is carried within a printed O/R address, so that
+/* Rewrites printed O/R addresses for people: in the form of a business card, or as the name of the
+ * person alone. The escapes in an Internet address that is carried within one are undone, so that
  * people read fred@x instead of fred(a)x. */
 #include "oraddr/readable.h"
 
 #include "base/ascii.h"
+#include "base/error.h"
+#include "base/limits.h"
+#include "oraddr/attr.h"
+#include "oraddr/charset.h"
 
 /* If the text begins with an escape of RFC 2156 3.4, this returns its character, and otherwise 0.
  * Only characters that have no special meaning to our address parser are restored. */
@@ -41,6 +46,16 @@ static size_t next_value(struct slice text)
     return 0;
 }
 
+static void put_unescaped(struct slice value, struct buf *out)
+{
+    for (size_t i = 0; i < value.len; i++) {
+        const char c = escaped_at(slice_from(value, i));
+
+        buf_u8(out, c ? (uint8_t)c : value.p[i]);
+        i += c ? 2 : 0;
+    }
+}
+
 void or_text_readable(struct slice text, struct buf *out)
 {
     size_t begin;
@@ -49,13 +64,115 @@ void or_text_readable(struct slice text, struct buf *out)
         const size_t end = begin + plain_length(slice_from(text, begin));
 
         buf_slice(out, slice_sub(text, 0, begin));
-        for (size_t i = begin; i < end; i++) {
-            const char c = escaped_at(slice_from(text, i));
-
-            buf_u8(out, c ? (uint8_t)c : text.p[i]);
-            i += c ? 2 : 0;
-        }
+        put_unescaped(slice_sub(text, begin, end - begin), out);
         text = slice_from(text, end);
     }
     buf_slice(out, text);
+}
+
+/* ---- the form for people --------------------------------------------------------------------- */
+
+static bool is_internet(const struct or_attribute *a)
+{
+    return a->attr == OR_DDA && a->variant == OR_PRINTABLE && or_dda_is_internet(a->type);
+}
+
+/* Reads a text that is exactly one address as we print it. A text that merely can be parsed as one,
+ * such as a DN with the words that follow it, is refused. */
+static bool read_printed(struct slice text, struct arena *arena, struct or_attributes *out)
+{
+    struct buf again;
+    bool is;
+
+    buf_init(&again, LIMIT_ORADDR_TEXT);
+    is = or_attributes_parse(text, OR_PARSE_ADDRESS, arena, out, NULL) == X4_OK &&
+         or_attributes_print(out, OR_TEXT_B, &again) == X4_OK && slice_eq(buf_view(&again), text);
+    for (size_t i = 0; is && i < out->count; i++) {
+        const char *unescaped;
+
+        if (!is_internet(&out->items[i]))
+            continue;
+        buf_reset(&again);
+        put_unescaped(out->items[i].text, &again);
+        unescaped = arena_str(arena, buf_view(&again));
+        out->items[i].text = unescaped ? slice_str(unescaped) : out->items[i].text;
+    }
+    buf_free(&again);
+    return is;
+}
+
+/* Returns false, and appends nothing, if the text is not an address. */
+static bool put_address(struct slice text, struct buf *out)
+{
+    struct or_attributes attributes;
+    struct arena arena;
+    bool is;
+
+    arena_init(&arena, LIMIT_ENVELOPE_ARENA);
+    is = read_printed(text, &arena, &attributes);
+    if (is)
+        or_attributes_print(&attributes, OR_TEXT_A, out);
+    arena_free(&arena);
+    return is;
+}
+
+/* Returns the length of the address that may begin at this offset, or 0. Within a sentence its end
+ * is known by the country, which is printed last. None begins after a "[", as the domain of an MTS
+ * identifier does. */
+static size_t address_length(struct slice text, size_t at)
+{
+    const struct slice rest = slice_sub(text, at, LIMIT_ORADDR_TEXT);
+    const uint8_t *country, *end;
+
+    if (rest.len < 2 || rest.p[0] != '/' || rest.p[1] < 'A' || rest.p[1] > 'Z' ||
+        (at > 0 && !strchr(" (<=\"'", text.p[at - 1])))
+        return 0;
+    country = slice_find(rest, SLICE_LIT("/C="));
+    end = country ? slice_find(slice_from(rest, (size_t)(country - rest.p) + 1), SLICE_LIT("/"))
+                  : NULL;
+    return end ? (size_t)(end - rest.p) + 1 : at == 0 ? rest.len : 0;
+}
+
+void or_text_for_people(struct slice text, struct buf *out)
+{
+    for (size_t at = 0; at < text.len;) {
+        const size_t len = address_length(text, at);
+
+        if (len && put_address(slice_sub(text, at, len), out))
+            at += len;
+        else
+            buf_u8(out, text.p[at++]);
+    }
+}
+
+/* Returns the text of an attribute, in the last of its variants, which has the most characters. */
+static struct slice text_of(const struct or_attributes *all, enum or_attr attr)
+{
+    struct slice text = SLICE_NONE;
+
+    for (size_t i = 0; i < all->count; i++) {
+        if (all->items[i].attr == attr && (attr != OR_DDA || is_internet(&all->items[i])))
+            text = all->items[i].text;
+    }
+    return text;
+}
+
+void or_text_person(struct slice address, struct buf *out)
+{
+    struct or_attributes all = {.count = 0};
+    struct arena arena;
+
+    arena_init(&arena, LIMIT_ENVELOPE_ARENA);
+    if (!read_printed(address, &arena, &all)) {
+        buf_slice(out, address);
+    } else if (text_of(&all, OR_S).len) {
+        buf_slice(out, text_of(&all, OR_G));
+        buf_text(out, text_of(&all, OR_G).len ? " " : "");
+        buf_slice(out, text_of(&all, OR_S));
+    } else if (text_of(&all, OR_CN).len || text_of(&all, OR_DDA).len) {
+        buf_slice(out, text_of(&all, text_of(&all, OR_CN).len ? OR_CN : OR_DDA));
+    } else {
+        or_attributes_print(&all, OR_TEXT_A, out);
+    }
+    arena_free(&arena);
 }

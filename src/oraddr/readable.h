@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Makes the Internet addresses within printed O/R addresses easier to read. */
+/* Turns printed O/R addresses, as the API and the log have them, into what people are shown. */
 #pragma once
 
 #include "base/buf.h"
@@ -8,3 +8,9 @@
  * "/DD.RFC-822=fred@x/" in place of "/DD.RFC-822=fred(a)x/". Each address still parses to the same
  * octets. */
 void or_text_readable(struct slice text, struct buf *out);
+/* Appends a text in which every such address has the form "G=Ann; S=Smith; P=ACME; A= ; C=GB", with
+ * Internet addresses as above. MTS identifiers and DNs stay as they are. */
+void or_text_for_people(struct slice text, struct buf *out);
+/* Appends the name of the person with that address: "Ann Smith", a common name, or an Internet
+ * address. If it has none of these, the whole address is appended. */
+void or_text_person(struct slice address, struct buf *out);

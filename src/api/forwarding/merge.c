@@ -9,6 +9,7 @@
 #include "base/json.h"
 #include "base/words.h"
 #include "management/attention/attention.h"
+#include "management/monitor/connector_condition.h"
 #include "management/queue/queue.h"
 
 #include <assert.h>
@@ -225,6 +226,7 @@ json_t *merge_connector(json_t *answers, const json_t *request)
         json_object_set(home, added[i], json_object_get(sum, added[i]));
     if (x4_json_int(home, "associations") && x4_json_text_is(home, "state", "idle"))
         json_object_set_new(home, "state", json_string("connected"));
+    connector_add_condition(home);
     json_decref(sum);
     return json_incref(home);
 }

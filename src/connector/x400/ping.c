@@ -70,6 +70,9 @@ static void finish(struct x400_ping *p)
     const char *peer = *p->peer   ? p->peer
                        : *p->host ? p->host
                                   : NULL; /* no host of the connector could be looked up */
+    json_t *summary = p->refused ? json_incref(json_object_get(p->refused, "summary"))
+                                 : json_sprintf("The test passed: %s accepts us",
+                                                conf_str(p->profile.object, "remote-mta-name"));
 
     LOG_EVENT(p->x->log, x400_wall(p->x), EVENT_PING, EV_STR("connector", p->profile.object->dn),
               EV_STR("peer", peer), EV_STR("detail", p->ok ? "opened and closed" : why));
@@ -78,8 +81,9 @@ static void finish(struct x400_ping *p)
     link_free(&p->tcp_link);
     list_remove(&p->link);
     directory_unref(&p->directory);
-    p->done(p->ctx, json_pack("{s:b, s:s, s:s, s:o, s:o*}", "ok", p->ok, "peer", p->peer, "local",
-                              p->local, "steps", p->steps, "refused", p->refused));
+    p->done(p->ctx,
+            json_pack("{s:b, s:o*, s:s, s:s, s:o, s:o*}", "ok", p->ok, "summary", summary, "peer",
+                      p->peer, "local", p->local, "steps", p->steps, "refused", p->refused));
     json_decref(p->tag);
     free(p);
 }

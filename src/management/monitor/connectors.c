@@ -7,6 +7,7 @@
 #include "management/common/handlers.h"
 #include "management/common/printing.h"
 #include "management/common/task.h"
+#include "management/monitor/connector_condition.h"
 #include "management/monitor/monitor.h"
 #include "management/queue/statistics.h"
 
@@ -26,6 +27,7 @@ static json_t *state_of(struct control *c, const char *dn)
         json_object_set_new(state, "home", home ? json_string(home->name) : json_null());
         json_object_set_new(state, "queued", json_integer((json_int_t)mta_queue_length(q)));
     }
+    connector_add_condition(state);
     return state;
 }
 

@@ -6,6 +6,7 @@
 #include "base/limits.h"
 #include "ipm/convert/convert.h"
 #include "management/common/common.h"
+#include "management/common/failure_cause.h"
 #include "mta/spool/damage.h"
 #include "mts/content_type.h"
 
@@ -256,6 +257,7 @@ static json_t *reported_json(const struct mts_reported_recipient *r, int64_t now
             json_object_set_new(out, "diagnostic", json_integer((json_int_t)n->diagnostic.value));
         if (diagnostic)
             json_object_set_new(out, "diagnostic-text", json_string(diagnostic));
+        json_object_set_new(out, "cause", control_failure_cause(reason, diagnostic));
     }
     if (slice_present(r->supplementary))
         json_object_set_new(out, "supplementary", control_text(r->supplementary));

@@ -7,6 +7,7 @@
 #include "base/json.h"
 #include "base/limits.h"
 #include "management/common/handlers.h"
+#include "management/tracking/step_text.h"
 #include "management/tracking/tracking.h"
 #include "oraddr/attr.h"
 #include "oraddr/charset.h"
@@ -38,12 +39,16 @@ static int scan_records(struct search *s, struct store *reader)
 static bool show_record(struct search *s, void *row)
 {
     const struct store_track *t = row;
+    struct tracking_search *tracking = (struct tracking_search *)s;
     json_t *detail = x4_json_parse(t->detail);
+    json_t *record = json_pack("{s:I, s:o, s:o, s:o}", "time-ms", (json_int_t)t->time_ms, "action",
+                               control_text(t->action), "detail", detail ? detail : json_object(),
+                               "mts-id", control_text(t->mts_id));
 
-    return search_print(s, json_pack("{s:I, s:o, s:o, s:o}", "time-ms", (json_int_t)t->time_ms,
-                                     "action", control_text(t->action), "detail",
-                                     detail ? detail : json_object(), "mts-id",
-                                     control_text(t->mts_id)));
+    if (track_is_arrival(t) || track_begins_report(t))
+        tracking->is_at_report = track_begins_report(t);
+    track_add_step_text(record, tracking->is_at_report);
+    return search_print(s, record);
 }
 
 static void answer_records(struct control *c, const char *mts_id, struct admin_reply *reply)

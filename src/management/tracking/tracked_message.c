@@ -17,6 +17,17 @@ bool track_is_arrival(const struct store_track *record)
            slice_eq(record->action, SLICE_LIT("transfer-in"));
 }
 
+static bool is_report_made(const struct store_track *record)
+{
+    return slice_eq(record->action, SLICE_LIT("report-made"));
+}
+
+bool track_begins_report(const struct store_track *record)
+{
+    return is_report_made(record) || (track_is_arrival(record) &&
+                                      slice_find(record->detail, SLICE_LIT("\"kind\":\"report\"")));
+}
+
 bool track_requests_report(const struct store_track *record)
 {
     return slice_eq(record->action, SLICE_LIT("submitted")) &&
@@ -48,6 +59,9 @@ static const struct meaning {
     {"not-delivered", "not-delivered", RANK_FINAL, {"reason", "diagnostic"}},
     {"reported-delivered", "delivered", RANK_FINAL, {NULL}},
     {"reported-failed", "not-delivered", RANK_FINAL, {"reason", "diagnostic"}},
+    {"report-delivered", "delivered", RANK_FINAL, {"mailbox"}},
+    {"report-absorbed", "delivered", RANK_FINAL, {NULL}},
+    {"report-discarded", "not-delivered", RANK_FINAL, {"why"}},
     {"returned", "returned", RANK_ORDERED, {"user"}},
     {"deleted", "deleted", RANK_ORDERED, {"user"}},
 };
@@ -154,7 +168,9 @@ static void add_outcome(struct tracked_message *m, const struct meaning *meaning
     size_t i;
 
     add_redirection(m, t, detail);
-    if (!name) /* dead letters, and deliveries recorded by the first release */
+    if (!name &&
+        !x4_json_text_is(m->json, "kind",
+                         "report")) /* dead letters, and deliveries recorded by the first release */
         name = json_object_get(detail, "mailbox");
     if (names) {
         json_array_foreach(names, i, each)
@@ -190,6 +206,20 @@ static void add_arrival(struct tracked_message *m, const struct store_track *t,
     for (i = 0; i < sizeof(copied) / sizeof(copied[0]); i++)
         json_object_set(m->json, copied[i], json_object_get(detail, copied[i]));
     json_object_set(m->json, "source", json_object_get(detail, "from")); /* name in release 0.1.0 */
+    json_object_set(m->json, "subject-mts-id", json_object_get(detail, "subject"));
+}
+
+/* The one recipient of a report is its destination. The record's own "recipients" are those about
+ * whom it reports. */
+static void add_report_made(struct tracked_message *m, const struct store_track *t,
+                            const json_t *detail)
+{
+    json_t *arrival = json_pack("{s:s, s:[O*], s:O*}", "kind", "report", "recipients",
+                                json_object_get(detail, "destination"), "subject",
+                                json_object_get(detail, "subject"));
+
+    add_arrival(m, t, arrival);
+    json_decref(arrival);
 }
 
 /* A report becomes overdue some time after the transfer. While a message is still here, its report
@@ -225,12 +255,15 @@ void tracked_message_finish(struct tracked_message *m, const struct conf_object 
 void tracked_message_add(struct tracked_message *m, const struct store_track *t)
 {
     const struct meaning *meaning = meaning_of(t->action);
-    json_t *detail = meaning || track_is_arrival(t) ? x4_json_parse(t->detail) : NULL;
+    json_t *detail =
+        meaning || track_is_arrival(t) || is_report_made(t) ? x4_json_parse(t->detail) : NULL;
 
     if (meaning)
         add_outcome(m, meaning, t, detail);
     else if (track_is_arrival(t))
         add_arrival(m, t, detail);
+    else if (is_report_made(t))
+        add_report_made(m, t, detail);
     json_decref(detail);
 }
 

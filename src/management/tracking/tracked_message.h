@@ -28,5 +28,7 @@ void tracked_message_finish(struct tracked_message *m, const struct conf_object 
 void tracked_message_end(struct tracked_message *m);
 
 bool track_is_arrival(const struct store_track *record);
+/* Whether the record says that a report has come or was made here. */
+bool track_begins_report(const struct store_track *record);
 /* Whether the record is of a submission that asked for a delivery report. */
 bool track_requests_report(const struct store_track *record);

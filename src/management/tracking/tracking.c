@@ -13,6 +13,7 @@
 #include "base/error.h"
 #include "base/json.h"
 #include "base/limits.h"
+#include "management/common/failure_cause.h"
 #include "management/common/handlers.h"
 #include "store/batch.h"
 
@@ -38,7 +39,8 @@ static const struct filter_field fields[] = {
     [ID] = {"id", FILTER_TEXT, NULL, "MTS identifier"},
     [OVERDUE] = {"overdue", FILTER_WORD, "yes|no",
                  "a requested delivery report has not come in time"},
-    [KIND] = {"kind", FILTER_WORD, "message|probe", "message or probe"},
+    [KIND] = {"kind", FILTER_WORD, "message|probe|report",
+              "reports are listed only if this names them"},
     [PRIORITY] = {"priority", FILTER_WORD, API_PRIORITIES, "priority of the envelope"},
     [CONTENT_ID] = {"content-id", FILTER_TEXT, NULL, "content identifier"},
     [FROM] = {"from", FILTER_TEXT, NULL, "O/R address of the originator"},
@@ -98,6 +100,8 @@ static bool test_arrival(struct search *s, struct tracked_row *row, size_t field
         return search_text_fits(term, "no");
     if (field == OVERDUE || field == OUTCOME)
         return search_undecided(s);
+    if (!track_is_arrival(row->arrival)) /* A report was made here; its record has other members. */
+        return field == KIND ? search_text_fits(term, "report") : search_undecided(s);
     if (!row->detail) {
         row->detail = x4_json_parse(row->arrival->detail);
         search_charge(s, row->arrival->detail.len);
@@ -150,9 +154,9 @@ bool tracking_is_wanted(const struct tracking_search *t, const struct store_trac
 
 static bool is_arrival_in_period(struct search *s, const struct store_track *record)
 {
-    return track_is_arrival(record) && record->time_ms >= s->since_ms &&
-           record->time_ms < s->until_ms &&
-           !slice_find(record->detail, SLICE_LIT("\"kind\":\"report\"")) &&
+    return (track_begins_report(record) ? tracking_of(s)->lists_reports
+                                        : track_is_arrival(record)) &&
+           record->time_ms >= s->since_ms && record->time_ms < s->until_ms &&
            tracking_is_wanted(tracking_of(s), record);
 }
 
@@ -324,6 +328,20 @@ static void cut_recipients(struct search *s, json_t *recipients, size_t most)
     }
 }
 
+static void add_causes(json_t *recipients)
+{
+    json_t *r;
+    size_t i;
+
+    json_array_foreach(recipients, i, r)
+    {
+        if (x4_json_text(r, "reason"))
+            json_object_set_new(
+                r, "cause",
+                control_failure_cause(x4_json_text(r, "reason"), x4_json_text(r, "diagnostic")));
+    }
+}
+
 static bool show(struct search *s, void *ctx)
 {
     const struct tracked_row *row = ctx;
@@ -334,6 +352,7 @@ static bool show(struct search *s, void *ctx)
     if (count > most)
         json_object_set_new(m->json, "more-recipients", json_integer((json_int_t)(count - most)));
     cut_recipients(s, m->recipients, most);
+    add_causes(m->recipients);
     if (row->heading.subject)
         json_object_set_new(m->json, "subject", json_string(row->heading.subject));
     if (row->heading.local)
@@ -380,6 +399,16 @@ bool tracking_read_id(struct tracking_search *t, const char *text, struct admin_
     return !error;
 }
 
+/* Reports would double the list, and what they say is in the rows of their messages. */
+static bool asks_for_reports(const struct filter *filter)
+{
+    for (const struct filter_term *t = filter->terms; t; t = t->next) {
+        if (t->field == KIND && !t->negated && search_text_fits(t, "report"))
+            return true;
+    }
+    return false;
+}
+
 /* Rows show their subjects only if the filter searches subjects or message identifiers. Such a
  * search is logged for the audit trail. */
 struct tracking_search *tracking_begin(struct control *c, const char *filter,
@@ -393,6 +422,7 @@ struct tracking_search *tracking_begin(struct control *c, const char *filter,
     if (!t)
         return NULL;
     t->search.pass = &pass;
+    t->lists_reports = asks_for_reports(t->search.filter);
     if (search_uses_contents(&t->search))
         LOG_EVENT(mta_log(control_mta(c)), t->search.now_ms, EVENT_SUBJECTS_SEARCHED,
                   EV_STR("user", admin_reply_user(reply)));

@@ -35,6 +35,8 @@ struct tracking_search {
     struct mts_identifier wanted; /* the parameter mts-id */
     const char *key;              /* its text; NULL: there is none */
     size_t recipients_most;       /* in a row of the answer */
+    bool lists_reports;           /* the filter asks for them, by kind:report */
+    bool is_at_report;            /* the records that are being listed are those of a report */
 
     /* The message that is being read, which may take several portions. */
     struct tracked_message message;

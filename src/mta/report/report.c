@@ -248,7 +248,7 @@ static void place(struct mta_work *subject, const struct mts_report_params *p,
     mta_derive_put(subject, report, with_content);
     subject->root->counters->reports_made++;
     tell(subject, p, which, report);
-    mta_track_report_made(report);
+    mta_track_report_made(report, mta_report_subject(report));
     if (!mta_decide_report(report))
         dead_letter_subject(subject);
     mta_derive_end(subject, report);

@@ -280,10 +280,13 @@ static void track_made(struct mta_work *w, bool delivered)
     json_decref(t.recipients);
 }
 
-void mta_track_report_made(struct mta_work *report)
+void mta_track_report_made(struct mta_work *report, const char *subject_mts_id)
 {
     track_made(report, true);
     track_made(report, false);
+    /* The history of the message must lead to its report (ICAO Doc 9880 IIB, 3.2.3.2). */
+    mta_track(report->mta, report->txn, subject_mts_id, "report-generated",
+              json_pack("{s:s}", "report", report->mts_id));
 }
 
 void mta_track_delivered(struct mta_work *w, uint32_t recipient, const char *mailbox)

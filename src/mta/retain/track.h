@@ -22,7 +22,8 @@ void mta_track_keep_excerpt(struct buf *kept, struct slice beginning);
 /* Copies out the excerpt of the content that is hidden in the detail of an arrival, and returns its
  * length, which may be 0. It must be shown only to those who may read contents. */
 size_t mta_track_excerpt(struct slice detail, uint8_t to[IPM_EXCERPT_MAX]);
-void mta_track_report_made(struct mta_work *report);
+/* Records a new report under its own identifier, and names it in the history of its subject. */
+void mta_track_report_made(struct mta_work *report, const char *subject_mts_id);
 void mta_track_delivered(struct mta_work *work, uint32_t recipient, const char *mailbox);
 /* Records that a list was expanded to these recipients. The arena is needed only during the call.
  */

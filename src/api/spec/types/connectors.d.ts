@@ -61,10 +61,15 @@ declare namespace Api {
   type ConnectorState =
     'connected' | 'idle' | 'opening' | 'retrying' | 'scheduled' | 'paused' | 'disabled';
 
+  /** How good or bad something is; off: it rests because somebody wants that. */
+  type Tone = 'ok' | 'idle' | 'busy' | 'warn' | 'bad' | 'off';
+
   interface Connector {
     connector: Dn;
     name: string;
     state: ConnectorState;
+    /** How it is doing, for people: in a word such as "stopped", and in a sentence. */
+    condition: { tone: Tone; word: string; text: string };
     /** With a shared store: the node that sends its mail; null: none does. */
     home?: string | null;
     schedule: string;
@@ -158,6 +163,8 @@ declare namespace Api {
 
   interface Ping {
     ok: boolean;
+    /** The result in a sentence. */
+    summary?: string;
     peer: string;
     local: string;
     steps: PingStep[];

@@ -103,6 +103,9 @@ declare namespace Api {
     'time-ms': Instant;
     action: string;
     detail: TrackDetail;
+    /** The step in a sentence. An MTA of release 0.2.0 gives neither. */
+    text?: string;
+    tone?: Tone;
   }
 
   type TrackOutcome =
@@ -127,6 +130,7 @@ declare namespace Api {
     /** Names of X.411. */
     reason?: string;
     diagnostic?: string;
+    cause?: Cause;
     /** What the MTA that gave up added in words. */
     why?: string;
     /** MTS identifier of the report that another MTA sent. */
@@ -149,6 +153,8 @@ declare namespace Api {
     /** The connector that it came from; source is the same. */
     from?: Dn;
     source?: Dn;
+    /** Of a report, whose one recipient is its destination: what it is about. */
+    'subject-mts-id'?: string;
     /** Who submitted it. */
     user?: string;
     /**

@@ -44,6 +44,14 @@ declare namespace Api {
     redirections?: Redirection[];
   }
 
+  /** Why a message was not delivered, in plain words. */
+  interface Cause {
+    text: string;
+    advice: string;
+    /** Where to mend it: the route of the address, the connectors, or this attribute of the server. */
+    place?: 'route' | 'connectors' | 'message-size-limit';
+  }
+
   /** What a report says about one recipient. */
   interface ReportResult {
     address: string;
@@ -54,6 +62,7 @@ declare namespace Api {
     'reason-text'?: string;
     diagnostic?: Integer;
     'diagnostic-text'?: string;
+    cause?: Cause;
     supplementary?: string;
     /** The recipient before a redirection. */
     intended?: string;

@@ -1,27 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
-// How a connector is doing, in a word.
+// How a connector is doing, as the MTA judges it, and the order that follows from that.
 import type { Tone } from '../../ui/state';
 
-const TONES: Record<Api.ConnectorState, Tone> = {
-  connected: 'ok',
-  idle: 'idle',
-  opening: 'busy',
-  retrying: 'warn',
-  scheduled: 'off',
-  paused: 'off',
-  disabled: 'off',
-};
-
-/** A connector that fails stays "stopped" during its next attempt, so that nothing flickers. */
-export function health(connector: Api.Connector): { tone: Tone; word: string } {
-  const { state, failure, schedule, queued, held } = connector;
-  if (TONES[state] === 'off') return { tone: 'off', word: state };
-  if (schedule === 'never') return { tone: 'off', word: 'closed' };
-  if (connector.home === null) return { tone: 'bad', word: 'no home' };
-  if (failure)
-    return queued > held ? { tone: 'bad', word: 'stopped' } : { tone: 'warn', word: 'failed' };
-  return { tone: TONES[state] ?? 'idle', word: state };
-}
+export const health = (connector: Api.Connector) => connector.condition;
 
 const BADNESS: Partial<Record<Tone, number>> = { bad: 3, warn: 2, off: 1 };
 export const badness = (connector: Api.Connector): number => BADNESS[health(connector).tone] ?? 0;

@@ -3,7 +3,6 @@
 import { shortAddress } from '../../address';
 import { nameOf, size, withQuery } from '../../format';
 import { Copy, Empty, Facts, Grid, Notice, Section, Text, Time, type Column } from '../../ui';
-import { causeOf } from '../track/words';
 
 export const hasContent = (envelope: Api.Envelope): boolean =>
   envelope.kind !== 'probe' && Boolean(envelope['content-length']);
@@ -58,8 +57,7 @@ export const listFacts = (envelope: Api.Envelope) => ({
   'To the owner of': shortAddress(envelope['reporting-list']),
 });
 
-export const whyNotDelivered = (result: Api.ReportResult): string =>
-  causeOf({ reason: result['reason-text'], diagnostic: result['diagnostic-text'] }).text;
+export const whyNotDelivered = (result: Api.ReportResult): string => result.cause?.text ?? '';
 
 export function Redirections({ steps = [] }: { steps?: Api.Redirection[] }) {
   return steps.map((step, at) => (

@@ -24,6 +24,8 @@ export type Result = Api.TrackedRecipient & { mta: string; peer?: string };
 export type History = ReturnType<typeof join>;
 
 const REPORTS_MOST = 3;
+/** The history of the message already says that its report has come or was made. */
+const BEGINNINGS = ['transfer-in', 'report-made'];
 const FOLLOW_MS = 1000;
 /** A message that has not moved for a minute is asked for less often. */
 const SLOW_MS = 10_000;
@@ -38,7 +40,7 @@ async function ask(mtsId: string, signal: AbortSignal, peer?: string): Promise<K
   const records = await recordsOf(message?.['mts-id'] ?? mtsId);
   const reports = [...new Set(records.flatMap(({ detail }) => detail.report ?? []))];
   const ofReports = await Promise.all(reports.slice(0, REPORTS_MOST).map(recordsOf));
-  records.push(...ofReports.flat().filter(({ action }) => action.startsWith('report-')));
+  records.push(...ofReports.flat().filter(({ action }) => !BEGINNINGS.includes(action)));
   return {
     mta: peer ?? session.peek()?.['mta-name'] ?? '',
     peer,
@@ -107,7 +109,7 @@ export function useHistory(mtsId: string, follow = true) {
 /** Plain text in UTC with whole addresses, and without the names of our operators. */
 export function hotlineText({ message, results, steps }: History): string {
   const codes = ({ reason, diagnostic, why }: Result) => [reason, diagnostic, why].filter(Boolean);
-  const words = (step: Step) => stepOf({ ...step, detail: { ...step.detail, user: undefined } })[1];
+  const words = (step: Step) => stepOf(step)[1].replace(` by ${step.detail.user}`, '');
   const facts = {
     'MTS identifier': message?.['mts-id'] ?? steps[0]?.['mts-id'],
     'Content identifier': message?.['content-id'],

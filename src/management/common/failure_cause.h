@@ -1,0 +1,11 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* Says in plain words why a message was not delivered, and what can be done about it. X.411 only
+ * has names for that, such as "unrecognised-OR-name". Tracking and reports in mailboxes both carry
+ * these words, so that every client explains a failure alike. */
+#pragma once
+
+#include <jansson.h>
+
+/* Returns a Cause of api/spec/types/mail.d.ts, or NULL if there is no memory. reason and diagnostic
+ * are names of X.411, and either may be NULL. */
+json_t *control_failure_cause(const char *reason, const char *diagnostic);

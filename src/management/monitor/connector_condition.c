@@ -1,0 +1,53 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* Judges how a connector is doing, in a word and in a sentence, which x400ctl and the Administrator
+ * both show. It looks only at the connector's JSON, so that it can also judge what the nodes of a
+ * cluster have answered together. */
+#include "management/monitor/connector_condition.h"
+
+#include "base/json.h"
+
+struct condition {
+    const char *tone, *word;
+    const char *text, *detail; /* The sentence is the connector's name, followed by these two. */
+};
+
+static struct condition condition_of(const json_t *c)
+{
+    const char *failure = x4_json_text(json_object_get(c, "failure"), "summary");
+    const bool urgent_passes = x4_json_flag(json_object_get(c, "pause"), "urgent-passes");
+
+    if (x4_json_text_is(c, "state", "disabled"))
+        return (struct condition){"off", "disabled",
+                                  "is disabled: ", "mail waits, and the peer is refused"};
+    if (x4_json_text_is(c, "state", "paused"))
+        return (struct condition){"off", "paused", "is paused: ",
+                                  urgent_passes ? "only urgent mail passes" : "all mail waits"};
+    if (x4_json_text_is(c, "state", "scheduled"))
+        return (struct condition){"off", "scheduled", "is closed by its schedule", ""};
+    if (x4_json_text_is(c, "schedule", "never"))
+        return (struct condition){"off", "closed", "is opened by operators only", ""};
+    if (json_is_null(json_object_get(c, "home")))
+        return (struct condition){"bad", "no home", "is stopped: ", "no node sends its mail"};
+    /* A connector that fails stays so during its next attempt, so that nothing flickers. */
+    if (failure && x4_json_int(c, "queued") > x4_json_int(c, "held"))
+        return (struct condition){"bad", "stopped", "is stopped: ", failure};
+    if (failure)
+        return (struct condition){"warn", "failed", "failed at its last call: ", failure};
+    if (x4_json_text_is(c, "state", "retrying"))
+        return (struct condition){"warn", "retrying", "waits after a broken transfer", ""};
+    if (x4_json_text_is(c, "state", "opening"))
+        return (struct condition){"busy", "opening", "is calling its peer", ""};
+    if (x4_json_text_is(c, "state", "connected"))
+        return (struct condition){"ok", "connected", "is connected", ""};
+    return (struct condition){"idle", "idle", "is idle", ""};
+}
+
+void connector_add_condition(json_t *connector)
+{
+    const struct condition c = condition_of(connector);
+
+    json_object_set_new(connector, "condition",
+                        json_pack("{s:s, s:s, s:o}", "tone", c.tone, "word", c.word, "text",
+                                  json_sprintf("“%s” %s%s", x4_json_text_or(connector, "name", ""),
+                                               c.text, c.detail)));
+}

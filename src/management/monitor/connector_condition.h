@@ -1,0 +1,9 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* How a connector is doing, for people. */
+#pragma once
+
+#include <jansson.h>
+
+/* Sets the member "condition" of a Connector (api/spec/types/connectors.d.ts) from its other
+ * members. connector may be NULL. */
+void connector_add_condition(json_t *connector);

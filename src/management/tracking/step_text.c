@@ -1,0 +1,171 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* The sentence for each kind of tracking record, and the filling in of its details. */
+#include "management/tracking/step_text.h"
+
+#include "base/size_text.h"
+#include "management/common/common.h"
+#include "management/common/failure_cause.h"
+#include "mts/identifier_text.h"
+#include "oraddr/readable.h"
+
+enum { PEOPLE_NAMED = 3 };
+
+/* In a sentence, {member} stands for that member of the record's detail, and {form:member} for the
+ * same in one of the forms below. A part in brackets is left out if its member is missing. */
+static const struct step {
+    const char *action, *tone, *text;
+    const char *of_report; /* instead of text for a report; may be NULL */
+} steps[] = {
+    {"submitted", "idle",
+     "Submitted[ by {user}], {size:content-length}[, {request:report-requests}]"},
+    {"transfer-in", "idle", "Accepted over {name:from}", "Report accepted over {name:from}"},
+    {"transfer-out", "idle",
+     "Sent over {name:connector}[ for {people:recipients}][, converted to {converted}]",
+     "Report sent over {name:connector}"},
+    {"delivered", "ok", "Delivered to mailbox {name:mailbox}"},
+    {"not-delivered", "bad", "Not delivered to {people:address}. {cause:reason}"},
+    {"redirected", "idle", "Redirected from {people:address} to {people:to}[: {detail}]"},
+    {"copied", "idle", "Copied to {people:to}, the deputy of {people:address}"},
+    {"reported-delivered", "ok", "Report: delivered to {people:address}"},
+    {"reported-failed", "bad", "Report: not delivered to {people:address}. {cause:reason}"},
+    {"expanded", "ok", "Accepted by the list {name:list}"},
+    {"distributed", "idle", "Passed by the list {name:list} to {people:recipients}"},
+    {"already-served", "idle", "No second copy for {people:address}"},
+    {"report-generated", "idle", "Report made: {id:report}"},
+    {"report-made", "idle", "Report of {report-type} made for {people:destination}"},
+    {"report-passed-on", "idle", "Report passed on by the list {name:list}"},
+    {"report-delivered", "idle", "Report put into mailbox {name:mailbox}"},
+    {"report-absorbed", "idle", "The report ends at this MTA"},
+    {"report-discarded", "bad", "Report discarded: {why}"},
+    {"dead-letter", "bad", "Put into dead-letter mailbox {name:mailbox}: {why}",
+     "Report put into dead-letter mailbox {name:mailbox}: {why}"},
+    {"notified", "idle", "Mailbox {name:mailbox} sent its {kind} notification[ by {user}]"},
+    {"held", "off", "Held[ by {user}]", "Report held[ by {user}]"},
+    {"released", "idle", "Released[ by {user}]", "Report released[ by {user}]"},
+    {"rerouted", "idle", "Routed anew[ by {user}], away from {name:connector}",
+     "Report routed anew[ by {user}], away from {name:connector}"},
+    {"returned", "bad", "Returned[ by {user}]", "Report returned[ by {user}]"},
+    {"deleted", "bad", "Deleted[ by {user}], without a report", "Report deleted[ by {user}]"},
+};
+
+/* ---- forms of a member ----------------------------------------------------------------------- */
+
+static void put_name(const json_t *detail, const json_t *dn, struct buf *out)
+{
+    (void)detail;
+    if (json_is_string(dn))
+        buf_printf(out, "“%s”", conf_dn_leaf(json_string_value(dn)));
+}
+
+static void put_people(const json_t *detail, const json_t *addresses, struct buf *out)
+{
+    const size_t count = json_array_size(addresses);
+
+    (void)detail;
+    if (json_is_string(addresses))
+        or_text_person(slice_str(json_string_value(addresses)), out);
+    for (size_t i = 0; i < count && i < PEOPLE_NAMED; i++) {
+        buf_text(out, i ? ", " : "");
+        or_text_person(slice_str(json_string_value(json_array_get(addresses, i))), out);
+    }
+    if (count > PEOPLE_NAMED)
+        buf_printf(out, " and %zu more", count - PEOPLE_NAMED);
+}
+
+static void put_size(const json_t *detail, const json_t *octets, struct buf *out)
+{
+    (void)detail;
+    size_print(json_integer_value(octets), out);
+}
+
+static void put_cause(const json_t *detail, const json_t *reason, struct buf *out)
+{
+    json_t *cause =
+        control_failure_cause(json_string_value(reason), x4_json_text(detail, "diagnostic"));
+
+    buf_text(out, x4_json_text(cause, "text"));
+    json_decref(cause);
+}
+
+static void put_request(const json_t *detail, const json_t *positions, struct buf *out)
+{
+    const size_t all = json_array_size(json_object_get(detail, "recipients"));
+
+    buf_text(out, "asking for a delivery report");
+    if (json_array_size(positions) < all)
+        buf_printf(out, " on %zu of %zu recipients", json_array_size(positions), all);
+}
+
+static void put_id(const json_t *detail, const json_t *id, struct buf *out)
+{
+    (void)detail;
+    buf_slice(out, mts_identifier_local_text(slice_str(json_string_value(id))));
+}
+
+static const struct {
+    const char *name;
+    void (*put)(const json_t *detail, const json_t *member, struct buf *out);
+} forms[] = {{"name", put_name},   {"people", put_people},   {"size", put_size},
+             {"cause", put_cause}, {"request", put_request}, {"id", put_id}};
+
+/* ---- sentences ------------------------------------------------------------------------------- */
+
+/* Appends what stands for "member" or "form:member". Returns false if the member is missing. */
+static bool put_member(const json_t *detail, struct slice placeholder, struct buf *out)
+{
+    const uint8_t *colon = slice_find(placeholder, SLICE_LIT(":"));
+    const struct slice form =
+        slice_sub(placeholder, 0, colon ? (size_t)(colon - placeholder.p) : 0);
+    const struct slice name = slice_from(placeholder, colon ? form.len + 1 : 0);
+    const json_t *member = json_object_getn(detail, (const char *)name.p, name.len);
+
+    if (!member || (json_is_array(member) && json_array_size(member) == 0))
+        return false;
+    if (!colon)
+        or_text_for_people(slice_str(json_string_value(member)), out);
+    for (size_t i = 0; i < sizeof(forms) / sizeof(forms[0]); i++) {
+        if (slice_eq(form, slice_str(forms[i].name)))
+            forms[i].put(detail, member, out);
+    }
+    return true;
+}
+
+static void fill_in(const char *text, const json_t *detail, struct buf *out)
+{
+    size_t bracket = 0; /* where the part in brackets begins in out */
+    bool is_whole = true;
+
+    for (; *text; text++) {
+        if (*text == '[') {
+            bracket = out->len;
+            is_whole = true;
+        } else if (*text == ']') {
+            out->len = is_whole ? out->len : bracket;
+        } else if (*text == '{') {
+            const size_t len = strcspn(text + 1, "}");
+
+            is_whole &= put_member(detail, slice_make(text + 1, len), out);
+            text += len + 1;
+        } else {
+            buf_u8(out, (uint8_t)*text);
+        }
+    }
+}
+
+void track_add_step_text(json_t *record, bool is_of_report)
+{
+    const char *action = x4_json_text_or(record, "action", "");
+    const struct step *step = NULL;
+    struct buf text;
+
+    for (size_t i = 0; !step && i < sizeof(steps) / sizeof(steps[0]); i++)
+        step = strcmp(steps[i].action, action) == 0 ? &steps[i] : NULL;
+    buf_init(&text, CONTROL_ARENA);
+    if (step)
+        fill_in(is_of_report && step->of_report ? step->of_report : step->text,
+                json_object_get(record, "detail"), &text);
+    else /* A newer node of the cluster has written it. */
+        buf_text(&text, action);
+    json_object_set_new(record, "text", control_string_of(&text, action));
+    json_object_set_new(record, "tone", json_string(step ? step->tone : "idle"));
+}
