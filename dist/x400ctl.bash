@@ -78,13 +78,14 @@ _x400ctl_complete() {
     local commands word help line i command taken=1
 
     commands=$("${_x400ctl[@]}" --help 2>/dev/null |
-        sed -n '/^commands:/,/^$/s/^  \([a-z]* \{0,1\}[a-z]*\).*/\1/p' | sed 's/ *$//')
+        sed -n '/^commands:/,/^options of/s/^  \([a-z]* \{0,1\}[a-z]*\).*/\1/p' | sed 's/ *$//')
     for ((i = 1; i < COMP_CWORD; i++)); do
         word=${COMP_WORDS[i]}
         [[ $word == --socket ]] && _x400ctl+=(--socket "${COMP_WORDS[i + 1]}")
         [[ $word == -* || ${COMP_WORDS[i - 1]} == --socket ]] || words+=("$word")
     done
     COMPREPLY=()
+    [[ ${words[0]-} == help ]] && words=("${words[@]:1}")
     command=${words[0]-}
     if grep -qxF -- "$command ${words[1]-}" <<<"$commands"; then
         command+=" ${words[1]}"
@@ -96,7 +97,7 @@ _x400ctl_complete() {
         else
             word=$(sed -n "s/^$command //p" <<<"$commands")
         fi
-        [[ $current == -* ]] && word='--socket --json --yes --help --version'
+        [[ $current == -* ]] && word='--socket --json --brief --yes --help --version'
         mapfile -t COMPREPLY < <(compgen -W "$word" -- "$current")
         return
     fi

@@ -117,8 +117,7 @@ static bool put_address(struct slice text, struct buf *out)
 }
 
 /* Returns the length of the address that may begin at this offset, or 0. Within a sentence its end
- * is known by the country, which is printed last. None begins after a "[", as the domain of an MTS
- * identifier does. */
+ * is known by the country, which is printed last. */
 static size_t address_length(struct slice text, size_t at)
 {
     const struct slice rest = slice_sub(text, at, LIMIT_ORADDR_TEXT);
@@ -133,15 +132,28 @@ static size_t address_length(struct slice text, size_t at)
     return end ? (size_t)(end - rest.p) + 1 : at == 0 ? rest.len : 0;
 }
 
+/* Returns the length of the domain of an MTS identifier, which looks like an address, or 0. */
+static size_t domain_length(struct slice text)
+{
+    const uint8_t *end = slice_eq(slice_sub(text, 0, 2), SLICE_LIT("[/"))
+                             ? slice_find(slice_sub(text, 0, LIMIT_ORADDR_TEXT), SLICE_LIT("/;"))
+                             : NULL;
+
+    return end ? (size_t)(end - text.p) : 0;
+}
+
 void or_text_for_people(struct slice text, struct buf *out)
 {
     for (size_t at = 0; at < text.len;) {
         const size_t len = address_length(text, at);
+        const size_t domain = domain_length(slice_from(text, at)), kept = domain ? domain : 1;
 
-        if (len && put_address(slice_sub(text, at, len), out))
+        if (len && put_address(slice_sub(text, at, len), out)) {
             at += len;
-        else
-            buf_u8(out, text.p[at++]);
+        } else {
+            buf_slice(out, slice_sub(text, at, kept));
+            at += kept;
+        }
     }
 }
 

@@ -192,7 +192,8 @@ def test_a_message_with_many_records_is_one_row(mta):
         assert (message['mts-id'], message['more-recipients']) == (sent, 50)
         assert {r['outcome'] for r in message['recipients']} == {'not-delivered'}
     assert tracked(api, '-to:u1049x') == []
-    assert [r['action'] for r in mta.ctl('track', sent)] == ['submitted'] * 11 + ['not-delivered'] * 1050
+    assert [r['action'] for r in mta.ctl('track', sent)] == ['submitted'] * 11 + ['not-delivered'] * 1050 + \
+        ['report-generated']
 
 
 def test_a_report_is_overdue_until_it_comes(world):
@@ -216,6 +217,7 @@ def test_a_report_is_overdue_until_it_comes(world):
 def test_an_internet_address_is_shown_as_it_can_be_typed(mta):
     stored, shown = (f'/DD.RFC-822={name}/O=y/ADMD= /C=DE/' for name in ('f(u)r(042)d(a)x', 'f_r(042)d@x'))
     sent = mta.send(mta.place.user('ann'), [shown])
-    assert shown in on_terminal(mta, 300, 'track')[1]
+    assert 'f_r(042)d@x' in on_terminal(mta, 300, 'track')[3].split()
+    assert 'DDA:RFC-822=f_r(042)d@x; O=y; A= ; C=DE' in on_terminal(mta, 300, 'track', sent)[3]
     assert stored in mta.run('track')[1]
     assert tracked(Api(mta), f'to="{shown}"') == [sent]

@@ -8,6 +8,7 @@ import json
 import os
 import pty
 import socket
+import re
 import struct
 import subprocess
 import termios
@@ -149,7 +150,7 @@ def on_terminal(mta, columns, *command):
     terminal, end = pty.openpty()
     fcntl.ioctl(end, termios.TIOCSWINSZ, struct.pack('HHHH', 24, columns, 0, 0))
     shown, line = b'', ['timeout', str(HANGS), X400CTL, '--socket', mta.socket, *command]
-    with subprocess.Popen(line, stdout=end) as ctl:
+    with subprocess.Popen(line, stdout=end, env={**os.environ, 'NO_COLOR': '1'}) as ctl:
         os.close(end)
         with contextlib.suppress(OSError):  # a terminal holds little, and ends with EIO
             while octets := os.read(terminal, 65536):
@@ -186,7 +187,7 @@ def test_a_table_fits_the_terminal(full):
 
     told = on_terminal(mta, 100, 'track', items[0]['mts-id'])
     assert max(map(len, told)) <= 100
-    assert items[0]['recipient'] in ' '.join(line.strip() for line in told)
+    assert re.search(r'(?m)^  To +S=\w+; O=Test; P=ROME; A= ; C=\w+$', '\n'.join(told))
     for command in ('show', 'set'):
         shown = on_terminal(mta, 100, command, 'to-rome')
         assert max(map(len, shown)) <= 100 and '...' not in ''.join(shown)

@@ -44,6 +44,8 @@ def test_messages(mta, tmp_path):
         return printed('x400ctl', '--socket', mta.socket, *arguments)
 
     assert '???z' in ctl('archive', 'list')
+    assert '???z' in ctl('--brief', 'mailbox', 'list', 'bob')
+    assert '???z' in ctl('--brief', 'track', '--subject', 'a')
     shown = ctl('mailbox', 'read', 'bob', 'last')
     assert shown.count('?' * len(DIRECTIONS) + 'z') == 2002 and '\ufffd' not in shown
     assert json.loads(ctl('--json', 'archive', 'list'))[0]['subject'] == HOSTILE

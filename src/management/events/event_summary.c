@@ -5,10 +5,9 @@
  * long in itself, have a second one here. */
 #include "management/events/event_summary.h"
 
-#include "base/error.h"
 #include "base/limits.h"
-
-enum { ADDRESS_ARENA = 64 * 1024 };
+#include "mts/identifier_text.h"
+#include "oraddr/readable.h"
 
 static const char *wording_of(const struct event_entry *entry)
 {
@@ -27,59 +26,17 @@ static const char *wording_of(const struct event_entry *entry)
     }
 }
 
-/* Returns the value of an attribute in an address of the form "G=Ann; S=Smith", or an absent
- * slice. */
-static struct slice attribute_of(struct slice address, const char *label)
-{
-    while (address.len) {
-        const uint8_t *end = slice_find(address, SLICE_LIT("; "));
-        const struct slice one = slice_sub(address, 0, end ? (size_t)(end - address.p) : SIZE_MAX);
-
-        if (slice_eq(slice_sub(one, 0, strlen(label)), slice_str(label)))
-            return slice_from(one, strlen(label));
-        address = slice_from(address, end ? one.len + 2 : one.len);
-    }
-    return (struct slice){.p = NULL};
-}
-
-static void put_name_in(struct buf *out, struct slice address)
-{
-    const struct slice given = attribute_of(address, "G="), surname = attribute_of(address, "S=");
-    const struct slice common = attribute_of(address, "CN=");
-
-    if (given.len && surname.len)
-        buf_printf(out, "%.*s ", SLICE_ARG(given));
-    buf_slice(out, surname.len ? surname : common.len ? common : address);
-}
-
 /* A value may go on after its address, as in "/S=Smith/C=GB/ and 2 more". */
 static void put_person(struct buf *out, const char *value)
 {
     const char *rest = strrchr(value, '/') + 1;
-    struct or_address address;
-    struct arena arena;
-    struct buf text;
+    struct buf name;
 
-    arena_init(&arena, ADDRESS_ARENA);
-    buf_init(&text, ADDRESS_ARENA);
-    if (!or_address_parse(slice_make(value, (size_t)(rest - value)), &arena, &address, NULL) &&
-        !or_address_print(&address, OR_TEXT_A, &text)) {
-        put_name_in(out, buf_view(&text));
-        value = rest;
-    }
-    event_escape(out, slice_str(value));
-    buf_free(&text);
-    arena_free(&arena);
-}
-
-/* "[/PRMD=ACME/ADMD= /C=GB/;LONDON-17]" is known as "LONDON-17". */
-static struct slice local_identifier(const char *mts_id)
-{
-    const char *semicolon = strchr(mts_id, ';');
-
-    if (*mts_id != '[' || !semicolon || mts_id[strlen(mts_id) - 1] != ']')
-        return slice_str(mts_id);
-    return slice_make(semicolon + 1, strlen(semicolon + 1) - 1);
+    buf_init(&name, LIMIT_ORADDR_TEXT);
+    or_text_person(slice_make(value, (size_t)(rest - value)), &name);
+    event_escape(out, buf_view(&name));
+    event_escape(out, slice_str(rest));
+    buf_free(&name);
 }
 
 /* Leaves only the last name of each DN in a text. */
@@ -101,7 +58,7 @@ static void put_without_dns(struct buf *out, const char *text)
 static void put_text(struct buf *out, const char *name, const char *value)
 {
     if (strstr(name, "mts-id")) {
-        event_escape(out, local_identifier(value));
+        event_escape(out, mts_identifier_local_text(slice_str(value)));
     } else if (strncmp(value, "/o=", 3) == 0 && strcmp(name, "objects") != 0) {
         buf_text(out, "“");
         event_escape(out, slice_str(conf_dn_leaf(value)));

@@ -16,6 +16,7 @@
                     &CONF_CLASSES(CLASS_WORD) CONF_CONNECTOR_CLASSES(KIND_WORD)[1]}
 #define DRY_RUN {"dry-run", NULL, "only show what would change"}
 #define REVISION_COMMENT {"comment", "TEXT", "why; kept with the revision"}
+#define WITH_LISTING {"all", NULL, "also list all that is known"}
 #define FORCE(doc) {"force", NULL, (doc)}
 #define FILTER(name, placeholder, words, doc, fits) {name, placeholder, doc, words},
 /* See join_filter() in args.c. */
@@ -51,9 +52,10 @@ static const char probe_example[] =
 /* A row has name, words that follow it, function, help, example and options. Its group in the help
  * is that of the row above, unless it ends with ".group = ...". */
 const struct command commands[] = {
-    {"status", "", cmd_status, "State of the MTA, its problems first",
-     "x400ctl status --check",
-     {{"check", NULL, "show only problems; exit status 7 if there are any"}},
+    {"status", "", cmd_status, "Whether mail flows, and what needs you",
+     "x400ctl status",
+     {WITH_LISTING,
+      {"check", NULL, "show only problems; exit status 7 if there are any"}},
      .group = GROUP_WATCH},
     {"top", "", cmd_top, "What needs attention, and the connectors, live; q ends it",
      "x400ctl top"},
@@ -122,8 +124,9 @@ const struct command commands[] = {
     {"connector list", "", cmd_connector_list, "Connectors with their state",
      "x400ctl connector list",
      .group = GROUP_FLOW},
-    {"connector show", "CONNECTOR", cmd_connector_show, "State of one connector",
-     "x400ctl connector show to-paris"},
+    {"connector show", "CONNECTOR", cmd_connector_show, "How a connector is doing, and why",
+     "x400ctl connector show to-paris",
+     {WITH_LISTING}},
     {"connector open", "CONNECTOR", cmd_connector_action, "Open an association now",
      "x400ctl connector open to-paris"},
     {"connector collect", "CONNECTOR", cmd_connector_action,
@@ -150,8 +153,9 @@ const struct command commands[] = {
       {"limit", "N", "show at most N items (100)"},
       {"sort", "KEY", "number (default), priority, age, size or expires",
        "number|priority|age|size|expires"}}},
-    {"queue show", "ITEM", cmd_queue_show, "One item with its envelope",
-     "x400ctl queue show 42"},
+    {"queue show", "ITEM", cmd_queue_show, "Why an item waits, and whose it is",
+     "x400ctl queue show 42",
+     {WITH_LISTING}},
     {"queue hold", "[ITEM...]", cmd_queue_hold, "Hold items",
      "x400ctl queue hold 42 43",
      {SOME_ITEMS}},
@@ -253,7 +257,8 @@ const struct command commands[] = {
       OF_CONTENTS,
       {"sort", "KEY", "mailboxes by name, entries or unread; entries by delivered",
        "name|entries|unread|delivered"},
-      {"limit", "N", "show at most N; of entries the newest"}}},
+      {"limit", "N", "show at most N; of entries the newest"},
+      {"all", NULL, "entries with whole numbers, sizes and identifiers instead of subjects"}}},
     {"mailbox read", "MAILBOX ENTRY", cmd_mailbox_read, "Show a message or report",
      "x400ctl mailbox read ann last",
      {{"envelope", NULL, "show the whole envelope: trace, types, extensions"},
@@ -312,7 +317,7 @@ const struct command commands[] = {
      {{"before", "TIME", "those from before this time or day"},
       DRY_RUN}},
     {"track", "[MTS-ID]", cmd_track,
-     "Track a message, or search for messages by sender, recipient and time",
+     "What became of a message; or find it by people and time",
      "x400ctl track --since yesterday --until today --from S=Smith",
      {{"from", "WHO", "sender: an O/R address, or attributes or text that it contains"},
       {"to", "WHO", "recipient, likewise"},
@@ -320,7 +325,8 @@ const struct command commands[] = {
       {"until", "WHEN", "before that time"},
       {"filter", "FILTER", "only messages that match, as in 'from:ann outcome:not-delivered'"},
       OF_CONTENTS,
-      {"limit", "N", "show at most N messages, the newest (100)"}},
+      {"limit", "N", "show at most N messages, the newest (100)"},
+      WITH_LISTING},
      .group = GROUP_WATCH},
     /* These two come before "events", which would be found first. */
     {"events ack", "[NUMBER...]", cmd_events_ack, "Acknowledge warnings and errors",
@@ -338,12 +344,14 @@ const struct command commands[] = {
       OF_CONTENTS,
       {"groups", NULL, "count them by number and connector"},
       {"limit", "N", "show at most N stored events (100)"},
+      {"all", NULL, "whole texts, with DNs and addresses"},
       {"after", "N", "show only events stored after number N"},
       {"severity", "LEVEL", "minimum severity: debug, info, warning or error",
        "debug|info|warning|error"}}},
     {"ping", "CONNECTOR|HOST", cmd_ping, "Open a test association and show every step",
      "x400ctl ping to-paris",
-     {{"port", "N", "TCP port of the host (102)"}}},
+     {{"port", "N", "TCP port of the host (102)"},
+      WITH_LISTING}},
     {NULL},
 };
 /* clang-format on */

@@ -226,8 +226,9 @@ static void commands_ask_and_show(void **state)
             assert_memory_equal(s->fake.last, cases[i].call, strlen(cases[i].call));
         for (size_t p = 0; p < 3 && cases[i].part[p]; p++)
             must_hold(out_of(s), cases[i].part[p]);
-        if (cases[i].status == 0)
-            assert_string_equal(buf_cstr(&s->err), "");
+        if (cases[i].status == 0) /* The verdict on a table stays out of its rows. */
+            assert_string_equal(buf_cstr(&s->err),
+                                strcmp(words[0], "track") == 0 ? "transfer-in\n" : "");
     }
 }
 
@@ -657,7 +658,7 @@ static void messages_are_found_by_who_sent_them(void **state)
     must_hold(buf_cstr(&s->err),
               "there are older messages: continue with --until '2026-11-22 12:00:01'");
     assert_int_equal(RUN(s, "track", "--limit", "2"), 0);
-    assert_string_equal(buf_cstr(&s->err), "");
+    assert_string_equal(buf_cstr(&s->err), "2 messages: 2 not delivered\n");
     assert_int_equal(RUN(s, "track", "--to", "bob"), 0);
     must_hold(s->fake.last, "track search - bob ");
     assert_int_equal(RUN(s, "track", "--since", "soon"), 2);

@@ -208,6 +208,37 @@ static void escapes_neither_overfill_nor_hide_an_smtp_address(void **state)
     assert_string_equal(buf_cstr(&f->out), "/DD.SMTP=a@b/DD.X=(a)/DD.RFC-822=c_/");
 }
 
+static void people_get_one_form_and_nothing_else_changes(void **state)
+{
+    static const char *const cases[][3] = {
+        /* text, for people (NULL: the same), the person (NULL: not tried) */
+        {"/G=Ann/S=Smith/O=London/PRMD=ACME/ADMD= /C=GB/",
+         "G=Ann; S=Smith; O=London; P=ACME; A= ; C=GB", "Ann Smith"},
+        {"/CN=Help Desk/ADMD=X/C=GB/", "CN=Help Desk; A=X; C=GB", "Help Desk"},
+        {"/DD.RFC-822=a(u)b(a)c/ADMD= /C=GB/", "DDA:RFC-822=a_b@c; A= ; C=GB", "a_b@c"},
+        {"/O=Acme/ADMD= /C=GB/", "O=Acme; A= ; C=GB", "O=Acme; A= ; C=GB"},
+        {"from /S=a/ADMD= /C=GB/ to (/S=b/ADMD= /C=FR/): no",
+         "from S=a; A= ; C=GB to (S=b; A= ; C=FR): no"},
+        {"[/PRMD=ACME/ADMD= /C=GB/;EX1.7]"},
+        {"[/PRMD=A /ADMD= /C=GB/;EX1.7]"},
+        {"/o=Acme/ou=London/cn=Recipients/cn=ann", NULL, "/o=Acme/ou=London/cn=Recipients/cn=ann"},
+        {"/O=Acme/CN=ann sent to /S=b/ADMD= /C=FR/", "/O=Acme/CN=ann sent to S=b; A= ; C=FR"},
+        {"/S=cut/ADMD= /C=G"},
+        {"/"},
+    };
+    struct fixture *f = *state;
+
+    for (size_t i = 0; i < COUNT(cases); i++) {
+        buf_reset(&f->out);
+        or_text_for_people(slice_str(cases[i][0]), &f->out);
+        assert_string_equal(buf_cstr(&f->out), cases[i][cases[i][1] ? 1 : 0]);
+        buf_reset(&f->out);
+        or_text_person(slice_str(cases[i][0]), &f->out);
+        if (cases[i][2])
+            assert_string_equal(buf_cstr(&f->out), cases[i][2]);
+    }
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -218,6 +249,8 @@ int main(void)
         cmocka_unit_test(compares_long_domain_names),
         cmocka_unit_test_setup_teardown(values_with_a_semicolon_come_back, setup, teardown),
         cmocka_unit_test_setup_teardown(escapes_neither_overfill_nor_hide_an_smtp_address, setup,
+                                        teardown),
+        cmocka_unit_test_setup_teardown(people_get_one_form_and_nothing_else_changes, setup,
                                         teardown),
     };
 

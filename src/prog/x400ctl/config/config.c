@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* status, apply, export, show, delete. */
+/* apply, export, show, delete. */
 #include "prog/x400ctl/config/config.h"
 
 #include "conf/directory/directory.h"
@@ -7,84 +7,6 @@
 
 #include <stdlib.h>
 #include <string.h>
-
-static void show_each(const json_t *problems, const char *label)
-{
-    size_t i;
-    json_t *problem;
-
-    json_array_foreach(problems, i, problem)
-        print_line(stdout, "%s: %s %s: %s", label, x4_json_text(problem, "kind"),
-                   x4_json_text(problem, "object"), x4_json_text(problem, "text"));
-}
-
-static void show_problems(const json_t *json)
-{
-    show_each(json_object_get(json, "problems"), "PROBLEM");
-}
-
-static void warn_of_file(const json_t *file, const char *kind, const char *dn, const char *effect)
-{
-    const char *problem = x4_json_text(file, "problem");
-
-    print_line(stdout, "WARNING: %s %s: %s%s %s %s%s", kind, dn, effect,
-               x4_json_text(file, "attribute"), x4_json_text(file, "file"),
-               problem ? "cannot be used: " : "has ended", problem ? problem : "");
-}
-
-/* These are no problems: a cluster would restart or move an MTA for them, which does not help. */
-static void show_certificates(const json_t *status)
-{
-    json_t *file, *dn;
-    size_t i, k;
-
-    json_array_foreach(json_object_get(status, "certificates"), i, file)
-    {
-        const json_t *connectors = json_object_get(file, "connectors");
-        const bool in_use = x4_json_flag(file, "in-use");
-        const bool has_ended = json_object_get(file, "ends-ms") &&
-                               x4_json_int(file, "ends-ms") <= x4_json_int(status, "now-ms");
-
-        json_array_foreach(connectors, k, dn)
-        {
-            warn_of_file(file, "connector", json_string_value(dn),
-                         "has no usable certificate, so its TLS fails: ");
-        }
-        if (!connectors && (has_ended || x4_json_text(file, "problem")))
-            warn_of_file(file, "file of", x4_json_text(file, "object"),
-                         in_use && !has_ended ? "what was read before is in use: " : "");
-    }
-}
-
-static void show_status(const json_t *json)
-{
-    json_t *rest = json_copy((json_t *)(uintptr_t)json);
-    json_t *used = json_object_get(json_object_get(json, "disk"), "used");
-
-    show_problems(json);
-    show_each(json_object_get(json, "warnings"), "WARNING");
-    show_certificates(json);
-    json_object_del(rest, "problems");
-    json_object_del(rest, "warnings");
-    if (free_mib(json) == -1) {
-        json_object_set_new(rest, "disk", json_string("no database-limit is set"));
-        if (used)
-            json_object_set(rest, "used", used);
-    }
-    print_object(rest, 0);
-    json_decref(rest);
-}
-
-int cmd_status(struct ctl *ctl)
-{
-    const bool check = args_option(&ctl->args, "check");
-    struct request r = request_begin(ctl, "GET", "/v1/status");
-
-    if (request_print(&r, check ? show_problems : show_status) && check &&
-        json_array_size(json_object_get(r.json, "problems")))
-        r.status = EXIT_PROBLEMS;
-    return request_end(&r);
-}
 
 int apply_document(struct ctl *ctl, const char *file, struct slice text)
 {

@@ -8,7 +8,7 @@
 #include "prog/x400ctl/request/request.h"
 
 command_fn cmd_backup;
-command_fn cmd_status, cmd_apply, cmd_export, cmd_show, cmd_delete;
+command_fn cmd_apply, cmd_export, cmd_show, cmd_delete;
 command_fn cmd_list;
 command_fn cmd_gateway_map, cmd_gateway_import;
 command_fn cmd_revisions, cmd_revision_show, cmd_revision_compare, cmd_revision_revert;

@@ -6,7 +6,6 @@
 #include "conf/directory/directory.h"
 
 #include <string.h>
-#include <unistd.h>
 
 enum { SHORT_LIST = 3, VALUES_SHOWN = 20 };
 
@@ -53,7 +52,7 @@ static bool show_long_list(const char *name, const json_t *change)
     const size_t from = json_array_size(json_object_get(change, "from"));
     const size_t to = json_array_size(json_object_get(change, "to"));
 
-    if (!isatty(STDOUT_FILENO) || (from <= SHORT_LIST && to <= SHORT_LIST) ||
+    if (!output_is_for_people() || (from <= SHORT_LIST && to <= SHORT_LIST) ||
         json_array_size(json_object_get(change, "default")) > 0)
         return false;
     printf("    %s: %zu -> %zu\n", name, from, to);

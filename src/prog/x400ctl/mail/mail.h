@@ -32,6 +32,14 @@ struct request same_entry_request(const struct request *entry, const char *metho
 /* Prints an array of EntrySummary (api/spec/types/mail.d.ts) as a table. */
 void show_mailbox_entries(const json_t *json);
 
+/* ---- entries for people (entry_list.c) ------------------------------------------------------- */
+
+/* Prints the same with subjects and short numbers. mailbox is the path of the mailbox. */
+void tell_mailbox_entries(struct ctl *ctl, const char *mailbox, const json_t *entries);
+bool is_short_entry_number(const char *text);
+/* Appends the whole number of the entry that has this short one to the path of a mailbox. */
+void append_entry_by_short_number(struct request *r, const char *mailbox, const char *number);
+
 /* ---- messages (compose.c) -------------------------------------------------------------------- */
 
 /* A draft is the message that the options of "send" describe. draft_new() returns NULL after

@@ -74,6 +74,8 @@ struct request mailbox_request(struct ctl *ctl, const char *method, const char *
     path = request_target(&r);
     if (path && is_end)
         append_entry_at_end(&r, path, entry);
+    else if (path && entry && is_short_entry_number(entry))
+        append_entry_by_short_number(&r, path, entry);
     else if (entry)
         buf_printf(&r.target, "/%s", entry);
     return r;
@@ -100,18 +102,39 @@ struct request numbered_request(struct ctl *ctl, const char *method, const char 
     return r;
 }
 
-static int list_matching(struct ctl *ctl, const char *path, show_fn *show)
+/* Adds the rows that the options select to rows, and returns the exit status. */
+static int find_matching(struct ctl *ctl, const char *path, json_t *rows)
 {
     struct search search = {path, args_option(&ctl->args, "filter"),
                             args_option(&ctl->args, "sort"),
                             (size_t)args_int(&ctl->args, "limit", INT64_MAX)};
-    json_t *rows = json_array();
-    const int status = search_each(ctl, &search, search_collect, rows);
 
-    if (status == EXIT_DONE && !ctl->json && json_array_size(rows) == 0)
+    return search_each(ctl, &search, search_collect, rows);
+}
+
+static bool searches(const struct args *args)
+{
+    return args_option(args, "filter") || args_option(args, "sort") || args_option(args, "limit");
+}
+
+/* mailbox is the path of the mailbox whose entries the rows are, or NULL if they are mailboxes. */
+static void print_rows(struct ctl *ctl, const char *mailbox, const json_t *rows)
+{
+    if (!ctl->json && searches(&ctl->args) && json_array_size(rows) == 0)
         printf("nothing matches\n");
-    else if (status == EXIT_DONE)
-        print_result(ctl, rows, show);
+    else if (!ctl->json && mailbox && output_is_for_people() && !args_option(&ctl->args, "all"))
+        tell_mailbox_entries(ctl, mailbox, rows);
+    else
+        print_result(ctl, rows, mailbox ? show_mailbox_entries : show_mailboxes);
+}
+
+static int list_matching(struct ctl *ctl, const char *path, const char *mailbox)
+{
+    json_t *rows = json_array();
+    const int status = find_matching(ctl, path, rows);
+
+    if (status == EXIT_DONE)
+        print_rows(ctl, mailbox, rows);
     json_decref(rows);
     return status;
 }
@@ -119,19 +142,20 @@ static int list_matching(struct ctl *ctl, const char *path, show_fn *show)
 int cmd_mailbox_list(struct ctl *ctl)
 {
     const struct args *args = &ctl->args;
-    const bool searches =
-        args_option(args, "filter") || args_option(args, "sort") || args_option(args, "limit");
-    struct request r;
+    struct request r, entries;
 
     if (args->word_count == 0)
-        return searches ? list_matching(ctl, "/v1/mailboxes/search", show_mailboxes)
-                        : get_and_show(ctl, "/v1/mailboxes", show_mailboxes);
+        return searches(args) ? list_matching(ctl, "/v1/mailboxes/search", NULL)
+                              : get_and_show(ctl, "/v1/mailboxes", show_mailboxes);
     r = mailbox_request(ctl, "GET", args->word[0], NULL);
-    if (!searches)
-        return request_show(&r, show_mailbox_entries);
-    buf_text(&r.target, "/entries");
-    if (request_target(&r))
-        r.status = list_matching(ctl, request_target(&r), show_mailbox_entries);
+    entries = same_entry_request(&r, "GET", "/entries");
+    if (!searches(args) && request_send(&r))
+        print_rows(ctl, request_target(&r), r.json);
+    else if (searches(args))
+        r.status = request_target(&entries)
+                       ? list_matching(ctl, request_target(&entries), request_target(&r))
+                       : entries.status;
+    request_end(&entries);
     return request_end(&r);
 }
 

@@ -8,6 +8,7 @@
 #include "ipm/show/internet_mail.h"
 #include "ipm/show/show.h"
 #include "oraddr/oraddr.h"
+#include "prog/x400ctl/output/answer.h"
 
 #include <string.h>
 #include <time.h>
@@ -88,6 +89,25 @@ static void show_line(const char *label, const char *text)
         return;
     printf("%-*s", LABEL_WIDTH, label);
     print_wrapped(text, LABEL_WIDTH);
+}
+
+/* The same for people: the cause in plain words, and below it the details and what to do. */
+static void tell_result(const json_t *result)
+{
+    const json_t *cause = json_object_get(result, "cause");
+    const char *address = x4_json_text_or(result, "address", "?");
+    char when[32];
+    struct verdict v;
+
+    zoned_time_text(x4_json_int(result, "delivery-ms"), when);
+    verdict_set(&v, cause ? "bad" : "ok", "%s to %s", cause ? "Not delivered" : "Delivered",
+                address);
+    print_verdict(&v);
+    show_line("Instead of:", x4_json_text(result, "intended"));
+    show_line("At:", x4_json_int(result, "delivery-ms") ? when : NULL);
+    show_line("Why:", x4_json_text(cause, "text"));
+    show_line("Detail:", x4_json_text(result, "supplementary"));
+    show_line("What to do:", x4_json_text(cause, "advice"));
 }
 
 static void show_redirections(const json_t *recipient)
@@ -213,6 +233,18 @@ static void show_for_reader(const json_t *entry, struct slice content)
     show_line("Converted to:", x4_json_text(entry, "converted"));
 }
 
+/* The cause of a result is told below the envelope. */
+static void show_envelope(const json_t *entry)
+{
+    json_t *rest = json_deep_copy(entry), *result;
+    size_t i;
+
+    json_array_foreach(json_object_get(rest, "results"), i, result)
+        json_object_del(result, "cause");
+    print_object(rest, 0);
+    json_decref(rest);
+}
+
 static void show_entry(const json_t *entry, struct slice content, bool envelope)
 {
     const char *text = x4_json_text(entry, "text");
@@ -222,14 +254,19 @@ static void show_entry(const json_t *entry, struct slice content, bool envelope)
 
     json_object_del(rest, "text");
     if (envelope)
-        print_object(rest, 0);
+        show_envelope(rest);
     else
         show_for_reader(entry, content);
     if (is_report(entry))
         printf("\n");
     json_array_foreach(json_object_get(entry, "results"), i, result)
     {
-        show_result(result);
+        /* An MTA of release 0.2.0 gives no cause. */
+        if (output_is_for_people() &&
+            (x4_json_flag(result, "delivered") || json_object_get(result, "cause")))
+            tell_result(result);
+        else
+            show_result(result);
         show_redirections(result);
     }
     if (text)

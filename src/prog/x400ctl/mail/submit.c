@@ -3,6 +3,7 @@
 #include "prog/x400ctl/mail/mail.h"
 
 #include "base/error.h"
+#include "mts/identifier_text.h"
 #include "ua/submission.h"
 
 #include <errno.h>
@@ -25,8 +26,8 @@ static bool alternates_follow_recipients(const struct args *args)
             (i > 0 && (is_option(args, i - 1, "to") || is_option(args, i - 1, "cc") ||
                        is_option(args, i - 1, "bcc"))))
             continue;
-        complain(0,
-                 "--alternate must directly follow the --to, --cc or --bcc that it stands in for");
+        complain(0, "--alternate must directly follow the %s that it stands in for",
+                 args->command->run == cmd_probe ? "--to" : "--to, --cc or --bcc");
         return false;
     }
     return true;
@@ -101,7 +102,10 @@ static json_t *make_envelope(const struct args *args, const char *default_report
     add_recipients(recipients, args, "cc", default_report);
     someone = json_array_size(recipients) > 0 || args_option(args, "bcc");
     if (!from || !someone) {
-        complain(0, "%s is needed%s", from ? "at least one --to, --cc or --bcc" : "--from",
+        complain(0, "%s is needed%s",
+                 !from                             ? "--from"
+                 : args->command->run == cmd_probe ? "at least one --to"
+                                                   : "at least one --to, --cc or --bcc",
                  from || someone ? "" : ", and at least one --to");
         json_decref(recipients);
         return NULL;
@@ -114,14 +118,19 @@ static json_t *make_envelope(const struct args *args, const char *default_report
     return envelope;
 }
 
-/* The identifier alone is on standard output, where scripts read it; those of blind copies are told
+/* A script gets the identifier alone on standard output; those of blind copies are told
  * beside it. */
 static void show_submitted(const json_t *json)
 {
+    const char *mts_id = x4_json_text_or(json, "mts-id", "?");
     size_t i;
     json_t *copy;
 
-    print_line(stdout, "%s", x4_json_text_or(json, "mts-id", "?"));
+    if (output_is_for_people())
+        print_line(stdout, "Submitted; x400ctl track %.*s shows its way",
+                   SLICE_ARG(mts_identifier_local_text(slice_str(mts_id))));
+    else
+        print_line(stdout, "%s", mts_id);
     if (x4_json_text(json, "ipm"))
         fprintf(stderr, "notifications will be about %s\n", x4_json_text(json, "ipm"));
     json_array_foreach(json_object_get(json, "blind-copies"), i, copy)

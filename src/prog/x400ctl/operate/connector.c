@@ -1,13 +1,13 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* connector, associations, route, ping. */
+/* The commands that list connectors and associations, give orders to a connector, and explain a
+ * route. */
 #include "prog/x400ctl/operate/operate.h"
 
 #include "api/spec/columns.h"
+#include "conf/directory/directory.h"
 
 #include <stdlib.h>
 #include <string.h>
-
-enum { PORT_MAX = 65535 };
 
 static void show_connectors(const json_t *json)
 {
@@ -31,14 +31,6 @@ static struct request connector_request(struct ctl *ctl, const char *method, con
     request_append_dn(&r, "connector", ctl->args.word[0]);
     buf_text(&r.target, behind);
     return r;
-}
-
-int cmd_connector_show(struct ctl *ctl)
-{
-    struct request r = connector_request(ctl, "GET", "");
-
-    request_print(&r, show_members);
-    return request_end(&r);
 }
 
 static void show_done(const json_t *json)
@@ -134,6 +126,8 @@ static void show_route(const json_t *json)
     }
     table_end(&table, "no connector is a candidate");
     printf("\n");
+    if (chosen && output_is_for_people())
+        chosen = conf_dn_leaf(chosen);
     show_fact("goes to", chosen ? chosen : "nowhere: a non-delivery report would be generated",
               NULL);
     show_fact("because", x4_json_text(json, "no-route"), NULL);
@@ -153,87 +147,6 @@ int cmd_route(struct ctl *ctl)
     request_add_option(&r, "size");
     request_add(&r, "source", resolve(ctl, "connector", args_option(args, "source"), &r.status));
     if (request_print(&r, show_route) && !x4_json_text(r.json, "chosen"))
-        r.status = EXIT_REFUSED;
-    return request_end(&r);
-}
-
-static void show_refusal(const json_t *refused)
-{
-    static const char *const titles[][2] = {{"fields", "check here"},
-                                            {"peer-fields", "check there"}};
-    json_t *shown = json_deep_copy(refused);
-
-    for (size_t i = 0; i < sizeof(titles) / sizeof(*titles); i++) {
-        json_t *fields = json_object_get(refused, titles[i][0]);
-
-        json_object_del(shown, titles[i][0]);
-        if (json_array_size(fields))
-            json_object_set(shown, titles[i][1], fields);
-    }
-    printf("refused:\n");
-    print_object(shown, 2);
-    json_decref(shown);
-}
-
-static void show_ping(const json_t *json)
-{
-    const json_t *refused = json_object_get(json, "refused");
-    size_t i;
-    json_t *step;
-
-    json_array_foreach(json_object_get(json, "steps"), i, step)
-    {
-        const char *key;
-        json_t *value;
-
-        print_line(stdout, "%-14s %s", x4_json_text_or(step, "layer", "?"),
-                   x4_json_text_or(step, "result", "?"));
-        json_object_foreach(step, key, value)
-        {
-            if (!json_is_object(value) || json_object_size(value) == 0)
-                continue;
-            printf("  %s:\n", key);
-            print_object(value, 4);
-        }
-    }
-    if (json_is_object(refused)) {
-        show_refusal(refused);
-    } else {
-        printf("%s\n", x4_json_flag(json, "ok") ? "ok" : "failed");
-    }
-}
-
-/* The connector of this name, else a host. */
-static json_t *ping_target(struct ctl *ctl, int *status)
-{
-    const char *name = ctl->args.word[0], *dn = *name == '/' ? name : NULL;
-    struct request r = request_begin(ctl, "GET", "/v1/objects?class=connector");
-    json_t *target;
-
-    if (!dn && request_send(&r))
-        dn = only_one_named(json_object_get(r.json, "objects"), name);
-    target = json_pack("{s:s}", dn ? "connector" : "host", dn ? dn : name);
-    *status = request_end(&r);
-    return target;
-}
-
-int cmd_ping(struct ctl *ctl)
-{
-    const int64_t port = args_int(&ctl->args, "port", 0);
-    struct request r;
-    json_t *target;
-
-    if (args_option(&ctl->args, "port") && (port < 1 || port > PORT_MAX))
-        return complain(EXIT_USAGE, "--port: %lld is not a port, 1 to %d", (long long)port,
-                        PORT_MAX);
-    r = request_begin(ctl, "POST", "/v1/ping");
-    target = ping_target(ctl, &r.status);
-    if (port > 0 && json_object_get(target, "connector"))
-        complain(0, "--port can only be used with a host; a connector has its remote-port");
-    else if (port > 0)
-        json_object_set_new(target, "port", json_integer(port));
-    request_set_json(&r, target);
-    if (request_print(&r, show_ping) && !x4_json_flag(r.json, "ok"))
         r.status = EXIT_REFUSED;
     return request_end(&r);
 }

@@ -4,6 +4,7 @@
 #include "prog/x400ctl/request/paging.h"
 
 #include "base/words.h"
+#include "mts/identifier_text.h"
 #include "prog/x400ctl/operate/operate.h"
 
 #include <inttypes.h>
@@ -20,6 +21,27 @@ struct watching {
     int least; /* the lowest severity that is shown */
     int64_t after;
 };
+
+static bool wants_summaries(const struct ctl *ctl)
+{
+    return !ctl->json && output_is_for_people() && !args_option(&ctl->args, "all");
+}
+
+/* A summary has names in place of DNs, but lacks the identifier with which a message is tracked. */
+static void print_summary(const json_t *event, int indent)
+{
+    const char *mts_id = x4_json_text_or(json_object_get(event, "fields"), "mts-id", "");
+    const bool is_first =
+        *mts_id && strncmp(x4_json_text_or(event, "text", ""), mts_id, strlen(mts_id)) == 0;
+    struct buf text;
+
+    buf_init(&text, SIZE_MAX);
+    if (is_first)
+        buf_printf(&text, "%.*s: ", SLICE_ARG(mts_identifier_local_text(slice_str(mts_id))));
+    buf_text(&text, x4_json_text(event, "summary"));
+    print_wrapped(buf_cstr(&text) ? buf_cstr(&text) : "?", indent);
+    buf_free(&text);
+}
 
 /* Prints one event as a line. Returns false if the output has been closed. */
 static bool show_event(void *ctx, int64_t seq, const json_t *event)
@@ -44,7 +66,10 @@ static bool show_event(void *ctx, int64_t seq, const json_t *event)
             print_safe(stdout, x4_json_text(event, "node"));
             before += (int)strlen(x4_json_text(event, "node")) + printf(" ");
         }
-        print_wrapped(x4_json_text_or(event, "text", ""), before);
+        if (wants_summaries(w->ctl) && x4_json_text(event, "summary"))
+            print_summary(event, before);
+        else
+            print_wrapped(x4_json_text_or(event, "text", ""), before);
     }
     fflush(stdout);
     return !ferror(stdout);
@@ -90,6 +115,7 @@ static int show_matching(struct ctl *ctl, struct search *search)
         if (status != EXIT_DONE || !follow || ferror(stdout))
             return ferror(stdout) ? EXIT_REFUSED : status;
         search->limit = SEARCH_ALL;
+        ctl->follows_events = true;
         sleep(1);
     }
 }
@@ -180,6 +206,18 @@ static int search_events(struct ctl *ctl)
     return status;
 }
 
+/* Only the search gives summaries. */
+static int show_newest(struct ctl *ctl, int least_severity)
+{
+    static const char *const at_least[] = {NULL, "severity:info,warning,error",
+                                           "severity:warning,error", "severity:error"};
+    const int64_t limit = args_int(&ctl->args, "limit", LIMIT);
+    struct search search = {"/v1/events/search", at_least[least_severity],
+                            .limit = limit ? (size_t)limit : SEARCH_ALL};
+
+    return show_matching(ctl, &search);
+}
+
 int cmd_events(struct ctl *ctl)
 {
     struct watching w = {.ctl = ctl};
@@ -188,10 +226,14 @@ int cmd_events(struct ctl *ctl)
     if (args_option(&ctl->args, "filter") || args_option(&ctl->args, "groups"))
         return search_events(ctl);
     w.least = args_word(&ctl->args, "severity", 0);
+    if (wants_summaries(ctl) && !args_option(&ctl->args, "follow") &&
+        !args_option(&ctl->args, "after"))
+        return show_newest(ctl, w.least);
     status = show_stored(&w);
     while (status == EXIT_DONE && args_option(&ctl->args, "follow")) {
         struct request r = request_begin(ctl, "GET", "/v1/events/stream?after=%" PRId64, w.after);
 
+        ctl->follows_events = true;
         status = request_follow(&r, show_event, &w);
         if (ferror(stdout))
             return EXIT_REFUSED;

@@ -1,10 +1,10 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* The commands with which an operator watches and steers the flow of mail: queue, connectors,
- * associations, nodes, tracking, events, the live view "top", and the tests "route" and "ping".
- * Each is a row of commands.c, and returns its exit status. */
+ * associations, nodes, tracking, events, "status", the live view "top", and the tests "route" and
+ * "ping". Each is a row of commands.c, and returns its exit status. */
 #pragma once
 
-#include "prog/x400ctl/request/request.h"
+#include "prog/x400ctl/request/answer.h"
 
 command_fn cmd_connector_list, cmd_connector_show, cmd_connector_action, cmd_connector_pause,
     cmd_associations, cmd_route, cmd_ping;
@@ -12,8 +12,13 @@ command_fn cmd_events, cmd_events_ack, cmd_events_explain;
 command_fn cmd_node_list, cmd_node_ready, cmd_node_resume, cmd_node_forget, cmd_node_drain;
 command_fn cmd_queue_list, cmd_queue_show, cmd_queue_hold, cmd_queue_release, cmd_queue_delete,
     cmd_queue_reroute, cmd_queue_priority, cmd_queue_return;
-command_fn cmd_top;
+command_fn cmd_status, cmd_top;
 command_fn cmd_track;
+
+/* Whether the text can be the number of a queued item. Returns false after a message. */
+bool check_item_number(const char *text);
+/* Prints the facts of an OpenRefusal (api/spec/types/connectors.d.ts), except for its summary. */
+void tell_refusal(const json_t *refusal);
 
 /* Starts the job that the command names, and waits for its end. done is the word for what has
  * happened to the items, such as "held". */

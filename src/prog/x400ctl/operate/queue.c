@@ -71,20 +71,12 @@ int cmd_queue_list(struct ctl *ctl)
     return request_show(&r, show_queue);
 }
 
-static bool is_number(const char *text)
+bool check_item_number(const char *text)
 {
     if (value_is_id(text))
         return true;
     complain(0, "'%s' is not the number of an item or entry", text);
     return false;
-}
-
-int cmd_queue_show(struct ctl *ctl)
-{
-    struct request r = request_begin(ctl, "GET", "/v1/queue/%s", ctl->args.word[0]);
-
-    r.status = is_number(ctl->args.word[0]) ? EXIT_DONE : EXIT_USAGE;
-    return request_show(&r, show_members);
 }
 
 /* Begins the request for an order about one item, or without an id about those that parameters will
@@ -107,7 +99,7 @@ static int each_item(struct ctl *ctl, const char *method, const char *behind, co
     int worst = EXIT_DONE;
 
     for (size_t i = 0; i < ctl->args.word_count; i++)
-        if (!is_number(ctl->args.word[i]))
+        if (!check_item_number(ctl->args.word[i]))
             worst = EXIT_USAGE;
     for (size_t i = 0; worst != EXIT_USAGE && i < ctl->args.word_count; i++) {
         struct request r = action_request(ctl, method, ctl->args.word[i], behind);

@@ -1,116 +1,19 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* "x400ctl track": shows what has happened to one message, or searches the tracking records for
- * messages by sender, recipient and time, or by a filter. */
+/* "x400ctl track": searches the tracking records for messages by sender, recipient and time, or by
+ * a filter. The answer about one message is in track_message.c. */
 #include "prog/x400ctl/operate/operate.h"
 
-#include "base/error.h"
-#include "base/limits.h"
 #include "base/units.h"
+#include "base/words.h"
 #include "clock/clock.h"
-#include "oraddr/oraddr.h"
+#include "mts/identifier_text.h"
+#include "prog/x400ctl/operate/track_message.h"
 #include "prog/x400ctl/request/paging.h"
 
 #include <string.h>
 #include <time.h>
 
 enum { LIMIT = 100 };
-
-/* ---- one message ----------------------------------------------------------------------------- */
-
-static void add_detail(struct table *table, const json_t *detail)
-{
-    const char *key;
-    json_t *value;
-    struct buf text;
-
-    buf_init(&text, PATH_MAX_LEN);
-    json_object_foreach((json_t *)(uintptr_t)detail, key, value)
-    {
-        buf_printf(&text, "%s%s=", text.len ? " " : "", key);
-        value_text(value, &text);
-    }
-    table_add(table, buf_cstr(&text));
-    buf_free(&text);
-}
-
-static bool is_of(const json_t *record, const char *mts_id)
-{
-    const char *own = x4_json_text(record, "mts-id");
-
-    return !own || strcmp(own, mts_id) == 0;
-}
-
-static void show_records(const json_t *records, const char *mts_id)
-{
-    struct table table;
-    size_t i;
-    json_t *t;
-
-    table_begin(&table, "=TIME|=ACTION|+DETAIL");
-    json_array_foreach(records, i, t)
-    {
-        if (!is_of(t, mts_id))
-            continue;
-        table_add_time(&table, t, "time-ms");
-        table_add_member(&table, t, "action");
-        add_detail(&table, json_object_get(t, "detail"));
-    }
-    table_end(&table, "nothing is known about this message");
-}
-
-/* The user may give only the last part of an identifier, which messages of several domains can
- * share. Each of them then gets a table of its own. */
-static void show_track(const json_t *records)
-{
-    const char *first = x4_json_text(json_array_get(records, 0), "mts-id");
-    size_t i, j;
-    json_t *t;
-    bool several = false;
-
-    json_array_foreach(records, i, t) several |= !is_of(t, first ? first : "");
-    if (!first || !several) {
-        show_records(records, first ? first : "");
-        return;
-    }
-    json_array_foreach(records, i, t)
-    {
-        const char *mts_id = x4_json_text(t, "mts-id");
-
-        for (j = 0; j < i && !is_of(json_array_get(records, j), mts_id); j++)
-            ;
-        if (j < i)
-            continue;
-        print_line(stdout, "%s", mts_id);
-        show_records(records, mts_id);
-    }
-}
-
-static bool is_address(const char *text)
-{
-    struct or_address address;
-    struct arena arena;
-    bool is;
-
-    arena_init(&arena, LIMIT_ENVELOPE_ARENA);
-    is = or_address_parse(slice_str(text), &arena, &address, NULL) == X4_OK;
-    arena_free(&arena);
-    return is;
-}
-
-static int tracked_message(struct ctl *ctl)
-{
-    struct request r = request_begin(ctl, "GET", "/v1/track");
-
-    request_add(&r, "mts-id", ctl->args.word[0]);
-    if (request_print(&r, show_track) && json_array_size(r.json) == 0) {
-        r.status = EXIT_REFUSED;
-        if (is_address(ctl->args.word[0]))
-            complain(0, "that is an O/R address: --from and --to find its messages");
-    }
-    return request_end(&r);
-}
-
-/* ---- who sent what --------------------------------------------------------------------------- */
 
 /* Midnight, so many days ago. */
 static int64_t midnight(int days_ago)
@@ -178,6 +81,84 @@ static void show_messages(const json_t *json)
     table_end(&table, "no such message was found");
 }
 
+/* A message counts with the recipient that has fared worst. */
+static void judge(const json_t *found, struct verdict *v)
+{
+    const json_t *messages = json_object_get(found, "messages");
+    struct outcome_tally tally = {.all = 0};
+    size_t i, reports = 0;
+    json_t *m;
+
+    json_array_foreach(messages, i, m)
+    {
+        tally_add(&tally, worst_recipient(m));
+        reports += x4_json_text_is(m, "kind", "report");
+    }
+    if (tally.all)
+        tally_judge(&tally, reports == tally.all ? "report" : "message", v);
+    else
+        verdict_set(v, "idle", "No such message was found");
+}
+
+static void add_row(struct table *table, const json_t *m, bool has_subjects)
+{
+    const json_t *worst = worst_recipient(m);
+    const long long others = (long long)json_array_size(json_object_get(m, "recipients")) - 1 +
+                             x4_json_int(m, "more-recipients");
+    char person[PERSON_MAX], to[PERSON_MAX + 32];
+
+    table_add_time(table, m, "time-ms");
+    table_add(table, x4_json_text_is(m, "kind", "report")
+                         ? "(report)"
+                         : person_text(x4_json_text(m, "originator"), person));
+    snprintf(to, sizeof(to), "%s", person_text(x4_json_text(worst, "address"), person));
+    if (others > 0)
+        snprintf(to + strlen(to), sizeof(to) - strlen(to), " +%lld", others);
+    table_add(table, to);
+    table_add(table, outcome_of(worst)->word);
+    if (has_subjects)
+        table_add_member(table, m, "subject");
+    table_add_mts_id(table, m, "mts-id");
+}
+
+/* Strangers choose the local identifier, so it might look like an option. */
+static void suggest_tracking(const char *mts_id)
+{
+    char local[PATH_MAX_LEN];
+
+    snprintf(local, sizeof(local), "%.*s", SLICE_ARG(mts_identifier_local_text(slice_str(mts_id))));
+    suggest_command("see why it has not arrived", "track", *local && *local != '-' ? local : mts_id,
+                    NULL);
+}
+
+static void tell(const json_t *found)
+{
+    const json_t *messages = json_object_get(found, "messages"), *failed = NULL;
+    bool has_subjects = false;
+    struct table table;
+    size_t i;
+    json_t *m;
+
+    if (json_array_size(messages) == 0) {
+        print_advice("Without --since or --filter only the last 24 hours are searched.");
+        return;
+    }
+    json_array_foreach(messages, i, m)
+    {
+        const char *tone = outcome_of(worst_recipient(m))->tone;
+
+        has_subjects |= x4_json_text(m, "subject") != NULL;
+        failed = tone && words_index("bad|warn", tone) >= 0 ? m : failed;
+    }
+    printf("\n");
+    table_begin(&table, has_subjects ? "=TIME|FROM|TO|=OUTCOME|SUBJECT|=MTS-ID"
+                                     : "=TIME|FROM|TO|=OUTCOME|=MTS-ID");
+    json_array_foreach(messages, i, m) add_row(&table, m, has_subjects);
+    table_end(&table, "");
+    if (failed)
+        suggest_tracking(x4_json_text_or(failed, "mts-id", ""));
+}
+
 /* Tells how to see the older messages. One second is added because some of them may be from the
  * same second as the oldest one shown. */
 static void suggest_more(const json_t *found)
@@ -192,6 +173,7 @@ static void suggest_more(const json_t *found)
 /* One more than the limit is asked for, to know whether there are more. */
 static int list_messages(struct ctl *ctl, struct search search)
 {
+    static const struct answer_form form = {judge, tell, show_messages};
     json_t *messages, *found;
     bool more;
     int status;
@@ -201,7 +183,7 @@ static int list_messages(struct ctl *ctl, struct search search)
     more = json_array_size(messages) == search.limit && json_array_remove(messages, 0) == 0;
     found = json_pack("{s:O, s:b}", "messages", messages, "more", more);
     if (status == EXIT_DONE) {
-        print_result(ctl, found, show_messages);
+        print_answer(ctl, found, &form);
         if (more && !ctl->json)
             suggest_more(found);
         status = json_array_size(messages) ? EXIT_DONE : EXIT_REFUSED;
@@ -284,5 +266,5 @@ int cmd_track(struct ctl *ctl)
         if (args_option(args, searching[i]))
             return complain(EXIT_USAGE, "--%s cannot be used with an identifier", searching[i]);
     }
-    return tracked_message(ctl);
+    return track_one_message(ctl);
 }

@@ -1,80 +1,23 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The command line, and help made from the table of commands. */
-#include "prog/x400ctl/options/options.h"
+/* Parses the command line by the table of commands. */
+#include "prog/x400ctl/options/help.h"
 
 #include "base/limits.h"
 #include "base/words.h"
+#include "prog/x400ctl/output/answer.h"
 
 #include <stdlib.h>
 #include <string.h>
 
-static const struct option_spec global_options[] = {
+const struct option_spec global_options[] = {
     {"socket", "PATH", "control socket (X400_SOCKET, or /run/x400d/control)", NULL},
     {"json", NULL, "print the answer as JSON", NULL},
+    {"brief", NULL, "answer as at a terminal, also in a pipe", NULL},
     {"yes", NULL, "do not ask before a change that does harm", NULL},
     {"help", NULL, "show this help, or that of the command", NULL},
     {"version", NULL, "the version", NULL},
     {NULL, NULL, NULL, NULL},
 };
-
-static void help_options(const struct option_spec *options, size_t most)
-{
-    for (size_t i = 0; i < most && options[i].name; i++) {
-        char left[64];
-
-        snprintf(left, sizeof(left), "--%s%s%s", options[i].name, options[i].argument ? " " : "",
-                 options[i].argument ? options[i].argument : "");
-        printf("  %-24s %s\n", left, options[i].doc);
-    }
-}
-
-/* Is it a command of two words that begins so? */
-static bool is_of_group(const struct command *command, const char *group)
-{
-    const size_t len = strlen(group);
-
-    return strncmp(command->name, group, len) == 0 && command->name[len] == ' ';
-}
-
-/* Is name the first word of commands of two words? */
-static bool is_group(const struct args *args, const char *name)
-{
-    for (const struct command *c = args->commands; c->name; c++)
-        if (is_of_group(c, name))
-            return true;
-    return false;
-}
-
-/* group: the first word of some; NULL: all. */
-static void help_commands(const struct args *args, const char *group)
-{
-    printf("usage: x400ctl [--socket PATH] [--json] %s%sCOMMAND ...\n\ncommands:\n",
-           group ? group : "", group ? " " : "");
-    for (const struct command *c = args->commands; c->name; c++) {
-        char left[64];
-
-        if (group && !is_of_group(c, group))
-            continue;
-        snprintf(left, sizeof(left), "%s %s", c->name, c->words);
-        printf("  %-32s %s\n", left, c->doc);
-    }
-    printf("\noptions of every command:\n");
-    help_options(global_options, SIZE_MAX);
-    printf("\nSee x400ctl COMMAND --help and x400ctl(1).\n");
-}
-
-static void help_command(const struct command *command)
-{
-    printf("usage: x400ctl %s%s%s%s\n\n%s.\n", command->name, *command->words ? " " : "",
-           command->words, command->option[0].name ? " [options]" : "", command->doc);
-    if (command->option[0].name) {
-        printf("\noptions:\n");
-        help_options(command->option, COMMAND_OPTIONS);
-    }
-    printf("\noptions of every command:\n");
-    help_options(global_options, SIZE_MAX);
-    printf("\nexample:\n  %s\n", command->example);
-}
 
 static const struct option_spec *find_option(const struct option_spec *options, size_t most,
                                              const char *name, size_t len)
@@ -211,32 +154,6 @@ static bool check_words(struct args *args, const struct command *command, size_t
     return false;
 }
 
-/* "queue: list, show, hold" */
-static void complain_of_group(const struct args *args, const char *group, const char *second)
-{
-    const size_t len = strlen(group);
-    struct buf list;
-
-    buf_init(&list, LIMIT_EVENT_TEXT);
-    for (const struct command *c = args->commands; c->name; c++)
-        if (is_of_group(c, group))
-            buf_printf(&list, "%s%s", list.len ? ", " : "", c->name + len + 1);
-    complain(0, "%s%s%s: no such command; there is %s %s", group, second ? " " : "",
-             second ? second : "", group, buf_cstr(&list) ? buf_cstr(&list) : "");
-    buf_free(&list);
-}
-
-static bool no_command(const struct args *args)
-{
-    if (args->word_count == 0)
-        complain(0, "no command; x400ctl --help lists them");
-    else if (is_group(args, args->word[0]))
-        complain_of_group(args, args->word[0], args->word_count > 1 ? args->word[1] : NULL);
-    else
-        complain(0, "%s: no such command; x400ctl --help lists them", args->word[0]);
-    return false;
-}
-
 /* "help queue list" is "queue list --help". */
 static bool wants_help(struct args *args)
 {
@@ -244,20 +161,6 @@ static bool wants_help(struct args *args)
         return args_option(args, "help");
     args->word_count--;
     memmove(args->word, args->word + 1, args->word_count * sizeof(args->word[0]));
-    return true;
-}
-
-/* What is not known is no command for which help could be given. */
-static bool help(const struct args *args, const struct command *command)
-{
-    if (command)
-        help_command(command);
-    else if (args->word_count == 0)
-        help_commands(args, NULL);
-    else if (is_group(args, args->word[0]))
-        help_commands(args, args->word[0]);
-    else
-        return no_command(args);
     return true;
 }
 
@@ -299,9 +202,13 @@ bool args_parse(struct ctl *ctl, int argc, char **argv)
 
     if (!take_all(args, argc, argv))
         return false;
-    if (args_option(args, "socket"))
+    if (args_option(args, "socket")) {
         ctl->socket = args_option(args, "socket");
+        suggest_with_socket(ctl->socket);
+    }
     ctl->json = args_option(args, "json") != NULL;
+    if (args_option(args, "brief"))
+        output_expect_people();
     helps = wants_help(args);
     command = find_command(args, &used);
     if (args_option(args, "version")) {
@@ -309,9 +216,9 @@ bool args_parse(struct ctl *ctl, int argc, char **argv)
         return true;
     }
     if (helps)
-        return help(args, command);
+        return help_show(args, command);
     if (!command)
-        return no_command(args);
+        return help_refuse_command(args);
     args->command = command;
     return check_words(args, command, used) && join_filter(args);
 }

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* The command line of x400ctl. The table in commands.c says what each command takes; args.c
- * parses by it and makes the help from it. Every value is checked before a command runs
+ * parses by it, and help.c makes the help from it. Every value is checked before a command runs
  * (values.c), so a command can read its options without looking for errors. */
 #pragma once
 
@@ -34,6 +34,7 @@ struct args {
 struct ctl {
     const char *socket;
     bool json;
+    bool follows_events; /* has shown some, so a daemon that does not answer has stopped */
     struct api_connection *connection;
     struct args args;
     struct arena names;          /* the DNs that short names have turned out to mean */

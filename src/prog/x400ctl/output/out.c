@@ -11,18 +11,20 @@
 #include <string.h>
 #include <strings.h>
 
-enum { CELL_MAX = 64 * 1024, FILE_MAX = 2000 * 1024 * 1024, LABEL_WIDTH = 22 };
+enum { CELL_MAX = 64 * 1024, FILE_MAX = 2000 * 1024 * 1024, LABEL_WIDTH = VALUE_COLUMN - 1 };
 
 int complain(int status, const char *format, ...)
 {
     char text[4096];
+    struct buf space;
     va_list args;
 
     va_start(args, format);
     vsnprintf(text, sizeof(text), format, args);
     va_end(args);
     fflush(stdout); /* what was printed before stands before it, wherever both go */
-    terminal_error("x400ctl: %s", text);
+    terminal_error("x400ctl: %s", text_for_reader(text, &space));
+    buf_free(&space);
     return status;
 }
 
@@ -34,6 +36,7 @@ void print_safe(FILE *to, const char *text)
 
 void print_line(FILE *to, const char *format, ...)
 {
+    struct buf space;
     va_list args;
     char *text;
 
@@ -41,17 +44,21 @@ void print_line(FILE *to, const char *format, ...)
     if (vasprintf(&text, format, args) < 0)
         text = NULL;
     va_end(args);
-    print_safe(to, text ? text : "?");
+    print_safe(to, text_for_reader(text ? text : "?", &space));
     fputc('\n', to);
+    buf_free(&space);
     free(text);
 }
 
 void print_labelled(const char *label, const json_t *object, const char *name)
 {
+    struct buf space;
+
     if (!x4_json_text(object, name))
         return;
     printf("%s", label);
-    print_safe(stdout, x4_json_text(object, name));
+    print_safe(stdout, text_for_reader(x4_json_text(object, name), &space));
+    buf_free(&space);
 }
 
 /* Does YAML take it for this text without quotes? */

@@ -24,6 +24,20 @@ enum ctl_exit {
     EXIT_PROBLEMS = 7,  /* status --check, node ready: the MTA runs, and something is wrong */
 };
 
+/* People read the output if it goes to a terminal, or after output_expect_people(). What this
+ * header says of a terminal then holds for a pipe too, whose width is that of COLUMNS. */
+bool output_is_for_people(void);
+void output_expect_people(void);
+/* The columns that a line may take; 0: there is no limit. */
+int output_width(void);
+/* Returns the text as its reader should get it. For people every O/R address in it has their one
+ * form, "G=Ann; S=Smith; P=ACME; A= ; C=GB"; a script gets the API's. Tables, print_line() and
+ * print_wrapped() do this themselves. The result may be in space, which the caller frees. */
+const char *text_for_reader(const char *text, struct buf *space);
+/* "Ann Smith", where only the person matters. address may be NULL. Returns text. */
+enum { PERSON_MAX = 512 };
+const char *person_text(const char *address, char text[PERSON_MAX]);
+
 enum { TABLE_COLUMNS = 16 };
 /* What becomes of a column where a row is too long for the terminal. */
 enum table_kind {
@@ -70,6 +84,7 @@ void table_end(struct table *table, const char *empty);
  * broken at blanks, and further lines get the same indent. */
 void print_wrapped(const char *text, int indent);
 /* Prints every member of an object as a name and a value, with nested members indented. */
+enum { VALUE_COLUMN = 23 }; /* where the values begin */
 void print_object(const json_t *object, unsigned indent);
 void show_members(const json_t *object); /* the same without an indent */
 /* Appends a JSON value as one line of text for people. */
@@ -86,6 +101,8 @@ enum { ZONE_MAX = 12 };
 void time_zone(int64_t ms, char zone[ZONE_MAX]);
 /* "19:30", with the date unless that is today. */
 void short_time_text(int64_t ms, char text[32]);
+/* For a column of steps: "19:30:05" today, and else "11-21 19:30". */
+void step_time_text(int64_t ms, char text[32]);
 void print_json(const json_t *json);
 /* Prints a text that must stay within its line. Line feeds and tabs become '?', as other control
  * characters do in all output (terminal/terminal.h). */

@@ -6,14 +6,12 @@
 
 #include "clock/clock.h"
 #include "conf/directory/directory.h"
-#include "oraddr/readable.h"
+#include "mts/identifier_text.h"
 
 #include <assert.h>
 #include <stdlib.h>
 #include <string.h>
-#include <sys/ioctl.h>
 #include <time.h>
-#include <unistd.h>
 
 enum { CELL_MAX = 64 * 1024 };
 enum { DATE = 11, YEAR = 5, SECONDS = 3 };               /* of "2026-11-22 19:30:05" */
@@ -24,11 +22,7 @@ static char *cell_copy(const char *text)
     struct buf readable;
     char *copy;
 
-    buf_init(&readable, CELL_MAX);
-    if (text && strchr(text, '(') && isatty(STDOUT_FILENO))
-        or_text_readable(slice_str(text), &readable);
-    if (readable.len && buf_cstr(&readable))
-        text = buf_cstr(&readable);
+    text = text_for_reader(text, &readable);
     copy = strdup(text && *text ? text : "-");
     buf_free(&readable);
     for (char *p = copy; p && *p; p++)
@@ -141,7 +135,7 @@ void table_add_time(struct table *table, const json_t *object, const char *name)
 
     time_text(x4_json_int(object, name), text);
     time_text(clock_wall_ms(), now);
-    if (isatty(STDOUT_FILENO) && strlen(text) > DATE) {
+    if (output_is_for_people() && strlen(text) > DATE) {
         if (strncmp(text, now, DATE) == 0)
             from += DATE;
         else
@@ -155,13 +149,11 @@ void table_add_time(struct table *table, const json_t *object, const char *name)
 
 void table_add_mts_id(struct table *table, const json_t *object, const char *name)
 {
-    const char *id = x4_json_text(object, name);
-    const char *local = id && isatty(STDOUT_FILENO) ? strchr(id, ';') : NULL;
+    const struct slice id = slice_str(x4_json_text_or(object, name, ""));
+    const struct slice shown = output_is_for_people() ? mts_identifier_local_text(id) : id;
     char text[256];
 
-    snprintf(text, sizeof(text), "%s", local ? local + 1 : id ? id : "");
-    if (local && *text)
-        text[strlen(text) - 1] = '\0';
+    snprintf(text, sizeof(text), "%.*s", SLICE_ARG(shown));
     table_add(table, text);
 }
 
@@ -205,14 +197,6 @@ static const char *print_cut(const char *text, int width)
     return "";
 }
 
-/* The width of the terminal; 0: the output is no terminal. */
-static int line_width(void)
-{
-    struct winsize size = {.ws_col = 0};
-
-    return isatty(STDOUT_FILENO) && ioctl(STDOUT_FILENO, TIOCGWINSZ, &size) == 0 ? size.ws_col : 0;
-}
-
 /* Returns how many octets of a text go into a line of this width. The line is broken at its last
  * blank, if it has one. */
 static size_t head_of(const char *text, int width)
@@ -240,14 +224,17 @@ static const char *print_head(const char *text, size_t len)
 
 void print_wrapped(const char *text, int indent)
 {
-    const int available = line_width() - indent;
+    const int available = output_width() - indent;
+    struct buf space;
 
+    text = text_for_reader(text, &space);
     while (available > NARROW && width_of(text) > available) {
         text = print_head(text, head_of(text, available));
         printf("\n%*s", indent, "");
     }
     print_safe(stdout, text);
     printf("\n");
+    buf_free(&space);
 }
 
 /* Some columns of a table, printed side by side. */
@@ -353,7 +340,7 @@ static bool takes_one_line(const struct table *table, struct line *line, int ava
 
 static void print_rows(const struct table *table)
 {
-    const int available = line_width();
+    const int available = output_width();
     struct line first = {.count = 0}, second = {.count = 0};
 
     for (size_t i = 0; i < table->columns; i++)

@@ -5,7 +5,6 @@
 
 #include <string.h>
 #include <time.h>
-#include <unistd.h>
 
 void time_text(int64_t ms, char text[32])
 {
@@ -18,18 +17,27 @@ void time_text(int64_t ms, char text[32])
         strftime(text, 32, "%Y-%m-%d %H:%M:%S", &tm);
 }
 
-void short_time_text(int64_t ms, char text[32])
+static void put_by_day(int64_t ms, bool is_step, char text[32])
 {
     const time_t now = time(NULL), then = (time_t)(ms / 1000);
     struct tm today, tm;
 
     if (!localtime_r(&now, &today) || !localtime_r(&then, &tm))
         snprintf(text, 32, "-");
+    else if (today.tm_yday == tm.tm_yday && today.tm_year == tm.tm_year)
+        strftime(text, 32, is_step ? "%H:%M:%S" : "%H:%M", &tm);
     else
-        strftime(text, 32,
-                 today.tm_yday == tm.tm_yday && today.tm_year == tm.tm_year ? "%H:%M"
-                                                                            : "%Y-%m-%d %H:%M",
-                 &tm);
+        strftime(text, 32, is_step ? "%m-%d %H:%M" : "%Y-%m-%d %H:%M", &tm);
+}
+
+void short_time_text(int64_t ms, char text[32])
+{
+    put_by_day(ms, false, text);
+}
+
+void step_time_text(int64_t ms, char text[32])
+{
+    put_by_day(ms, true, text);
 }
 
 void time_zone(int64_t ms, char zone[ZONE_MAX])
@@ -47,7 +55,7 @@ void zoned_time_text(int64_t ms, char text[32])
     size_t len;
 
     time_text(ms, text);
-    if (ms == 0 || !isatty(STDOUT_FILENO))
+    if (ms == 0 || !output_is_for_people())
         return;
     time_zone(ms, zone);
     len = strlen(text);
@@ -58,7 +66,7 @@ void event_time_text(const char *utc, char text[32])
 {
     struct tm tm = {.tm_isdst = 0};
 
-    if (isatty(STDOUT_FILENO) && utc && strptime(utc, "%Y-%m-%dT%H:%M:%S", &tm))
+    if (output_is_for_people() && utc && strptime(utc, "%Y-%m-%dT%H:%M:%S", &tm))
         zoned_time_text((int64_t)timegm(&tm) * 1000, text);
     else
         snprintf(text, 32, "%s", utc ? utc : "-");

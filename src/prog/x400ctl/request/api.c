@@ -115,6 +115,8 @@ static int no_answer(const struct ctl *ctl, const struct api_call *call)
                         "permission denied: only root and members of its group may use %s (see id, "
                         "and socket-group in x400d.conf(5))",
                         ctl->socket);
+    if (error && ctl->follows_events)
+        return complain(EXIT_NO_DAEMON, "x400d has stopped, so there are no more events to follow");
     if (error)
         return complain(EXIT_NO_DAEMON,
                         "no x400d answers on %s: %s; is it running (systemctl status x400d)? Use "
@@ -225,11 +227,16 @@ bool request_print(struct request *r, show_fn *show)
     return r->status == EXIT_DONE;
 }
 
+void complain_of_missing_nodes(void)
+{
+    complain(0, "this is incomplete: not all nodes could be asked; see x400ctl node list");
+}
+
 int request_show(struct request *r, show_fn *show)
 {
     request_print(r, show);
     if (r->is_incomplete)
-        complain(0, "this is incomplete: not all nodes could be asked; see x400ctl node list");
+        complain_of_missing_nodes();
     return request_end(r);
 }
 

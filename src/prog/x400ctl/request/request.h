@@ -79,6 +79,9 @@ int request_download(struct request *r, FILE *to);
 int request_follow(struct request *r, bool (*each)(void *ctx, int64_t seq, const json_t *event),
                    void *ctx);
 
+/* Tells the user what is_incomplete means. request_show() does that itself. */
+void complain_of_missing_nodes(void);
+
 /* Gets a fixed path and shows the answer, which is all that some commands do. Returns the exit
  * status. */
 int get_and_show(struct ctl *ctl, const char *path, show_fn *show);

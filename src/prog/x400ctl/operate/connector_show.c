@@ -1,0 +1,113 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* "x400ctl connector show": how one connector is doing, what waits for it, and what would get its
+ * mail moving. */
+#include "prog/x400ctl/operate/operate.h"
+
+#include "base/size_text.h"
+
+static void judge(const json_t *c, struct verdict *v)
+{
+    const json_t *condition = json_object_get(c, "condition");
+
+    if (condition)
+        verdict_set(v, x4_json_text_or(condition, "tone", "idle"), "%s",
+                    x4_json_text_or(condition, "text", ""));
+    else /* The MTA is of release 0.2.0. */
+        verdict_set(v, "idle", "“%s” is %s", x4_json_text_or(c, "name", "?"),
+                    x4_json_text_or(c, "state", "?"));
+}
+
+static void tell_queue(const json_t *c)
+{
+    const long long queued = x4_json_int(c, "queued"), held = x4_json_int(c, "held");
+    const long long urgent =
+        x4_json_int(json_object_get(json_object_get(c, "priorities"), "urgent"), "count");
+    struct buf text;
+
+    if (!queued) {
+        print_fact("Queue", "empty");
+        return;
+    }
+    buf_init(&text, PATH_MAX_LEN);
+    buf_printf(&text, "%lld item%s, ", queued, plural_s(queued));
+    size_print(x4_json_int(c, "queued-octets"), &text);
+    if (urgent)
+        buf_printf(&text, "; %lld urgent", urgent);
+    if (held)
+        buf_printf(&text, "; %lld held", held);
+    print_fact("Queue", "%.*s", SLICE_ARG(buf_view(&text)));
+    print_time_fact("Oldest", x4_json_int(c, "oldest-ms"));
+    buf_free(&text);
+}
+
+static void advise(const json_t *c)
+{
+    const char *name = x4_json_text_or(c, "name", "");
+    const bool fails = json_object_get(c, "failure") != NULL;
+
+    if (x4_json_text_is(c, "state", "disabled"))
+        suggest_command("let mail pass again", "connector", "enable", name, NULL);
+    else if (json_object_get(c, "pause"))
+        suggest_command("end the pause", "connector", "resume", name, NULL);
+    else if (json_is_null(json_object_get(c, "home")))
+        suggest_command("see which nodes are ready", "node", "list", NULL);
+    else if (fails)
+        suggest_command("test the connection now", "ping", name, NULL);
+    else if (x4_json_text_is(c, "schedule", "never") && x4_json_int(c, "ready"))
+        suggest_command("send what waits", "connector", "open", name, NULL);
+    if (x4_json_int(c, "held") || (fails && x4_json_int(c, "queued")))
+        suggest_command("see what waits", "queue", "list", "--connector", name, NULL);
+}
+
+static void tell(const json_t *c)
+{
+    const json_t *pause = json_object_get(c, "pause"), *failure = json_object_get(c, "failure");
+    const json_t *collecting = json_object_get(c, "collecting");
+    const long long open = x4_json_int(c, "associations");
+
+    print_member_fact("Paused by", pause, "user");
+    print_time_fact("Until", x4_json_int(pause, "until-ms"));
+    if (failure) {
+        begin_paragraph();
+        if (x4_json_text_is(json_object_get(c, "condition"), "tone", "off"))
+            print_member_fact("Last call", failure, "summary"); /* Else it is in the verdict. */
+        tell_refusal(failure);
+        print_time_fact("Since", x4_json_int(c, "failing-since-ms"));
+    } else if (x4_json_text_is(c, "state", "retrying")) {
+        print_member_fact("Detail", c, "last-error");
+    }
+    if (!pause)
+        print_time_fact(x4_json_text_is(c, "state", "scheduled") ? "Opens" : "Next try",
+                        x4_json_int(c, "next-open-ms"));
+    begin_paragraph();
+    if (*x4_json_text_or(c, "remote-mta-name", ""))
+        print_fact("Peer", "%s, %s; %lld association%s open", x4_json_text(c, "remote-mta-name"),
+                   x4_json_text_or(c, "conformance", "?"), open, plural_s(open));
+    print_member_fact("Sent from", c, "home");
+    tell_queue(c);
+    print_fact("Mail", "%lld sent, %lld received, %lld refused since the MTA started",
+               x4_json_int(c, "sent"), x4_json_int(c, "received"), x4_json_int(c, "refused"));
+    print_time_fact("Collected", x4_json_int(collecting, "last-ms"));
+    if (x4_json_text(collecting, "failure"))
+        print_fact("Collecting", "fails: %s", x4_json_text(collecting, "failure"));
+    advise(c);
+}
+
+static void list(const json_t *c)
+{
+    json_t *rest = json_copy((json_t *)(uintptr_t)c);
+
+    json_object_del(rest, "condition");
+    show_members(rest);
+    json_decref(rest);
+}
+
+int cmd_connector_show(struct ctl *ctl)
+{
+    static const struct answer_form form = {judge, tell, list, .value_column = VALUE_COLUMN};
+    struct request r = request_begin(ctl, "GET", "/v1/connectors");
+
+    request_append_dn(&r, "connector", ctl->args.word[0]);
+    request_answer(&r, &form);
+    return request_end(&r);
+}

@@ -1,0 +1,209 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* "x400ctl ping": has the MTA open a test association to a peer, and shows how far it got. If it
+ * was refused, the answer says by whom, and which attributes to check at both ends. */
+#include "prog/x400ctl/operate/operate.h"
+
+#include "conf/directory/directory.h"
+
+#include <string.h>
+
+enum { PORT_MAX = 65535, LAYER_WIDTH = 15 };
+
+/* ---- the listing ----------------------------------------------------------------------------- */
+
+static void show_refusal(const json_t *refused)
+{
+    static const char *const titles[][2] = {{"fields", "check here"},
+                                            {"peer-fields", "check there"}};
+    json_t *shown = json_deep_copy(refused);
+
+    for (size_t i = 0; i < sizeof(titles) / sizeof(*titles); i++) {
+        json_t *fields = json_object_get(refused, titles[i][0]);
+
+        json_object_del(shown, titles[i][0]);
+        if (json_array_size(fields))
+            json_object_set(shown, titles[i][1], fields);
+    }
+    printf("refused:\n");
+    print_object(shown, 2);
+    json_decref(shown);
+}
+
+static void show_ping(const json_t *json)
+{
+    const json_t *refused = json_object_get(json, "refused");
+    size_t i;
+    json_t *step;
+
+    json_array_foreach(json_object_get(json, "steps"), i, step)
+    {
+        const char *key;
+        json_t *value;
+
+        print_line(stdout, "%-14s %s", x4_json_text_or(step, "layer", "?"),
+                   x4_json_text_or(step, "result", "?"));
+        json_object_foreach(step, key, value)
+        {
+            if (!json_is_object(value) || json_object_size(value) == 0)
+                continue;
+            printf("  %s:\n", key);
+            print_object(value, 4);
+        }
+    }
+    if (json_is_object(refused)) {
+        show_refusal(refused);
+    } else {
+        printf("%s\n", x4_json_flag(json, "ok") ? "ok" : "failed");
+    }
+}
+
+/* ---- the answer ------------------------------------------------------------------------------ */
+
+void tell_refusal(const json_t *refusal)
+{
+    print_member_fact("Detail", refusal, "text");
+    if (!x4_json_text_is(refusal, "side", "network"))
+        print_fact("Refused by", "%s",
+                   x4_json_text_is(refusal, "side", "here") ? "this MTA" : "the peer");
+    print_member_fact("Expected", refusal, "expected");
+    print_member_fact("Got", refusal, "got");
+    print_member_fact("Check here", refusal, "fields");
+    print_member_fact("Check there", refusal, "peer-fields");
+}
+
+static void judge(const json_t *ping, struct verdict *v)
+{
+    const bool is_ok = x4_json_flag(ping, "ok");
+
+    verdict_set(v, is_ok ? "ok" : "bad", "%s",
+                x4_json_text_or(ping, "summary", is_ok ? "The test passed" : "The test failed"));
+}
+
+static void tell_step(const json_t *step, const json_t *refusal)
+{
+    const json_t *detail = json_object_get(step, "detail");
+    const char *layer = x4_json_text_or(step, "layer", "?");
+    const char *result = x4_json_text_or(step, "result", "?");
+
+    if (strstr(x4_json_text_or(refusal, "text", ""), result)) /* It is told below. */
+        result = "failed";
+    if (x4_json_text(detail, "local"))
+        print_fact(layer, "%s from %s to %s", result, x4_json_text(detail, "local"),
+                   x4_json_text_or(detail, "remote", "?"));
+    else if (x4_json_text(detail, "remote"))
+        print_fact(layer, "%s: %s", x4_json_text(detail, "remote"), result);
+    else if (x4_json_text(detail, "mode"))
+        print_fact(layer, "%s: %s, %s", result, x4_json_text(detail, "mode"),
+                   x4_json_text_or(detail, "dialogue", "?"));
+    else if (x4_json_text(detail, "subject"))
+        print_fact(layer, "version %s; %s: %s", x4_json_text_or(detail, "version", "?"), result,
+                   x4_json_text(detail, "subject"));
+    else
+        print_fact(layer, "%s", result);
+}
+
+/* The member "connector" is not the daemon's; cmd_ping() adds it. */
+static void tell(const json_t *ping)
+{
+    const json_t *refusal = json_object_get(ping, "refused");
+    const char *dn = x4_json_text(ping, "connector");
+    json_t *step;
+    size_t i;
+
+    json_array_foreach(json_object_get(ping, "steps"), i, step) tell_step(step, refusal);
+    if (!refusal)
+        return;
+    begin_paragraph();
+    tell_refusal(refusal);
+    if (dn)
+        suggest_command("see its attributes", "show", "--class", "connector", conf_dn_leaf(dn),
+                        NULL);
+}
+
+/* ---- whom to call ---------------------------------------------------------------------------- */
+
+static bool has_word(const char *text, const char *word)
+{
+    const size_t len = strlen(word);
+
+    for (const char *at = text; len && (at = strcasestr(at, word)) != NULL; at++) {
+        if ((at == text || strchr(" -_", at[-1])) && strchr(" -_", at[len]))
+            return true;
+    }
+    return false;
+}
+
+/* People say "hamburg" for the connector "to Hamburg". Returns the connector that has the name as a
+ * word of its own name, or as the name of its peer. Returns NULL if there is none, or after a
+ * message if there are several. */
+static const char *find_by_word(json_t *connectors, const char *name, int *status)
+{
+    const char *dn, *found = NULL;
+    json_t *connector;
+
+    json_object_foreach(connectors, dn, connector)
+    {
+        if (!has_word(conf_dn_leaf(dn), name) &&
+            !slice_eq_nocase(slice_str(x4_json_text(connector, "remote-mta-name")),
+                             slice_str(name)))
+            continue;
+        if (found) {
+            *status = complain(EXIT_REFUSED,
+                               "%s may be the connector “%s” or “%s”; with --port it is a host",
+                               name, conf_dn_leaf(found), conf_dn_leaf(dn));
+            return NULL;
+        }
+        found = dn;
+    }
+    if (found)
+        complain(0, "testing the connector “%s”; with --port, %s is a host", conf_dn_leaf(found),
+                 name);
+    else
+        complain(0, "there is no connector %s, so it is taken for the name of a host", name);
+    return found;
+}
+
+/* Returns the body of the request, which names a connector or else a host. */
+static json_t *ping_target(struct ctl *ctl, int *status)
+{
+    const char *name = ctl->args.word[0], *dn = *name == '/' ? name : NULL;
+    const bool is_host = strpbrk(name, ".:") || args_option(&ctl->args, "port");
+    struct request r = request_begin(ctl, "GET", "/v1/objects?class=connector");
+    json_t *target;
+
+    if (!dn && request_send(&r)) {
+        dn = only_one_named(json_object_get(r.json, "objects"), name);
+        if (!dn && !is_host)
+            dn = find_by_word(json_object_get(r.json, "objects"), name, &r.status);
+    }
+    target = json_pack("{s:s}", dn ? "connector" : "host", dn ? dn : name);
+    *status = request_end(&r);
+    return target;
+}
+
+int cmd_ping(struct ctl *ctl)
+{
+    static const struct answer_form form = {judge, tell, show_ping, .value_column = LAYER_WIDTH};
+    const int64_t port = args_int(&ctl->args, "port", 0);
+    struct request r;
+    json_t *target;
+
+    if (args_option(&ctl->args, "port") && (port < 1 || port > PORT_MAX))
+        return complain(EXIT_USAGE, "--port: %lld is not a port, 1 to %d", (long long)port,
+                        PORT_MAX);
+    r = request_begin(ctl, "POST", "/v1/ping");
+    target = ping_target(ctl, &r.status);
+    if (port > 0 && json_object_get(target, "connector"))
+        complain(0, "--port can only be used with a host; a connector has its remote-port");
+    else if (port > 0)
+        json_object_set_new(target, "port", json_integer(port));
+    request_set_json(&r, json_incref(target));
+    if (request_send(&r)) {
+        if (!ctl->json)
+            json_object_set(r.json, "connector", json_object_get(target, "connector"));
+        print_answer(ctl, r.json, &form);
+        r.status = x4_json_flag(r.json, "ok") ? EXIT_DONE : EXIT_REFUSED;
+    }
+    json_decref(target);
+    return request_end(&r);
+}

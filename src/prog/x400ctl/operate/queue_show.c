@@ -1,0 +1,116 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* "x400ctl queue show": why one item of the queue waits, whose it is, and what would move it. */
+#include "prog/x400ctl/operate/operate.h"
+
+#include "base/size_text.h"
+#include "conf/directory/directory.h"
+#include "mts/identifier_text.h"
+
+static bool is_in(const json_t *item, const char *queue)
+{
+    return x4_json_text_is(item, "connector", queue);
+}
+
+static void judge(const json_t *item, struct verdict *v)
+{
+    const char *kind = x4_json_text_or(item, "kind", "item");
+    const bool has_failed = x4_json_int(item, "until-ms") || x4_json_int(item, "attempts");
+
+    if (is_in(item, "(quarantine)"))
+        verdict_set(v, "bad", "The item is faulty, and is kept in quarantine");
+    else if (x4_json_text_is(item, "state", "held"))
+        verdict_set(v, "off", "The %s is held until it is released", kind);
+    else if (x4_json_text_is(item, "state", "sending"))
+        verdict_set(v, "ok", "The %s is being sent", kind);
+    else if (is_in(item, "(deferred)"))
+        verdict_set(v, "off", "The %s waits for its time", kind);
+    else
+        verdict_set(v, has_failed ? "warn" : "busy", "The %s waits: %s", kind,
+                    x4_json_text_or(item, "waits-for", "?"));
+}
+
+static void tell_envelope(const json_t *item)
+{
+    const json_t *to = json_object_get(item, "to");
+    const size_t all = json_array_size(json_object_get(item, "recipients"));
+    const struct slice id = slice_str(x4_json_text(item, "mts-id"));
+    const struct slice subject = slice_str(x4_json_text(item, "subject-mts-id"));
+    struct buf text;
+
+    print_member_fact("From", item, "originator");
+    for (size_t i = 0; i < json_array_size(to); i++)
+        print_fact(i ? "" : "To", "%s", json_string_value(json_array_get(to, i)));
+    if (all > json_array_size(to))
+        print_fact("", "(its envelope has %zu recipients)", all);
+    print_fact("Report on", "%.*s", SLICE_ARG(mts_identifier_local_text(subject)));
+    buf_init(&text, PATH_MAX_LEN);
+    buf_slice(&text, mts_identifier_local_text(id));
+    if (x4_json_int(item, "content-length")) {
+        buf_text(&text, text.len ? ", " : "");
+        size_print(x4_json_int(item, "content-length"), &text);
+    }
+    if (!x4_json_text_is(item, "rank", "normal") && x4_json_text_is(item, "kind", "message"))
+        buf_printf(&text, ", %s", x4_json_text_or(item, "rank", ""));
+    print_fact("Identifier", "%.*s", SLICE_ARG(buf_view(&text)));
+    buf_free(&text);
+}
+
+static void advise(const json_t *item)
+{
+    const char *dn = x4_json_text_or(item, "connector", "");
+    char number[32];
+
+    snprintf(number, sizeof(number), "%lld", x4_json_int(item, "item"));
+    if (is_in(item, "(quarantine)")) {
+        suggest_command("read it again", "queue", "release", number, NULL);
+        suggest_command("or give it up, with a report", "queue", "return", number, NULL);
+    } else if (x4_json_text_is(item, "state", "held")) {
+        suggest_command("let it go on", "queue", "release", number, NULL);
+    } else if (is_in(item, "(deferred)")) {
+        suggest_command("only if it should go early", "queue", "release", "--now", number, NULL);
+    } else if (x4_json_text_is(item, "state", "deferred")) {
+        suggest_command("try again now", "queue", "release", number, NULL);
+    } else if (x4_json_text_is(item, "state", "ready")) {
+        suggest_command("see how its connector is doing", "connector", "show", conf_dn_leaf(dn),
+                        NULL);
+    }
+}
+
+static void tell(const json_t *item)
+{
+    const char *dn = x4_json_text_or(item, "connector", "");
+
+    print_member_fact("Why", item, "reason");
+    if (!*x4_json_text_or(item, "reason", ""))
+        print_member_fact("Why", item, "problem");
+    print_fact("Connector", "%s", *dn == '/' ? conf_dn_leaf(dn) : "");
+    print_time_fact("Arrived", x4_json_int(item, "arrival-ms"));
+    print_time_fact(*dn == '/' ? "Next try" : "Goes on", x4_json_int(item, "until-ms"));
+    print_time_fact("Expires", x4_json_int(item, "expires-ms"));
+    begin_paragraph();
+    tell_envelope(item);
+    advise(item);
+}
+
+static void list(const json_t *item)
+{
+    json_t *rest = json_deep_copy(item), *result;
+    size_t i;
+
+    json_array_foreach(json_object_get(rest, "results"), i, result)
+        json_object_del(result, "cause");
+    show_members(rest);
+    json_decref(rest);
+}
+
+int cmd_queue_show(struct ctl *ctl)
+{
+    static const struct answer_form form = {judge, tell, list, .value_column = VALUE_COLUMN};
+    struct request r = request_begin(ctl, "GET", "/v1/queue/%s", ctl->args.word[0]);
+
+    r.status = check_item_number(ctl->args.word[0]) ? EXIT_DONE : EXIT_USAGE;
+    request_answer(&r, &form);
+    if (r.is_incomplete)
+        complain_of_missing_nodes();
+    return request_end(&r);
+}

@@ -1,0 +1,305 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* "x400ctl status": whether mail flows, what needs an operator, and the commands with which to
+ * begin. The verdict and the matters are the daemon's, and the same as on the page Now. */
+#include "prog/x400ctl/operate/operate.h"
+
+#include "base/duration.h"
+#include "base/size_text.h"
+#include "base/words.h"
+#include "conf/directory/directory.h"
+
+#include <string.h>
+
+enum { MATTERS_SHOWN = 6, COMMANDS_SUGGESTED = 2 };
+
+/* The member "matters" of a status is not the daemon's: cmd_status() adds the list of what needs
+ * attention. */
+
+/* ---- the listing ----------------------------------------------------------------------------- */
+
+static void show_each(const json_t *problems, const char *label)
+{
+    size_t i;
+    json_t *problem;
+
+    json_array_foreach(problems, i, problem)
+        print_line(stdout, "%s: %s %s: %s", label, x4_json_text(problem, "kind"),
+                   x4_json_text(problem, "object"), x4_json_text(problem, "text"));
+}
+
+static void show_problems(const json_t *json)
+{
+    show_each(json_object_get(json, "problems"), "PROBLEM");
+}
+
+static void warn_of_file(const json_t *file, const char *kind, const char *dn, const char *effect)
+{
+    const char *problem = x4_json_text(file, "problem");
+
+    print_line(stdout, "WARNING: %s %s: %s%s %s %s%s", kind, dn, effect,
+               x4_json_text(file, "attribute"), x4_json_text(file, "file"),
+               problem ? "cannot be used: " : "has ended", problem ? problem : "");
+}
+
+/* These are no problems: a cluster would restart or move an MTA for them, which does not help. */
+static void show_certificates(const json_t *status)
+{
+    json_t *file, *dn;
+    size_t i, k;
+
+    json_array_foreach(json_object_get(status, "certificates"), i, file)
+    {
+        const json_t *connectors = json_object_get(file, "connectors");
+        const bool in_use = x4_json_flag(file, "in-use");
+        const bool has_ended = json_object_get(file, "ends-ms") &&
+                               x4_json_int(file, "ends-ms") <= x4_json_int(status, "now-ms");
+
+        json_array_foreach(connectors, k, dn)
+        {
+            warn_of_file(file, "connector", json_string_value(dn),
+                         "has no usable certificate, so its TLS fails: ");
+        }
+        if (!connectors && (has_ended || x4_json_text(file, "problem")))
+            warn_of_file(file, "file of", x4_json_text(file, "object"),
+                         in_use && !has_ended ? "what was read before is in use: " : "");
+    }
+}
+
+static void list_troubles(const json_t *status)
+{
+    show_problems(status);
+    show_each(json_object_get(status, "warnings"), "WARNING");
+    show_certificates(status);
+}
+
+static void list(const json_t *status)
+{
+    static const char *const told_otherwise[] = {"problems", "warnings", "verdict", "matters"};
+    json_t *rest = json_copy((json_t *)(uintptr_t)status);
+    json_t *used = json_object_get(json_object_get(status, "disk"), "used");
+
+    for (size_t i = 0; i < sizeof(told_otherwise) / sizeof(told_otherwise[0]); i++)
+        json_object_del(rest, told_otherwise[i]);
+    if (free_mib(status) == -1) {
+        json_object_set_new(rest, "disk", json_string("no database-limit is set"));
+        if (used)
+            json_object_set(rest, "used", used);
+    }
+    print_object(rest, 0);
+    json_decref(rest);
+}
+
+/* ---- what to do ------------------------------------------------------------------------------ */
+
+/* The commands for the offers of a matter. None of them changes more than its words say, and those
+ * that act on many items are dry runs. */
+static const struct offer_command {
+    const char *action, *why, *word[4];
+    enum { NOTHING, OBJECT, WITH } argument;
+} offer_commands[] = {
+    {"test", "test the connection now", {"ping"}, OBJECT},
+    {"enable", "let mail pass again", {"connector", "enable"}, OBJECT},
+    {"resume", "end the pause", {"connector", "resume"}, OBJECT},
+    {"edit", "see its attributes", {"show"}, OBJECT},
+    {"queue", "see what waits", {"queue", "list", "--filter"}, WITH},
+    {"release", "see what would go", {"queue", "release", "--dry-run", "--filter"}, WITH},
+    {"reroute",
+     "see what could go another way",
+     {"queue", "reroute", "--dry-run", "--filter"},
+     WITH},
+    {"events", "read the events", {"events", "--filter"}, WITH},
+    {"track", "see the messages", {"track", "--filter"}, WITH},
+    {"mailbox", "see its entries", {"mailbox", "list"}, OBJECT},
+    {"cluster", "see the nodes", {"node", "list"}, NOTHING},
+};
+
+/* Returns false if there is no command for the offer. */
+static bool suggest_offer(const json_t *matter, const json_t *offer)
+{
+    const char *dn = x4_json_text(matter, "object"), *with = x4_json_text(offer, "with");
+
+    if (x4_json_text_is(offer, "action", "command")) {
+        print_advice(with);
+        return true;
+    }
+    for (size_t i = 0; i < sizeof(offer_commands) / sizeof(offer_commands[0]); i++) {
+        const struct offer_command *c = &offer_commands[i];
+        /* "show" takes objects of any class, so a short name may not be enough there. */
+        const char *name = dn && strcmp(c->word[0], "show") != 0 ? conf_dn_leaf(dn) : dn;
+        const char *word[5] = {c->word[0], c->word[1], c->word[2], c->word[3]};
+        const char *argument = c->argument == OBJECT ? name : c->argument == WITH ? with : NULL;
+        size_t count = 0;
+
+        if (!x4_json_text_is(offer, "action", c->action) || (c->argument != NOTHING && !argument))
+            continue;
+        while (count < 4 && word[count])
+            count++;
+        word[count] = argument;
+        suggest_command(c->why, word[0], word[1], word[2], word[3], word[4], NULL);
+        return true;
+    }
+    return false;
+}
+
+static bool is_open(const json_t *matter)
+{
+    return !json_object_get(matter, "solved-ms") && !x4_json_text_is(matter, "rule", "more");
+}
+
+/* Suggests the first offer of each of the worst matters. */
+static void advise(const json_t *matters)
+{
+    size_t suggested = 0, i, k;
+    json_t *matter, *offer;
+
+    json_array_foreach(matters, i, matter)
+    {
+        json_array_foreach(json_object_get(matter, "offers"), k, offer)
+        {
+            if (suggested < COMMANDS_SUGGESTED && is_open(matter) && suggest_offer(matter, offer)) {
+                suggested++;
+                break;
+            }
+        }
+    }
+}
+
+/* ---- the answer ------------------------------------------------------------------------------ */
+
+static void judge(const json_t *status, struct verdict *v)
+{
+    const json_t *verdict = json_object_get(status, "verdict");
+    const bool has_problems = json_array_size(json_object_get(status, "problems")) > 0;
+
+    if (!verdict) /* The MTA is of release 0.2.0. */
+        verdict_set(v, has_problems ? "bad" : "idle", "The MTA %s",
+                    has_problems ? "has problems" : "runs");
+    else
+        verdict_set(v,
+                    x4_json_text_is(verdict, "level", "ok")        ? "ok"
+                    : x4_json_text_is(verdict, "level", "warning") ? "warn"
+                                                                   : "bad",
+                    "%s", x4_json_text_or(verdict, "text", ""));
+}
+
+static void tell_matters(const json_t *status)
+{
+    long long shown = 0, more = 0;
+    json_t *m;
+    size_t i;
+
+    json_array_foreach(json_object_get(status, "matters"), i, m)
+    {
+        const char *owner = x4_json_text_or(m, "owner", "");
+
+        if (x4_json_text_is(m, "rule", "more"))
+            more += x4_json_int(m, "count");
+        else if (is_open(m) && shown++ >= MATTERS_SHOWN)
+            more++;
+        else if (is_open(m))
+            print_fact(x4_json_text_or(m, "level", ""), "%s%s%s",
+                       x4_json_text_or(m, "summary", x4_json_text_or(m, "text", "")),
+                       *owner ? "; taken by " : "", owner);
+    }
+    if (more)
+        print_fact("", "and %lld more, which x400ctl top shows", more);
+    json_array_foreach(json_object_get(status, "warnings"), i, m)
+        print_member_fact("warning", m, "text");
+    /* Only a problem of these kinds always has a matter of its own. */
+    json_array_foreach(json_object_get(status, "problems"), i, m)
+    {
+        if (!shown || words_index("store|listener|node", x4_json_text_or(m, "kind", "")) < 0)
+            print_member_fact("problem", m, "text");
+    }
+}
+
+static void tell_places(const json_t *status)
+{
+    const char *name;
+    struct buf text;
+    json_t *each;
+    size_t i;
+
+    buf_init(&text, PATH_MAX_LEN);
+    json_object_foreach(json_object_get(status, "nodes"), name, each)
+        buf_printf(&text, "%s%s %s", text.len ? ", " : "", name, json_string_value(each));
+    print_fact("Nodes", "%.*s", SLICE_ARG(buf_view(&text)));
+    buf_reset(&text);
+    json_array_foreach(json_object_get(status, "listeners"), i, each)
+        buf_printf(&text, "%s%s", i ? ", " : "", x4_json_text_or(each, "local", "?"));
+    buf_text(&text, text.len ? "" : "nowhere");
+    print_fact("Listens", "%.*s", SLICE_ARG(buf_view(&text)));
+    buf_free(&text);
+}
+
+static void tell_figures(const json_t *status)
+{
+    static const char *const apart[][2] = {
+        {"held", "held"}, {"deferred", "deferred"}, {"quarantine", "in quarantine"}};
+    const long long queued = x4_json_int(status, "queued");
+    struct buf text;
+
+    buf_init(&text, PATH_MAX_LEN);
+    if (queued)
+        buf_printf(&text, "%lld item%s", queued, plural_s(queued));
+    for (size_t i = 0; i < sizeof(apart) / sizeof(apart[0]); i++) {
+        if (x4_json_int(status, apart[i][0]))
+            buf_printf(&text, "%s%lld %s", text.len ? ", " : "", x4_json_int(status, apart[i][0]),
+                       apart[i][1]);
+    }
+    buf_text(&text, text.len ? "" : "empty");
+    print_fact("Queue", "%.*s", SLICE_ARG(buf_view(&text)));
+    print_fact("Mail", "%lld in, %lld out, %lld not delivered since the start",
+               x4_json_int(status, "received") + x4_json_int(status, "submitted"),
+               x4_json_int(status, "sent") + x4_json_int(status, "delivered"),
+               x4_json_int(status, "non-delivered"));
+    buf_reset(&text);
+    if (free_mib(status) != -1) {
+        size_print(free_mib(status) * MIB, &text);
+        print_fact("Disk", "%.*s free", SLICE_ARG(buf_view(&text)));
+    }
+    buf_free(&text);
+}
+
+static void tell(const json_t *status)
+{
+    const char *detail = x4_json_text_or(json_object_get(status, "verdict"), "detail", "");
+    char up[DURATION_TEXT];
+
+    if (*detail)
+        print_wrapped(detail, 0);
+    tell_matters(status);
+    begin_paragraph();
+    print_fact("MTA", "%s on node %s, version %s, up %s", x4_json_text_or(status, "mta-name", "?"),
+               x4_json_text_or(status, "node", "?"), x4_json_text_or(status, "version", "?"),
+               duration_text(x4_json_int(status, "uptime-s") * SECOND_MS, up));
+    tell_places(status);
+    tell_figures(status);
+    advise(json_object_get(status, "matters"));
+}
+
+static void add_matters(struct ctl *ctl, json_t *status)
+{
+    struct request r = request_begin(ctl, "GET", "/v1/attention");
+
+    if (request_send(&r))
+        json_object_set(status, "matters", r.json);
+    request_end(&r);
+}
+
+int cmd_status(struct ctl *ctl)
+{
+    static const struct answer_form form = {judge, tell, list, list_troubles, VALUE_COLUMN};
+    struct request r = request_begin(ctl, "GET", "/v1/status");
+
+    if (args_option(&ctl->args, "check")) {
+        if (request_print(&r, show_problems) &&
+            json_array_size(json_object_get(r.json, "problems")))
+            r.status = EXIT_PROBLEMS;
+    } else if (request_send(&r)) {
+        if (!ctl->json && output_is_for_people())
+            add_matters(ctl, r.json);
+        print_answer(ctl, r.json, &form);
+    }
+    return request_end(&r);
+}

@@ -1,0 +1,441 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* "x400ctl track ID": what has become of one message, its way step by step, and what to do if it
+ * has not arrived. The sentences for the steps and for a failure are the daemon's. */
+#include "prog/x400ctl/operate/track_message.h"
+
+#include "base/error.h"
+#include "base/limits.h"
+#include "conf/directory/directory.h"
+#include "mts/identifier_text.h"
+#include "oraddr/oraddr.h"
+#include "prog/x400ctl/request/paging.h"
+
+#include <string.h>
+
+enum { RECIPIENTS_SHOWN = 5, STEPS_SHOWN = 40, REPORTS_FOLLOWED = 3 };
+
+/* The functions below get a story, which is {records, message, steps}: the tracking records, the
+ * TrackedMessage that they add up to, and the records together with those of its reports. */
+
+static const char *step_text(const json_t *record)
+{
+    return x4_json_text_or(record, "text", x4_json_text_or(record, "action", "?"));
+}
+
+/* ---- the listing ----------------------------------------------------------------------------- */
+
+/* The record has positions in its list of recipients, which would be taken for a count. */
+static void put_report_requests(const json_t *detail, const json_t *positions, struct buf *out)
+{
+    const json_t *recipients = json_object_get(detail, "recipients");
+    json_t *position;
+    size_t i;
+
+    if (json_array_size(positions) == json_array_size(recipients)) {
+        buf_text(out, "all");
+        return;
+    }
+    json_array_foreach(positions, i, position)
+    {
+        buf_text(out, i ? ", " : "");
+        value_text(json_array_get(recipients, (size_t)json_integer_value(position)), out);
+    }
+}
+
+static void add_detail(struct table *table, const json_t *detail)
+{
+    const char *key;
+    json_t *value;
+    struct buf text;
+
+    buf_init(&text, PATH_MAX_LEN);
+    json_object_foreach((json_t *)(uintptr_t)detail, key, value)
+    {
+        buf_printf(&text, "%s%s=", text.len ? " " : "", key);
+        if (strcmp(key, "report-requests") == 0)
+            put_report_requests(detail, value, &text);
+        else
+            value_text(value, &text);
+    }
+    table_add(table, buf_cstr(&text));
+    buf_free(&text);
+}
+
+static bool is_of(const json_t *record, const char *mts_id)
+{
+    const char *own = x4_json_text(record, "mts-id");
+
+    return !own || strcmp(own, mts_id) == 0;
+}
+
+static void show_records(const json_t *records, const char *mts_id)
+{
+    struct table table;
+    size_t i;
+    json_t *t;
+
+    table_begin(&table, "=TIME|=ACTION|+DETAIL");
+    json_array_foreach(records, i, t)
+    {
+        if (!is_of(t, mts_id))
+            continue;
+        table_add_time(&table, t, "time-ms");
+        table_add_member(&table, t, "action");
+        add_detail(&table, json_object_get(t, "detail"));
+    }
+    table_end(&table, "nothing is known about this message");
+}
+
+/* The user may give only the last part of an identifier, which messages of several domains can
+ * share. Each of them then gets a table of its own. */
+static void show_track(const json_t *records)
+{
+    const char *first = x4_json_text(json_array_get(records, 0), "mts-id");
+    size_t i, j;
+    json_t *t;
+    bool several = false;
+
+    json_array_foreach(records, i, t) several |= !is_of(t, first ? first : "");
+    if (!first || !several) {
+        show_records(records, first ? first : "");
+        return;
+    }
+    json_array_foreach(records, i, t)
+    {
+        const char *mts_id = x4_json_text(t, "mts-id");
+
+        for (j = 0; j < i && !is_of(json_array_get(records, j), mts_id); j++)
+            ;
+        if (j < i)
+            continue;
+        print_line(stdout, "%s", mts_id);
+        show_records(records, mts_id);
+    }
+}
+
+static void list(const json_t *story)
+{
+    show_track(json_object_get(story, "records"));
+}
+
+/* ---- the verdict ----------------------------------------------------------------------------- */
+
+/* Worst first. A list and a recipient who has a deputy are not the end of a way. */
+static const struct outcome outcomes[] = {
+    {"not-delivered", "bad", "not delivered", "Not delivered to"},
+    {"returned", "bad", "returned", "Returned by an operator, so not delivered to"},
+    {"deleted", "bad", "deleted", "Deleted by an operator, so not delivered to"},
+    {"dead-letter", "bad", "dead letter", "Kept as a dead letter in"},
+    {"overdue", "warn", "report overdue", "Sent on, but the report is overdue for"},
+    {"held", "off", "held", "Held here on its way to"},
+    {"on-its-way", "busy", "waiting", "Waits here on its way to"},
+    {"sent", "idle", "sent on", "Sent on to the next MTA for"},
+    {"delivered", "ok", "delivered", "Delivered to"},
+    {"redirected", NULL, "redirected", "Redirected from"},
+    {"expanded", NULL, "expanded", "Accepted by the list"},
+    {"", NULL, "unknown", "Nothing is known about"},
+};
+_Static_assert(sizeof(outcomes) / sizeof(outcomes[0]) == OUTCOMES, "one count for each");
+
+static size_t outcome_index(const json_t *recipient)
+{
+    const char *name = json_object_get(recipient, "overdue-ms")
+                           ? "overdue"
+                           : x4_json_text_or(recipient, "outcome", "");
+    size_t i = 0;
+
+    while (i + 1 < OUTCOMES && strcmp(outcomes[i].name, name) != 0)
+        i++;
+    return i;
+}
+
+const struct outcome *outcome_of(const json_t *recipient)
+{
+    return &outcomes[outcome_index(recipient)];
+}
+
+const json_t *worst_recipient(const json_t *message)
+{
+    json_t *r, *worst = NULL;
+    size_t i;
+
+    json_array_foreach(json_object_get(message, "recipients"), i, r)
+    {
+        if (!worst || outcome_index(r) < outcome_index(worst))
+            worst = r;
+    }
+    return worst;
+}
+
+void tally_add(struct outcome_tally *t, const json_t *recipient)
+{
+    t->count[outcome_index(recipient)]++;
+    t->all++;
+}
+
+void tally_judge(const struct outcome_tally *t, const char *noun, struct verdict *v)
+{
+    const char *tone = NULL;
+    struct buf text;
+
+    buf_init(&text, PATH_MAX_LEN);
+    for (size_t i = 0; i < OUTCOMES; i++) {
+        if (!t->count[i])
+            continue;
+        buf_printf(&text, "%s%zu %s", text.len ? ", " : "", t->count[i], outcomes[i].word);
+        tone = tone ? tone : outcomes[i].tone;
+    }
+    verdict_set(v, tone ? tone : "idle", "%zu %s%s: %.*s", t->all, noun,
+                plural_s((long long)t->all), SLICE_ARG(buf_view(&text)));
+    buf_free(&text);
+}
+
+static void judge_one(const json_t *message, const json_t *recipient, struct verdict *v)
+{
+    const struct outcome *o = outcome_of(recipient);
+    const char *cause = x4_json_text(json_object_get(recipient, "cause"), "text");
+    const char *address = x4_json_text_or(recipient, "address", "");
+    char person[PERSON_MAX];
+
+    if (x4_json_text_is(message, "kind", "probe") &&
+        x4_json_text_is(recipient, "outcome", "delivered"))
+        verdict_set(v, "ok", "A message could be delivered to %s", person_text(address, person));
+    else if (x4_json_text_is(recipient, "outcome", "dead-letter"))
+        verdict_set(v, "bad", "%s “%s”", o->sentence,
+                    conf_dn_leaf(x4_json_text_or(recipient, "detail", address)));
+    else
+        verdict_set(v, o->tone ? o->tone : "idle", "%s %s%s%s", o->sentence,
+                    person_text(address, person), cause ? ". " : "", cause ? cause : "");
+}
+
+static void judge(const json_t *story, struct verdict *v)
+{
+    const json_t *message = json_object_get(story, "message"),
+                 *steps = json_object_get(story, "steps");
+    const json_t *last = json_array_get(steps, json_array_size(steps) - 1);
+    struct outcome_tally tally = {.all = 0};
+    json_t *r;
+    size_t i;
+
+    json_array_foreach(json_object_get(message, "recipients"), i, r)
+    {
+        if (outcome_of(r)->tone)
+            tally_add(&tally, r);
+    }
+    if (tally.all > 1)
+        tally_judge(&tally, "recipient", v);
+    else if (worst_recipient(message))
+        judge_one(message, worst_recipient(message), v);
+    else if (last) /* Its arrival has expired, or a report has only passed this MTA. */
+        verdict_set(v, x4_json_text_or(last, "tone", "idle"), "%s", step_text(last));
+    else
+        verdict_set(v, "warn", "Nothing is known about this message");
+    if (x4_json_int(message, "more-recipients"))
+        snprintf(v->text + strlen(v->text), sizeof(v->text) - strlen(v->text),
+                 "; %lld more are not counted", x4_json_int(message, "more-recipients"));
+}
+
+/* ---- the facts ------------------------------------------------------------------------------- */
+
+static void tell_recipients(const json_t *message)
+{
+    const json_t *recipients = json_object_get(message, "recipients");
+    const size_t count = json_array_size(recipients);
+    size_t shown = 0, i;
+    json_t *r;
+
+    for (size_t outcome = 0; outcome < OUTCOMES; outcome++) {
+        json_array_foreach(recipients, i, r)
+        {
+            if (shown == RECIPIENTS_SHOWN || outcome_index(r) != outcome)
+                continue;
+            if (count == 1)
+                print_member_fact("To", r, "address");
+            else
+                print_fact(shown ? "" : "To", "%s  (%s)", x4_json_text_or(r, "address", "?"),
+                           outcomes[outcome].word);
+            shown++;
+        }
+    }
+    if (shown < count)
+        print_fact("", "and %lld more",
+                   (long long)(count - shown) + x4_json_int(message, "more-recipients"));
+}
+
+static void tell_steps(const json_t *steps)
+{
+    const size_t count = json_array_size(steps);
+
+    begin_paragraph();
+    for (size_t i = 0; i < count && i < STEPS_SHOWN; i++) {
+        char when[32];
+
+        step_time_text(x4_json_int(json_array_get(steps, i), "time-ms"), when);
+        print_fact(when, "%s", step_text(json_array_get(steps, i)));
+    }
+    if (count > STEPS_SHOWN)
+        print_fact("", "and %zu more steps, which --all lists", count - STEPS_SHOWN);
+}
+
+static void advise(const json_t *message)
+{
+    const json_t *worst = worst_recipient(message), *cause = json_object_get(worst, "cause");
+    const char *outcome = outcome_of(worst)->name;
+    struct buf text;
+
+    buf_init(&text, PATH_MAX_LEN);
+    if (strcmp(outcome, "not-delivered") == 0) {
+        const bool is_ours = !x4_json_text(worst, "report");
+
+        print_advice(x4_json_text(cause, "advice"));
+        if (!is_ours)
+            print_advice("Another MTA has reported this, so its operator knows more.");
+        else if (x4_json_text_is(cause, "place", "connectors"))
+            suggest_command("see which passes no mail", "connector", "list", NULL);
+        else if (x4_json_text_is(cause, "place", "route"))
+            suggest_command("see why", "route",
+                            text_for_reader(x4_json_text_or(worst, "address", ""), &text), NULL);
+    } else if (strcmp(outcome, "on-its-way") == 0 || strcmp(outcome, "held") == 0) {
+        filter_put_term("id", mts_identifier_local_text(slice_str(x4_json_text(message, "mts-id"))),
+                        &text);
+        suggest_command("see what it waits for", "queue", "list", "--filter", buf_cstr(&text),
+                        NULL);
+    } else if (strcmp(outcome, "overdue") == 0) {
+        print_advice("Ask the operator of the next MTA, and name this identifier:");
+        print_advice(x4_json_text(message, "mts-id"));
+    }
+    buf_free(&text);
+}
+
+static void tell(const json_t *story)
+{
+    const json_t *message = json_object_get(story, "message");
+    const struct slice subject = slice_str(x4_json_text(message, "subject-mts-id"));
+
+    if (json_array_size(json_object_get(story, "records")) == 0) {
+        print_advice(
+            "Check the identifier. Its records may also have expired (tracking-retention).");
+        suggest_command("list the messages of the last day", "track", NULL);
+        return;
+    }
+    print_fact("Report on", "%.*s", SLICE_ARG(mts_identifier_local_text(subject)));
+    print_member_fact("From", message, "originator");
+    tell_recipients(message);
+    print_member_fact("Why", worst_recipient(message), "why");
+    tell_steps(json_object_get(story, "steps"));
+    advise(message);
+}
+
+/* ---- asking ---------------------------------------------------------------------------------- */
+
+/* Adds what has happened to a report, in the order of time. The message's own records already say
+ * that it has come or was made. */
+static void add_steps_of_report(struct ctl *ctl, const char *mts_id, json_t *steps)
+{
+    struct request r = request_begin(ctl, "GET", "/v1/track");
+    json_t *step;
+    size_t i;
+
+    request_add(&r, "mts-id", mts_id);
+    request_send(&r);
+    json_array_foreach(r.json, i, step)
+    {
+        size_t at = json_array_size(steps);
+
+        while (at > 0 &&
+               x4_json_int(json_array_get(steps, at - 1), "time-ms") > x4_json_int(step, "time-ms"))
+            at--;
+        if (!x4_json_text_is(step, "action", "transfer-in") &&
+            !x4_json_text_is(step, "action", "report-made"))
+            json_array_insert(steps, at, step);
+    }
+    request_end(&r);
+}
+
+static json_t *steps_of(struct ctl *ctl, const json_t *records, const char *mts_id)
+{
+    json_t *steps = json_array(), *reports = json_object(), *record;
+    const char *report;
+    size_t i;
+
+    json_array_foreach(records, i, record)
+    {
+        if (!is_of(record, mts_id))
+            continue;
+        json_array_append(steps, record);
+        report = x4_json_text(json_object_get(record, "detail"), "report");
+        if (report && json_object_size(reports) < REPORTS_FOLLOWED)
+            json_object_set_new(reports, report, json_true());
+    }
+    json_object_foreach(reports, report, record) add_steps_of_report(ctl, report, steps);
+    json_decref(reports);
+    return steps;
+}
+
+static int keep_message(struct ctl *ctl, json_t *message, void *story)
+{
+    (void)ctl;
+    json_object_set(story, "message", message);
+    return EXIT_DONE;
+}
+
+/* Messages of several domains can share the last part of an identifier. The story is then that of
+ * the newest. */
+static json_t *story_of(struct ctl *ctl, json_t *records)
+{
+    const json_t *first = json_array_get(records, 0);
+    const char *mts_id =
+        x4_json_text(json_array_get(records, json_array_size(records) - 1), "mts-id");
+    const bool is_report = x4_json_text_is(first, "action", "report-made") ||
+                           x4_json_text_is(json_object_get(first, "detail"), "kind", "report");
+    struct request r = request_begin(ctl, "GET", "/v1/track/search");
+    json_t *story = json_pack("{s:O}", "records", records), *record;
+    size_t i, others = 0;
+
+    request_add(&r, "mts-id", mts_id);
+    request_add(&r, "filter", is_report ? "kind:report" : NULL);
+    if (mts_id && request_target(&r))
+        search_each(ctl, &(struct search){request_target(&r), .limit = 1}, keep_message, story);
+    request_end(&r);
+    json_object_set_new(story, "steps",
+                        output_is_for_people() ? steps_of(ctl, records, mts_id ? mts_id : "")
+                                               : json_incref(records));
+    json_array_foreach(records, i, record) others += mts_id && !is_of(record, mts_id);
+    if (others && output_is_for_people())
+        complain(0, "several messages have this identifier; this is %s, and --all lists each",
+                 mts_id);
+    return story;
+}
+
+static bool is_address(const char *text)
+{
+    struct or_address address;
+    struct arena arena;
+    bool is;
+
+    arena_init(&arena, LIMIT_ENVELOPE_ARENA);
+    is = or_address_parse(slice_str(text), &arena, &address, NULL) == X4_OK;
+    arena_free(&arena);
+    return is;
+}
+
+int track_one_message(struct ctl *ctl)
+{
+    static const struct answer_form form = {judge, tell, list};
+    struct request r = request_begin(ctl, "GET", "/v1/track");
+    json_t *story;
+
+    request_add(&r, "mts-id", ctl->args.word[0]);
+    if (!request_send(&r))
+        return request_end(&r);
+    story = ctl->json ? json_incref(r.json) : story_of(ctl, r.json);
+    print_answer(ctl, story, &form);
+    json_decref(story);
+    if (json_array_size(r.json) == 0) {
+        r.status = EXIT_REFUSED;
+        if (is_address(ctl->args.word[0]) || strchr(ctl->args.word[0], '@'))
+            complain(0, "that is an %saddress: --from and --to find its messages",
+                     is_address(ctl->args.word[0]) ? "O/R " : "");
+    }
+    return request_end(&r);
+}

@@ -1,0 +1,234 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* The help of x400ctl, made from the table of commands, and the answer to a command that does not
+ * exist. A family is the commands that have the same first word, such as "queue". */
+#include "prog/x400ctl/options/help.h"
+
+#include "base/limits.h"
+#include "base/words.h"
+
+#include <string.h>
+
+enum { NAME_WIDTH = 32, SHORT_NAME_WIDTH = 13, WORDS_MAX = 4096 };
+
+static const char *const headings[] = {
+    [GROUP_WATCH] = "Is all well, and where is a message",
+    [GROUP_SETUP] = "Setting up and changing",
+    [GROUP_PEOPLE] = "People",
+    [GROUP_MAIL] = "Writing and reading mail",
+    [GROUP_FLOW] = "Steering the flow",
+    [GROUP_MAINTENANCE] = "Maintenance",
+};
+
+static const char examples[] = "\nexamples:\n"
+                               "  $ x400ctl status\n"
+                               "  $ x400ctl send --from ann --to bob --subject Lunch --text Noon?\n"
+                               "  $ x400ctl track --from ann --since -1h\n"
+                               "  $ x400ctl ping to-paris\n";
+
+static void list_options(const struct option_spec *options, size_t most)
+{
+    for (size_t i = 0; i < most && options[i].name; i++) {
+        char left[64];
+
+        snprintf(left, sizeof(left), "--%s%s%s", options[i].name, options[i].argument ? " " : "",
+                 options[i].argument ? options[i].argument : "");
+        print_wrapped(options[i].doc, printf("  %-24s ", left));
+    }
+}
+
+static void list_global_options(void)
+{
+    printf("\noptions of every command:\n");
+    list_options(global_options, SIZE_MAX);
+}
+
+/* ---- families and groups --------------------------------------------------------------------- */
+
+static struct slice first_word(const struct command *c)
+{
+    return slice_make(c->name, strcspn(c->name, " "));
+}
+
+/* Returns "list" of "queue list", or NULL if the command is not of the family or has one word. */
+static const char *second_word(const struct command *c, struct slice family)
+{
+    return slice_eq(first_word(c), family) && c->name[family.len] ? c->name + family.len + 1 : NULL;
+}
+
+/* Appends the second words of a family. */
+static void put_members(const struct args *args, struct slice family, const char *separator,
+                        struct buf *out)
+{
+    for (const struct command *c = args->commands; c->name; c++) {
+        if (second_word(c, family))
+            buf_printf(out, "%s%s", out->len ? separator : "", second_word(c, family));
+    }
+}
+
+static bool is_family(const struct args *args, const char *name)
+{
+    for (const struct command *c = args->commands; c->name; c++)
+        if (second_word(c, slice_str(name)))
+            return true;
+    return false;
+}
+
+static enum command_group group_of(const struct args *args, const struct command *c)
+{
+    while (c > args->commands && c->group == GROUP_AS_ABOVE)
+        c--;
+    return c->group;
+}
+
+/* ---- help ------------------------------------------------------------------------------------ */
+
+static void list_command(const struct command *c)
+{
+    char left[64];
+
+    snprintf(left, sizeof(left), "%s %s", c->name, c->words);
+    print_wrapped(c->doc, printf("  %-*s ", NAME_WIDTH, left));
+}
+
+/* A family gets one line, at the first of its commands. */
+static void list_in_short(const struct args *args, const struct command *c)
+{
+    const struct slice family = first_word(c);
+    const struct command *alone = NULL; /* the command that is called like the family */
+    struct buf text;
+
+    for (const struct command *other = args->commands; other->name; other++) {
+        if (other < c && slice_eq(first_word(other), family))
+            return;
+        alone = slice_eq(slice_str(other->name), family) ? other : alone;
+    }
+    buf_init(&text, WORDS_MAX);
+    put_members(args, family, " | ", &text);
+    if (alone)
+        print_wrapped(alone->doc, printf("  %-*s ", SHORT_NAME_WIDTH, alone->name));
+    if (text.len && buf_cstr(&text))
+        print_wrapped(buf_cstr(&text), printf("  %.*s %-*s ", SLICE_ARG(family),
+                                              SHORT_NAME_WIDTH - 1 - (int)family.len, "..."));
+    buf_free(&text);
+}
+
+/* Completion and other programs read the whole list, so only people get the short one. */
+static void help_overview(const struct args *args, bool is_short)
+{
+    printf("usage: x400ctl [options] COMMAND ...\n%s", is_short ? "" : "\ncommands:\n");
+    for (size_t group = GROUP_WATCH; group < sizeof(headings) / sizeof(headings[0]); group++) {
+        printf("\n%s\n", headings[group]);
+        for (const struct command *c = args->commands; c->name; c++) {
+            if (group_of(args, c) == group && is_short)
+                list_in_short(args, c);
+            else if (group_of(args, c) == group)
+                list_command(c);
+        }
+    }
+    if (!is_short)
+        list_global_options();
+    printf("%s\nSee x400ctl help COMMAND%s and x400ctl(1).\n", examples,
+           is_short ? ", x400ctl help all," : "");
+}
+
+static void help_family(const struct args *args, const char *family)
+{
+    printf("usage: x400ctl [options] %s COMMAND ...\n\ncommands:\n", family);
+    for (const struct command *c = args->commands; c->name; c++) {
+        if (second_word(c, slice_str(family)))
+            list_command(c);
+    }
+    list_global_options();
+    printf("\nexamples:\n");
+    for (const struct command *c = args->commands; c->name; c++) {
+        if (second_word(c, slice_str(family)))
+            printf("  $ %s\n", c->example);
+    }
+}
+
+static void help_command(const struct command *command)
+{
+    printf("usage: x400ctl %s%s%s%s\n\n%s.\n", command->name, *command->words ? " " : "",
+           command->words, command->option[0].name ? " [options]" : "", command->doc);
+    printf("\nexample:\n  %s\n", command->example);
+    if (command->option[0].name) {
+        printf("\noptions:\n");
+        list_options(command->option, COMMAND_OPTIONS);
+    }
+    list_global_options();
+}
+
+bool help_show(const struct args *args, const struct command *command)
+{
+    if (command)
+        help_command(command);
+    else if (args->word_count == 0 || strcmp(args->word[0], "all") == 0)
+        help_overview(args, args->word_count == 0 && output_is_for_people());
+    else if (is_family(args, args->word[0]))
+        help_family(args, args->word[0]);
+    else
+        return help_refuse_command(args);
+    return true;
+}
+
+/* ---- mistakes -------------------------------------------------------------------------------- */
+
+static void refuse_member(const struct args *args, const char *family, const char *typed)
+{
+    struct buf members;
+    struct slice meant;
+
+    buf_init(&members, WORDS_MAX);
+    put_members(args, slice_str(family), "|", &members);
+    meant = typed && buf_cstr(&members) ? words_nearest(buf_cstr(&members), slice_str(typed))
+                                        : SLICE_NONE;
+    if (meant.len) {
+        complain(0, "%s %s: no such command; did you mean %s %.*s?", family, typed, family,
+                 SLICE_ARG(meant));
+    } else {
+        buf_reset(&members);
+        put_members(args, slice_str(family), ", ", &members);
+        complain(0, "%s%s%s: no such command; there is %s %.*s", family, typed ? " " : "",
+                 typed ? typed : "", family, SLICE_ARG(buf_view(&members)));
+    }
+    buf_free(&members);
+}
+
+/* Appends the commands that were probably meant: those of which only the second word was typed, as
+ * in "hold", or else the nearest first word. */
+static void put_meant(const struct args *args, const char *typed, struct buf *out)
+{
+    struct buf words;
+
+    buf_init(&words, WORDS_MAX);
+    for (const struct command *c = args->commands; c->name; c++) {
+        const char *second = second_word(c, first_word(c));
+
+        if (second && strcmp(second, typed) == 0)
+            buf_printf(out, "%s%s", out->len ? " or " : "", c->name);
+        buf_printf(&words, "%s%.*s", words.len ? "|" : "", SLICE_ARG(first_word(c)));
+    }
+    if (!out->len && buf_cstr(&words))
+        buf_slice(out, words_nearest(buf_cstr(&words), slice_str(typed)));
+    buf_free(&words);
+}
+
+bool help_refuse_command(const struct args *args)
+{
+    const char *typed = args->word_count ? args->word[0] : NULL;
+    struct buf meant;
+
+    buf_init(&meant, LIMIT_EVENT_TEXT);
+    if (typed)
+        put_meant(args, typed, &meant);
+    if (!typed)
+        complain(0, "no command; x400ctl --help lists them");
+    else if (is_family(args, typed))
+        refuse_member(args, typed, args->word_count > 1 ? args->word[1] : NULL);
+    else if (meant.len)
+        complain(0, "%s: no such command; did you mean %.*s?", typed, SLICE_ARG(buf_view(&meant)));
+    else
+        complain(0, "%s: no such command; x400ctl --help lists them", typed);
+    buf_free(&meant);
+    return false;
+}

@@ -1,0 +1,166 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* Lays out an answer in sentences: the verdict, a column of facts, and what to do. */
+#include "prog/x400ctl/output/answer.h"
+
+#include "base/duration.h"
+#include "clock/clock.h"
+#include "terminal/terminal.h"
+
+#include <stdarg.h>
+#include <stdlib.h>
+#include <string.h>
+#include <unistd.h>
+
+enum { INDENT = 2, LABEL_WIDTH = 12, TEXT_MAX = 64 * 1024 };
+
+static bool needs_blank_line = true, has_advice;
+static const char *suggested_socket;
+
+void verdict_set(struct verdict *v, const char *tone, const char *format, ...)
+{
+    va_list args;
+
+    v->tone = tone;
+    va_start(args, format);
+    vsnprintf(v->text, sizeof(v->text), format, args);
+    va_end(args);
+}
+
+static bool shows_colours(void)
+{
+    const char *term = getenv("TERM"), *no_colour = getenv("NO_COLOR");
+
+    return isatty(STDOUT_FILENO) && term && strcmp(term, "dumb") != 0 && !(no_colour && *no_colour);
+}
+
+void print_verdict(const struct verdict *v)
+{
+    const char *style = strcmp(v->tone, "ok") == 0     ? "\033[1;32m"
+                        : strcmp(v->tone, "warn") == 0 ? "\033[1;33m"
+                        : strcmp(v->tone, "bad") == 0  ? "\033[1;31m"
+                                                       : "\033[1m";
+
+    if (shows_colours())
+        terminal_command(stdout, style);
+    print_wrapped(v->text, 0);
+    if (shows_colours())
+        terminal_command(stdout, "\033[m");
+    needs_blank_line = true;
+}
+
+/* ---- facts ----------------------------------------------------------------------------------- */
+
+void begin_paragraph(void)
+{
+    needs_blank_line = true;
+}
+
+void print_fact(const char *label, const char *format, ...)
+{
+    va_list args;
+    char *text;
+
+    va_start(args, format);
+    if (vasprintf(&text, format, args) < 0)
+        text = NULL;
+    va_end(args);
+    if (text && *text) {
+        fputs(needs_blank_line ? "\n" : "", stdout);
+        needs_blank_line = false;
+        print_wrapped(text, printf("%*s%-*s ", INDENT, "", LABEL_WIDTH - 1, label));
+    }
+    free(text);
+}
+
+void print_member_fact(const char *label, const json_t *object, const char *name)
+{
+    struct buf text;
+
+    buf_init(&text, TEXT_MAX);
+    value_text(json_object_get(object, name), &text);
+    print_fact(label, "%.*s", SLICE_ARG(buf_view(&text)));
+    buf_free(&text);
+}
+
+void print_time_fact(const char *label, int64_t ms)
+{
+    const int64_t ahead = ms - clock_wall_ms();
+    char when[32], span[DURATION_TEXT];
+
+    if (!ms)
+        return;
+    short_time_text(ms, when);
+    if (llabs(ahead) < SECOND_MS)
+        print_fact(label, "%s, now", when);
+    else
+        print_fact(label, ahead > 0 ? "%s, in %s" : "%s, %s ago", when,
+                   duration_text(llabs(ahead), span));
+}
+
+const char *plural_s(long long count)
+{
+    return count == 1 ? "" : "s";
+}
+
+/* ---- what to do ------------------------------------------------------------------------------ */
+
+static void begin_advice(void)
+{
+    printf("%s%*s", has_advice ? "" : "\nWhat to do:\n", INDENT, "");
+    has_advice = true;
+}
+
+void print_advice(const char *text)
+{
+    if (!text || !*text)
+        return;
+    begin_advice();
+    print_wrapped(text, INDENT);
+}
+
+void suggest_with_socket(const char *path)
+{
+    suggested_socket = path;
+}
+
+/* Names and addresses come from strangers, and must stay one word when the line is pasted. */
+static void put_shell_word(const char *word, struct buf *out)
+{
+    static const char plain[] =
+        "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789_-.,:/@=+";
+    const bool is_plain = *word && !word[strspn(word, plain)];
+
+    buf_text(out, is_plain ? " " : " '");
+    for (; *word; word++) {
+        if (*word == '\'')
+            buf_text(out, "'\\''");
+        else
+            buf_u8(out, (uint8_t)*word);
+    }
+    buf_text(out, is_plain ? "" : "'");
+}
+
+void suggest_command(const char *why, ...)
+{
+    enum { COMMAND_WIDTH = 44 };
+    const char *word;
+    struct buf line;
+    va_list words;
+
+    buf_init(&line, TEXT_MAX);
+    buf_text(&line, "x400ctl");
+    if (suggested_socket) {
+        buf_text(&line, " --socket");
+        put_shell_word(suggested_socket, &line);
+    }
+    va_start(words, why);
+    while ((word = va_arg(words, const char *)) != NULL)
+        put_shell_word(word, &line);
+    va_end(words);
+    if (buf_cstr(&line)) {
+        /* It is never wrapped, because a line break would end the command. */
+        begin_advice();
+        print_line(stdout, "%-*s  # %s", COMMAND_WIDTH, buf_cstr(&line), why);
+    }
+    buf_free(&line);
+}

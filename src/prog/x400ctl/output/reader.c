@@ -1,0 +1,62 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* Knows who reads the output, a person or a script, and how wide a person's lines may be. People
+ * get addresses in their one form, which is made here. */
+#include "prog/x400ctl/output/output.h"
+
+#include "base/units.h"
+#include "oraddr/readable.h"
+
+#include <stdlib.h>
+#include <sys/ioctl.h>
+#include <unistd.h>
+
+enum { COLUMNS_MAX = 10000 };
+
+static bool is_brief;
+
+void output_expect_people(void)
+{
+    is_brief = true;
+}
+
+bool output_is_for_people(void)
+{
+    static int is_terminal = -1; /* It is asked for each cell of a table. */
+
+    if (is_terminal < 0)
+        is_terminal = isatty(STDOUT_FILENO);
+    return is_brief || is_terminal;
+}
+
+int output_width(void)
+{
+    const char *columns = is_brief ? getenv("COLUMNS") : NULL;
+    const long wanted = columns ? strtol(columns, NULL, 10) : 0;
+    struct winsize size = {.ws_col = 0};
+
+    if (!output_is_for_people())
+        return 0;
+    if (ioctl(STDOUT_FILENO, TIOCGWINSZ, &size) == 0)
+        return size.ws_col;
+    return wanted > 0 && wanted <= COLUMNS_MAX ? (int)wanted : 0;
+}
+
+const char *text_for_reader(const char *text, struct buf *space)
+{
+    buf_init(space, MIB);
+    if (!text || !output_is_for_people() || !strchr(text, '/'))
+        return text;
+    or_text_for_people(slice_str(text), space);
+    return buf_cstr(space) ? buf_cstr(space) : text;
+}
+
+const char *person_text(const char *address, char text[PERSON_MAX])
+{
+    struct buf name;
+
+    buf_init(&name, MIB);
+    or_text_person(slice_str(address), &name);
+    snprintf(text, PERSON_MAX, "%.*s", SLICE_ARG(buf_view(&name)));
+    buf_free(&name);
+    return text;
+}

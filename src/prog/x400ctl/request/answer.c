@@ -1,0 +1,38 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* Chooses between an answer in sentences, a listing for scripts, and JSON. */
+#include "prog/x400ctl/request/answer.h"
+
+#include "terminal/terminal.h"
+
+void print_answer(const struct ctl *ctl, const json_t *answer, const struct answer_form *form)
+{
+    const bool for_people = output_is_for_people();
+    struct verdict v = {.tone = "idle"};
+
+    if (ctl->json) {
+        print_json(answer);
+        return;
+    }
+    form->judge(answer, &v);
+    if (for_people) {
+        print_verdict(&v);
+        form->tell(answer);
+        if (!args_option(&ctl->args, "all"))
+            return;
+        printf("\n");
+    }
+    if (form->list_first)
+        form->list_first(answer);
+    if (!for_people && form->value_column)
+        print_line(stdout, "%-*s%s", form->value_column, "verdict", v.text);
+    else if (!for_people)
+        terminal_error("%s", v.text);
+    form->list(answer);
+}
+
+bool request_answer(struct request *r, const struct answer_form *form)
+{
+    if (request_send(r))
+        print_answer(r->ctl, r->json, form);
+    return r->status == EXIT_DONE;
+}
