@@ -107,6 +107,11 @@ static size_t find_field(const struct filter_field *fields, struct slice name)
     return FILTER_ANY_FIELD;
 }
 
+static bool is_blank(char c)
+{
+    return c && strchr(BLANKS, c);
+}
+
 /* Reads "field:", "field=", "field>=" and the like, if the term begins with it. */
 static int read_field(struct parser *p, struct filter_term *term)
 {
@@ -121,8 +126,12 @@ static int read_field(struct parser *p, struct filter_term *term)
     if (name.len == 0 || !sign || !strchr(":=<>", sign))
         return X4_OK;
     term->field = find_field(p->source->fields, name);
-    if (term->field == FILTER_ANY_FIELD) /* S=Smith is part of an address */
-        return sign == '=' && name.len <= ATTRIBUTE_MAX ? X4_OK : refuse_field(p, name);
+    if (term->field == FILTER_ANY_FIELD) {
+        const bool is_attribute = sign == '=' && name.len <= ATTRIBUTE_MAX;  /* S=Smith */
+        const bool is_prefix = sign == ':' && is_blank(p->at[name.len + 1]); /* Re: Lunch */
+
+        return is_attribute || is_prefix ? X4_OK : refuse_field(p, name);
+    }
     field = &p->source->fields[term->field];
     p->at += name.len + 1;
     term->whole = sign == '=' || field->type == FILTER_WORD;
@@ -205,6 +214,8 @@ static int read_term(struct parser *p, struct filter *filter)
         error = read_value(p, term);
     while (!error && *p->at == ',') {
         p->at++;
+        if (term->field == FILTER_ANY_FIELD && is_blank(*p->at))
+            break; /* It is the comma of a sentence, as in a subject. */
         error = read_value(p, term);
     }
     term->typed = slice_make(p->term, (size_t)(p->at - p->term));

@@ -104,6 +104,9 @@ static void case_and_composition_do_not_matter(void **state)
                  {"Café", "CAFE\xcc\x81", true},
                  {"Cafe\xcc\x81", "to=café", true},
                  {"Café", "cafe", false},
+                 {"Re: Lunch, at noon", "Re: Lunch, at noon", true},
+                 {"Lunch", "Re: Lunch", false},
+                 {"Lunch", "Lunch, dinner", false},
                  {"Мир", "мор", false},
                  {"\xff Ü \xc3", "ü", true}};
 

@@ -6,12 +6,21 @@ import { activeKeys } from '../keys';
 import { connectorHref, live } from '../live';
 import { PAGES, type Finder, type Found } from '../pages';
 import { objectHref } from '../pages/connectors/links';
+import { messageIdIn } from '../pages/track/filter';
 import { quoteValue, type MenuItem } from '../ui';
 
 const TYPING_MS = 120;
 
 /** By the form of the text alone. */
 function recognise(text: string): Found[] {
+  if (messageIdIn(text))
+    return [
+      {
+        kind: 'track',
+        title: 'What happened to this message?',
+        href: withQuery('/track', { q: text }),
+      },
+    ];
   if (/^\d{1,5}$/.test(text))
     return [
       { kind: 'event', title: `What does event ${text} mean?`, href: `/events/number/${text}` },
@@ -69,8 +78,11 @@ const findObjects: Finder = async (search, signal) => {
   }));
 };
 
+/** Track comes first, so that Enter after a subject finds its message. */
+const SEARCHED = ['track', 'queue', 'events', 'archive'];
+
 const offerSearches: Finder = (text) =>
-  PAGES.filter(({ path }) => ['track', 'queue', 'events'].includes(path)).map(
+  SEARCHED.flatMap((wanted) => PAGES.filter(({ path }) => path === wanted)).map(
     ({ path, title }) => ({
       kind: 'search',
       title: `Search in ${title}`,

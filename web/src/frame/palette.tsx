@@ -54,7 +54,7 @@ export function Palette({ commands, onClose }: { commands: MenuItem[]; onClose: 
         aria-controls="found"
         aria-expanded={found.length > 0}
         aria-activedescendant={found[active] && `found-${active}`}
-        placeholder="Name, O/R address, MTS identifier, event number, command"
+        placeholder="Name, address, subject, identifier, event number, command"
         autocomplete="off"
         spellcheck={false}
         value={typed}

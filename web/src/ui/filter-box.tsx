@@ -4,7 +4,7 @@ import type { ApiError } from '../api';
 import { useKeys } from '../keys';
 import { param, setParams } from '../router';
 import { Button } from './button';
-import { suggest, hasTerms, toggleTerm, type Suggestion } from './filter-terms';
+import { quoteValue, suggest, hasTerms, toggleTerm, type Suggestion } from './filter-terms';
 import { Text } from './values';
 
 const TYPING_MS = 350;
@@ -181,7 +181,10 @@ export function FilterBox(props: FilterBoxProps) {
       </div>
       {wrong && (
         <div class="bad" role="alert">
-          <Text>{error?.message.replace(/^filter: /, '')}</Text>
+          <Text>{error?.message.replace(/^filter: /, '')}</Text>{' '}
+          <Button kind="quiet" small onClick={() => finish(quoteValue(text.trim()))}>
+            Search for it as plain text
+          </Button>
         </div>
       )}
       {chips && <Chips chips={chips} text={text} set={finish} />}

@@ -161,13 +161,17 @@ function exportSteps({ steps }: History): void {
   ]);
 }
 
-export function TrackedMessage({ mtsId }: { mtsId: string }) {
+/** `title` is its subject, if the search that found it has told that. */
+export function TrackedMessage({ mtsId, title }: { mtsId: string; title?: string }) {
   const found = useHistory(mtsId);
   const known = found.data?.steps.length ? found.data : undefined;
   const subject = known?.steps[0]?.detail.subject;
   return (
     <>
-      <PageHead title={localId(mtsId)} up={{ href: withParams({ id: '' }), label: 'Track' }}>
+      <PageHead
+        title={title || localId(mtsId)}
+        up={{ href: withParams({ id: '' }), label: 'Track' }}
+      >
         {known && <Copy label="Copy for their hotline" text={() => hotlineText(known)} />}
         {known && <Button onClick={() => exportSteps(known)}>Export CSV</Button>}
       </PageHead>

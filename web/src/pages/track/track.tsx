@@ -5,7 +5,7 @@ import { call, type Answer } from '../../api';
 import { count, localId, plural, size } from '../../format';
 import { useApi, useLoad } from '../../resource';
 import { param, withParams } from '../../router';
-import { session } from '../../session';
+import { may, session } from '../../session';
 import { visible } from '../../text';
 import { iso } from '../../time';
 import {
@@ -27,6 +27,7 @@ import {
   type Column,
 } from '../../ui';
 import { collect, EXPORTED_MOST, exportFound } from '../events/search';
+import { asFilter } from './filter';
 import { TrackedMessage } from './message';
 import { Retention } from './timeline';
 import { outcomeOf } from './words';
@@ -101,11 +102,18 @@ const COLUMNS: Column<Message>[] = [
   { title: 'MTS identifier', width: 220, optional: true, cell: (m) => localId(m['mts-id']) },
 ];
 
+/** The MTA gives subjects only to a search that looks at them, because it logs who has seen them. */
+const WITH_SUBJECTS: Column<Message>[] = [
+  ...COLUMNS.slice(0, 3),
+  { title: 'Subject', width: 160, grow: 3, cell: (m) => m.subject },
+  ...COLUMNS.slice(3),
+];
+
 /** A pasted MTS identifier is no filter, but it is clear what it means. */
 const isIdentifier = (text: string) => /^\s*(\[.*;.*\]|c=.*;l=\S+)\s*$/i.test(text);
 
 function asker(q: string, peer: string, limit: number, signal?: AbortSignal) {
-  const wanted = isIdentifier(q) ? { 'mts-id': q.trim() } : { filter: q };
+  const wanted = isIdentifier(q) ? { 'mts-id': q.trim() } : { filter: asFilter(q) };
   return (cursor?: number) =>
     call('GET /v1/track/search', { query: { ...wanted, limit, cursor }, peer, signal });
 }
@@ -170,6 +178,9 @@ function Nothing({ q, found }: { q: string; found: Found }) {
   return (
     <Empty title={q ? 'No message matches' : 'No message has passed yet'} action={action}>
       <Retention days={found['retention-days']} />
+      {q && !may('contents') && (
+        <p>Subjects and Message-IDs were not searched: that needs the right to read contents.</p>
+      )}
     </Empty>
   );
 }
@@ -194,12 +205,13 @@ export default function Track() {
   const [q, peer, id] = [param('q'), param('peer'), param('id')];
   const list = useMessages(q, peer);
   const fields = useApi('GET /v1/track/fields').data;
+  const title = list.data?.items.find((m) => m['mts-id'] === id)?.subject;
   const note =
     list.data && plural(list.data.items.length, 'message') + (list.data.next ? ' so far' : '');
   return (
-    <Split detail={id && <TrackedMessage key={id} mtsId={id} />}>
+    <Split detail={id && <TrackedMessage key={id} mtsId={id} title={title} />}>
       <PageHead title="Track" note={list.loading ? 'searching…' : note}>
-        <CopyAsCtl args={isIdentifier(q) ? ['track', q] : ['track', '--filter', q]} />
+        <CopyAsCtl args={isIdentifier(q) ? ['track', q] : ['track', '--filter', asFilter(q)]} />
         <Button onClick={list.reload}>Refresh</Button>
         <Button onClick={() => exportMessages(q, peer)}>Export CSV</Button>
       </PageHead>
@@ -208,7 +220,7 @@ export default function Track() {
         fields={fields}
         error={list.error}
         chips={CHIPS}
-        placeholder="from:ann to:bob since:yesterday, or an MTS identifier"
+        placeholder={`from:ann to:bob since:yesterday, ${may('contents') ? 'a subject, a Message-ID ' : ''}or an MTS identifier`}
       />
       <Loaded resource={list}>
         {(found) => (
@@ -216,7 +228,7 @@ export default function Track() {
             <Grid
               main
               label="Messages"
-              columns={COLUMNS}
+              columns={found.items.some((m) => m.subject) ? WITH_SUBJECTS : COLUMNS}
               rows={found.items}
               id={(m) => m['mts-id']}
               href={(m) => withParams({ id: m['mts-id'] })}
