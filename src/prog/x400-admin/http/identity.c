@@ -17,6 +17,8 @@
 #define PLAIN_COOKIE  "x400"
 #define UNIX_ADDRESS  "local"
 
+enum { COOKIE_NAME = 32 };
+
 gnutls_session_t identity_tls(const struct request *r)
 {
     const union MHD_ConnectionInfo *info =
@@ -133,16 +135,38 @@ static void find_program(struct request *r)
     json_decref(account);
 }
 
+/* Browsers keep cookies by host name and ignore the port (RFC 6265, 8.5), so consoles behind
+ * tunnels to one host would overwrite each other's. The session is therefore also kept under a name
+ * with the port by which the browser knows this console. Scripts know the name without it. */
+static void name_with_port(const struct request *r, const char *name, char out[COOKIE_NAME])
+{
+    const char *host = request_header(r, "Host"), *colon = host ? strrchr(host, ':') : NULL;
+    const char *port = colon && !strchr(colon, ']') ? colon + 1 : "";
+    const size_t digits = strspn(port, "0123456789");
+
+    snprintf(out, COOKIE_NAME, "%s-%.*s", name, digits < 5 ? (int)digits : 5, port);
+}
+
+static const char *token_in(const struct request *r, const char *name)
+{
+    char own[COOKIE_NAME];
+    const char *token;
+
+    name_with_port(r, name, own);
+    token = request_cookie(r, own);
+    return token ? token : request_cookie(r, name);
+}
+
 void identity_find(struct request *r)
 {
-    const char *token = request_cookie(r, SECURE_COOKIE);
+    const char *token = token_in(r, SECURE_COOKIE);
 
     identity_address(r, r->from);
     r->by_proxy = is_proxy(r);
     if (r->by_proxy)
         MHD_get_connection_values(r->connection, MHD_HEADER_KIND, take_forwarded, r);
     if (!token && !identity_tls(r))
-        token = request_cookie(r, PLAIN_COOKIE);
+        token = token_in(r, PLAIN_COOKIE);
     if (token)
         find_session(r, token);
     else if (strcmp(r->handler->path, "/api/") == 0 && !request_header(r, "Sec-Fetch-Site"))
@@ -152,15 +176,18 @@ void identity_find(struct request *r)
 void identity_set_cookie(struct request *r, const char *token, bool lasting)
 {
     const char *origin = request_header(r, "Origin");
-    const bool secure = identity_tls(r) || r->by_proxy || request_cookie(r, SECURE_COOKIE) ||
+    const bool secure = identity_tls(r) || r->by_proxy || token_in(r, SECURE_COOKIE) ||
                         (origin && strncmp(origin, "https:", strlen("https:")) == 0);
     const char *age = lasting ? "; Max-Age=34560000" : ""; /* 400 days: browsers allow no more */
-    char cookie[256];
+    char own[COOKIE_NAME], cookie[256];
+    const char *const names[] = {secure ? SECURE_COOKIE : PLAIN_COOKIE, own};
 
-    snprintf(cookie, sizeof(cookie), "%s=%s; Path=/; HttpOnly; SameSite=Strict%s%s",
-             secure ? SECURE_COOKIE : PLAIN_COOKIE, token, secure ? "; Secure" : "",
-             *token ? age : "; Max-Age=0");
-    reply_header(r, "Set-Cookie", cookie);
+    name_with_port(r, names[0], own);
+    for (size_t i = 0; i < sizeof(names) / sizeof(names[0]); i++) {
+        snprintf(cookie, sizeof(cookie), "%s=%s; Path=/; HttpOnly; SameSite=Strict%s%s", names[i],
+                 token, secure ? "; Secure" : "", *token ? age : "; Max-Age=0");
+        reply_header(r, "Set-Cookie", cookie);
+    }
 }
 
 /* ---- what the page is told of its session ---------------------------------------------------- */
