@@ -27,6 +27,7 @@ static const struct member {
     {"attachments", JSON_ARRAY, {NULL}},
     {"priority", JSON_STRING, {"urgent", "normal", "non-urgent"}},
     {"report", JSON_STRING, {"none", "non-delivery", "delivery"}},
+    {"receipt", JSON_TRUE, {NULL}},
     {"deferred-until-ms", JSON_INTEGER, {NULL}},
     {"in-reply-to", JSON_OBJECT, {NULL}},
     {"forward", JSON_OBJECT, {NULL}},
@@ -98,6 +99,7 @@ static bool read_people(struct ua_form *f, const char *field, struct ipm_person 
         return refuse(f, field, "at most %d recipients", UA_RECIPIENTS_MAX);
     for (size_t i = 0; i < out->count; i++) {
         items[i].address = json_string_value(json_array_get(list, i));
+        items[i].requests = x4_json_flag(f->json, "receipt") ? IPM_REQUEST_RN | IPM_REQUEST_NRN : 0;
         if (!items[i].address)
             return refuse(f, field, "an address must be text");
         if (!check_address(f, field, items[i].address))

@@ -91,6 +91,8 @@ declare namespace Console {
     attachments?: { name: string; length: number }[];
     priority?: Api.Priority;
     report?: Api.ReportRequest;
+    /** Asks every recipient for a receipt or non-receipt notification. */
+    receipt?: boolean;
     'deferred-until-ms'?: Api.Instant;
     'in-reply-to'?: IpmId;
     forward?: { mailbox: Api.Dn; id: Api.Id };
@@ -100,6 +102,8 @@ declare namespace Console {
   interface Composed {
     /** The copy for to and cc, then the blind ones in their order. */
     sent: { 'mts-id': string; blind?: string }[];
+    /** The local part of the message's this-IPM, which its notifications name. */
+    ipm: string;
     /** Why the remaining blind copies were not sent. */
     stopped?: string;
   }

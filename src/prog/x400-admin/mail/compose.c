@@ -84,7 +84,7 @@ static void choose_identifier(const struct request *request, char out[UA_IDENTIF
     snprintf(out, UA_IDENTIFIER_MAX + 1, "%.32s", digest);
 }
 
-static bool give_input(struct request *request, int fd, const json_t *form)
+static bool give_input(struct request *request, int fd, const json_t *form, const char *identifier)
 {
     const json_t *forward = json_object_get(form, "forward");
     struct job job;
@@ -92,7 +92,7 @@ static bool give_input(struct request *request, int fd, const json_t *form)
     memset(&job, 0, sizeof(job)); /* The padding goes to the sandbox too. */
     job.kind = JOB_COMPOSE;
     job.now_ms = clock_wall_ms();
-    choose_identifier(request, job.identifier);
+    snprintf(job.identifier, sizeof(job.identifier), "%s", identifier);
     if (!find_originator(request, form, &job) ||
         (forward && !fetch_forwarded(request, forward, &job)))
         return false;
@@ -107,6 +107,7 @@ struct sending {
     struct request *request;
     int fd;
     bool probe;
+    char identifier[UA_IDENTIFIER_MAX + 1];
     struct job_result result;
     json_t *sent;
 };
@@ -184,7 +185,7 @@ static void submit_all(struct sending *s)
     } while (status == 200 && s->result.more && json_array_size(s->sent) <= UA_RECIPIENTS_MAX);
     if (json_array_size(s->sent) > 0)
         reply_json(s->request, 200,
-                   json_pack("{s:O, s:o*}", "sent", s->sent, "stopped",
+                   json_pack("{s:O, s:s, s:o*}", "sent", s->sent, "ipm", s->identifier, "stopped",
                              status == 200 ? NULL : why_stopped(s, status)));
     else if (s->result.error)
         job_refuse(s->request, &s->result);
@@ -206,9 +207,10 @@ void compose_and_submit(struct request *request)
             "the form must be one line of JSON of at most 256 KiB; attach a longer text as a file");
         return;
     }
+    choose_identifier(request, s.identifier);
     s.fd = job_open(request);
     s.sent = json_array();
-    if (s.fd >= 0 && give_input(request, s.fd, form))
+    if (s.fd >= 0 && give_input(request, s.fd, form, s.identifier))
         submit_all(&s);
     if (s.fd >= 0)
         close(s.fd);

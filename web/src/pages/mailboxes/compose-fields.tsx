@@ -6,7 +6,7 @@ import type { Refusal } from '../../api';
 import { size } from '../../format';
 import { useApi } from '../../resource';
 import { visible } from '../../text';
-import { Button, Field, quoteValue, SelectField, Text, TextField } from '../../ui';
+import { Button, Checkbox, Field, quoteValue, SelectField, Text, TextField } from '../../ui';
 import { REPORT_REQUESTS } from '../message/recipients';
 import type { Draft } from './draft';
 
@@ -189,6 +189,11 @@ export function ComposeFields(props: Props) {
           error={errorOf(props, 'deferred-until-ms')}
         />
       </div>
+      <Checkbox
+        label="Ask for a receipt when it is read"
+        value={draft.receipt}
+        onChange={(receipt) => edit({ receipt })}
+      />
     </div>
   );
 }

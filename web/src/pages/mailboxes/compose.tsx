@@ -4,11 +4,13 @@ import { useState } from 'preact/hooks';
 import { asApiError, type ApiError } from '../../api';
 import { plural } from '../../format';
 import { param, setParams } from '../../router';
+import { may } from '../../session';
 import { Button, Dialog, ErrorNotice, Notice, Section, toast } from '../../ui';
 import { trackLink } from '../message/envelope';
 import { TimeLine } from '../track/timeline';
 import { ComposeFields, FIELDS } from './compose-fields';
 import { composing, lines, mailboxChanges, submit, type Draft } from './draft';
+import { Receipts } from './receipts';
 
 /** By how they began. Closing the form, perhaps by a slip of the finger, loses nothing. */
 const unsent = new Map<string, Draft>();
@@ -23,7 +25,7 @@ function Form({ start }: { start: Draft }) {
     unsent.set(key, next);
     setDraft(next);
   }
-  function showSent({ sent, stopped }: Console.Composed, probe: boolean) {
+  function showSent({ sent, ipm, stopped }: Console.Composed, probe: boolean) {
     const blind = sent.filter((copy) => copy.blind).length;
     if (stopped) {
       const missing = lines(draft.bcc).slice(blind).join(', ');
@@ -36,7 +38,12 @@ function Form({ start }: { start: Draft }) {
     else unsent.delete(key);
     if (blind) toast(`${plural(blind, 'blind copy', 'blind copies')} sent.`);
     mailboxChanges.value++;
-    setParams({ sent: sent[0]?.['mts-id'] });
+    const awaited = draft.receipt && !probe;
+    setParams({
+      sent: sent[0]?.['mts-id'],
+      receipt: awaited && ipm,
+      by: awaited && draft.from.trim(),
+    });
     close();
   }
   async function send(probe: boolean) {
@@ -86,7 +93,7 @@ export function Sent() {
   const actions = (
     <>
       <small>{trackLink(id)}</small>
-      <Button small onClick={() => setParams({ sent: null })}>
+      <Button small onClick={() => setParams({ sent: null, receipt: null, by: null })}>
         Hide
       </Button>
     </>
@@ -95,6 +102,9 @@ export function Sent() {
     <div class="mailboxes-sent">
       <Section title="Just sent" actions={actions}>
         <TimeLine key={id} mtsId={id} follow />
+        {param('receipt') && may('contents') && (
+          <Receipts key={`receipts ${id}`} from={param('by')} ipm={param('receipt')} />
+        )}
       </Section>
     </div>
   );

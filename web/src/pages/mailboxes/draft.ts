@@ -25,6 +25,7 @@ export interface Draft {
   files: File[];
   priority: Api.Priority;
   report: Api.ReportRequest;
+  receipt: boolean;
   /** As <input type=datetime-local> has it, in UTC. */
   deferred: string;
   about?: Pick<Console.Form, 'in-reply-to' | 'forward'>;
@@ -47,6 +48,7 @@ export function writeNew(from: string, start?: Partial<Draft>): void {
     files: [],
     priority: 'normal',
     report: 'non-delivery',
+    receipt: false,
     deferred: '',
     ...start,
   };
@@ -154,6 +156,7 @@ export async function submit(draft: Draft, probe: boolean): Promise<Console.Comp
     attachments: files.map((file) => ({ name: file.name, length: file.size })),
     priority,
     report: probe ? 'delivery' : draft.report,
+    receipt: draft.receipt,
     'deferred-until-ms': draft.deferred ? Date.parse(`${draft.deferred}Z`) : undefined,
     probe,
     ...draft.about,

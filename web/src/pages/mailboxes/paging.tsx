@@ -13,11 +13,15 @@ interface Page<T> {
   total?: number;
 }
 
-/** Only the plain list reloads by itself: a search may examine 100,000 rows. */
+/**
+ * Only the plain list reloads by itself: a search may examine 100,000 rows. Each question about an
+ * `audited` list leaves an event, so that is neither reloaded nor counted.
+ */
 export function usePaging<T>(
   { filter, sort }: { filter: string; sort: string },
   load: (query: Query, signal: AbortSignal) => Promise<Page<T>>,
   on: readonly unknown[],
+  { audited = false } = {},
 ) {
   const view = JSON.stringify([filter, sort]);
   const [turned, setTurned] = useState({ view, cursors: [] as string[] });
@@ -35,14 +39,14 @@ export function usePaging<T>(
     return page;
   }
   const list = useLoad(JSON.stringify([view, cursors.at(-1)]), fill, {
-    every: filter || sort ? 0 : 3000,
+    every: filter || sort || audited ? 0 : 3000,
     on,
   });
   const next = list.data?.next;
   const paged = Boolean(next) || cursors.length > 0;
   // Asked for apart, so that the rows do not wait for it.
   const counted = useLoad(
-    paged ? `total ${filter}` : null,
+    paged && !audited ? `total ${filter}` : null,
     async (signal) => ({ filter, ...(await load({ filter, total: true, limit: 1 }, signal)) }),
     { on },
   ).data;
