@@ -191,9 +191,8 @@ void tls_name_print(const X509_NAME *name, char text[TLS_TEXT])
     BIO_free(out);
 }
 
-void tls_bundle_summary(const struct tls_bundle *bundle, struct tls_summary *out)
+void tls_summarize(const X509 *certificate, struct tls_summary *out)
 {
-    const X509 *certificate = tls_bundle_certificate(bundle, 0);
     uint8_t digest[EVP_MAX_MD_SIZE];
     unsigned len;
 
@@ -205,4 +204,9 @@ void tls_bundle_summary(const struct tls_bundle *bundle, struct tls_summary *out
     out->ends_ms = tls_time_ms(X509_get0_notAfter(certificate));
     if (X509_digest(certificate, EVP_sha256(), digest, &len))
         OPENSSL_buf2hexstr_ex(out->fingerprint, TLS_TEXT, NULL, digest, len, ':');
+}
+
+void tls_bundle_summary(const struct tls_bundle *bundle, struct tls_summary *out)
+{
+    tls_summarize(tls_bundle_certificate(bundle, 0), out);
 }

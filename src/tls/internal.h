@@ -41,6 +41,7 @@ const char *tls_reason(void);
 int64_t tls_time_ms(const ASN1_TIME *time);
 void tls_time_print(const ASN1_TIME *time, char text[TLS_TIME_TEXT]);
 void tls_name_print(const X509_NAME *name, char text[TLS_TEXT]);
+void tls_summarize(const X509 *certificate, struct tls_summary *out); /* which may be NULL */
 
 /* policy.c. These apply our own demands or those of openssl.cnf, whichever are stricter. */
 bool tls_policy_apply(SSL_CTX *context);
@@ -55,6 +56,8 @@ bool tls_check_path(const struct tls_bundle *shown, const struct tls_expected *e
                     struct tls_verdict *verdict);
 bool tls_check_name_in(const X509 *certificate, const struct tls_expected *expected,
                        struct tls_verdict *verdict);
+/* Appends the names that count in that check, separated by commas, with their octets unchanged. */
+void tls_names_print(const X509 *certificate, struct buf *out);
 
 /* export.c. Frees pem. */
 bool tls_append_pem(BIO *pem, bool written, struct buf *out);

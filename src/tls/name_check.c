@@ -114,18 +114,36 @@ static void see_common_names(struct search *s, const X509_NAME *subject)
     }
 }
 
+static void see_names(struct search *s, const X509 *certificate)
+{
+    GENERAL_NAMES *names = X509_get_ext_d2i(certificate, NID_subject_alt_name, NULL, NULL);
+
+    see_alternatives(s, names, GEN_OTHERNAME);
+    if (!s->count)
+        see_alternatives(s, names, GEN_DNS);
+    if (!s->count)
+        see_common_names(s, X509_get_subject_name(certificate));
+    GENERAL_NAMES_free(names);
+}
+
+/* It expects an IP address that nobody has, so that addresses are listed beside DNS names. */
+void tls_names_print(const X509 *certificate, struct buf *out)
+{
+    const struct tls_expected nobody = {.name = "0.0.0.0"};
+    struct search s = {.expected = &nobody, .address = a2i_IPADDRESS(nobody.name), .seen = *out};
+
+    see_names(&s, certificate);
+    *out = s.seen;
+    ASN1_OCTET_STRING_free(s.address);
+}
+
 bool tls_check_name_in(const X509 *certificate, const struct tls_expected *expected,
                        struct tls_verdict *verdict)
 {
-    GENERAL_NAMES *names = X509_get_ext_d2i(certificate, NID_subject_alt_name, NULL, NULL);
     struct search s = {.expected = expected, .address = a2i_IPADDRESS(expected->name)};
 
     buf_init(&s.seen, TLS_TEXT / 2);
-    see_alternatives(&s, names, GEN_OTHERNAME);
-    if (!s.count)
-        see_alternatives(&s, names, GEN_DNS);
-    if (!s.count)
-        see_common_names(&s, X509_get_subject_name(certificate));
+    see_names(&s, certificate);
     if (!s.seen.len)
         buf_text(&s.seen, "no readable name");
     if (!s.found)
@@ -133,6 +151,5 @@ bool tls_check_name_in(const X509 *certificate, const struct tls_expected *expec
                  SLICE_ARG(buf_view(&s.seen)), expected->name);
     buf_free(&s.seen);
     ASN1_OCTET_STRING_free(s.address);
-    GENERAL_NAMES_free(names);
     return s.found;
 }

@@ -1,11 +1,12 @@
 # SPDX-License-Identifier: Apache-2.0
 """x400-admin reads and tries its certificates as x400d does, also those for calls to peers."""
 import ssl
+import subprocess
 
 import pytest
 
 from harness.console import Client, Console, fingerprint, trust
-from harness.mta import wait_for
+from harness.mta import HANGS, wait_for
 from harness.pki import AUTHORITY, Certificate, der, machine_rules, pkcs7, pkcs12, put
 from harness.site import Place, site
 
@@ -64,3 +65,11 @@ def test_the_test_tries_the_files(world, tmp_path):
              'there is no certificate in it')]:
         done = Console(mta, **settings).run('-t')
         assert done.returncode == 78 and words in done.stderr
+
+
+def test_client_ca_names_no_authorities_that_would_keep_a_pinned_certificate_back(consoles, tmp_path):
+    console = consoles(client_ca=Certificate(tmp_path, 'root', AUTHORITY).path)
+    console.person('monitor', certificates=fingerprint(Certificate(tmp_path, 'monitor').path))
+    shown = subprocess.run(['openssl', 's_client', '-connect', f'127.0.0.1:{console.port}'], input='',
+                           capture_output=True, text=True, timeout=HANGS, check=False).stdout
+    assert 'Requested Signature Algorithms' in shown and 'No client certificate CA names sent' in shown

@@ -46,10 +46,13 @@ export const PAGES: Page[] = [
   page('track', 'Track', 't', () => import('./pages/track/track')),
   page('route', 'Routes', 'r', () => import('./pages/route/route')),
   page('mailboxes', 'Mailboxes', 'm', () => import('./pages/mailboxes/mailboxes')),
+  page('archive', 'Archive', 'i', () => import('./pages/archive/archive')),
   page('people', 'People', 'p', () => import('./pages/people/people')),
   page('directory', 'Directory', 'd', () => import('./pages/directory/directory')),
   page('changes', 'Changes', 'v', () => import('./pages/changes/changes')),
   page('cluster', 'Cluster', 'l', () => import('./pages/cluster/cluster')),
+  page('certificates', 'Certificates', 'f', () => import('./pages/certificates/certificates')),
+  page('backup', 'Backup', 'b', () => import('./pages/backup/backup')),
   page('accounts', 'Accounts', 'a', () => import('./pages/accounts/accounts')),
   page('help', 'Help', 'h', () => import('./pages/help/help')),
 ];

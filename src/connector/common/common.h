@@ -136,6 +136,8 @@ int connectors_resolve(struct connectors *all, const char *name, connector_answe
 void trust_renew(struct connectors *all);
 /* The files in force, each a CertificateFile of the API. */
 json_t *trust_files(const struct connectors *all);
+/* The same with their contents and users: each is a Certificate of the API, but without a state. */
+json_t *trust_describe_files(const struct connectors *all);
 /* Reads and checks the files that directory names and before does not, without putting them into
  * use. before may be NULL, and any thread may call this. The result is like that of trust_files(),
  * but each file also has the "effect" that a problem would have, and may have a "remark". Unless

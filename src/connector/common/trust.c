@@ -546,7 +546,7 @@ static json_t *connectors_showing(const struct connectors *all, const struct fil
     return names;
 }
 
-json_t *trust_files(const struct connectors *all)
+static json_t *list_files(const struct connectors *all, bool in_full)
 {
     json_t *list = json_array();
 
@@ -558,7 +558,19 @@ json_t *trust_files(const struct connectors *all)
         file = trust_source_json(f->user, &f->source, f->bundle, problem_of(f));
         if (is_identity(f) && (!f->bundle || connectors_wall(all) >= tls_bundle_ends(f->bundle)))
             json_object_set_new(file, "connectors", connectors_showing(all, f));
+        if (in_full)
+            trust_source_describe(all, &f->source, f->bundle, &f->outcome, file);
         json_array_append_new(list, file);
     }
     return list;
+}
+
+json_t *trust_files(const struct connectors *all)
+{
+    return list_files(all, false);
+}
+
+json_t *trust_describe_files(const struct connectors *all)
+{
+    return list_files(all, true);
 }

@@ -5,9 +5,13 @@
 #include "connector/common/trust_source.h"
 
 #include "connector/common/common.h"
+#include "connector/common/kind.h"
+#include "tls/description.h"
 
 #include <stdio.h>
 #include <stdlib.h>
+
+enum { DESCRIBED_MAX = 20 }; /* certificates or lists of one file */
 
 const struct trust_kind_entry trust_kinds[TRUST_KINDS] = {
     [TRUST_ANCHORS] = {"trust-anchors", NULL, TLS_CERTIFICATES, TLS_CHECK_CHAIN},
@@ -112,6 +116,32 @@ json_t *trust_source_json(const struct conf_object *user, const struct trust_sou
                      trust_kinds[s->kind].attribute, "file", s->path, "in-use", in_use != NULL,
                      "ends-ms", ends == INT64_MAX ? NULL : json_integer(ends), "problem",
                      *problem ? problem : NULL);
+}
+
+static void add_if_user(json_t *users, const struct conf_object *o, const struct trust_source *s)
+{
+    if (trust_source_is_same(trust_source_of(o, s->kind), *s))
+        json_array_append_new(users, json_string(o->dn));
+}
+
+void trust_source_describe(const struct connectors *all, const struct trust_source *s,
+                           const struct tls_bundle *in_use, const struct tls_outcome *outcome,
+                           json_t *file)
+{
+    json_t *users = json_array();
+
+    LIST_FOR(const struct connector_stack, stack, &all->stacks, link)
+        add_if_user(users, stack->object, s);
+    LIST_FOR(const struct connector, c, &all->connectors, link) {
+        if (!c->removed)
+            add_if_user(users, c->object, s);
+    }
+    json_object_set_new(file, "used-by", users);
+    json_object_update_new(file, tls_bundle_describe(in_use, DESCRIBED_MAX));
+    if (*s->key)
+        json_object_set_new(file, "key", json_string(s->key));
+    if (outcome->finding == TLS_REMARKABLE || outcome->finding == TLS_UNFIT)
+        json_object_set_new(file, "remark", json_string(outcome->text));
 }
 
 /* ---- trying them beforehand, for a change of the configuration and for x400d -t -------------- */

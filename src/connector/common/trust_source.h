@@ -61,3 +61,8 @@ const char *trust_effect(const struct tls_bundle *in_use, const struct tls_outco
 /* A CertificateFile of the API. */
 json_t *trust_source_json(const struct conf_object *user, const struct trust_source *s,
                           const struct tls_bundle *in_use, const char *problem);
+/* Adds to a CertificateFile what is in use of it, who names it, and what its trial has found. */
+struct connectors;
+void trust_source_describe(const struct connectors *all, const struct trust_source *s,
+                           const struct tls_bundle *in_use, const struct tls_outcome *outcome,
+                           json_t *file);

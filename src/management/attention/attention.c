@@ -12,6 +12,7 @@
 #include "base/error.h"
 #include "base/json.h"
 #include "conf/node/console.h"
+#include "management/attention/certificates.h"
 #include "management/attention/verdict.h"
 #include "management/common/handlers.h"
 #include "management/common/notes.h"
@@ -93,17 +94,27 @@ static void drop_observations(struct attention *a, const json_t *certificate)
     }
 }
 
+const json_t *attention_consoles(struct attention *a)
+{
+    drop_observations(a, NULL);
+    return a->consoles;
+}
+
 static bool is_observation(json_t *body)
 {
-    const json_t *peers = json_object_get(body, "peers");
-    bool good = json_unpack_ex(body, NULL, JSON_VALIDATE_ONLY, "{s:s, s:I, s:[] !}", "certificate",
-                               "ends-ms", "peers") == 0 &&
+    const json_t *peers = json_object_get(body, "peers"), *files = json_object_get(body, "files");
+    bool good = json_unpack_ex(body, NULL, JSON_VALIDATE_ONLY, "{s:s, s:I, s:[], s?[] !}",
+                               "certificate", "ends-ms", "peers", "files") == 0 &&
                 json_array_size(peers) <= CONF_PEERS;
 
     for (size_t i = 0; good && i < json_array_size(peers); i++)
         good =
             json_unpack_ex(json_array_get(peers, i), NULL, JSON_VALIDATE_ONLY,
                            "{s:s, s:b, s?s, s?I !}", "name", "standby", "missing", "ahead-s") == 0;
+    for (size_t i = 0; good && i < json_array_size(files); i++)
+        good = json_unpack_ex(json_array_get(files, i), NULL, JSON_VALIDATE_ONLY,
+                              "{s:s, s:s, s:b, s:[], s:[]}", "attribute", "file", "in-use",
+                              "used-by", "contents") == 0;
     return good && json_dumpb(body, NULL, 0, JSON_COMPACT) <= OBSERVATION_MAX;
 }
 

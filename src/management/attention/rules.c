@@ -6,6 +6,7 @@
 #include "management/attention/rules.h"
 #include "base/units.h"
 #include "base/words.h"
+#include "management/attention/certificates.h"
 #include "management/common/context.h"
 #include "management/mailbox/dead_letters.h"
 #include "management/monitor/monitor.h"
@@ -17,7 +18,7 @@
 #include <stdio.h>
 
 enum { HOUR_MIN = 60 };
-enum { CERTIFICATE_DAYS = 21, CLOCK_TOLERANCE_S = 30 };
+enum { CLOCK_TOLERANCE_S = 30 };
 
 const char *connector_filter(const struct subject *s, const char *connector, const char *more)
 {
@@ -110,20 +111,6 @@ static bool disk_fills(const struct subject *s, struct finding *f)
 
 /* ---- certificates ---------------------------------------------------------------------------- */
 
-static int64_t days_left(const struct subject *s, const json_t *thing)
-{
-    const int64_t end = x4_json_int(thing, "ends-ms");
-    const int64_t now = mta_wall(s->c->p.mta);
-
-    return end > now ? (end - now - 1) / DAY_MS + 1 : 0;
-}
-
-static const char *ending(const struct subject *s, int64_t days)
-{
-    return days ? TEXT("ends within %lld day%s", (long long)days, plural((size_t)days))
-                : "has ended";
-}
-
 /* Names the connectors that are left without a certificate. This goes at the beginning of the
  * finding's text, because a terminal cuts the end off. */
 static const char *who_lacks_it(const struct subject *s)
@@ -139,18 +126,18 @@ static const char *who_lacks_it(const struct subject *s)
                 json_array_size(connectors) - 1);
 }
 
-/* Revocation lists are issued every few days, so they are reported only on their last day. */
 static bool file_needs_renewal(const struct subject *s, struct finding *f)
 {
     const char *attribute = x4_json_text_or(s->file, "attribute", ""),
                *problem = x4_json_text_or(s->file, "problem", "");
     const bool is_list = strcmp(attribute, "revocation-lists") == 0;
     const bool in_use = x4_json_flag(s->file, "in-use");
-    const int64_t days = json_object_get(s->file, "ends-ms") ? days_left(s, s->file) : INT64_MAX;
-    const char *what = *problem ? TEXT("cannot be used: %s", problem) : ending(s, days);
+    const int64_t days = certificate_days_left(s->c, s->file);
+    const char *what =
+        *problem ? TEXT("cannot be used: %s", problem) : certificate_ending(s->arena, days);
     const char *who = who_lacks_it(s);
 
-    if (!what || !who || (!*problem && days > (is_list ? 1 : CERTIFICATE_DAYS)))
+    if (!what || !who || (!*problem && !certificate_is_due(attribute, days)))
         return false;
     f->alarm = !in_use || !days;
     f->level = f->alarm ? ATTENTION_STOPPED : f->level;
@@ -162,7 +149,7 @@ static bool file_needs_renewal(const struct subject *s, struct finding *f)
                                 : "has ended");
     f->text = TEXT("%s%s (%s) %s. Replace the file; x400d needs no restart", who,
                    x4_json_text_or(s->file, "file", ""), attribute, what);
-    offer(f, "edit", f->part);
+    offer(f, "certificates", TEXT("%s", x4_json_text_or(s->file, "file", "")));
     return true;
 }
 
@@ -170,15 +157,16 @@ static bool file_needs_renewal(const struct subject *s, struct finding *f)
 
 static bool certificate_ends(const struct subject *s, struct finding *f)
 {
-    const int64_t days = days_left(s, s->console);
-    const char *when = ending(s, days);
+    const int64_t days = certificate_days_left(s->c, s->console);
+    const char *when = certificate_ending(s->arena, days);
 
-    if (days > CERTIFICATE_DAYS || !when)
+    if (!certificate_is_due("certificate", days) || !when)
         return false;
     f->part = TEXT("%s", x4_json_text_or(s->console, "certificate", ""));
     f->headline = TEXT("The console's certificate %s", days ? "ends soon" : when);
     f->text = TEXT("The certificate %s %s. Replace it and its key; x400-admin needs no restart",
                    x4_json_text_or(s->console, "certificate", ""), when);
+    offer(f, "certificates", f->part);
     return true;
 }
 

@@ -19,7 +19,11 @@ struct control {
     struct overdue_watch *reports;     /* tracking/ */
     struct dead_letters *dead_letters; /* mailbox/ */
     struct disk_usage *disk_usage;     /* storage/ */
-    struct event_recorder *recorder;   /* events/ */
+    struct backup_attempt {
+        int64_t begun_ms;  /* 0: there has been none since the start */
+        const char *state; /* as the API spells it */
+    } backup;
+    struct event_recorder *recorder; /* events/ */
     struct alerts *alerts;
     struct list jobs; /* queue/ */
     struct queue_statistics *statistics;

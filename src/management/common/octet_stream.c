@@ -10,6 +10,7 @@ struct sending {
     struct control_octets how;
     uint64_t end; /* of what the client has asked for */
     int error;
+    bool is_whole;   /* the last octet has been given */
     uint64_t offset; /* of the portion in octets[] */
     size_t len;
     uint8_t octets[];
@@ -54,7 +55,17 @@ static int give_octets(void *ctx, uint64_t offset, void *to, size_t len, size_t 
     part = slice_sub(slice_make(s->octets, s->len), (size_t)(offset - s->offset), len);
     memcpy(to, part.p, part.len);
     *got = part.len;
+    s->is_whole = offset + part.len == s->end;
     return X4_OK;
+}
+
+static void end_sending(void *ctx)
+{
+    struct sending *s = ctx;
+
+    if (s->how.ended)
+        s->how.ended(s->owner, s->is_whole);
+    task_free(s);
 }
 
 static void clear(void *ctx)
@@ -83,5 +94,5 @@ void task_send(void *task, const struct control_octets *how)
         admin_reply_range(owner->reply, how->length, &s->end);
     admin_reply_stream(owner->reply,
                        &(struct admin_stream){how->content_type, how->length, give_octets,
-                                              task_free, s, how->ranges});
+                                              end_sending, s, how->ranges});
 }

@@ -12,6 +12,8 @@ struct control_octets {
     /* On a reading thread: reads exactly len octets from offset on. */
     int (*read)(struct store *reader, void *task, uint64_t offset, uint8_t *to, size_t len);
     task_fn *damaged; /* is called at the end if read() has returned X4_EDAMAGED; may be NULL */
+    /* Is called when the answer ends; may be NULL. If the MTA stops, a read may still run then. */
+    void (*ended)(void *task, bool is_whole);
 };
 /* Replies with the octets, and then frees the task. */
 void task_send(void *task, const struct control_octets *how);

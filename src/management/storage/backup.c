@@ -1,15 +1,26 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Answers /v1/backup with a tar archive of the running MTA's SQLite store. A transaction fixes the
  * moment that the backup shows, and the archive is then sent while it is read, without a copy on
- * disk. */
+ * disk. The last backup that was sent to its end is remembered in a note (a small value in the
+ * store), so that an operator can see how old it is. */
 #include "store/backup/backup.h"
 #include "base/error.h"
+#include "base/limits.h"
 #include "management/common/handlers.h"
+#include "management/common/notes.h"
 #include "management/common/octet_stream.h"
+
+#define TOPIC    "backup"
+#define LAST_KEY "last"
+#define RUNNING  "running"
+
+static const char is_busy[] = "another backup is being made";
+static const char is_database[] = "the store is a database: use pg_basebackup or pg_dump";
 
 struct backup {
     struct task task;
     struct store_backup *files;
+    json_t *record; /* for the note */
 };
 
 /* A backup reads the store's files directly. It uses the reading thread, but not that thread's
@@ -33,19 +44,49 @@ static void clear(void *ctx)
     store_backup_end(&((struct backup *)ctx)->files);
 }
 
+static void remember(struct control *c, const json_t *record)
+{
+    struct store_txn *txn = store_begin(control_store(c));
+    struct buf text;
+
+    buf_init(&text, LIMIT_EVENT_TEXT);
+    x4_json_print(record, &text);
+    if (txn && !text.error)
+        store_put_note(txn, &(struct store_note){SLICE_LIT(TOPIC), SLICE_LIT(LAST_KEY), INT64_MAX,
+                                                 buf_view(&text)});
+    if (txn)
+        store_commit(&txn, NULL, NULL);
+    buf_free(&text);
+}
+
+static void backup_ended(void *ctx, bool is_whole)
+{
+    const struct backup *b = ctx;
+    struct control *c = b->task.c;
+
+    c->backup.state = is_whole ? "whole" : "broken";
+    if (is_whole && b->record && c->admin)
+        remember(c, b->record);
+}
+
 static void send_backup(void *ctx, int result)
 {
     struct backup *b = ctx;
+    struct control *c = b->task.c;
     const uint64_t length = result ? 0 : store_backup_size(b->files);
 
     if (result) {
-        task_refuse(b, result, "%s",
-                    result == X4_EBUSY ? "another backup is being made" : x4_strerror(result));
+        task_refuse(b, result, "%s", result == X4_EBUSY ? is_busy : x4_strerror(result));
         return;
     }
-    CONTROL_EVENT(b->task.c, EVENT_BACKUP_READ, EV_STR("user", admin_reply_user(b->task.reply)),
+    CONTROL_EVENT(c, EVENT_BACKUP_READ, EV_STR("user", admin_reply_user(b->task.reply)),
                   EV_INT("octets", (int64_t)length));
-    task_send(b, &(struct control_octets){"application/x-tar", length, .read = read_backup});
+    c->backup = (struct backup_attempt){mta_wall(control_mta(c)), RUNNING};
+    b->record =
+        task_keep(b, json_pack("{s:I, s:s, s:I}", "time-ms", (json_int_t)c->backup.begun_ms, "user",
+                               admin_reply_user(b->task.reply), "octets", (json_int_t)length));
+    task_send(b, &(struct control_octets){"application/x-tar", length, .read = read_backup,
+                                          .ended = backup_ended});
 }
 
 static void begin_backup(struct control *c, struct admin_reply *reply)
@@ -69,8 +110,50 @@ void control_backup(void *ctx, const struct admin_query *query, struct admin_rep
 
     (void)query;
     if (c->cluster_view)
-        admin_reply_error(reply, X4_EUNSUPP,
-                          "the store is a database: use pg_basebackup or pg_dump");
+        admin_reply_error(reply, X4_EUNSUPP, "%s", is_database);
     else
         begin_backup(c, reply);
+}
+
+/* A browser streams a download only from a link, and then the page cannot see a refusal. So it asks
+ * here first, where the same rights and the same confirmation are demanded. */
+void control_prepare_backup(void *ctx, const struct admin_query *query, struct admin_reply *reply)
+{
+    const struct control *c = ctx;
+
+    (void)query;
+    if (c->cluster_view)
+        admin_reply_error(reply, X4_EUNSUPP, "%s", is_database);
+    else if (c->backup.begun_ms && strcmp(c->backup.state, RUNNING) == 0)
+        admin_reply_error(reply, X4_EBUSY, "%s", is_busy);
+    else
+        admin_reply_json(reply,
+                         json_pack("{s:I}", "time-ms", (json_int_t)mta_wall(control_mta(c))));
+}
+
+static int read_last(struct store *reader, void *ctx)
+{
+    return control_read_notes(reader, TOPIC, ((struct task *)ctx)->answer);
+}
+
+static void show_state(void *ctx)
+{
+    const struct task *t = ctx;
+    const struct backup_attempt *latest = &t->c->backup;
+    json_t *attempt = latest->begun_ms
+                          ? json_pack("{s:I, s:s}", "time-ms", (json_int_t)latest->begun_ms,
+                                      "state", latest->state)
+                          : NULL;
+
+    task_answer(ctx, json_pack("{s:b, s:O*, s:o*}", "possible", !t->c->cluster_view, "last",
+                               json_object_get(t->answer, LAST_KEY), "attempt", attempt));
+}
+
+void control_backup_state(void *ctx, const struct admin_query *query, struct admin_reply *reply)
+{
+    struct task *t = task_with_answer(ctx, reply, json_object());
+
+    (void)query;
+    if (t)
+        task_read(t, read_last, show_state);
 }

@@ -5,8 +5,8 @@
 #include "store/backup/backup.h"
 
 #include "base/error.h"
+#include "base/tar.h"
 #include "store/backup/sha256sums.h"
-#include "store/backup/tar.h"
 #include "store/engine.h"
 
 #include <stdio.h>
@@ -57,7 +57,7 @@ void store_backup_end(struct store_backup **backup)
 
 static uint64_t padded(int64_t size)
 {
-    return ((uint64_t)size + TAR_BLOCK - 1) / TAR_BLOCK * TAR_BLOCK;
+    return tar_padded((uint64_t)size);
 }
 
 /* The members of the archive are the files, and after them their checksums. */
@@ -81,36 +81,6 @@ uint64_t store_backup_size(const struct store_backup *b)
     return size;
 }
 
-/* Writes a number in octal digits. One that is too large for them is written in binary and marked
- * by the field's first bit, as GNU tar and others do. */
-static void put_size(char to[12], int64_t size)
-{
-    char digits[24];
-
-    if (size >> (3 * SIZE_DIGITS) == 0) {
-        snprintf(digits, sizeof(digits), "%011llo", (unsigned long long)size);
-        memcpy(to, digits, SIZE_DIGITS + 1);
-        return;
-    }
-    to[0] = (char)0x80;
-    for (int i = SIZE_DIGITS; i > 3; i--, size >>= 8)
-        to[i] = (char)(size & 0xff);
-}
-
-static void make_header(const struct store_backup *b, const struct backup_file *f,
-                        struct tar_header *h)
-{
-    *h = (struct tar_header){
-        .mode = "0000600", .type = '0', .magic = "ustar", .version = {'0', '0'}, .mark = TAR_MARK};
-    snprintf(h->name, sizeof(h->name), "%s", f->name);
-    snprintf(h->owner, sizeof(h->owner), "%07lo", (unsigned long)b->owner & 07777777);
-    snprintf(h->group, sizeof(h->group), "%07lo", (unsigned long)b->group & 07777777);
-    put_size(h->size, f->size);
-    put_size(h->time, b->time_s);
-    memset(h->sum, ' ', sizeof(h->sum));
-    snprintf(h->sum, sizeof(h->sum), "%06o", tar_sum(h) & 0777777);
-}
-
 static size_t read_header(const struct store_backup *b, const struct backup_file *f,
                           struct content_span *span)
 {
@@ -118,7 +88,8 @@ static size_t read_header(const struct store_backup *b, const struct backup_file
     const size_t left = sizeof(h) - (size_t)span->offset;
     const size_t len = span->len < left ? span->len : left;
 
-    make_header(b, f, &h);
+    tar_make_header(&(struct tar_file){f->name, f->size, b->time_s, b->owner, b->group, TAR_MARK},
+                    &h);
     memcpy(span->to, (const uint8_t *)&h + span->offset, len);
     return len;
 }

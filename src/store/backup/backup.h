@@ -3,8 +3,8 @@
  * store again.
  *
  * A backup is the whole store as it is when one transaction ends, while others continue. It has the
- * form of a tar archive of the store's files (tar.h), followed by their checksums (sha256sums.h),
- * so that it can also be unpacked into an empty directory by hand.
+ * form of a tar archive of the store's files (base/tar.h), followed by their checksums
+ * (sha256sums.h), so that it can also be unpacked into an empty directory by hand.
  *
  * There is only one backup at a time. Until it ends, the store's files grow by everything that is
  * written to the store; if the disk has no space for that, reading the backup fails and mail goes

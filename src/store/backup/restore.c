@@ -6,8 +6,8 @@
 
 #include "base/error.h"
 #include "base/limits.h"
+#include "base/tar.h"
 #include "clock/clock.h"
-#include "store/backup/tar.h"
 #include "store/sqlite/wal_audit.h"
 
 #include <errno.h>

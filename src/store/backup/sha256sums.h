@@ -25,3 +25,7 @@ size_t backup_sums_line_len(const char *name);
 /* Formats a file's line of SHA256SUMS from the octets added so far. False: out of memory. */
 bool backup_sums_line(struct backup_sums *sums, int file, const char *name,
                       char line[BACKUP_SUM_LINE]);
+
+/* Each tar header of a backup that ends with checksums has this mark. So a backup whose checksums
+ * have been cut off is not mistaken for a backup of release 0.2, which never had any. */
+#define TAR_MARK "summed"

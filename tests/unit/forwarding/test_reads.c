@@ -141,6 +141,8 @@ static void ask_about_mail(void)
     ask(TEXT("POST " ANNS "/%s/receipt", entry), NULL, 409);
     delete_at(TEXT(ANNS "/%s", entry));
     get(TEXT("/v1/archive/%s", archived));
+    get(TEXT("/v1/archive/%s/envelope", archived));
+    get(TEXT("/v1/archive/%s/content", archived));
     ask(TEXT("DELETE /v1/archive/%s", archived), NULL, 409);
     post("/v1/archive/prune?before=1795000020000", NULL);
     post("/v1/probes", "{'originator':'" ANN "','content-length':1,'content-type':'p22',"
@@ -150,6 +152,8 @@ static void ask_about_mail(void)
         submit(ANN);
     }
     ask("POST /v1/store/check", NULL, is_cluster() ? 501 : 200); /* not of a database in memory */
+    ask("POST /v1/backup/prepare", NULL, is_cluster() ? 501 : 200);
+    post("/v1/certificates/reload", NULL);
     ask("GET /v1/backup", NULL, is_cluster() ? 501 : 200);
 }
 

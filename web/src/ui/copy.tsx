@@ -39,12 +39,18 @@ export function Command({ children }: { children: string }) {
   );
 }
 
-export function download(name: string, data: BlobPart): void {
+/** The browser streams it to the disk by itself, and the page learns nothing of the outcome. */
+export function startDownload(name: string, href: string): void {
   const link = document.createElement('a');
-  link.href = URL.createObjectURL(new Blob([data], { type: 'application/octet-stream' }));
+  link.href = href;
   link.download = name;
   link.click();
-  setTimeout(() => URL.revokeObjectURL(link.href), 60_000);
+}
+
+export function download(name: string, data: BlobPart): void {
+  const href = URL.createObjectURL(new Blob([data], { type: 'application/octet-stream' }));
+  startDownload(name, href);
+  setTimeout(() => URL.revokeObjectURL(href), 60_000);
 }
 
 /** The byte order mark tells spreadsheets that it is UTF-8. */

@@ -4,7 +4,7 @@ import { HOSTILE, HOSTILE_SHOWN, PASSWORD, shared, test } from '../harness';
 
 const site = shared((world) => world.pair());
 
-test('a new account can sign in, and replaces no other', async (world) => {
+test('job: make a new account, and replace its forgotten password', async (world) => {
   const { london, admin } = await site();
   await london.api(`PATCH /v1/objects${london.account('alan')}`, {
     'display-name': HOSTILE,

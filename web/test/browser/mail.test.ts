@@ -211,7 +211,7 @@ test('mailboxes are sorted and counted over all pages', async (world) => {
   await ada.sees(top.getByText('First'));
 });
 
-test('a receipt is confirmed, and its originator reads it', async (world) => {
+test('job: confirm a message and answer it', async (world) => {
   const { london, admin } = await world.pair();
   await london.send(london.user('bob'), 'Lunch', '--receipt');
   const [message] = await entries(london, 'bob');
@@ -222,8 +222,13 @@ test('a receipt is confirmed, and its originator reads it', async (world) => {
   await otto.sees(/Receipt sent/);
   await otto.seesNo(otto.button('Confirm receipt'));
   const [receipt] = await entries(london, 'ann');
+  await otto.click('Reply');
+  await otto.click('Send');
+  await otto.sees('Just sent');
   await otto.open(`/mailboxes/ann/${receipt?.id}`);
   await otto.sees(/Subject: Lunch/);
+  await otto.click('‹ Entries');
+  await otto.sees(otto.row('Re: Lunch'));
 });
 
 const tlv = (tag: number, value: string) => String.fromCharCode(tag, value.length) + value;

@@ -1,16 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // TLS in the test of a connector, in its associations, and among what needs attention.
-import { execFileSync } from 'node:child_process';
-import { type Mta, test } from '../harness';
-
-/** Gives its stack a self-signed certificate that ends soon, and returns the file. */
-async function certify(mta: Mta, name: string): Promise<string> {
-  const file = `${mta.directory}/certificate.pem`;
-  const request = `req -x509 -noenc -newkey ed25519 -days 5 -subj /CN=${name}`.split(' ');
-  execFileSync('openssl', [...request, '-keyout', file, '-out', file], { stdio: 'pipe' });
-  await mta.ctl('set', mta.stack, 'tls=optional', `certificate=${file}`);
-  return file;
-}
+import { certify, test } from '../harness';
 
 test('a test names the field that keeps TLS from working', async (world) => {
   const { london, paris, admin } = await world.pair();

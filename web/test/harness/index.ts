@@ -5,3 +5,4 @@ export * from './operator';
 export { until } from './process';
 export * from './suite';
 export * from './world';
+export { certify } from './certificate';

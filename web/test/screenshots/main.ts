@@ -8,7 +8,8 @@ const [mode, directory] = process.argv.slice(2);
 
 type Views = Record<string, string>;
 
-function details({ london, item, tracked, recipient }: Awaited<ReturnType<typeof scene>>) {
+function details(network: Awaited<ReturnType<typeof scene>>) {
+  const { london, item, tracked, recipient, archived, certificate } = network;
   return {
     connector: '/connectors/to Berne',
     properties: `/directory${london.connector({ name: 'Paris' })}/general`,
@@ -16,6 +17,9 @@ function details({ london, item, tracked, recipient }: Awaited<ReturnType<typeof
     history: withQuery('/track', { id: tracked }),
     routing: withQuery('/route', { to: recipient }),
     mailbox: '/mailboxes/ann',
+    archived: `/archive/${archived}`,
+    subjects: '/track?q=Invoice',
+    certificate: withQuery('/certificates', { file: certificate }),
   };
 }
 

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // A hub in London with five neighbours, of which Berne refuses its password.
 import { setTimeout as sleep } from 'node:timers/promises';
-import type { Mta, World } from '../harness';
+import { certify, type Mta, type World } from '../harness';
 
 const PEOPLE = ['Clara Keller', 'Urs Meier', 'Lea Brunner', 'Jonas Frei', 'Mia Graf'];
 const SENDERS = ['Ann Smith', 'Tom Baker', 'Priya Shah'];
@@ -56,9 +56,10 @@ export async function scene(world: World, seconds: number) {
     london.connect(other, { 'open-interval': 600 });
     await other.connect(london, other === berne ? { 'remote-mta-password': 'aare' } : {}).start();
   }
-  await london.start('node-b');
+  await london.seed(london.server, { archive: true }).start('node-b');
   await london.stop();
   await london.start('node-a');
+  const certificate = await certify(london, 'LONDON', 400);
   const admin = await world.console(london, { peers: [paris, berne] });
   await london.api(
     `PATCH /v1/objects${london.connector(paris)}?comment=slow line`,
@@ -76,5 +77,14 @@ export async function scene(world: World, seconds: number) {
     await sleep((seconds * 1000) / 36);
   }
   const { items } = await london.api<{ items: { id: Api.Id }[] }>('GET /v1/queue?limit=1');
-  return { london, ada, tracked, item: items[0]?.id, recipient: address(berne, pick(PEOPLE, 0)) };
+  const archive = await london.api<Api.ArchivePage>('GET /v1/archive?filter=kind:message&limit=1');
+  return {
+    london,
+    ada,
+    tracked,
+    certificate,
+    archived: archive.items[0]?.id,
+    item: items[0]?.id,
+    recipient: address(berne, pick(PEOPLE, 0)),
+  };
 }

@@ -32,7 +32,7 @@ void test('the time axis has a few round labels, in the zone of the reader', () 
     '04T18:00',
     '04T20:00',
   ]);
-  assert.equal(labels('04T10:03', '11T10:03').length, 3);
+  assert.deepEqual(labels('04T10:03', '07T10:03'), ['05T00:00', '06T00:00', '07T00:00']);
 });
 
 void test('a plot may begin where the first of its lines rises', () => {

@@ -54,6 +54,10 @@ CALL(GET, "/v1/archive/fields", VIEW, NONE, JSON, archive_fields, HERE(ALWAYS),
      "The fields of a filter of the archive")
 CALL(GET, "/v1/archive/{id}", CONTENTS, NONE, OCTETS, archive_apdu, HERE(STORE),
      "An entry of the archive as an MTS-APDU in BER, envelope and content; takes Range")
+CALL(GET, "/v1/archive/{id}/envelope", CONTENTS, NONE, JSON, archive_envelope, HERE(STORE),
+     "The envelope of an entry of the archive, and whose mail it was")
+CALL(GET, "/v1/archive/{id}/content", CONTENTS, NONE, OCTETS, archive_content, HERE(STORE),
+     "The content of an entry of the archive; takes Range")
 CALL(DELETE, "/v1/archive/{id}", EVERYTHING, NONE, JSON, archive_delete, HERE(STORE),
      "Delete an entry of the archive whose message is damaged; others are refused")
 CALL(GET, "/v1/mailboxes/search", VIEW, NONE, JSON, mailbox_search, HERE(STORE),

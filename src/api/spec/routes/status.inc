@@ -40,3 +40,11 @@ CALL(POST, "/v1/store/check", EVERYTHING, NONE, JSON, store_check, HERE(STORE),
      PARAMS({"cursor", "integer", "next of the previous answer", 1}))
 CALL(GET, "/v1/backup", EVERYTHING, NONE, OCTETS, backup, HERE(ALWAYS),
      "All of the store as a tar archive, with passwords and contents", CONFIRM(PASSWORDS))
+CALL(POST, "/v1/backup/prepare", EVERYTHING, NONE, JSON, prepare_backup, HERE(ALWAYS),
+     "Refuses if a backup would be refused now; changes nothing", CONFIRM(PASSWORDS))
+CALL(GET, "/v1/backup/state", VIEW, NONE, JSON, backup_state, HERE(STORE),
+     "When the last whole backup was made, and what became of the latest attempt")
+CALL(GET, "/v1/certificates", VIEW, NONE, JSON, certificates, AT(AVAILABLE_NODES, lists, ALWAYS),
+     "All files of certificates and revocation lists: contents, users, and what is wrong")
+CALL(POST, "/v1/certificates/reload", OPERATE, NONE, JSON, reload_certificates,
+     AT(AVAILABLE_NODES, lists, ALWAYS), "Read those of these files that have changed, and list all")

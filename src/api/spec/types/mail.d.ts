@@ -192,6 +192,16 @@ declare namespace Api {
     damaged?: true;
   }
 
+  interface ArchivedEnvelope {
+    id: Id;
+    'time-ms': Instant;
+    direction?: 'sent' | 'received';
+    mailbox?: Dn;
+    /** Who submitted it. */
+    user?: string;
+    envelope: Envelope;
+  }
+
   /** What a removed mailbox has left. */
   interface Remains {
     /** The id of its newest entry, by which requests name all of these entries. */
@@ -295,6 +305,7 @@ declare namespace Api {
     'POST /v1/remains/{id}/give': { answer: { mailbox: Dn } };
     'DELETE /v1/remains/{id}': { answer: Pruned };
     'GET /v1/archive': { answer: ArchivePage };
+    'GET /v1/archive/{id}/envelope': { answer: ArchivedEnvelope };
     'POST /v1/archive/prune': { answer: Pruned };
     'DELETE /v1/archive/{id}': { answer: { id: Id } };
     'POST /v1/store/check': { answer: Checked };

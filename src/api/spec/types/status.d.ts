@@ -45,6 +45,63 @@ declare namespace Api {
     connectors?: Dn[];
   }
 
+  /** A certificate; or a revocation list, which has no subject. Names are written as in RFC 2253. */
+  interface CertificateContent {
+    subject?: string;
+    issuer: string;
+    /** Those that count when it is checked, separated by commas. */
+    names?: string;
+    'begins-ms'?: Instant;
+    'ends-ms'?: Instant;
+    /** SHA-256 */
+    fingerprint?: string;
+    /** The number of certificates that a list revokes. */
+    revoked?: Integer;
+  }
+
+  /** A file of certificates or revocation lists, of x400d or of a console. */
+  interface DescribedFile {
+    /** Of a stack or connector; of a console, a key of x400-admin.conf(5). */
+    attribute: string;
+    file: string;
+    /** The file of the private key, if that is another. */
+    key?: string;
+    /** The stacks and connectors that name it; none, if it is a console's. */
+    'used-by': Dn[];
+    /** The first of these. */
+    object?: Dn;
+    'in-use': boolean;
+    /** When it has to be renewed. */
+    'ends-ms'?: Instant;
+    /** Why what is in the file now is not in use. */
+    problem?: string;
+    /** What is wrong with what is in use. */
+    remark?: string;
+    /** The connectors that are without a usable certificate because of it. */
+    connectors?: Dn[];
+    /** What is in use; of a long file only the beginning. */
+    contents: CertificateContent[];
+    'more-contents'?: Integer;
+  }
+
+  interface Certificate extends DescribedFile {
+    /** held-back: the file cannot be used, and what was read before stays in use. */
+    state: 'unusable' | 'ended' | 'held-back' | 'ends-soon' | 'doubtful' | 'ok';
+    /** What is wrong, as a sentence without its subject; absent if the state is ok. */
+    text?: string;
+    /** With a shared store each node lists its own files. */
+    node?: string;
+  }
+
+  interface BackupState {
+    /** False if the store is a database, which is saved with the tools of PostgreSQL. */
+    possible: boolean;
+    /** The last one that was sent to its end. It has the store as it was at this time. */
+    last?: { 'time-ms': Instant; user: string; octets: Integer };
+    /** The latest since x400d has started. */
+    attempt?: { 'time-ms': Instant; state: 'running' | 'whole' | 'broken' };
+  }
+
   interface Counts {
     associations: Integer;
     queued: Integer;
@@ -194,8 +251,9 @@ declare namespace Api {
       | 'acknowledge'
       | 'mailbox'
       | 'cluster'
+      | 'certificates'
       | 'command';
-    /** A filter, an attribute of the object, a host, the seq of an event, or a shell command. */
+    /** A filter, an attribute of the object, a host, a file, the seq of an event, or a shell command. */
     with?: string;
   }
 
@@ -278,6 +336,10 @@ declare namespace Api {
 
   interface Routes {
     'GET /v1/status': { answer: Status };
+    'GET /v1/certificates': { answer: Certificate[] };
+    'POST /v1/certificates/reload': { answer: Certificate[] };
+    'GET /v1/backup/state': { answer: BackupState };
+    'POST /v1/backup/prepare': { answer: { 'time-ms': Instant } };
     'GET /v1/cluster': { answer: Cluster };
     'GET /v1/nodes': { answer: ClusterNode[] };
     'GET /v1/node': { answer: ClusterNode };
@@ -292,7 +354,7 @@ declare namespace Api {
     };
     /** certificate: the file, which also tells several consoles apart. */
     'POST /v1/observations': {
-      body: { certificate: string; 'ends-ms': Instant; peers: ObservedPeer[] };
+      body: { certificate: string; 'ends-ms': Instant; peers: ObservedPeer[]; files?: DescribedFile[] };
       answer: { 'valid-s': Integer };
     };
     'GET /v1/series': { answer: Series };

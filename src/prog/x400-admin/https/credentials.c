@@ -12,6 +12,7 @@
 #include "prog/x400-admin/common/audit.h"
 #include "prog/x400-admin/https/self_signed.h"
 #include "prog/x400-admin/https/trial_handshake.h"
+#include "tls/description.h"
 #include "tls/export.h"
 
 #include <gnutls/x509.h>
@@ -20,7 +21,7 @@
 #include <stdlib.h>
 #include <unistd.h>
 
-enum { WARN_DAYS = 21, PEM_MAX = 16 * 1024 * 1024 };
+enum { WARN_DAYS = 21, DESCRIBED_MAX = 8, PEM_MAX = 16 * 1024 * 1024 };
 
 struct credentials {
     atomic_uint refs;
@@ -31,8 +32,9 @@ struct credentials {
 };
 
 struct tls {
-    pthread_mutex_t lock; /* protects present */
+    pthread_mutex_t lock; /* protects present and described */
     struct credentials *present;
+    json_t *described; /* own and client_ca, for other threads */
     struct tls_trial trial;
     struct certificate_file own, client_ca; /* only the main thread uses these */
     pthread_mutex_t peers_lock;
@@ -139,9 +141,36 @@ static const char *install(struct tls *tls, const struct tls_bundle *identity,
 
 /* ---- taking files into use ------------------------------------------------------------------- */
 
+/* Returns a DescribedFile of the API, or NULL if no such file is configured. */
+static json_t *describe(const struct certificate_file *f, const char *key, bool is_held_back)
+{
+    const int64_t ends = f->in_use ? tls_bundle_ends(f->in_use) : INT64_MAX;
+    json_t *file = json_pack(
+        "{s:s, s:s, s:o*, s:b, s:o*, s:[]}", "attribute", key, "file", f->source.path, "key",
+        f->source.key && *f->source.key ? json_string(f->source.key) : NULL, "in-use",
+        f->in_use != NULL, "ends-ms", ends == INT64_MAX ? NULL : json_integer(ends), "used-by");
+
+    json_object_update_new(file, tls_bundle_describe(f->in_use, DESCRIBED_MAX));
+    if (*f->problem)
+        json_object_set_new(file, is_held_back ? "problem" : "remark", json_string(f->problem));
+    return file;
+}
+
+/* Renews the description of a file that has just been tried. */
+static void note_tried(struct tls *tls, const struct certificate_file *f, bool is_taken)
+{
+    const char *key = f == &tls->own ? "certificate" : "client-ca";
+
+    if (f != &tls->own && f != &tls->client_ca)
+        return;
+    pthread_mutex_lock(&tls->lock);
+    json_object_set_new(tls->described, key, describe(f, key, !is_taken));
+    pthread_mutex_unlock(&tls->lock);
+}
+
 /* Reads a file and takes it into use. If that fails, it returns false, the previous contents stay
  * in use, and f->problem says why. */
-static bool take(struct tls *tls, struct certificate_file *f)
+static bool try_to_take(struct tls *tls, struct certificate_file *f)
 {
     struct tls_bundle *offered = certificate_file_offer(f, tls->trial);
     const char *why = NULL;
@@ -161,6 +190,14 @@ static bool take(struct tls *tls, struct certificate_file *f)
         fprintf(stderr, "warning: %s: %s\n", f->blamed, f->problem);
     certificate_file_use(f, &offered);
     return true;
+}
+
+static bool take(struct tls *tls, struct certificate_file *f)
+{
+    const bool is_taken = try_to_take(tls, f);
+
+    note_tried(tls, f, is_taken);
+    return is_taken;
 }
 
 static int take_first(struct tls *tls, struct certificate_file *f)
@@ -189,6 +226,7 @@ static int begin(struct console *c)
     if (!tls)
         return console_fail(X4_ENOMEM, "out of memory");
     c->tls = tls;
+    tls->described = json_object();
     pthread_mutex_init(&tls->lock, NULL);
     pthread_mutex_init(&tls->peers_lock, NULL);
     tls->trial = (struct tls_trial){.answers = conf_bool(top, "tls"),
@@ -242,6 +280,7 @@ void https_free(struct tls **tls)
     if (!t)
         return;
     https_release(t->present);
+    json_decref(t->described);
     certificate_file_free(&t->own);
     certificate_file_free(&t->client_ca);
     for (size_t i = 0; i < CONF_PEERS; i++)
@@ -344,6 +383,16 @@ const struct https_pem *https_own_pem(const struct tls *tls)
     return &tls->present->pem;
 }
 
+json_t *https_describe_files(struct tls *tls)
+{
+    json_t *by_key = copy_under_lock(&tls->lock, &tls->described, NULL);
+    json_t *files = json_pack("[O*, O*]", json_object_get(by_key, "certificate"),
+                              json_object_get(by_key, "client-ca"));
+
+    json_decref(by_key);
+    return files;
+}
+
 int64_t https_expiry_ms(struct tls *tls)
 {
     int64_t end;
@@ -373,6 +422,9 @@ struct credentials *https_attach(struct console *console, gnutls_session_t sessi
      * one. */
     if (accounts_have(console->accounts, "certificates"))
         gnutls_certificate_server_set_request(session, GNUTLS_CERT_REQUEST);
+    /* The request would name the authorities of client-ca, and a client that heeds them would
+     * withhold a certificate that an account has by its fingerprint. */
+    gnutls_certificate_send_x509_rdn_sequence(session, 1);
     return c;
 }
 

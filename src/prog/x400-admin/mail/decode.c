@@ -33,7 +33,8 @@ static bool is_source(const char *path, enum job_kind kind)
     if (kind == JOB_SUBJECTS)
         return route == API_ROUTE(entry_heads);
     return route == API_ROUTE(mailbox_content) || route == API_ROUTE(item_content) ||
-           route == API_ROUTE(item_envelope);
+           route == API_ROUTE(item_envelope) || route == API_ROUTE(archive_content) ||
+           route == API_ROUTE(archive_apdu);
 }
 
 static ssize_t read_download(void *ctx, void *to, size_t max)

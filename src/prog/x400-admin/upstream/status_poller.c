@@ -73,7 +73,7 @@ static bool ask_parts(struct poller *w, json_t *state, struct call_result *resul
     return true;
 }
 
-/* Sends x400d the expiry of our certificate and the state of the peers. It is x400d that judges
+/* Sends x400d our certificates and the state of the peers. It is x400d that judges
  * them, so that the warnings have events and owners like any other, and x400ctl shows them. Returns
  * false if x400d is gone. */
 static bool post_observations(struct console *c, json_t *peers, struct call_result *result)
@@ -82,8 +82,9 @@ static bool post_observations(struct console *c, json_t *peers, struct call_resu
 
     if (!c->tls) /* Then there are no peers either. */
         return true;
-    body = json_pack("{s:s, s:I, s:O}", "certificate", https_certificate_file(c->tls), "ends-ms",
-                     (json_int_t)https_expiry_ms(c->tls), "peers", peers);
+    body = json_pack("{s:s, s:I, s:O, s:o*}", "certificate", https_certificate_file(c->tls),
+                     "ends-ms", (json_int_t)https_expiry_ms(c->tls), "peers", peers, "files",
+                     https_describe_files(c->tls));
     json_decref(call_json(c, (struct call_params){"POST", "/v1/observations"}, body, result));
     return result->status != 0;
 }

@@ -12,7 +12,7 @@ command_fn cmd_events, cmd_events_ack, cmd_events_explain;
 command_fn cmd_node_list, cmd_node_ready, cmd_node_resume, cmd_node_forget, cmd_node_drain;
 command_fn cmd_queue_list, cmd_queue_show, cmd_queue_hold, cmd_queue_release, cmd_queue_delete,
     cmd_queue_reroute, cmd_queue_priority, cmd_queue_return;
-command_fn cmd_status, cmd_top;
+command_fn cmd_certificates, cmd_status, cmd_top;
 command_fn cmd_track;
 
 /* Whether the text can be the number of a queued item. Returns false after a message. */

@@ -110,6 +110,7 @@ static const struct offer_command {
     {"events", "read the events", {"events", "--filter"}, WITH},
     {"track", "see the messages", {"track", "--filter"}, WITH},
     {"mailbox", "see its entries", {"mailbox", "list"}, OBJECT},
+    {"certificates", "see the certificates", {"certificates"}, NOTHING},
     {"cluster", "see the nodes", {"node", "list"}, NOTHING},
 };
 

@@ -55,6 +55,8 @@ export function Offer({
     case 'events':
     case 'track':
       return link('Show', withQuery(`/${action}`, { q: text }));
+    case 'certificates':
+      return link('Check certificate', withQuery('/certificates', { file: text }));
     case 'cluster':
       return link('Show', '/cluster');
     case 'mailbox':

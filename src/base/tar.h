@@ -1,16 +1,12 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The header of a tar archive, which is the format of a backup. backup.c writes it and restore.c
- * reads it. */
+/* The format of a tar archive, in which backups and exports of the archive are sent. Each file is a
+ * header and its octets, filled up with zeros to whole blocks. TAR_END zeros follow the last. */
 #pragma once
 
 #include <stddef.h>
 #include <stdint.h>
 
 enum { TAR_BLOCK = 512, TAR_END = 2 * TAR_BLOCK, SIZE_DIGITS = 11 };
-
-/* Each header of a backup that ends with checksums has this mark. So a backup whose checksums have
- * been cut off is not mistaken for a backup of release 0.2, which never had any. */
-#define TAR_MARK "summed"
 
 struct tar_header { /* POSIX.1-1988, "ustar" */
     char name[100];
@@ -27,12 +23,15 @@ struct tar_header { /* POSIX.1-1988, "ustar" */
 _Static_assert(sizeof(struct tar_header) == TAR_BLOCK, "a header is a block");
 
 /* Computes the checksum of a header, in which the checksum field itself counts as blanks. */
-static inline unsigned tar_sum(const struct tar_header *h)
-{
-    const uint8_t *octets = (const uint8_t *)h;
-    unsigned sum = 0;
+unsigned tar_sum(const struct tar_header *h);
+/* The room that a file of this size takes after its header. */
+uint64_t tar_padded(uint64_t size);
 
-    for (size_t i = 0; i < sizeof(*h); i++)
-        sum += i - offsetof(struct tar_header, sum) < sizeof(h->sum) ? ' ' : octets[i];
-    return sum;
-}
+/* A plain file that only its owner may read. */
+struct tar_file {
+    const char *name;
+    int64_t size, time_s;
+    long owner, group;
+    const char *mark; /* may be NULL */
+};
+void tar_make_header(const struct tar_file *file, struct tar_header *header);

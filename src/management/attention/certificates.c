@@ -1,0 +1,85 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* Answers /v1/certificates with all files of certificates and revocation lists: those of this
+ * node's stacks and connectors, and those that its consoles (x400-admin) have told it of. Each gets
+ * a state and a sentence that says what is wrong with it, which the clients only show. */
+#include "management/attention/certificates.h"
+
+#include "base/units.h"
+#include "management/common/handlers.h"
+
+/* Revocation lists are issued every few days, so they are due only on their last day. */
+enum { CERTIFICATE_DAYS = 21, LIST_DAYS = 1 };
+
+int64_t certificate_days_left(const struct control *c, const json_t *file)
+{
+    const int64_t end = x4_json_int(file, "ends-ms"), now = mta_wall(control_mta(c));
+
+    if (!json_object_get(file, "ends-ms"))
+        return INT64_MAX;
+    return end > now ? (end - now - 1) / DAY_MS + 1 : 0;
+}
+
+bool certificate_is_due(const char *attribute, int64_t days_left)
+{
+    return days_left <= (strcmp(attribute, "revocation-lists") == 0 ? LIST_DAYS : CERTIFICATE_DAYS);
+}
+
+const char *certificate_ending(struct arena *arena, int64_t days)
+{
+    return days ? arena_printf(arena, "ends within %lld day%s", (long long)days,
+                               days == 1 ? "" : "s")
+                : "has ended";
+}
+
+/* Adds "state" and "text" to a file. What stops mail comes before what only threatens to. */
+static void judge(const struct control *c, json_t *file, struct arena *arena)
+{
+    const char *problem = x4_json_text(file, "problem"), *remark = x4_json_text(file, "remark");
+    const int64_t days = certificate_days_left(c, file);
+    const char *state = "ok", *text = NULL;
+
+    if (!x4_json_flag(file, "in-use")) {
+        state = "unusable";
+        text = arena_printf(arena, "cannot be used: %s", problem ? problem : "it is being read");
+    } else if (problem) {
+        state = days ? "held-back" : "ended";
+        text = arena_printf(arena, "cannot be used: %s; what was read before %s", problem,
+                            days ? "stays in use" : "has ended");
+    } else if (certificate_is_due(x4_json_text_or(file, "attribute", ""), days)) {
+        state = days ? "ends-soon" : "ended";
+        text = certificate_ending(arena, days);
+    } else if (remark) {
+        state = "doubtful";
+        text = arena_printf(arena, "is in use, but: %s", remark);
+    }
+    json_object_set_new(file, "state", json_string(state));
+    json_object_set_new(file, "text", json_string(text));
+}
+
+void control_certificates(void *ctx, const struct admin_query *query, struct admin_reply *reply)
+{
+    struct control *c = ctx;
+    const json_t *consoles = c->attention ? attention_consoles(c->attention) : NULL;
+    json_t *files = trust_describe_files(c->p.connectors);
+    struct arena arena;
+
+    (void)query;
+    for (size_t i = 0; i < json_array_size(consoles); i++) {
+        const json_t *own = json_object_get(json_array_get(consoles, i), "files");
+
+        for (size_t k = 0; k < json_array_size(own); k++)
+            json_array_append_new(files, json_deep_copy(json_array_get(own, k)));
+    }
+    arena_init(&arena, CONTROL_ARENA);
+    for (size_t i = 0; i < json_array_size(files); i++)
+        judge(c, json_array_get(files, i), &arena);
+    arena_free(&arena);
+    admin_reply_json(reply, files);
+}
+
+void control_reload_certificates(void *ctx, const struct admin_query *query,
+                                 struct admin_reply *reply)
+{
+    trust_renew(((struct control *)ctx)->p.connectors);
+    control_certificates(ctx, query, reply);
+}

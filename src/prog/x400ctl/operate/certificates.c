@@ -1,0 +1,117 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* "x400ctl certificates": says whether any certificate or revocation list needs an operator, and
+ * then describes each file. x400d judges them; this only prints its answer. */
+#include "prog/x400ctl/operate/operate.h"
+
+#include "conf/directory/directory.h"
+#include "prog/x400ctl/output/answer.h"
+
+enum { CONTENTS_SHOWN = 3 };
+
+static bool is_fine(const json_t *file)
+{
+    return x4_json_text_is(file, "state", "ok");
+}
+
+static void print_users(const json_t *file)
+{
+    const json_t *users = json_object_get(file, "used-by");
+    struct buf text;
+
+    buf_init(&text, PATH_MAX_LEN);
+    buf_printf(&text, "%s of %s", x4_json_text_or(file, "attribute", ""),
+               json_array_size(users) ? "" : "the console");
+    for (size_t i = 0; i < json_array_size(users); i++) {
+        const char *dn = json_string_value(json_array_get(users, i));
+
+        buf_printf(&text, "%s%s", i ? ", " : "", dn ? conf_dn_leaf(dn) : "");
+    }
+    print_fact("Used as", "%.*s", SLICE_ARG(buf_view(&text)));
+    buf_free(&text);
+}
+
+static void print_content(const json_t *content)
+{
+    char text[32];
+
+    print_member_fact("Subject", content, "subject");
+    print_member_fact("Names", content, "names");
+    print_member_fact("Issuer", content, "issuer");
+    zoned_time_text(x4_json_int(content, "ends-ms"), text);
+    print_fact("Ends", "%s", text);
+}
+
+/* In the file of our own certificate only the first matters; those after it are its issuers. */
+static size_t most_shown(const json_t *file)
+{
+    const bool is_ours = x4_json_text_is(file, "attribute", "certificate") ||
+                         x4_json_text_is(file, "attribute", "client-certificate");
+
+    return is_ours ? 1 : CONTENTS_SHOWN;
+}
+
+static void print_file(const json_t *file)
+{
+    const json_t *contents = json_object_get(file, "contents");
+    const size_t count = json_array_size(contents);
+    const size_t most = most_shown(file);
+    const size_t shown = count < most ? count : most;
+    const long long more = (long long)(count - shown) + x4_json_int(file, "more-contents");
+
+    begin_paragraph();
+    print_member_fact("File", file, "file");
+    print_member_fact("Node", file, "node");
+    print_fact("State", "%s", x4_json_text_or(file, "text", "in order"));
+    print_users(file);
+    for (size_t i = 0; i < shown; i++)
+        print_content(json_array_get(contents, i));
+    if (more)
+        print_fact("More", "%lld in this file; see --json", more);
+}
+
+static void judge(const json_t *files, size_t due, struct verdict *v)
+{
+    const size_t count = json_array_size(files);
+
+    if (!count)
+        verdict_set(v, "off", "No certificate is configured, so nothing uses TLS");
+    else if (!due)
+        verdict_set(v, "ok", "All certificates are in order");
+    else
+        verdict_set(v, "warn", "%zu of %zu certificate file%s need%s you", due, count,
+                    plural_s((long long)count), due == 1 ? "s" : "");
+}
+
+static void print_files(const json_t *files, bool fine)
+{
+    for (size_t i = 0; i < json_array_size(files); i++) {
+        if (is_fine(json_array_get(files, i)) == fine)
+            print_file(json_array_get(files, i));
+    }
+}
+
+static void show_certificates(const json_t *files)
+{
+    struct verdict verdict;
+    size_t due = 0;
+
+    for (size_t i = 0; i < json_array_size(files); i++)
+        due += !is_fine(json_array_get(files, i));
+    judge(files, due, &verdict);
+    print_verdict(&verdict);
+    print_files(files, false);
+    print_files(files, true);
+    if (due) {
+        print_advice("Replace each such file, and its key. No restart is needed.");
+        suggest_command("read them at once, and see the effect", "certificates", "--reload", NULL);
+    }
+}
+
+int cmd_certificates(struct ctl *ctl)
+{
+    struct request r = args_option(&ctl->args, "reload")
+                           ? request_begin(ctl, "POST", "/v1/certificates/reload")
+                           : request_begin(ctl, "GET", "/v1/certificates");
+
+    return request_show(&r, show_certificates);
+}

@@ -1,0 +1,236 @@
+// SPDX-License-Identifier: Apache-2.0
+// The archive of the mailboxes' mail: its search, and the export of what was found.
+import { useState } from 'preact/hooks';
+import { apiUrl, call } from '../../api';
+import { count, nameOf, plural, size, withQuery } from '../../format';
+import { live } from '../../live';
+import type { PageProps } from '../../pages';
+import { useApi } from '../../resource';
+import { param, setParams } from '../../router';
+import { whyNot } from '../../session';
+import { shellCommand } from '../../text';
+import { iso } from '../../time';
+import {
+  Button,
+  CopyAsCtl,
+  Empty,
+  FilterBox,
+  Grid,
+  Loaded,
+  Notice,
+  PageHead,
+  Split,
+  State,
+  Text,
+  Time,
+  type Column,
+} from '../../ui';
+import { Review } from '../changes/review';
+import { fieldHref } from '../connectors/links';
+import { Correspondent } from '../correspondent';
+import { usePaging } from '../mailboxes/paging';
+import { asFilter } from '../track/filter';
+import { ArchivedMessage } from './entry';
+
+type Row = Api.ArchiveEntry;
+type Keeping = Pick<Api.ArchivePage, 'enabled' | 'retention-days'>;
+
+const CHIPS = {
+  'Since yesterday': 'since:yesterday',
+  'Last 7 days': 'since:-7d',
+  Sent: 'direction:sent',
+  Received: 'direction:received',
+  'Messages only': 'kind:message',
+};
+
+function subjectOf(row: Row) {
+  if (row.damaged) return <State tone="bad">damaged in the store</State>;
+  if (row.kind === 'message' && row.subject) return row.subject;
+  const kind = row.kind === 'message' ? (row['content-type-text'] ?? 'no subject') : row.kind;
+  return <span class="dim">({kind})</span>;
+}
+
+const COLUMNS: Column<Row>[] = [
+  { title: 'Time', width: 136, cell: (row) => <Time ms={row['time-ms']} /> },
+  {
+    title: 'Mailbox',
+    width: 130,
+    optional: true,
+    cell: (row) => (
+      <>
+        <span class="dim">{row.direction === 'sent' ? 'sent by' : 'for'}</span>{' '}
+        <Text>{nameOf(row.mailbox ?? row.user ?? '')}</Text>
+        {row['mailbox-removed'] !== undefined && <span class="dim"> (removed)</span>}
+      </>
+    ),
+  },
+  { title: 'From', width: 110, grow: 1, cell: (row) => <Correspondent address={row.originator} /> },
+  {
+    title: 'To',
+    width: 110,
+    grow: 1,
+    cell: ({ to, recipients }) => (
+      <>
+        {recipients > 1 && <span class="badge">{count(recipients)}</span>}{' '}
+        <Correspondent address={to[0]} />
+      </>
+    ),
+  },
+  { title: 'Subject', width: 160, grow: 2, cell: subjectOf },
+  {
+    title: 'Size',
+    width: 76,
+    numeric: true,
+    optional: true,
+    cell: (row) => size(row['content-length']),
+  },
+];
+
+function TurnOn({ server }: { server: Api.Dn }) {
+  const [asked, setAsked] = useState(false);
+  return (
+    <>
+      <Button kind="primary" need="configure" onClick={() => setAsked(true)}>
+        Keep an archive…
+      </Button>
+      {asked && (
+        <Review
+          title="Keep an archive"
+          command={shellCommand(['x400ctl', 'set', server, 'archive=true'])}
+          change={(query) =>
+            call('PATCH /v1/objects{dn}', { path: { dn: server }, query, body: { archive: true } })
+          }
+          onApplied={() => setAsked(false)}
+          onClose={() => setAsked(false)}
+        />
+      )}
+    </>
+  );
+}
+
+function Nothing({ q, keeping, server }: { q: string; keeping: Keeping; server: Api.Dn }) {
+  const days = plural(keeping['retention-days'], 'day');
+  if (q)
+    return (
+      <Empty
+        title="Nothing in the archive matches"
+        action={<Button onClick={() => setParams({ q: null })}>Show all</Button>}
+      >
+        The search looks at addresses, subjects and Message-IDs, not at texts. Mail is kept for{' '}
+        {days}.
+      </Empty>
+    );
+  if (keeping.enabled)
+    return (
+      <Empty title="The archive is empty" action={<a href="/mailboxes">Send a test message</a>}>
+        What the mailboxes send and receive from now on is kept here for {days}.
+      </Empty>
+    );
+  return (
+    <Empty title="No archive is kept" action={<TurnOn server={server} />}>
+      An archive keeps a copy of all that the mailboxes send and receive, for {days}, even if its
+      owner deletes it. It takes room on the disk, and has no mail that is only passed on. For
+      earlier mail, <a href="/track">Track</a> says what became of it.
+    </Empty>
+  );
+}
+
+/** A link, so that the browser streams the file to the disk whatever its size. */
+function Export({ filter, refusal }: { filter: string; refusal: string | false }) {
+  const label = filter ? 'Export what was found' : 'Export all';
+  if (refusal) return <Button disabled={refusal}>{label}</Button>;
+  return (
+    <a
+      class="button"
+      href={apiUrl('/export/archive', { query: { filter } })}
+      download={`x400-archive-${iso(Date.now()).slice(0, 10)}.tar`}
+      title="One tar file: each message as it was sent (BER), and an index"
+    >
+      {label}
+    </a>
+  );
+}
+
+function Search({ id }: { id?: Api.Id }) {
+  const q = param('q');
+  const filter = asFilter(q);
+  const server = live.status.value?.server ?? '';
+  const [keeping, setKeeping] = useState<Keeping>();
+  const fields = useApi('GET /v1/archive/fields').data;
+  const { list, pager } = usePaging(
+    { filter, sort: '' },
+    async (query, signal) => {
+      const page = await call('GET /v1/archive', { query, signal });
+      setKeeping(page);
+      return page;
+    },
+    [live.revision.value],
+    { audited: true },
+  );
+  const isEmpty = !list.data?.items.length;
+  const isUnused = keeping?.enabled === false && isEmpty && !q;
+  const retention = keeping?.enabled && (
+    <a href={fieldHref(server, 'archive-retention')}>
+      kept for {plural(keeping['retention-days'], 'day')}
+    </a>
+  );
+  return (
+    <Split detail={id && <ArchivedMessage key={id} id={id} />}>
+      <PageHead title="Archive" note={list.loading ? 'searching…' : retention}>
+        <CopyAsCtl
+          args={[
+            'archive',
+            'export',
+            '--directory',
+            'x400-archive',
+            ...(filter ? ['--filter', filter] : []),
+          ]}
+        />
+        <Button onClick={list.reload}>Refresh</Button>
+        <Export filter={filter} refusal={(isEmpty || Boolean(list.error)) && 'Nothing was found'} />
+      </PageHead>
+      {keeping?.enabled === false && !isUnused && (
+        <Notice tone="warn" actions={<TurnOn server={server} />}>
+          The archive is off, so no new mail is added.
+        </Notice>
+      )}
+      {!isUnused && (
+        <FilterBox
+          fields={fields}
+          error={list.error}
+          chips={CHIPS}
+          placeholder="A subject or Message-ID, or from:ann to:bob since:2026-12-01"
+        />
+      )}
+      <Loaded resource={list}>
+        {({ items }) => (
+          <Grid
+            main
+            label="Archive"
+            columns={COLUMNS}
+            rows={items}
+            id={(row) => row.id}
+            href={(row) => withQuery(`/archive/${row.id}`, { q })}
+            current={id}
+            view={list.view}
+            empty={keeping && <Nothing {...{ q, keeping, server }} />}
+          />
+        )}
+      </Loaded>
+      {pager}
+    </Split>
+  );
+}
+
+export default function Archive({ path: [id] }: PageProps) {
+  const refusal = whyNot('contents');
+  if (!refusal) return <Search id={id} />;
+  return (
+    <>
+      <PageHead title="Archive" />
+      <Empty title="Your account may not read mail" action={<a href="/track">Track a message</a>}>
+        {refusal}.
+      </Empty>
+    </>
+  );
+}

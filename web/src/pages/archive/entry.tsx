@@ -1,0 +1,90 @@
+// SPDX-License-Identifier: Apache-2.0
+// /archive/NUMBER: one archived message or report. Reading it changes nothing.
+import { shortAddress } from '../../address';
+import { count, nameOf, withQuery } from '../../format';
+import { useApi } from '../../resource';
+import { param, withParams } from '../../router';
+import { Facts, Loaded, PageHead, Tabs, Text, Time } from '../../ui';
+import {
+  EnvelopeFacts,
+  hasContent,
+  listFacts,
+  Results,
+  Trace,
+  trackLink,
+} from '../message/envelope';
+import '../message/message.css';
+import { Octets } from '../message/octets';
+import { Download, Reading, useReading } from '../message/reading';
+
+function firstRecipient({ recipients: [first, ...others] = [] }: Api.Envelope): string {
+  return shortAddress(first?.address) + (others.length ? ` and ${count(others.length)} more` : '');
+}
+
+function Opened({ id, envelope }: Api.ArchivedEnvelope) {
+  const whole = `/v1/archive/${id}`;
+  const source = `${whole}/content`;
+  const reading = useReading(hasContent(envelope) ? source : null);
+  const reportOn = envelope['subject-mts-id'];
+  const tabs = [
+    { id: '', label: reportOn ? 'Report' : 'Message' },
+    { id: 'envelope', label: 'Envelope' },
+    { id: 'octets', label: 'Octets' },
+  ].map((one) => ({ ...one, href: withParams({ tab: one.id }) }));
+  const tab = tabs.find((one) => one.id === param('tab'))?.id ?? '';
+  return (
+    <>
+      <Tabs label="Entry" tabs={tabs} current={tab} />
+      {!tab && reportOn && (
+        <>
+          <Results results={envelope.results} />
+          <Facts facts={{ 'Report on': trackLink(reportOn), ...listFacts(envelope) }} />
+          {hasContent(envelope) && <h2>Returned message</h2>}
+        </>
+      )}
+      {!tab && (
+        <Loaded resource={reading}>
+          {(data) => (
+            <Reading
+              reading={data}
+              source={source}
+              originator={envelope.originator}
+              converted={envelope.converted}
+              type={envelope['content-type-text']}
+            />
+          )}
+        </Loaded>
+      )}
+      {tab === 'envelope' && (
+        <>
+          <EnvelopeFacts envelope={envelope} to={firstRecipient(envelope)} />
+          <Trace envelope={envelope} />
+        </>
+      )}
+      {tab === 'octets' && <Octets source={whole} syntax="apdu" />}
+    </>
+  );
+}
+
+function Whose({ entry }: { entry: Api.ArchivedEnvelope }) {
+  const { direction, mailbox, user } = entry;
+  return (
+    <>
+      {direction === 'sent' ? 'sent by' : 'delivered to'}{' '}
+      <Text>{nameOf(mailbox ?? user ?? '')}</Text> at <Time ms={entry['time-ms']} />
+    </>
+  );
+}
+
+export function ArchivedMessage({ id }: { id: Api.Id }) {
+  const entry = useApi('GET /v1/archive/{id}/envelope', { path: { id } });
+  const up = { href: withQuery('/archive', { q: param('q') }), label: 'Archive' };
+  return (
+    <>
+      <PageHead title="Entry" up={up} note={entry.data && <Whose entry={entry.data} />}>
+        {entry.data && <Download source={`/v1/archive/${id}`} name={`${id}.ber`} label="Export" />}
+      </PageHead>
+      <Loaded resource={entry}>{(data) => <Opened {...data} />}</Loaded>
+    </>
+  );
+}

@@ -1,0 +1,223 @@
+// SPDX-License-Identifier: Apache-2.0
+// Making a backup of the store, when the last was made, and how to restore one.
+import { useState } from 'preact/hooks';
+import { apiUrl, call } from '../../api';
+import { now } from '../../clock';
+import { plural, size } from '../../format';
+import { live } from '../../live';
+import { useApi, useLoad } from '../../resource';
+import { iso } from '../../time';
+import {
+  Button,
+  Command,
+  Copy,
+  Loaded,
+  Notice,
+  PageHead,
+  Section,
+  startDownload,
+  Text,
+  Time,
+} from '../../ui';
+import './backup.css';
+
+/** A browser that has not asked for the file by then has been told not to. */
+const BEGINS_WITHIN_MS = 15_000;
+
+/** The backup that was asked for on this page. */
+interface Asked {
+  ms: Api.Instant;
+  file: string;
+}
+
+async function begin(): Promise<Asked> {
+  const ms = (await call('POST /v1/backup/prepare'))['time-ms'];
+  const mta = live.status.peek()?.['mta-name'].replace(/[^\w-]/g, '_') ?? '';
+  const file = `x400d-${mta}-${iso(ms).slice(0, 16).replace(':', '')}Z.tar`;
+  startDownload(file, apiUrl('/v1/backup'));
+  return { ms, file };
+}
+
+async function countDamaged(signal: AbortSignal): Promise<number> {
+  let damaged = 0;
+  let cursor;
+  do {
+    const part: Api.Checked = await call('POST /v1/store/check', { query: { cursor }, signal });
+    damaged += part.damaged;
+    cursor = part.next;
+  } while (cursor);
+  return damaged;
+}
+
+/** A backup copies the store with any damage that it has, so the store is checked afterwards. */
+function Finished({ asked }: { asked: Asked }) {
+  const { data: damaged, error } = useLoad(asked.file, countDamaged);
+  const sent = (
+    <>
+      <Text>{asked.file}</Text> was sent whole.
+    </>
+  );
+  if (error)
+    return (
+      <Notice tone="warn">
+        {sent} The store could not be checked: <Text>{error.message}</Text>
+      </Notice>
+    );
+  if (damaged === undefined) return <Notice tone="busy">{sent} Checking its messages…</Notice>;
+  if (!damaged) return <Notice tone="ok">{sent} No message in it is damaged.</Notice>;
+  return (
+    <Notice tone="warn">
+      {sent} But {plural(damaged, 'message is', 'messages are')} damaged in the store, and so in
+      this backup. Restoring it needs <code>--force</code>; <code>x400d --check</code> says how to
+      remove what is damaged.
+    </Notice>
+  );
+}
+
+function Attempt({ attempt, asked }: Pick<Api.BackupState, 'attempt'> & { asked?: Asked }) {
+  if (asked && (attempt?.['time-ms'] ?? 0) < asked.ms)
+    return now.value - asked.ms < BEGINS_WITHIN_MS ? (
+      <Notice tone="busy">The backup is about to begin.</Notice>
+    ) : (
+      <Notice tone="bad">
+        No whole backup was sent. See the downloads of your browser, and try again.
+      </Notice>
+    );
+  switch (attempt?.state) {
+    case 'running':
+      return (
+        <Notice tone="busy">
+          A backup is being sent, since <Time ms={attempt['time-ms']} />. Mail flows meanwhile.
+        </Notice>
+      );
+    case 'broken':
+      return (
+        <Notice tone="bad">
+          The backup of <Time ms={attempt['time-ms']} /> broke off. Delete what there is of its
+          file: it cannot be restored. Either the download was stopped, or the MTA needed the disk
+          space for mail.
+        </Notice>
+      );
+    default:
+      return asked ? <Finished asked={asked} /> : null;
+  }
+}
+
+function Last({ last }: Pick<Api.BackupState, 'last'>) {
+  if (!last) return <Notice tone="warn">No backup of this store is on record.</Notice>;
+  return (
+    <p>
+      The last whole backup was made at{' '}
+      <strong>
+        <Time ms={last['time-ms']} precision="minute" age />
+      </strong>{' '}
+      by <Text>{last.user}</Text>, and has {size(last.octets)}.
+    </p>
+  );
+}
+
+function Commands({ lines }: { lines: string[] }) {
+  const text = lines.join('\n');
+  return (
+    <div class="card row">
+      <pre class="grow">{text}</pre>
+      <Copy text={text} />
+    </div>
+  );
+}
+
+function OfFiles({ file = 'x400d.tar' }: { file?: string }) {
+  return (
+    <div class="stack backup-text">
+      <Section title="What it has">
+        <p>
+          The configuration, accounts, queues, mailboxes, archive, tracking and events, as they are
+          at one moment. <strong>It has all passwords and messages unencrypted</strong>, so keep it
+          where only administrators can read it.
+        </p>
+        <p>
+          The node file, certificates and keys are not in it: save <code>/etc/x400d</code> too.
+        </p>
+        <p>
+          For one each night, let a timer of the machine run{' '}
+          <Command>x400ctl backup /var/backups/x400d.tar</Command>
+        </p>
+      </Section>
+      <Section title="To restore it">
+        <p>
+          Copy the file to the machine, and run these as root. A file that is cut short or damaged
+          is refused.
+        </p>
+        <Commands
+          lines={[
+            'systemctl stop x400d',
+            'mv /var/lib/x400d /var/lib/x400d.old',
+            `x400d -c /etc/x400d/node.yaml --restore ${file}`,
+            'systemctl start x400d',
+          ]}
+        />
+        <p>
+          Messages that were received since the backup are then missing, and those that waited in it
+          are sent again. To look into an old backup without that, see{' '}
+          <a href="/help/x400d.8#BACKUP">the manual</a>.
+        </p>
+      </Section>
+    </div>
+  );
+}
+
+function OfDatabase() {
+  return (
+    <div class="stack backup-text">
+      <Notice tone="off">
+        The store is a PostgreSQL database, so it is saved with the tools of PostgreSQL.
+      </Notice>
+      <Section title="To save it">
+        <Commands lines={['(umask 077; runuser -u postgres -- pg_dump -Fc x400d > x400d.dump)']} />
+      </Section>
+      <Section title="To restore it">
+        <Commands
+          lines={[
+            'systemctl stop x400d                    # on all nodes',
+            'runuser -u postgres -- pg_restore --clean --if-exists --create -d postgres < x400d.dump',
+            'x400d -c /etc/x400d/node.yaml --check   # on one',
+            'systemctl start x400d                   # on all nodes',
+          ]}
+        />
+      </Section>
+    </div>
+  );
+}
+
+export default function Backup() {
+  const [asked, setAsked] = useState<Asked>();
+  const state = useApi('GET /v1/backup/state', {}, { every: asked ? 1000 : 5000 });
+  return (
+    <>
+      <PageHead title="Backup">
+        {state.data?.possible && (
+          <Button
+            kind="primary"
+            need={['configure', 'contents']}
+            onClick={() => begin().then(setAsked)}
+          >
+            Download a backup
+          </Button>
+        )}
+      </PageHead>
+      <Loaded resource={state}>
+        {({ possible, last, attempt }) =>
+          possible ? (
+            <>
+              <Attempt {...{ attempt, asked }} />
+              {(last ?? !asked) && <Last last={last} />}
+              <OfFiles file={asked?.file} />
+            </>
+          ) : (
+            <OfDatabase />
+          )
+        }
+      </Loaded>
+    </>
+  );
+}

@@ -1,0 +1,124 @@
+// SPDX-License-Identifier: Apache-2.0
+// All files of certificates and revocation lists, those that need an operator first.
+import { call } from '../../api';
+import { plural } from '../../format';
+import { live } from '../../live';
+import { useApi } from '../../resource';
+import { param } from '../../router';
+import { iso } from '../../time';
+import {
+  Button,
+  CopyAsCtl,
+  Empty,
+  Grid,
+  Loaded,
+  PageHead,
+  Split,
+  State,
+  toast,
+  type Column,
+} from '../../ui';
+import { CertificateFile } from './file';
+import { certificateHref, commonName, isOfConsole, purposeOf, STATES, userOf } from './words';
+import './certificates.css';
+
+type File = Api.Certificate;
+
+const rank = (file: File) => Object.keys(STATES).indexOf(file.state);
+
+function nameIn({ contents: [first], file }: File): string {
+  return first ? commonName(first.subject ?? first.issuer) : file;
+}
+
+const COLUMNS: Column<File>[] = [
+  {
+    title: 'State',
+    width: 104,
+    cell: ({ state }) => <State tone={STATES[state][0]}>{STATES[state][1]}</State>,
+  },
+  { title: 'Subject', width: 120, grow: 2, cell: nameIn },
+  { title: 'Purpose', width: 136, cell: purposeOf },
+  { title: 'Ends', width: 100, cell: (file) => iso(file['ends-ms'] ?? NaN).slice(0, 10) },
+  {
+    title: 'Used by',
+    width: 120,
+    grow: 2,
+    optional: true,
+    cell: (file) =>
+      (isOfConsole(file) ? 'the console' : file['used-by'].map(userOf).join(', ')) +
+      (file.node ? ` at ${file.node}` : ''),
+  },
+  {
+    title: 'Issuer',
+    width: 120,
+    grow: 2,
+    optional: true,
+    cell: ({ contents }) => commonName(contents[0]?.issuer),
+  },
+  { title: 'File', width: 260, grow: 3, optional: true, cell: ({ file }) => file },
+];
+
+/** A link from Now names only the file, and then leads to the use of it that is worst off. */
+function chosen(files: readonly File[]): File | undefined {
+  const fits = (name: string, value?: string) => !param(name) || param(name) === value;
+  return files.find(
+    ({ file, attribute, node }) =>
+      file === param('file') && fits('as', attribute) && fits('node', node),
+  );
+}
+
+const inUse = (files: readonly File[]) =>
+  files.map((file) => JSON.stringify([certificateHref(file), file.contents]));
+
+export default function Certificates() {
+  const list = useApi('GET /v1/certificates', {}, { every: 3000, on: [live.revision.value] });
+  const files = [...(list.data ?? [])].sort((a, b) => rank(a) - rank(b));
+  const due = files.filter(({ state }) => state !== 'ok').length;
+  const open = chosen(files);
+  async function reload() {
+    const after = await call('POST /v1/certificates/reload');
+    const renewed = inUse(after).filter((one) => !inUse(files).includes(one)).length;
+    list.reload();
+    toast(
+      renewed
+        ? `${plural(renewed, 'renewed file is', 'renewed files are')} in use now.`
+        : 'The files were read. What is in use has not changed.',
+    );
+  }
+  const reloading = (
+    <Button need="operate" onClick={reload}>
+      Read the files now
+    </Button>
+  );
+  const note = files.length > 0 && (due ? plural(due, 'needs you', 'need you') : 'all in order');
+  return (
+    <Split detail={open && <CertificateFile file={open}>{reloading}</CertificateFile>}>
+      <PageHead title="Certificates" note={note}>
+        <CopyAsCtl args={['certificates']} />
+        {!open && reloading}
+      </PageHead>
+      <Loaded resource={list}>
+        {() => (
+          <Grid
+            main
+            label="Certificates"
+            columns={COLUMNS}
+            rows={files}
+            id={certificateHref}
+            href={certificateHref}
+            current={open && certificateHref(open)}
+            empty={
+              <Empty
+                title="No certificate is configured"
+                action={<a href="/help/x400-site.5#certificate">How to set one</a>}
+              >
+                Mail to other MTAs goes in the clear. For TLS, give a stack a certificate, its key
+                and trust anchors.
+              </Empty>
+            }
+          />
+        )}
+      </Loaded>
+    </Split>
+  );
+}

@@ -1,0 +1,42 @@
+// SPDX-License-Identifier: Apache-2.0
+// Files of certificates in words. x400d judges them.
+import { nameOf, withQuery } from '../../format';
+import type { Tone } from '../../ui';
+
+/** The worst comes first. */
+export const STATES: Record<Api.Certificate['state'], [Tone, string]> = {
+  unusable: ['bad', 'unusable'],
+  ended: ['bad', 'ended'],
+  'held-back': ['warn', 'not taken'],
+  'ends-soon': ['warn', 'ends soon'],
+  doubtful: ['warn', 'doubtful'],
+  ok: ['ok', 'in order'],
+};
+
+const PURPOSES: Record<string, string> = {
+  certificate: 'Our certificate',
+  'client-certificate': 'Ours for calls',
+  'trust-anchors': 'Trust anchors',
+  'remote-certificates': 'Pinned for a peer',
+  'revocation-lists': 'Revocation lists',
+  'client-ca': 'Client authorities',
+};
+
+export const purposeOf = ({ attribute }: Api.Certificate): string =>
+  PURPOSES[attribute] ?? attribute;
+export const isOfConsole = (file: Api.Certificate): boolean => !file['used-by'].length;
+/** It has a private key, and the certificates after the first are its issuers. */
+export const isOurs = ({ attribute }: Api.Certificate): boolean =>
+  attribute.endsWith('certificate');
+
+/** "stack TCP" or "connector to Paris". Of the two, only stacks lie below a server. */
+export const userOf = (dn: Api.Dn): string =>
+  `${dn.includes('/cn=Servers/') ? 'stack' : 'connector'} ${nameOf(dn)}`;
+
+/** "LONDON" of "CN=LONDON,O=Acme". */
+export const commonName = (name = ''): string =>
+  /(?:^|,)CN=((?:\\.|[^,\\])+)/.exec(name)?.[1] ?? name;
+
+/** One file may serve several purposes, and each node of a cluster has its own. */
+export const certificateHref = ({ file, attribute, node }: Api.Certificate): string =>
+  withQuery('/certificates', { file, as: attribute, node });
