@@ -103,6 +103,8 @@ struct admin_change {
     bool dry_run;
     bool if_harmless;           /* The backend is to withhold the change if it does harm. */
     bool is_withheld;           /* It was meant in earnest, and has been made a dry run. */
+    bool is_file;               /* A site file has made it, and not an edit of what was there. */
+    bool removes_unnamed;       /* Objects that the file does not name are removed. */
     const char *user, *comment; /* for the revision; comment may be NULL */
     int64_t time_ms;
     int64_t reverts;      /* the revision that it takes back; 0: none */

@@ -256,6 +256,8 @@ static struct proposal *propose(struct request *request, change_fn *fn)
                    .comment = comment && *comment ? comment : NULL,
                    .time_ms = admin_wall_ms(admin)},
     };
+    p->change.is_file = request->handler == admin_apply;
+    p->change.removes_unnamed = p->mode == DIRECTORY_REPLACE;
     if (!p->change.dry_run && reviewed && reviewed != directory_revision(p->change.before))
         p->change.dry_run = p->change.is_withheld = true;
     conf_errors_init(&p->errors, fn ? NULL : request_param(request, "file"));

@@ -97,24 +97,59 @@ static int compare_unit(const void *key, const void *item)
     return compare_octets(w, ((const struct address_key *)item)->text, w->unit_len);
 }
 
-const struct conf_object *directory_find_address(const struct directory *directory, const char *key)
+/* Finds the addresses in which more of the unit follows what is wanted. */
+static int compare_start(const void *key, const void *item)
 {
-    const struct wanted wanted = {key, unit_len(key)};
+    const struct wanted *w = key;
+
+    return strncmp(w->text, ((const struct address_key *)item)->text, w->unit_len);
+}
+
+static const struct conf_object *find_holder(const struct directory *directory,
+                                             const struct wanted *wanted,
+                                             int (*compare)(const void *key, const void *item))
+{
     struct sorted_at at;
     const struct address_key *found;
 
-    if (!sorted_find(&directory->addresses, &wanted, compare_address, &at))
+    if (!sorted_find(&directory->addresses, wanted, compare, &at))
         return NULL;
     found = sorted_get(&directory->addresses, at);
     return &found->slot->object;
 }
 
-bool directory_has_unit(const struct directory *directory, const char *key)
+const struct conf_object *directory_find_address(const struct directory *directory, const char *key)
+{
+    return find_holder(directory, &(struct wanted){key, unit_len(key)}, compare_address);
+}
+
+struct slice directory_unit_of(const char *key)
+{
+    return slice_make(key, unit_len(key));
+}
+
+const struct conf_object *directory_find_unit(const struct directory *directory, const char *key)
 {
     const struct wanted wanted = {key, unit_len(key)};
-    struct sorted_at at;
 
-    return wanted.unit_len > 0 && sorted_find(&directory->addresses, &wanted, compare_unit, &at);
+    return wanted.unit_len > 0 ? find_holder(directory, &wanted, compare_unit) : NULL;
+}
+
+const struct conf_object *directory_find_within(const struct directory *directory, const char *key,
+                                                enum directory_level level)
+{
+    static const char *const labels[] = {"c=", "a=", "p=", "o=", "ou1=", "ou2=", "ou3=", "ou4="};
+    struct wanted wanted = {key, 0};
+    const struct conf_object *found;
+
+    for (size_t i = 0; i < (size_t)level && i < sizeof(labels) / sizeof(labels[0]); i++) {
+        if (strncmp(key + wanted.unit_len, labels[i], strlen(labels[i])) == 0)
+            wanted.unit_len += attribute_len(key + wanted.unit_len);
+    }
+    if (wanted.unit_len == 0)
+        return NULL;
+    found = find_holder(directory, &wanted, compare_unit);
+    return found ? found : find_holder(directory, &wanted, compare_start);
 }
 
 /* ---- the index ------------------------------------------------------------------------------- */

@@ -59,8 +59,22 @@ const struct conf_object *directory_above(const struct directory *directory,
 /* The object that has an O/R address, by the text of or_address_key(); NULL: none. */
 const struct conf_object *directory_find_address(const struct directory *directory,
                                                  const char *key);
-/* Has one the same domain, organization and units? */
-bool directory_has_unit(const struct directory *directory, const char *key);
+/* The part of such a key that has the domain, organization and units, together called the unit. */
+struct slice directory_unit_of(const char *key);
+/* An object that has an address with the same unit; NULL: none. */
+const struct conf_object *directory_find_unit(const struct directory *directory, const char *key);
+/* An object with an address that agrees with this one down to a level, and is free below it. */
+enum directory_level {
+    DIRECTORY_LEVEL_NONE,
+    DIRECTORY_LEVEL_COUNTRY,
+    DIRECTORY_LEVEL_ADMD,
+    DIRECTORY_LEVEL_PRMD,
+    DIRECTORY_LEVEL_ORGANIZATION,
+    DIRECTORY_LEVEL_OU1,
+    DIRECTORY_LEVEL_OU4 = DIRECTORY_LEVEL_OU1 + 3,
+};
+const struct conf_object *directory_find_within(const struct directory *directory, const char *key,
+                                                enum directory_level level);
 
 /* How a document changes a directory. */
 enum directory_mode {

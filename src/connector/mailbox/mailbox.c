@@ -43,7 +43,7 @@ static const void *find_dn(void *ctx, const char *dn)
     return o && o->class_->id == CONF_MAILBOX ? o : NULL;
 }
 
-static int is_near(void *ctx, const struct or_address *address, bool *near)
+static int find_near(void *ctx, const struct or_address *address, const struct conf_object **near)
 {
     const struct mta *mta = ctx;
     const struct or_standard_attributes *s = &address->standard;
@@ -51,13 +51,13 @@ static int is_near(void *ctx, const struct or_address *address, bool *near)
     struct buf text;
     int error;
 
-    *near = false;
+    *near = NULL;
     /* These are addresses of gateways and terminals in the domain, not of missing mailboxes. */
     if (address->ddas.count || slice_present(s->network_address) ||
         slice_present(s->terminal_identifier) || slice_present(s->numeric_user_identifier))
         return X4_OK;
     error = key_of(address, &text, &key);
-    *near = key && directory_has_unit(mta_directory(mta), key);
+    *near = key ? directory_find_unit(mta_directory(mta), key) : NULL;
     buf_free(&text);
     return error;
 }
@@ -127,7 +127,7 @@ static int start(void *state, struct connectors *all)
     const struct mta_local local = {.ctx = all->mta,
                                     .find = find,
                                     .find_dn = find_dn,
-                                    .is_near = is_near,
+                                    .find_near = find_near,
                                     .screen = mailbox_screen,
                                     .deliver = deliver,
                                     .dn = dn_of};

@@ -1,9 +1,9 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Carries out a change of the configuration. The API's thread prepares the new settings and the
- * transaction. The event loop then collects warnings about what the change would leave behind,
- * commits it, puts it in force, and waits until the other nodes have done so too. A dry run stops
- * before the commit, and shows which queued messages would be rerouted. Whatever grows with the
- * size of the change is done in portions. */
+ * transaction, and looks for harm that the change will do. The event loop then collects warnings
+ * about what the change would leave behind, commits it, puts it in force, and waits until the other
+ * nodes have done so too. A dry run stops before the commit, and shows which queued messages would
+ * be rerouted. Whatever grows with the size of the change is done in portions. */
 #include "base/error.h"
 #include "base/limits.h"
 #include "management/common/cluster_view.h"
@@ -11,6 +11,7 @@
 #include "management/common/printing.h"
 #include "management/common/task.h"
 #include "management/config/config.h"
+#include "management/config/later_edits.h"
 #include "management/config/reload.h"
 #include "management/config/revision.h"
 #include "management/mailbox/entry_counts.h"
@@ -19,6 +20,7 @@
 #include "management/storage/name_history.h"
 #include "management/storage/removed_mailboxes.h"
 #include "mta/config/identifiers.h"
+#include "mta/config/settings.h"
 #include "mta/routing/former_holder.h"
 #include "store/shared.h"
 
@@ -38,8 +40,9 @@ struct prepared {
     int error;             /* of the transaction */
     unsigned count[DIRECTORY_REMOVED + 1];
     int64_t revision_part; /* the new value of control.revision_part, after the commit */
-    bool needs_preview;    /* It is a dry run, and may alter routes. */
-    json_t *files;         /* the certificate files that the change names newly */
+    bool needs_preview;    /* It may end as a dry run, and may alter routes. */
+    struct harms *harms;
+    json_t *files; /* the certificate files that the change names newly */
     struct trust_read_ahead *large_files;
 };
 
@@ -50,6 +53,7 @@ static void prepared_free(void *ctx)
     mta_settings_free(&p->settings);
     store_abandon(&p->txn);
     json_decref(p->files);
+    harms_free(&p->harms);
     trust_read_ahead_free(&p->large_files);
     free(p);
 }
@@ -91,6 +95,10 @@ int control_prepare(void *ctx, struct admin_change *change, char *text, size_t s
     struct prepared *p = calloc(1, sizeof(*p));
     int error = p ? mta_prepare(c->p.mta, change->after, &p->settings, text, size) : X4_ENOMEM;
 
+    if (!error) {
+        p->harms = harms_find(mta_settings_in_force(c->p.mta), p->settings, change->time_ms);
+        error = p->harms ? X4_OK : X4_ENOMEM;
+    }
     if (!error && !change->dry_run) {
         p->txn = store_begin(control_store(c));
         if (p->txn) {
@@ -110,7 +118,8 @@ int control_prepare(void *ctx, struct admin_change *change, char *text, size_t s
         prepared_free(p);
     if (error)
         return error;
-    p->needs_preview = change->dry_run && reroute_preview_is_needed(change->diff);
+    p->needs_preview =
+        (change->dry_run || change->if_harmless) && reroute_preview_is_needed(change->diff);
     p->files = trust_try_files(mta_io(c->p.mta), change->before, change->after,
                                mta_settings_server(p->settings), &p->large_files);
     change->prepared = p;
@@ -124,13 +133,15 @@ struct change {
     struct task task;
     struct prepared *prepared;
     bool dry_run;
-    bool is_withheld;
+    bool if_harmless, is_withheld;
     bool committing;
-    bool abandoned; /* The MTA began to stop while entries were being counted. */
+    bool abandoned; /* The MTA began to stop while the store was being read. */
     /* Once the change is in force here, other nodes are awaited until this monotonic time. */
     int64_t wait_until;
-    json_t *changes;             /* removed objects come first */
-    json_t *warnings;            /* texts */
+    json_t *changes;  /* removed objects come first */
+    json_t *warnings; /* texts */
+    json_t *harms;
+    struct later_edits later_edits;
     json_t *stranded;            /* names of removed connectors that have a queue */
     size_t checked;              /* how many of the changes have been checked for removals */
     struct entry_counts removed; /* mailboxes whose entries are being counted */
@@ -167,6 +178,7 @@ static void clear_change(void *ctx)
     struct change *ch = ctx;
 
     give_way(ch);
+    later_edits_free(&ch->later_edits);
     control_free_aside(ch->task.c, drop_json, ch->changes);
     control_free_aside(ch->task.c, drop_json, ch->warnings);
     control_free_aside(ch->task.c, drop_json, ch->not_reverted);
@@ -210,7 +222,8 @@ static json_int_t revision_in_force(const struct change *ch)
 static void answer(struct change *ch)
 {
     ch->rest =
-        task_keep(ch, json_pack("{s:I, s:O*, s:o*}", "revision", revision_in_force(ch), "queued",
+        task_keep(ch, json_pack("{s:I, s:O*, s:O*, s:o*}", "revision", revision_in_force(ch),
+                                "harms", json_array_size(ch->harms) ? ch->harms : NULL, "queued",
                                 ch->queued, "withheld", ch->is_withheld ? json_true() : NULL));
     give_way(ch);
     task_wake_in(ch, -1);
@@ -475,6 +488,38 @@ static void continue_change(void *ctx)
     task_wake_in(ch, 0);
 }
 
+/* ---- what would be harmed -------------------------------------------------------------------- */
+
+static int read_later_edits(struct store *reader, void *ctx)
+{
+    struct change *ch = ctx;
+
+    return later_edits_read(&ch->later_edits, reader);
+}
+
+static void warn_of_harms(void *ctx)
+{
+    struct change *ch = ctx;
+    json_t *harm;
+    size_t i;
+
+    if (!ch->abandoned && !later_edits_are_read(&ch->later_edits)) {
+        task_read(ch, read_later_edits, warn_of_harms);
+        return;
+    }
+    ch->harms = task_keep(ch, harms_json(ch->prepared->harms));
+    if (ch->abandoned || !ch->harms) {
+        refuse_change(ch, ch->abandoned ? X4_EBUSY : X4_ENOMEM);
+        return;
+    }
+    json_array_foreach(ch->harms, i, harm)
+        json_array_append(ch->warnings, json_object_get(harm, "text"));
+    if (ch->if_harmless && !ch->dry_run && json_array_size(ch->harms) > 0)
+        ch->dry_run = ch->is_withheld = true;
+    warn_of_files(ch);
+    continue_change(ch);
+}
+
 void control_end_change(struct control *c)
 {
     if (c->changing && c->changing->wait_until)
@@ -509,6 +554,7 @@ void control_change(void *ctx, const struct admin_change *request, struct admin_
     *ch = (struct change){.task = ch->task,
                           .prepared = prepared.prepared,
                           .dry_run = prepared.dry_run,
+                          .if_harmless = prepared.if_harmless,
                           .is_withheld = prepared.is_withheld,
                           .changes = json_incref(request->diff),
                           .not_reverted = json_incref(request->not_reverted),
@@ -517,9 +563,9 @@ void control_change(void *ctx, const struct admin_change *request, struct admin_
                           .warnings = json_array()};
     ch->stranded = task_keep(ch, json_array());
     c->changing = ch;
-    warn_of_files(ch);
+    later_edits_init(&ch->later_edits, c, &prepared, ch->prepared->harms);
     if (ch->warnings && ch->stranded)
-        continue_change(ch);
+        warn_of_harms(ch);
     else
         refuse_change(ch, X4_ENOMEM);
 }

@@ -118,13 +118,14 @@ static json_t *record_of(const struct admin_change *change, const unsigned *coun
 
     buf_init(&summary, PART_SIZE);
     directory_diff_text(change->diff, &summary);
-    record = json_pack(
-        "{s:I, s:I, s:o, s:s?, s:o, s:i, s:i, s:i, s:s, s:I, s:I}", "revision",
-        (json_int_t)directory_revision(change->after), "time-ms", (json_int_t)change->time_ms,
-        "user", control_text(slice_str(change->user)), "comment", change->comment, "reverts",
-        change->reverts ? json_integer(change->reverts) : json_null(), "added",
-        (int)count[DIRECTORY_ADDED], "changed", (int)count[DIRECTORY_CHANGED], "removed",
-        (int)count[DIRECTORY_REMOVED], "summary", buf_cstr(&summary), "first", first, "end", end);
+    record = json_pack("{s:I, s:I, s:o, s:s?, s:o, s:i, s:i, s:i, s:s, s:b, s:I, s:I}", "revision",
+                       (json_int_t)directory_revision(change->after), "time-ms",
+                       (json_int_t)change->time_ms, "user", control_text(slice_str(change->user)),
+                       "comment", change->comment, "reverts",
+                       change->reverts ? json_integer(change->reverts) : json_null(), "added",
+                       (int)count[DIRECTORY_ADDED], "changed", (int)count[DIRECTORY_CHANGED],
+                       "removed", (int)count[DIRECTORY_REMOVED], "summary", buf_cstr(&summary),
+                       "by-file", change->is_file, "first", first, "end", end);
     buf_free(&summary);
     return record;
 }

@@ -144,6 +144,11 @@ void mta_settings_free(struct mta_settings **settings)
 
 /* ---- the settings in force ------------------------------------------------------------------- */
 
+const struct mta_settings *mta_settings_in_force(const struct mta *mta)
+{
+    return mta->settings;
+}
+
 struct directory *mta_directory(const struct mta *mta)
 {
     return mta->settings ? mta->settings->directory : NULL;

@@ -41,6 +41,7 @@ struct mta_settings {
     struct conf_sender redirector; /* likewise, for a mailbox that redirects to a deputy */
 };
 
+const struct mta_settings *mta_settings_in_force(const struct mta *mta);
 /* Makes the routing table. Reuses what has not changed since the settings in force. */
 int mta_routes_make(const struct mta *mta, struct mta_settings *s, char *text, size_t size);
 /* Does one of the connectors put this name into the trace? */

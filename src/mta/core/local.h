@@ -7,6 +7,7 @@
 #include "mta/core/core.h"
 #include "mts/report.h"
 
+struct conf_object;
 struct mta_lookups;
 
 /* The delivery of an object to one local recipient. */
@@ -46,8 +47,9 @@ struct mta_local {
                   struct mta_lookups *lookups, struct mta_verdict *verdict);
     void (*deliver)(void *ctx, const void *mailbox, const struct mta_delivery *delivery,
                     struct mta_verdict *verdict);
-    /* Does any mailbox have the same domain, organization and units? X4_OK, X4_ENOMEM. */
-    int (*is_near)(void *ctx, const struct or_address *address, bool *near);
+    /* Finds a local recipient with the same domain, organization and units, or sets *near to NULL.
+     * X4_OK, X4_ENOMEM. */
+    int (*find_near)(void *ctx, const struct or_address *address, const struct conf_object **near);
     /* The mailbox's DN. */
     const char *(*dn)(void *ctx, const void *mailbox);
 };

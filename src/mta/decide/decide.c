@@ -316,9 +316,12 @@ static void no_way(struct mta_work *w, uint32_t i, enum mta_no_route why)
     };
     const struct mta_refusal *r = &refusals[why];
     /* users read the report, operators the event */
-    const char *detail = why == MTA_ROUTE_NOT_SHARED
-                             ? "no such mailbox here, and share-address-space is false"
-                             : r->text;
+    const char *detail =
+        why == MTA_ROUTE_NOT_SHARED
+            ? mta_explain_unassigned(w->mta, mta_route_query_for(w, i, "").to,
+                                     "no such mailbox here, and share-address-space is false",
+                                     w->arena)
+            : r->text;
 
     MTA_WORK_EVENT(w, EVENT_UNROUTABLE, EV_STR("mts-id", w->mts_id),
                    EV_INT("recipient", mta_work_recipient_number(w, i)),

@@ -13,10 +13,25 @@ enum { LOOKUP_ARENA = 4 * 1024 * 1024 };
  * wide address space would cause a loop. */
 static int is_unassigned(struct mta *mta, const struct or_address *to, bool *unassigned)
 {
-    *unassigned = false;
-    if (conf_bool(mta->settings->server, "share-address-space"))
-        return X4_OK;
-    return mta->local.is_near(mta->local.ctx, to, unassigned);
+    const struct conf_object *near = NULL;
+    const int error = conf_bool(mta->settings->server, "share-address-space")
+                          ? X4_OK
+                          : mta->local.find_near(mta->local.ctx, to, &near);
+
+    *unassigned = near != NULL;
+    return error;
+}
+
+const char *mta_explain_unassigned(struct mta *mta, const struct or_address *to, const char *reason,
+                                   struct arena *arena)
+{
+    const struct conf_object *near = NULL;
+    const char *text = NULL;
+
+    if (mta->local.find_near(mta->local.ctx, to, &near) == X4_OK && near)
+        text = arena_printf(arena, "%s: the %s %s claims this address space", reason,
+                            near->class_->name, conf_dn_leaf(near->dn));
+    return text ? text : reason;
 }
 
 static struct mta_hop_candidate best_route(struct mta *mta, const struct mta_route_query *query)
@@ -196,6 +211,13 @@ struct explaining {
     bool unassigned;
 };
 
+static const char *explain_no_route(const struct explaining *e, enum mta_no_route why)
+{
+    return why == MTA_ROUTE_NOT_SHARED
+               ? mta_explain_unassigned(e->mta, e->query.to, explain_obstacle(why), e->arena)
+               : explain_obstacle(why);
+}
+
 static void explain_row(const struct explaining *e, const struct route_reason *r,
                         struct mta_route_explained *out)
 {
@@ -215,7 +237,7 @@ static void explain_row(const struct explaining *e, const struct route_reason *r
         .why = r->text,
     };
     if (shown->matched && c.why != MTA_ROUTE_FOUND)
-        shown->why = explain_obstacle(c.why);
+        shown->why = explain_no_route(e, c.why);
     if (!shown->usable || !c.queue || !e->best.queue)
         return;
     c.activation = mta_candidate_activation(c.queue, c.hop);
@@ -273,7 +295,7 @@ int mta_route_explain(struct mta *mta, const struct mta_route_question *q, struc
     if (mailbox)
         out->mailbox = mta->local.dn(mta->local.ctx, mailbox);
     else if (!e.best.queue)
-        out->no_route = explain_obstacle(e.best.why);
+        out->no_route = explain_no_route(&e, e.best.why);
     out->is_unknown = out->no_route && e.best.why <= MTA_ROUTE_BACK;
     if (e.best.why == MTA_ROUTE_NOMEM)
         return X4_ENOMEM;

@@ -68,6 +68,11 @@ struct mta_route mta_route_over(struct mta_work *work, uint32_t recipient, const
 
 /* ---- routing, explained ---------------------------------------------------------------------- */
 
+/* Adds to a reason for MTA_ROUTE_NOT_SHARED the name of a recipient that claims the address space.
+ */
+const char *mta_explain_unassigned(struct mta *mta, const struct or_address *to, const char *reason,
+                                   struct arena *arena);
+
 struct mta_candidate {
     const char *connector; /* DN */
     const char *space;     /* the matching address space */

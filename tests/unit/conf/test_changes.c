@@ -182,7 +182,7 @@ static void addresses_are_found(void **state)
         assert_int_equal(found != NULL, cases[i].dn != NULL);
         if (found)
             assert_string_equal(found->dn, cases[i].dn);
-        assert_int_equal(directory_has_unit(d, cases[i].key), cases[i].unit);
+        assert_int_equal(directory_find_unit(d, cases[i].key) != NULL, cases[i].unit);
     }
     json_decref(objects);
     directory_unref(&d);

@@ -115,6 +115,7 @@ export function Frame() {
         <Banners />
         <Navigation />
         <Outlet />
+        <Toasts ofPage />
       </div>
       <Toasts />
       {layer.value === 'palette' && <Palette commands={COMMANDS} onClose={show(null)} />}

@@ -3,6 +3,7 @@ import { signal } from '@preact/signals';
 import { useEffect, useRef } from 'preact/hooks';
 import { asApiError } from '../api';
 import { useKeys } from '../keys';
+import { url } from '../router';
 import { Shape, type Tone } from './state';
 import { Text } from './values';
 
@@ -11,22 +12,34 @@ interface ToastOptions {
   /** Offered as a button and as the key z. */
   undo?: () => unknown;
   seconds?: number;
+  /**
+   * It concerns what the present page shows. It then has a line of its own below the page, where it
+   * covers nothing, and ends when the page is left or another one of its kind comes.
+   */
+  ofPage?: boolean;
 }
 
 interface Toast extends ToastOptions {
   text: string;
+  path: string;
   close: () => void;
 }
 
 const toasts = signal<Toast[]>([]);
+
+url.subscribe(({ pathname }) => {
+  toasts.value = toasts.peek().filter(({ ofPage, path }) => !ofPage || path === pathname);
+});
 
 /** Says what was done. Returns a function that takes the notice away. */
 export function toast(text: string, options: ToastOptions = {}): () => void {
   const close = () => {
     toasts.value = toasts.peek().filter((other) => other.close !== close);
   };
-  const kept = toasts.peek().filter((other) => other.undo || other.text !== text);
-  toasts.value = [...kept.slice(-4), { ...options, text, close }];
+  const kept = toasts
+    .peek()
+    .filter((other) => other.text !== text && !(other.ofPage && options.ofPage));
+  toasts.value = [...kept.slice(-4), { ...options, text, path: url.peek().pathname, close }];
   return close;
 }
 
@@ -70,10 +83,10 @@ function ToastLine({ text, tone = 'ok', undo, seconds = undo ? 20 : 5, close }: 
   );
 }
 
-export function Toasts() {
+export function Toasts({ ofPage = false }) {
   return (
-    <div class="toasts" role="status" aria-atomic="false">
-      {toasts.value.map((item) => (
+    <div class={ofPage ? 'page-toasts' : 'toasts'} role="status" aria-atomic="false">
+      {toasts.value.filter((item) => !!item.ofPage === ofPage).map((item) => (
         <ToastLine key={item} {...item} />
       ))}
     </div>

@@ -136,6 +136,7 @@ test('hostile mail is written, read, answered and forwarded', async (world) => {
   await otto.open('/mailboxes/bob');
   await otto.click(otto.row(`${HOSTILE_SHOWN}?`));
   await otto.sees('<b>At noon?</b>');
+  await otto.click('Mark read');
   await otto.sees('1 entry, 0 unread');
   assert.deepEqual(await download(otto, '<i>___fdp.html'), {
     name: '_i____fdp.html',

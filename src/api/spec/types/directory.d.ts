@@ -167,7 +167,7 @@ declare namespace Api {
     kind: string;
     /** The object that causes it; of several, the first. */
     object: Dn;
-    /** How many objects cause it. Beyond the first few of a kind, one harm stands for the rest. */
+    /** 1, except that beyond the first three of a kind one harm stands for all the others. */
     count: Integer;
     text: string;
   }
@@ -195,6 +195,8 @@ declare namespace Api {
     comment: string | null;
     /** The revision that it took back. */
     reverts: Integer | null;
+    /** Whether a site file has made it. Absent in revisions of release 0.2. */
+    'by-file'?: boolean;
     added: Integer;
     changed: Integer;
     removed: Integer;

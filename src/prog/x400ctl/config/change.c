@@ -7,9 +7,6 @@
  * withholds it once more, and the question is asked about what it would do now. */
 #include "prog/x400ctl/config/config.h"
 
-#include <string.h>
-#include <unistd.h>
-
 enum { REVIEWED_OBJECTS = 20 }; /* More would push the question's subject off the screen. */
 
 /* ---- what a removal leaves behind ------------------------------------------------------------ */
@@ -69,28 +66,12 @@ static bool is_careless(const struct args *args, const struct upload *upload)
 
 /* ---- asking ---------------------------------------------------------------------------------- */
 
-static bool may_ask(const struct ctl *ctl)
-{
-    return isatty(STDIN_FILENO) && isatty(STDOUT_FILENO) && !ctl->json &&
-           !args_option(&ctl->args, "yes") && !args_option(&ctl->args, "dry-run");
-}
-
 /* Shows a withheld change, and returns whether the person wants it all the same. */
 static bool is_wanted(const json_t *withheld)
 {
-    char line[64];
-    struct slice word;
-
     show_difference(withheld, REVIEWED_OBJECTS);
     show_consequences(withheld);
-    printf("Apply it all the same? [y/N] ");
-    fflush(stdout);
-    if (!fgets(line, sizeof(line), stdin)) {
-        printf("\n");
-        return false;
-    }
-    word = slice_make(line, strcspn(line, " \r\n"));
-    return slice_eq_nocase(word, SLICE_LIT("y")) || slice_eq_nocase(word, SLICE_LIT("yes"));
+    return ask_yes("Apply it all the same?");
 }
 
 /* Takes out of an answer the warnings that the person has just read and accepted. */
@@ -157,7 +138,7 @@ bool request_change(struct request *r, show_fn *show)
         refuse_if_mail_is_left(r);
     request_add_option(r, "dry-run");
     request_add_option(r, "comment");
-    if (!may_ask(ctl))
+    if (!may_ask(ctl) || args_option(&ctl->args, "dry-run"))
         request_send(r);
     else if (send_and_ask(r) && show == show_changes)
         show = show_applied;

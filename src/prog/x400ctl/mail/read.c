@@ -274,6 +274,21 @@ static void show_entry(const json_t *entry, struct slice content, bool envelope)
     json_decref(rest);
 }
 
+/* Whoever reads at a terminal is often not the owner of the mailbox, and a receipt cannot be called
+ * back. So a person is told of the mark, and is asked if it would send one. */
+static void mark_as_read(struct request *mark, const json_t *entry)
+{
+    const json_t *receipt = json_object_get(entry, "receipt");
+    const bool tells = may_ask(mark->ctl) && !x4_json_flag(entry, "read");
+    const bool sends = x4_json_flag(receipt, "automatic") && !x4_json_int(receipt, "sent-ms");
+
+    if (tells && sends &&
+        !ask_yes("\nMark it as read? That sends a receipt in the name of the mailbox's owner."))
+        printf("It stays unread.\n");
+    else if (request_send(mark) && tells && !sends)
+        printf("\n(It is now marked as read; --peek only looks.)\n");
+}
+
 int cmd_mailbox_read(struct ctl *ctl)
 {
     struct request entry = mailbox_request(ctl, "GET", ctl->args.word[0], ctl->args.word[1]);
@@ -292,8 +307,8 @@ int cmd_mailbox_read(struct ctl *ctl)
         print_json(entry.json);
     else if (mark.status == EXIT_DONE)
         show_entry(entry.json, buf_view(&content.content), args_option(&ctl->args, "envelope"));
-    if (!args_option(&ctl->args, "peek"))
-        request_send(&mark);
+    if (mark.status == EXIT_DONE && !args_option(&ctl->args, "peek"))
+        mark_as_read(&mark, entry.json);
     request_end(&content);
     request_end(&entry);
     return request_end(&mark);

@@ -13,7 +13,7 @@ const struct option_spec global_options[] = {
     {"socket", "PATH", "control socket (X400_SOCKET, or /run/x400d/control)", NULL},
     {"json", NULL, "print the answer as JSON", NULL},
     {"brief", NULL, "answer as at a terminal, also in a pipe", NULL},
-    {"yes", NULL, "do not ask before a change that does harm", NULL},
+    {"yes", NULL, "at a terminal, do not ask before doing harm", NULL},
     {"help", NULL, "show this help, or that of the command", NULL},
     {"version", NULL, "the version", NULL},
     {NULL, NULL, NULL, NULL},

@@ -79,6 +79,13 @@ int args_word(const struct args *args, const char *name, int otherwise);
 /* An option "TIME", milliseconds since 1970; 0: not given. */
 int64_t args_time(const struct args *args, const char *name);
 
+/* ---- questions (question.c) ------------------------------------------------------------------ */
+
+/* Is a person at a terminal who has not given --yes or --json? A script is never asked. */
+bool may_ask(const struct ctl *ctl);
+/* Asks, and returns whether the answer is yes. Anything else, and the end of input, mean no. */
+bool ask_yes(const char *question);
+
 /* ---- values (values.c) ----------------------------------------------------------------------- */
 
 /* Is it what its placeholder says, such as "ADDRESS" or "N"? what: "--from", for the message after

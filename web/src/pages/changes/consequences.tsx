@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// What a dry run says beside the difference: errors, warnings, and queued mail that is concerned.
+// What a dry run says beside the difference: errors, harms, warnings, and queued mail that is concerned.
 import type { ApiError } from '../../api';
 import { count, nameOf, plural } from '../../format';
 import { ErrorNotice, Notice, Text } from '../../ui';
@@ -59,8 +59,25 @@ export function losesPassword({ changes }: Api.ChangeResult): boolean {
   );
 }
 
+export function Harms({ plan }: { plan: Api.ChangeResult }) {
+  if (!plan.harms) return null;
+  return (
+    <Notice tone="bad">
+      <p>
+        <b>This change will do harm.</b>
+      </p>
+      {plan.harms.map(({ text }) => (
+        <p key={text}>
+          <Text>{text.charAt(0).toUpperCase() + text.slice(1)}</Text>
+        </p>
+      ))}
+    </Notice>
+  );
+}
+
+/** The remarks, which follow the texts of the harms. */
 export function Warnings({ plan }: { plan: Api.ChangeResult }) {
-  const all = [...notReverted(plan), ...plan.warnings.map(nameOf)];
+  const all = [...notReverted(plan), ...plan.warnings.slice(plan.harms?.length).map(nameOf)];
   if (losesPassword(plan))
     all.unshift('The old password is not kept, so it cannot be brought back.');
   if (!all.length) return null;

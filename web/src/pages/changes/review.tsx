@@ -3,7 +3,7 @@
 import type { ComponentChildren } from 'preact';
 import { useEffect, useState } from 'preact/hooks';
 import { asApiError, call, type ApiError } from '../../api';
-import { plural, type Query } from '../../format';
+import { nameOf, plural, type Query } from '../../format';
 import { useLoad } from '../../resource';
 import {
   attempt,
@@ -16,7 +16,7 @@ import {
   TextField,
   toast,
 } from '../../ui';
-import { losesPassword, movable, notReverted, QueuedMail, Refusal, Warnings } from './consequences';
+import { Harms, losesPassword, movable, notReverted, QueuedMail, Refusal, Warnings } from './consequences';
 import { Difference } from './difference';
 
 export const ifMatch = (revision?: number) =>
@@ -47,13 +47,26 @@ interface ReviewProps {
 
 function tell(done: string, result: Api.ChangeResult, undo?: () => unknown): void {
   const [warning, ...more] = [...notReverted(result), ...result.warnings];
-  if (!warning) toast(done, { undo });
+  if (!warning) toast(done, { ofPage: true, undo });
   else
-    toast(`${done} ${warning}${more.length ? ` (and ${more.length} more)` : ''}`, {
+    toast(`${done} Warning: ${warning}${more.length ? ` (and ${more.length} more)` : ''}`, {
+      ofPage: true,
       tone: 'warn',
       seconds: 60,
       undo,
     });
+}
+
+/** What "Undo" would do, as the rest of a sentence. */
+function undoText({ changes: [first, ...others] }: Api.ChangeResult): string {
+  if (!first || others.length)
+    return `takes back the change of ${plural(others.length + 1, 'object')}`;
+  const name = `“${nameOf(first.object)}”`;
+  const names = Object.keys(first.attributes);
+  if (first.change === 'added') return `removes the new ${first.class} ${name}`;
+  if (first.change === 'removed') return `brings back the ${first.class} ${name}`;
+  const what = names.length > 3 ? plural(names.length, 'attribute') : names.join(', ');
+  return `takes back the change of ${what} in ${name}`;
 }
 
 function tellApplied(result: Api.ChangeResult): void {
@@ -62,7 +75,8 @@ function tellApplied(result: Api.ChangeResult): void {
     tell(back.changes.length ? 'Taken back.' : 'Nothing was changed.', back);
   }
   if (!result.changes.length) tell('Nothing was changed.', result);
-  else tell('Applied.', result, losesPassword(result) ? undefined : undo);
+  else if (losesPassword(result)) tell('Applied.', result);
+  else tell(`Applied. Undo ${undoText(result)}.`, result, undo);
 }
 
 function useReview({ change, question = '', onRefused, onApplied, onClose }: ReviewProps) {
@@ -75,14 +89,17 @@ function useReview({ change, question = '', onRefused, onApplied, onClose }: Rev
     if (!dry.loading) setOpen(true);
   }, [dry.error, dry.loading]);
   async function apply(comment: string, ids: Api.Id[]) {
-    try {
-      tellApplied(await change({ comment }, plan?.revision));
-    } catch (error) {
-      if (asApiError(error).status !== 412) throw error;
-      return setOvertaken(overtaken + 1);
-    }
+    // No harm is done that the person has not seen.
+    const condition = plan?.harms ? { 'if-revision': plan.revision } : { 'if-harmless': true };
+    const result = await change({ comment, ...condition }, plan?.revision).catch(
+      (error: unknown) => {
+        if (asApiError(error).status !== 412) throw error;
+      },
+    );
+    if (!result || result.withheld) return setOvertaken(overtaken + 1);
     onClose();
     onApplied?.();
+    tellApplied(result); // on the page to which onApplied() has led
     if (!ids.length) return;
     await attempt(async () => {
       await call('POST /v1/queue/orders', { body: { action: 'reroute', ids, comment } });
@@ -108,7 +125,7 @@ export function Review(props: ReviewProps) {
       footer={<Copy label="Copy as x400ctl" text={props.command} />}
       submit={{
         label,
-        kind: props.danger ? 'danger' : 'primary',
+        kind: props.danger || plan?.harms ? 'danger' : 'primary',
         need: 'configure',
         disabled: blocked || !plan || (empty && nothing),
         run: () => apply(comment, reroute ? ids : []),
@@ -120,6 +137,7 @@ export function Review(props: ReviewProps) {
       {props.children}
       {dry.loading && <Skeleton />}
       <Refusal error={dry.error} source={props.source} />
+      {plan && <Harms plan={plan} />}
       {plan && <Warnings plan={plan} />}
       {empty && <Empty title={nothing} />}
       {plan && !blocked && <Difference changes={plan.changes} />}

@@ -1,7 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 // Somebody else has changed the object since the draft began: then, theirs and yours.
+import { plural } from '../../format';
 import { useApi } from '../../resource';
 import { Notice, Text, Time } from '../../ui';
+import { mergeLists, missingFrom } from './list-merge';
 import { HIDDEN, ownValues, same, valueText, type Value } from './values';
 
 export type Side = 'theirs' | 'yours';
@@ -14,12 +16,38 @@ interface Line {
   yours?: Value;
   /** Both have changed it. Of a password that cannot be known, so it counts. */
   meets: boolean;
+  /** Of a list that both have edited without contradicting each other: the result of both edits. */
+  merged?: Value;
+}
+
+const ITEMS_NAMED = 5;
+
+const itemsOf = (value?: Value) => (Array.isArray(value) ? value : []);
+
+/** "adds ann, bob; removes cy" */
+function editText(from?: Value, to?: Value): string {
+  const part = (verb: string, items: (string | Api.AddressSpace)[]) =>
+    items.length > ITEMS_NAMED
+      ? `${verb} ${plural(items.length, 'item')}`
+      : items.length > 0 && `${verb} ${items.map(valueText).join(', ')}`;
+  const [old, now] = [itemsOf(from), itemsOf(to)];
+  const parts = [part('adds', missingFrom(now, old)), part('removes', missingFrom(old, now))];
+  return parts.filter(Boolean).join('; ') || 'changes the order';
+}
+
+function withMerge(line: Line, field?: Api.AttributeSchema): Line {
+  if (!line.meets || field?.type !== 'array') return line;
+  const inForce = (value?: Value) => itemsOf(value ?? field.default);
+  const [then, theirs, yours] = [inForce(line.then), inForce(line.theirs), inForce(line.yours)];
+  const merged = mergeLists(then, theirs, yours);
+  return merged ? ({ ...line, then, theirs, yours, merged, meets: false } as Line) : line;
 }
 
 export function threeWays(
   base: Api.DirectoryObject,
   present: Api.DirectoryObject,
   changes: Api.Attributes,
+  schema: Api.ClassSchema,
 ): Line[] {
   const [then, theirs] = [ownValues(base), ownValues(present)];
   if (base.revision === present.revision) return [];
@@ -31,7 +59,8 @@ export function threeWays(
       theirs: theirs[name],
       yours: changes[name],
       meets: name in changes && (!same(then[name], theirs[name]) || theirs[name] === HIDDEN),
-    }));
+    }))
+    .map((line) => withMerge(line, schema.properties[line.name]));
 }
 
 export function ChangedNotice({ object }: { object: Api.DirectoryObject }) {
@@ -68,12 +97,15 @@ interface ConflictProps {
 export function Conflict({ lines, schema, choice, onChoose }: ConflictProps) {
   function shown(line: Line, which: Side | 'then') {
     const value = line[which];
+    if (line.merged && which !== 'then') return <Text>{editText(line.then, value)}</Text>;
+    if (line.merged && itemsOf(value).length > ITEMS_NAMED)
+      return plural(itemsOf(value).length, 'item');
     const secret = schema.properties[line.name]?.format === 'password';
     return <Text>{value == null ? 'not set' : valueText(secret ? HIDDEN : value)}</Text>;
   }
   function cell(line: Line, side: Side) {
     if (!line.meets)
-      return (side === 'yours') === (line.yours !== undefined) ? (
+      return line.merged || (side === 'yours') === (line.yours !== undefined) ? (
         <b>{shown(line, side)}</b>
       ) : (
         <span class="dim">unchanged</span>

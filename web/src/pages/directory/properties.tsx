@@ -87,10 +87,12 @@ function ReviewDraft({
   // A choice holds only against the revision for which it was made.
   const [choices, setChoices] = useState<Record<string, Side>>({});
   const choice = (name: string) => choices[`${object.revision} ${name}`];
-  const lines = threeWays(draft.base ?? object, object, draft.changes);
+  const lines = threeWays(draft.base ?? object, object, draft.changes, schema);
   const meeting = lines.filter(({ meets }) => meets);
   const body = Object.fromEntries(
-    Object.entries(draft.changes).filter(([name]) => choice(name) !== 'theirs'),
+    Object.entries(draft.changes)
+      .filter(([name]) => choice(name) !== 'theirs')
+      .map(([name, value]) => [name, lines.find((line) => line.name === name)?.merged ?? value]),
   );
   function refused(error: ApiError) {
     const errors = fieldErrors(error, object.dn);

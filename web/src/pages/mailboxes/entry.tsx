@@ -1,11 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
-// /mailboxes/NAME/ENTRY: a delivered message or report.
-import { useEffect } from 'preact/hooks';
+// /mailboxes/NAME/ENTRY: a delivered message or report. Whoever looks at it here is seldom its
+// recipient, so looking changes nothing: a mark could send a receipt in the recipient's name.
 import { withQuery } from '../../format';
 import { useApi } from '../../resource';
 import { navigate, param, withParams } from '../../router';
-import { may } from '../../session';
-import { attempt, Button, Facts, Loaded, Tabs, Time } from '../../ui';
+import { Button, Facts, Loaded, Tabs, Time } from '../../ui';
 import {
   EnvelopeFacts,
   listFacts,
@@ -32,10 +31,11 @@ interface Place {
 
 const contentOf = ({ dn, id }: Place) => `/v1/mailboxes${dn}/${id}/content`;
 
-function Actions(props: Place & { entry: Api.Entry; reading?: Console.Reading }) {
+function Actions(props: Place & { entry: Api.Entry; reading?: Console.Reading; reload: () => void }) {
   const { name, dn, id, entry, reading } = props;
   const list = withQuery(mailboxHref(name), { q: param('q'), sort: param('sort') });
   const leave = () => navigate(list, { replace: true });
+  const mark = entry.read ? 'unread' : 'read';
   const why = 'Only for interpersonal messages';
   const reply = (label: string, toAll: boolean) => (
     <Button
@@ -69,8 +69,8 @@ function Actions(props: Place & { entry: Api.Entry; reading?: Console.Reading })
         {hasContent(entry) && (
           <Download source={contentOf(props)} name={`${id}-content.ber`} label="Export" />
         )}
-        <Button need={CHANGE} onClick={() => changeEntries('unread', dn, [id]).then(leave)}>
-          Mark unread
+        <Button need={CHANGE} onClick={() => changeEntries(mark, dn, [id]).then(props.reload)}>
+          Mark {mark}
         </Button>
         <DeleteEntries dn={dn} ids={[id]} onDone={leave} />
       </div>
@@ -83,9 +83,6 @@ function Opened(props: Place & { entry: Api.Entry; reload: () => void }) {
   const source = contentOf(props);
   const reading = useReading(hasContent(entry) ? source : null);
   const reportOn = entry['subject-mts-id'];
-  useEffect(() => {
-    if (!entry.read && may(CHANGE)) void attempt(() => changeEntries('read', dn, [id]));
-  }, []);
   const tabs = [
     { id: '', label: reportOn ? 'Report' : 'Message' },
     { id: 'envelope', label: 'Envelope' },

@@ -38,6 +38,8 @@ interface RowProps extends Pick<WidgetProps, 'dn' | 'attribute'> {
   onChange: (item: Api.AddressSpace) => void;
   onRemove?: () => void;
   onRaise?: () => void;
+  /** Several lines were pasted, such as a column of a spreadsheet. */
+  onLines: (lines: string[]) => void;
 }
 
 function ItemInputs({ dn, attribute, control, label, item, onChange }: RowProps) {
@@ -81,9 +83,15 @@ function Row(props: RowProps) {
   const setText = (space: string) => onChange({ ...item, space });
   const setCost = (typed: string) =>
     onChange({ ...item, cost: parseInt(typed) >= 0 ? parseInt(typed) : undefined });
+  function pasted(event: ClipboardEvent) {
+    const text = event.clipboardData?.getData('text/plain').trim() ?? '';
+    if (!/[\r\n]/.test(text)) return;
+    event.preventDefault();
+    props.onLines(text.split(/[\r\n]+/).map((line) => line.trim()));
+  }
   return (
     <div class="directory-item">
-      <div class="row">
+      <div class="row" onPaste={pasted}>
         <ItemInputs {...props} />
         {costs && (
           <label class="check dim">
@@ -147,10 +155,16 @@ export function ListWidget({ dn, attribute, control, value, saved, onChange }: W
     items.at(-1)?.space === '' || items.length === attribute.maxItems
       ? items
       : [...items, { space: '' }];
-  function splice(at: number, removed: number, ...added: Api.AddressSpace[]) {
+  function splice(at: number, removed: number, added: Api.AddressSpace[] = []) {
     const next = [...items.slice(0, at), ...added, ...items.slice(at + removed)];
     setTouched(at);
     onChange(mappings ? next : next.map(({ space }) => space));
+  }
+  function insertLines(at: number, lines: string[]) {
+    const there = new Set(items.map(({ space }) => space));
+    const added = [...new Set(lines)].filter((line) => line && !there.has(line));
+    const isEmpty = !items[at]?.space;
+    splice(isEmpty ? at : at + 1, isEmpty ? 1 : 0, added.map((space) => ({ space })));
   }
   const found = new Set(
     rows
@@ -179,9 +193,10 @@ export function ListWidget({ dn, attribute, control, value, saved, onChange }: W
             label={`${attribute.label} ${at + 1}`}
             item={item}
             note={hosts && <HostNote host={item.space.trim()} known={names} />}
-            onChange={(next) => splice(at, 1, next)}
+            onChange={(next) => splice(at, 1, [next])}
+            onLines={(lines) => insertLines(at, lines)}
             onRemove={at < items.length ? () => splice(at, 1) : undefined}
-            onRaise={above ? () => splice(at - 1, 2, item, above) : undefined}
+            onRaise={above ? () => splice(at - 1, 2, [item, above]) : undefined}
           />
         );
       })}

@@ -1,0 +1,58 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* Goes backward through the revisions, and hands those that no site file has made to the check for
+ * undone changes. */
+#include "management/config/later_edits.h"
+
+#include "management/common/task.h"
+
+/* A revision with more parts is an import of many thousands of objects. It is passed over, because
+ * reading it would add seconds to every file that is applied. */
+enum { PARTS_MAX = 64 };
+
+void later_edits_init(struct later_edits *edits, const struct control *c,
+                      const struct admin_change *change, struct harms *harms)
+{
+    *edits = (struct later_edits){
+        .harms = harms, .difference = change->diff, .removes_unnamed = change->removes_unnamed};
+    revision_reader_init(&edits->reader, c, true);
+    edits->next = change->is_file ? edits->reader.head.revision : 0;
+}
+
+void later_edits_free(struct later_edits *edits)
+{
+    revision_reader_free(&edits->reader);
+}
+
+/* A record of release 0.2 does not say by what means it was made, and is passed over too. */
+static int read_revision(struct later_edits *edits)
+{
+    struct admin_difference d = {.changes = NULL};
+    json_t *record;
+    int error = revision_find(&edits->reader, edits->next, &record, &d);
+    const bool is_edit =
+        json_is_false(json_object_get(record, "by-file")) && d.end - d.next <= PARTS_MAX;
+
+    if (is_edit && edits->difference) {
+        harms_begin_history(edits->harms, edits->difference, edits->removes_unnamed);
+        edits->difference = NULL;
+    }
+    while (!error && is_edit && d.next < d.end) {
+        error = revision_read_part(&edits->reader, &d);
+        harms_check_revision(edits->harms, record, d.changes);
+    }
+    edits->next = error ? 0 : d.revision - 1;
+    json_decref(d.changes);
+    json_decref(record);
+    return error;
+}
+
+int later_edits_read(struct later_edits *edits, struct store *store)
+{
+    int error = X4_OK;
+
+    edits->reader.store = store;
+    edits->reader.work = 0;
+    while (!later_edits_are_read(edits) && edits->reader.work < REVISION_PORTION)
+        error = read_revision(edits);
+    return control_is_unanswered(error) ? error : X4_OK;
+}

@@ -1,0 +1,28 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* Reads from the history the changes that were made by other means than a site file, so that
+ * management/harm can tell whether a file undoes them. */
+#pragma once
+
+#include "management/config/revision.h"
+#include "management/harm/harm.h"
+
+struct later_edits {
+    struct revision_reader reader;
+    struct harms *harms;
+    const json_t *difference; /* that the file makes; NULL once the harms have been given it */
+    bool removes_unnamed;
+    int64_t next; /* the revision to read; 1 and below: all have been read */
+};
+
+/* Call this on the event loop. The harms and the difference of the change are borrowed. */
+void later_edits_init(struct later_edits *edits, const struct control *c,
+                      const struct admin_change *change, struct harms *harms);
+void later_edits_free(struct later_edits *edits);
+/* Reads the next portion, on a reading thread. A history that is damaged ends the search and is no
+ * error, because it must not keep anybody from changing the configuration. */
+int later_edits_read(struct later_edits *edits, struct store *store);
+
+static inline bool later_edits_are_read(const struct later_edits *edits)
+{
+    return edits->next <= 1;
+}

@@ -1,0 +1,234 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* The table of harms. This file runs its checks over the objects that a change touches, gathers
+ * what they find, and folds many harms of a kind into one line. It also has the helpers that
+ * several checks use. */
+#include "base/limits.h"
+#include "conf/schema/dn.h"
+#include "management/harm/checks.h"
+
+#include <stdlib.h>
+
+enum { SCRATCH_MAX = 4 * LIMIT_ENVELOPE_ARENA };
+
+#define OF(id)     (1u << CONF_##id)
+#define RECIPIENTS (OF(MAILBOX) | OF(LIST) | OF(CONTACT))
+
+static const struct {
+    const char *name;     /* in the API */
+    const char *rest;     /* follows "12 more" */
+    unsigned classes;     /* of the objects for which the check is called */
+    harm_check_fn *check; /* NULL: another one finds it */
+} kinds[HARM_KINDS] = {
+    [HARM_ADDRESSES_CLAIMED] = {"addresses-claimed", "address spaces are taken from connectors",
+                                RECIPIENTS | OF(CONNECTOR) | OF(SERVER), harm_check_claims},
+    [HARM_ROUTE_LOST] = {"route-lost", "address spaces lose their last route", OF(CONNECTOR),
+                         harm_check_routes},
+    [HARM_SECURITY_LOWERED] = {"security-lowered", "protections are lowered", ~0u,
+                               harm_check_security},
+    [HARM_IDENTITY_CHANGED] = {"identity-changed", "servers get another name", OF(SERVER),
+                               harm_check_identity},
+    [HARM_ARCHIVE_CUT] = {"archive-cut", "archives are cut back", OF(SERVER), harm_check_archive},
+    [HARM_UNDONE] = {"later-change-undone", "later changes are undone by the file"},
+    [HARM_MEMBERS_LOST] = {"members-lost", "lists lose all or most of their members", OF(LIST),
+                           harm_check_members},
+    [HARM_FOREIGN_DOMAIN] = {"foreign-domain", "domains of new addresses are not ours"},
+    [HARM_LOOK_ALIKE] = {"look-alike",
+                         "names and addresses have look-alike or invisible characters", ~0u,
+                         harm_check_spelling},
+    [HARM_LEADS_NOWHERE] = {"leads-nowhere", "members, deputies or other recipients get no mail",
+                            RECIPIENTS | OF(SERVER), harm_check_parties},
+    [HARM_DEPUTY_CIRCLE] = {"deputy-circle", "circles of deputies arise", OF(MAILBOX),
+                            harm_check_deputies},
+};
+
+/* ---- for the checks -------------------------------------------------------------------------- */
+
+void harm_report(struct harms *h, enum harm_kind kind, const struct conf_object *object,
+                 const char *format, ...)
+{
+    va_list args;
+    json_t *what;
+
+    if (json_array_size(h->told[kind]) > HARMS_TOLD) {
+        h->untold[kind]++;
+        return;
+    }
+    va_start(args, format);
+    what = json_vsprintf(format, args);
+    va_end(args);
+    if (!h->told[kind])
+        h->told[kind] = json_array();
+    if (!what || json_array_append_new(
+                     h->told[kind],
+                     json_pack("{s:s, s:s, s:i, s:o}", "kind", kinds[kind].name, "object",
+                               object->dn, "count", 1, "text",
+                               json_sprintf("%s %s: %s", object->class_->name,
+                                            conf_dn_leaf(object->dn), json_string_value(what)))))
+        h->is_short_of_memory = true;
+    json_decref(what);
+}
+
+bool harm_is_first(struct harms *h, enum harm_kind kind, struct slice text)
+{
+    const char *key = arena_printf(&h->arena, "%d %.*s", (int)kind, SLICE_ARG(text));
+
+    if (key && json_object_get(h->examined, key))
+        return false;
+    h->is_short_of_memory |= !key || json_object_set_new_nocheck(h->examined, key, json_true());
+    return true;
+}
+
+static const char *nth_text(const json_t *value, size_t n)
+{
+    const json_t *item = json_is_array(value) ? json_array_get(value, n) : n == 0 ? value : NULL;
+
+    return json_is_object(item) ? x4_json_text_or(item, "to", x4_json_text(item, "space"))
+                                : json_string_value(item);
+}
+
+void harm_each_new_value(struct harms *h, const struct conf_object *before,
+                         const struct conf_object *after, const char *attribute,
+                         harm_value_fn *each)
+{
+    const json_t *now = after ? json_object_get(after->json, attribute) : NULL;
+    const json_t *then = before ? json_object_get(before->json, attribute) : NULL;
+    struct harm_value value = {after, attribute, NULL};
+    json_t *old;
+
+    if (!now || json_equal(now, then))
+        return;
+    old = then ? json_object() : NULL;
+    for (size_t n = 0; nth_text(then, n); n++)
+        h->is_short_of_memory |= json_object_set_new(old, nth_text(then, n), json_true()) != 0;
+    for (size_t n = 0; (value.text = nth_text(now, n)); n++) {
+        arena_reset(&h->arena);
+        if (!json_object_get(old, value.text))
+            each(h, &value);
+    }
+    json_decref(old);
+}
+
+bool harm_read_address(struct harms *h, const char *text, struct harm_address *out)
+{
+    buf_reset(&h->key);
+    if (!text || or_address_parse(slice_str(text), &h->arena, &out->address, NULL) ||
+        or_address_key(&out->address, &h->key))
+        return false;
+    out->key = arena_str(&h->arena, buf_view(&h->key));
+    return out->key != NULL;
+}
+
+const char *harm_show_address(struct harms *h, const struct or_address *address)
+{
+    const char *text;
+
+    buf_reset(&h->key);
+    text = or_address_print(address, OR_TEXT_A, &h->key) ? NULL
+                                                         : arena_str(&h->arena, buf_view(&h->key));
+    return text ? text : "?";
+}
+
+const struct route_candidate *harm_route(struct harms *h, const struct mta_settings *settings,
+                                         const struct or_address *address)
+{
+    struct route_matches matches;
+
+    if (route_match(settings->routes, address, &h->arena, &matches) != X4_OK) {
+        h->is_short_of_memory = true;
+        return NULL;
+    }
+    return matches.count ? &matches.items[0].rows[0] : NULL;
+}
+
+bool harm_space_is_shared(const struct mta_settings *settings)
+{
+    return conf_bool(settings->server, "share-address-space");
+}
+
+/* ---- the search ------------------------------------------------------------------------------ */
+
+static void check_object(void *ctx, enum directory_change change, const struct conf_object *before,
+                         const struct conf_object *after)
+{
+    const enum conf_class_id id = (change == DIRECTORY_REMOVED ? before : after)->class_->id;
+    struct harms *h = ctx;
+
+    for (int kind = 0; kind < HARM_KINDS; kind++) {
+        if (!(kinds[kind].classes & 1u << id))
+            continue;
+        arena_reset(&h->arena);
+        kinds[kind].check(h, before, after);
+    }
+}
+
+struct harms *harms_find(const struct mta_settings *before, const struct mta_settings *after,
+                         int64_t now_ms)
+{
+    struct harms *h = calloc(1, sizeof(*h));
+
+    if (!h)
+        return NULL;
+    *h = (struct harms){.before = before,
+                        .after = after,
+                        .now_ms = now_ms,
+                        .examined = json_object(),
+                        .lost_addresses = json_object()};
+    arena_init(&h->arena, SCRATCH_MAX);
+    buf_init(&h->key, SCRATCH_MAX);
+    directory_diff(before->directory, after->directory, check_object, h);
+    harm_check_lost_addresses(h);
+    h->before = h->after = NULL;
+    if (h->is_short_of_memory)
+        harms_free(&h);
+    return h;
+}
+
+void harms_free(struct harms **harms)
+{
+    struct harms *h = *harms;
+
+    *harms = NULL;
+    if (!h)
+        return;
+    for (int kind = 0; kind < HARM_KINDS; kind++)
+        json_decref(h->told[kind]);
+    json_decref(h->examined);
+    json_decref(h->lost_addresses);
+    json_decref(h->open_changes);
+    buf_free(&h->key);
+    arena_free(&h->arena);
+    free(h);
+}
+
+/* One harm more than HARMS_TOLD is kept of each kind. If others follow, it stands for them all. */
+static json_t *folded(const struct harms *h, int kind, json_t *harm)
+{
+    const size_t count = h->untold[kind] + 1;
+    const char *dn = x4_json_text(harm, "object");
+
+    return json_pack(
+        "{s:s, s:s, s:I, s:o}", "kind", kinds[kind].name, "object", dn, "count", (json_int_t)count,
+        "text",
+        json_sprintf("%zu more %s, beginning with %s", count, kinds[kind].rest, conf_dn_leaf(dn)));
+}
+
+json_t *harms_json(const struct harms *h)
+{
+    json_t *all = json_array(), *harm;
+    bool good = all && !h->is_short_of_memory;
+    size_t i;
+
+    for (int kind = 0; kind < HARM_KINDS; kind++) {
+        json_array_foreach(h->told[kind], i, harm)
+        {
+            const bool folds = i == HARMS_TOLD && h->untold[kind] > 0;
+
+            good = good &&
+                   !json_array_append_new(all, folds ? folded(h, kind, harm) : json_incref(harm));
+        }
+    }
+    if (good)
+        return all;
+    json_decref(all);
+    return NULL;
+}

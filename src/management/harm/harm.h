@@ -1,0 +1,31 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* Finds what a valid change of the configuration will break: mail that will be returned, protection
+ * that will be lost, somebody's work that will be undone. Each such finding is a "harm". A harm
+ * never refuses a change. It becomes a warning in the answer, and clients ask before they apply.
+ *
+ * A warning that is often wrong is soon not read. So every check compares the configuration before
+ * and after the change, and is silent about what was so before and about what operators ordinarily
+ * mean to do. The work is proportional to the change, and no check runs on the event loop.
+ *
+ * Read the table in harm.c first. docs/harms.md describes the kinds to operators. */
+#pragma once
+
+#include "management/common/common.h"
+
+struct mta_settings;
+struct harms; /* what has been found in one change; for one thread at a time */
+
+/* Runs the checks that need only the two configurations. Both must last until this returns. NULL:
+ * out of memory. */
+struct harms *harms_find(const struct mta_settings *before, const struct mta_settings *after,
+                         int64_t now_ms);
+void harms_free(struct harms **harms);
+/* Returns a list of the API's type Harm, which is short however large the change is. NULL: out of
+ * memory. */
+json_t *harms_json(const struct harms *harms);
+
+/* One check needs the history: does a site file undo what was set later by other means? The caller
+ * begins it with the difference that the file makes, which must last as long as the harms, and then
+ * passes the changes of each revision that no file has made, from the newest to the oldest. */
+void harms_begin_history(struct harms *harms, const json_t *difference, bool removes_unnamed);
+void harms_check_revision(struct harms *harms, const json_t *record, const json_t *changes);

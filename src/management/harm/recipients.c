@@ -1,0 +1,253 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* The checks of who gets mail on behalf of others: lists that lose their members, members and
+ * deputies whom no mail can reach, and deputies who pass mail round in a circle. */
+#include "conf/schema/normal_form.h"
+#include "management/harm/checks.h"
+
+#include <stdlib.h>
+
+enum {
+    FEW_MEMBERS = 2, /* So many may leave a small list without a word, unless none stays. */
+    DEPUTIES_FOLLOWED = 16,
+};
+
+/* ---- members that a list loses --------------------------------------------------------------- */
+
+/* Counts the former members that a list does not have any more, by the text of the item or by the
+ * address that it means. So neither a new name nor a new address of a member is a loss. */
+static size_t count_lost(struct harms *h, const struct conf_object *before,
+                         const struct conf_object *after, bool by_address)
+{
+    json_t *kept = json_object();
+    size_t lost = 0;
+
+    for (size_t n = 0; n < conf_count(after, "members"); n++) {
+        const char *item = conf_item(after, "members", n);
+        char *key = by_address ? conf_party_key(h->after->directory, after, item) : NULL;
+
+        h->is_short_of_memory |= json_object_set_new(kept, item, json_true()) ||
+                                 (key && json_object_set_new_nocheck(kept, key, json_true()));
+        free(key);
+    }
+    for (size_t n = 0; n < conf_count(before, "members"); n++) {
+        const char *item = conf_item(before, "members", n);
+        char *key;
+
+        if (json_object_get(kept, item))
+            continue;
+        key = by_address ? conf_party_key(h->before->directory, before, item) : NULL;
+        lost += !key || !json_object_get(kept, key);
+        free(key);
+    }
+    json_decref(kept);
+    return lost;
+}
+
+static bool is_most(size_t lost, size_t had)
+{
+    return 2 * lost > had && (lost > FEW_MEMBERS || (lost == had && had > 1));
+}
+
+/* Addresses are slow to compare, so that is done only if the texts suggest a harm. */
+void harm_check_members(struct harms *h, const struct conf_object *before,
+                        const struct conf_object *after)
+{
+    const size_t had = before && after ? conf_count(before, "members") : 0;
+    size_t lost;
+
+    if (had == 0)
+        return;
+    if (conf_count(after, "members") == 0) {
+        harm_report(h, HARM_MEMBERS_LOST, after,
+                    "it had %zu member%s and will have none, so its mail reaches nobody", had,
+                    had == 1 ? "" : "s");
+        return;
+    }
+    lost =
+        is_most(count_lost(h, before, after, false), had) ? count_lost(h, before, after, true) : 0;
+    if (is_most(lost, had))
+        harm_report(h, HARM_MEMBERS_LOST, after,
+                    "it loses %zu of its %zu members. To add somebody and keep the others, use "
+                    "x400ctl member add",
+                    lost, had);
+}
+
+/* ---- recipients whom no mail reaches --------------------------------------------------------- */
+
+static bool has_word(const struct conf_object *o, const char *attribute, const char *word)
+{
+    const json_t *words = conf_value(o, attribute);
+
+    for (size_t i = 0; i < json_array_size(words); i++)
+        if (slice_eq(slice_str(json_string_value(json_array_get(words, i))), slice_str(word)))
+            return true;
+    return false;
+}
+
+static bool refuses_mail(const struct conf_object *o)
+{
+    return o->class_->id == CONF_MAILBOX && !conf_bool(o, "enabled") &&
+           !(conf_str(o, "deputy") &&
+             (has_word(o, "deputy-when", "disabled") || has_word(o, "deputy-when", "away")));
+}
+
+/* Says why mail for an address that nobody here has will be returned, or returns NULL. */
+static const char *why_unroutable(struct harms *h, const struct harm_address *a)
+{
+    const struct or_standard_attributes *s = &a->address.standard;
+    const bool is_person = !a->address.ddas.count && !slice_present(s->network_address) &&
+                           !slice_present(s->terminal_identifier) &&
+                           !slice_present(s->numeric_user_identifier);
+
+    if (is_person && !harm_space_is_shared(h->after) &&
+        directory_find_unit(h->after->directory, a->key))
+        return "no mailbox here has this address";
+    return harm_route(h, h->after, &a->address) ? NULL : "no connector has a route to it";
+}
+
+static const char *role_of(const char *attribute)
+{
+    return strcmp(attribute, "members") == 0              ? "member"
+           : strcmp(attribute, "default-recipients") == 0 ? "default recipient"
+                                                          : attribute;
+}
+
+static void check_party(struct harms *h, const struct harm_value *value)
+{
+    const struct directory *directory = h->after->directory;
+    const bool is_target = strcmp(value->attribute, "target") == 0;
+    const struct conf_object *local =
+        is_target ? NULL : conf_party_object(directory, value->object, value->text);
+    const char *why = NULL, *shown = value->text;
+    struct harm_address a;
+
+    if (!local &&
+        harm_read_address(h, is_target ? conf_recipient_address(value->object) : value->text, &a)) {
+        local = directory_find_address(directory, a.key);
+        why = local ? NULL : why_unroutable(h, &a);
+        if (why && !strchr(shown, '@'))
+            shown = harm_show_address(h, &a.address);
+    }
+    if (local && refuses_mail(local))
+        why = "that mailbox is disabled";
+    else if (local && local->class_->id == CONF_LIST && conf_count(local, "members") == 0 &&
+             value->object->class_->id != CONF_LIST)
+        why = "that list has no members";
+    if (why)
+        harm_report(h, HARM_LEADS_NOWHERE, value->object, "its %s %s will get no mail: %s",
+                    role_of(value->attribute), shown, why);
+}
+
+static void note_if_lost(struct harms *h, const struct harm_value *value)
+{
+    struct harm_address a;
+
+    if (harm_read_address(h, value->text, &a) &&
+        !directory_find_address(h->after->directory, a.key) && why_unroutable(h, &a))
+        h->is_short_of_memory |= json_object_set_new_nocheck(h->lost_addresses, a.key,
+                                                             json_string(value->object->dn)) != 0;
+}
+
+static const char *const party_attributes[] = {"members", "deputy", "owner", "target",
+                                               "default-recipients"};
+enum { PARTY_ATTRIBUTES = sizeof(party_attributes) / sizeof(party_attributes[0]) };
+
+void harm_check_parties(struct harms *h, const struct conf_object *before,
+                        const struct conf_object *after)
+{
+    for (size_t i = 0; i < PARTY_ATTRIBUTES; i++)
+        harm_each_new_value(h, before, after, party_attributes[i], check_party);
+    harm_each_new_value(h, after, before, "addresses", note_if_lost);
+}
+
+static void check_if_lost(struct harms *h, const struct harm_value *value)
+{
+    const char *holder = NULL;
+    struct harm_address a;
+
+    if (!conf_party_is_name(value->text) && harm_read_address(h, value->text, &a))
+        holder = x4_json_text(h->lost_addresses, a.key);
+    if (holder)
+        harm_report(h, HARM_LEADS_NOWHERE, value->object,
+                    "its %s %s will get no mail, because %s loses this address",
+                    role_of(value->attribute), harm_show_address(h, &a.address),
+                    conf_dn_leaf(holder));
+}
+
+/* A recipient who is named cannot be removed at all, but nothing protects one who is given by an
+ * address. This goes through the whole directory, though only if the change takes addresses away.
+ */
+void harm_check_lost_addresses(struct harms *h)
+{
+    const struct conf_object *o = NULL;
+
+    while (json_object_size(h->lost_addresses) > 0 &&
+           (o = directory_next(h->after->directory, CONF_CLASS_COUNT, o))) {
+        for (size_t i = 0; i < PARTY_ATTRIBUTES; i++)
+            harm_each_new_value(h, NULL, o, party_attributes[i], check_if_lost);
+    }
+}
+
+/* ---- circles of deputies --------------------------------------------------------------------- */
+
+struct period {
+    int64_t from, until;
+};
+
+/* Returns the deputy who gets all mail of a mailbox at some time of a period, and narrows the
+ * period to that time. NULL: there is none, or the mailbox keeps a copy. */
+static const struct conf_object *stand_in(struct harms *h, const struct directory *directory,
+                                          const struct conf_object *o, struct period *when)
+{
+    const char *item = o->class_->id == CONF_MAILBOX ? conf_str(o, "deputy") : NULL;
+    const struct conf_object *deputy;
+    struct harm_address a;
+    int64_t ms;
+
+    if (!item)
+        return NULL;
+    if (conf_bool(o, "enabled") || !has_word(o, "deputy-when", "disabled")) {
+        if (!has_word(o, "deputy-when", "away") ||
+            (conf_bool(o, "enabled") && conf_bool(o, "deliver-to-both")))
+            return NULL;
+        if (conf_time(o, "away-from", false, &ms) && ms > when->from)
+            when->from = ms;
+        if (conf_time(o, "away-until", true, &ms) && ms < when->until)
+            when->until = ms;
+    }
+    deputy = conf_party_object(directory, o, item);
+    if (!deputy && harm_read_address(h, item, &a))
+        deputy = directory_find_address(directory, a.key);
+    return when->from < when->until ? deputy : NULL;
+}
+
+/* Two people may well be each other's deputies. That is a circle only while both are away. Returns
+ * the member of the circle whose DN sorts first, or NULL if there is no circle. */
+static const struct conf_object *find_circle(struct harms *h, const struct directory *directory,
+                                             const struct conf_object *start)
+{
+    struct period when = {h->now_ms, INT64_MAX};
+    const struct conf_object *o = start, *first = start;
+
+    for (int step = 0; step < DEPUTIES_FOLLOWED && (o = stand_in(h, directory, o, &when)); step++) {
+        if (o == start)
+            return first;
+        if (conf_dn_compare(o->dn, first->dn) < 0)
+            first = o;
+    }
+    return NULL;
+}
+
+void harm_check_deputies(struct harms *h, const struct conf_object *before,
+                         const struct conf_object *after)
+{
+    const struct conf_object *first = after ? find_circle(h, h->after->directory, after) : NULL;
+
+    if (first && !(before && find_circle(h, h->before->directory, before)) &&
+        harm_is_first(h, HARM_DEPUTY_CIRCLE, slice_str(first->dn)))
+        harm_report(
+            h, HARM_DEPUTY_CIRCLE, after,
+            "its deputy %s passes its mail back to it while they are away at the same time, "
+            "so that mail will be returned",
+            conf_str(after, "deputy"));
+}

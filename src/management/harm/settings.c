@@ -1,0 +1,154 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* The checks of single settings: those that protect the MTA and its mail, its name, and the time
+ * for which it keeps the archive. */
+#include "management/harm/checks.h"
+
+#include <strings.h>
+
+/* ---- protection ------------------------------------------------------------------------------ */
+
+struct setting {
+    const struct conf_object *before, *after;
+    const char *name;
+};
+
+static bool has_fallen(const struct setting *s)
+{
+    return conf_enum(s->after, s->name) < conf_enum(s->before, s->name);
+}
+
+static bool is_switched_off(const struct setting *s)
+{
+    return has_fallen(s) && conf_enum(s->after, s->name) == CONF_TLS_OFF;
+}
+
+static bool is_made_optional(const struct setting *s)
+{
+    return has_fallen(s) && !is_switched_off(s);
+}
+
+static bool is_switched_on(const struct setting *s)
+{
+    return conf_bool(s->after, s->name) && !conf_bool(s->before, s->name);
+}
+
+static bool is_removed(const struct setting *s)
+{
+    return conf_value(s->before, s->name) && !conf_value(s->after, s->name);
+}
+
+static bool is_emptied(const struct setting *s)
+{
+    return conf_count(s->before, s->name) > 0 && conf_count(s->after, s->name) == 0;
+}
+
+/* A certificate proves more than a password or an address. */
+static bool proves_by_certificate(const struct conf_object *connector)
+{
+    return conf_enum(connector, "authentication") == CONF_STRONG ||
+           conf_flags(connector, "identify-by") & 1u << CONF_BY_CERTIFICATE;
+}
+
+static bool loses_password(const struct setting *s)
+{
+    return is_removed(s) && !proves_by_certificate(s->after);
+}
+
+static bool loses_evidence(const struct setting *s)
+{
+    const unsigned proofs =
+        1u << CONF_BY_ADDRESS | 1u << CONF_BY_CERTIFICATE |
+        (conf_value(s->before, "remote-mta-password") ? 1u << CONF_BY_PASSWORD : 0);
+
+    return conf_flags(s->before, s->name) & ~conf_flags(s->after, s->name) & proofs &&
+           !proves_by_certificate(s->after);
+}
+
+/* What only refines TLS is not worth a line of its own when TLS is not used. */
+static bool is_removed_from_tls(const struct setting *s)
+{
+    return is_removed(s) && conf_enum(s->after, "tls") != CONF_TLS_OFF;
+}
+
+static const struct {
+    enum conf_class_id class_; /* CONF_CLASS_COUNT: any that has the attribute */
+    const char *attribute;
+    bool (*is_lowered)(const struct setting *s);
+    const char *consequence;
+} protections[] = {
+    {CONF_CONNECTOR, "tls", is_switched_off,
+     "TLS is switched off, so mail and passwords will travel in the clear"},
+    {CONF_CONNECTOR, "tls", is_made_optional,
+     "TLS is no longer required, so the other MTA may call in the clear"},
+    {CONF_STACK, "tls", is_switched_off,
+     "TLS is switched off, so partners that call with TLS will fail, and the others are not "
+     "encrypted"},
+    {CONF_STACK, "tls", is_made_optional,
+     "TLS is no longer required, so calls in the clear will be taken"},
+    {CONF_STACK, "allow-tls12", is_switched_on, "TLS 1.2 is allowed again"},
+    {CONF_STACK, "revocation-lists", is_removed_from_tls,
+     "without revocation-lists, revoked certificates will be accepted"},
+    {CONF_CONNECTOR, "remote-certificates", is_removed_from_tls,
+     "its certificate is no longer pinned, so any that the trust anchors vouch for will do"},
+    {CONF_CONNECTOR, "authentication", has_fallen,
+     "authentication falls from strong to simple, so binds are no longer signed"},
+    {CONF_CONNECTOR, "remote-mta-password", loses_password,
+     "remote-mta-password is removed, so a caller needs no password, and a partner that sends one "
+     "will be refused"},
+    {CONF_CONNECTOR, "identify-by", loses_evidence,
+     "identify-by asks for less, so it is easier to pass for the other MTA"},
+    {CONF_ACCOUNT, "totp-secret", is_removed,
+     "its second factor is removed, so the password alone signs in"},
+    {CONF_CLASS_COUNT, "accept-from", is_emptied,
+     "accept-from becomes empty, which means that everybody may send"},
+    {CONF_GATEWAY, "allow-from", is_emptied,
+     "allow-from becomes empty, which means that everybody on the Internet may send"},
+};
+
+void harm_check_security(struct harms *h, const struct conf_object *before,
+                         const struct conf_object *after)
+{
+    for (size_t i = 0; before && after && i < sizeof(protections) / sizeof(protections[0]); i++) {
+        const struct setting s = {before, after, protections[i].attribute};
+
+        if ((protections[i].class_ == CONF_CLASS_COUNT ||
+             after->class_ == conf_class(protections[i].class_)) &&
+            conf_attribute_find(after->class_, s.name) && protections[i].is_lowered(&s))
+            harm_report(h, HARM_SECURITY_LOWERED, after, "%s", protections[i].consequence);
+    }
+}
+
+/* ---- the server ------------------------------------------------------------------------------ */
+
+/* Partners compare the name in a bind with the one that they were given. */
+void harm_check_identity(struct harms *h, const struct conf_object *before,
+                         const struct conf_object *after)
+{
+    const struct mta_settings *s = h->after;
+    size_t partners = 0;
+
+    if (!before || after != s->server ||
+        strcasecmp(conf_str(before, "mta-name"), conf_str(after, "mta-name")) == 0)
+        return;
+    for (size_t i = 0; i < s->next_hop_count; i++)
+        partners += s->next_hops[i].mta_name && !s->next_hops[i].own_name &&
+                    directory_find(h->before->directory, s->next_hops[i].dn);
+    if (partners)
+        harm_report(h, HARM_IDENTITY_CHANGED, after,
+                    "the partners of %zu connector%s know this MTA as %s, and will refuse %s until "
+                    "they are told; local-mta-name keeps the old name for a connector",
+                    partners, partners == 1 ? "" : "s", conf_str(before, "mta-name"),
+                    conf_str(after, "mta-name"));
+}
+
+void harm_check_archive(struct harms *h, const struct conf_object *before,
+                        const struct conf_object *after)
+{
+    if (before && after == h->after->server && h->before->archive &&
+        h->after->archive_ms < h->before->archive_ms)
+        harm_report(h, HARM_ARCHIVE_CUT, after,
+                    "archive-retention falls from %lld to %lld days, so older messages will be "
+                    "deleted from the archive for good; a revert does not bring them back",
+                    (long long)conf_int(before, "archive-retention"),
+                    (long long)conf_int(after, "archive-retention"));
+}

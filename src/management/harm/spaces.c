@@ -1,0 +1,249 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* The checks of where mail goes: local addresses that take a partner's mail or lie in a domain that
+ * is not ours, and address spaces that lose their last route.
+ *
+ * The domain, organization and units of an address are together its "unit". Unless
+ * share-address-space is set, one local address claims its whole unit: mail for unknown names in it
+ * is returned and never routed (mta/routing/routes.c). */
+#include "base/words.h"
+#include "conf/schema/dn.h"
+#include "management/harm/checks.h"
+#include "oraddr/attr.h"
+
+/* ---- domains and spaces ---------------------------------------------------------------------- */
+
+static bool is_blank(const struct or_domain_name *name)
+{
+    return name->value.len == 0 || slice_eq(name->value, SLICE_LIT(" "));
+}
+
+/* How many typing errors lie between the domain of an address and another one. A wrong country or
+ * ADMD counts as one. */
+static unsigned domain_distance(const struct or_address *address, const struct mts_gdi *domain)
+{
+    const struct or_standard_attributes *s = &address->standard;
+    const bool same_admd = or_domain_name_equal(&s->administration_domain_name, &domain->admd) ||
+                           (domain->prmd.which &&
+                            (is_blank(&s->administration_domain_name) || is_blank(&domain->admd)));
+    const unsigned rest = !or_domain_name_equal(&s->country_name, &domain->country) + !same_admd;
+    unsigned letters;
+
+    if (or_domain_name_equal(&s->private_domain_name, &domain->prmd))
+        return rest;
+    letters = words_distance(s->private_domain_name.value, domain->prmd.value);
+    return rest == 0 && letters > 0 && letters <= domain->prmd.value.len / 3 ? letters : WORDS_FAR;
+}
+
+/* Finds the domain of a site or server that is nearest to an address, and returns the distance. */
+static unsigned nearest_own_domain(const struct harms *h, const struct or_address *address,
+                                   struct mts_gdi *nearest)
+{
+    static const enum conf_class_id classes[] = {CONF_SITE, CONF_SERVER};
+    const struct directory *directory = h->after->directory;
+    unsigned least = WORDS_FAR;
+
+    *nearest = h->after->identity.gdi;
+    for (size_t i = 0; i < sizeof(classes) / sizeof(classes[0]); i++) {
+        for (const struct conf_object *o = NULL; (o = directory_next(directory, classes[i], o));) {
+            struct conf_gdi parts;
+            struct mts_gdi domain;
+
+            if (!conf_gdi(o, "gdi", &parts))
+                continue;
+            domain = mts_gdi_make(parts.country, parts.admd, parts.prmd);
+            if (domain_distance(address, &domain) < least) {
+                least = domain_distance(address, &domain);
+                *nearest = domain;
+            }
+        }
+    }
+    return least;
+}
+
+static bool has_wildcard(struct slice text)
+{
+    return slice_find(text, SLICE_LIT("*")) || slice_find(text, SLICE_LIT("%"));
+}
+
+/* The lowest level of the hierarchy to which an address space gives a fixed value. */
+static enum directory_level level_of_space(struct harms *h, struct slice space)
+{
+    enum directory_level level = DIRECTORY_LEVEL_NONE;
+    struct or_attributes parts;
+
+    if (or_attributes_parse(space, OR_PARSE_PATTERN, &h->arena, &parts, NULL) != X4_OK)
+        return level;
+    for (size_t i = 0; i < parts.count; i++) {
+        const struct or_attribute *part = &parts.items[i];
+        const bool is_empty = part->text.len == 0 || slice_eq(part->text, SLICE_LIT(" "));
+
+        if (part->attr <= OR_OU && !is_empty && !has_wildcard(part->text))
+            level = (enum directory_level)(DIRECTORY_LEVEL_COUNTRY + part->attr + part->index);
+    }
+    return level;
+}
+
+/* Makes an address that lies in a space, with some letter for each wildcard. */
+static bool sample_of_space(struct harms *h, const char *space, struct harm_address *out)
+{
+    char *text = arena_str(&h->arena, slice_str(strchr(space, '=') ? space : "C=*"));
+
+    for (char *p = text; p && *p; p++) {
+        if (*p == '*' || *p == '%')
+            *p = 'x';
+    }
+    return harm_read_address(h, text, out);
+}
+
+/* The address without what names the person. */
+static const char *shown_unit(struct harms *h, const struct or_address *address, enum or_attr last)
+{
+    struct or_attributes parts;
+    const char *text = NULL;
+
+    buf_reset(&h->key);
+    if (or_address_attributes(address, &h->arena, &parts) == X4_OK) {
+        while (parts.count > 0 && parts.items[parts.count - 1].attr > last)
+            parts.count--;
+        if (or_attributes_print(&parts, OR_TEXT_A, &h->key) == X4_OK)
+            text = arena_str(&h->arena, buf_view(&h->key));
+    }
+    return text ? text : "?";
+}
+
+/* ---- a new local address --------------------------------------------------------------------- */
+
+static void report_claim(struct harms *h, const struct conf_object *o,
+                         const struct or_address *address, const struct route_candidate *route)
+{
+    harm_report(h, HARM_ADDRESSES_CLAIMED, o,
+                "its address takes all of %s from the connector %s, so mail for everybody else "
+                "there will be returned as unknown. For a person at a partner, make a contact with "
+                "this address as its target; if both have recipients there, set "
+                "share-address-space on the server",
+                shown_unit(h, address, OR_OU), conf_dn_leaf(h->after->next_hops[route->target].dn));
+}
+
+static void report_domain(struct harms *h, const struct conf_object *o,
+                          const struct or_address *address, const struct mts_gdi *own, bool is_near)
+{
+    const struct or_address ours = {.standard = {.country_name = own->country,
+                                                 .administration_domain_name = own->admd,
+                                                 .private_domain_name = own->prmd}};
+    const char *theirs = shown_unit(h, address, OR_PRMD);
+
+    if (!harm_is_first(h, HARM_FOREIGN_DOMAIN, slice_str(theirs)))
+        return;
+    if (is_near)
+        harm_report(h, HARM_FOREIGN_DOMAIN, o,
+                    "its address is in %s, which is not our domain; did you mean %s?", theirs,
+                    harm_show_address(h, &ours));
+    else
+        harm_report(h, HARM_FOREIGN_DOMAIN, o,
+                    "its address is in %s, but our domain is %s, so other MTAs will not send its "
+                    "mail here. For a person elsewhere, make a contact",
+                    theirs, harm_show_address(h, &ours));
+}
+
+/* A connector often has a space that includes our own addresses, such as the whole country or our
+ * domain, and is meant only for those that are not here. It loses nothing to a new mailbox. So a
+ * claim counts only if the space is the partner's own, or if we had no address in that domain. */
+static void check_address(struct harms *h, const struct harm_value *value)
+{
+    const struct directory *before = h->before->directory;
+    const struct route_candidate *route = NULL;
+    enum directory_level level = DIRECTORY_LEVEL_NONE;
+    struct harm_address a;
+    struct mts_gdi own;
+    unsigned distance;
+
+    if (!harm_read_address(h, value->text, &a) || directory_find_unit(before, a.key) ||
+        a.address.ddas.count || !a.address.standard.country_name.which ||
+        !harm_is_first(h, HARM_ADDRESSES_CLAIMED, directory_unit_of(a.key)))
+        return;
+    distance = nearest_own_domain(h, &a.address, &own);
+    if (!harm_space_is_shared(h->after))
+        route = harm_route(h, h->after, &a.address);
+    if (route)
+        level = level_of_space(h, route->space);
+    if (distance == 0) {
+        if (route && level > DIRECTORY_LEVEL_PRMD && !directory_find_within(before, a.key, level))
+            report_claim(h, value->object, &a.address, route);
+    } else if (route && level >= DIRECTORY_LEVEL_PRMD) {
+        report_claim(h, value->object, &a.address, route);
+    } else if (directory_find_within(before, a.key, DIRECTORY_LEVEL_PRMD)) {
+        return;
+    } else if (route && distance == WORDS_FAR) {
+        report_claim(h, value->object, &a.address, route);
+    } else if (distance != WORDS_FAR || !harm_route(h, h->after, &a.address)) {
+        report_domain(h, value->object, &a.address, &own, distance != WORDS_FAR);
+    }
+}
+
+/* ---- a space in which there are local addresses already -------------------------------------- */
+
+/* Returns an object that had an address in a partner's space before the change, and still has. */
+static const struct conf_object *squatter_in(struct harms *h, const char *space, bool may_be_own)
+{
+    const enum directory_level level = level_of_space(h, slice_str(space));
+    struct harm_address a;
+    struct mts_gdi own;
+
+    if (level < DIRECTORY_LEVEL_PRMD || !sample_of_space(h, space, &a) || a.address.ddas.count ||
+        !directory_find_within(h->before->directory, a.key, level))
+        return NULL;
+    if (nearest_own_domain(h, &a.address, &own) != 0)
+        return directory_find_within(h->after->directory, a.key, level);
+    return may_be_own && level > DIRECTORY_LEVEL_PRMD
+               ? directory_find_unit(h->after->directory, a.key)
+               : NULL;
+}
+
+static void check_space(struct harms *h, const struct harm_value *value)
+{
+    const struct conf_object *local = squatter_in(h, value->text, harm_space_is_shared(h->before));
+
+    if (local)
+        harm_report(
+            h, HARM_ADDRESSES_CLAIMED, value->object,
+            "the %s %s has an address in its space %s, and share-address-space is false, so "
+            "mail for everybody else in that organization will be returned as unknown",
+            local->class_->name, conf_dn_leaf(local->dn), value->text);
+}
+
+void harm_check_claims(struct harms *h, const struct conf_object *before,
+                       const struct conf_object *after)
+{
+    const struct mta_settings *s = h->after;
+
+    harm_each_new_value(h, before, after, "addresses", check_address);
+    if (harm_space_is_shared(s))
+        return;
+    if (!harm_space_is_shared(h->before)) {
+        harm_each_new_value(h, before, after, "address-spaces", check_space);
+        return;
+    }
+    for (size_t i = 0; after == s->server && i < s->next_hop_count; i++)
+        harm_each_new_value(h, NULL, directory_find(s->directory, s->next_hops[i].dn),
+                            "address-spaces", check_space);
+}
+
+/* ---- a space that is taken away -------------------------------------------------------------- */
+
+static void check_former_space(struct harms *h, const struct harm_value *value)
+{
+    struct harm_address a;
+
+    if (sample_of_space(h, value->text, &a) && harm_route(h, h->before, &a.address) &&
+        !harm_route(h, h->after, &a.address) && harm_is_first(h, HARM_ROUTE_LOST, slice_str(a.key)))
+        harm_report(h, HARM_ROUTE_LOST, value->object,
+                    "it was the last route to %s, so mail for these addresses will be returned",
+                    value->text);
+}
+
+void harm_check_routes(struct harms *h, const struct conf_object *before,
+                       const struct conf_object *after)
+{
+    /* Seen from the other side, the spaces that are lost are new. */
+    harm_each_new_value(h, after, before, "address-spaces", check_former_space);
+}

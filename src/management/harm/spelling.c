@@ -1,0 +1,59 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* The check for names and addresses that look like what people will type, but are not that. They
+ * come from word processors and web pages, and mail to the plain spelling is returned. */
+#include "conf/schema/normal_form.h"
+#include "management/harm/checks.h"
+#include "text/look_alike.h"
+
+/* Returns the plain spelling of a text, or NULL if it is plain. */
+static const char *plain_spelling(struct harms *h, const char *text, struct look_alike *first)
+{
+    buf_reset(&h->key);
+    return look_alike_find(slice_str(text), first, &h->key)
+               ? arena_str(&h->arena, buf_view(&h->key))
+               : NULL;
+}
+
+/* Is it all the same how the address is typed? That is so if comparison takes both spellings for
+ * one, or if the recipient has both. */
+static bool is_reached_plainly(struct harms *h, const char *text, const char *plain)
+{
+    const struct directory *directory = h->after->directory;
+    struct harm_address a, b;
+
+    return harm_read_address(h, text, &a) && harm_read_address(h, plain, &b) &&
+           (strcmp(a.key, b.key) == 0 ||
+            (directory_find_address(directory, a.key) &&
+             directory_find_address(directory, a.key) == directory_find_address(directory, b.key)));
+}
+
+static void check_value(struct harms *h, const struct harm_value *value)
+{
+    struct look_alike first;
+    const char *plain = plain_spelling(h, value->text, &first);
+
+    if (plain && !conf_party_object(h->after->directory, value->object, value->text) &&
+        !is_reached_plainly(h, value->text, plain))
+        harm_report(h, HARM_LOOK_ALIKE, value->object,
+                    "%s: '%s' has %s (U+%04X), so it does not match what people type; did you mean "
+                    "'%s'?",
+                    value->attribute, value->text, first.what, (unsigned)first.code, plain);
+}
+
+void harm_check_spelling(struct harms *h, const struct conf_object *before,
+                         const struct conf_object *after)
+{
+    static const char *const attributes[] = {
+        "addresses",   "address-spaces", "members",    "deputy",           "owner",     "target",
+        "accept-from", "reject-from",    "or-address", "internet-address", "or-prefix", "domain"};
+    struct look_alike first;
+    const char *plain = before ? NULL : plain_spelling(h, conf_dn_leaf(after->dn), &first);
+
+    if (plain)
+        harm_report(h, HARM_LOOK_ALIKE, after,
+                    "its name has %s (U+%04X), so it does not match what people type; did you mean "
+                    "'%s'?",
+                    first.what, (unsigned)first.code, plain);
+    for (size_t i = 0; i < sizeof(attributes) / sizeof(attributes[0]); i++)
+        harm_each_new_value(h, before, after, attributes[i], check_value);
+}

@@ -1,0 +1,176 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* The check for a site file that undoes later work. A file replaces its objects whole, so one that
+ * was written before somebody used "x400ctl set" or the console takes that change back.
+ *
+ * The file's changes are compared with the history, going backward. A change of the file undoes an
+ * earlier one if it brings back the value from before that. A value that the object never had is
+ * taken to be meant. harms.open_changes has the file's changes that are not settled yet, as
+ * {DN in lower case: {attribute: {from, to}}}, or with "added" or "removed" as the value. */
+#include "base/limits.h"
+#include "conf/schema/dn.h"
+#include "management/harm/checks.h"
+
+#include <time.h>
+
+void harms_begin_history(struct harms *h, const json_t *difference, bool removes_unnamed)
+{
+    char key[CONF_DN_MAX + 1];
+    json_t *change;
+    size_t i;
+
+    h->open_changes = json_object();
+    json_array_foreach(difference, i, change)
+    {
+        const bool is_changed = x4_json_text_is(change, "change", "changed");
+
+        if (!removes_unnamed && x4_json_text_is(change, "change", "removed"))
+            continue; /* the file says null, so it knows of the object */
+        conf_dn_key(slice_str(x4_json_text(change, "object")), key);
+        h->is_short_of_memory |=
+            json_object_set_new(h->open_changes, key,
+                                is_changed ? json_copy(json_object_get(change, "attributes"))
+                                           : json_incref(json_object_get(change, "change"))) != 0;
+    }
+}
+
+/* ---- one attribute --------------------------------------------------------------------------- */
+
+/* Returns the items of a list as the keys of an object. Any other value has none. */
+static json_t *set_of(const json_t *list, struct buf *text)
+{
+    json_t *set = json_object(), *item;
+    size_t i;
+
+    json_array_foreach(list, i, item)
+    {
+        buf_reset(text);
+        x4_json_print(item, text);
+        if (buf_cstr(text))
+            json_object_set(set, buf_cstr(text), item);
+    }
+    return set;
+}
+
+/* Does the file take out an item that the earlier change put into a list, or the other way round?
+ */
+static bool undoes_an_item(struct harms *h, const json_t *ours, const json_t *earlier)
+{
+    json_t *sets[] = {set_of(json_object_get(earlier, "from"), &h->key),
+                      set_of(json_object_get(earlier, "to"), &h->key),
+                      set_of(json_object_get(ours, "from"), &h->key),
+                      set_of(json_object_get(ours, "to"), &h->key)};
+    enum { THEN, EDITED, NOW, FILED };
+    bool undoes = false;
+    const char *key;
+    json_t *item;
+
+    json_object_foreach(sets[NOW], key, item)
+    {
+        undoes |= !json_object_get(sets[FILED], key) && json_object_get(sets[EDITED], key) &&
+                  !json_object_get(sets[THEN], key);
+    }
+    json_object_foreach(sets[FILED], key, item)
+    {
+        undoes |= !json_object_get(sets[NOW], key) && !json_object_get(sets[EDITED], key) &&
+                  json_object_get(sets[THEN], key);
+    }
+    for (size_t i = 0; i < sizeof(sets) / sizeof(sets[0]); i++)
+        json_decref(sets[i]);
+    return undoes;
+}
+
+static bool is_list_change(const json_t *change)
+{
+    return json_is_array(json_object_get(change, "from")) ||
+           json_is_array(json_object_get(change, "to"));
+}
+
+/* Compares the file's change of an attribute with an earlier one. If that is not undone itself, a
+ * change before it may be, unless a file has set the value in between. */
+static bool undoes_attribute(struct harms *h, json_t *open, const char *name, const json_t *earlier)
+{
+    const json_t *ours = json_object_get(open, name);
+    json_t *then = json_object_get(earlier, "from"), *filed = json_object_get(ours, "to");
+    const bool follows = json_equal(json_object_get(earlier, "to"), json_object_get(ours, "from"));
+    const bool restores =
+        follows && (json_equal(then, filed) ||
+                    (json_is_null(then) && json_equal(json_object_get(earlier, "default"), filed)));
+
+    if (restores || (is_list_change(ours) && undoes_an_item(h, ours, earlier))) {
+        json_object_del(open, name);
+        return true;
+    }
+    if (is_list_change(ours))
+        return false;
+    if (follows)
+        json_object_set_new(open, name, json_pack("{s:O, s:O}", "from", then, "to", filed));
+    else
+        json_object_del(open, name);
+    return false;
+}
+
+/* ---- one object ------------------------------------------------------------------------------ */
+
+static void report(struct harms *h, const json_t *record, const json_t *change, const char *what)
+{
+    const struct conf_object object = {.dn = x4_json_text_or(change, "object", ""),
+                                       .class_ =
+                                           conf_class_find(x4_json_text_or(change, "class", ""))};
+    const time_t seconds = (time_t)(x4_json_int(record, "time-ms") / 1000);
+    char when[32] = "?";
+    struct tm tm;
+
+    if (gmtime_r(&seconds, &tm))
+        strftime(when, sizeof(when), "%Y-%m-%d %H:%M UTC", &tm);
+    if (object.class_)
+        harm_report(h, HARM_UNDONE, &object,
+                    "the file %s in revision %lld on %s. To keep that, put it into the file; "
+                    "x400ctl export writes the present configuration",
+                    what ? what : "undoes what was set", x4_json_int(record, "revision"), when);
+}
+
+static void check_attributes(struct harms *h, const json_t *record, const json_t *change,
+                             json_t *open)
+{
+    const char *name, *names = NULL;
+    json_t *earlier;
+
+    json_object_foreach(json_object_get(change, "attributes"), name, earlier)
+    {
+        if (json_object_get(open, name) && undoes_attribute(h, open, name, earlier))
+            names = names ? arena_printf(&h->arena, "%s, %s", names, name) : name;
+    }
+    if (names)
+        report(h, record, change,
+               arena_printf(&h->arena, "undoes the change of %s that %s made", names,
+                            x4_json_text_or(record, "user", "somebody")));
+}
+
+void harms_check_revision(struct harms *h, const json_t *record, const json_t *changes)
+{
+    const char *user = x4_json_text_or(record, "user", "somebody");
+    char key[CONF_DN_MAX + 1];
+    json_t *change;
+    size_t i;
+
+    json_array_foreach(changes, i, change)
+    {
+        const char *kind = x4_json_text_or(change, "change", ""), *ours;
+        json_t *open;
+
+        conf_dn_key(slice_str(x4_json_text_or(change, "object", "")), key);
+        open = json_object_get(h->open_changes, key);
+        ours = json_string_value(open);
+        arena_reset(&h->arena);
+        if (open && !ours)
+            check_attributes(h, record, change, open);
+        if (strcmp(kind, "changed") == 0)
+            continue;
+        if (ours && strcmp(ours, kind) != 0)
+            report(h, record, change,
+                   arena_printf(&h->arena, "%s, although %s %s it",
+                                strcmp(ours, "added") == 0 ? "brings it back" : "removes it", user,
+                                kind));
+        json_object_del(h->open_changes, key); /* What lies further back was another object. */
+    }
+}

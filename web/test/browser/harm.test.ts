@@ -1,0 +1,67 @@
+// SPDX-License-Identifier: Apache-2.0
+// Ordinary acts do no harm unnoticed: the review warns, edits are merged, looking changes nothing.
+import assert from 'node:assert/strict';
+import { test, until, type Mta } from '../harness';
+
+const membersOf = async (mta: Mta, dn: Api.Dn) =>
+  (await mta.api<Api.DirectoryObject>(`GET /v1/objects${dn}`)).object.members;
+
+test('job: two administrators each add a member', async (world) => {
+  const london = await world.mta('London');
+  const dn = london.mailbox('all').replace('cn=Recipients', 'cn=Distribution Lists');
+  for (const name of ['cy', 'di', 'ed'])
+    london.seed(london.mailbox(name), { addresses: [london.user(name)] });
+  await london.seed(dn, { addresses: [london.user('all')], members: ['ann'] }).start();
+  const admin = await world.console(london);
+  const ada = await world.signIn(admin, 'ada', `/directory${dn}#members`);
+  const alan = await world.signIn(admin, 'alan', `/directory${dn}#members`);
+  await ada.type('bob', ada.field('Members 2'));
+  await alan.field('Members 2').evaluate((field) => {
+    const clipboardData = new DataTransfer();
+    clipboardData.setData('text/plain', 'cy\r\n di \r\n\r\nann\r\ned\r\n');
+    field.dispatchEvent(new ClipboardEvent('paste', { clipboardData, bubbles: true }));
+  });
+  await ada.click('Review');
+  await ada.click('Apply');
+  await ada.sees('Applied. Undo takes back the change of members in “all”.');
+  await ada.check('applied');
+  await alan.click('Review');
+  await alan.sees('adds cy, di, ed');
+  await alan.check('merged');
+  await alan.click('Keep both and apply');
+  await alan.sees('Applied.');
+  assert.deepEqual(await membersOf(london, dn), ['ann', 'bob', 'cy', 'di', 'ed']);
+
+  await ada.click(ada.link('Routes'));
+  await ada.sees(ada.role('heading', 'Routes'));
+  assert.equal(await ada.button('Undo').count(), 0);
+});
+
+test('the review warns of harm, and looking at a message sends no receipt', async (world) => {
+  const { london, paris, admin } = await world.pair();
+  const bob = london.mailbox('bob');
+  const ada = await world.signIn(admin, 'ada', `/directory${bob}#addresses`);
+  await ada.type(paris.user('ola'), ada.field('O/R addresses 2'));
+  await ada.click('Review');
+  await ada.sees(ada.role('alert').getByText(/from the connector to Paris.*make a contact/));
+  await ada.check('harm');
+  await ada.press('Escape');
+  await ada.click('Discard');
+
+  await london.ctl('set', bob, 'receipts=on-reading');
+  await london.send(london.user('bob'), 'Lunch', '--receipt');
+  const [message] = await london.api<Api.EntrySummary[]>(`GET /v1/mailboxes${bob}`);
+  const entry = () => london.api<Api.Entry>(`GET /v1/mailboxes${bob}/${message?.id}`);
+  await ada.open(`/mailboxes/bob/${message?.id}`);
+  await ada.sees('Marking it as read sends one');
+  await ada.check('looking');
+  await Promise.all([ada.page.waitForEvent('download'), ada.click('Export')]);
+  await ada.click('Reply');
+  await ada.press('Escape');
+  await ada.click('Octets');
+  await ada.sees(ada.role('tree'));
+  assert.deepEqual([(await entry()).read, (await entry()).receipt?.['sent-ms']], [false, undefined]);
+  await ada.click('Mark read');
+  await ada.sees(ada.button('Mark unread'));
+  await until('the receipt is sent', async () => (await entry()).receipt?.['sent-ms']);
+});
