@@ -14,7 +14,8 @@ interface ToastOptions {
   seconds?: number;
   /**
    * It concerns what the present page shows. It then has a line of its own below the page, where it
-   * covers nothing, and ends when the page is left or another one of its kind comes.
+   * covers nothing, and ends when the page is left or another one of its kind comes. That is
+   * the default for one with an undo.
    */
   ofPage?: boolean;
 }
@@ -33,13 +34,15 @@ url.subscribe(({ pathname }) => {
 
 /** Says what was done. Returns a function that takes the notice away. */
 export function toast(text: string, options: ToastOptions = {}): () => void {
+  const { ofPage = !!options.undo } = options;
   const close = () => {
     toasts.value = toasts.peek().filter((other) => other.close !== close);
   };
-  const kept = toasts
-    .peek()
-    .filter((other) => other.text !== text && !(other.ofPage && options.ofPage));
-  toasts.value = [...kept.slice(-4), { ...options, text, path: url.peek().pathname, close }];
+  const kept = toasts.peek().filter((other) => other.text !== text && !(other.ofPage && ofPage));
+  toasts.value = [
+    ...kept.slice(-4),
+    { ...options, ofPage, text, path: url.peek().pathname, close },
+  ];
   return close;
 }
 
@@ -86,9 +89,11 @@ function ToastLine({ text, tone = 'ok', undo, seconds = undo ? 20 : 5, close }: 
 export function Toasts({ ofPage = false }) {
   return (
     <div class={ofPage ? 'page-toasts' : 'toasts'} role="status" aria-atomic="false">
-      {toasts.value.filter((item) => !!item.ofPage === ofPage).map((item) => (
-        <ToastLine key={item} {...item} />
-      ))}
+      {toasts.value
+        .filter((item) => !!item.ofPage === ofPage)
+        .map((item) => (
+          <ToastLine key={item} {...item} />
+        ))}
     </div>
   );
 }

@@ -60,7 +60,10 @@ test('the review warns of harm, and looking at a message sends no receipt', asyn
   await ada.press('Escape');
   await ada.click('Octets');
   await ada.sees(ada.role('tree'));
-  assert.deepEqual([(await entry()).read, (await entry()).receipt?.['sent-ms']], [false, undefined]);
+  assert.deepEqual(
+    [(await entry()).read, (await entry()).receipt?.['sent-ms']],
+    [false, undefined],
+  );
   await ada.click('Mark read');
   await ada.sees(ada.button('Mark unread'));
   await until('the receipt is sent', async () => (await entry()).receipt?.['sent-ms']);

@@ -16,7 +16,15 @@ import {
   TextField,
   toast,
 } from '../../ui';
-import { Harms, losesPassword, movable, notReverted, QueuedMail, Refusal, Warnings } from './consequences';
+import {
+  Harms,
+  losesPassword,
+  movable,
+  notReverted,
+  QueuedMail,
+  Refusal,
+  Warnings,
+} from './consequences';
 import { Difference } from './difference';
 
 export const ifMatch = (revision?: number) =>

@@ -164,7 +164,11 @@ export function ListWidget({ dn, attribute, control, value, saved, onChange }: W
     const there = new Set(items.map(({ space }) => space));
     const added = [...new Set(lines)].filter((line) => line && !there.has(line));
     const isEmpty = !items[at]?.space;
-    splice(isEmpty ? at : at + 1, isEmpty ? 1 : 0, added.map((space) => ({ space })));
+    splice(
+      isEmpty ? at : at + 1,
+      isEmpty ? 1 : 0,
+      added.map((space) => ({ space })),
+    );
   }
   const found = new Set(
     rows
