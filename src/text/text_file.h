@@ -1,11 +1,51 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Converts a text file to plain UTF-8 from the forms in which editors, shells and spreadsheets save
- * it: with a byte order mark, or in UTF-16. */
+/* Turns a text file into clean UTF-8, however an editor, a shell or a spreadsheet has saved it.
+ * Every file that a person writes for one of our programs goes through here before it is parsed
+ * (docs/internals/text.md). */
 #pragma once
 
 #include "base/buf.h"
 
-/* Returns the text without its byte order mark. UTF-16, which Windows calls Unicode, is recognised
- * with and without a mark, and is converted to UTF-8 in the buffer room; anything else is left as
- * it is. If the buffer fails, the input is returned unchanged. */
-struct slice text_file_to_utf8(struct slice in, struct buf *room);
+/* Room for the text of a file of this size: an octet of Windows-1252 can take three in UTF-8. */
+#define TEXT_FILE_ROOM(size) (3 * (size_t)(size) + BUF_MIN)
+
+/* Why a file cannot be read as text, and what to do about it. */
+struct text_file_fault {
+    const char *why; /* a constant; NULL: there is no fault */
+    int line;        /* from 1; 0: it is about the whole file */
+};
+
+/* Fills an empty buffer with the text as UTF-8 in normal form C, with LF between its lines and
+ * without byte order marks or the Ctrl-Z with which DOS ends a file. The last line may lack its LF.
+ *
+ * The file may be UTF-8, UTF-16 with or without a mark, or Windows-1252. Anything else is a fault,
+ * as is a document of a word processor or spreadsheet, or a buffer that is too small. No copy of
+ * the text stays in memory. */
+struct text_file_fault text_file_read(struct slice saved, struct buf *out);
+/* Only the first step of that, for data whose line ends and accents must stay as they are. */
+struct text_file_fault text_file_decode(struct slice saved, struct buf *out);
+/* If the file is such a document, says so and how to save it as text. Otherwise NULL. */
+const char *text_file_other_format(struct slice saved);
+
+/* What stands before the first CR, LF or NUL; a file with a password has it there. */
+struct slice text_file_first_line(struct slice text);
+
+/* ---- what comes with text that is copied ----------------------------------------------------- */
+
+#define TEXT_MARKDOWN_FENCE                                                                        \
+    "a Markdown fence has been copied with the text; remove the lines with ``` or ~~~"
+#define TEXT_CURLY_QUOTES                                                                          \
+    "curly quotation marks, as word processors make them; write straight ones (\")"
+
+/* Is a value enclosed in curly quotation marks, or does it begin with one that is not closed? To a
+ * parser they are letters, so they would silently become part of a name. */
+bool text_has_curly_quotes(struct slice value);
+
+/* ---- files for programs on Windows ----------------------------------------------------------- */
+
+enum text_file_encoding {
+    TEXT_FILE_MARKED,  /* UTF-8 with a byte order mark, without which Excel does not expect it */
+    TEXT_FILE_WINDOWS, /* Windows-1252 if that holds the text, otherwise UTF-16 with a mark */
+};
+/* Fills an empty buffer with a file that text_file_decode() reads as this text. */
+void text_file_write(struct slice utf8, enum text_file_encoding encoding, struct buf *out);

@@ -6,8 +6,12 @@
 #include "tls/internal.h"
 
 #include "base/error.h"
+#include "text/text_file.h"
 
 #include <openssl/pkcs12.h>
+
+#define DASHES       "-----"
+#define BLOCK_BEGINS DASHES "BEGIN "
 
 enum { DER_SEQUENCE = 0x30, ASCII_END = 0x80 };
 
@@ -211,8 +215,8 @@ static void read_block(struct reader *r, char *header, uint8_t *octets, long len
         fail(r, "a PEM block cannot be decoded");
 }
 
-/* PEM is ASCII, so NUL and all octets outside ASCII are dropped. That turns UTF-16 into ASCII, and
- * removes byte order marks, even those in the middle of files that were joined. */
+/* PEM is ASCII, so NUL and all octets outside ASCII are dropped. That way files can be joined
+ * whatever their encodings are, and the remarks between the blocks may be in any character set. */
 static void keep_ascii(struct slice text, struct buf *out)
 {
     uint8_t *to = buf_grow(out, text.len);
@@ -225,19 +229,54 @@ static void keep_ascii(struct slice text, struct buf *out)
     out->len = len;
 }
 
+/* OpenSSL finds a block only at the very beginning of a line. It is not there if it was copied with
+ * its indentation, or appended to a file whose last line has no end. */
+static void align_blocks(struct slice text, struct buf *out)
+{
+    buf_reserve(out, text.len + text.len / strlen(BLOCK_BEGINS) + 1);
+    while (text.len) {
+        struct slice line = slice_trim(slice_take_until(&text, '\n'), " \t\x1a");
+        const uint8_t *joint = slice_find(line, SLICE_LIT(DASHES BLOCK_BEGINS));
+        const size_t first = joint ? (size_t)(joint - line.p) + strlen(DASHES) : 0;
+
+        buf_slice(out, slice_sub(line, 0, first));
+        buf_text(out, joint ? "\n" : "");
+        buf_slice(out, slice_from(line, first));
+        buf_u8(out, '\n');
+    }
+}
+
+/* Makes what OpenSSL can read of a text that a person has saved. Returns why not, or NULL. */
+static const char *tidy_pem(struct slice saved, struct buf *out)
+{
+    const char *why = text_file_other_format(saved);
+    struct buf text;
+
+    buf_init(&text, saved.len + BUF_MIN);
+    keep_ascii(saved, out);
+    if (!why)
+        why = out->error ? x4_strerror(out->error) : text_file_read(buf_view(out), &text).why;
+    buf_wipe(out);
+    buf_init(out, 2 * saved.len + BUF_MIN);
+    align_blocks(buf_view(&text), out);
+    buf_wipe(&text);
+    return why || !out->error ? why : x4_strerror(out->error);
+}
+
 static void read_pem(struct reader *r, struct slice text)
 {
     struct buf ascii;
     char *label, *header;
     uint8_t *der;
+    const char *why;
     long len;
     BIO *in;
 
     buf_init(&ascii, text.len + BUF_MIN);
-    keep_ascii(text, &ascii);
-    in = ascii.error ? NULL : BIO_new_mem_buf(buf_view(&ascii).p, (int)ascii.len);
+    why = tidy_pem(text, &ascii);
+    in = why ? NULL : BIO_new_mem_buf(buf_view(&ascii).p, (int)ascii.len);
     if (!in)
-        fail(r, x4_strerror(X4_ENOMEM));
+        fail(r, why ? why : x4_strerror(X4_ENOMEM));
     while (!r->wrong && PEM_read_bio(in, &label, &header, &der, &len)) {
         if (is_wanted(r, label))
             read_block(r, header, der, len);

@@ -4,6 +4,8 @@
  * memory once they are parsed. */
 #include "tls/source.h"
 
+#include "text/text_file.h"
+
 enum {
     FILE_MAX = 8 * 1024 * 1024,
     LISTS_MAX = 64 * 1024 * 1024, /* more than a million entries */
@@ -43,16 +45,29 @@ static const char *first_line(struct buf *text)
 {
     if (!text->len || !buf_cstr(text))
         return NULL;
-    text->len = strcspn(buf_cstr(text), "\r\n");
+    text->len = text_file_first_line(buf_view(text)).len;
     return buf_cstr(text);
 }
 
 struct tls_bundle *tls_texts_parse(struct tls_texts *texts, char why[TLS_TEXT])
 {
-    const struct tls_files files = {buf_view(&texts->text), buf_view(&texts->key),
-                                    first_line(&texts->passphrase)};
-    struct tls_bundle *bundle = tls_bundle_parse(texts->content, &files, why);
+    struct tls_files files = {buf_view(&texts->text), buf_view(&texts->key), NULL};
+    struct tls_bundle *bundle = NULL;
+    struct buf clean;
+    bool is_text;
 
+    /* A key may have been encrypted with the passphrase as it was typed, or with the very octets of
+     * the file, so both are tried. */
+    buf_init(&clean, TEXT_FILE_ROOM(PASSPHRASE_MAX));
+    buf_reserve(&clean, clean.max);
+    is_text = !text_file_read(buf_view(&texts->passphrase), &clean).why;
+    files.passphrase = first_line(&clean);
+    if (is_text)
+        bundle = tls_bundle_parse(texts->content, &files, why);
+    files.passphrase = first_line(&texts->passphrase);
+    if (!bundle && !(is_text && slice_eq(buf_view(&clean), buf_view(&texts->passphrase))))
+        bundle = tls_bundle_parse(texts->content, &files, why);
+    buf_wipe(&clean);
     wipe(texts);
     return bundle;
 }

@@ -217,6 +217,11 @@ static void take_scalar(struct reader *r, const yaml_event_t *event)
         FAIL(r, event->start_mark, X4_ESYNTAX, "a NUL character is not allowed");
         return;
     }
+    if (event->data.scalar.style == YAML_PLAIN_SCALAR_STYLE &&
+        text_has_curly_quotes(slice_make(text, len))) {
+        FAIL(r, event->start_mark, X4_ESYNTAX, TEXT_CURLY_QUOTES);
+        return;
+    }
     if (is_key_next(r)) {
         take_key(r, event);
         return;
@@ -253,17 +258,21 @@ static void take_event(struct reader *r, const yaml_event_t *event)
     }
 }
 
-/* Is the line indented with a tab? Tabs are invisible, and the parser's message does not mention
- * them. */
-static bool has_tab(struct slice text, size_t line)
+/* Looks at the line where the parser has failed for a cause that its message does not mention, and
+ * that is hard to see. NULL: there is none. */
+static const char *hidden_cause(struct slice text, size_t number)
 {
-    size_t at = 0;
+    struct slice line = slice_take_until(&text, '\n');
 
-    for (size_t n = 0; n < line && at < text.len; at++)
-        n += text.p[at] == '\n';
-    while (at < text.len && text.p[at] == ' ')
-        at++;
-    return at < text.len && text.p[at] == '\t';
+    for (size_t n = 0; n < number && slice_present(text); n++)
+        line = slice_take_until(&text, '\n');
+    line = slice_trim(line, " ");
+    if (slice_has_prefix(line, "\t"))
+        return "the line begins with a tab; YAML is indented with spaces";
+    if (slice_has_prefix(line, "```") || slice_has_prefix(line, "~~~"))
+        return TEXT_MARKDOWN_FENCE;
+    return slice_find(line, SLICE_LIT("“")) || slice_find(line, SLICE_LIT("”")) ? TEXT_CURLY_QUOTES
+                                                                                : NULL;
 }
 
 /* The number of the line with this octet; the first line is 1. */
@@ -310,13 +319,15 @@ static void report_syntax(struct reader *r)
     const yaml_parser_t *p = &r->parser;
     const struct slip *slip = find_slip(p);
     yaml_mark_t mark = slip && slip->at_context ? p->context_mark : p->problem_mark;
+    const char *hidden = hidden_cause(r->text, p->problem_mark.line);
     char from[32] = "";
 
     if (p->context && p->context_mark.line != mark.line)
         snprintf(from, sizeof(from), " (from line %d)", line_of(p->context_mark));
-    if (has_tab(r->text, p->problem_mark.line))
-        FAIL(r, p->problem_mark, X4_ESYNTAX,
-             "the line begins with a tab; YAML is indented with spaces");
+    if (slice_has_prefix(r->text, "~~~")) /* YAML takes that for text, and fails later */
+        FAIL(r, (yaml_mark_t){.line = 0}, X4_ESYNTAX, TEXT_MARKDOWN_FENCE);
+    else if (hidden)
+        FAIL(r, p->problem_mark, X4_ESYNTAX, "%s", hidden);
     else if (slip)
         FAIL(r, mark, X4_ESYNTAX, "%s", slip->said);
     else
@@ -331,8 +342,7 @@ static void report_problem(struct reader *r)
     if (p->error == YAML_MEMORY_ERROR) {
         r->result = X4_ENOMEM;
     } else if (p->error == YAML_READER_ERROR) {
-        conf_error_at(r->errors, line_at(r->text, p->problem_offset), 0, "not valid UTF-8: %s",
-                      p->problem);
+        conf_error_at(r->errors, line_at(r->text, p->problem_offset), 0, "%s", p->problem);
         r->result = X4_ESYNTAX;
     } else {
         report_syntax(r);
@@ -444,6 +454,7 @@ static bool read_text(struct reader *r, struct buf *held)
 
 int conf_document_parse(struct slice text, struct conf_document *out, struct conf_errors *errors)
 {
+    struct text_file_fault fault;
     struct reader r;
     struct buf held;
 
@@ -452,8 +463,14 @@ int conf_document_parse(struct slice text, struct conf_document *out, struct con
         conf_error_at(errors, 0, 0, "longer than %d octets", CONF_FILE_MAX);
         return X4_ELIMIT;
     }
-    buf_init(&held, 2 * CONF_FILE_MAX);
-    text = plain_spaces(text_file_to_utf8(text, &held), &held);
+    buf_init(&held, TEXT_FILE_ROOM(text.len));
+    fault = text_file_read(text, &held);
+    if (fault.why) {
+        conf_error_at(errors, fault.line, 0, "%s", fault.why);
+        buf_free(&held);
+        return X4_ESYNTAX;
+    }
+    text = plain_spaces(buf_view(&held), &held);
     r = (struct reader){.text = text, .errors = errors};
     while (read_text(&r, &held)) {
         json_decref(r.root);

@@ -8,6 +8,7 @@
 #include "base/scan.h"
 #include "base/words.h"
 #include "mixer/address/internal.h"
+#include "text/text_file.h"
 
 #include <stdio.h>
 
@@ -78,6 +79,8 @@ static int read_line(struct reader *r, struct slice text)
 {
     if (!text.len || text.p[0] == '#')
         return X4_OK;
+    if (slice_has_prefix(text, "```") || slice_has_prefix(text, "~~~"))
+        return refuse(r, TEXT_MARKDOWN_FENCE);
     if (text.p[0] != '[' || text.p[text.len - 1] != ']')
         return read_mapping(r, text);
     r->table = address_table_find(slice_sub(text, 1, text.len - 2));

@@ -8,6 +8,7 @@
 #include "conf/directory/directory.h"
 #include "prog/x400-admin/accounts/secret.h"
 #include "prog/x400-admin/upstream/call.h"
+#include "text/text_file.h"
 
 #include <stdio.h>
 #include <unistd.h>
@@ -32,26 +33,47 @@ static json_t *ask(struct console *c, struct call_params params, json_t *body)
     return answer;
 }
 
-static void read_line(const char *prompt, char line[LINE_MAX_OCTETS])
+static void ask_for_line(const char *prompt, char line[LINE_MAX_OCTETS])
 {
-    if (isatty(STDIN_FILENO)) {
-        const char *typed = getpass(prompt);
+    const char *typed = getpass(prompt);
 
-        snprintf(line, LINE_MAX_OCTETS, "%s", typed ? typed : "");
-    } else if (fgets(line, LINE_MAX_OCTETS, stdin)) {
-        line[strcspn(line, "\r\n")] = '\0';
-    }
+    snprintf(line, LINE_MAX_OCTETS, "%s", typed ? typed : "");
+}
+
+/* Reads the first line of a file or pipe as a browser will send it, which is in UTF-8. It waits for
+ * no further line. Returns why it cannot be read, or NULL. */
+static const char *read_first_line(char line[LINE_MAX_OCTETS])
+{
+    uint8_t saved[2 * LINE_MAX_OCTETS];
+    const char *why;
+    struct buf text;
+    size_t len = 0;
+    int c = 0;
+
+    while (c != '\n' && len < sizeof(saved) - 1 && (c = getchar()) != EOF)
+        saved[len++] = (uint8_t)c;
+    if (len % 2 && memchr(saved, 0, len)) /* the second octet of an LF in UTF-16 */
+        saved[len++] = 0;
+    buf_init(&text, TEXT_FILE_ROOM(len));
+    why = text_file_read(slice_make(saved, len), &text).why;
+    snprintf(line, LINE_MAX_OCTETS, "%.*s", SLICE_ARG(text_file_first_line(buf_view(&text))));
+    buf_wipe(&text);
+    return why;
 }
 
 static int read_password(char hash[PASSWORD_HASH_TEXT])
 {
     char password[LINE_MAX_OCTETS] = "", again[LINE_MAX_OCTETS] = "";
+    const char *why = isatty(STDIN_FILENO) ? NULL : read_first_line(password);
 
-    read_line("New password: ", password);
+    if (why)
+        return console_fail(X4_EINVAL, "standard input: %s", why);
+    if (isatty(STDIN_FILENO))
+        ask_for_line("New password: ", password);
     if (password_objection(password))
         return console_fail(X4_EINVAL, "%s", password_objection(password));
     if (isatty(STDIN_FILENO)) {
-        read_line("Once more: ", again);
+        ask_for_line("Once more: ", again);
         if (strcmp(password, again) != 0)
             return console_fail(X4_EINVAL, "the passwords differ");
     }

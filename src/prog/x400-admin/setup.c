@@ -14,13 +14,14 @@
 #include "prog/x400-admin/common/audit.h"
 #include "prog/x400-admin/https/https.h"
 #include "prog/x400-admin/upstream/live_feed.h"
+#include "text/text_file.h"
 
 #include <errno.h>
 #include <stdio.h>
 #include <sys/stat.h>
 #include <unistd.h>
 
-enum { SECRET_MIN = 16 };
+enum { SECRET_MAX = 1023, SECRET_MIN = 16 };
 
 /* Hashing a password takes 16 MiB. One address gets one hash at a time, so that the throttle knows
  * of each failure before the next attempt. */
@@ -78,17 +79,26 @@ static int read_proxy_secret(struct console *c)
 {
     const char *path = conf_str(&c->conf.proxy, "secret-file");
     FILE *file = path ? fopen(path, "re") : NULL;
-    char line[1024];
-    size_t len;
+    uint8_t octets[2048];
+    struct slice saved, secret;
+    struct buf text;
 
     if (!file)
         return path ? console_fail(X4_ECONFIG, "secret-file %s: %s", path, strerror(errno)) : X4_OK;
-    len = fgets(line, sizeof(line), file) ? strcspn(line, "\r\n") : 0;
+    saved = slice_make(octets, fread(octets, 1, sizeof(octets), file));
     fclose(file);
-    if (len < SECRET_MIN)
+    /* The proxy sends a secret that is not ASCII as the very octets of its own copy. */
+    buf_init(&text, TEXT_FILE_ROOM(saved.len));
+    secret = text_file_read(saved, &text).why ? SLICE_NONE : text_file_first_line(buf_view(&text));
+    if (!secret.len || !slice_is_visible(secret))
+        secret = text_file_first_line(saved);
+    secret_digest(slice_sub(secret, 0, SECRET_MAX), c->proxy_secret);
+    buf_wipe(&text);
+    if (text_file_other_format(saved))
+        return console_fail(X4_ECONFIG, "secret-file %s: %s", path, text_file_other_format(saved));
+    if (secret.len < SECRET_MIN)
         return console_fail(X4_ECONFIG, "secret-file %s: must have at least %d characters", path,
                             SECRET_MIN);
-    secret_digest(slice_make(line, len), c->proxy_secret);
     return X4_OK;
 }
 

@@ -115,14 +115,16 @@ static void bad_texts_name_their_line(void **state)
                   "f:2: the line begins with a tab; YAML is indented with spaces");
     check_refused("a:\n  \tb: 2\n", X4_ESYNTAX,
                   "f:2: the line begins with a tab; YAML is indented with spaces");
-    check_refused("a: 1\nb: \xff\n", X4_ESYNTAX,
-                  "f:2: not valid UTF-8: invalid leading UTF-8 octet");
+    check_refused("a: \xc3\xbc\nb: \xfc\n", X4_ESYNTAX,
+                  "f:2: this line is not UTF-8, though others are; save the file as UTF-8");
 }
 
 /* The commonest slips are told in plain words, at the line where they are. */
 static void slips_are_told_in_plain_words(void **state)
 {
 #define NEIGHBOURS "the line is not indented like its neighbours"
+#define FENCE      "a Markdown fence has been copied with the text; remove the lines with ``` or ~~~"
+#define CURLY      "curly quotation marks, as word processors make them; write straight ones (\")"
 #define NO_KEY     "unexpected key: " NEIGHBOURS ", or text with ': ' in it is not quoted"
     (void)state;
     check_refused("o:\n  a: 1\n    b: 2\n", X4_ESYNTAX, "f:3: " NO_KEY);
@@ -134,6 +136,17 @@ static void slips_are_told_in_plain_words(void **state)
     check_refused("a: 1\nb 2\nc: 3\n", X4_ESYNTAX, "f:2: missing ': ' after the key");
     check_refused("a: 1\nb:2\nc: 3\n", X4_ESYNTAX, "f:2: missing ': ' after the key");
     check_refused("a: 1\nb: \"2\nc: 3\n", X4_ESYNTAX, "f:2: missing closing quotation mark");
+    check_refused("```yaml\na: 1\n```\n", X4_ESYNTAX, "f:1: " FENCE);
+    check_refused("~~~\na: 1\n~~~\n", X4_ESYNTAX, "f:1: " FENCE);
+    check_refused("a: 1\n```\n", X4_ESYNTAX, "f:2: " FENCE);
+    check_refused("a: 1\nb: “x”\n", X4_ESYNTAX, "f:2: " CURLY);
+    check_refused("a: ‘x’\n", X4_ESYNTAX, "f:1: " CURLY);
+    check_refused("a: [„x, y“]\n", X4_ESYNTAX, "f:1: " CURLY);
+    check_refused("a: “Madrid: ACC”\n", X4_ESYNTAX, "f:1: " CURLY);
+    check_tree("a: “Bob” Smith\nb: ’t Hooft\nc: \"“x”\"\n",
+               "{\"a\":\"“Bob” Smith\",\"b\":\"’t Hooft\",\"c\":\"“x”\"}");
+#undef CURLY
+#undef FENCE
 #undef NO_KEY
 #undef NEIGHBOURS
 }
@@ -145,7 +158,6 @@ static void byte_order_mark_is_no_text(void **state)
                "a: 1\nb: 2\n",
                "{\"a\":\"1\",\"b\":\"2\"}");
     check_refused("\xEF\xBB\xBF", X4_ESYNTAX, "f: the file is empty");
-    check_refused("\xEF\xBB", X4_ESYNTAX, "f:1: not valid UTF-8: incomplete UTF-8 octet sequence");
 }
 
 static void no_break_spaces_are_spaces(void **state)

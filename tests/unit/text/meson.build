@@ -1,4 +1,4 @@
-foreach name : ['charset', 'decoder', 'spelling']
+foreach name : ['charset', 'decoder', 'spelling', 'file']
   test('text-' + name,
     executable('test_text_' + name, 'test_' + name + '.c', dependencies: [dep_lib_text, dep_cmocka]),
     suite: 'unit')

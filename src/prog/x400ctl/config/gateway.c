@@ -196,7 +196,7 @@ static int read_tables(struct ctl *ctl, json_t *objects)
     struct buf text, why;
     int error;
 
-    if (!read_file(ctl->args.word[0], &text))
+    if (!read_text_file(ctl->args.word[0], &text))
         return EXIT_USAGE;
     buf_init(&why, 2 * LIMIT_EVENT_TEXT);
     error = address_map_new(&any, &import.map, &why);

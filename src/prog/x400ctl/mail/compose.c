@@ -216,23 +216,26 @@ static int check_forwarded(const char *what, struct ipm_new_part *part)
                     x4_strerror(error));
 }
 
-/* As UTF-8, whatever program has saved it. An interchange stays as it is. */
-static struct slice text_of(struct buf *data)
+/* Replaces a saved text by clean UTF-8. An interchange is data, so it keeps its line ends. False:
+ * the user has been told why it is no text. */
+static bool make_text(const char *path, struct buf *data)
 {
-    struct slice text;
-    struct buf room;
+    struct text_file_fault fault;
+    struct buf text;
 
     if (ipm_begins_interchange(buf_view(data)))
-        return buf_view(data);
-    buf_init(&room, data->max);
-    text = text_file_to_utf8(buf_view(data), &room);
-    if (room.error || !room.len) {
-        buf_free(&room);
-        return text;
+        return check_text(path, buf_view(data));
+    buf_init(&text, TEXT_FILE_ROOM(data->len));
+    fault = text_file_decode(buf_view(data), &text);
+    if (!fault.why && !ipm_begins_interchange(buf_view(&text))) {
+        buf_reset(&text);
+        fault = text_file_read(buf_view(data), &text);
     }
     buf_free(data);
-    *data = room;
-    return buf_view(data);
+    *data = text;
+    if (fault.why)
+        complain_of_text(path, fault, "; use --attach for any other file");
+    return !fault.why;
 }
 
 static int add_file(struct draft *draft, enum ipm_part_kind kind, const char *path)
@@ -250,10 +253,10 @@ static int add_file(struct draft *draft, enum ipm_part_kind kind, const char *pa
             complain(0,
                      "--attach: the file's name is not UTF-8; invalid characters are sent as '?'");
     }
-    if (kind == IPM_PART_TEXT)
-        *part = ua_text_part(text_of(data), UA_FROM_FILE);
-    if (kind == IPM_PART_TEXT && !check_text(path, part->data))
+    if (kind == IPM_PART_TEXT && !make_text(path, data))
         return EXIT_USAGE;
+    if (kind == IPM_PART_TEXT)
+        *part = ua_text_part(buf_view(data), UA_FROM_FILE);
     return kind == IPM_PART_MESSAGE ? check_forwarded(path, part) : EXIT_DONE;
 }
 

@@ -265,6 +265,33 @@ bool read_file(const char *path, struct buf *out)
     return good;
 }
 
+void complain_of_text(const char *path, struct text_file_fault fault, const char *advice)
+{
+    if (fault.line)
+        complain(0, "%s:%d: %s%s", path, fault.line, fault.why, advice);
+    else
+        complain(0, "%s: %s%s", path, fault.why, advice);
+}
+
+bool read_text_file(const char *path, struct buf *out)
+{
+    struct text_file_fault fault;
+    struct buf saved = {.p = NULL};
+
+    if (!read_file(path, &saved)) {
+        buf_free(&saved);
+        return false;
+    }
+    buf_init(out, TEXT_FILE_ROOM(saved.len));
+    fault = text_file_read(buf_view(&saved), out);
+    buf_free(&saved);
+    if (fault.why) {
+        complain_of_text(path, fault, "");
+        buf_free(out);
+    }
+    return !fault.why;
+}
+
 int64_t free_mib(const json_t *status)
 {
     const int64_t mib = x4_json_int(json_object_get(status, "disk"), "free-mib");

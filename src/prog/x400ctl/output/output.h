@@ -6,6 +6,7 @@
 #pragma once
 
 #include "base/json.h"
+#include "text/text_file.h"
 
 #include <jansson.h>
 #include <stdbool.h>
@@ -118,3 +119,6 @@ int64_t free_mib(const json_t *status);
 int complain(int status, const char *format, ...) __attribute__((format(printf, 2, 3)));
 /* Reads a file, or standard input for "-". Returns false after printing an error. */
 bool read_file(const char *path, struct buf *out);
+/* The same for a text that a person has saved, which comes as clean UTF-8 (text/text_file.h). */
+bool read_text_file(const char *path, struct buf *out);
+void complain_of_text(const char *path, struct text_file_fault fault, const char *advice);
