@@ -109,6 +109,8 @@ struct admin_change {
     int64_t time_ms;
     int64_t reverts;      /* the revision that it takes back; 0: none */
     json_t *not_reverted; /* of a revert, for the answer */
+    json_t *sheet;        /* of an import: its report, for the answer */
+    size_t shown;         /* The answer has at most so many of the changes; 0: all. */
     void *prepared;       /* by the backend, or NULL */
     void (*drop)(void *prepared);
 };

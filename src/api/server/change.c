@@ -5,6 +5,7 @@
 #include "api/spec/body.h"
 #include "base/error.h"
 #include "conf/directory/history.h"
+#include "conf/sheet/sheet.h"
 #include "text/utf8.h"
 
 #include <stdio.h>
@@ -115,6 +116,8 @@ struct proposal {
     struct admin_difference reverted; /* of a revert: the revision, as far as it is read */
     enum directory_mode mode;
     bool is_json;
+    bool is_sheet;    /* the body is a spreadsheet */
+    const char *site; /* for that */
     struct admin_change change;
     struct conf_errors errors;
     json_error_t not_json; /* without a text: it is */
@@ -133,6 +136,41 @@ static int read_document(struct proposal *p, struct conf_document *document)
     return document->root ? X4_OK : X4_ESYNTAX;
 }
 
+static int import_sheet(struct proposal *p)
+{
+    struct sheet_import import = {.saved = buf_view(&p->request->body), .site = p->site};
+    const int result = sheet_import(p->change.before, &import, &p->errors);
+
+    p->change.after = import.after;
+    p->change.sheet = import.report;
+    return result;
+}
+
+static bool add_summary(const struct admin_change *change)
+{
+    struct buf text;
+    bool is_added;
+
+    buf_init(&text, CONF_ERROR_TEXT);
+    sheet_summary(change->diff, &text);
+    is_added = json_object_update_new(change->sheet,
+                                      json_pack("{s:s, s:I}", "summary", buf_cstr(&text), "changes",
+                                                (json_int_t)json_array_size(change->diff))) == 0;
+    buf_free(&text);
+    return is_added;
+}
+
+/* What YAML has against a spreadsheet would help nobody. */
+static void point_to_import(struct proposal *p)
+{
+    if (p->is_json || !sheet_is_recognised(buf_view(&p->request->body)))
+        return;
+    conf_errors_free(&p->errors);
+    conf_error_at(&p->errors, 0, 0,
+                  "this is a spreadsheet, not a site file; x400ctl import takes it, and so does "
+                  "the page People");
+}
+
 static int make_directory(struct proposal *p)
 {
     struct admin_change *change = &p->change;
@@ -141,9 +179,13 @@ static int make_directory(struct proposal *p)
 
     if (p->fn)
         return p->fn(change->before, p->request->match.dn, p->json, &change->after, &p->errors);
+    if (p->is_sheet)
+        return import_sheet(p);
     result = read_document(p, &document);
     if (result == X4_OK)
         result = directory_apply(change->before, &document, p->mode, &change->after, &p->errors);
+    if (result != X4_OK && !json_is_object(document.root))
+        point_to_import(p);
     conf_document_free(&document);
     return result;
 }
@@ -158,7 +200,7 @@ static void work_out_change(void *ctx)
     if (p->result != X4_OK)
         return;
     p->change.diff = directory_diff_json(p->change.before, p->change.after);
-    if (!p->change.diff)
+    if (!p->change.diff || (p->change.sheet && !add_summary(&p->change)))
         p->result = X4_ENOMEM;
     else if (json_array_size(p->change.diff) > 0 && params->backend->prepare)
         p->result =
@@ -174,6 +216,7 @@ static void proposal_free(void *ctx)
     conf_errors_free(&p->errors);
     json_decref(p->change.diff);
     json_decref(p->change.not_reverted);
+    json_decref(p->change.sheet);
     json_decref(p->reverted.changes);
     json_decref(p->json);
     free(p);
@@ -197,9 +240,10 @@ static void hand_over(void *ctx)
         reply_rejected(request, p->result, &p->errors);
     } else if (json_array_size(p->change.diff) == 0) {
         admin_reply_json(&request->reply,
-                         json_pack("{s:[], s:[], s:I, s:O*}", "changes", "warnings", "revision",
-                                   (json_int_t)directory_revision(p->change.before), "not-reverted",
-                                   p->change.not_reverted));
+                         json_pack("{s:[], s:[], s:I, s:O*, s:O*}", "changes", "warnings",
+                                   "revision", (json_int_t)directory_revision(p->change.before),
+                                   "not-reverted", p->change.not_reverted, "sheet",
+                                   p->change.sheet));
     } else if (admin_confirm_change(request, &p->change)) {
         const struct admin_change change = p->change;
 
@@ -280,6 +324,20 @@ static void start_change(struct request *request, change_fn *fn, json_t *json)
 void admin_apply(struct request *request)
 {
     start_change(request, NULL, NULL);
+}
+
+void admin_import_sheet(struct request *request)
+{
+    int64_t limit = 0;
+    struct proposal *p =
+        request_int(request, "limit", &limit, 1, INT32_MAX) ? propose(request, NULL) : NULL;
+
+    if (!p)
+        return;
+    p->is_sheet = true;
+    p->site = request_param(request, "site");
+    p->change.shown = (size_t)limit;
+    background_run(request->reply.admin->background, work_out_change, hand_over, p);
 }
 
 /* ---- a revert: the backend reads the revision in parts, the thread makes a document of them -- */

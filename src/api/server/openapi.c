@@ -229,12 +229,14 @@ static json_t *request_body(const struct api_route *route, const json_t *shapes)
         [API_BODY_NONE] = NULL,
         [API_BODY_JSON] = "application/json",
         [API_BODY_DOCUMENT] = "application/yaml",
+        [API_BODY_SHEET] = "text/csv",
         [API_BODY_SUBMISSION] = "application/vnd.x400d.submission",
     };
     static const char *const docs[] = {
         [API_BODY_NONE] = "",
         [API_BODY_JSON] = "a JSON object",
         [API_BODY_DOCUMENT] = "a site file; also as application/json",
+        [API_BODY_SHEET] = "a spreadsheet or a directory export of Exchange; see x400-sheet(5)",
         [API_BODY_SUBMISSION] =
             ("the envelope as one line of JSON, a line feed, the content octet for octet; or as "
              "application/json with a member content in base64"),

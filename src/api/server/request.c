@@ -195,7 +195,8 @@ static void begin_request(struct request *request, const char *method, const cha
         return;
     }
     request->route = api_route_find(method, path, &request->match, &other_method);
-    if (request->route && request->route->body == API_BODY_DOCUMENT)
+    if (request->route &&
+        (request->route->body == API_BODY_DOCUMENT || request->route->body == API_BODY_SHEET))
         request->body.max = CONF_FILE_MAX;
     if (!request->route && other_method)
         admin_reply_status(reply, MHD_HTTP_METHOD_NOT_ALLOWED, "method",

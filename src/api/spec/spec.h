@@ -30,6 +30,7 @@ enum api_body {
     API_BODY_NONE,
     API_BODY_JSON,       /* one object */
     API_BODY_DOCUMENT,   /* a site file */
+    API_BODY_SHEET,      /* a spreadsheet as CSV */
     API_BODY_SUBMISSION, /* an envelope, and a content of any size */
 };
 

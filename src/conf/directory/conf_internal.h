@@ -3,6 +3,7 @@
 #pragma once
 
 #include "conf/directory/directory.h"
+#include "conf/directory/parties.h"
 #include "conf/directory/sorted.h"
 #include "conf/document/document.h"
 #include "conf/document/error.h"
@@ -163,18 +164,12 @@ extern const struct sorted_kind conf_memberships; /* by member, then by list */
 /* X4_OK, X4_ENOMEM. */
 int conf_index_memberships(const struct directory *before, struct directory *after);
 
-bool conf_type_names_parties(enum conf_type type);
 bool conf_class_receives(const struct conf_class *class_);
 /* Returns an object of a document with O/R addresses in place of the Internet addresses among its
  * parties, by the gateways of `mapping`. If that is NULL, they are left out. The result is a new
  * reference, and is the object itself if it has no such address. NULL: out of memory. */
 json_t *conf_map_internet_parties(const struct directory *mapping, const struct conf_spot *spot,
                                   const struct conf_class *class_, json_t *object);
-/* The n-th recipient or sender in a value of such a type; NULL: no more. */
-const char *conf_party_item(const json_t *value, size_t n);
-/* The mailbox, list or contact of this name in the site of the DN near. */
-const struct conf_object *conf_find_in_site(const struct directory *directory, const char *near,
-                                            const char *name, const struct conf_object *except);
 void conf_check_parties(const struct directory *before, const struct directory *directory,
                         const struct slot *slot, struct conf_errors *errors);
 

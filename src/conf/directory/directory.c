@@ -280,6 +280,26 @@ const struct conf_object *directory_seek(const struct directory *directory, cons
     return slot ? &slot->object : NULL;
 }
 
+const struct conf_object *directory_next_within(const struct directory *directory,
+                                                const struct conf_object *parent,
+                                                enum conf_class_id id,
+                                                const struct conf_object *after)
+{
+    const char *shape = conf_class(id)->shape + strlen(parent->class_->shape);
+    const size_t len = strlen(parent->dn) + conf_dn_parent_len(shape) + 1;
+    char container[2 * CONF_DN_MAX]; /* with the "/" that follows it */
+    const struct conf_object *o;
+
+    if (!after)
+        snprintf(container, sizeof(container), "%s%.*s/", parent->dn,
+                 (int)conf_dn_parent_len(shape), shape);
+    o = directory_seek(directory, after ? after->dn : container, after != NULL);
+    return o && slice_starts_with_nocase(slice_str(o->dn),
+                                         slice_make(after ? after->dn : container, len))
+               ? o
+               : NULL;
+}
+
 const struct conf_object *directory_follow(const struct directory *directory,
                                            const struct conf_object *object, const char *name)
 {

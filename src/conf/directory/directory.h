@@ -26,7 +26,7 @@
 #include "conf/schema/dn.h"
 #include "conf/schema/schema.h"
 
-enum { CONF_OBJECTS_MAX = 200000 };
+enum { CONF_OBJECTS_MAX = 250000 }; /* 100,000 people, each with an alias, and their lists */
 
 struct directory;
 
@@ -45,6 +45,12 @@ const struct conf_object *directory_find_as_written(const struct directory *dire
 /* The objects of a class in the order of their DNs: start with NULL. CONF_CLASS_COUNT: of any. */
 const struct conf_object *directory_next(const struct directory *directory, enum conf_class_id id,
                                          const struct conf_object *after);
+/* The same within a site or another object, for a class that has one container there. Unlike
+ * directory_next(), it keeps no position in the snapshot, so any thread may use it. */
+const struct conf_object *directory_next_within(const struct directory *directory,
+                                                const struct conf_object *parent,
+                                                enum conf_class_id id,
+                                                const struct conf_object *after);
 /* The first object whose DN does not sort before this one; with beyond, the first after it and all
  * that is below it. NULL: none. */
 const struct conf_object *directory_seek(const struct directory *directory, const char *dn,

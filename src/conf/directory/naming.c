@@ -34,19 +34,6 @@ static const struct conf_object *next_below(const struct directory *directory, c
     return o && conf_dn_is_below(o->dn, above) ? o : NULL;
 }
 
-/* The first object of a class in a site after the given one, or NULL. */
-static const struct conf_object *next_in_site(const struct directory *directory,
-                                              const struct conf_object *site, enum conf_class_id id,
-                                              const struct conf_object *after)
-{
-    const char *shape = conf_class(id)->shape + strlen(conf_class(CONF_SITE)->shape);
-    char container[2 * CONF_DN_MAX];
-
-    snprintf(container, sizeof(container), "%s%.*s", site->dn, (int)conf_dn_parent_len(shape),
-             shape);
-    return next_below(directory, container, after);
-}
-
 /* ---- the site -------------------------------------------------------------------------------- */
 
 static const struct conf_object *next_site(const struct directory *directory,
@@ -74,7 +61,7 @@ static const struct conf_object *find_site(const struct directory *directory, co
         return found;
     for (const struct conf_object *o = NULL; (o = next_site(directory, o)); last = o, sites++) {
         if (name ? conf_name_fit(o->dn, name) != CONF_FIT_NONE
-                 : next_in_site(directory, o, CONF_SERVER, NULL) != NULL) {
+                 : directory_next_within(directory, o, CONF_SERVER, NULL) != NULL) {
             found = o;
             fitting++;
         }
@@ -181,7 +168,8 @@ static struct slice spelled(struct slice text, struct arena *arena)
 static void print_space(const struct directory *directory, const struct conf_object *site,
                         struct arena *arena, struct buf *out)
 {
-    const struct conf_object *server = next_in_site(directory, site, CONF_SERVER, NULL), *o = NULL;
+    const struct conf_object *server = directory_next_within(directory, site, CONF_SERVER, NULL),
+                             *o = NULL;
     const struct slice name = spelled(slice_str(conf_dn_leaf(site->dn)), arena);
     struct or_attributes sample[SAMPLE], space;
     struct or_attribute own[4];
@@ -190,7 +178,8 @@ static void print_space(const struct directory *directory, const struct conf_obj
 
     if (!conf_gdi(site, "gdi", &gdi) && !(server && conf_gdi(server, "gdi", &gdi)))
         return;
-    for (size_t n = 0; n < SAMPLE && (o = next_in_site(directory, site, CONF_MAILBOX, o)); n++)
+    for (size_t n = 0; n < SAMPLE && (o = directory_next_within(directory, site, CONF_MAILBOX, o));
+         n++)
         count += o->class_->id == CONF_MAILBOX && read_space(o, &gdi, arena, &sample[count]);
     space = usual_space(sample, count);
     if (!space.count) {

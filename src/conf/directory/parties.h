@@ -17,6 +17,12 @@ const char *conf_recipient_address(const struct conf_object *object);
 /* Is the target of this contact an Internet address? */
 bool conf_contact_is_internet(const struct conf_object *contact);
 
+bool conf_type_names_parties(enum conf_type type);
+/* The n-th recipient or sender in a value of such a type; NULL: no more. */
+const char *conf_party_item(const json_t *value, size_t n);
+/* The mailbox, list or contact of this name in the site of the DN near. */
+const struct conf_object *conf_find_in_site(const struct directory *directory, const char *near,
+                                            const char *name, const struct conf_object *except);
 /* The mailbox, list or contact that an item of holder names. NULL: the item is an address. */
 const struct conf_object *conf_party_object(const struct directory *directory,
                                             const struct conf_object *holder, const char *item);

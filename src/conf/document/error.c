@@ -25,6 +25,7 @@ void conf_errors_free(struct conf_errors *errors)
         free(errors->item[i].where);
         free(errors->item[i].attribute);
         free(errors->item[i].message);
+        free(errors->item[i].place);
     }
     errors->count = 0;
 }
@@ -124,11 +125,23 @@ void conf_error_at(struct conf_errors *errors, int line, int column, const char 
     va_end(args);
 }
 
+void conf_error_name_place(struct conf_errors *errors, size_t n, const char *place)
+{
+    free(errors->item[n].place);
+    errors->item[n].place = printable(place);
+}
+
 void conf_error_print(const struct conf_errors *errors, size_t n, char text[CONF_ERROR_TEXT])
 {
     const struct conf_error *error = &errors->item[n];
     char line[32] = "";
 
+    if (error->place) {
+        snprintf(text, CONF_ERROR_TEXT, "%s%s%s: %s", errors->file ? errors->file : "",
+                 errors->file ? ": " : "", error->place,
+                 error->message ? error->message : "out of memory");
+        return;
+    }
     if (error->line > 0)
         snprintf(line, sizeof(line), ":%d", error->line);
     snprintf(text, CONF_ERROR_TEXT, "%s%s%s%s%s%s%s%s", errors->file ? errors->file : "",
@@ -147,12 +160,13 @@ json_t *conf_errors_json(const struct conf_errors *errors)
         const struct conf_error *error = &errors->item[i];
 
         conf_error_print(errors, i, text);
-        json_array_append_new(
-            list, json_pack("{s:s?, s:i, s:i, s:s, s:s, s:s, s:s}", "file", errors->file, "line",
-                            error->line, "column", error->column, "object",
-                            error->where ? error->where : "", "attribute",
-                            error->attribute ? error->attribute : "", "message",
-                            error->message ? error->message : "out of memory", "text", text));
+        json_array_append_new(list,
+                              json_pack("{s:s?, s:i, s:i, s:s, s:s, s:s, s:s, s:s*}", "file",
+                                        errors->file, "line", error->line, "column", error->column,
+                                        "object", error->where ? error->where : "", "attribute",
+                                        error->attribute ? error->attribute : "", "message",
+                                        error->message ? error->message : "out of memory", "text",
+                                        text, "place", error->place));
     }
     return list;
 }

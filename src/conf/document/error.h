@@ -15,6 +15,7 @@ struct conf_error {
     char *where;     /* DN, "" = the file as a whole */
     char *attribute; /* "" = the object as a whole */
     char *message;   /* "0 is not allowed, 1..64" */
+    char *place; /* NULL; or what is printed for line, object and attribute: "row 4, column C" */
 };
 
 /* The first CONF_ERRORS errors; count goes on beyond. */
@@ -30,7 +31,7 @@ void conf_errors_free(struct conf_errors *errors);
 void conf_error_print(const struct conf_errors *errors, size_t n, char text[CONF_ERROR_TEXT]);
 /* All of them, on standard error. */
 void conf_errors_print(const struct conf_errors *errors);
-/* [{file, line, column, object, attribute, message, text}], NULL: out of memory */
+/* [{file, line, column, object, attribute, message, text, place}], NULL: out of memory */
 json_t *conf_errors_json(const struct conf_errors *errors);
 
 /* Where an error is: file position (NULL: none), object and attribute ("" or NULL: none). */
@@ -45,6 +46,8 @@ void conf_error_add(const struct conf_spot *spot, const char *format, ...)
     __attribute__((format(printf, 2, 3)));
 void conf_error_at(struct conf_errors *errors, int line, int column, const char *format, ...)
     __attribute__((format(printf, 4, 5)));
+/* Gives error n a place in the words of its source, such as a spreadsheet's rows and columns. */
+void conf_error_name_place(struct conf_errors *errors, size_t n, const char *place);
 
 /* The tree of positions: a node is [line, column, children]. All take and give NULL for "none". */
 const json_t *conf_where_key(const json_t *where, const char *key);

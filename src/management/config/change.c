@@ -148,6 +148,8 @@ struct change {
     struct reroute_preview *preview;
     json_t *queued;       /* the result of the preview */
     json_t *not_reverted; /* what a revert could not take back */
+    json_t *sheet;        /* the report of an import */
+    size_t shown;         /* how many of the changes the answer has */
     int64_t reverts;
     const char *comment; /* lives as long as the reply */
 
@@ -198,13 +200,16 @@ static bool print_some(void *ctx, struct buf *out)
     struct change *ch = ctx;
     const json_t *const lists[] = {ch->changes, ch->warnings, ch->not_reverted, NULL};
     const json_t *list = lists[ch->list];
+    const size_t count = ch->list == 0 && ch->shown && ch->shown < json_array_size(list)
+                             ? ch->shown
+                             : json_array_size(list);
     bool any = ch->at > 0;
 
     if (!any)
         buf_printf(out, "%s\"%s\":[", ch->list ? "]," : "{", names[ch->list]);
-    for (size_t n = 0; n < CONTROL_PRINTED_AT_ONCE && ch->at < json_array_size(list); n++, ch->at++)
+    for (size_t n = 0; n < CONTROL_PRINTED_AT_ONCE && ch->at < count; n++, ch->at++)
         control_print(json_incref(json_array_get(list, ch->at)), &any, out);
-    if (ch->at < json_array_size(list))
+    if (ch->at < count)
         return true;
     ch->at = 0;
     if (lists[++ch->list])
@@ -225,6 +230,8 @@ static void answer(struct change *ch)
         task_keep(ch, json_pack("{s:I, s:O*, s:O*, s:o*}", "revision", revision_in_force(ch),
                                 "harms", json_array_size(ch->harms) ? ch->harms : NULL, "queued",
                                 ch->queued, "withheld", ch->is_withheld ? json_true() : NULL));
+    if (ch->sheet)
+        json_object_set(ch->rest, "sheet", ch->sheet);
     give_way(ch);
     task_wake_in(ch, -1);
     task_print(ch, "", NULL, print_some);
@@ -558,9 +565,11 @@ void control_change(void *ctx, const struct admin_change *request, struct admin_
                           .is_withheld = prepared.is_withheld,
                           .changes = json_incref(request->diff),
                           .not_reverted = json_incref(request->not_reverted),
+                          .shown = request->shown,
                           .reverts = request->reverts,
                           .comment = request->comment ? request->comment : "",
                           .warnings = json_array()};
+    ch->sheet = request->sheet ? task_keep(ch, json_incref(request->sheet)) : NULL;
     ch->stranded = task_keep(ch, json_array());
     c->changing = ch;
     later_edits_init(&ch->later_edits, c, &prepared, ch->prepared->harms);

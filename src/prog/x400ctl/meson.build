@@ -2,7 +2,7 @@ x400ctl = executable('x400ctl',
   [
     'commands.c', 'main.c',
    'config/backup.c', 'config/change.c', 'config/config.c', 'config/distribution_lists.c',
-   'config/gateway.c', 'config/members.c', 'config/revisions.c', 'config/set.c',
+   'config/gateway.c', 'config/members.c', 'config/revisions.c', 'config/set.c', 'config/sheet.c',
    'mail/archive.c', 'mail/compose.c', 'mail/entry_list.c', 'mail/mailbox.c', 'mail/read.c',
    'mail/remains.c', 'mail/reply.c', 'mail/submit.c',
    'operate/certificates.c', 'operate/connector.c', 'operate/connector_show.c', 'operate/events.c',

@@ -1,4 +1,4 @@
-foreach name : ['document', 'directory', 'schema', 'week', 'sorted', 'changes', 'naming']
+foreach name : ['document', 'directory', 'schema', 'week', 'sorted', 'changes', 'sheet', 'naming']
   test('conf-' + name,
     executable('test_conf_' + name, 'test_' + name + '.c', 'check_errors.c',
       dependencies: [dep_lib_conf, dep_cmocka]),

@@ -34,6 +34,16 @@ ROUTE(GET, "/v1/export", VIEW, NONE, TEXT, admin_export, HERE(ALWAYS),
       "The configuration as a site file",
       PARAMS({"format", "string", "yaml (default) or json"},
              {"secrets", "boolean", "include passwords in clear; needs the right to configure"}))
+ROUTE(POST, "/v1/sheet", CONFIGURE, SHEET, JSON, admin_import_sheet, HERE(STORE),
+      "Import mailboxes, lists and contacts from a spreadsheet, all of them or none",
+      PARAMS(CHANGE_PARAMS,
+             {"site", "string", "name or DN of the site; default: the only one with a server"},
+             {"limit", "integer", "return at most so many of the changes; default all", 1},
+             {"file", "string", "name of the file, for error messages"}))
+ROUTE(GET, "/v1/sheet", VIEW, NONE, OCTETS, admin_export_sheet, HERE(ALWAYS),
+      "The mailboxes, lists and contacts of a site as a spreadsheet (CSV)",
+      PARAMS({"form", "string", "plain (default), or exchange for Exchange's directory import"},
+             {"site", "string", "name or DN of the site; default: the only one with a server"}))
 ROUTE(GET, "/v1/directory", VIEW, NONE, JSON, admin_get_directory, HERE(ALWAYS),
       "The children of a node; with class, name or search, the objects below it that fit",
       PARAMS({"parent", "string", "DN of the node; default: the root"},

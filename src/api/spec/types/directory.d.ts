@@ -113,6 +113,8 @@ declare namespace Api {
     object: string;
     attribute: string;
     message: string;
+    /** In a spreadsheet, whose row is the line: "row 4, column C (deputy)". */
+    place?: string;
   }
 
   interface DirectoryNode {
@@ -172,7 +174,21 @@ declare namespace Api {
     text: string;
   }
 
+  /** What an import has made of a spreadsheet. */
+  interface SheetReport {
+    site: Dn;
+    rows: Integer;
+    /** "200 mailboxes added; 1 list changed" */
+    summary: string;
+    /** The number of all changes, of which the answer may have only the first. */
+    changes: Integer;
+    /** Sentences that name the columns, addresses and rows which were passed over. */
+    'not-taken': string[];
+  }
+
   interface ChangeResult {
+    /** Of an import. */
+    sheet?: SheetReport;
     changes: ObjectChange[];
     /** The texts of the harms, and then remarks. */
     warnings: string[];
@@ -224,6 +240,7 @@ declare namespace Api {
     'PATCH /v1/objects{dn}': { body: Attributes; answer: ChangeResult };
     'DELETE /v1/objects{dn}': { answer: ChangeResult };
     'POST /v1/apply': { body: string; answer: ChangeResult };
+    'POST /v1/sheet': { body: string; answer: ChangeResult };
     'GET /v1/revisions': { answer: { items: Revision[]; next: string | null } };
     'GET /v1/revisions/{id}': { answer: Revision };
     'GET /v1/revisions/compare': {

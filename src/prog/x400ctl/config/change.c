@@ -43,12 +43,12 @@ static void refuse_if_mail_is_left(struct request *r)
     r->target.len = len;
 }
 
-/* In a file only the word null removes an object. Most have none, and a large one need not be
- * judged twice. UTF-16 has zeros between its letters. */
-static bool has_null(struct slice text)
+/* In a site file only the word null removes an object, and in a sheet only Delete. Most have none,
+ * and a large one need not be judged twice. UTF-16 has zeros between its letters. */
+static bool has_word(struct slice text, struct slice word)
 {
     for (size_t i = 0; i < text.len; i++) {
-        if (!text.p[i] || slice_eq_nocase(slice_sub(text, i, 4), SLICE_LIT("null")))
+        if (!text.p[i] || slice_starts_with_nocase(slice_from(text, i), word))
             return true;
     }
     return false;
@@ -57,9 +57,11 @@ static bool has_null(struct slice text)
 /* May the change take objects away, and has nobody said that this is meant? */
 static bool is_careless(const struct args *args, const struct upload *upload)
 {
-    bool may_remove = args->command->run == cmd_delete ||
-                      args->command->run == cmd_revision_revert || args_option(args, "replace") ||
-                      (args->command->run == cmd_apply && has_null(upload->body));
+    bool may_remove =
+        args->command->run == cmd_delete || args->command->run == cmd_revision_revert ||
+        args_option(args, "replace") ||
+        (args->command->run == cmd_apply && has_word(upload->body, SLICE_LIT("null"))) ||
+        (args->command->run == cmd_import && has_word(upload->body, SLICE_LIT("delete")));
 
     return may_remove && !args_option(args, "force") && !args_option(args, "dry-run");
 }
@@ -69,6 +71,7 @@ static bool is_careless(const struct args *args, const struct upload *upload)
 /* Shows a withheld change, and returns whether the person wants it all the same. */
 static bool is_wanted(const json_t *withheld)
 {
+    show_sheet_report(withheld);
     show_difference(withheld, REVIEWED_OBJECTS);
     show_consequences(withheld);
     return ask_yes("Apply it all the same?");

@@ -2,6 +2,7 @@
 /* apply, export, show, delete. */
 #include "prog/x400ctl/config/config.h"
 
+#include "base/words.h"
 #include "conf/directory/directory.h"
 #include "terminal/terminal.h"
 
@@ -34,9 +35,17 @@ int cmd_apply(struct ctl *ctl)
 
 int cmd_export(struct ctl *ctl)
 {
-    struct request r =
-        request_begin(ctl, "GET", "/v1/export?format=%s", ctl->json ? "json" : "yaml");
+    const char *format = args_option(&ctl->args, "format");
+    const int sheet = format ? words_index("csv|exchange", format) : -1;
+    struct request r;
 
+    if (sheet >= 0 && (ctl->json || args_option(&ctl->args, "secrets")))
+        return complain(EXIT_USAGE, "--format %s goes with neither --json nor --secrets", format);
+    if (sheet >= 0)
+        return export_sheet(ctl, sheet == 1);
+    if (args_option(&ctl->args, "site"))
+        return complain(EXIT_USAGE, "--site needs --format csv or exchange");
+    r = request_begin(ctl, "GET", "/v1/export?format=%s", ctl->json ? "json" : "yaml");
     request_add_option(&r, "secrets");
     if (!ctl->json) /* YAML comes with escapes of its own */
         terminal_expect_data();

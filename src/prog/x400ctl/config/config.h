@@ -13,6 +13,7 @@ command_fn cmd_list;
 command_fn cmd_gateway_map, cmd_gateway_import;
 command_fn cmd_revisions, cmd_revision_show, cmd_revision_compare, cmd_revision_revert;
 command_fn cmd_set;
+command_fn cmd_import;
 command_fn cmd_member_add, cmd_member_remove;
 
 /* Begins a request about the object that the command's first word names. */
@@ -27,6 +28,10 @@ int send_change(struct request *r);
 /* Applies the text of a site file with send_change(). file is the name by which error messages
  * refer to it. */
 int apply_document(struct ctl *ctl, const char *file, struct slice text);
+/* Writes the recipients to the standard output as CSV, and returns the exit status. */
+int export_sheet(struct ctl *ctl, bool for_exchange);
+/* If the answer is that of an import, prints its summary and what it has passed over. */
+show_fn show_sheet_report;
 /* Prints the answer to a change: its difference, and then its consequences. */
 show_fn show_changes;
 /* Prints the changed objects of an answer or a revision, but at most so many. */

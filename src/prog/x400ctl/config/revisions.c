@@ -90,6 +90,8 @@ void show_difference(const json_t *json, size_t most)
         const char *change, *mark;
     } marks[] = {{"added", "+"}, {"changed", "*"}, {"removed", "-"}};
     const json_t *changes = json_object_get(json, "changes");
+    const json_t *sheet = json_object_get(json, "sheet"); /* then x400d may have left some out */
+    const size_t count = sheet ? (size_t)x4_json_int(sheet, "changes") : json_array_size(changes);
     size_t i;
     json_t *item;
 
@@ -97,10 +99,8 @@ void show_difference(const json_t *json, size_t most)
     {
         const char *mark = "?";
 
-        if (i == most) {
-            printf("... and %zu more\n", json_array_size(changes) - most);
+        if (i == most)
             break;
-        }
         for (size_t m = 0; m < sizeof(marks) / sizeof(marks[0]); m++)
             if (x4_json_text_is(item, "change", marks[m].change))
                 mark = marks[m].mark;
@@ -108,6 +108,8 @@ void show_difference(const json_t *json, size_t most)
         if (*mark == '*')
             show_attributes(json_object_get(item, "attributes"));
     }
+    if (i < count)
+        printf("... and %zu more\n", count - i);
 }
 
 static void show_changed_route(const json_t *route)

@@ -1,0 +1,370 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* Sorts the addresses in a row by their type. It sets the O/R addresses of the recipient and the
+ * target of a contact, makes an address for a new recipient that has none, and keeps the Internet
+ * addresses for internet.c. */
+#include "conf/sheet/import.h"
+
+#include "base/json.h"
+#include "base/limits.h"
+#include "base/words.h"
+#include "conf/schema/values.h"
+#include "mixer/address/mailbox.h"
+#include "oraddr/oraddr.h"
+#include "text/ascii_text.h"
+
+#include <stdio.h>
+#include <stdlib.h>
+
+enum { TYPE_MAX = 20, ADDRESSES_MAX = 100, SCRATCH_MAX = 4 * 1024 * 1024 };
+
+#define NO_GATEWAY "There is no gateway, so "
+
+/* ---- one address ----------------------------------------------------------------------------- */
+
+struct slice address_take_type(const char **address)
+{
+    const size_t len = strspn(*address, "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz"
+                                        "0123456789_");
+    const struct slice type = slice_make(*address, len);
+
+    if (!len || len > TYPE_MAX || (*address)[len] != ':' ||
+        slice_eq_nocase(type, SLICE_LIT("DDA"))) /* "DDA:RFC-822=..." begins an O/R address */
+        return SLICE_NONE;
+    *address += len + 1;
+    *address += strspn(*address, " ");
+    return type;
+}
+
+bool is_same_or_address(const char *a, const char *b)
+{
+    char *x, *y;
+    bool same;
+
+    if (strcmp(a, b) == 0)
+        return true;
+    x = conf_oraddr_key(a);
+    y = x ? conf_oraddr_key(b) : NULL;
+    same = y && strcmp(x, y) == 0;
+    free(x);
+    free(y);
+    return same;
+}
+
+/* Exchange's "c=GB;a= ;p=ACME;s=Smith;" is stored in the form that people see everywhere else. That
+ * form shows only one variant of an attribute, so an address with others stays as it is written. */
+json_t *import_or_address(struct import *im, const char *text)
+{
+    const bool is_simple = text_is_ascii(slice_str(text)) && !strpbrk(text, "*{");
+    struct or_address address;
+    struct arena scratch;
+    json_t *json = NULL;
+    struct buf out;
+
+    arena_init(&scratch, SCRATCH_MAX);
+    buf_init(&out, 2 * LIMIT_ORADDR_TEXT);
+    if (or_address_check(slice_str(text), &scratch, &address, &out))
+        conf_error_at(im->errors, 0, 0, "'%.100s' is not an O/R address: %.*s", text,
+                      SLICE_ARG(buf_view(&out)));
+    else if (is_simple && or_address_print(&address, OR_TEXT_A, &out) == X4_OK)
+        json = json_stringn((const char *)buf_view(&out).p, out.len);
+    else
+        json = json_string(text);
+    buf_free(&out);
+    arena_free(&scratch);
+    return json;
+}
+
+/* Outlook copies an address as "Ann Smith <ann@example.com>". NULL after an error was added. */
+static json_t *internet_address(struct import *im, const char *text)
+{
+    const char *bracket = strrchr(text, '<');
+    const struct slice bare = bracket && text[strlen(text) - 1] == '>'
+                                  ? slice_trim(slice_str(bracket), "<> ")
+                                  : slice_str(text);
+    struct address_mailbox mailbox;
+    struct arena scratch;
+    bool is_good;
+
+    arena_init(&scratch, SCRATCH_MAX);
+    is_good = memchr(bare.p, '@', bare.len) && bare.len < CONF_DN_MAX &&
+              address_mailbox_parse(bare, &scratch, &mailbox) == X4_OK;
+    arena_free(&scratch);
+    if (is_good)
+        return json_stringn((const char *)bare.p, bare.len);
+    conf_error_at(im->errors, 0, 0, "'%.100s' is not an Internet address such as ann@example.com",
+                  text);
+    return NULL;
+}
+
+enum kind { X400, INTERNET, OTHER };
+
+/* Takes the type off the address. Without one, its looks decide, and then its column. */
+static enum kind kind_of(const char **address, enum sheet_role role, struct slice *type)
+{
+    const char *at, *equals;
+
+    *type = address_take_type(address);
+    if (slice_present(*type))
+        return words_find("X400", *type) >= 0          ? X400
+               : words_find("SMTP|mailto", *type) >= 0 ? INTERNET
+                                                       : OTHER;
+    at = strrchr(*address, '@');
+    equals = strrchr(*address, '=');
+    if (at || equals)
+        return at && (!equals || equals < at) && !strchr(at, ';') ? INTERNET : X400;
+    return role == SHEET_EMAIL ? INTERNET : X400;
+}
+
+/* ---- the addresses of a row ------------------------------------------------------------------ */
+
+/* Addresses of one kind, without doubles. */
+struct found {
+    json_t *list;
+    bool replaces; /* those that the recipient has; otherwise they are added */
+    bool has_main;
+};
+
+static size_t index_in(const json_t *list, const char *address, enum kind kind)
+{
+    size_t i = 0;
+
+    for (; i < json_array_size(list); i++) {
+        const char *other = json_string_value(json_array_get(list, i));
+
+        if (kind == X400 ? is_same_or_address(other, address) : conf_dn_equal(other, address))
+            break;
+    }
+    return i;
+}
+
+static bool is_in(const json_t *list, const char *address, enum kind kind)
+{
+    return index_in(list, address, kind) < json_array_size(list);
+}
+
+/* Exchange writes the type of the main address in capitals, wherever it stands among the others. */
+static void add_found(struct import *im, struct found *found, json_t *address, enum kind kind,
+                      bool is_main)
+{
+    if (!address || is_in(found->list, json_string_value(address), kind)) {
+        json_decref(address);
+    } else if (is_main && !found->has_main) {
+        im->failed |= json_array_insert_new(found->list, 0, address) != 0;
+        found->has_main = true;
+    } else {
+        import_append(im, found->list, address);
+    }
+}
+
+/* An address that the recipient has keeps its spelling, and stays valid whatever the rules are. */
+static json_t *or_address_of(struct import *im, const struct row *row, const char *text)
+{
+    const json_t *old = json_object_get(row->json, "addresses");
+    json_t *same = json_array_get(old, index_in(old, text, X400));
+
+    return same ? json_incref(same) : import_or_address(im, text);
+}
+
+static void read_column(struct import *im, const struct row *row, enum sheet_role role,
+                        struct found found[OTHER])
+{
+    const struct sheet_column *column = sheet_column(&im->header, role, NULL);
+    const char *cell = row_cell(im, row, column), *address;
+    struct sheet_values values = sheet_values_of(cell, !im->header.is_exchange);
+    const size_t errors = im->errors->count;
+    char name[TYPE_MAX + 1];
+
+    if (cell_empties(cell)) {
+        found[X400].replaces |= role == SHEET_ADDRESSES;
+        found[INTERNET].replaces |=
+            role == SHEET_EMAIL || (role == SHEET_ADDRESSES && im->header.is_exchange);
+        return;
+    }
+    for (unsigned n = 0; (address = import_next_value(im, &values)) != NULL; n++) {
+        struct slice type;
+        const enum kind kind = kind_of(&address, role, &type);
+
+        if (n == 2 * ADDRESSES_MAX) {
+            conf_error_at(im->errors, 0, 0, "more than %d addresses", 2 * ADDRESSES_MAX);
+            break;
+        }
+        if (kind == OTHER) {
+            snprintf(name, sizeof(name), "%.*s", SLICE_ARG(type));
+            import_pass_over(im, "Addresses of these types are not taken", name);
+            continue;
+        }
+        found[kind].replaces |= role != SHEET_SECONDARY && role != SHEET_TARGET;
+        add_found(im, &found[kind],
+                  kind == X400 ? or_address_of(im, row, address) : internet_address(im, address),
+                  kind, role != SHEET_SECONDARY && type.len && type.p[0] < 'a');
+    }
+    import_blame(im, errors, row, column);
+}
+
+/* ---- a contact's target ---------------------------------------------------------------------- */
+
+/* Sites that leave Exchange have custom recipients in systems that are long gone. They must not
+ * stand in the way of all other rows. */
+static void leave_out(struct import *im, struct row *row, const char *sentence)
+{
+    import_pass_over(im, sentence, row->name);
+    json_object_del(im->objects, row->dn);
+    row->json = NULL;
+    row->action = row->old ? ROW_UNUSED : ROW_LEFT_OUT;
+}
+
+static void set_target(struct import *im, struct row *row, json_t *target, enum kind kind)
+{
+    const char *old = x4_json_text(row->json, "target"), *text = json_string_value(target);
+
+    if (!text ||
+        (old && (strcmp(old, text) == 0 || (kind == X400 && is_same_or_address(old, text)))))
+        return;
+    if (kind == INTERNET && !im->aliases.gateway && !json_object_get(row->json, "gateway"))
+        leave_out(im, row, NO_GATEWAY "these contacts on the Internet are left out");
+    else
+        import_set(im, row->json, "target", json_incref(target));
+}
+
+static void read_target(struct import *im, struct row *row, const struct sheet_column *column)
+{
+    const char *address = row_cell(im, row, column), *old = x4_json_text(row->json, "target");
+    const size_t errors = im->errors->count;
+    struct slice type;
+    const enum kind kind = kind_of(&address, SHEET_TARGET, &type);
+    json_t *target;
+
+    if (old && strcmp(old, address) == 0)
+        return;
+    if (kind == OTHER) {
+        leave_out(im, row,
+                  "These contacts are left out, being neither in X.400 nor on the Internet");
+        return;
+    }
+    target = kind == X400 ? import_or_address(im, address) : internet_address(im, address);
+    set_target(im, row, target, kind);
+    json_decref(target);
+    import_blame(im, errors, row, column);
+}
+
+/* A plain sheet may have the target where others have their address. Exchange repeats it among the
+ * contact's own addresses, where it would lead in a circle. */
+static void find_target(struct import *im, struct row *row, struct found found[OTHER])
+{
+    const struct sheet_column *column = sheet_column(&im->header, SHEET_TARGET, NULL);
+    const enum kind first = json_array_size(found[X400].list) ? X400 : INTERNET;
+    const char *target;
+
+    if (row_cell(im, row, column)) {
+        read_target(im, row, column);
+    } else if (!im->header.is_exchange || !row->old) {
+        set_target(im, row, json_array_get(found[first].list, 0), first);
+        found[first].replaces &= json_array_size(found[first].list) != 1;
+    }
+    target = x4_json_text(row->json, "target");
+    for (enum kind kind = X400; target && kind < OTHER; kind++)
+        json_array_remove(found[kind].list, index_in(found[kind].list, target, kind));
+}
+
+/* ---- the whole row --------------------------------------------------------------------------- */
+
+static void make_address(struct import *im, struct row *row, json_t *list)
+{
+    const struct conf_spot spot = {.errors = im->errors};
+    const char *name = im->header.is_exchange ? NULL : row_text(im, row, SHEET_NAME);
+    const char *surname = row_text(im, row, SHEET_SURNAME);
+    const struct conf_person person = {name ? name : row->name, row_text(im, row, SHEET_GIVEN_NAME),
+                                       row_text(im, row, SHEET_INITIALS), surname};
+    const size_t errors = im->errors->count;
+    char *address = conf_naming_address(&im->naming, row->class_, &person, &spot);
+
+    if (address)
+        im->failed |= json_array_insert_new(list, 0, json_string(address)) != 0;
+    import_blame(im, errors, row,
+                 sheet_column(&im->header, surname ? SHEET_SURNAME : SHEET_NAME, NULL));
+    free(address);
+}
+
+/* Puts what the recipient has in front of what is added. Takes the reference of old. */
+static void keep_old(struct import *im, json_t *old, struct found *found, enum kind kind)
+{
+    json_t *address;
+    size_t i;
+
+    json_array_foreach(found->list, i, address)
+    {
+        if (!is_in(old, json_string_value(address), kind))
+            import_append(im, old, json_incref(address));
+    }
+    json_decref(found->list);
+    found->list = old;
+}
+
+static void set_or_addresses(struct import *im, struct row *row, struct found *found)
+{
+    json_t *old = json_object_get(row->json, "addresses");
+    const bool needs_one = row->class_->id != CONF_CONTACT;
+
+    if (old && !found->replaces)
+        keep_old(im, json_copy(old), found, X400);
+    if (needs_one && (!json_array_size(found->list) || (!old && !found->replaces)))
+        make_address(im, row, found->list);
+    if (json_array_size(found->list))
+        import_set(im, row->json, "addresses", json_incref(found->list));
+    else if (json_array_size(old))
+        json_object_del(row->json, "addresses");
+}
+
+static void keep_internet_addresses(struct import *im, struct row *row, struct found *found)
+{
+    size_t count;
+    const struct sheet_alias *aliases = sheet_aliases_of(&im->aliases, row->old, &count);
+
+    if (!found->replaces && !json_array_size(found->list))
+        return;
+    if (!im->aliases.gateway) {
+        if (json_array_size(found->list))
+            import_pass_over(im, NO_GATEWAY "addresses of this type are not taken", "SMTP");
+        return;
+    }
+    if (!json_array_size(json_object_get(row->json, "addresses"))) {
+        if (json_array_size(found->list))
+            import_pass_over(im,
+                             "Further Internet addresses are not taken for these contacts, which "
+                             "have no local O/R address",
+                             row->name);
+        return;
+    }
+    if (!found->replaces) {
+        json_t *old = json_array();
+
+        for (size_t i = 0; i < count; i++)
+            import_append(im, old, json_string(aliases[i].internet));
+        keep_old(im, old, found, INTERNET);
+    }
+    row->internet = json_incref(found->list);
+}
+
+void import_addresses(struct import *im, struct row *row)
+{
+    struct found found[OTHER] = {{json_array()}, {json_array()}};
+    const bool is_contact = row->class_->id == CONF_CONTACT;
+    const size_t errors = im->errors->count;
+
+    read_column(im, row, SHEET_ADDRESSES, found);
+    read_column(im, row, SHEET_EMAIL, found);
+    if (!is_contact)
+        read_column(im, row, SHEET_TARGET, found);
+    read_column(im, row, SHEET_SECONDARY, found);
+    if (is_contact)
+        find_target(im, row, found);
+    if (row->json && im->errors->count == errors) {
+        if (is_contact && !json_object_get(row->json, "target"))
+            import_refuse(im, row, sheet_column(&im->header, SHEET_TARGET, NULL),
+                          "the contact %s needs the address for which it stands", row->name);
+        set_or_addresses(im, row, &found[X400]);
+        keep_internet_addresses(im, row, &found[INTERNET]);
+    }
+    json_decref(found[X400].list);
+    json_decref(found[INTERNET].list);
+}

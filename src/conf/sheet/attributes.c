@@ -1,0 +1,200 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* Sets the attributes of a row's recipient that have a value of their own, such as a display name,
+ * a limit or a date. It undoes what spreadsheets do to such values, and leaves the checks to the
+ * schema. */
+#include "conf/sheet/import.h"
+
+#include "base/json.h"
+#include "base/words.h"
+#include "conf/directory/parties.h"
+#include "conf/schema/normal_form.h"
+#include "text/spelling.h"
+
+#include <stdio.h>
+#include <stdlib.h>
+
+enum { MONTHS = 12, YEAR_DIGITS = 4 };
+
+/* Reads the three numbers of a date that have this mark between them. Returns what follows them, or
+ * NULL. */
+static const char *read_date(const char *text, char mark, long numbers[3], size_t digits[3])
+{
+    for (int i = 0; i < 3; i++) {
+        digits[i] = strspn(text, "0123456789");
+        if (!digits[i] || digits[i] > YEAR_DIGITS || (i < 2 && text[digits[i]] != mark))
+            return NULL;
+        numbers[i] = strtol(text, NULL, 10);
+        text += digits[i] + (i < 2);
+    }
+    return text;
+}
+
+/* A spreadsheet saves 2030-12-24 as the country writes it. With points the day comes first, but
+ * with slashes only a number above 12 tells. NULL: it is ambiguous, which has been said. */
+static json_t *time_of(const char *cell, const struct conf_spot *spot)
+{
+    const char mark = cell[strspn(cell, "0123456789")];
+    long n[3];
+    size_t digits[3];
+    const char *rest = mark && strchr("./-", mark) ? read_date(cell, mark, n, digits) : NULL;
+
+    if (rest && digits[0] == YEAR_DIGITS && mark != '-')
+        return json_sprintf("%ld-%02ld-%02ld%s", n[0], n[1], n[2], rest);
+    if (!rest || digits[2] != YEAR_DIGITS)
+        return json_string(cell);
+    if (mark == '.' || n[0] > MONTHS || n[0] == n[1])
+        return json_sprintf("%ld-%02ld-%02ld%s", n[2], n[1], n[0], rest);
+    if (n[1] > MONTHS)
+        return json_sprintf("%ld-%02ld-%02ld%s", n[2], n[0], n[1], rest);
+    conf_error_add(spot, "'%.40s' can be two days; write %ld-%02ld-%02ld or %ld-%02ld-%02ld", cell,
+                   n[2], n[1], n[0], n[2], n[0], n[1]);
+    return NULL;
+}
+
+/* Exchange writes digits, and a spreadsheet the words of its own language. */
+static json_t *truth_of(const char *cell)
+{
+    if (words_index("1|x|y|wahr|vrai|verdadero|vero|waar", cell) >= 0)
+        return json_true();
+    return words_index("0|n|falsch|faux|falso|onwaar", cell) >= 0 ? json_false()
+                                                                  : json_string(cell);
+}
+
+static json_t *one_line(const char *cell)
+{
+    char *line = strdup(cell);
+    json_t *json;
+
+    for (char *end = line; end && (end = strchr(end, '\n')) != NULL;)
+        *end = ' ';
+    json = json_string(line);
+    free(line);
+    return json;
+}
+
+/* A cell cannot keep blanks at its ends, nor accents apart from their letters. A text that differs
+ * only so is the one that was exported. */
+static bool is_as_exported(const json_t *old, const char *cell)
+{
+    const struct slice text = slice_str(json_string_value(old));
+    struct buf normal, tidy;
+    bool same;
+
+    if (!text.len || slice_eq(text, slice_str(cell)))
+        return text.len > 0;
+    buf_init(&normal, SIZE_MAX / 2);
+    buf_init(&tidy, SIZE_MAX / 2);
+    spelling_normalize(text, &normal);
+    sheet_tidy(buf_view(&normal), &tidy);
+    same = slice_eq(buf_view(&tidy), slice_str(cell));
+    buf_free(&normal);
+    buf_free(&tidy);
+    return same;
+}
+
+static json_t *words_of(struct import *im, const char *cell)
+{
+    struct sheet_values values = sheet_values_of(cell, true);
+    json_t *list = json_array();
+
+    for (const char *word; (word = import_next_value(im, &values)) != NULL;)
+        import_append(im, list, json_string(word));
+    return list;
+}
+
+/* A value that is in force anyway is not set, so that the zeros in Exchange's columns do not fill
+ * the objects with their defaults. */
+static bool is_default(const struct row *row, const struct conf_attribute *a, const json_t *value)
+{
+    json_t *def;
+    bool same;
+
+    if (!a->def || json_object_get(row->json, a->name))
+        return false;
+    def = x4_json_parse(slice_str(a->def));
+    same = json_equal(def, value);
+    json_decref(def);
+    return same;
+}
+
+static void set_attribute(struct import *im, struct row *row, const struct conf_attribute *a,
+                          const char *cell)
+{
+    const struct conf_spot spot = {im->errors, NULL, row->dn, a->name};
+    const json_t *old = json_object_get(row->json, a->name);
+    const size_t errors = im->errors->count;
+    json_t *written, *value;
+
+    if (is_as_exported(old, cell))
+        return;
+    if (cell_empties(cell)) {
+        json_object_del(row->json, a->name);
+        return;
+    }
+    written = a->type == CONF_BOOL    ? truth_of(cell)
+              : a->type == CONF_TIME  ? time_of(cell, &spot)
+              : a->type == CONF_FLAGS ? words_of(im, cell)
+                                      : one_line(cell);
+    value = written ? conf_normal_value(&spot, a, written, old, im->naming.site->dn) : NULL;
+    im->failed |= !value && im->errors->count == errors;
+    if (value && !is_default(row, a, value))
+        import_set(im, row->json, a->name, json_incref(value));
+    json_decref(written);
+    json_decref(value);
+}
+
+/* A new recipient with a short name is shown by the person's. */
+static void give_display_name(struct import *im, struct row *row)
+{
+    const char *given = row_text(im, row, SHEET_GIVEN_NAME);
+    const char *surname = row_text(im, row, SHEET_SURNAME);
+    const char *name = im->header.is_exchange ? NULL : row_text(im, row, SHEET_NAME);
+    const struct conf_attribute *a = conf_attribute_find(row->class_, "display-name");
+    const size_t errors = im->errors->count;
+
+    if (surname && !cell_empties(surname))
+        name = given && !cell_empties(given) ? arena_printf(&im->arena, "%s %s", given, surname)
+                                             : surname;
+    if (a && name && strcmp(name, row->name) != 0)
+        set_attribute(im, row, a, name);
+    import_blame(im, errors, row,
+                 sheet_column(&im->header, surname ? SHEET_SURNAME : SHEET_NAME, NULL));
+}
+
+/* One sheet has the columns of all classes. Members of something that is no list are surely a
+ * mistake, but Exchange has limits and restrictions for custom recipients too. */
+static void pass_over(struct import *im, const struct row *row, const struct sheet_column *column)
+{
+    const char *cell = row_cell(im, row, column);
+    char sentence[64];
+
+    if (strcmp(column->attribute, "members") == 0 && !cell_empties(cell)) {
+        import_refuse(im, row, column, "%s is a %s, and only a list has members", row->name,
+                      row->class_->name);
+    } else if (words_index("0|false|no|~DEL", cell) < 0) {
+        snprintf(sentence, sizeof(sentence), "These columns are not taken for a %s",
+                 row->class_->name);
+        import_pass_over(im, sentence, column->title);
+    }
+}
+
+void import_attributes(struct import *im, struct row *row)
+{
+    for (size_t i = 0; i < im->header.count; i++) {
+        const struct sheet_column *column = &im->header.columns[i];
+        const size_t errors = im->errors->count;
+        const struct conf_attribute *a;
+
+        if (!row->cells[i] ||
+            (column->role != SHEET_DISPLAY_NAME && column->role < SHEET_ATTRIBUTE))
+            continue;
+        a = conf_attribute_find(row->class_, column->attribute);
+        if (!a)
+            pass_over(im, row, column);
+        else if (!conf_type_names_parties(a->type))
+            set_attribute(im, row, a, row->cells[i]);
+        import_blame(im, errors, row, column);
+    }
+    if (!row->old && !row_text(im, row, SHEET_DISPLAY_NAME))
+        give_display_name(im, row);
+}

@@ -1,0 +1,331 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* Runs the steps of an import (import.h), applies the objects that they have made, and tells the
+ * outcome in the terms of the sheet: errors by row and column, what was not taken, and a summary in
+ * place of a difference that nobody could read. */
+#include "conf/sheet/import.h"
+
+#include "base/error.h"
+#include "base/json.h"
+#include "text/control.h"
+#include "text/text_file.h"
+#include "text/utf8.h"
+
+#include <stdio.h>
+#include <stdlib.h>
+
+enum {
+    ROWS_ARENA = 8 * CONF_FILE_MAX,
+    LISTED = 30,        /* things in one sentence of the report */
+    LISTED_OCTETS = 80, /* of one of them */
+    SENTENCE_MAX = 8192,
+};
+
+/* ---- errors ---------------------------------------------------------------------------------- */
+
+/* The row that has made an object, or NULL. */
+static const struct row *row_of_object(const struct import *im, const char *dn)
+{
+    const char *internet = x4_json_text(json_object_get(im->objects, dn), "internet-address");
+    const struct row *row = import_find_row(im, internet ? im->by_internet : im->by_name,
+                                            internet ? internet : conf_dn_leaf(dn));
+
+    return row && (internet || (row->dn && conf_dn_equal(row->dn, dn))) ? row : NULL;
+}
+
+/* What the directory has against an object is told at the cell that it came from. */
+static void trace_errors(struct import *im)
+{
+    for (size_t i = 0; i < im->errors->count && i < CONF_ERRORS; i++) {
+        struct conf_error *error = &im->errors->item[i];
+        const struct row *row = error->where ? row_of_object(im, error->where) : NULL;
+
+        for (size_t c = 0; row && error->attribute && c < im->header.count; c++) {
+            const struct sheet_column *column = &im->header.columns[c];
+
+            if (!error->column && row->cells[c] && column->attribute &&
+                strcmp(column->attribute, error->attribute) == 0)
+                error->column = column->number;
+        }
+        error->line = row ? row->number : 0;
+    }
+}
+
+static int compare_places(const void *a, const void *b)
+{
+    const struct conf_error *x = a, *y = b;
+
+    return x->line != y->line ? x->line - y->line : x->column - y->column;
+}
+
+static void name_places(const struct import *im)
+{
+    const size_t count = im->errors->count < CONF_ERRORS ? im->errors->count : CONF_ERRORS;
+
+    qsort(im->errors->item, count, sizeof(*im->errors->item), compare_places);
+    for (size_t i = 0; i < count; i++) {
+        const struct conf_error *error = &im->errors->item[i];
+        const char *title = NULL;
+        char letters[SHEET_LETTERS], place[128];
+
+        for (size_t c = 0; c < im->header.count; c++) {
+            if (im->header.columns[c].number == error->column)
+                title = im->header.columns[c].title;
+        }
+        snprintf(place, sizeof(place), "row %d%s%s%s%s%s", error->line,
+                 error->column ? ", column " : "", sheet_column_letters(error->column, letters),
+                 title ? " (" : "", title ? title : "", title ? ")" : "");
+        if (error->line)
+            conf_error_name_place(im->errors, i, place);
+    }
+}
+
+/* ---- the report ------------------------------------------------------------------------------ */
+
+static void put_listed(const char *what, struct buf *out)
+{
+    struct slice rest = slice_str(what);
+
+    for (const size_t start = out->len; rest.len && out->len - start < LISTED_OCTETS;) {
+        const uint32_t code = utf8_next(&rest);
+
+        utf8_put(text_is_control(code) ? ' ' : code, out);
+    }
+}
+
+static json_t *sentence_of(const char *beginning, json_t *things)
+{
+    const char *what;
+    struct buf text;
+    json_t *value;
+    size_t n = 0;
+
+    buf_init(&text, SENTENCE_MAX);
+    buf_text(&text, beginning);
+    json_object_foreach(things, what, value)
+    {
+        buf_text(&text, n ? ", " : ": ");
+        put_listed(what, &text);
+        if (++n == LISTED)
+            break;
+    }
+    if (n < json_object_size(things))
+        buf_printf(&text, " and %zu more", json_object_size(things) - n);
+    buf_u8(&text, '.');
+    value = json_string(buf_cstr(&text));
+    buf_free(&text);
+    return value;
+}
+
+static json_t *report_of(struct import *im)
+{
+    json_t *sentences = json_array(), *things;
+    const char *beginning;
+
+    json_object_foreach(im->not_taken, beginning, things)
+    {
+        if (json_object_size(things))
+            import_append(im, sentences, sentence_of(beginning, things));
+    }
+    return json_pack("{s:s, s:I, s:o}", "site", im->naming.site->dn, "rows", (json_int_t)im->count,
+                     "not-taken", sentences);
+}
+
+void sheet_summary(const json_t *diff, struct buf *out)
+{
+    enum { CHANGES = 3, KINDS = 4 };
+    static const char *const changes[CHANGES] = {"added", "changed", "removed"};
+    static const struct {
+        const char *class_name, *one, *many;
+    } kinds[KINDS] = {{"mailbox", "mailbox", "mailboxes"},
+                      {"list", "list", "lists"},
+                      {"contact", "contact", "contacts"},
+                      {"alias", "Internet address", "Internet addresses"}};
+    const size_t start = out->len;
+
+    for (size_t c = 0; c < CHANGES; c++) {
+        size_t counts[KINDS] = {0}, named = 0, told = 0;
+
+        for (size_t i = 0; i < json_array_size(diff); i++) {
+            const json_t *item = json_array_get(diff, i);
+
+            for (size_t k = 0; k < KINDS && x4_json_text_is(item, "change", changes[c]); k++) {
+                if (x4_json_text_is(item, "class", kinds[k].class_name))
+                    named += counts[k]++ == 0;
+            }
+        }
+        for (size_t k = 0; k < KINDS; k++) {
+            const char *joint = told == 0 ? "; " : told + 1 < named ? ", " : " and ";
+
+            if (!counts[k])
+                continue;
+            buf_printf(out, "%s%zu %s", out->len > start ? joint : "", counts[k],
+                       counts[k] == 1 ? kinds[k].one : kinds[k].many);
+            if (++told == named)
+                buf_printf(out, " %s", changes[c]);
+        }
+    }
+    if (out->len == start)
+        buf_text(out, "nothing to change");
+}
+
+/* ---- the steps ------------------------------------------------------------------------------- */
+
+static bool is_site_file(struct slice text)
+{
+    return slice_has_prefix(text, "objects:") || slice_find(text, SLICE_LIT("\nobjects:")) ||
+           (slice_has_prefix(text, "{") && slice_find(text, SLICE_LIT("\"objects\"")));
+}
+
+static void refuse_untitled(struct conf_errors *errors, struct slice text)
+{
+    if (!slice_trim(text, " \t\n").len)
+        conf_error_at(errors, 0, 0, "the sheet is empty");
+    else if (is_site_file(text))
+        conf_error_at(errors, 0, 0, "this is a site file, not a sheet; x400ctl apply takes it");
+    else
+        conf_error_at(errors, 0, 0,
+                      "no row has the titles of the columns; begin with one such as: name, given "
+                      "name, surname, address, e-mail, member of");
+}
+
+/* Rows that were copied from a page of Markdown. */
+static bool refuse_fence(struct conf_errors *errors, struct slice text)
+{
+    const bool has_fence = slice_has_prefix(text, "```") || slice_find(text, SLICE_LIT("\n```"));
+
+    if (has_fence)
+        conf_error_at(errors, 0, 0, TEXT_MARKDOWN_FENCE);
+    return has_fence;
+}
+
+static void read_sheet(struct import *im, struct slice text)
+{
+    static const char unknown[] = "These columns are not taken";
+    struct sheet_reader reader = {.rest = text};
+
+    buf_init(&reader.room, text.len + BUF_MIN);
+    import_set(im, im->not_taken, unknown, json_object());
+    if (is_site_file(text) || !sheet_find_titles(&reader, &im->header.is_exchange))
+        refuse_untitled(im->errors, text);
+    else if (!refuse_fence(im->errors, text))
+        sheet_read_titles(&reader, &im->header, json_object_get(im->not_taken, unknown),
+                          im->errors);
+    if (!im->errors->count)
+        import_read_rows(im, &reader);
+    buf_free(&reader.room);
+}
+
+static void make_objects(struct import *im)
+{
+    for (size_t i = 0; i < im->count && !im->failed; i++) {
+        struct row *row = &im->rows[i];
+
+        if (row->action == ROW_PUT) {
+            import_attributes(im, row);
+            import_addresses(im, row);
+        }
+        if (row->action == ROW_PUT || row->action == ROW_DELETE)
+            import_drop_aliases(im, row);
+    }
+    for (size_t i = 0; i < im->count && !im->failed; i++) {
+        if (im->rows[i].action == ROW_PUT)
+            import_put_aliases(im, &im->rows[i]);
+    }
+    for (size_t i = 0; i < im->count && !im->failed; i++) {
+        if (im->rows[i].action == ROW_PUT)
+            import_parties(im, &im->rows[i]);
+    }
+    if (!im->failed)
+        import_memberships(im);
+}
+
+static int apply_objects(struct import *im, struct sheet_import *import)
+{
+    struct conf_document document = {.root = json_pack("{s:O}", "objects", im->objects)};
+    int error = X4_ENOMEM;
+
+    import->report = report_of(im);
+    if (document.root && import->report && !im->failed)
+        error = directory_apply(im->from, &document, DIRECTORY_MERGE, &import->after, im->errors);
+    conf_document_free(&document);
+    trace_errors(im);
+    return error;
+}
+
+static int import_text(struct import *im, struct slice text, struct sheet_import *import)
+{
+    im->failed = sheet_aliases_init(&im->aliases, im->from, im->naming.site) || !im->by_name ||
+                 !im->by_internet || !im->objects || !im->not_taken;
+    if (!im->failed)
+        read_sheet(im, text);
+    make_objects(im);
+    if (im->arena.full)
+        conf_error_at(im->errors, 0, 0, "the sheet is too large; import it in parts");
+    if (im->errors->count)
+        return X4_ECONFIG;
+    return im->failed ? X4_ENOMEM : apply_objects(im, import);
+}
+
+static void import_free(struct import *im)
+{
+    for (size_t i = 0; i < im->count; i++)
+        json_decref(im->rows[i].internet);
+    free(im->rows);
+    json_decref(im->by_name);
+    json_decref(im->by_internet);
+    json_decref(im->objects);
+    json_decref(im->not_taken);
+    sheet_aliases_free(&im->aliases);
+    arena_free(&im->arena);
+    buf_free(&im->value);
+}
+
+int sheet_import(const struct directory *from, struct sheet_import *import,
+                 struct conf_errors *errors)
+{
+    struct import im = {.from = from,
+                        .by_name = json_object(),
+                        .by_internet = json_object(),
+                        .objects = json_object(),
+                        .not_taken = json_object(),
+                        .errors = errors};
+    struct text_file_fault fault;
+    int error = X4_ECONFIG;
+    struct buf text;
+
+    import->after = NULL;
+    import->report = NULL;
+    buf_init(&text, TEXT_FILE_ROOM(import->saved.len));
+    buf_init(&im.value, text.max);
+    arena_init(&im.arena, ROWS_ARENA);
+    fault = text_file_read(import->saved, &text);
+    if (fault.why) {
+        conf_error_at(errors, fault.line, 0, "%s", fault.why);
+    } else if (conf_naming_init(&im.naming, from, import->site,
+                                &(struct conf_spot){.errors = errors})) {
+        error = import_text(&im, buf_view(&text), import);
+        name_places(&im);
+    }
+    import_free(&im);
+    buf_free(&text);
+    return error;
+}
+
+bool sheet_is_recognised(struct slice saved)
+{
+    struct sheet_reader reader = {.separator = 0};
+    bool is_sheet = false, is_exchange;
+    struct buf text;
+
+    buf_init(&text, TEXT_FILE_ROOM(saved.len));
+    buf_init(&reader.room, text.max);
+    if (!text_file_read(saved, &text).why && !is_site_file(buf_view(&text))) {
+        reader.rest = buf_view(&text);
+        /* Only letters count in a title, so the line "name:" of YAML would be one. */
+        is_sheet = sheet_find_titles(&reader, &is_exchange) && sheet_read_cell(&reader) &&
+                   !memchr(reader.text.p, ':', reader.text.len);
+    }
+    buf_free(&reader.room);
+    buf_wipe(&text);
+    return is_sheet;
+}

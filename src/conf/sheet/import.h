@@ -1,0 +1,105 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* The state of one import, and its steps, which import.c runs in the order of this file. A step
+ * goes on after an error, so that one attempt shows many of them. */
+#pragma once
+
+#include "base/arena.h"
+#include "conf/directory/naming.h"
+#include "conf/sheet/aliases.h"
+#include "conf/sheet/columns.h"
+#include "conf/sheet/sheet.h"
+
+enum row_action {
+    ROW_PUT,      /* creates or modifies its recipient */
+    ROW_DELETE,   /* removes it */
+    ROW_LEFT_OUT, /* is of a kind that we do not have, which the report says */
+    ROW_UNUSED,   /* changes nothing, as after an error; other rows may still name it */
+};
+
+struct row {
+    int number;
+    const char **cells; /* in the order of the header's columns; NULL: empty */
+    enum row_action action;
+    const char *name, *dn;
+    const struct conf_class *class_;
+    const struct conf_object *old; /* NULL: it is new */
+    json_t *json;                  /* its attributes; borrowed from the import's objects */
+    json_t *internet;              /* all its Internet addresses to be; NULL: the row has none */
+};
+
+struct import {
+    const struct directory *from;
+    struct conf_naming naming;
+    struct sheet_aliases aliases;
+    struct sheet_header header;
+    struct row *rows;
+    size_t count;
+    struct arena arena; /* for the texts of the rows */
+    struct buf value;   /* for one of the several values of a cell */
+    size_t values;      /* how many of those have been read */
+
+    /* These lead from a text, in lower case, to the index of a row. */
+    json_t *by_name, *by_internet;
+    json_t *objects;   /* what is to be applied, as in a site file */
+    json_t *not_taken; /* {beginning of a sentence: {what it lists: true}} */
+    struct conf_errors *errors;
+    bool failed; /* out of memory */
+};
+
+/* ---- the steps ------------------------------------------------------------------------------- */
+
+/* rows.c: reads the rows, and finds out whom each is about. */
+void import_read_rows(struct import *im, struct sheet_reader *reader);
+/* attributes.c: sets the attributes that have a value of their own, such as a number or a text. */
+void import_attributes(struct import *im, struct row *row);
+/* addresses.c: sets O/R addresses and a contact's target, and collects the Internet addresses. */
+void import_addresses(struct import *im, struct row *row);
+/* internet.c: makes aliases of those. All that are given up go first, so that one import can pass
+ * an address on to somebody else. */
+void import_drop_aliases(struct import *im, const struct row *row);
+void import_put_aliases(struct import *im, const struct row *row);
+/* parties.c: sets the attributes that name other recipients; then follows the column "member of",
+ * and takes those who are deleted out of their lists. */
+void import_parties(struct import *im, struct row *row);
+void import_memberships(struct import *im);
+
+/* ---- what they share (rows.c) ---------------------------------------------------------------- */
+
+/* NULL: the cell is empty, or the column is NULL. */
+const char *row_cell(const struct import *im, const struct row *row,
+                     const struct sheet_column *column);
+const char *row_text(const struct import *im, const struct row *row, enum sheet_role role);
+/* Is it Exchange's word for emptying an attribute? An empty cell changes nothing. */
+bool cell_empties(const char *cell);
+/* The next value of a cell, valid until the next call; NULL: no more, or too many in the sheet. */
+const char *import_next_value(struct import *im, struct sheet_values *values);
+
+/* The row that a text leads to in one of the import's indexes, or NULL. */
+struct row *import_find_row(const struct import *im, const json_t *index, const char *text);
+void import_index_row(struct import *im, json_t *index, const char *text, const struct row *row);
+/* The name that was probably meant, of a row or a recipient of the site; NULL: none. With a class,
+ * only one of that. */
+const char *import_suggest(const struct import *im, const char *name,
+                           const struct conf_class *class_);
+
+/* Adds an error. column may be NULL. */
+void import_refuse(struct import *im, const struct row *row, const struct sheet_column *column,
+                   const char *format, ...) __attribute__((format(printf, 4, 5)));
+/* Gives this place to the errors that others have added since there were so many. */
+void import_blame(struct import *im, size_t since, const struct row *row,
+                  const struct sheet_column *column);
+/* Lists something, once, in the report's sentence that begins so. */
+void import_pass_over(struct import *im, const char *sentence, const char *what);
+/* Like json_object_set_new(), and notes a failure. */
+void import_set(struct import *im, json_t *object, const char *key, json_t *value);
+void import_append(struct import *im, json_t *array, json_t *value);
+
+/* ---- addresses.c ----------------------------------------------------------------------------- */
+
+/* Takes "SMTP:" or the like off the front of an address, and returns it without the colon. */
+struct slice address_take_type(const char **address);
+/* An O/R address as it is stored: in the usual form if that loses nothing. NULL after an error was
+ * added. */
+json_t *import_or_address(struct import *im, const char *text);
+/* Are these texts the same O/R address? */
+bool is_same_or_address(const char *a, const char *b);

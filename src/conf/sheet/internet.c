@@ -1,0 +1,137 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* Keeps the aliases of the gateway in step with the rows: a recipient's Internet addresses become
+ * aliases, these follow a changed O/R address, and they go when the recipient does. */
+#include "conf/sheet/import.h"
+
+#include "base/hash.h"
+#include "base/json.h"
+#include "oraddr/charset.h"
+
+#include <inttypes.h>
+#include <stdio.h>
+
+enum { NAME_OCTETS = 64, NAME_DIGEST = 17 };
+
+static const char *main_address(const struct row *row)
+{
+    return json_string_value(json_array_get(json_object_get(row->json, "addresses"), 0));
+}
+
+static bool has_or_address(const struct row *row, const struct sheet_alias *alias)
+{
+    const json_t *addresses = json_object_get(row->json, "addresses");
+
+    for (size_t i = 0; i < json_array_size(addresses); i++) {
+        if (is_same_or_address(json_string_value(json_array_get(addresses, i)),
+                               conf_str(alias->object, "or-address")))
+            return true;
+    }
+    return false;
+}
+
+static bool keeps_or_addresses(const struct row *row)
+{
+    return row->old && json_equal(json_object_get(row->old->json, "addresses"),
+                                  json_object_get(row->json, "addresses"));
+}
+
+static bool is_wanted(const struct row *row, const struct sheet_alias *alias)
+{
+    for (size_t i = 0; i < json_array_size(row->internet); i++) {
+        if (conf_dn_equal(json_string_value(json_array_get(row->internet, i)), alias->internet))
+            return true;
+    }
+    return !row->internet && main_address(row);
+}
+
+void import_drop_aliases(struct import *im, const struct row *row)
+{
+    size_t count;
+    const struct sheet_alias *aliases = sheet_aliases_of(&im->aliases, row->old, &count);
+
+    for (size_t i = 0; i < count; i++) {
+        if (!is_wanted(row, &aliases[i]))
+            import_set(im, im->objects, aliases[i].object->dn, json_null());
+    }
+}
+
+/* An alias is named after its address. If that is no name, or somebody else's, it is cut and gets a
+ * digest. */
+static void name_alias(const struct import *im, const char *internet, char *dn, size_t size)
+{
+    const char *gateway = im->aliases.gateway->dn;
+    const struct slice head =
+        or_text_head(slice_make(internet, strcspn(internet, "/")), NAME_OCTETS - NAME_DIGEST);
+
+    snprintf(dn, size, "%s/cn=Aliases/cn=%s", gateway, internet);
+    if (strlen(internet) > NAME_OCTETS || strchr(internet, '/') || directory_find(im->from, dn))
+        snprintf(dn, size, "%s/cn=Aliases/cn=%.*s %016" PRIx64, gateway, SLICE_ARG(head),
+                 hash_caseless(HASH_START, slice_str(internet)));
+}
+
+/* Only one alias can map a person's mail towards the Internet. old may be NULL. */
+static void put_alias(struct import *im, const struct row *row, const char *internet,
+                      const struct sheet_alias *old, bool is_main)
+{
+    json_t *json = old ? json_copy((json_t *)(uintptr_t)old->object->json)
+                       : json_pack("{s:s}", "internet-address", internet);
+    char dn[3 * CONF_DN_MAX];
+
+    if (!old || !is_same_or_address(conf_str(old->object, "or-address"), main_address(row)))
+        import_set(im, json, "or-address", json_string(main_address(row)));
+    if (!is_main)
+        import_set(im, json, "direction", json_string("to-x400"));
+    else if (old && !old->is_main)
+        json_object_del(json, "direction");
+    if (!old)
+        name_alias(im, internet, dn, sizeof(dn));
+    import_set(im, im->objects, old ? old->object->dn : dn, json);
+}
+
+/* False after an error. */
+static bool claim(struct import *im, const struct row *row, const char *internet,
+                  const struct sheet_alias *old)
+{
+    const struct row *rival = import_find_row(im, im->by_internet, internet);
+    const struct sheet_column *email = sheet_column(&im->header, SHEET_EMAIL, NULL);
+    const struct sheet_column *column =
+        row_cell(im, row, email) ? email : sheet_column(&im->header, SHEET_ADDRESSES, NULL);
+
+    if (rival) {
+        import_refuse(im, row, column, "%s is in row %d too", internet, rival->number);
+        return false;
+    }
+    import_index_row(im, im->by_internet, internet, row);
+    if (!old || (old->owner ? old->owner == row->old : has_or_address(row, old)) ||
+        json_is_null(json_object_get(im->objects, old->object->dn)))
+        return true;
+    import_refuse(im, row, column, "%s already belongs to %s", internet,
+                  old->owner ? conf_dn_leaf(old->owner->dn) : conf_str(old->object, "or-address"));
+    return false;
+}
+
+void import_put_aliases(struct import *im, const struct row *row)
+{
+    size_t count, i;
+    const struct sheet_alias *had = sheet_aliases_of(&im->aliases, row->old, &count);
+    const char *first = json_string_value(json_array_get(row->internet, 0));
+    /* Then the aliases stay as somebody has set them up, with their directions. */
+    const bool is_steady =
+        count && first && conf_dn_equal(had->internet, first) && keeps_or_addresses(row);
+    json_t *item;
+
+    if (!main_address(row))
+        return;
+    for (i = 0; !row->internet && !keeps_or_addresses(row) && i < count; i++) {
+        if (!has_or_address(row, &had[i]))
+            put_alias(im, row, had[i].internet, &had[i], i == 0 && had->is_main);
+    }
+    json_array_foreach(row->internet, i, item)
+    {
+        const char *internet = json_string_value(item);
+        const struct sheet_alias *old = sheet_alias_find(&im->aliases, internet);
+
+        if (claim(im, row, internet, old) && !(is_steady && old && old->owner == row->old))
+            put_alias(im, row, internet, old, i == 0);
+    }
+}

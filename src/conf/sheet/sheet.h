@@ -1,0 +1,38 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* The recipients of a site as a spreadsheet: CSV with a row for each mailbox, list and contact. A
+ * sheet is either plain, with columns such as "name" and "member of", or in the form of Exchange
+ * 5.5's directory export, which begins with "Obj-Class". x400-sheet(5) describes both.
+ *
+ * An import turns the rows into the objects of a site file, and applies that. So it is checked like
+ * any other change, and is made as a whole or not at all. Importing an export changes nothing.
+ *
+ * The room does no I/O and only reads snapshots, so any thread may use it. Read import.c first.
+ * cells.h is the syntax of CSV, and columns.h says what the titles of columns mean. */
+#pragma once
+
+#include "conf/directory/directory.h"
+
+struct sheet_import {
+    struct slice saved; /* the file, in any encoding of text/text_file.h */
+    const char *site;   /* as for conf_naming_init() */
+
+    /* The results: */
+    struct directory *after;
+    json_t *report; /* {site, rows, not-taken: [sentence]} */
+};
+
+/* X4_OK; X4_ECONFIG: the errors name rows and columns; X4_ENOMEM. The caller frees the results. */
+int sheet_import(const struct directory *from, struct sheet_import *import,
+                 struct conf_errors *errors);
+/* Appends what a result of directory_diff_json() comes to: "200 mailboxes and 1 list added, 2 lists
+ * changed". */
+void sheet_summary(const json_t *diff, struct buf *out);
+/* Has a file the titles of a sheet? It may have been taken for something else. */
+bool sheet_is_recognised(struct slice saved);
+
+enum sheet_form { SHEET_PLAIN, SHEET_EXCHANGE };
+
+/* Fills an empty buffer with the file. X4_OK; X4_ECONFIG: errors says why there is no such site;
+ * the errors of the buffer. */
+int sheet_export(const struct directory *directory, const char *site, enum sheet_form form,
+                 struct buf *out, struct conf_errors *errors);

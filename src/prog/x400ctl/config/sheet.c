@@ -1,0 +1,63 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* The commands "import" and "export --format csv": a site's recipients from and to a spreadsheet.
+ * x400d reads and writes the file, so only its octets pass through here. */
+#include "prog/x400ctl/config/config.h"
+
+#include "terminal/terminal.h"
+
+#include <string.h>
+
+enum { SHOWN_OBJECTS = 20 };
+
+void show_sheet_report(const json_t *json)
+{
+    const json_t *sheet = json_object_get(json, "sheet");
+    const long long rows = x4_json_int(sheet, "rows");
+    json_t *sentence;
+    size_t i;
+
+    if (!sheet)
+        return;
+    printf("%lld %s: %s.\n", rows, rows == 1 ? "row" : "rows", x4_json_text(sheet, "summary"));
+    json_array_foreach(json_object_get(sheet, "not-taken"), i, sentence)
+        printf("%s\n", json_string_value(sentence));
+}
+
+static void show_import(const json_t *json)
+{
+    show_sheet_report(json);
+    show_difference(json, SIZE_MAX);
+    show_consequences(json);
+}
+
+int cmd_import(struct ctl *ctl)
+{
+    const char *file = ctl->args.word[0];
+    struct request r;
+    struct buf saved;
+
+    if (!read_file(file, &saved))
+        return EXIT_USAGE;
+    r = request_begin(ctl, "POST", "/v1/sheet");
+    request_add(&r, "file", strcmp(file, "-") == 0 ? "(standard input)" : file);
+    request_add_option(&r, "site");
+    if (!ctl->json && !args_option(&ctl->args, "all"))
+        request_add_int(&r, "limit", SHOWN_OBJECTS);
+    r.upload = (struct upload){.content_type = "text/csv", .body = buf_view(&saved)};
+    if (request_change(&r, show_import) && !ctl->json && !args_option(&ctl->args, "dry-run") &&
+        json_array_size(json_object_get(r.json, "changes")))
+        printf("Applied as revision %lld; x400ctl revision revert %lld takes it back.\n",
+               x4_json_int(r.json, "revision"), x4_json_int(r.json, "revision"));
+    buf_free(&saved);
+    return request_end(&r);
+}
+
+int export_sheet(struct ctl *ctl, bool for_exchange)
+{
+    struct request r =
+        request_begin(ctl, "GET", "/v1/sheet?form=%s", for_exchange ? "exchange" : "plain");
+
+    request_add_option(&r, "site");
+    terminal_expect_data();
+    return request_download(&r, stdout);
+}

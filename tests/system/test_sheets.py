@@ -1,0 +1,68 @@
+# SPDX-License-Identifier: Apache-2.0
+"""People from a spreadsheet and to one, with x400ctl and the API. tests/unit/conf/test_sheet.c has
+what the rows mean."""
+import csv
+import io
+import zipfile
+
+REFUSED, CONFIG = 1, 5
+
+
+def test_an_import_is_one_change_that_takes_effect(world, tmp_path):
+    london = world.single()
+    sheet = tmp_path / 'people.csv'
+    sheet.write_text('class;name;member of;room\nlist;staff\n' +
+                     ''.join(f';user{n};staff;{n}\n' for n in range(30)))
+    before = london.run('export')[1]
+    status, shown, _ = london.run('import', '--dry-run', sheet)
+    lines = shown.splitlines()
+    assert status == 0 and london.run('export')[1] == before
+    assert lines[:2] == ['31 rows: 30 mailboxes and 1 list added.', 'These columns are not taken: room.']
+    assert lines[22:] == ['... and 11 more', '(dry run: nothing was changed)']
+
+    answer = london.ctl('import', '--comment', 'newcomers', sheet)
+    assert len(answer['changes']) == answer['sheet']['changes'] == 31
+    london.send(london.place.user('ann'), [london.place.user('staff')])
+    london.wait_messages('user29', 1)
+    for form in ('csv', 'exchange'):
+        exported = london.run('export', '--format', form, binary=True)[1]
+        assert london.run('import', '-', text_input=exported)[1] == '33 rows: nothing to change.\n'
+
+    sheet.write_text('name,mode\nuser29,delete\n')
+    status, _, said = london.run('import', sheet)
+    assert status == REFUSED and '1 entry will be left behind' in said
+    london.ctl('revision', 'revert', '--force', answer['revision'])
+    assert london.run('export')[1] == before
+
+
+def test_mistakes_are_told_and_change_nothing(world, tmp_path):
+    london = world.single()
+    before = london.run('export')[1]
+    sheet, workbook = tmp_path / 'people.csv', tmp_path / 'people.xlsx'
+    sheet.write_text('name,deputy,quota\ncy,ann\ndi,bbo\ned,,lots\n')
+    with zipfile.ZipFile(workbook, 'w', zipfile.ZIP_DEFLATED) as archive:
+        archive.writestr('xl/workbook.xml', '<workbook/>')
+    for command, wanted in (
+            (('import', sheet), ['people.csv: row 3, column B (deputy): ', 'did you mean bob?',
+                                 'people.csv: row 4, column C (quota): ']),
+            (('import', workbook), ['Excel workbook', 'CSV UTF-8']),
+            (('import', london.seed), ['x400ctl apply takes it']),
+            (('apply', sheet), ['x400ctl import takes it']),
+            (('import', '--site', 'paris', sheet), ["there is no site 'paris'"]),
+            (('export', '--format', 'csv', '--site', 'paris'), ["there is no site 'paris'"])):
+        status, _, said = london.run(*command)
+        assert status == CONFIG and all(text in said for text in wanted), said
+    assert london.run('export')[1] == before
+
+
+def test_an_export_is_csv_without_formulas(world):
+    london = world.single()
+    london.ctl('set', 'ann', 'display-name==HYPERLINK("x"), Jürgen', 'quota=7')
+    exported = london.run('export', '--format', 'csv', binary=True)[1]
+    ann, bob = csv.DictReader(io.StringIO(exported.decode('utf-8-sig')))
+    assert (ann['display name'], ann['quota']) == ('\'=HYPERLINK("x"), Jürgen', '7')
+    assert (bob['class'], bob['address']) == ('mailbox', london.place.user('bob'))
+    exported = london.run('export', '--format', 'exchange', binary=True)[1]
+    ann, _ = csv.DictReader(io.StringIO(exported.decode('cp1252')))
+    assert ann['Display Name'].endswith('Jürgen') and ann['Home-Server'] == 'london'
+    assert ann['E-mail Addresses'] == 'X400:c=GB;a= ;p=LONDON;o=Test;s=ann;'
