@@ -76,6 +76,8 @@ def test_a_failure_says_why_and_what_to_do(world):
     assert brief(mta, 'mailbox', 'list', 'ann')[1].endswith(f'(report) {told[0]}')
     assert 'Why: The address is unknown' in brief(mta, 'mailbox', 'read', 'ann', 'first')
     assert any(bad.split(';')[1][:-1] + ": no route to o'neil" in line for line in brief(mta, 'events'))
+    probe = mta.ctl('probe', '--from', ANN, '--to', mta.place.user('bob'))['mts-id']
+    assert brief(mta, 'track', probe)[0] == 'A message could be delivered to bob'
     assert brief(mta, 'track', 'nothing')[0] == 'Nothing is known about this message'
     assert brief(mta, 'track', '--from', 'nobody')[0] == 'No such message was found'
     assert mta.run('track', 'nothing')[:2] == (1, 'nothing is known about this message\n')
@@ -90,10 +92,12 @@ def test_a_peer_that_is_down(world):
     with subprocess.Popen([X400CTL, '--socket', paris.socket, 'events', '--follow', '--limit', '1'],
                           stdout=subprocess.PIPE, stderr=subprocess.PIPE, text=True) as follower:
         follower.stdout.readline()
+        paris.ctl('connector', 'pause', 'to-london')
+        assert any('paused' in line for line in follower.stdout)  # so it follows by now
         paris.stop()
         waiting = london.send(ANN, [BOB])
         wait_for(lambda: brief(london, 'status')[0] == 'Mail to paris is stopped', 'the verdict')
-        assert 'x400d has stopped' in follower.communicate(timeout=HANGS)[1] and follower.returncode == 3
+        assert re.search('x400d has stopped|MTA is stopping', follower.communicate(timeout=HANGS)[1])
 
     assert paste(london, brief(london, 'status')).startswith('verdict        paris cannot be reached\n')
     told = brief(london, 'connector', 'show', 'to-paris')

@@ -186,8 +186,8 @@ def test_a_table_fits_the_terminal(full):
     assert max(map(len, on_terminal(mta, 80, 'queue', 'list'))) <= 80
 
     told = on_terminal(mta, 100, 'track', items[0]['mts-id'])
-    assert max(map(len, told)) <= 100
-    assert re.search(r'(?m)^  To +S=\w+; O=Test; P=ROME; A= ; C=\w+$', '\n'.join(told))
+    assert max(map(len, told[:-1])) <= 100 and told[-1].startswith('  x400ctl ')  # to be pasted whole
+    assert re.search(r'(?m)^  To +S=\w+; O=Test; P=PARIS; A= ; C=\w+$', '\n'.join(told))
     for command in ('show', 'set'):
         shown = on_terminal(mta, 100, command, 'to-rome')
         assert max(map(len, shown)) <= 100 and '...' not in ''.join(shown)

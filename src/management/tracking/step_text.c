@@ -23,6 +23,7 @@ static const struct step {
      "Sent over {name:connector}[ for {people:recipients}][, converted to {converted}]",
      "Report sent over {name:connector}"},
     {"delivered", "ok", "Delivered to mailbox {name:mailbox}"},
+    {"deliverable", "ok", "A message could be delivered to {name:object}"},
     {"not-delivered", "bad", "Not delivered to {people:address}. {cause:reason}"},
     {"redirected", "idle", "Redirected from {people:address} to {people:to}[: {detail}]"},
     {"copied", "idle", "Copied to {people:to}, the deputy of {people:address}"},

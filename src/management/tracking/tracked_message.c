@@ -50,6 +50,7 @@ static const struct meaning {
     {"released", "on-its-way", RANK_HERE, {"user"}},
     {"transfer-out", "sent", RANK_SENT, {"connector"}},
     {"delivered", "delivered", RANK_FINAL, {"mailbox"}},
+    {"deliverable", "delivered", RANK_FINAL, {"object"}}, /* as when a report answers a probe */
     {"redirected", "redirected", RANK_FINAL, {"to"}},
     {"copied", "delivered", RANK_HERE, {NULL}}, /* follows the record of the delivery */
     {"distributed", "on-its-way", RANK_HERE, {"list"}},

@@ -198,6 +198,7 @@ static void delivered(struct mta_work *w, uint32_t i, const struct mta_verdict *
     mta_dedup_note_deputy_copy(w, i);
     mta_report_add_delivery(w, i, v->type_of_user);
     if (w->kind == STORE_PROBE) {
+        mta_track_deliverable(w, i, dn);
         MTA_WORK_EVENT(w, EVENT_PROBE_ANSWERED, EV_STR("mts-id", w->mts_id),
                        EV_INT("recipient", mta_work_recipient_number(w, i)), EV_STR("mailbox", dn),
                        EV_STR("to", mta_work_recipient(w, i)));

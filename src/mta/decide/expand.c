@@ -378,6 +378,7 @@ static void end_second_visit(struct mta_work *w, uint32_t i, const struct conf_o
 /* A probe is answered for the list itself, and not for its members (R5.5). */
 static void answer_probe(struct mta_work *w, uint32_t i, const struct conf_object *list)
 {
+    mta_track_deliverable(w, i, list->dn);
     MTA_WORK_EVENT(w, EVENT_PROBE_ANSWERED, EV_STR("mts-id", w->mts_id),
                    EV_INT("recipient", mta_work_recipient_number(w, i)),
                    EV_STR("mailbox", list->dn), EV_STR("to", mta_work_recipient(w, i)));

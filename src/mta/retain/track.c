@@ -297,6 +297,13 @@ void mta_track_delivered(struct mta_work *w, uint32_t recipient, const char *mai
                              mta_work_recipient(w, recipient)));
 }
 
+void mta_track_deliverable(struct mta_work *w, uint32_t recipient, const char *dn)
+{
+    mta_track_work(
+        w, "deliverable",
+        json_pack("{s:s, s:s}", "object", dn, "address", mta_work_recipient(w, recipient)));
+}
+
 void mta_track_members(struct mta_work *w, const char *list, const struct ber_list *recipients,
                        struct arena *arena)
 {

@@ -25,6 +25,8 @@ size_t mta_track_excerpt(struct slice detail, uint8_t to[IPM_EXCERPT_MAX]);
 /* Records a new report under its own identifier, and names it in the history of its subject. */
 void mta_track_report_made(struct mta_work *report, const char *subject_mts_id);
 void mta_track_delivered(struct mta_work *work, uint32_t recipient, const char *mailbox);
+/* Records that a probe has found a mailbox or list that would take the message. */
+void mta_track_deliverable(struct mta_work *work, uint32_t recipient, const char *dn);
 /* Records that a list was expanded to these recipients. The arena is needed only during the call.
  */
 void mta_track_members(struct mta_work *work, const char *list, const struct ber_list *recipients,

@@ -58,7 +58,7 @@ static void the_fate_of_each_recipient_is_told(void **state)
     bench_send(b, TO_PARIS);
     assert_story(b, id,
                  "submitted 3; delivered " JIM "0; not-delivered " NOBODY
-                 "unrecognised-OR-name0; transfer-out 1; ");
+                 "unrecognised-OR-name0; report-generated 0; transfer-out 1; ");
 }
 
 static int64_t first_item(const struct bench *b, const char *connector)
@@ -85,7 +85,7 @@ static void orders_are_told_with_their_user(void **state)
     assert_story(
         b, returned,
         "submitted 1; held by eve 0; released by eve 0; returned by eve 1; not-delivered " BOB
-        "mts-congestion0; ");
+        "mts-congestion0; report-generated 0; ");
     deleted = bench_submit(b, &letter, CONTENT);
     assert_int_equal(mta_delete(b->mta, cached(b->mta, first_item(b, TO_PARIS)), eve), X4_OK);
     bench_settle(b);

@@ -86,7 +86,7 @@ declare namespace Api {
     mailbox?: Dn;
     list?: Dn;
     members?: Integer;
-    /** The mailbox or list that gets no second copy. */
+    /** The mailbox or list that gets no second copy, or that a probe has found. */
     object?: Dn;
     user?: string;
     reason?: string;

@@ -238,15 +238,18 @@ static void tell_figures(const json_t *status)
     static const char *const apart[][2] = {
         {"held", "held"}, {"deferred", "deferred"}, {"quarantine", "in quarantine"}};
     const long long queued = x4_json_int(status, "queued");
+    const char *separator = ", of which ";
     struct buf text;
 
     buf_init(&text, PATH_MAX_LEN);
     if (queued)
         buf_printf(&text, "%lld item%s", queued, plural_s(queued));
     for (size_t i = 0; i < sizeof(apart) / sizeof(apart[0]); i++) {
-        if (x4_json_int(status, apart[i][0]))
-            buf_printf(&text, "%s%lld %s", text.len ? ", " : "", x4_json_int(status, apart[i][0]),
-                       apart[i][1]);
+        if (!x4_json_int(status, apart[i][0]))
+            continue;
+        buf_printf(&text, "%s%lld %s", text.len ? separator : "", x4_json_int(status, apart[i][0]),
+                   apart[i][1]);
+        separator = ", ";
     }
     buf_text(&text, text.len ? "" : "empty");
     print_fact("Queue", "%.*s", SLICE_ARG(buf_view(&text)));

@@ -140,9 +140,24 @@ static void put_shell_word(const char *word, struct buf *out)
     buf_text(out, is_plain ? "" : "'");
 }
 
-void suggest_command(const char *why, ...)
+/* A command is never wrapped, because a line break would end it. If its comment does not fit beside
+ * it, that stands above. */
+static void print_command(const char *command, const char *why)
 {
     enum { COMMAND_WIDTH = 44 };
+    const size_t len = strlen(command) > COMMAND_WIDTH ? strlen(command) : COMMAND_WIDTH;
+
+    begin_advice();
+    if (output_width() && INDENT + len + strlen("  # ") + strlen(why) > (size_t)output_width()) {
+        printf("# %s\n%*s", why, INDENT, "");
+        print_line(stdout, "%s", command);
+    } else {
+        print_line(stdout, "%-*s  # %s", COMMAND_WIDTH, command, why);
+    }
+}
+
+void suggest_command(const char *why, ...)
+{
     const char *word;
     struct buf line;
     va_list words;
@@ -157,10 +172,7 @@ void suggest_command(const char *why, ...)
     while ((word = va_arg(words, const char *)) != NULL)
         put_shell_word(word, &line);
     va_end(words);
-    if (buf_cstr(&line)) {
-        /* It is never wrapped, because a line break would end the command. */
-        begin_advice();
-        print_line(stdout, "%-*s  # %s", COMMAND_WIDTH, buf_cstr(&line), why);
-    }
+    if (buf_cstr(&line))
+        print_command(buf_cstr(&line), why);
     buf_free(&line);
 }
