@@ -3,8 +3,10 @@
  * at the end. server.c runs it in between. */
 #include "gateway/gateway.h"
 
+#include "base/json.h"
 #include "conf/node/node.h"
 #include "gateway/core/node.h"
+#include "gateway/core/observations.h"
 #include "gateway/p1/credentials.h"
 #include "gateway/p1/p1.h"
 #include "gateway/settings/api.h"
@@ -16,6 +18,40 @@ int gateway_load(struct gateway *g, const char *path, struct why *why)
     const int error = node_load(g, path, why);
 
     return error || conf_str(&g->node, "directory") ? error : api_open(g, why);
+}
+
+/* Tests the gateway's certificate and its key tls against x400d's connector to it, which may be
+ * NULL. Without one it is not known what the MTA expects, so a doubt is only printed. */
+static int test_tls(const struct gateway *g, const char *connector, struct why *why)
+{
+    json_t *answer = connector ? api_get_object(g->api, connector) : NULL;
+    const json_t *object = json_object_get(answer, "object");
+    const bool calls_with_tls =
+        !slice_eq(slice_str(x4_json_text_or(object, "tls", "off")), SLICE_LIT("off"));
+    const char *name =
+        x4_json_text_or(object, "remote-certificate-name", conf_str(&g->node, "mta-name"));
+    struct tls_verdict verdict;
+    int error = X4_OK;
+
+    if (g->credentials && !json_object_get(object, "remote-certificates") &&
+        !credentials_check_own_name(g, name, &verdict)) {
+        if (object)
+            error =
+                why_set(why, X4_ECONFIG,
+                        "certificate: %s, so x400d will refuse it. Get one for that name, or set "
+                        "remote-certificate-name of the connector \"%s\"",
+                        verdict.text, conf_dn_leaf(connector));
+        else
+            printf("certificate: %s; the MTA must expect that name, or pin the certificate\n",
+                   verdict.text);
+    }
+    /* This is no error, because one of the two has to be changed first. */
+    if (!error && object && calls_with_tls != (g->credentials != NULL))
+        printf("the node file has tls: %s, so no mail passes until the connector \"%s\" has that "
+               "too\n",
+               g->credentials ? "required" : "off", conf_dn_leaf(connector));
+    json_decref(answer);
+    return error;
 }
 
 int gateway_test(struct gateway *g, const struct gateway_listener *listeners, struct why *why)
@@ -36,14 +72,14 @@ int gateway_test(struct gateway *g, const struct gateway_listener *listeners, st
     error = settings_fetch(g, &extract, why);
     if (error == X4_ENET) { /* The gateway would start, and wait for x400d. */
         printf("the node file is valid; the gateway object is not checked: %s\n", why->text);
-        return X4_OK;
+        return test_tls(g, NULL, why);
     }
     if (!error)
         error = settings_make(g->program->settings, extract, &s, why);
     if (s && g->api && !s->connector)
         error = why_set(why, X4_ECONFIG, "x400d has no connector with remote-mta-name %s",
                         conf_str(&g->node, "mta-name"));
-    else if (s)
+    else if (s && (error = test_tls(g, g->api ? s->connector : NULL, why)) == X4_OK)
         printf("the configuration of the gateway %s is valid\n", s->name);
     settings_unref(&s);
     json_decref(extract);
@@ -57,6 +93,7 @@ void gateway_free(struct gateway *g)
     in_force_close(&g->in_force);
     state_close(&g->state);
     log_free(&g->log);
+    observations_close(&g->observations);
     api_free(&g->api);
     conf_node_free(&g->node);
 }

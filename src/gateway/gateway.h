@@ -11,7 +11,7 @@
  *
  * The sub-folders, from the bottom: core/ has struct gateway and the node file (the local
  * configuration), state/ what is kept on the disk, settings/ what comes from x400d's directory, and
- * p1/ the associations with the MTA. */
+ * p1/ the associations with the MTA. observer.c tells x400d how the gateway is doing. */
 #pragma once
 
 #include "daemon/listener.h"

@@ -8,6 +8,8 @@
 #include "daemon/daemon.h"
 #include "gateway/core/connection.h"
 #include "gateway/core/node.h"
+#include "gateway/core/observations.h"
+#include "gateway/observer.h"
 #include "gateway/p1/credentials.h"
 #include "gateway/p1/p1.h"
 #include "gateway/settings/in_force.h"
@@ -48,6 +50,7 @@ struct server {
     size_t count;                                     /* of listeners that are open */
     struct pollfd fds[GATEWAY_LISTENERS + 2]; /* one for each of them, and one for the signals */
     pthread_t keeper;
+    struct observer *observer;
     atomic_bool reload;
 };
 
@@ -198,12 +201,15 @@ static void stop(struct server *s, int error)
         _exit(error ? EXIT_FAILURE : EXIT_SUCCESS);
     }
     g->program->stopped(g);
+    observer_stop(&s->observer);
 }
 
 static int open_parts(struct gateway *g, struct why *why)
 {
     int error = daemon_open_log(g->program->name, &g->node, &g->log, why->text, sizeof(why->text));
 
+    if (!error)
+        error = observations_open(g, why);
     if (!error)
         error = credentials_open(g, false, why);
     if (!error)
@@ -229,9 +235,11 @@ int gateway_run(struct gateway *g, const struct gateway_listener *listeners, str
     if (!error)
         error = start(&s, why);
     started = !error;
+    if (started)
+        error = observer_start(g, &s.observer, why);
     /* SIGCHLD means that the fork server of the sandboxes has ended. A confined process cannot
      * start a new one, so the gateway stops, and leaves the restart to the service manager. */
-    if (started && accept_connections(&s) == SIGCHLD)
+    if (!error && accept_connections(&s) == SIGCHLD)
         error = why_set(why, X4_EIO, "the process that makes the converters has ended");
     close_listeners(&s);
     if (started)

@@ -444,6 +444,9 @@ EVENT(CONVERTED, 20420, INFO, X400,
 EVENT(NOT_CONVERTED, 20421, WARNING, X400,
       "{mts-id}: cannot be converted for {connector}: {detail}",
       "It takes another route or is returned. If the peer takes more, add it to body-parts or character-sets.")
+EVENT(GATEWAY_EVENTS_FOLDED, 20499, INFO, X400,
+      "the gateway {gateway} had {count} more refusals or other events, which are only in its own log",
+      "A flood is counted instead of stored. Look into the gateway's log, such as journalctl -u x400gw.")
 EVENT(GATEWAY_STARTED, 20500, INFO, X400,
       "x400gw {version} has started: LMTP on {lmtp}, P1 on {local}", "")
 EVENT(GATEWAY_STOPPED, 20501, INFO, X400,

@@ -53,6 +53,13 @@ enum event_number {
 #undef EVENT
 };
 
+/* These numbers belong to gateways, which may have x400d log them, and no others. */
+enum { GATEWAY_EVENT_FIRST = 20500, GATEWAY_EVENTS = 100 };
+static inline bool event_is_of_gateway(int64_t number)
+{
+    return number >= GATEWAY_EVENT_FIRST && number < GATEWAY_EVENT_FIRST + GATEWAY_EVENTS;
+}
+
 struct event_entry {
     int number;
     enum event_severity severity;

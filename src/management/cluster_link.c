@@ -12,6 +12,7 @@
 #include "management/common/task.h"
 #include "management/config/reload.h"
 #include "management/events/alerts.h"
+#include "management/gateways/gateways.h"
 #include "management/monitor/monitor.h"
 #include "management/queue/statistics.h"
 #include "mta/active/active.h"
@@ -70,6 +71,7 @@ static void publish(void *ctx)
     queue_statistics_refresh(l->task.c->statistics);
     node = control_own_node(l->task.c);
     json_object_set_new(node, "digest", attention_digest(l->task.c));
+    json_object_set_new(node, "gateways", gateways_published(l->task.c));
     text = json_equal(node, l->published) ? NULL : json_dumps(node, JSON_COMPACT);
     if (text && mta_node_set_json(l->task.c->p.mta, slice_str(text)) == X4_OK) {
         json_decref(l->published);

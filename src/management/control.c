@@ -12,6 +12,7 @@
 #include "management/config/reload.h"
 #include "management/config/revision.h"
 #include "management/events/events.h"
+#include "management/gateways/gateways.h"
 #include "management/mailbox/dead_letters.h"
 #include "management/monitor/series.h"
 #include "management/queue/item_texts.h"
@@ -61,6 +62,7 @@ struct control *control_new(const struct control_params *params)
 
 int control_watch(struct control *c)
 {
+    c->gateways = gateways_new(c);
     c->attention = attention_new(c);
     c->series = series_new(c);
     queue_statistics_refresh(c->statistics);
@@ -68,7 +70,8 @@ int control_watch(struct control *c)
     dead_letters_recount(c->dead_letters);
     if (c->link)
         cluster_link_start(c->link);
-    return c->attention && c->series ? connectors_load_pauses(c->p.connectors) : X4_ENOMEM;
+    return c->gateways && c->attention && c->series ? connectors_load_pauses(c->p.connectors)
+                                                    : X4_ENOMEM;
 }
 
 void control_save_series(struct control *c)
@@ -91,6 +94,7 @@ void control_free(struct control **handle)
     task_free(c->alerts);
     task_free(c->reports);
     task_free(c->attention);
+    task_free(c->gateways);
     task_free(c->series);
     task_free(c->link);
     task_free(c->reload);

@@ -18,6 +18,7 @@ enum { MAX_BOUNDARY = 200 }; /* RFC 2046 5.1.1 allows 70 */
 /* The limit for the fields, addresses and parameters of all headers together. The parser makes an
  * object of some 500 octets for each. */
 enum { MAX_ITEMS = 50000 };
+enum { MAX_ID = 998 }; /* RFC 5322 2.1.1 */
 
 /* A multipart or message that the current line is in. */
 struct level {
@@ -34,8 +35,10 @@ struct mime_guard {
     bool in_body;
     bool in_type;  /* the last field was Content-Type */
     size_t header; /* octets of the current header */
-    size_t type_len, line_len;
-    uint8_t type[LIMIT_MIME_HEADER];     /* its Content-Type fields, unfolded */
+    bool in_id;    /* the last field was the Message-ID of the outermost header */
+    size_t type_len, line_len, id_len;
+    uint8_t type[LIMIT_MIME_HEADER]; /* its Content-Type fields, unfolded */
+    uint8_t id[MAX_ID];
     uint8_t line[LIMIT_MIME_HEADER + 1]; /* the start of the current line */
 };
 
@@ -116,6 +119,23 @@ static void end_header(struct mime_guard *g)
         begin_part(g);
 }
 
+static void keep_message_id(struct mime_guard *g, struct slice text, bool begins_field)
+{
+    if (begins_field)
+        g->in_id = !g->parts && !g->id_len && skip(&text, "message-id") && skip(&text, ":");
+    if (!g->in_id || g->parts)
+        return;
+    text = slice_sub(text, 0, MAX_ID - g->id_len);
+    if (text.len)
+        memcpy(g->id + g->id_len, text.p, text.len);
+    g->id_len += text.len;
+}
+
+struct slice mime_guard_message_id(const struct mime_guard *g)
+{
+    return slice_make(g->id, g->id_len);
+}
+
 static void header_line(struct mime_guard *g, struct slice line)
 {
     const bool begins_field = scan_span(line, SPACE) == 0;
@@ -125,6 +145,7 @@ static void header_line(struct mime_guard *g, struct slice line)
         end_header(g);
         return;
     }
+    keep_message_id(g, text, begins_field);
     if (begins_field) {
         g->in_type = skip(&text, "content-type") && skip(&text, ":");
         /* A line without a colon probably begins a body that lacks its empty line. We stay in the
@@ -211,7 +232,7 @@ const char *mime_guard_feed(struct mime_guard *g, struct slice piece)
     return g->refusal;
 }
 
-/* The two long arrays are not zeroed, which would take more time than checking a short mail. */
+/* The long arrays are not zeroed, which would take more time than checking a short mail. */
 struct mime_guard *mime_guard_new(void)
 {
     struct mime_guard *guard = malloc(sizeof(*guard));

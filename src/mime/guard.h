@@ -18,6 +18,9 @@ struct mime_guard;
 /* Returns a guard for one message, or NULL if memory is short. */
 struct mime_guard *mime_guard_new(void);
 void mime_guard_free(struct mime_guard **guard);
+/* The value of the message's own field Message-ID, as far as it has been fed. It is empty if there
+ * is none, and cut if it is longer than a line may be. */
+struct slice mime_guard_message_id(const struct mime_guard *guard);
 /* Checks the next piece of the message. Returns NULL while all is well. Once a limit is exceeded,
  * every call returns the reason as a static text for the sender, such as "the message has too many
  * parts". */

@@ -105,5 +105,8 @@ struct tls_expected {
  * of issuers in any order, and is NULL if the peer has shown none. */
 bool tls_check_peer(const struct tls_bundle *shown, const struct tls_expected *expected,
                     struct tls_verdict *verdict);
+/* Is the first certificate for this name, as tls_check_peer() would judge it? */
+bool tls_check_is_for(const struct tls_bundle *bundle, const char *name,
+                      struct tls_verdict *verdict);
 /* Is the first certificate valid at that time? */
 bool tls_check_dates(const struct tls_bundle *bundle, int64_t now_ms, struct tls_verdict *verdict);

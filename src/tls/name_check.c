@@ -153,3 +153,10 @@ bool tls_check_name_in(const X509 *certificate, const struct tls_expected *expec
     ASN1_OCTET_STRING_free(s.address);
     return s.found;
 }
+
+bool tls_check_is_for(const struct tls_bundle *bundle, const char *name,
+                      struct tls_verdict *verdict)
+{
+    return tls_check_name_in(sk_X509_value(bundle->certificates, 0),
+                             &(struct tls_expected){.name = name}, verdict);
+}

@@ -130,6 +130,10 @@ def test_one_gateway_serves_all_nodes(lab):
             here.user('ann'), [f'/RFC-822=eve(a)example.org{gateway_address(here)}'], 'test', 'text'))
         wait_for(lambda: server.mails[mails:], 'it reaches the mail server')
 
+    def seen_by(node):
+        [seen] = node.ctl('gateway', 'list')
+        return seen['state'], seen.get('source')
+
     here, gate, (beside, called, heir) = lab.place, Place('gate', HOSTS['ex1'], 10102), lab.nodes
     insist(beside, 'POST', '/v1/apply', {'objects': gateway_objects(here, gate)})
     with lab.network.inside(beside.name):
@@ -139,6 +143,8 @@ def test_one_gateway_serves_all_nodes(lab):
     lab.callback(gateway.kill)
     gateway.start()
     wait_for(post, 'the gateway takes it', every=0.2)
+    for node in lab.nodes:
+        wait_for(lambda: seen_by(node) == ('running', 'told'), 'every node knows that it runs', every=0.2)
     lab.end(called, signal.SIGTERM)
     lab.hand_over(called, heir)
     wait_for(post, 'its repetition reaches another node', every=0.2)
@@ -146,3 +152,4 @@ def test_one_gateway_serves_all_nodes(lab):
     lab.end(beside, signal.SIGTERM)
     send(heir)
     assert not post()
+    wait_for(lambda: seen_by(heir) == ('running', 'tested'), 'its silence is no alarm', every=0.2)

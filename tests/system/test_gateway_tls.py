@@ -9,6 +9,7 @@ import subprocess
 
 import pytest
 
+from harness.api import Api
 from harness.ber import tlv
 from harness.crossing import letter
 from harness.mta import wait_for
@@ -197,6 +198,28 @@ def test_a_certificate_that_the_mta_refuses_is_not_blamed_on_the_password(s):
     [reply] = s.x.post(letter('confidential'))
     assert reply.startswith(WAITS) and 'TLS has failed' in reply
     assert 'own certificate expired' in s.gateway.wait_event(TLS_FAILED)[0]['fields']['detail']
+
+
+def test_the_check_refuses_a_certificate_for_another_name(s):
+    wrong = s.ca.issue('wrong')
+    s.gateway.configure(wrong.attributes())
+    status, output = s.gateway.run('-t')
+    assert status == 78 and 'is for wrong, not for gate' in output, output
+    assign(s.mta, 'to gate', remote_certificate_name='wrong', tls='off')
+    status, output = s.gateway.run('-t')
+    assert status == 0 and 'no mail passes until the connector "to gate"' in output, output
+    assign(s.mta, 'to gate', remote_certificate_name='', remote_certificates=str(wrong.path))
+    assert s.gateway.run('-t')[0] == 0
+
+
+def test_each_side_in_the_clear_points_to_tls(s):
+    assign(s.mta, 'to gate', tls='off')
+    assert 'may require TLS' in Api(s.mta).post('/v1/ping', {'connector': s.x.here.connector(s.x.gate)})[
+        'refused']['summary']
+    assign(s.mta, 'to gate', tls='required')
+    assign(s.mta, s.x.here.stack, tls='required')
+    s.restart_with({'tls': 'off'})
+    assert 'it may require TLS' in s.x.post(letter('confidential'))[0]
 
 
 def test_a_key_that_everybody_can_read_is_warned_of(s):

@@ -41,6 +41,7 @@ const page = (path: string, title: string, key: string, load: Page['load']): Pag
 export const PAGES: Page[] = [
   page('now', 'Now', 'n', () => import('./pages/now/now')),
   page('connectors', 'Connectors', 'c', () => import('./pages/connectors/connectors')),
+  page('gateways', 'Gateways', 'w', () => import('./pages/gateways/gateways')),
   page('queue', 'Queues', 'q', () => import('./pages/queue/queue')),
   page('events', 'Events', 'e', () => import('./pages/events/events')),
   page('track', 'Track', 't', () => import('./pages/track/track')),

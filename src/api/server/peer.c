@@ -48,15 +48,17 @@ static struct peer peer_of(const struct admin *admin, struct MHD_Connection *con
     /* Console and gateway are in the group only to open the socket. */
     if (ids.uid == 0 || ids.uid == params->owner ||
         (member && !peer.console && ids.uid != params->gateway))
-        peer.rights = API_EVERYTHING;
+        peer.rights = API_EVERYTHING | API_OBSERVE;
     else if (peer.console)
         peer.rights = 0;
+    else if (ids.uid == params->gateway)
+        peer.rights = API_VIEW | API_OBSERVE;
     return peer;
 }
 
 bool admin_peer_is_viewer(const struct admin *admin, struct MHD_Connection *connection)
 {
-    return peer_of(admin, connection).rights == API_VIEW;
+    return (peer_of(admin, connection).rights & ~(unsigned)API_OBSERVE) == API_VIEW;
 }
 
 static bool is_name(struct slice name)
@@ -118,7 +120,7 @@ bool admin_peer_may(struct admin_reply *reply, unsigned rights, char *why, size_
                  peer.name);
     else if (!has)
         snprintf(why, size, "the admin-user must send the header X400-As with a name and a role");
-    else if (person || (rights & API_CONSOLE))
+    else if (person || (rights & (API_CONSOLE | API_OBSERVE)))
         snprintf(why, size, "%s may not do this; it takes %s", reply->user,
                  api_right_holder(rights & ~has));
     else

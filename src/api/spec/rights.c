@@ -10,6 +10,7 @@ static const struct right {
     const char *name, *holder;
 } known[] = {
     {API_CONSOLE, "console", "the program x400-admin"},
+    {API_OBSERVE, "observe", "the program x400-admin, or a gateway"},
     {API_CONFIGURE, "configure", "the role administrator"},
     {API_OPERATE, "operate", "the role operator"},
     {API_CONTENTS, "contents", "the right to read contents"},
@@ -25,7 +26,7 @@ unsigned api_role_rights(const char *role, bool contents)
         {"viewer", API_VIEW},
         {"operator", API_VIEW | API_OPERATE},
         {"administrator", API_VIEW | API_OPERATE | API_CONFIGURE},
-        {"console", API_VIEW | API_CONSOLE},
+        {"console", API_VIEW | API_CONSOLE | API_OBSERVE},
     };
 
     for (size_t i = 0; i < sizeof(roles) / sizeof(roles[0]); i++) {

@@ -11,6 +11,7 @@ enum api_right {
     API_OPERATE = 4,   /* act on queues, connectors and events; submit */
     API_CONFIGURE = 8, /* change the directory, accounts included; export passwords */
     API_CONSOLE = 16,  /* x400-admin itself: read the accounts, write the audit */
+    API_OBSERVE = 32,  /* x400-admin and gateways: hand in what they observe */
     API_MAILBOX = API_CONTENTS | API_OPERATE,
     API_EVERYTHING = API_VIEW | API_CONTENTS | API_OPERATE | API_CONFIGURE,
 };

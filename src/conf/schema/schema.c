@@ -447,7 +447,8 @@ static const struct conf_attribute node_attributes[] = {
       "User of x400-admin, who may use the API only on behalf of accounts; absent = x400-admin, if "
       "that user exists"),
     A("gateway-user", TEXT, 1, 64, NULL, "", RESTART, 0,
-      "User of x400gw, who may only view, even as a member of socket-group; absent = x400gw, if "
+      "User of x400gw, who may only view and tell its state, even as a member of socket-group; "
+      "absent = x400gw, if "
       "that user exists"),
     A("user", TEXT, 1, 64, NULL, "", RESTART, 0,
       "User to run as; x400d keeps the permission to open ports below 1024"),

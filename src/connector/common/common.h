@@ -92,6 +92,7 @@ struct connector_ping {
     struct directory *draft;
     connector_answer_fn *done; /* gets {ok, steps, refused} */
     void *ctx;
+    bool is_routine; /* No operator has asked for it, so it logs no event. */
 };
 /* X4_EINVAL: host or port is wrong. X4_EUNSUPP: the connector's kind has no test. X4_ENOMEM. */
 int connectors_ping(struct connectors *all, const struct connector_ping *ping);

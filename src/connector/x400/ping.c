@@ -28,7 +28,7 @@ struct x400_ping {
     struct io_lookup *lookup;    /* under way, or NULL */
     struct io_addr target[PING_TARGETS];
     unsigned count, at;
-    bool draft;
+    bool draft, is_routine;
     unsigned next_host;         /* of profile */
     char unresolved[PING_TEXT]; /* why the last name has no address */
     struct link tcp_link;
@@ -74,8 +74,10 @@ static void finish(struct x400_ping *p)
                                  : json_sprintf("The test passed: %s accepts us",
                                                 conf_str(p->profile.object, "remote-mta-name"));
 
-    LOG_EVENT(p->x->log, x400_wall(p->x), EVENT_PING, EV_STR("connector", p->profile.object->dn),
-              EV_STR("peer", peer), EV_STR("detail", p->ok ? "opened and closed" : why));
+    if (!p->is_routine)
+        LOG_EVENT(p->x->log, x400_wall(p->x), EVENT_PING,
+                  EV_STR("connector", p->profile.object->dn), EV_STR("peer", peer),
+                  EV_STR("detail", p->ok ? "opened and closed" : why));
     p->x->io->ops->resolve_end(&p->lookup);
     x400_cancel_spending(&p->spending);
     link_free(&p->tcp_link);
@@ -185,6 +187,8 @@ static void fail(struct x400_ping *p, struct x400_failure failure)
 {
     struct tls_verdict verdict;
 
+    if (!p->tcp_link.tls && !p->tcp_link.received)
+        failure = x400_failure_unanswered(failure);
     refuse_ping(p,
                 link_tls_failed(&p->tcp_link, &verdict) ? x400_failure_of_tls(&verdict) : failure);
 }
@@ -414,6 +418,7 @@ static struct x400_ping *ping_new(struct x400 *x, struct directory *directory,
     p->x = x;
     p->done = request->done;
     p->ctx = request->ctx;
+    p->is_routine = request->is_routine;
     p->began = x400_now(x);
     p->steps = json_array();
     p->deadline = x400_now(x) + PING_TIMEOUT_MS;

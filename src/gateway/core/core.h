@@ -1,8 +1,9 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Defines what all parts of a gateway share: struct gateway, the callbacks by which a program such
  * as x400gw adds its own side (struct gateway_program), reasons for errors in words, and logging.
- * This folder also reads the gateway's configuration file (node.h), and has the connections on
- * which a thread waits (connection.h). Any thread may call its functions. Read this file first. */
+ * This folder also reads the gateway's configuration file (node.h), has the connections on which a
+ * thread waits (connection.h), and collects what x400d is told (observations.h). Any thread may
+ * call its functions. Read this file first. */
 #pragma once
 
 #include "base/error.h"
@@ -25,6 +26,7 @@ struct gateway {
     struct in_force *in_force;
     struct credentials *credentials; /* for TLS with the MTA; NULL if P1 is in the clear */
     struct p1_pool *pool;
+    struct observations *observations; /* what x400d is to be told; NULL like api */
     int stop; /* This descriptor becomes readable when the gateway is to stop. */
 };
 
@@ -37,7 +39,7 @@ struct settings;
 
 /* What makes one gateway differ from another, apart from its listeners. All members are needed. */
 struct gateway_program {
-    const char *name;
+    const char *name, *version;
     const struct conf_class *node_keys; /* its own and those of node_keys.inc */
     const struct node_socket *sockets;  /* its own keys that name a socket; the last has no key */
     const struct p1_receiver *receiver; /* takes the APDUs of the MTA */

@@ -37,7 +37,10 @@ static void on_event(void *ctx, const struct stack_event *event)
         a->handle = NULL;
     if (a->result < 0) /* The handler's reason is the better one. */
         return;
-    if (event->type == STACK_EV_REFUSED)
+    if (event->type == STACK_EV_REFUSED && !a->link.tls && !a->link.received)
+        why_set(&a->why, X4_ENET, "%s before any answer; it may require TLS",
+                event->u.refusal.text);
+    else if (event->type == STACK_EV_REFUSED)
         explain_refusal(a, &event->u.refusal);
     else if (event->type == STACK_EV_ABORTED)
         why_set(&a->why, X4_ENET, "%s", event->u.abort.text);

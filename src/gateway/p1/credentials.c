@@ -160,15 +160,34 @@ int credentials_secure(const struct gateway *g, struct link *link, enum tls_role
     return error;
 }
 
-bool credentials_check_own(const struct gateway *g, struct tls_verdict *verdict)
+int64_t credentials_own_end(const struct gateway *g)
 {
     struct credentials *c = g->credentials;
-    char text[TIME_TEXT];
     int64_t ends;
 
     pthread_mutex_lock(&c->lock);
     ends = tls_bundle_ends(c->files[OWN].in_use);
     pthread_mutex_unlock(&c->lock);
+    return ends;
+}
+
+bool credentials_check_own_name(const struct gateway *g, const char *name,
+                                struct tls_verdict *verdict)
+{
+    struct credentials *c = g->credentials;
+    bool passes;
+
+    pthread_mutex_lock(&c->lock);
+    passes = tls_check_is_for(c->files[OWN].in_use, name, verdict);
+    pthread_mutex_unlock(&c->lock);
+    return passes;
+}
+
+bool credentials_check_own(const struct gateway *g, struct tls_verdict *verdict)
+{
+    const int64_t ends = credentials_own_end(g);
+    char text[TIME_TEXT];
+
     if (clock_wall_ms() <= ends)
         return true;
     mts_time_print_iso(ends, text);

@@ -26,3 +26,8 @@ bool credentials_check(const struct gateway *g, const struct tls_bundle *shown,
                        enum tls_role peer_role, struct tls_verdict *verdict);
 /* Returns false, with the reason, if the gateway's own certificate has expired. */
 bool credentials_check_own(const struct gateway *g, struct tls_verdict *verdict);
+/* Returns false, with the reason, if it is not for this name. */
+bool credentials_check_own_name(const struct gateway *g, const char *name,
+                                struct tls_verdict *verdict);
+/* When it ends, by the wall clock. */
+int64_t credentials_own_end(const struct gateway *g);

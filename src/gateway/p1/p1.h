@@ -32,7 +32,8 @@ struct p1_receiver {
     size_t session_size;
     /* Is called when the MTA has authenticated itself, to ask whether messages can be passed on
      * now. After an error the bind is refused as busy, so that the MTA does not offer each message
-     * in vain. */
+     * in vain. It is also called without an association, to tell x400d whether the other side can
+     * be reached, and must return soon after g->stop has become readable. */
     int (*ready)(const struct gateway *g, void *session, struct why *why);
     /* An APDU has arrived, with up to max-message-size of its content in the spool. Return X4_OK
      * once the other side has it durably, or its originator has a report. After an error the MTA
@@ -45,3 +46,5 @@ struct p1_receiver {
 
 /* Serves one connection from the MTA to its end, and closes it. */
 void p1_respond(const struct gateway *g, int fd);
+/* Tries the other side as a bind of the MTA would, and notes the result as an observation. */
+void p1_check_other_side(const struct gateway *g);

@@ -4,6 +4,7 @@
  * has taken it, and ends the association if the MTA's certificate is no longer trusted. */
 #include "gateway/p1/p1.h"
 
+#include "gateway/core/observations.h"
 #include "gateway/p1/association.h"
 #include "p1/p1_bind.h"
 
@@ -22,6 +23,26 @@ struct responder {
     struct spool content;
 };
 
+static int get_ready(const struct gateway *g, void *session, struct why *why)
+{
+    const int error = g->program->receiver->ready(g, session, why);
+
+    observe_other_side(g, error ? why->text : NULL);
+    return error;
+}
+
+void p1_check_other_side(const struct gateway *g)
+{
+    void *session = calloc(1, g->program->receiver->session_size);
+    struct why why;
+
+    if (!session)
+        return;
+    (void)get_ready(g, session, &why);
+    g->program->receiver->idle(session);
+    free(session);
+}
+
 static int on_open(struct responder *r, struct slice bind)
 {
     struct p1_association *a = r->association;
@@ -32,7 +53,7 @@ static int on_open(struct responder *r, struct slice bind)
                       EV_STR("detail", a->why.text));
         return stack_refuse(a->link.stack, P1_BIND_AUTHENTICATION_ERROR, clock_ms());
     }
-    if (r->receiver->ready(r->gateway, r->session, &why)) {
+    if (get_ready(r->gateway, r->session, &why)) {
         GATEWAY_EVENT(r->gateway, EVENT_GATEWAY_BUSY, EV_STR("detail", why.text));
         return stack_refuse(a->link.stack, P1_BIND_BUSY, clock_ms());
     }

@@ -145,26 +145,30 @@ static enum api_prospect prospect_of(const json_t *answer)
     return API_GOES_ON;
 }
 
+json_t *api_get_object(struct api *api, const char *dn)
+{
+    json_t *answer = NULL;
+    struct buf target;
+    struct why why;
+
+    buf_init(&target, URL_MAX);
+    buf_text(&target, "/v1/objects/");
+    api_escape(&target, slice_from(slice_str(dn), *dn == '/' ? 1 : 0), "");
+    (void)get_built(api, &target, &answer, &why);
+    return answer;
+}
+
 /* x400d accepts a message for a list without members and only logs that, so it names no obstacle.
  * The message goes on if the list cannot be read, as when it has just been renamed. */
 static bool lacks_members(struct api *api, const json_t *route)
 {
     const char *list = x4_json_text(route, "list");
-    const json_t *object, *members;
-    json_t *answer = NULL;
-    struct buf target;
-    struct why why;
-    bool lacks;
+    json_t *answer = list ? api_get_object(api, list) : NULL;
+    const json_t *object = json_object_get(answer, "object");
+    const json_t *members = json_object_get(object, "members");
+    const bool lacks =
+        object && (!members || (json_is_array(members) && !json_array_size(members)));
 
-    if (!list)
-        return false;
-    buf_init(&target, URL_MAX);
-    buf_text(&target, "/v1/objects/");
-    api_escape(&target, slice_from(slice_str(list), *list == '/' ? 1 : 0), "");
-    (void)get_built(api, &target, &answer, &why);
-    object = json_object_get(answer, "object");
-    members = json_object_get(object, "members");
-    lacks = object && (!members || (json_is_array(members) && !json_array_size(members)));
     json_decref(answer);
     return lacks;
 }

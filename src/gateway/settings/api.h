@@ -14,6 +14,8 @@ void api_free(struct api **api);
 /* Gets a target such as "/v1/status". Returns X4_ESYNTAX if x400d finds fault with the question,
  * and X4_ENET if there is no usable answer. */
 int api_get(struct api *api, const char *target, json_t **answer, struct why *why);
+/* Returns the answer about one object of the configuration, or NULL after any error. */
+json_t *api_get_object(struct api *api, const char *dn);
 
 struct api_question {
     const struct or_address *recipient;

@@ -23,6 +23,7 @@ struct settings {
     struct digest version;     /* of that text */
     void *derived;             /* the program's form */
     const char *name;          /* by which events call the gateway */
+    const char *object;        /* the DN of the gateway's own object */
     _Atomic int64_t stored_ms; /* When the program last put this version into the state. */
 };
 
@@ -31,8 +32,8 @@ struct settings_type {
     /* The classes whose objects go into the extract, ending with NULL. Of a "site" only the domain
      * is taken, and of a "connector" only the name, if it leads to the gateway. */
     const char *const *classes;
-    /* Sets s->derived and s->name from those objects. Returns X4_ENOTFOUND if the gateway's own
-     * object is missing, and X4_ECONFIG if the objects are wrong. */
+    /* Sets s->derived, s->name and s->object from those objects. Returns X4_ENOTFOUND if the
+     * gateway's own object is missing, and X4_ECONFIG if the objects are wrong. */
     int (*derive)(struct settings *s, struct directory *objects, struct why *why);
     void (*release)(void *derived); /* It may get NULL. */
 };

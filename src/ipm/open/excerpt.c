@@ -93,3 +93,15 @@ size_t ipm_excerpt(struct slice beginning, uint8_t to[IPM_EXCERPT_MAX])
     }
     return append(to, len, SLICE_LIT("\0\0\0\0"));
 }
+
+size_t ipm_excerpt_of_identifier(struct slice local, uint8_t to[IPM_EXCERPT_MAX])
+{
+    enum { LOCAL_MAX = 64 }; /* ub-local-ipm-identifier, so its length takes one octet */
+    size_t len;
+
+    if (local.len > LOCAL_MAX)
+        return 0;
+    len = append(to, 0, SLICE_LIT("\xa0\x80\x31\x80\x6b\x80\x13"));
+    to[len++] = (uint8_t)local.len;
+    return append(to, append(to, len, local), SLICE_LIT("\0\0\0\0\0\0"));
+}

@@ -11,3 +11,6 @@ enum { IPM_EXCERPT_MAX = 3600 };
  * as they lie within beginning, the first octets of the original. For a notification, its
  * subject-ipm is written as this-IPM. Returns the length, or 0 if nothing was found. */
 size_t ipm_excerpt(struct slice beginning, uint8_t to[IPM_EXCERPT_MAX]);
+/* Writes such a content for a message that is known only by the local part of this-IPM, which is a
+ * PrintableString. Returns 0 if that is longer than X.420 allows. */
+size_t ipm_excerpt_of_identifier(struct slice local, uint8_t to[IPM_EXCERPT_MAX]);

@@ -9,6 +9,7 @@
  * matter over. */
 #include "management/attention/attention.h"
 
+#include "api/spec/rights.h"
 #include "base/error.h"
 #include "base/json.h"
 #include "conf/node/console.h"
@@ -18,6 +19,7 @@
 #include "management/common/notes.h"
 #include "management/common/sorted_table.h"
 #include "management/common/task.h"
+#include "management/gateways/gateways.h"
 #include "management/mailbox/dead_letters.h"
 #include "management/storage/disk_usage.h"
 #include "mta/core/node.h"
@@ -123,6 +125,15 @@ void control_observe(void *ctx, const struct admin_query *query, struct admin_re
     struct attention *a = ((struct control *)ctx)->attention;
     json_t *kept;
 
+    if (json_object_get(query->body, "gateway")) {
+        gateways_observe(ctx, query->body, reply);
+        return;
+    }
+    if (!(admin_reply_rights(reply) & API_CONSOLE)) {
+        admin_reply_error(reply, X4_EDENIED, "permission denied: this takes %s",
+                          api_right_holder(API_CONSOLE));
+        return;
+    }
     if (!is_observation(query->body)) {
         admin_reply_error(reply, X4_EINVAL, "expected are certificate, ends-ms and up to %d peers",
                           CONF_PEERS);

@@ -6,6 +6,7 @@
  * one incident, and the rules test incidents. */
 #include "management/attention/rules.h"
 #include "management/common/context.h"
+#include "management/gateways/gateways.h"
 
 #include <stdio.h>
 #include <stdlib.h>
@@ -27,6 +28,9 @@ static const char *about(const struct subject *s, const struct control_alert *a)
 {
     if (control_alert_refusal(a) || a->entry->number == EVENT_DATABASE_FORGETFUL)
         return ""; /* These have rules of their own. */
+    if (a->connector &&
+        (a->entry->number == EVENT_GATEWAY_DEFERRED || gateways_is_exception(slice_str(a->text))))
+        return TEXT("put off %s", a->connector);
     if (a->association && a->connector)
         return TEXT("association %lld %s", (long long)a->association, a->connector);
     if (a->mts_id && *a->mts_id == '[')
@@ -66,6 +70,7 @@ static int vagueness(const struct control_alert *a)
     case EVENT_CONNECT_FAILED: return 3;
     case EVENT_UNROUTABLE:
     case EVENT_OPEN_FAILED: return 2;
+    case EVENT_GATEWAY_DEFERRED: return 0;
     default: return a->entry->severity == SEVERITY_ERROR ? 0 : 1;
     }
 }

@@ -8,6 +8,7 @@
 #include "base/words.h"
 #include "management/attention/certificates.h"
 #include "management/common/context.h"
+#include "management/gateways/gateways.h"
 #include "management/mailbox/dead_letters.h"
 #include "management/monitor/monitor.h"
 #include "management/queue/queue.h"
@@ -238,7 +239,7 @@ static bool cannot_open(const struct subject *s, struct finding *f)
     const json_t *failure = s->connector.failure;
     const char *field = json_string_value(json_array_get(json_object_get(failure, "fields"), 0));
 
-    if (!is_stopped(s))
+    if (!is_stopped(s) || gateway_explains_queue(s))
         return false;
     f->since_ms = s->connector.failing_since_ms;
     f->headline = mail_is(s, "Mail", "is stopped");
@@ -359,6 +360,7 @@ enum scope {
     EACH_CONSOLE,
     EACH_PEER,
     EACH_FILE,
+    EACH_GATEWAY,
     THIS_NODE,
     EACH_NODE
 };
@@ -375,6 +377,8 @@ static const struct rule {
     {"lost-commits", EACH_INCIDENT, ATTENTION_STOPPED, true, commits_lost},
     {"cannot-open", EACH_QUEUE, ATTENTION_STOPPED, true, cannot_open},
     {"cannot-collect", EACH_CONNECTOR, ATTENTION_STOPPED, true, cannot_collect},
+    {"gateway-stopped", EACH_GATEWAY, ATTENTION_STOPPED, true, gateway_is_stopped},
+    {"gateway-blocked", EACH_GATEWAY, ATTENTION_STOPPED, true, gateway_is_blocked},
     {"late-urgent", EACH_QUEUE, ATTENTION_LATE, true, is_late},
     {"late-normal", EACH_QUEUE, ATTENTION_LATE, false, is_late},
     {"late-non-urgent", EACH_QUEUE, ATTENTION_LATE, false, is_late},
@@ -390,6 +394,7 @@ static const struct rule {
     {"disk", ONCE, ATTENTION_SOON, false, disk_fills},
     {"certificate", EACH_CONSOLE, ATTENTION_SOON, false, certificate_ends},
     {"mta-certificate", EACH_FILE, ATTENTION_SOON, false, file_needs_renewal},
+    {"gateway-certificate", EACH_GATEWAY, ATTENTION_SOON, false, gateway_certificate_ends},
     {"clock", EACH_PEER, ATTENTION_SOON, false, clocks_differ},
     {"standby", EACH_PEER, ATTENTION_SOON, false, standby_missing},
     {"node-not-ready", THIS_NODE, ATTENTION_STOPPED, true, node_is_not_ready},
@@ -426,9 +431,11 @@ void attention_find(struct control *c, const json_t *consoles, struct arena *are
 {
     struct subject s = {.c = c, .arena = arena, .found = found, .ctx = ctx};
     json_t *problems = control_problems(c);
+    json_t *gateways = gateways_list(c);
     json_t *files = trust_files(c->p.connectors);
     json_t *nodes = c->cluster_view && mta_does_upkeep(c->p.mta) ? control_all_nodes(c) : NULL;
 
+    s.gateways = gateways;
     queue_statistics_refresh(c->statistics);
     for (size_t i = 0; (s.problem = json_array_get(problems, i)) != NULL; i++)
         test_rules(&s, EACH_PROBLEM);
@@ -456,6 +463,8 @@ void attention_find(struct control *c, const json_t *consoles, struct arena *are
     test_rules(&s, QUARANTINE);
     s.duty = mta_find_queue(c->p.mta, MTA_UPKEEP_QUEUE);
     test_rules(&s, ONCE);
+    for (size_t i = 0; (s.gateway = json_array_get(gateways, i)) != NULL; i++)
+        test_rules(&s, EACH_GATEWAY);
     for (s.incident = incidents_of_alerts(&s); s.incident; s.incident = s.incident->next)
         test_rules(&s, EACH_INCIDENT);
     for (size_t i = 0; (s.node = json_array_get(nodes, i)) != NULL; i++)
@@ -463,4 +472,5 @@ void attention_find(struct control *c, const json_t *consoles, struct arena *are
     json_decref(nodes);
     s.duty = NULL;
     test_rules(&s, THIS_NODE);
+    json_decref(gateways);
 }

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* The types shared by the rules that decide what needs an operator. rules.c has the table of all
- * rules and most of their functions, event_rules.c has those about events, and node_rules.c those
- * about nodes. */
+ * rules and most of their functions, event_rules.c has those about events, gateway_rules.c those
+ * about gateways, and node_rules.c those about nodes. */
 #pragma once
 
 #include "management/attention/attention.h"
@@ -31,6 +31,8 @@ struct subject {
     const json_t *console;           /* EACH_CONSOLE: what it has observed */
     const json_t *peer;              /* EACH_PEER: of a console */
     const json_t *file;              /* EACH_FILE: a CertificateFile */
+    const json_t *gateways;          /* every scope: all of them */
+    const json_t *gateway;           /* EACH_GATEWAY: a Gateway */
     const json_t *node;              /* EACH_NODE: a ClusterNode */
 };
 
@@ -56,7 +58,11 @@ const char *connector_filter(const struct subject *s, const char *connector, con
 /* Returns a list in the arena, which is valid until the caller returns to the event loop. */
 const struct incident *incidents_of_alerts(const struct subject *s);
 
+/* Whether the queue is that of a gateway about which a rule says why it takes no mail. */
+bool gateway_explains_queue(const struct subject *s);
+
 /* Fills in the finding, and returns whether the rule holds. */
 typedef bool rule_fn(const struct subject *s, struct finding *f);
 rule_fn peer_refused, commits_lost, not_acknowledged;
+rule_fn gateway_is_stopped, gateway_is_blocked, gateway_certificate_ends;
 rule_fn node_is_not_ready, node_is_behind, node_is_gone;

@@ -31,6 +31,7 @@ struct control {
     struct list submissions;     /* submission/: the uploads in progress */
     struct list keyed;           /* the submissions with an Idempotency-Key that are being stored */
     struct series *series;       /* monitor/; NULL before control_watch() */
+    struct gateways *gateways;   /* gateways/; NULL before control_watch() */
     struct attention *attention; /* attention/; NULL before control_watch() */
     struct change *changing;     /* config/: the change in progress, or NULL */
     int64_t revision_part;       /* see struct revision_head */

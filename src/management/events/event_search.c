@@ -175,6 +175,7 @@ static bool fits_recipient(struct search *s, struct row *row, const struct filte
 {
     return field_of(s, row, "mts-id").len &&
            (fits_address(s, term, field_of(s, row, "to")) ||
+            fits_address(s, term, field_of(s, row, "recipient")) ||
             fits_address(s, term, field_of(s, row, "intended")) ||
             fits_address(s, term, field_of(s, row, "destination")) ||
             fits_object(s, term, field_of(s, row, "mailbox")) ||
@@ -230,7 +231,9 @@ static bool test(struct search *s, void *ctx, size_t field, const struct filter_
     case USER: return filter_text(term, field_of(s, row, "user"));
     case NODE: return search_text_fits(term, x4_json_text(parsed(s, row), "node"));
     case TEXT: return fits_text(s, row, term);
-    case FROM: return fits_address(s, term, field_of(s, row, "originator"));
+    case FROM:
+        return fits_address(s, term, field_of(s, row, "originator")) ||
+               fits_address(s, term, field_of(s, row, "sender"));
     case TO: return fits_recipient(s, row, term);
     default: return test_heading(s, row, field, term);
     }

@@ -7,6 +7,7 @@
 #include "management/common/handlers.h"
 #include "management/common/printing.h"
 #include "management/common/task.h"
+#include "management/gateways/gateways.h"
 #include "management/monitor/connector_condition.h"
 #include "management/monitor/monitor.h"
 #include "management/queue/statistics.h"
@@ -19,6 +20,7 @@ static json_t *state_of(struct control *c, const char *dn)
     json_t *state = connectors_show(c->p.connectors, dn);
     const struct mta_queue *q = mta_find_queue(c->p.mta, dn);
 
+    gateways_explain_connector(c, state);
     if (state && q->count)
         json_object_set_new(state, "priorities", queue_statistics_json(&q->census));
     if (state && c->cluster_view) {

@@ -5,6 +5,7 @@
 #include "management/common/context.h"
 #include "management/common/handlers.h"
 #include "management/events/alerts.h"
+#include "management/gateways/gateways.h"
 #include "management/mailbox/dead_letters.h"
 #include "management/monitor/monitor.h"
 #include "management/queue/statistics.h"
@@ -314,6 +315,7 @@ void control_metrics(void *ctx, struct admin_metrics *out)
     call_metrics(c, out);
     problem_metrics(c, out);
     control_node_metrics(c, out);
+    gateways_metrics(c, out);
     admin_metric(out, ADMIN_GAUGE, "x400d_queue_length", "Items in a queue");
     for (struct mta_queue *q = mta_next_queue(c->p.mta, NULL); q; q = mta_next_queue(c->p.mta, q)) {
         /* Only one node reports each queue, so that sums over the nodes are right. */

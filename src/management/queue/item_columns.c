@@ -4,6 +4,7 @@
  * in api/spec/columns.h, and this file has the functions that give their values. */
 #include "base/error.h"
 #include "management/common/handlers.h"
+#include "management/gateways/gateways.h"
 #include "management/object/lookup.h"
 #include "management/queue/queue.h"
 #include "mta/spool/damage.h"
@@ -112,6 +113,11 @@ static int64_t end_of(const struct shown *q)
 
 static json_t *reason_of(const struct shown *q)
 {
+    json_t *words = gateways_explain_item(q->c, q->item->queue->dn,
+                                          x4_json_text(q->envelope, "mts-id"), q->row->reason);
+
+    if (words)
+        return words;
     return q->row->reason.len ? control_text(q->row->reason) : json_string(q->waits.why);
 }
 
@@ -172,6 +178,7 @@ static void put_columns(struct shown *q, json_t *out)
 {
     json_t *connector = connectors_show(q->c->p.connectors, q->item->queue->dn);
 
+    gateways_explain_connector(q->c, connector);
     explain_wait(q->item, connector, &q->waits);
     if (mta_is_inquiry(control_mta(q->c)) && q->item->place != MTA_PLACE_HELD)
         q->waits = (struct waiting){.text = "the end of the inquiry", .why = ""};

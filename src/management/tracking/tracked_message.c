@@ -9,12 +9,15 @@
 #include "base/units.h"
 #include "mta/routing/resolve.h"
 
+#include <ctype.h>
+
 /* ---- records --------------------------------------------------------------------------------- */
 
 bool track_is_arrival(const struct store_track *record)
 {
     return slice_eq(record->action, SLICE_LIT("submitted")) ||
-           slice_eq(record->action, SLICE_LIT("transfer-in"));
+           slice_eq(record->action, SLICE_LIT("transfer-in")) ||
+           slice_eq(record->action, SLICE_LIT("refused"));
 }
 
 static bool is_report_made(const struct store_track *record)
@@ -36,7 +39,7 @@ bool track_requests_report(const struct store_track *record)
 
 /* ---- outcomes -------------------------------------------------------------------------------- */
 
-enum { RANK_HERE, RANK_SENT, RANK_SPARED, RANK_FINAL, RANK_ORDERED };
+enum { RANK_NONE = -1, RANK_HERE, RANK_SENT, RANK_SPARED, RANK_FINAL, RANK_ORDERED };
 
 /* What a tracking record means for its recipients. A later record replaces an earlier one, unless
  * the earlier one has a higher rank. That is needed because a report may be recorded before the
@@ -63,6 +66,11 @@ static const struct meaning {
     {"report-delivered", "delivered", RANK_FINAL, {"mailbox"}},
     {"report-absorbed", "delivered", RANK_FINAL, {NULL}},
     {"report-discarded", "not-delivered", RANK_FINAL, {"why"}},
+    {"refused", "refused", RANK_FINAL, {"reply"}},
+    /* A gateway's words come by another way than its reports, which say more if there are any. */
+    {"gateway-deferred", "on-its-way", RANK_NONE, {NULL}},
+    {"gateway-passed", "sent", RANK_SENT, {"connector"}},
+    {"gateway-refused", "not-delivered", RANK_SPARED, {"reply"}},
     {"returned", "returned", RANK_ORDERED, {"user"}},
     {"deleted", "deleted", RANK_ORDERED, {"user"}},
 };
@@ -102,14 +110,31 @@ static json_t *find_recipient(const struct tracked_message *m, const json_t *nam
     return json_object_get(m->by_address, address);
 }
 
+/* The words of a refusal at a gateway say more than the codes of X.411 that are made of them.
+ * Returns NULL for any other record. */
+static json_t *cause_at_gateway(const struct store_track *t, const json_t *detail)
+{
+    const char *reply = x4_json_text_or(detail, "reply", "");
+
+    if (slice_eq(t->action, SLICE_LIT("refused")))
+        return json_pack("{s:s+, s:s}", "text", "The gateway has replied ", reply, "advice",
+                         "The mail has not entered X.400, so its sender must send it again.");
+    if (*reply && slice_eq(t->action, SLICE_LIT("gateway-refused")))
+        return json_pack(
+            "{s:o, s:s}", "text", json_sprintf("%c%s", toupper((unsigned char)*reply), reply + 1),
+            "advice", "Check the address. If it is right, the operator of that server knows more.");
+    return NULL;
+}
+
 static void note_outcome(json_t *known, const struct meaning *m, const struct store_track *t,
                          const json_t *detail)
 {
-    static const char *const copied[] = {"connector", "reason", "diagnostic", "report"};
+    static const char *const copied[] = {"connector", "reason", "diagnostic", "report", "reply"};
     json_t *recipient = json_array_get(known, 0), *rank = json_array_get(known, 1);
 
     for (size_t i = 0; i < sizeof(copied) / sizeof(copied[0]); i++)
         json_object_set(recipient, copied[i], json_object_get(detail, copied[i]));
+    json_object_set_new(recipient, "cause", cause_at_gateway(t, detail));
     json_object_set(recipient, "why", json_object_get(detail, "detail"));
     if (json_integer_value(rank) > m->rank)
         return;
@@ -259,10 +284,10 @@ void tracked_message_add(struct tracked_message *m, const struct store_track *t)
     json_t *detail =
         meaning || track_is_arrival(t) || is_report_made(t) ? x4_json_parse(t->detail) : NULL;
 
+    if (track_is_arrival(t))
+        add_arrival(m, t, detail);
     if (meaning)
         add_outcome(m, meaning, t, detail);
-    else if (track_is_arrival(t))
-        add_arrival(m, t, detail);
     else if (is_report_made(t))
         add_report_made(m, t, detail);
     json_decref(detail);

@@ -47,10 +47,11 @@ static const struct filter_field fields[] = {
     [TO] = {"to", FILTER_TEXT, NULL, "O/R address of any recipient"},
     [SUBJECT] = HEADING_SUBJECT_FIELD(FILTER_CONTENTS),
     [MESSAGE_ID] = HEADING_ID_FIELD(FILTER_CONTENTS),
-    [OUTCOME] = {"outcome", FILTER_WORD,
-                 "on-its-way|held|sent|delivered|expanded|not-delivered|returned|deleted|dead-"
-                 "letter|redirected",
-                 "outcome for any recipient"},
+    [OUTCOME] =
+        {"outcome", FILTER_WORD,
+         "on-its-way|held|sent|delivered|expanded|not-delivered|refused|returned|deleted|dead-"
+         "letter|redirected",
+         "outcome for any recipient"},
     {0},
 };
 
@@ -335,7 +336,7 @@ static void add_causes(json_t *recipients)
 
     json_array_foreach(recipients, i, r)
     {
-        if (x4_json_text(r, "reason"))
+        if (x4_json_text(r, "reason") && !json_object_get(r, "cause"))
             json_object_set_new(
                 r, "cause",
                 control_failure_cause(x4_json_text(r, "reason"), x4_json_text(r, "diagnostic")));

@@ -74,6 +74,7 @@ static void keep_house(const struct gateway *g)
 
 static const struct gateway_program program = {
     .name = "x400gw",
+    .version = X400D_VERSION,
     .node_keys = &node_keys,
     .sockets = (const struct node_socket[]){{"lmtp", NODE_LOCAL_SOCKET},
                                             {"smtp", NODE_ANY_SOCKET},

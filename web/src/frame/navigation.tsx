@@ -30,6 +30,10 @@ function Count({ path }: { path: string }) {
         <Alarm n={new Set(matters.map(({ object }) => object)).size} bad={anyStopped(matters)} />
       );
     }
+    case 'gateways': {
+      const matters = unsolved.value.filter(({ rule }) => rule.startsWith('gateway-'));
+      return <Alarm n={matters.length} bad={anyStopped(matters)} />;
+    }
     case 'queue': {
       const queued = live.status.value?.queued;
       return queued ? <span class="dim">{count(queued)}</span> : null;

@@ -1,8 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
-// The property pages of a gateway to Internet mail.
+// A gateway to Internet mail: its own page, its property pages, and its words on the others.
+import assert from 'node:assert/strict';
 import { test } from '../harness';
 
-test('a gateway: trying addresses', async (world) => {
+test('job: try an address at the gateway', async (world) => {
   const london = await world.mta('London');
   const dn = `${london.base}/cn=Configuration/cn=Gateways/cn=Internet`;
   await london
@@ -30,4 +31,44 @@ test('a gateway: trying addresses', async (world) => {
       .first(),
   );
   await ada.sees('O/R prefix');
+});
+
+test('job: see what the gateway has refused, and that it has stopped', async (world) => {
+  const { london, gateway, admin } = await world.gateway();
+  assert.match(await gateway.offer('carol@example.org', 'anne@x400.example.com'), /550 5.1.1/);
+  const otto = await world.signIn(admin, 'otto');
+  await otto.click('Gateways');
+  await otto.sees('The gateway Internet runs');
+  const refusal = otto.row(/carol@example.org.*anne@x400.example.com.*no such X.400 recipient/);
+  await otto.sees(refusal);
+  await otto.check('gateway');
+  await otto.click(refusal.getByRole('link'));
+  await otto.sees(/Refused by the gateway “Internet” in the SMTP dialogue, from 192.0.2.7/);
+  if (process.env.SHOTS) await otto.check('gateway-refused');
+
+  await gateway.stop();
+  await otto.click(otto.link(/^Now/));
+  await otto.sees('The gateway Internet does not run');
+  if (process.env.SHOTS) await otto.check('gateway-now');
+  await otto.click(otto.link(/^Gateways/));
+  await otto.sees('systemctl start x400gw');
+  if (process.env.SHOTS) await otto.check('gateway-stopped');
+  const [state] = await london.api<Api.Gateway[]>('GET /v1/gateways');
+  assert.deepEqual([state?.state, state?.counts?.refused], ['stopped', 1]);
+});
+
+test('job: find out why an Internet server has refused our mail', async (world) => {
+  const { london, gateway, admin } = await world.gateway();
+  const others = ['--to', gateway.user('carol'), '--to', gateway.user('grey')];
+  await london.send(gateway.user('unknown'), 'Lunch', ...others);
+  const otto = await world.signIn(admin, 'otto', '/track?q=to:unknown@example.org');
+  await otto.click(otto.row(/unknown@example.org/).getByRole('link'));
+  const recipients = otto.role('region', 'Recipients');
+  for (const words of ['550 5.1.1 no such user', '450 greylisted', '250 queued as 4Xq7'])
+    await otto.sees(recipients.getByText(`The mail server says ${words}`));
+  if (process.env.SHOTS) await otto.check('gateway-replies');
+  await otto.click('Show it in the queue');
+  await otto.sees(/450 greylisted/);
+  const [report] = await london.ctl<{ kind: string }[]>('mailbox', 'list', 'ann');
+  assert.equal(report?.kind, 'report');
 });

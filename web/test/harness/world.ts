@@ -6,6 +6,7 @@ import type { BrowserContext } from 'playwright-core';
 import { newProfile } from './browser';
 import { AdminConsole } from './console';
 import { startDatabase, type Database } from './database';
+import { Gateway } from './gateway';
 import { freePort, freshAddress, Mta, PASSWORD, type ACCOUNTS, type Attributes } from './mta';
 import { Operator } from './operator';
 import { until } from './process';
@@ -15,7 +16,7 @@ export class World {
   readonly acts: string[] = [];
   readonly faults: string[] = [];
   readonly profiles: BrowserContext[] = [];
-  private daemons: (Mta | AdminConsole | Database)[] = [];
+  private daemons: (Mta | AdminConsole | Database | Gateway)[] = [];
 
   /** Not started yet. It has the mailboxes ann and bob, and ACCOUNTS. */
   async mta(name: string): Promise<Mta> {
@@ -23,6 +24,16 @@ export class World {
     const mta = new Mta(name, `${this.directory}/${address}`, address, await freePort(address));
     this.daemons.push(mta);
     return mta;
+  }
+
+  /** London with a running gateway to the Internet, and a console. */
+  async gateway() {
+    const london = await this.mta('London');
+    const gateway = await new Gateway(london).seed();
+    this.daemons.push(gateway);
+    await london.start();
+    await gateway.start();
+    return { london, gateway, admin: await this.console(london) };
   }
 
   /** An empty one, for several nodes to share. */

@@ -42,6 +42,8 @@ CALL(GET, "/v1/expansion", VIEW, NONE, JSON, expansion, HERE(ALWAYS),
             {"size", "integer", "as if its content had so many octets"},
             {"failing", "boolean", "only those that would fail"},
             {"limit", "integer", "maximum number to return; default all", 1}))
+CALL(GET, "/v1/gateways", VIEW, NONE, JSON, gateways, HERE(ALWAYS),
+     "The gateways, and whether they run")
 CALL(GET, "/v1/gateway/map", VIEW, NONE, JSON, gateway_map, HERE(ALWAYS),
      "What a gateway to Internet mail makes of an address, and by which rule",
      PARAMS({"address", "string", "Internet address or O/R address"},

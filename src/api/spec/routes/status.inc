@@ -22,8 +22,8 @@ CALL(GET, "/v1/attention", VIEW, NONE, JSON, attention, AT(AVAILABLE_NODES, atte
      "What needs an operator, worst first")
 CALL(POST, "/v1/attention", OPERATE, JSON, JSON, attend, AT(ALL_NODES, first, STORE),
      "Take one of these matters, give it back, or comment on it")
-CALL(POST, "/v1/observations", CONSOLE, JSON, JSON, observe, HERE(ALWAYS),
-     "What x400-admin knows of its certificate and its peers; counts for a minute")
+CALL(POST, "/v1/observations", OBSERVE, JSON, JSON, observe, HERE(ALWAYS),
+     "What x400-admin knows of its certificate and its peers, or a gateway of itself and its mail")
 CALL(GET, "/v1/series", VIEW, NONE, JSON, series, AT(SERIES_HOME, first, STORE),
      "Traffic and queue lengths over time",
      PARAMS({"of", "string", "names of the series, separated by commas; all unless given"},

@@ -96,6 +96,14 @@ declare namespace Api {
     /** MTS identifiers: of the report on this message, and of the subject of this report. */
     report?: string;
     subject?: string;
+    gateway?: Dn;
+    /** What the gateway's other side has said, or why the gateway has refused the mail. */
+    reply?: string;
+    /** Of refused mail: when it was refused, and the host that offered it. */
+    stage?: string;
+    client?: string;
+    /** When it happened, if the gateway has told it late. */
+    'happened-ms'?: Instant;
   }
 
   interface TrackRecord {
@@ -116,6 +124,7 @@ declare namespace Api {
     | 'delivered'
     | 'expanded'
     | 'not-delivered'
+    | 'refused'
     | 'returned'
     | 'deleted'
     | 'dead-letter';
@@ -133,6 +142,8 @@ declare namespace Api {
     cause?: Cause;
     /** What the MTA that gave up added in words. */
     why?: string;
+    /** The last words about it at a gateway, such as the reply of a mail server. */
+    reply?: string;
     /** MTS identifier of the report that another MTA sent. */
     report?: string;
     'report-requested'?: true;

@@ -250,6 +250,7 @@ declare namespace Api {
       | 'track'
       | 'acknowledge'
       | 'mailbox'
+      | 'gateway'
       | 'cluster'
       | 'certificates'
       | 'command';
@@ -352,9 +353,11 @@ declare namespace Api {
       body: { id: string; take?: boolean; comment?: string };
       answer: { id: string; owner?: string; comment?: string };
     };
-    /** certificate: the file, which also tells several consoles apart. */
+    /** The first form takes the role console. Its certificate, a file, tells consoles apart. */
     'POST /v1/observations': {
-      body: { certificate: string; 'ends-ms': Instant; peers: ObservedPeer[]; files?: DescribedFile[] };
+      body:
+        | { certificate: string; 'ends-ms': Instant; peers: ObservedPeer[]; files?: DescribedFile[] }
+        | GatewayObservations;
       answer: { 'valid-s': Integer };
     };
     'GET /v1/series': { answer: Series };

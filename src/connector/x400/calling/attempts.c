@@ -163,6 +163,8 @@ void x400_connector_failed(struct x400_connector *c, const struct x400_assoc *a,
     const int limit = p->max_open_retries == MTA_OPENS_UNLIMITED ? 0 : p->max_open_retries;
     int64_t delay;
 
+    if (a && !a->tcp_link.tls && !a->tcp_link.received)
+        failure = x400_failure_unanswered(failure);
     snprintf(c->last_error, sizeof(c->last_error), "%s: %s", peer, text ? text : "-");
     c->host_at++;
     if (++c->host_tried < count) { /* try the other addresses first */

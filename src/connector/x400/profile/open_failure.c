@@ -42,6 +42,8 @@ static const struct cause {
         {"remote-mta-password", "remote-mta-name", "trust-anchors"}},
     [X400_CAUSE_NO_ANSWER] = {"association", "there", "gives no usable answer",
         {"remote-port", "conformance"}, {"port"}},
+    [X400_CAUSE_HANGS_UP] = {"transport", "there", "hangs up without an answer, and may require TLS",
+        {"tls", "remote-port", "outgoing-t-selector"}, {"tls", "bind-failures", "t-selector"}},
     [X400_CAUSE_TRANSPORT] = {"transport", "there", "ends the transport connection",
         {"outgoing-t-selector", "remote-port", "tls"}, {"t-selector", "bind-failures"}},
     [X400_CAUSE_SESSION] = {"session", "there", "refuses the session",
@@ -140,6 +142,13 @@ struct x400_failure x400_failure_of_refusal(const struct stack_refusal *r, bool 
 struct x400_failure x400_failure_of_abort(const struct stack_abort *abort)
 {
     return of_layer(abort->layer, abort->text);
+}
+
+struct x400_failure x400_failure_unanswered(struct x400_failure failure)
+{
+    if (failure.cause == X400_CAUSE_TRANSPORT)
+        failure.cause = X400_CAUSE_HANGS_UP;
+    return failure;
 }
 
 struct x400_failure x400_failure_of_tls(const struct tls_verdict *verdict)

@@ -22,6 +22,7 @@ enum x400_cause {
     X400_CAUSE_TLS_WANTED,
     X400_CAUSE_TLS_CREDENTIALS,
     X400_CAUSE_NO_ANSWER,
+    X400_CAUSE_HANGS_UP,
     X400_CAUSE_TRANSPORT,
     X400_CAUSE_SESSION,
     X400_CAUSE_PRESENTATION,
@@ -58,6 +59,8 @@ struct x400_failure x400_failure_of_refusal(const struct stack_refusal *refusal,
 /* Borrows the text. */
 struct x400_failure x400_failure_of_tls(const struct tls_verdict *verdict);
 struct x400_failure x400_failure_of_abort(const struct stack_abort *abort);
+/* Sharpens the failure of a call in the clear to which not one octet has come back. */
+struct x400_failure x400_failure_unanswered(struct x400_failure failure);
 const char *x400_layer_name(enum stack_layer layer);
 const char *x400_failure_layer(const struct x400_failure *failure);
 /* An OpenRefusal of the API. */

@@ -123,6 +123,7 @@ static void list(const json_t *story)
 /* Worst first. A list and a recipient who has a deputy are not the end of a way. */
 static const struct outcome outcomes[] = {
     {"not-delivered", "bad", "not delivered", "Not delivered to"},
+    {"refused", "bad", "refused", "Refused on its way to"},
     {"returned", "bad", "returned", "Returned by an operator, so not delivered to"},
     {"deleted", "bad", "deleted", "Deleted by an operator, so not delivered to"},
     {"dead-letter", "bad", "dead letter", "Kept as a dead letter in"},
@@ -285,7 +286,7 @@ static void advise(const json_t *message)
 
     buf_init(&text, PATH_MAX_LEN);
     if (strcmp(outcome, "not-delivered") == 0) {
-        const bool is_ours = !x4_json_text(worst, "report");
+        const bool is_ours = !x4_json_text(worst, "report") || x4_json_text(worst, "reply");
 
         print_advice(x4_json_text(cause, "advice"));
         if (!is_ours)
@@ -295,6 +296,10 @@ static void advise(const json_t *message)
         else if (x4_json_text_is(cause, "place", "route"))
             suggest_command("see why", "route",
                             text_for_reader(x4_json_text_or(worst, "address", ""), &text), NULL);
+    } else if (strcmp(outcome, "refused") == 0) {
+        print_advice(x4_json_text(cause, "advice"));
+        suggest_command("see what the address becomes", "gateway", "map",
+                        x4_json_text_or(worst, "address", ""), NULL);
     } else if (strcmp(outcome, "on-its-way") == 0 || strcmp(outcome, "held") == 0) {
         filter_put_term("id", mts_identifier_local_text(slice_str(x4_json_text(message, "mts-id"))),
                         &text);

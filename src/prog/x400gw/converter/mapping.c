@@ -24,6 +24,7 @@ static int derive(struct settings *s, struct directory *objects, struct why *why
         mixer->max_content = (uint64_t)x4_json_int(s->extract, "max-content");
         s->derived = mixer;
         s->name = mixer->domain;
+        s->object = object->dn; /* The mixer keeps the objects. */
     } else {
         error = directory_next(objects, CONF_GATEWAY, NULL) ? X4_ECONFIG : X4_ENOTFOUND;
         why_set(why, error, "%.*s", SLICE_ARG(buf_view(&text)));

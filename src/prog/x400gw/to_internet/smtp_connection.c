@@ -25,7 +25,9 @@ static int send_and_receive(struct smtp_connection *c)
 {
     uint8_t buffer[PIECE];
     const int error = connection_flush(c->fd, smtp_client_output(c->client), c->deadline);
-    const int got = error ? error : connection_read(c->fd, CONNECTION_NO_STOP, buffer, c->deadline);
+    const int got = error ? error
+                          : connection_read(c->fd, c->stop ? *c->stop : CONNECTION_NO_STOP, buffer,
+                                            c->deadline);
 
     if (got < 0)
         return got;

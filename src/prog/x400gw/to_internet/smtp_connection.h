@@ -11,6 +11,9 @@ struct smtp_connection {
     int fd;
     bool ready;       /* for a transaction */
     int64_t deadline; /* The user sets it. */
+    /* If the user sets this, waiting ends when the descriptor becomes readable. That is only safe
+     * while no mail is under way. */
+    const int *stop;
 };
 
 /* Connects and greets the server with our name, unless the connection is still open. */

@@ -6,6 +6,7 @@
  * the APDU again. */
 #include "prog/x400gw/to_internet/to_internet.h"
 
+#include "gateway/core/observations.h"
 #include "gateway/settings/in_force.h"
 #include "gateway/state/progress.h"
 #include "gateway/state/quarantine.h"
@@ -41,7 +42,8 @@ struct passage {
     struct progress progress;
     struct mixer_outcome *outcomes; /* those of progress */
     bool unrecorded;                /* Some of the progress could not be written. */
-    bool overfull; /* The last transaction had too many recipients, but settled some. */
+    bool overfull;         /* The last transaction had too many recipients, but settled some. */
+    bool is_deferral_told; /* x400d gets the mail server's reason why it has to wait. */
     struct buf id;
     struct buf originator; /* its key, if its rate is limited */
 };
@@ -76,6 +78,67 @@ static bool is_one_too_many(const struct smtp_client *client, size_t i)
            smtp_client_result(client, 0)->code != r->code;
 }
 
+/* Prints the address of the recipient with this index, or the destination of a report. */
+static void print_recipient(const struct passage *p, size_t index, struct buf *out)
+{
+    const struct mts_envelope *envelope = mts_apdu_envelope(&p->apdu);
+    const struct mts_recipient *recipients = envelope ? envelope->recipients.items : NULL;
+    const struct or_name *name =
+        recipients ? &recipients[index].name : &p->apdu.report.envelope.destination;
+
+    or_address_print(&name->address, OR_TEXT_B, out);
+}
+
+/* Takes the list of recipients over. A status such as 4.0.0 is left out, because it says nothing,
+ * and stands in for one that the server has not given. */
+static void tell_reply(struct passage *p, const struct smtp_reply *r, json_t *recipients)
+{
+    const enum reply_result result = smtp_reply_positive(r)    ? REPLY_PASSED
+                                     : smtp_reply_permanent(r) ? REPLY_REFUSED
+                                                               : REPLY_DEFERRED;
+    struct buf words;
+
+    buf_init(&words, LIMIT_SMTP_LINE);
+    buf_text(&words, "the mail server says ");
+    if (r->status.subject || r->status.detail)
+        smtp_reply_write(r, &words);
+    else
+        buf_printf(&words, "%u %s", r->code, r->text);
+    p->is_deferral_told |= result == REPLY_DEFERRED;
+    observe_reply(p->gateway,
+                  (struct observed_reply){buf_view(&p->id), result, buf_cstr(&words), recipients});
+    buf_free(&words);
+}
+
+/* Tells x400d what the mail server has said, once for each run of recipients with the same reply. A
+ * recipient that was one too many is left out, because it is offered again. */
+static void tell_replies(struct passage *p, const struct product *t)
+{
+    const struct smtp_reply *last = NULL;
+    json_t *recipients = NULL;
+    struct buf address;
+
+    buf_init(&address, LIMIT_ORADDR_TEXT);
+    for (size_t i = 0; i < t->cover_count; i++) {
+        const struct smtp_reply *r = smtp_client_result(p->smtp->client, i);
+
+        if (is_one_too_many(p->smtp->client, i))
+            continue;
+        if (!last || r->code != last->code || strcmp(r->text, last->text) != 0) {
+            if (last)
+                tell_reply(p, last, recipients);
+            recipients = json_array();
+        }
+        last = r;
+        buf_reset(&address);
+        print_recipient(p, t->covers[i], &address);
+        json_array_append_new(recipients, json_string(buf_cstr(&address)));
+    }
+    if (last)
+        tell_reply(p, last, recipients);
+    buf_free(&address);
+}
+
 /* Returns X4_EBUSY if some recipients have to wait. */
 static int read_replies(struct passage *p, const struct product *t)
 {
@@ -106,6 +169,8 @@ static int read_replies(struct passage *p, const struct product *t)
         settled++;
     }
     p->unrecorded |= progress_flush(&p->progress) != X4_OK;
+    if (observations_are_wanted(p->gateway))
+        tell_replies(p, t);
     if (taken)
         GATEWAY_EVENT(p->gateway, EVENT_GATEWAY_TO_INTERNET, EV_SLICE("mts-id", buf_view(&p->id)),
                       EV_STR("message-id", t->id), EV_INT("recipients", taken),
@@ -195,16 +260,13 @@ static int send_report(void *ctx, const struct mixer_apdu *report)
 static void log_outcome(const struct passage *p, size_t index)
 {
     const struct mts_envelope *envelope = mts_apdu_envelope(&p->apdu);
-    const struct mts_recipient *recipients = envelope ? envelope->recipients.items : NULL;
-    const struct or_name *name =
-        recipients ? &recipients[index].name : &p->apdu.report.envelope.destination;
     const struct mixer_outcome *o = &p->outcomes[index];
     struct buf text;
 
     if (o->fate != MIXER_FAILED && o->fate != MIXER_DROPPED)
         return;
     buf_init(&text, LIMIT_ORADDR_TEXT);
-    or_address_print(&name->address, OR_TEXT_B, &text);
+    print_recipient(p, index, &text);
     GATEWAY_EVENT(p->gateway,
                   o->fate == MIXER_FAILED && envelope ? EVENT_GATEWAY_RETURNED
                                                       : EVENT_GATEWAY_DROPPED,
@@ -407,7 +469,9 @@ static int on_bind(const struct gateway *g, void *session, struct why *why)
     int error;
 
     smtp->deadline = clock_ms() + GREETING_MS;
+    smtp->stop = &g->stop;
     error = settings ? smtp_connection_open(smtp, g, settings->name, why) : X4_ECONFIG;
+    smtp->stop = NULL;
     settings_unref(&settings);
     return error;
 }
@@ -432,6 +496,9 @@ static int on_apdu(const struct gateway *g, void *session, struct p1_in *apdu,
     if (error)
         GATEWAY_EVENT(g, EVENT_GATEWAY_DEFERRED, EV_SLICE("mts-id", slice_make(p.id.p, p.id.len)),
                       EV_STR("detail", p.c.why.text));
+    if (error && !p.is_deferral_told)
+        observe_reply(
+            g, (struct observed_reply){slice_make(p.id.p, p.id.len), REPLY_DEFERRED, p.c.why.text});
     settings_unref(&p.settings);
     buf_free(&p.originator);
     buf_free(&p.id);

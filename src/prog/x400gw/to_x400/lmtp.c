@@ -24,12 +24,17 @@ struct session {
     enum mail_stage stage;
 };
 
+/* The guard exists from the beginning of the data to their last reply. */
 static void log_refusal(const struct session *s, bool permanent, const char *recipient,
                         struct slice reply)
 {
+    const struct slice id = s->guard ? mime_guard_message_id(s->guard) : SLICE_NONE;
+
     GATEWAY_EVENT(s->gateway, permanent ? EVENT_GATEWAY_MAIL_REFUSED : EVENT_GATEWAY_MAIL_DEFERRED,
                   EV_STR("sender", smtp_server_envelope(s->server)->reverse_path),
-                  EV_STR("recipient", recipient), EV_SLICE("reply", reply));
+                  EV_STR("recipient", recipient), EV_SLICE("reply", reply),
+                  EV_STR("stage", s->guard ? "after the data" : "before the data"),
+                  EV_SLICE("message-id", id.len ? id : SLICE_NONE));
 }
 
 static void answer(struct session *s, const char *recipient, struct smtp_reply reply)
@@ -126,7 +131,10 @@ static void on_end(struct session *s)
 
 static void on_discard(struct session *s, struct slice reply)
 {
-    log_refusal(s, true, "anybody", reply);
+    const struct smtp_envelope *e = smtp_server_envelope(s->server);
+
+    for (size_t i = 0; i < e->recipient_count; i++)
+        log_refusal(s, true, e->recipients[i].address, reply);
     forget_message(s);
 }
 

@@ -78,16 +78,29 @@ static struct smtp_reply judge(const struct gateway *g, struct slice request)
     return reply;
 }
 
+/* A request that has to wait is not logged: Postfix logs it, and the sender comes again. */
+static void log_refusal(const struct gateway *g, struct slice request, struct slice reply)
+{
+    GATEWAY_EVENT(g, EVENT_GATEWAY_MAIL_REFUSED, EV_SLICE("sender", value_of(request, "sender=")),
+                  EV_SLICE("recipient", value_of(request, "recipient=")), EV_SLICE("reply", reply),
+                  EV_STR("stage", "in the SMTP dialogue"),
+                  EV_SLICE("client", value_of(request, "client_address=")));
+}
+
 /* After DUNNO, Postfix goes on with its other restrictions. */
 static void answer(const struct gateway *g, struct slice request, struct buf *out)
 {
     const struct smtp_reply reply = judge(g, request);
+    size_t at;
 
     buf_text(out, "action=");
+    at = out->len;
     if (smtp_reply_positive(&reply))
         buf_text(out, "DUNNO");
     else
         smtp_reply_write(&reply, out);
+    if (smtp_reply_permanent(&reply))
+        log_refusal(g, request, slice_from(buf_view(out), at));
     buf_text(out, "\n\n");
 }
 

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // The Status tab of a connector.
-import { count, size, withQuery } from '../../format';
+import { count, nameOf, size, withQuery } from '../../format';
 import { live } from '../../live';
 import { useApi } from '../../resource';
 import { param, withParams } from '../../router';
@@ -120,6 +120,15 @@ function Situation({ connector: c }: Props) {
           </p>
           <RefusalFacts refusal={c.failure} href={(field) => fieldHref(c.connector, field)} />
         </div>
+      )}
+      {c.gateway && (
+        <p>
+          It leads to the gateway{' '}
+          <a href={`/gateways/${encodeURIComponent(nameOf(c.gateway))}`}>
+            <Text>{nameOf(c.gateway)}</Text>
+          </a>
+          .
+        </p>
       )}
       {c.collecting && <Collecting state={c.collecting} />}
       {word === 'idle' && c.sent + c.received === 0 && (

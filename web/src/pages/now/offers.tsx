@@ -57,6 +57,8 @@ export function Offer({
       return link('Show', withQuery(`/${action}`, { q: text }));
     case 'certificates':
       return link('Check certificate', withQuery('/certificates', { file: text }));
+    case 'gateway':
+      return link('Show', `/gateways/${encodeURIComponent(nameOf(dn))}`);
     case 'cluster':
       return link('Show', '/cluster');
     case 'mailbox':

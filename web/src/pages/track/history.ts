@@ -108,7 +108,8 @@ export function useHistory(mtsId: string, follow = true) {
 
 /** Plain text in UTC with whole addresses, and without the names of our operators. */
 export function hotlineText({ message, results, steps }: History): string {
-  const codes = ({ reason, diagnostic, why }: Result) => [reason, diagnostic, why].filter(Boolean);
+  const codes = ({ reason, diagnostic, why, reply }: Result) =>
+    [reason, diagnostic, reply ?? why].filter(Boolean);
   const words = (step: Step) => stepOf(step)[1].replace(` by ${step.detail.user}`, '');
   const facts = {
     'MTS identifier': message?.['mts-id'] ?? steps[0]?.['mts-id'],

@@ -50,13 +50,15 @@ function Why({ result }: { result: Result }) {
   const { text, advice } = causeOf(result);
   const { outcome, detail, report, mta, peer, why, reason, diagnostic } = result;
   const ordered = outcome === 'returned';
-  const who = report
-    ? 'Another MTA reported this.'
-    : `It was refused ${peer ? `at ${mta}: ask the operator there` : 'here'}.`;
+  const who = result.reply
+    ? ''
+    : report
+      ? 'Another MTA reported this.'
+      : `It was refused ${peer ? `at ${mta}: ask the operator there` : 'here'}.`;
   return (
     <div class="track-why">
       <strong>
-        <Text>{text}</Text>
+        <Text>{withAddresses(text)}</Text>
       </strong>
       <p>
         <Text>{ordered ? `${detail} returned it at ${mta}.` : `${advice} ${who}`}</Text>
@@ -79,7 +81,12 @@ function Recipient({ result, mtsId }: { result: Result; mtsId: string }) {
       <State tone={tone}>{word}</State>
       <div>
         <Text>{shortAddress(result.address)}</Text>
-        {result.reason && tone === 'bad' && <Why result={result} />}
+        {(result.reason ?? result.reply) && tone === 'bad' && <Why result={result} />}
+        {result.reply && tone !== 'bad' && (
+          <p>
+            <Text>{result.reply.replace(/^./, (first) => first.toUpperCase())}</Text>
+          </p>
+        )}
         {result.outcome === 'sent' && (
           <p class="dim">
             <Text>{`Over “${nameOf(result.connector ?? '')}”. ${awaited}`}</Text>

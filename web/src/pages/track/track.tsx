@@ -44,6 +44,7 @@ const CHIPS = {
   Urgent: 'priority:urgent',
   Waiting: 'outcome:on-its-way,held',
   'Not delivered': 'outcome:not-delivered,returned,deleted',
+  'Refused by a gateway': 'outcome:refused',
 };
 
 function recipients(message: Message) {

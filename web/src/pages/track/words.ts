@@ -10,6 +10,7 @@ const OUTCOMES: Record<string, [Tone, string]> = {
   redirected: ['idle', 'redirected'],
   expanded: ['ok', 'expanded'],
   'not-delivered': ['bad', 'not delivered'],
+  refused: ['bad', 'refused'],
   returned: ['bad', 'returned'],
   deleted: ['bad', 'deleted'],
   'dead-letter': ['bad', 'dead letter'],

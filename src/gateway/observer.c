@@ -1,0 +1,203 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* The two threads by which operators see a gateway in x400d. One posts its state and observations
+ * to /v1/observations, as soon as there is news and at least every two seconds. The other tries the
+ * gateway's other side when no message has done so for a while, which may take long.
+ *
+ * They have a connection to x400d of their own, and share no lock with a thread that passes mail
+ * while they wait. */
+#include "gateway/observer.h"
+
+#include "api/client/client.h"
+#include "base/json.h"
+#include "gateway/core/connection.h"
+#include "gateway/core/observations.h"
+#include "gateway/p1/credentials.h"
+#include "gateway/p1/p1.h"
+#include "gateway/settings/in_force.h"
+
+#include <stdlib.h>
+
+enum {
+    REST_MS = 100, /* between two posts, so that under load each carries many observations */
+    HEARTBEAT_MS = 2 * SECOND_MS,
+    RETRY_MS = SECOND_MS,
+    PATIENCE_S = 5,
+    LAST_PATIENCE_S = 1,
+    LAST_POSTS = 10,
+    BODY_MAX = 16 * MIB,
+    HTTP_OK = 200,
+    HTTP_BAD_REQUEST = 400,
+    HTTP_NOT_FOUND = 404,
+};
+
+struct observer {
+    const struct gateway *gateway;
+    struct api_connection *connection;
+    pthread_t threads[2];
+    size_t thread_count;
+    atomic_bool interrupted; /* It ends a call that waits for x400d. */
+    int64_t started_ms;
+    bool is_stopping;
+    bool is_heard; /* x400d is known to take observations, and has answered the last call */
+    /* What x400d has not confirmed yet. It is sent again unchanged, and x400d recognizes a
+     * repetition by its serial number. */
+    json_t *portion;
+};
+
+/* Returns the HTTP status, or 0 if there is no answer. With a body the request is a POST. */
+static unsigned call(struct observer *o, const char *target, struct slice body)
+{
+    struct api_call *c = api_call_open(
+        &(struct api_request){.socket = conf_str(&o->gateway->node, "control"),
+                              .connection = o->connection,
+                              .method = body.len ? "POST" : "GET",
+                              .target = target,
+                              .headers = {{"Content-Type", body.len ? "application/json" : NULL}},
+                              .length = (int64_t)body.len,
+                              .patience_s = o->is_stopping ? LAST_PATIENCE_S : PATIENCE_S,
+                              .stopping = &o->interrupted});
+    unsigned status;
+
+    if (c && body.len)
+        api_call_write(c, body);
+    status = c ? api_call_status(c) : 0;
+    if (status)
+        json_decref(api_call_read_json(c));
+    api_call_close(&c);
+    return status;
+}
+
+/* Returns the API's type ObservedGateway. */
+static json_t *describe(const struct observer *o)
+{
+    const struct gateway *g = o->gateway;
+    struct why why;
+    struct settings *s = in_force_get(g, &why);
+    json_t *state =
+        json_pack("{s:s, s:s, s:s, s:s*, s:s*, s:I, s:b}", "program", g->program->name, "version",
+                  g->program->version, "mta-name", conf_str(&g->node, "mta-name"), "object",
+                  s ? s->object : NULL, "connector", s ? s->connector : NULL, "started-ms",
+                  (json_int_t)o->started_ms, "stopping", o->is_stopping);
+
+    settings_unref(&s);
+    if (g->credentials)
+        json_object_set_new(state, "certificate",
+                            json_pack("{s:s, s:I}", "file", conf_str(&g->node, "certificate"),
+                                      "ends-ms", (json_int_t)credentials_own_end(g)));
+    observations_describe(g->observations, state);
+    return state;
+}
+
+/* Release 0.2.0 of x400d would log each post as a denied request. So the observer first asks for a
+ * route that came with the right to post, and does so again whenever x400d may have been
+ * replaced. */
+static bool find_audience(struct observer *o)
+{
+    const unsigned status = call(o, "/v1/gateways", SLICE_NONE);
+
+    observations_set_audience(o->gateway->observations, status == HTTP_OK          ? MTA_LISTENS
+                                                        : status == HTTP_NOT_FOUND ? MTA_IS_DEAF
+                                                                                   : MTA_IS_AWAY);
+    return status == HTTP_OK;
+}
+
+static unsigned post(struct observer *o)
+{
+    unsigned status = 0;
+    struct buf body;
+
+    if (!o->portion)
+        o->portion = observations_take(o->gateway->observations);
+    json_object_set_new(o->portion, "gateway", describe(o));
+    buf_init(&body, BODY_MAX);
+    x4_json_print(o->portion, &body);
+    if (!body.error)
+        status = call(o, "/v1/observations", buf_view(&body));
+    /* A portion that cannot be sent or understood would hold up all the rest for ever. */
+    if (body.error || status == HTTP_OK || status == HTTP_BAD_REQUEST) {
+        json_decref(o->portion);
+        o->portion = NULL;
+    }
+    buf_free(&body);
+    return status;
+}
+
+/* Returns how long to wait before the next call, whatever news there is. */
+static int64_t tell(struct observer *o)
+{
+    enum { DENIED_MS = HOUR_MS, HTTP_FORBIDDEN = 403 };
+    unsigned status;
+
+    if (!o->is_heard && !find_audience(o))
+        return RETRY_MS;
+    status = post(o);
+    o->is_heard = status == HTTP_OK;
+    /* x400d logs each denial, and rights change only when one of the two is restarted. */
+    if (status == HTTP_FORBIDDEN && find_audience(o))
+        return DENIED_MS;
+    return o->is_heard ? REST_MS : RETRY_MS;
+}
+
+static void *keep_telling(void *ctx)
+{
+    struct observer *o = ctx;
+    const struct gateway *g = o->gateway;
+    int64_t heartbeat_at = 0, rest_ms = 0;
+
+    while (connection_is_quiet(g->stop, clock_ms() + rest_ms)) {
+        if (o->is_heard && clock_ms() < heartbeat_at && !observations_have_news(g->observations))
+            continue;
+        heartbeat_at = clock_ms() + HEARTBEAT_MS;
+        rest_ms = tell(o);
+    }
+    return NULL;
+}
+
+static void *keep_checking(void *ctx)
+{
+    const struct gateway *g = ((struct observer *)ctx)->gateway;
+
+    while (connection_is_quiet(g->stop, clock_ms() + SECOND_MS)) {
+        if (observations_need_check(g->observations))
+            p1_check_other_side(g);
+    }
+    return NULL;
+}
+
+int observer_start(const struct gateway *g, struct observer **out, struct why *why)
+{
+    void *(*const functions[])(void *) = {keep_telling, keep_checking};
+    struct observer *o = *out = g->observations ? malloc(sizeof(*o)) : NULL;
+
+    if (!o)
+        return g->observations ? why_no_memory(why) : X4_OK;
+    *o = (struct observer){g, api_connection_new(), .started_ms = clock_wall_ms()};
+    for (; o->thread_count < sizeof(functions) / sizeof(*functions); o->thread_count++) {
+        if (!o->connection ||
+            pthread_create(&o->threads[o->thread_count], NULL, functions[o->thread_count], o))
+            return why_no_memory(why);
+    }
+    return X4_OK;
+}
+
+void observer_stop(struct observer **observer)
+{
+    struct observer *o = *observer;
+
+    *observer = NULL;
+    if (!o)
+        return;
+    o->interrupted = true;
+    for (size_t i = 0; i < o->thread_count; i++)
+        pthread_join(o->threads[i], NULL);
+    o->interrupted = false;
+    o->is_stopping = true;
+    for (int n = 0; o->connection && n < LAST_POSTS; n++) {
+        tell(o);
+        if (!o->is_heard || !observations_have_news(o->gateway->observations))
+            break;
+    }
+    api_connection_free(&o->connection);
+    json_decref(o->portion);
+    free(o);
+}

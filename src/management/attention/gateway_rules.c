@@ -1,0 +1,90 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* The rules that put gateways on the list of what needs an operator: one does not run, it runs but
+ * passes no mail, or its certificate ends. The first two hold even if nothing is queued, because
+ * mail from the other side then waits where the MTA cannot see it. */
+#include "base/units.h"
+#include "management/attention/certificates.h"
+#include "management/attention/rules.h"
+
+/* A gateway that is being restarted is not worth an alarm. */
+enum { RESTART_MS = 2 * SECOND_MS };
+
+/* A disabled connector shows that the gateway is meant to be out of use. */
+static bool is_in_trouble(const struct subject *s, const json_t *gateway, const char *state)
+{
+    const char *dn = x4_json_text(gateway, "connector");
+    const struct conf_object *connector =
+        dn ? directory_find(mta_directory(control_mta(s->c)), dn) : NULL;
+
+    return x4_json_text_is(gateway, "state", state) &&
+           (!connector || conf_bool(connector, "enabled"));
+}
+
+bool gateway_explains_queue(const struct subject *s)
+{
+    const json_t *gateway;
+
+    for (size_t i = 0; (gateway = json_array_get(s->gateways, i)) != NULL; i++) {
+        if (x4_json_text_is(gateway, "connector", s->queue->dn))
+            return is_in_trouble(s, gateway, "stopped") || is_in_trouble(s, gateway, "blocked");
+    }
+    return false;
+}
+
+static void describe(const struct subject *s, struct finding *f, const char *headline)
+{
+    const size_t queued = (size_t)x4_json_int(s->gateway, "queued");
+    const char *waiting =
+        queued ? TEXT("%zu message%s for it. ", queued, queued == 1 ? " waits" : "s wait") : "";
+
+    f->object = TEXT("%s", x4_json_text_or(s->gateway, "gateway", ""));
+    f->since_ms = x4_json_int(s->gateway, "since-ms");
+    f->count = queued ? queued : 1;
+    f->headline = TEXT("The gateway %s %s", x4_json_text_or(s->gateway, "name", ""), headline);
+    f->text = waiting ? TEXT("%s. %s%s", x4_json_text_or(s->gateway, "summary", ""), waiting,
+                             x4_json_text_or(s->gateway, "advice", ""))
+                      : NULL;
+    offer(f, "gateway", NULL);
+    if (x4_json_text(s->gateway, "command"))
+        offer(f, "command", TEXT("%s", x4_json_text_or(s->gateway, "command", "")));
+}
+
+bool gateway_is_stopped(const struct subject *s, struct finding *f)
+{
+    const int64_t for_ms = mta_wall(control_mta(s->c)) - x4_json_int(s->gateway, "since-ms");
+
+    if (!is_in_trouble(s, s->gateway, "stopped") ||
+        (for_ms >= 0 && for_ms < RESTART_MS && !x4_json_int(s->gateway, "queued")))
+        return false;
+    describe(s, f, "does not run");
+    return true;
+}
+
+bool gateway_is_blocked(const struct subject *s, struct finding *f)
+{
+    if (!is_in_trouble(s, s->gateway, "blocked"))
+        return false;
+    describe(s, f, "passes no mail");
+    return true;
+}
+
+bool gateway_certificate_ends(const struct subject *s, struct finding *f)
+{
+    const json_t *certificate = json_object_get(s->gateway, "certificate");
+    const int64_t days = certificate_days_left(s->c, certificate);
+    const char *when =
+        certificate_is_due("certificate", days) ? certificate_ending(s->arena, days) : NULL;
+
+    if (!when)
+        return false;
+    f->alarm = !days;
+    f->level = days ? f->level : ATTENTION_STOPPED;
+    f->object = TEXT("%s", x4_json_text_or(s->gateway, "gateway", ""));
+    f->headline = TEXT("The certificate of the gateway %s %s",
+                       x4_json_text_or(s->gateway, "name", ""), days ? "ends soon" : when);
+    f->text = TEXT("The gateway's certificate %s %s. Replace it and its key; the gateway needs no "
+                   "restart",
+                   x4_json_text_or(certificate, "file", ""), when);
+    offer(f, "gateway", NULL);
+    return true;
+}

@@ -1,0 +1,223 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* Puts what is known of the gateways into the API's answers and the metrics. The sentence about a
+ * gateway and the advice are made here, so that x400ctl, the console and the list of what needs
+ * attention all say the same. */
+#include "management/gateways/known.h"
+
+#include "base/units.h"
+#include "management/common/handlers.h"
+
+static bool is_listed(const struct known_gateway *k)
+{
+    return !k->is_elsewhere || k->best;
+}
+
+/* A gateway with a certificate requires TLS, and one without refuses it. Returns why that does not
+ * fit the connector, or NULL. */
+static const char *tls_mismatch(const struct conf_object *connector, const json_t *told)
+{
+    const bool requires_tls = json_object_get(told, "certificate") != NULL;
+
+    if (!connector || (conf_enum(connector, "tls") != 0) == requires_tls)
+        return NULL;
+    return requires_tls ? "it requires TLS, and its connector has tls: off"
+                        : "its connector calls with TLS, and its node file has tls: off";
+}
+
+static void add_words(json_t *row, const char *program, bool is_about_tls)
+{
+    const char *name = x4_json_text(row, "name"), *why = x4_json_text_or(row, "why", "");
+    const bool is_told = x4_json_text_is(row, "source", "told");
+    json_t *summary, *command = NULL;
+    const char *advice = NULL;
+
+    if (x4_json_text_is(row, "state", "running")) {
+        summary = json_sprintf("The gateway %s runs", name);
+    } else if (x4_json_text_is(row, "state", "blocked")) {
+        summary = json_sprintf("The gateway %s runs, but %s", name, why);
+        advice = is_about_tls ? "Switch TLS on or off at both ends"
+                 : is_told    ? "Start that server, or correct the gateway's node file"
+                              : "Its log says why";
+        command = is_about_tls ? NULL : json_sprintf("journalctl -u %s -n 20", program);
+    } else if (x4_json_text_is(row, "state", "stopped")) {
+        summary = json_sprintf("The gateway %s does not run: %s", name, why);
+        advice =
+            x4_json_text(row, "connector") ? "Start it" : "Add a connector to it, and start it";
+        command = json_sprintf("systemctl start %s", program);
+    } else {
+        summary = json_sprintf("It is not known yet whether the gateway %s runs", name);
+    }
+    json_object_update_new(row, json_pack("{s:o, s:s*, s:o*}", "summary", summary, "advice", advice,
+                                          "command", command));
+}
+
+/* The program's name goes into a command that operators paste, so it must be a plain word. */
+static const char *program_of(const json_t *told)
+{
+    const char *name = x4_json_text_or(told, "program", "");
+
+    return *name && !name[strspn(name, "abcdefghijklmnopqrstuvwxyz0123456789-")] ? name : "x400gw";
+}
+
+static json_t *row_of(struct control *c, const struct known_gateway *k)
+{
+    static const char *const of_sighting[] = {"state", "why", "since-ms", "source", "node"};
+    static const char *const of_told[] = {"program",     "version",    "started-ms",
+                                          "certificate", "other-side", "counts"};
+    const struct directory *directory = mta_directory(c->p.mta);
+    const struct conf_object *object = directory_find(directory, k->dn);
+    const char *dn = gateway_connector(k), *mismatch = NULL;
+    const struct conf_object *connector = dn ? directory_find(directory, dn) : NULL;
+    const struct mta_queue *queue = connector ? mta_find_queue(c->p.mta, connector->dn) : NULL;
+    const json_t *told = json_object_get(k->best, "told");
+    json_t *row = json_pack(
+        "{s:s, s:s, s:s*, s:s*, s:I, s:s}", "gateway", k->dn, "name", conf_dn_leaf(k->dn), "domain",
+        object ? conf_str(object, "domain") : NULL, "connector", connector ? connector->dn : NULL,
+        "queued", (json_int_t)(queue ? mta_queue_length(queue) : 0), "state", "unknown");
+
+    for (size_t i = 0; i < sizeof(of_sighting) / sizeof(*of_sighting); i++)
+        json_object_set(row, of_sighting[i], json_object_get(k->best, of_sighting[i]));
+    for (size_t i = 0; i < sizeof(of_told) / sizeof(*of_told); i++)
+        json_object_set(row, of_told[i], json_object_get(told, of_told[i]));
+    if (told && x4_json_text_is(row, "state", "running") &&
+        (mismatch = tls_mismatch(connector, told)) != NULL) {
+        json_object_update_new(row, json_pack("{s:s, s:s}", "state", "blocked", "why", mismatch));
+        json_object_del(row, "since-ms");
+    }
+    if (row)
+        add_words(row, program_of(told), mismatch != NULL);
+    return row;
+}
+
+json_t *gateways_list(struct control *c)
+{
+    const struct gateways *all = gateways_in_force(c);
+    json_t *list = json_array();
+
+    for (size_t i = 0; all && i < all->count; i++) {
+        if (is_listed(all->known[i]))
+            json_array_append_new(list, row_of(c, all->known[i]));
+    }
+    return list;
+}
+
+void control_gateways(void *ctx, const struct admin_query *query, struct admin_reply *reply)
+{
+    (void)query;
+    admin_reply_json(reply, gateways_list(ctx));
+}
+
+/* ---- the gateway's words for what P1 cannot say ---------------------------------------------- */
+
+static const struct known_gateway *behind(struct control *c, const char *connector)
+{
+    const struct gateways *all = gateways_in_force(c);
+
+    for (size_t i = 0; all && connector && i < all->count; i++) {
+        const char *dn = gateway_connector(all->known[i]);
+
+        if (dn && is_listed(all->known[i]) && conf_dn_equal(dn, connector))
+            return all->known[i];
+    }
+    return NULL;
+}
+
+bool gateways_is_exception(struct slice text)
+{
+    return slice_find(text, SLICE_LIT("receiving ability")) != NULL;
+}
+
+void gateways_explain_connector(struct control *c, json_t *state)
+{
+    const struct known_gateway *k = behind(c, x4_json_text(state, "connector"));
+    json_t *failure = json_object_get(state, "failure"), *row;
+
+    if (!k)
+        return;
+    json_object_set_new(state, "gateway", json_string(k->dn));
+    if (gateways_is_exception(slice_str(x4_json_text(state, "last-error"))))
+        json_object_set(state, "last-error", k->last_deferral);
+    row = failure ? row_of(c, k) : NULL;
+    if (x4_json_text_is(row, "source", "told") && json_object_get(row, "why")) {
+        failure = json_copy(failure); /* The connector shares it with us. */
+        json_object_set(failure, "summary", json_object_get(row, "summary"));
+        if (json_object_get(row, "command")) /* No attribute is at fault. */
+            json_object_update_new(failure, json_pack("{s:[], s:[]}", "fields", "peer-fields"));
+        json_object_set_new(state, "failure", failure);
+        json_object_set(state, "last-error", json_object_get(row, "summary"));
+    }
+    json_decref(row);
+}
+
+json_t *gateways_explain_item(struct control *c, const char *connector, const char *mts_id,
+                              struct slice reason)
+{
+    json_t *words;
+
+    if (!gateways_is_exception(reason) || !behind(c, connector))
+        return NULL;
+    words = mts_id ? json_object_get(c->gateways->deferrals, mts_id) : NULL;
+    return words
+               ? json_incref(words)
+               : json_string("the gateway has put it off; tracking or the gateway's log says why");
+}
+
+/* ---- metrics --------------------------------------------------------------------------------- */
+
+static void put_states(const json_t *list, struct admin_metrics *out)
+{
+    const json_t *row;
+
+    admin_metric(out, ADMIN_GAUGE, "x400d_gateway_up",
+                 "Whether a gateway runs; absent while that is not known");
+    for (size_t i = 0; (row = json_array_get(list, i)) != NULL; i++) {
+        if (!x4_json_text_is(row, "state", "unknown"))
+            admin_metric_value(out, "gateway", x4_json_text(row, "gateway"),
+                               !x4_json_text_is(row, "state", "stopped"));
+    }
+    admin_metric(out, ADMIN_GAUGE, "x400d_gateway_blocked",
+                 "Whether a gateway runs but passes no mail, as when its mail server is away");
+    for (size_t i = 0; (row = json_array_get(list, i)) != NULL; i++)
+        admin_metric_value(out, "gateway", x4_json_text(row, "gateway"),
+                           x4_json_text_is(row, "state", "blocked"));
+}
+
+/* In a cluster a gateway's figures come from the node that has them first-hand, so that sums over
+ * the nodes are right. */
+void gateways_metrics(struct control *c, struct admin_metrics *out)
+{
+    static const struct {
+        enum admin_metric_type type;
+        const char *name, *group, *member, *help;
+        double unit;
+    } figures[] = {
+        {ADMIN_COUNTER, "x400d_gateway_to_x400_total", "counts", "to-x400",
+         "Messages and reports that a gateway has passed to X.400", 1},
+        {ADMIN_COUNTER, "x400d_gateway_from_x400_total", "counts", "from-x400",
+         "Messages and reports that a gateway has passed from X.400", 1},
+        {ADMIN_COUNTER, "x400d_gateway_refused_total", "counts", "refused",
+         "Recipients that a gateway has refused on their way to X.400", 1},
+        {ADMIN_COUNTER, "x400d_gateway_returned_total", "counts", "returned",
+         "Recipients that a gateway has returned on their way from X.400", 1},
+        {ADMIN_COUNTER, "x400d_gateway_deferred_total", "counts", "deferred",
+         "Attempts after which a message from X.400 had to wait at a gateway", 1},
+        {ADMIN_GAUGE, "x400d_gateway_certificate_end_timestamp_seconds", "certificate", "ends-ms",
+         "When the certificate of a gateway ends", SECOND_MS},
+    };
+    json_t *list = gateways_list(c);
+    const json_t *row;
+
+    if (json_array_size(list))
+        put_states(list, out);
+    for (size_t f = 0; json_array_size(list) && f < sizeof(figures) / sizeof(*figures); f++) {
+        admin_metric(out, figures[f].type, figures[f].name, figures[f].help);
+        for (size_t i = 0; (row = json_array_get(list, i)) != NULL; i++) {
+            const json_t *group = json_object_get(row, figures[f].group);
+
+            if (group && strcmp(x4_json_text_or(row, "node", c->p.node), c->p.node) == 0)
+                admin_metric_value(out, "gateway", x4_json_text(row, "gateway"),
+                                   (double)x4_json_int(group, figures[f].member) / figures[f].unit);
+        }
+    }
+    json_decref(list);
+}

@@ -1,0 +1,69 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* The state that the files of this folder share: what is known about each gateway. */
+#pragma once
+
+#include "management/common/task.h"
+#include "management/gateways/gateways.h"
+
+enum { GATEWAYS_MOST = 64, RECENT_SENDERS = 32 };
+
+/* A sighting is what one node has last learned about a gateway, as a JSON object:
+ *
+ *   source     "told" while the gateway's heartbeats come, and after it has said that it stops;
+ *              "tested" after a call; absent when it has fallen silent and is still to be called
+ *   state      as in the API's type Gateway, and so are why and since-ms
+ *   as-of-ms   when this was learned; it does not move with each heartbeat
+ *   told       what the gateway has last said of itself (ObservedGateway), unless another runs now
+ *   node       in a cluster
+ */
+
+/* Limits how many of a gateway's events are stored, see records.c. */
+struct allowance {
+    int64_t spent_until[GATEWAY_EVENTS]; /* monotonic, for each number */
+    uint64_t senders[RECENT_SENDERS];    /* a ring of hashes, of those who were refused last */
+    unsigned next_sender;
+    int64_t folded;     /* not stored, and not yet mentioned in an event */
+    int64_t mention_at; /* monotonic */
+};
+
+struct known_gateway {
+    char dn[CONF_DN_MAX + 1];
+    char routed[CONF_DN_MAX + 1]; /* the connector that routing chooses for it, or "" */
+    bool is_elsewhere;            /* It is served by another MTA of the site. */
+    json_t *own;                  /* this node's sighting, or NULL */
+    json_t *best;                 /* the best sighting of all nodes, or NULL */
+    int64_t heard_at;             /* monotonic: its last observation came to this node */
+    int64_t test_at;              /* monotonic: when it is called unless it speaks before */
+    bool is_being_tested;
+    int64_t started_ms, serial; /* of the last observations that were recorded */
+    json_t *last_deferral;      /* the words, or NULL */
+    struct allowance allowance;
+};
+
+struct gateways {
+    struct task task;
+    int64_t revision; /* of the configuration that the list follows */
+    struct known_gateway *known[GATEWAYS_MOST];
+    size_t count;
+    json_t *deferrals; /* {MTS identifier: words}, the oldest first */
+    json_t *latest;    /* the few of those that this node has heard last */
+};
+
+/* ---- watch.c --------------------------------------------------------------------------------- */
+
+/* Makes the list follow the configuration. Returns NULL before the MTA has started. */
+struct gateways *gateways_in_force(struct control *c);
+/* Returns the DN of the connector that leads to it, or NULL. */
+const char *gateway_connector(const struct known_gateway *k);
+
+/* ---- records.c ------------------------------------------------------------------------------- */
+
+/* Returns what is wrong with the events and replies in a body, or NULL. */
+const char *records_fault(const json_t *body);
+/* Logs and tracks them. */
+void records_take(struct gateways *all, struct known_gateway *k, const json_t *body);
+/* Logs how many events were not stored, if that is due. */
+void records_mention_folded(struct gateways *all, struct known_gateway *k);
+/* Remembers why a message waits. Does not take the reference. */
+void records_keep_deferral(json_t *table, size_t most, const char *mts_id, json_t *words);
+enum { DEFERRALS_MOST = 10000 };

@@ -1,0 +1,287 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* Turns what a gateway has observed into events and tracking records of the MTA. Mail that the
+ * gateway has refused never was a message of the MTA, so it gets an MTS identifier here, and one
+ * record that is both its arrival and its end.
+ *
+ * Anybody on the Internet can cause refusals. So each kind of event has an allowance: a burst, and
+ * after that a trickle. What exceeds it is only counted. */
+#include "management/gateways/known.h"
+
+#include "base/hash.h"
+#include "base/limits.h"
+#include "base/units.h"
+#include "base/words.h"
+#include "mixer/address/message_id.h"
+#include "mta/retain/track.h"
+
+enum {
+    ITEMS_MOST = 1000, /* in each list of a request */
+    FIELDS_MOST = 12,  /* of an event */
+    NAME_MOST = 32,
+    ADDRESS_MOST = 320, /* RFC 5321 4.5.3.1 */
+    BURST = 300,
+    TRICKLE_MS = 30 * SECOND_MS,
+    MENTION_MS = 10 * MINUTE_MS,
+    LATE_MS = 5 * SECOND_MS,
+    PUBLISHED_DEFERRALS = 32,
+};
+#define RESULTS "passed|deferred|refused"
+
+/* One request's worth of records. */
+struct batch {
+    struct gateways *all;
+    struct known_gateway *k;
+    struct mta *mta;
+    struct store_txn *txn; /* NULL until there is a tracking record */
+    struct arena arena;
+};
+
+/* ---- checking -------------------------------------------------------------------------------- */
+
+static bool is_reply(json_t *reply)
+{
+    const json_t *recipients = json_object_get(reply, "recipients");
+    bool good = json_unpack_ex(reply, NULL, JSON_VALIDATE_ONLY, "{s:s, s:I, s:s, s:s, s?[]}",
+                               "mts-id", "time-ms", "result", "reply", "recipients") == 0 &&
+                words_index(RESULTS, x4_json_text_or(reply, "result", "")) >= 0 &&
+                json_string_length(json_object_get(reply, "mts-id")) <= EVENT_VALUE_MAX &&
+                json_array_size(recipients) <= ITEMS_MOST;
+
+    for (size_t i = 0; good && i < json_array_size(recipients); i++)
+        good = json_is_string(json_array_get(recipients, i)) &&
+               json_string_length(json_array_get(recipients, i)) <= LIMIT_ORADDR_TEXT;
+    return good;
+}
+
+const char *records_fault(const json_t *body)
+{
+    const json_t *events = json_object_get(body, "events"),
+                 *replies = json_object_get(body, "replies");
+
+    if (!json_is_array(events) || json_array_size(events) > ITEMS_MOST || !json_is_array(replies) ||
+        json_array_size(replies) > ITEMS_MOST)
+        return "events and replies: must be lists of at most 1000";
+    for (size_t i = 0; i < json_array_size(events); i++) {
+        if (!event_is_of_gateway(x4_json_int(json_array_get(events, i), "number")))
+            return "events: a gateway has only the numbers 20500 to 20599";
+    }
+    for (size_t i = 0; i < json_array_size(replies); i++) {
+        if (!is_reply(json_array_get(replies, i)))
+            return "replies: each needs mts-id, time-ms, result and reply";
+    }
+    return NULL;
+}
+
+/* ---- the allowance --------------------------------------------------------------------------- */
+
+static bool was_refused_lately(const struct allowance *a, uint64_t sender)
+{
+    for (size_t i = 0; i < RECENT_SENDERS; i++) {
+        if (a->senders[i] == sender)
+            return true;
+    }
+    return false;
+}
+
+/* Each stored event spends TRICKLE_MS of the future, and at most BURST of them may be spent ahead.
+ * A sender who has just been refused may use only half of that, so that one sender's flood leaves
+ * room for the refusals of others. */
+static bool allows(struct allowance *a, int number, const char *sender, int64_t now)
+{
+    int64_t *until = &a->spent_until[number - GATEWAY_EVENT_FIRST];
+    const uint64_t hash = hash_caseless(HASH_START, slice_str(sender));
+    const bool is_refusal = number == EVENT_GATEWAY_MAIL_REFUSED;
+    const bool is_again = is_refusal && was_refused_lately(a, hash);
+
+    if (*until < now)
+        *until = now;
+    if (*until - now >= (int64_t)(is_again ? BURST / 2 : BURST) * TRICKLE_MS) {
+        a->folded++;
+        return false;
+    }
+    *until += TRICKLE_MS;
+    if (is_refusal && !is_again)
+        a->senders[a->next_sender++ % RECENT_SENDERS] = hash;
+    return true;
+}
+
+void records_mention_folded(struct gateways *all, struct known_gateway *k)
+{
+    struct allowance *a = &k->allowance;
+
+    if (!a->folded || control_now(all->task.c) < a->mention_at)
+        return;
+    CONTROL_EVENT(all->task.c, EVENT_GATEWAY_EVENTS_FOLDED, EV_STR("gateway", k->dn),
+                  EV_STR("connector", gateway_connector(k)), EV_INT("count", a->folded));
+    a->folded = 0;
+    a->mention_at = control_now(all->task.c) + MENTION_MS;
+}
+
+/* ---- tracking -------------------------------------------------------------------------------- */
+
+static json_t *text_of(const json_t *object, const char *name, size_t most)
+{
+    const char *text = x4_json_text(object, name);
+
+    return text ? control_text(slice_sub(slice_str(text), 0, most)) : NULL;
+}
+
+/* Records and events must stay in the order of time, so they get the present time. This returns the
+ * real one if the gateway has told it late, and otherwise 0. */
+static int64_t time_if_late(const struct batch *b, const json_t *observed)
+{
+    const int64_t time_ms = x4_json_int(observed, "time-ms");
+
+    return time_ms < mta_wall(b->mta) - LATE_MS ? time_ms : 0;
+}
+
+/* Takes the detail over. */
+static void track(struct batch *b, const struct mta_tracked *tracked, const json_t *observed,
+                  json_t *detail)
+{
+    json_object_set_new(detail, "gateway", json_string(b->k->dn));
+    if (time_if_late(b, observed))
+        json_object_set_new(detail, "happened-ms", json_integer(time_if_late(b, observed)));
+    if (!b->txn)
+        b->txn = store_begin(mta_store(b->mta));
+    if (b->txn && detail)
+        mta_track_recipients(b->mta, b->txn, tracked, detail);
+    else
+        json_decref(detail);
+}
+
+/* A Message-ID belongs to the content. So it is kept as the identifier that the message would have
+ * had in X.400, in the excerpt that only those may search who may read contents. */
+static struct slice excerpt_of(struct batch *b, const char *field, uint8_t to[IPM_EXCERPT_MAX])
+{
+    struct slice id = slice_str(field), local;
+
+    if (!id.len || !conf_bool(mta_server(b->mta), "track-subjects"))
+        return SLICE_NONE;
+    if (slice_find(id, SLICE_LIT("<")))
+        slice_take_until(&id, '<');
+    if (message_id_to_local(slice_take_until(&id, '>'), &b->arena, &local))
+        return SLICE_NONE;
+    return slice_make(to, ipm_excerpt_of_identifier(local, to));
+}
+
+/* Returns the MTS identifier that the refused mail has got, or NULL. */
+static const char *track_refusal(struct batch *b, const json_t *event)
+{
+    const json_t *fields = json_object_get(event, "fields");
+    const char *sender = x4_json_text_or(fields, "sender", "");
+    struct mta_tracked t = {.action = "refused"};
+    uint8_t excerpt[IPM_EXCERPT_MAX];
+    struct mts_identifier id;
+    struct buf text;
+
+    if (mta_new_identifier(b->mta, &b->arena, &id))
+        return NULL;
+    buf_init(&text, LIMIT_ORADDR_TEXT);
+    mts_identifier_print(&id, &text);
+    t.mts_id = text.error ? NULL : arena_str(&b->arena, buf_view(&text));
+    buf_free(&text);
+    if (!t.mts_id)
+        return NULL;
+    t.recipients = json_pack("[o*]", text_of(fields, "recipient", ADDRESS_MOST));
+    t.excerpt = excerpt_of(b, x4_json_text(fields, "message-id"), excerpt);
+    track(b, &t, event,
+          json_pack("{s:s, s:s*, s:o, s:o*, s:o*, s:o*}", "kind", "message", "from",
+                    gateway_connector(b->k), "originator",
+                    *sender ? text_of(fields, "sender", ADDRESS_MOST) : json_string("<>"), "reply",
+                    text_of(fields, "reply", EVENT_VALUE_MAX), "stage",
+                    text_of(fields, "stage", NAME_MOST), "client",
+                    text_of(fields, "client", ADDRESS_MOST)));
+    json_decref(t.recipients);
+    return t.mts_id;
+}
+
+void records_keep_deferral(json_t *table, size_t most, const char *mts_id, json_t *words)
+{
+    json_incref(words);
+    json_object_del(table, mts_id); /* It moves to the end. */
+    json_object_set_new(table, mts_id, words);
+    if (json_object_size(table) > most)
+        json_object_del(table, json_object_iter_key(json_object_iter(table)));
+}
+
+static void take_reply(struct batch *b, const json_t *reply)
+{
+    const char *result = x4_json_text_or(reply, "result", "");
+    const struct mta_tracked t = {x4_json_text(reply, "mts-id"),
+                                  arena_printf(&b->arena, "gateway-%s", result),
+                                  json_object_get(reply, "recipients")};
+    json_t *words = text_of(reply, "reply", EVENT_VALUE_MAX);
+
+    if (words && strcmp(result, "deferred") == 0) {
+        records_keep_deferral(b->all->deferrals, DEFERRALS_MOST, t.mts_id, words);
+        records_keep_deferral(b->all->latest, PUBLISHED_DEFERRALS, t.mts_id, words);
+        json_decref(b->k->last_deferral);
+        b->k->last_deferral = json_incref(words);
+    }
+    if (t.action)
+        track(b, &t, reply,
+              json_pack("{s:s*, s:O}", "connector", gateway_connector(b->k), "reply", words));
+    json_decref(words);
+}
+
+/* ---- events ---------------------------------------------------------------------------------- */
+
+/* A gateway may not give the fields by which the MTA says where an event comes from, who has acted
+ * or which item is meant. A Message-ID is left out because everybody may read events. */
+static bool is_own_field(const char *name)
+{
+    const size_t len = strspn(name, "abcdefghijklmnopqrstuvwxyz0123456789-");
+
+    return len && len <= NAME_MOST && !name[len] &&
+           words_index("gateway|connector|node|user|item|happened-ms|message-id", name) < 0;
+}
+
+static void take_event(struct batch *b, const json_t *event)
+{
+    const int number = (int)x4_json_int(event, "number");
+    json_t *given = json_object_get(event, "fields"), *value;
+    const bool is_refusal = number == EVENT_GATEWAY_MAIL_REFUSED;
+    struct event_field fields[FIELDS_MOST + 3];
+    const char *name;
+    size_t count = 0;
+
+    if (!event_find(number) || /* The gateway is of a later release. */
+        !allows(&b->k->allowance, number, x4_json_text(given, "sender"),
+                control_now(b->all->task.c)))
+        return;
+    if (is_refusal)
+        fields[count++] = EV_STR("mts-id", track_refusal(b, event));
+    json_object_foreach(given, name, value)
+    {
+        if (count == FIELDS_MOST || !is_own_field(name) ||
+            (is_refusal && strcmp(name, "mts-id") == 0))
+            continue;
+        fields[count++] = json_is_integer(value) ? EV_INT(name, json_integer_value(value))
+                                                 : EV_STR(name, json_string_value(value));
+    }
+    fields[count++] = EV_STR("gateway", b->k->dn);
+    fields[count++] = EV_STR("connector", gateway_connector(b->k));
+    if (time_if_late(b, event))
+        fields[count++] = EV_INT("happened-ms", time_if_late(b, event));
+    log_event(mta_log(b->mta), mta_wall(b->mta), (enum event_number)number, fields, count);
+}
+
+void records_take(struct gateways *all, struct known_gateway *k, const json_t *body)
+{
+    const json_t *events = json_object_get(body, "events"),
+                 *replies = json_object_get(body, "replies");
+    const json_int_t lost = x4_json_int(body, "lost");
+    struct batch b = {all, k, control_mta(all->task.c)};
+
+    arena_init(&b.arena, CONTROL_ARENA);
+    for (size_t i = 0; i < json_array_size(events); i++)
+        take_event(&b, json_array_get(events, i));
+    for (size_t i = 0; i < json_array_size(replies); i++)
+        take_reply(&b, json_array_get(replies, i));
+    if (lost > 0 && lost <= INT32_MAX)
+        k->allowance.folded += lost;
+    if (b.txn)
+        store_commit(&b.txn, NULL, NULL);
+    arena_free(&b.arena);
+}

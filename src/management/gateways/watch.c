@@ -1,0 +1,425 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* Follows whether each gateway of the configuration runs. A gateway says so every two seconds, and
+ * says when it stops. Silence proves nothing, because a gateway of release 0.2.0 or on another
+ * machine never speaks, and in a cluster its node may be down. So a silent gateway is called over
+ * its connector, as by "x400ctl ping", and only that call can find it stopped. */
+#include "management/gateways/known.h"
+
+#include "base/limits.h"
+#include "base/units.h"
+#include "conf/directory/gateway.h"
+#include "management/common/cluster_view.h"
+#include "management/common/context.h"
+#include "mta/routing/routes.h"
+#include "store/shared.h"
+
+#include <stdio.h>
+#include <stdlib.h>
+
+enum {
+    TICK_MS = SECOND_MS,
+    SILENCE_MS = 8 * SECOND_MS,
+    /* A call makes a gateway greet its other side, so one that works is called less often. */
+    TEST_AGAIN_MS = 10 * SECOND_MS,
+    TEST_WORKING_MS = 30 * SECOND_MS,
+    DESCRIPTION_MAX = 16 * KIB,
+};
+
+static struct known_gateway *find(const struct gateways *all, const char *dn)
+{
+    for (size_t i = 0; dn && i < all->count; i++) {
+        if (conf_dn_equal(all->known[i]->dn, dn))
+            return all->known[i];
+    }
+    return NULL;
+}
+
+const char *gateway_connector(const struct known_gateway *k)
+{
+    return x4_json_text_or(json_object_get(k->best, "told"), "connector",
+                           *k->routed ? k->routed : NULL);
+}
+
+/* ---- the gateways of the configuration ------------------------------------------------------- */
+
+static struct known_gateway *find_or_add(struct gateways *all, const char *dn)
+{
+    struct known_gateway *k = find(all, dn);
+
+    if (k || all->count == GATEWAYS_MOST || !(k = calloc(1, sizeof(*k))))
+        return k;
+    snprintf(k->dn, sizeof(k->dn), "%s", dn);
+    k->test_at = control_now(all->task.c) + SILENCE_MS;
+    all->known[all->count++] = k;
+    task_wake_in(all, TICK_MS);
+    return k;
+}
+
+static void free_known(struct known_gateway *k)
+{
+    json_decref(k->own);
+    json_decref(k->best);
+    json_decref(k->last_deferral);
+    free(k);
+}
+
+static bool leads_to_a_server(const struct directory *directory, const char *connector)
+{
+    const struct conf_object *object = directory_find(directory, connector), *server = NULL;
+
+    while (object && (server = directory_next(directory, CONF_SERVER, server))) {
+        if (slice_eq_nocase(slice_str(conf_str(server, "mta-name")),
+                            slice_str(conf_str(object, "remote-mta-name"))))
+            return true;
+    }
+    return false;
+}
+
+/* The configuration does not say which connector leads to a gateway. It is taken to be the best one
+ * for some Internet address, whether that connector works at present or not. */
+static void find_connector(struct mta *mta, const struct conf_object *gateway,
+                           struct known_gateway *k)
+{
+    const struct address_mapper mapper = {conf_gateway_map(mta_directory(mta), gateway), NULL};
+    struct mta_route_explained route = {.count = 0};
+    struct address_result to;
+    struct arena arena;
+
+    arena_init(&arena, CONTROL_ARENA);
+    *k->routed = '\0';
+    if (mapper.map &&
+        !address_to_x400(&mapper, SLICE_LIT("anybody@example.invalid"), ADDRESS_HEADING, &arena,
+                         &to) &&
+        !to.refusal &&
+        !mta_route_explain(mta, &(struct mta_route_question){&to.x400.address}, &arena, &route) &&
+        route.count && route.candidate[0].matched)
+        snprintf(k->routed, sizeof(k->routed), "%s", route.candidate[0].connector);
+    k->is_elsewhere = *k->routed && leads_to_a_server(mta_directory(mta), k->routed);
+    arena_free(&arena);
+}
+
+struct gateways *gateways_in_force(struct control *c)
+{
+    const struct directory *directory = mta_directory(c->p.mta);
+    const struct conf_object *site, *o = NULL;
+    struct gateways *all = c->gateways;
+    size_t kept = 0;
+
+    if (!all || all->revision == directory_revision(directory))
+        return all;
+    all->revision = directory_revision(directory);
+    for (size_t i = 0; i < all->count; i++) {
+        if (directory_find(directory, all->known[i]->dn))
+            all->known[kept++] = all->known[i];
+        else
+            free_known(all->known[i]);
+    }
+    all->count = kept;
+    site = directory_above(directory, mta_server(c->p.mta), CONF_SITE);
+    while (site && (o = directory_next(directory, CONF_GATEWAY, o))) {
+        struct known_gateway *k =
+            conf_dn_is_below(o->dn, site->dn) ? find_or_add(all, o->dn) : NULL;
+
+        if (k)
+            find_connector(c->p.mta, o, k);
+    }
+    return all;
+}
+
+/* ---- sightings ------------------------------------------------------------------------------- */
+
+static bool is_speaking(const json_t *sighting)
+{
+    return x4_json_text_is(sighting, "source", "told") &&
+           !x4_json_text_is(sighting, "state", "stopped");
+}
+
+static void consider(struct known_gateway *k, json_t *sighting)
+{
+    const bool is_better =
+        !k->best || (is_speaking(sighting) != is_speaking(k->best)
+                         ? is_speaking(sighting)
+                         : x4_json_int(sighting, "as-of-ms") > x4_json_int(k->best, "as-of-ms"));
+
+    if (json_is_object(sighting) && is_better) {
+        json_decref(k->best);
+        k->best = json_incref(sighting);
+    }
+}
+
+/* Takes the sighting over. The gateway keeps the time since when it has been in that state. */
+static void sight(struct gateways *all, struct known_gateway *k, json_t *sighting)
+{
+    const struct control *c = all->task.c;
+    const char *state = x4_json_text_or(sighting, "state", "");
+    const bool stays = x4_json_text_is(k->best, "state", state);
+
+    if (!sighting)
+        return;
+    if (!json_object_get(sighting, "since-ms"))
+        json_object_set_new(
+            sighting, "since-ms",
+            json_integer(stays ? x4_json_int(k->best, "since-ms") : mta_wall(c->p.mta)));
+    json_object_set_new(sighting, "as-of-ms",
+                        json_integer(is_speaking(sighting) && is_speaking(k->own)
+                                         ? x4_json_int(k->own, "as-of-ms")
+                                         : mta_wall(c->p.mta)));
+    if (c->cluster_view)
+        json_object_set_new(sighting, "node", json_string(c->p.node));
+    json_decref(k->own);
+    json_decref(k->best);
+    k->own = sighting;
+    k->best = json_incref(sighting);
+}
+
+json_t *gateways_published(const struct control *c)
+{
+    const struct gateways *all = c->gateways;
+    json_t *sightings = all && all->count ? json_object() : NULL;
+
+    if (!sightings)
+        return NULL;
+    for (size_t i = 0; i < all->count; i++)
+        json_object_set(sightings, all->known[i]->dn, all->known[i]->own);
+    return json_pack("{s:o, s:o}", "sightings", sightings, "deferrals", json_copy(all->latest));
+}
+
+static void learn_from(struct gateways *all, const struct cluster_node *node)
+{
+    json_t *row = x4_json_parse(node->figures), *words;
+    const json_t *published = json_object_get(row, "gateways");
+    const char *mts_id;
+
+    for (size_t i = 0; i < all->count; i++)
+        consider(all->known[i],
+                 json_object_get(json_object_get(published, "sightings"), all->known[i]->dn));
+    json_object_foreach(json_object_get(published, "deferrals"), mts_id, words)
+        records_keep_deferral(all->deferrals, DEFERRALS_MOST, mts_id, words);
+    json_decref(row);
+}
+
+/* ---- calling a silent gateway ---------------------------------------------------------------- */
+
+struct test {
+    struct gateways *all;
+    char dn[]; /* The gateway may be removed meanwhile. */
+};
+
+/* Makes a sighting of the API's type Ping. Whoever refuses a call is there. */
+static json_t *sighting_of_test(const struct known_gateway *k, const json_t *ping)
+{
+    const json_t *refused = json_object_get(ping, "refused");
+    const bool is_there = !x4_json_text_is(refused, "side", "network") &&
+                          !x4_json_text_is(refused, "layer", "names") &&
+                          !x4_json_text_is(refused, "layer", "association");
+    json_t *why = NULL;
+
+    if (x4_json_text_is(refused, "layer", "this MTA"))
+        return NULL;
+    if (!is_there && x4_json_text_is(k->best, "state", "stopped") &&
+        x4_json_flag(json_object_get(k->best, "told"), "stopping"))
+        return json_copy(k->best); /* Its own last words say more. */
+    if (refused)
+        why = json_sprintf("%s (%s)", x4_json_text_or(refused, "summary", ""),
+                           x4_json_text_or(refused, "text", ""));
+    return json_pack("{s:s, s:s, s:o*, s:O*}", "source", "tested", "state",
+                     !refused   ? "running"
+                     : is_there ? "blocked"
+                                : "stopped",
+                     "why", why, "told", is_there ? NULL : json_object_get(k->best, "told"));
+}
+
+static void tested(void *ctx, json_t *ping)
+{
+    struct test *t = ctx;
+    struct known_gateway *k = task_release(t->all) ? find(t->all, t->dn) : NULL;
+
+    if (k) {
+        k->is_being_tested = false;
+        k->test_at = control_now(t->all->task.c) +
+                     (x4_json_flag(ping, "ok") ? TEST_WORKING_MS : TEST_AGAIN_MS);
+        if (!is_speaking(k->best))
+            sight(t->all, k, sighting_of_test(k, ping));
+    }
+    json_decref(ping);
+    free(t);
+}
+
+/* Only the connector's home calls, because that node has the calling address. */
+static void test_if_due(struct gateways *all, struct known_gateway *k)
+{
+    const struct control *c = all->task.c;
+    const char *connector = gateway_connector(k);
+    const struct mta_queue *queue = connector ? mta_find_queue(c->p.mta, connector) : NULL;
+    struct connector_figures figures;
+    json_t *params;
+    struct test *t;
+
+    if (control_now(c) < k->test_at || k->is_being_tested || k->is_elsewhere)
+        return;
+    k->test_at = control_now(c) + TEST_AGAIN_MS;
+    if (!connector)
+        sight(all, k,
+              json_pack("{s:s, s:s}", "state", "stopped", "why",
+                        "it has not been heard from, and no connector leads to its O/R address"));
+    if (!queue || !mta_is_home(queue) || !connector_figures(queue, &figures) || !figures.enabled ||
+        mta_is_inquiry(c->p.mta) || !(t = malloc(sizeof(*t) + strlen(k->dn) + 1)))
+        return;
+    t->all = all;
+    memcpy(t->dn, k->dn, strlen(k->dn) + 1);
+    params = json_pack("{s:s}", "connector", connector);
+    k->is_being_tested = true;
+    task_hold(all);
+    if (connectors_ping(c->p.connectors, &(struct connector_ping){params, NULL, tested, t, true})) {
+        k->is_being_tested = false;
+        task_release(all);
+        free(t);
+    }
+    json_decref(params);
+}
+
+static void tick(void *ctx)
+{
+    struct gateways *all = ctx;
+    struct control *c = all->task.c;
+    const struct cluster_snapshot *view = cluster_snapshot(c);
+
+    gateways_in_force(c);
+    for (size_t i = 0; i < all->count; i++) {
+        struct known_gateway *k = all->known[i];
+
+        if (is_speaking(k->own) && control_now(c) >= k->heard_at + SILENCE_MS)
+            sight(all, k,
+                  json_pack("{s:s, s:O}", "state", "unknown", "told",
+                            json_object_get(k->own, "told")));
+        json_decref(k->best);
+        k->best = json_incref(k->own);
+    }
+    for (const struct cluster_node *n = view->nodes; n && n < view->nodes + view->node_count; n++) {
+        if (!n->dead && !cluster_node_is_silent(c, n) && n->epoch != store_epoch(control_store(c)))
+            learn_from(all, n);
+    }
+    for (size_t i = 0; i < all->count; i++) {
+        if (!is_speaking(all->known[i]->best))
+            test_if_due(all, all->known[i]);
+        records_mention_folded(all, all->known[i]);
+    }
+    if (all->count)
+        task_wake_in(all, TICK_MS);
+}
+
+/* ---- what a gateway tells -------------------------------------------------------------------- */
+
+/* Returns the members of an ObservedGateway that this release knows, or NULL if one is wrong. */
+static json_t *read_description(json_t *given)
+{
+    static const char *const names[] = {"program",   "version",     "mta-name",
+                                        "connector", "started-ms",  "stopping",
+                                        "counts",    "certificate", "other-side"};
+    json_t *told;
+
+    if (json_dumpb(given, NULL, 0, JSON_COMPACT) > DESCRIPTION_MAX ||
+        json_unpack_ex(given, NULL, JSON_VALIDATE_ONLY,
+                       "{s:s, s:s, s:s, s?s, s?s, s:I, s:b, s:{s:I, s:I, s:I, s:I, s:I}, "
+                       "s?{s:s, s:I}, s?{s:I, s?s}}",
+                       "program", "version", "mta-name", "object", "connector", "started-ms",
+                       "stopping", "counts", "to-x400", "from-x400", "refused", "returned",
+                       "deferred", "certificate", "file", "ends-ms", "other-side", "since-ms",
+                       "problem"))
+        return NULL;
+    told = json_object();
+    for (size_t i = 0; i < sizeof(names) / sizeof(*names); i++)
+        json_object_set_new(told, names[i], json_deep_copy(json_object_get(given, names[i])));
+    return told;
+}
+
+/* A gateway without settings does not know its object, and is found by the name in its binds. */
+static struct known_gateway *who_tells(struct gateways *all, const json_t *given)
+{
+    const struct directory *directory = mta_directory(all->task.c->p.mta);
+    const char *dn = x4_json_text(given, "object");
+    const struct conf_object *object = dn ? directory_find(directory, dn) : NULL;
+
+    if (object && object->class_->id == CONF_GATEWAY)
+        return find_or_add(all, object->dn);
+    for (size_t i = 0; i < all->count; i++) {
+        const struct conf_object *connector = directory_find(directory, all->known[i]->routed);
+
+        if (connector && slice_eq_nocase(slice_str(conf_str(connector, "remote-mta-name")),
+                                         slice_str(x4_json_text(given, "mta-name"))))
+            return all->known[i];
+    }
+    return NULL;
+}
+
+static json_t *sighting_of_told(json_t *told)
+{
+    const json_t *other_side = json_object_get(told, "other-side");
+    const char *problem = x4_json_text(other_side, "problem");
+
+    if (x4_json_flag(told, "stopping"))
+        return json_pack("{s:s, s:s, s:s, s:O}", "source", "told", "state", "stopped", "why",
+                         "it was stopped", "told", told);
+    return json_pack(
+        "{s:s, s:s, s:o*, s:O, s:O}", "source", "told", "state", problem ? "blocked" : "running",
+        "why", problem ? control_text(slice_str(problem)) : NULL, "since-ms",
+        problem ? json_object_get(other_side, "since-ms") : json_object_get(told, "started-ms"),
+        "told", told);
+}
+
+static void hear(struct gateways *all, struct known_gateway *k, json_t *told, const json_t *body)
+{
+    const int64_t started_ms = x4_json_int(told, "started-ms"),
+                  serial = x4_json_int(body, "serial");
+
+    sight(all, k, sighting_of_told(told));
+    k->heard_at = control_now(all->task.c);
+    k->test_at = k->heard_at + SILENCE_MS;
+    if (started_ms != k->started_ms || serial != k->serial)
+        records_take(all, k, body);
+    k->started_ms = started_ms;
+    k->serial = serial;
+}
+
+void gateways_observe(struct control *c, const json_t *body, struct admin_reply *reply)
+{
+    json_t *given = json_object_get(body, "gateway"), *told = read_description(given);
+    const char *fault = told ? records_fault(body) : "gateway: must be an ObservedGateway";
+    struct gateways *all = gateways_in_force(c);
+    struct known_gateway *k = all && !fault ? who_tells(all, given) : NULL;
+
+    if (fault) {
+        admin_reply_error(reply, X4_EINVAL, "%s", fault);
+    } else if (!k) {
+        admin_reply_error(reply, X4_ENOTFOUND, "the configuration has no such gateway");
+    } else if (control_commits_wait(c)) { /* The gateway keeps them, and has a limit for that. */
+        admin_reply_error(reply, X4_EAGAIN, "the database does not answer");
+    } else {
+        hear(all, k, told, body);
+        admin_reply_json(reply, json_pack("{s:i}", "valid-s", SILENCE_MS / SECOND_MS));
+    }
+    json_decref(told);
+}
+
+/* ---- life ------------------------------------------------------------------------------------ */
+
+static void clear(void *ctx)
+{
+    struct gateways *all = ctx;
+
+    for (size_t i = 0; i < all->count; i++)
+        free_known(all->known[i]);
+}
+
+struct gateways *gateways_new(struct control *c)
+{
+    struct gateways *all = task_new_with_timer(c, NULL, sizeof(*all), clear, tick);
+
+    if (!all)
+        return NULL;
+    all->revision = -1;
+    all->deferrals = task_keep(all, json_object());
+    all->latest = task_keep(all, json_object());
+    task_wake_in(all, TICK_MS);
+    return all;
+}

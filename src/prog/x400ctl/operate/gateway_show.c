@@ -1,0 +1,210 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* "x400ctl gateway list" and "gateway show": whether the gateways run, what has passed them, and
+ * what they have refused last. The sentence about a gateway and the advice are the daemon's. */
+#include "prog/x400ctl/operate/operate.h"
+
+#include "conf/schema/dn.h"
+#include "filter/filter.h"
+
+enum { REFUSALS_SHOWN = 3 };
+
+static const char *tone_of(const json_t *gateway)
+{
+    return x4_json_text_is(gateway, "state", "running")   ? "ok"
+           : x4_json_text_is(gateway, "state", "unknown") ? "idle"
+                                                          : "bad";
+}
+
+static void judge_one(const json_t *gateway, struct verdict *v)
+{
+    verdict_set(v, tone_of(gateway), "%s", x4_json_text_or(gateway, "summary", ""));
+}
+
+static void advise(const json_t *gateway)
+{
+    const char *advice = x4_json_text(gateway, "advice"),
+               *command = x4_json_text(gateway, "command");
+    char text[PATH_MAX_LEN];
+
+    if (!advice)
+        return;
+    snprintf(text, sizeof(text), "%s%s%s", advice, command ? ": " : ".", command ? command : "");
+    print_advice(text);
+}
+
+/* ---- all gateways ---------------------------------------------------------------------------- */
+
+static const json_t *first_in_trouble(const json_t *all)
+{
+    for (size_t i = 0; i < json_array_size(all); i++) {
+        if (!x4_json_text_is(json_array_get(all, i), "state", "running"))
+            return json_array_get(all, i);
+    }
+    return NULL;
+}
+
+static void judge_all(const json_t *all, struct verdict *v)
+{
+    if (first_in_trouble(all) || json_array_size(all) == 1)
+        judge_one(first_in_trouble(all) ? first_in_trouble(all) : json_array_get(all, 0), v);
+    else if (json_array_size(all))
+        verdict_set(v, "ok", "All %zu gateways run", json_array_size(all));
+    else
+        verdict_set(v, "idle", "This MTA has no gateway");
+}
+
+static void list_all(const json_t *all)
+{
+    static const struct column columns[] = {{"name", "=GATEWAY", table_add_member},
+                                            {"state", "=STATE", table_add_member},
+                                            {"since-ms", "=SINCE", table_add_time},
+                                            {"version", "VERSION", table_add_member},
+                                            {"queued", ">WAITING", table_add_member},
+                                            {"domain", "DOMAIN", table_add_member},
+                                            {NULL}};
+
+    if (json_array_size(all))
+        show_list(all, columns, "");
+}
+
+static void tell_all(const json_t *all)
+{
+    const json_t *worst = first_in_trouble(all);
+
+    if (!json_array_size(all)) {
+        print_advice("x400gw(8) says how to set one up for Internet mail.");
+        return;
+    }
+    printf("\n");
+    list_all(all);
+    advise(worst);
+    if (worst)
+        suggest_command("see more", "gateway", "show", x4_json_text_or(worst, "name", ""), NULL);
+}
+
+int cmd_gateway_list(struct ctl *ctl)
+{
+    static const struct answer_form form = {judge_all, tell_all, list_all};
+    struct request r = request_begin(ctl, "GET", "/v1/gateways");
+
+    request_answer(&r, &form);
+    return request_end(&r);
+}
+
+/* ---- one gateway ----------------------------------------------------------------------------- */
+
+static void tell_refusals(const json_t *events)
+{
+    begin_paragraph();
+    for (size_t i = 0; i < json_array_size(events); i++) {
+        const json_t *event = json_array_get(events, i), *fields = json_object_get(event, "fields");
+        char when[32];
+
+        short_time_text(x4_json_int(event, "time-ms"), when);
+        print_fact(i ? "" : "Refused", "%s  <%s> to %s", when,
+                   x4_json_text_or(fields, "sender", ""),
+                   x4_json_text_or(fields, "recipient", "?"));
+        print_fact("", "  %s", x4_json_text_or(fields, "reply", ""));
+    }
+}
+
+static void tell_one(const json_t *g)
+{
+    const json_t *counts = json_object_get(g, "counts"), *refusals = json_object_get(g, "refusals");
+    const char *connector = conf_dn_leaf(x4_json_text_or(g, "connector", ""));
+    const long long queued = x4_json_int(g, "queued");
+
+    print_time_fact("Since", x4_json_int(g, "since-ms"));
+    if (x4_json_text(g, "program"))
+        print_fact("Program", "%s %s%s%s", x4_json_text(g, "program"),
+                   x4_json_text_or(g, "version", ""), x4_json_text(g, "node") ? ", at " : "",
+                   x4_json_text_or(g, "node", ""));
+    else if (x4_json_text_is(g, "source", "tested") && !x4_json_text_is(g, "state", "stopped"))
+        print_fact("Known", "from test calls. It is of release 0.2.0 or on another machine, so its "
+                            "refusals are only in its own log");
+    print_member_fact("Domain", g, "domain");
+    if (*connector)
+        print_fact("Connector", "“%s”, with %lld message%s waiting", connector, queued,
+                   plural_s(queued));
+    print_time_fact("TLS until", x4_json_int(json_object_get(g, "certificate"), "ends-ms"));
+    if (counts) {
+        print_fact("To X.400", "%lld passed, %lld refused since the gateway started",
+                   x4_json_int(counts, "to-x400"), x4_json_int(counts, "refused"));
+        print_fact("From X.400", "%lld passed, %lld returned, %lld put off",
+                   x4_json_int(counts, "from-x400"), x4_json_int(counts, "returned"),
+                   x4_json_int(counts, "deferred"));
+    }
+    tell_refusals(refusals);
+    advise(g);
+    if (queued)
+        suggest_command("see what waits, and why", "queue", "list", "--connector", connector, NULL);
+    if (json_array_size(refusals))
+        suggest_command("list all that it has refused", "track", "--filter", "outcome:refused",
+                        NULL);
+}
+
+/* Adds the member "refusals", with the gateway's newest events about refused mail. */
+static void add_refusals(struct ctl *ctl, json_t *gateway)
+{
+    struct request r = request_begin(ctl, "GET", "/v1/events/search");
+    const char *connector = x4_json_text(gateway, "connector");
+    struct buf filter;
+
+    buf_init(&filter, PATH_MAX_LEN);
+    buf_text(&filter, "number:20511");
+    filter_put_term("connector", slice_str(connector ? connector : ""), &filter);
+    request_add(&r, "filter", buf_cstr(&filter));
+    request_add_int(&r, "limit", REFUSALS_SHOWN);
+    if (connector && request_send(&r))
+        json_object_set(gateway, "refusals", json_object_get(r.json, "items"));
+    request_end(&r);
+    buf_free(&filter);
+}
+
+static void list_one(const json_t *gateway)
+{
+    json_t *rest = json_copy((json_t *)(uintptr_t)gateway);
+
+    json_object_del(rest, "summary");
+    json_object_del(rest, "refusals");
+    show_members(rest);
+    json_decref(rest);
+}
+
+/* Returns the gateway with this DN, or with NULL the only one. NULL after printing an error. */
+static json_t *pick(const json_t *all, const char *dn)
+{
+    for (size_t i = 0; i < json_array_size(all); i++) {
+        json_t *gateway = json_array_get(all, i);
+
+        if (dn ? conf_dn_equal(x4_json_text_or(gateway, "gateway", ""), dn)
+               : json_array_size(all) == 1)
+            return gateway;
+    }
+    complain(0, "%s",
+             dn                     ? "that gateway belongs to another MTA"
+             : json_array_size(all) ? "there are several gateways; name one of x400ctl gateway list"
+                                    : "this MTA has no gateway; see x400gw(8)");
+    return NULL;
+}
+
+int cmd_gateway_show(struct ctl *ctl)
+{
+    static const struct answer_form form = {judge_one, tell_one, list_one,
+                                            .value_column = VALUE_COLUMN};
+    struct request r = request_begin(ctl, "GET", "/v1/gateways");
+    const char *dn =
+        resolve(ctl, "gateway", ctl->args.word_count ? ctl->args.word[0] : NULL, &r.status);
+    json_t *gateway;
+
+    if (!request_send(&r))
+        return request_end(&r);
+    gateway = pick(r.json, dn);
+    if (gateway) {
+        add_refusals(ctl, gateway);
+        print_answer(ctl, gateway, &form);
+    } else {
+        r.status = EXIT_REFUSED;
+    }
+    return request_end(&r);
+}

@@ -1,0 +1,162 @@
+# SPDX-License-Identifier: Apache-2.0
+"""What operators see of a gateway in x400d: whether it runs, what it has refused, and what the mail server
+has said. What takes a wait, such as finding a dead gateway, is in tests/gateway/test_watched.py."""
+import contextlib
+import socket
+import time
+
+import pytest
+
+from harness.api import Api
+from harness.crossing import SENDER, letter
+from harness.gateway import DOMAIN, gateway_dn
+from harness.mta import wait_for
+
+REFUSED, FOLDED, DENIED = 20511, 20499, 20061
+
+
+@pytest.fixture
+def x(crossing, world):
+    made = crossing({'policy': str(world.directory / 'policy'), 'max-message-size': 100})
+    made.api = Api(made.mta)
+    until(made, 'running')
+    return made
+
+
+def until(x, state):
+    return wait_for(lambda: [g for g in x.api.get('/v1/gateways') if g['state'] == state], state)[0]
+
+
+def tracked(x, text):
+    return x.mta.ctl('track', '--filter', text)['messages']
+
+
+def found(x, text, count=1):
+    def rows():
+        items = x.api.get('/v1/track/search', filter=text)['items']
+        return items if len(items) >= count else None
+    return wait_for(rows, f'{text} is tracked')
+
+
+def ask_policy(x, sender, recipient):
+    with socket.socket(socket.AF_UNIX) as client, client.makefile('rb') as lines:
+        client.connect(x.gateway.node['policy'])
+        client.sendall(f'client_address=192.0.2.7\nsender={sender}\nrecipient={recipient}\n\n'.encode())
+        return lines.readline().decode()
+
+
+def test_refused_mail_is_found_in_tracking_and_events(x):
+    assert ask_policy(x, 'mallory@example.org', x.internet('nobody')).startswith('action=550 5.1.1')
+    assert x.codes(letter('a'), ['noone']) == ['550 5.1.1']
+    long = letter('b', b'0123456789\r\n' * 10000, 'Message-ID:\r\n <too.long@example.org>\r\n')
+    assert x.codes(long) == ['552 5.3.4']
+    rows = found(x, 'outcome:refused', 3)
+    assert [(m['originator'], r['address'], r['reply'][:9]) for m in rows for r in m['recipients']] == [
+        (SENDER, x.internet('ann'), '552 5.3.4'), (SENDER, x.internet('noone'), '550 5.1.1'),
+        ('mallory@example.org', x.internet('nobody'), '550 5.1.1')]
+    assert [m['mts-id'] for m in tracked(x, 'message-id:too.long@example.org')] == [rows[0]['mts-id']]
+    assert len(x.mta.ctl('track', '--from', 'mallory@example.org')['messages']) == 1
+    assert len(x.mta.ctl('track', '--to', x.internet('noone'))['messages']) == 1
+    events = x.mta.wait_event(REFUSED, 3)
+    assert [e['fields']['mts-id'] for e in events] == [m['mts-id'] for m in reversed(rows)]
+    assert events[0]['fields']['client'] == '192.0.2.7' and 'no such X.400 recipient' in events[0]['text']
+    assert 'too.long' not in str(events) + str(x.api.get('/v1/track', **{'mts-id': rows[0]['mts-id']}))
+    shown = x.mta.run('--brief', 'gateway', 'show')[1]
+    assert shown.startswith('The gateway Internet runs') and '0 passed, 3 refused' in shown
+    assert '<mallory@example.org> to' in shown
+    assert len(x.api.get('/v1/events/search', filter='from:mallory to:nobody')['items']) == 1
+
+
+def test_the_words_of_the_mail_server_are_in_queue_tracking_and_connector(x):
+    waits = 'the mail server says 450 4.1.2 no such domain now'
+    x.server.deferred.add('grey@example.org')
+    x.send(['eve', 'unknown', 'grey'])
+    wait_for(lambda: [item['reason'] for item in x.mta.queue()] == [waits], 'the queue has the words')
+
+    def replies():
+        return [(r['outcome'], r.get('reply')) for r in found(x, 'to:grey')[0]['recipients']]
+    wait_for(lambda: all(reply for _, reply in replies()), 'all replies are tracked')
+    assert replies() == [('sent', 'the mail server says 250 ok'),
+                         ('not-delivered', 'the mail server says 550 5.1.1 nobody of that name'),
+                         ('on-its-way', waits)]
+    assert x.mta.ctl('queue', 'show', x.mta.queue()[0]['id'])['reason'] == waits
+    connector = x.mta.ctl('connector', 'show', 'to gate')
+    assert connector['gateway'] == gateway_dn(x.here) and 'jeopardized' not in str(connector)
+
+    def rows():
+        return [m['text'] for m in x.api.get('/v1/attention') if 'to gate' in m.get('object', '')]
+    wait_for(lambda: len(rows()) == 1 and 'says 450' in rows()[0], 'Now has one row, with the words')
+
+
+def matters(x):
+    return {m['rule']: m for m in x.api.get('/v1/attention') if m['level'] == 'stopped'}
+
+
+def test_a_gateway_that_is_blocked_or_stopped_is_one_matter(x):
+    gateway = until(x, 'running')
+    assert (gateway['domain'], gateway['program'], gateway['source']) == (DOMAIN, 'x400gw', 'told')
+    x.server.close()
+    x.send(['eve'])
+    assert 'the mail server is not available' in until(x, 'blocked')['summary']
+    assert list(matters(x)) == ['gateway-blocked']
+    wait_for(lambda: 'mail server is not available' in x.mta.queue()[0]['reason'], 'the queue says it too')
+    x.gateway.stop()
+    assert until(x, 'stopped')['why'] == 'it was stopped'
+    assert list(matters(x)) == ['gateway-stopped']
+    assert '1 message waits' in matters(x)['gateway-stopped']['text']
+    assert f'x400d_gateway_up{{gateway="{gateway_dn(x.here)}"}} 0' in x.api.get('/metrics').decode()
+    listed = x.mta.run('--brief', 'gateway', 'list')[1]
+    assert 'does not run: it was stopped' in listed and 'systemctl start x400gw' in listed
+    x.gateway.start()
+    until(x, 'running')
+    assert 'gateway-stopped' not in matters(x)
+
+
+def observations(x, serial, events=(), **more):
+    counts = dict.fromkeys(['to-x400', 'from-x400', 'refused', 'returned', 'deferred'], 0)
+    gateway = {'program': 'x400gw', 'version': '9', 'mta-name': 'gate', 'started-ms': 1, 'stopping': False,
+               'counts': counts, **more}
+    return {'gateway': gateway, 'serial': serial, 'events': list(events), 'replies': [], 'lost': 0}
+
+
+def refusal(sender, **more):
+    return {'number': REFUSED, 'time-ms': 1,
+            'fields': {'sender': sender, 'recipient': 'a@b', 'reply': '550 no', **more}}
+
+
+def test_a_gateway_cannot_forge_events_or_fill_the_store(x):
+    def post(body):
+        return x.api.ask('POST', '/v1/observations', body).status
+
+    x.gateway.stop()
+    good = observations(x, 1, [refusal('first@example.org', user='root', connector='/o=other')])
+    for bad in ({'events': [{**refusal(''), 'number': 48}]}, {'events': [{**refusal(''), 'number': FOLDED}]},
+                {'events': [1]}, {'events': [refusal('')] * 1001}, {'replies': [{}]}, {'gateway': {}}):
+        assert post({**good, **bad}) == 400
+    assert post(observations(x, 1, **{'mta-name': 'stranger'})) == 404
+    assert post({'certificate': 'c', 'ends-ms': 1, 'peers': []}) == 403
+    assert (post(good), post(good)) == (200, 200)  # the second is a repetition
+    assert post(observations(x, 2, [refusal('flood@example.org')] * 1000)) == 200
+    assert post(observations(x, 3, [refusal(f'{n}@example.org') for n in range(1000)])) == 200
+    wait_for(lambda: x.mta.events(FOLDED), 'the rest is counted')
+    senders = [e['fields']['sender'] for e in x.mta.events(REFUSED)]
+    assert senders.count('first@example.org') == 1 and '100@example.org' in senders
+    assert 149 <= senders.count('flood@example.org') <= 151 and 300 <= len(senders) <= 302
+    first = x.mta.events(REFUSED)[0]['fields']
+    assert 'user' not in first and first['connector'] == x.here.connector(x.gate)
+
+    ends = {'file': '/etc/gate.pem', 'ends-ms': int(time.time() + 3 * 86400) * 1000}
+    assert post(observations(x, 4, certificate=ends)) == 200
+    texts = {m['rule']: m['text'] for m in x.api.get('/v1/attention')}
+    assert '/etc/gate.pem ends within 3 days' in texts['gateway-certificate']
+    assert 'it requires TLS, and its connector has tls: off' in texts['gateway-blocked']
+
+
+def test_refusals_outlast_a_restart_of_the_mta(x):
+    x.mta.stop()
+    with contextlib.closing(x.lmtp()) as client:
+        client.mail(SENDER)
+        assert client.rcpt('stranger@example.net')[0] == 550
+    x.mta.start()
+    assert found(x, 'to:stranger@example.net')[0]['recipients'][0]['outcome'] == 'refused'
+    assert not x.mta.events(DENIED) and not x.mta.events(20503)

@@ -1,0 +1,219 @@
+// SPDX-License-Identifier: Apache-2.0
+// The gateways: whether each runs, what has passed it, and what it has refused. The sentence about
+// its state and the advice come from the MTA.
+import { withAddresses } from '../../address';
+import { count, nameOf, withQuery } from '../../format';
+import { connectorHref, live } from '../../live';
+import type { PageProps } from '../../pages';
+import { useApi } from '../../resource';
+import {
+  Command,
+  CopyAsCtl,
+  Empty,
+  Facts,
+  Loaded,
+  Notice,
+  PageHead,
+  quoteValue,
+  Section,
+  Tabs,
+  Text,
+  Time,
+  type Tone,
+} from '../../ui';
+import '../connectors/connectors.css';
+import { eventFilter, queueHref } from '../connectors/links';
+import { TryAddress } from '../directory/gateway';
+import { objectHref } from '../directory/names';
+import { RecentEvents } from '../events/recent';
+import { listHref } from '../events/words';
+import './gateways.css';
+
+interface Props {
+  gateway: Api.Gateway;
+}
+
+const REFRESH_MS = 2000;
+const REFUSALS_SHOWN = 5;
+const MAIL_REFUSED = 20511;
+const TONES: Record<Api.Gateway['state'], Tone> = {
+  running: 'ok',
+  blocked: 'bad',
+  stopped: 'bad',
+  unknown: 'idle',
+};
+
+function Verdict({ gateway: g }: Props) {
+  return (
+    <Notice tone={TONES[g.state]}>
+      <strong>
+        <Text>{g.summary}</Text>
+      </strong>
+      {g.advice && (
+        <p>
+          <Text>{g.advice}</Text>
+          {g.command ? (
+            <>
+              : <Command>{g.command}</Command>
+            </>
+          ) : (
+            '.'
+          )}
+        </p>
+      )}
+    </Notice>
+  );
+}
+
+function Figures({ gateway: { counts, queued, connector } }: Props) {
+  const figures = {
+    ...(counts && {
+      'To X.400': count(counts['to-x400']),
+      Refused: count(counts.refused),
+      'From X.400': count(counts['from-x400']),
+      Returned: count(counts.returned),
+      'Put off': count(counts.deferred),
+    }),
+    Waiting: queued && connector ? <a href={queueHref(connector, '')}>{count(queued)}</a> : 0,
+  };
+  return (
+    <dl class="connector-figures">
+      {Object.entries(figures).map(([name, value]) => (
+        <div key={name}>
+          <dt>{name}</dt>
+          <dd>{value}</dd>
+        </div>
+      ))}
+    </dl>
+  );
+}
+
+function About({ gateway: g }: Props) {
+  const at = (ms?: number) => ms && <Time ms={ms} precision="minute" age />;
+  const facts = {
+    Since: at(g['since-ms']),
+    Started: g['started-ms'] !== g['since-ms'] && at(g['started-ms']),
+    Program: g.program && `${g.program} ${g.version ?? ''}${g.node ? `, at ${g.node}` : ''}`,
+    Known:
+      g.source === 'tested' &&
+      g.state !== 'stopped' &&
+      'From test calls. It is of release 0.2.0 or on another machine, so its refusals are only in its own log.',
+    Domain: g.domain,
+    Connector: g.connector && (
+      <a href={connectorHref(g.connector)}>
+        <Text>{nameOf(g.connector)}</Text>
+      </a>
+    ),
+    'Certificate ends': at(g.certificate?.['ends-ms']),
+  };
+  return <Facts facts={facts} />;
+}
+
+function Refusals({ gateway: { connector = '', counts } }: Props) {
+  const filter = `number:${MAIL_REFUSED} connector=${quoteValue(connector)}`;
+  const refusals = useApi(
+    'GET /v1/events/search',
+    { query: { filter, limit: REFUSALS_SHOWN } },
+    { on: [counts?.refused], every: 5 * REFRESH_MS },
+  );
+  function row({ seq, 'time-ms': time, fields }: Api.Event) {
+    const text = (name: string) => String(fields[name] ?? '');
+    return (
+      <tr key={seq}>
+        <td>
+          <a href={withQuery('/track', { q: 'outcome:refused', id: text('mts-id') })}>
+            <Time ms={time} />
+          </a>
+        </td>
+        <td>
+          <Text>{text('sender') || '<>'}</Text>
+        </td>
+        <td>
+          <Text>{text('recipient')}</Text>
+        </td>
+        <td>
+          <Text>{withAddresses(text('reply'))}</Text>
+        </td>
+      </tr>
+    );
+  }
+  return (
+    <Section title="Last refusals" actions={<a href={listHref(filter)}>Show all</a>}>
+      <Loaded resource={refusals}>
+        {({ items }) =>
+          items.length ? (
+            <table class="gateways-refusals" aria-label="Refusals">
+              <thead>
+                <tr>
+                  <th>Time</th>
+                  <th>From</th>
+                  <th>To</th>
+                  <th>Its reply</th>
+                </tr>
+              </thead>
+              <tbody>{items.map(row)}</tbody>
+            </table>
+          ) : (
+            <p class="dim">It has told of none.</p>
+          )
+        }
+      </Loaded>
+    </Section>
+  );
+}
+
+function Gateway({ gateway }: Props) {
+  const { connector } = gateway;
+  return (
+    <div class="stack">
+      <Verdict gateway={gateway} />
+      <Figures gateway={gateway} />
+      <About gateway={gateway} />
+      {connector && <Refusals gateway={gateway} />}
+      <Section title="Try an address">
+        <TryAddress gateway={gateway.gateway} />
+      </Section>
+      {connector && (
+        <Section title="Events">
+          <RecentEvents filter={`${eventFilter(connector)} -number:${MAIL_REFUSED}`} />
+        </Section>
+      )}
+    </div>
+  );
+}
+
+export default function Gateways({ path: [name] }: PageProps) {
+  const list = useApi('GET /v1/gateways', {}, { every: REFRESH_MS, on: [live.revision.value] });
+  const shown = name ? list.data?.find((g) => g.name === name) : list.data?.[0];
+  const tabs = (list.data ?? []).map((g) => ({
+    id: g.name,
+    label: g.name,
+    href: `/gateways/${encodeURIComponent(g.name)}`,
+  }));
+  return (
+    <>
+      <PageHead title="Gateways">
+        {shown && <CopyAsCtl args={['gateway', 'show', shown.name]} />}
+        {shown && (
+          <a class="button" href={objectHref(shown.gateway)}>
+            Settings
+          </a>
+        )}
+      </PageHead>
+      {tabs.length > 1 && <Tabs label="Gateways" tabs={tabs} current={shown?.name ?? ''} />}
+      <Loaded resource={list}>
+        {(all) =>
+          shown ? (
+            <Gateway key={shown.gateway} gateway={shown} />
+          ) : all.length ? (
+            <Empty title="There is no such gateway" action={<a href="/gateways">All gateways</a>} />
+          ) : (
+            <Empty title="No gateway yet" action={<a href="/help/x400gw.8">How to set one up</a>}>
+              A gateway lets X.400 users exchange mail with the Internet.
+            </Empty>
+          )
+        }
+      </Loaded>
+    </>
+  );
+}
