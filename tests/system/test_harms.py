@@ -69,7 +69,7 @@ def harms_of(mta, objects):
 
 
 HARMFUL = [
-    ('addresses-claimed', {NEW: at(f'S=Ola; {THEIRS}')}, f'{THEIRS} from the connector to paris.*a contact'),
+    ('addresses-claimed', {NEW: at(f'S=Ola; {THEIRS}')}, f"{THEIRS} from .* 'to paris'.*a contact"),
     ('addresses-claimed', {NEW: at(f'S=Ola; {BRANCH}')}, 'to hub'),
     ('addresses-claimed', {NEW: at('S=Ola; P=OTHER; A= ; C=GB')}, 'to hub'),
     ('foreign-domain', {NEW: at('S=Ola; O=Test; P=LODNON; A= ; C=GB')}, 'did you mean P=LONDON; A= ; C=GB'),

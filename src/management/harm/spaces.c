@@ -117,7 +117,7 @@ static void report_claim(struct harms *h, const struct conf_object *o,
                          const struct or_address *address, const struct route_candidate *route)
 {
     harm_report(h, HARM_ADDRESSES_CLAIMED, o,
-                "its address takes all of %s from the connector %s, so mail for everybody else "
+                "its address takes all of %s from the connector '%s', so mail for everybody else "
                 "there will be returned as unknown. For a person at a partner, make a contact with "
                 "this address as its target; if both have recipients there, set "
                 "share-address-space on the server",

@@ -415,7 +415,10 @@ static void test_many_mailboxes_and_revisions(void **state)
     assert_int_equal(json_array_size(json_object_get(page, "changes")), MANY);
     page = post("/v1/apply?replace", trio_site);
     removal = x4_json_int(page, "revision");
-    assert_int_equal(json_array_size(json_object_get(page, "warnings")), MANY);
+    /* Three harms name a mailbox that was added after the file, and one counts the others. */
+    assert_int_equal(x4_json_int(json_array_get(json_object_get(page, "harms"), 3), "count"),
+                     MANY - 3);
+    assert_int_equal(json_array_size(json_object_get(page, "warnings")), 4 + MANY);
     assert_int_equal(json_array_size(get("/v1/remains")), MANY);
     post(TEXT("/v1/revisions/%lld/revert", removal), NULL);
     assert_int_equal(json_array_size(get("/v1/remains")), 0);

@@ -43,7 +43,7 @@ test('the review warns of harm, and looking at a message sends no receipt', asyn
   const ada = await world.signIn(admin, 'ada', `/directory${bob}#addresses`);
   await ada.type(paris.user('ola'), ada.field('O/R addresses 2'));
   await ada.click('Review');
-  await ada.sees(ada.role('alert').getByText(/from the connector to Paris.*make a contact/));
+  await ada.sees(ada.role('alert').getByText(/from the connector 'to Paris'.*make a contact/));
   await ada.check('harm');
   await ada.press('Escape');
   await ada.click('Discard');

@@ -68,7 +68,7 @@ export function Harms({ plan }: { plan: Api.ChangeResult }) {
       </p>
       {plan.harms.map(({ text }) => (
         <p key={text}>
-          <Text>{text.charAt(0).toUpperCase() + text.slice(1)}</Text>
+          <Text>{text.charAt(0).toUpperCase() + text.slice(1).replace(/[^?]$/u, '$&.')}</Text>
         </p>
       ))}
     </Notice>

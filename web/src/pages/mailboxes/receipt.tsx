@@ -22,8 +22,7 @@ export function Receipt(props: {
         </span>
       ) : receipt.automatic ? (
         <span>
-          The originator asks for a receipt. Marking it as read sends one in the name of the
-          mailbox’s owner; looking does not.
+          The originator asks for a receipt. Marking it as read sends one in the owner’s name.
         </span>
       ) : (
         <>
