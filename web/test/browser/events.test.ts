@@ -140,9 +140,7 @@ test('tracking is exported and copied, and shown while a peer is down', async (w
   await vera.sees('PARIS could not be asked');
   await vera.click('Copy for their hotline');
   await vera.sees('Copied');
-  assert.ok(
-    (await vera.clipboard()).includes(`${paris.user('carl')}, not delivered, unable-to-transfer`),
-  );
+  assert.match(await vera.clipboard(), /S=carl; .*P=PARIS; .*, not delivered, unable-to-transfer/);
 });
 
 test('the log book follows, pauses, and acknowledges only what was seen', async (world) => {
