@@ -111,7 +111,9 @@ struct admin_change {
     json_t *not_reverted; /* of a revert, for the answer */
     json_t *sheet;        /* of an import: its report, for the answer */
     size_t shown;         /* The answer has at most so many of the changes; 0: all. */
-    void *prepared;       /* by the backend, or NULL */
+    /* The mailbox that gets the entries of those that are removed. NULL: these become remains. */
+    const struct conf_object *heir;
+    void *prepared; /* by the backend, or NULL */
     void (*drop)(void *prepared);
 };
 

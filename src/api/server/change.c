@@ -5,6 +5,7 @@
 #include "api/spec/body.h"
 #include "base/error.h"
 #include "conf/directory/history.h"
+#include "conf/directory/leaver.h"
 #include "conf/sheet/sheet.h"
 #include "text/utf8.h"
 
@@ -435,6 +436,41 @@ void admin_patch_object(struct request *request)
 void admin_delete_object(struct request *request)
 {
     start_change(request, delete_one, NULL);
+}
+
+/* Checks the body of a leave, and finds the heir. False after an error reply. */
+static bool read_leaving(struct request *request, json_t *json, const struct conf_object **heir)
+{
+    const char *to = NULL, *forward = NULL;
+
+    if (json_unpack(json, "{s?s, s?s !}", "give-mail-to", &to, "forward-to", &forward) != 0) {
+        admin_reply_error(&request->reply, X4_EINVAL,
+                          "the body may only have the texts give-mail-to and forward-to");
+        return false;
+    }
+    *heir = to ? directory_find(request_directory(request), to) : NULL;
+    if (!to)
+        return true;
+    if (!*heir || (*heir)->class_->id != CONF_MAILBOX || conf_dn_equal(to, request->match.dn)) {
+        admin_reply_error(&request->reply, X4_EINVAL, "give-mail-to: must be another mailbox");
+        return false;
+    }
+    return request_admit(request, API_EVERYTHING, "POST", request->route->path);
+}
+
+void admin_leave(struct request *request)
+{
+    json_t *json = request_json_object(request);
+    const struct conf_object *heir = NULL;
+    struct proposal *p =
+        json && read_leaving(request, json, &heir) ? propose(request, directory_leave) : NULL;
+
+    if (p) {
+        p->json = json_incref(json);
+        p->change.heir = heir;
+        background_run(request->reply.admin->background, work_out_change, hand_over, p);
+    }
+    json_decref(json);
 }
 
 static void set_enabled(struct request *request, bool enabled)

@@ -5,7 +5,8 @@ dep_lib_api = declare_dependency(link_with: lib_api, include_directories: src_in
   dependencies: [dep_lib_base, dep_jansson])
 
 api_types = files('types/accounts.d.ts', 'types/common.d.ts', 'types/connectors.d.ts',
-  'types/directory.d.ts', 'types/events.d.ts', 'types/mail.d.ts', 'types/queue.d.ts',
+  'types/directory.d.ts', 'types/events.d.ts', 'types/mail.d.ts', 'types/people.d.ts',
+  'types/queue.d.ts',
   'types/status.d.ts')
 api_schemas = custom_target('api_schemas', input: api_types, output: 'schemas.c', capture: true,
   command: [find_program(meson.project_source_root() / 'tools/api-schemas'), '@INPUT@'])

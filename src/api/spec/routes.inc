@@ -35,6 +35,7 @@
 #include "api/spec/routes/connectors.inc"
 #include "api/spec/routes/queue.inc"
 #include "api/spec/routes/mail.inc"
+#include "api/spec/routes/people.inc"
 #include "api/spec/routes/events.inc"
 
 #undef ROUTE

@@ -33,6 +33,8 @@ struct address_key {
 struct party_key {
     char *text; /* a name, or the key of an address */
     struct entry *holder;
+    const struct conf_attribute *attribute;
+    bool is_member; /* mail for the holder goes to it */
 };
 
 /* One object, shared by snapshots, and so by the threads that use them. */
@@ -45,10 +47,10 @@ struct entry {
     struct address_key *keys;
     size_t key_count;
     struct party_index *parties; /* a list, see parties.c */
+    struct party_key target;     /* a recipient that another type of attribute names, or no text */
     /* of a contact, see contacts.c: */
-    char *address;           /* the O/R address of its target */
-    struct party_key target; /* the key of that */
-    bool is_mapped;          /* the target is an Internet address */
+    char *address;  /* the O/R address of its target */
+    bool is_mapped; /* the target is an Internet address */
     /* used only while a snapshot is made, or two are compared: */
     const json_t *where;
     struct entry *next; /* of a list of entries */
@@ -62,7 +64,6 @@ struct directory {
     struct sorted addresses;       /* struct address_key */
     struct sorted memberships;     /* struct party_key */
     struct gateway_maps *gateways; /* NULL: there are none */
-    struct sorted_at *last;        /* position of the last result of directory_next() */
     json_t *fallback; /* the defaults of each class by its name; shared by all snapshots */
     json_t *loading;  /* objects from directory_load(), for directory_finish() */
 };
@@ -157,10 +158,10 @@ void conf_free_parties(struct entry *entry);
 
 /* Compares a text with that of a key. */
 int conf_party_key_compare(const void *text, const void *key);
-/* The struct party_key of each member of a list. A contact is indexed like a list whose one member
- * is its target, so that a sender's address leads to it. */
+/* The struct party_key of each recipient or sender that an object names. A contact is indexed like
+ * a list whose one member is its target, so that a sender's address leads to it. */
 conf_key_fn conf_member_key;
-extern const struct sorted_kind conf_memberships; /* by member, then by list */
+extern const struct sorted_kind conf_memberships; /* by text, members first, then by holder */
 /* X4_OK, X4_ENOMEM. */
 int conf_index_memberships(const struct directory *before, struct directory *after);
 

@@ -5,49 +5,27 @@
  * change that would leave a contact without an address is refused. */
 #include "base/limits.h"
 #include "conf/directory/conf_internal.h"
-#include "conf/directory/gateway.h"
 #include "conf/directory/parties.h"
+#include "conf/directory/typed_address.h"
 #include "conf/schema/values.h"
-#include "mixer/address/mailbox.h"
 
 #include <stdlib.h>
 
 enum { CONTACTS = 1u << CONF_CONTACT };
 
-/* An originator's address is the one that this gateway gives to the person's own mail, so
- * restrictions recognise the contact by it. */
-static int map_target(const struct directory *directory, const struct conf_object *contact,
-                      struct arena *arena, struct buf *out, struct buf *why)
-{
-    const char *target = conf_str(contact, "target"), *named = conf_str(contact, "gateway");
-    const struct conf_object *gateway;
-    struct address_mapper mapper = {.map = NULL};
-    struct address_result result;
-    int error;
-
-    buf_printf(why, "'%.100s' is an Internet address and needs a gateway, but ", target);
-    gateway = conf_gateway_find(directory, named, why);
-    if (!gateway)
-        return X4_ECONFIG;
-    buf_reset(why);
-    mapper.map = conf_gateway_map(directory, gateway);
-    if (!mapper.map) /* the gateway is wrong itself, which has been said */
-        return X4_ECONFIG;
-    error = address_to_x400(&mapper, slice_str(target), ADDRESS_ORIGINATOR, arena, &result);
-    if (error || !result.refusal)
-        return error ? error : or_address_print(&result.x400.address, OR_TEXT_B, out);
-    buf_printf(why, "the gateway cannot map '%.100s': %s", target, result.refusal->text);
-    return X4_ECONFIG;
-}
-
-static int copy_target(const char *target, struct buf *out, struct buf *why)
+/* An originator's address is the one that a gateway gives to the person's own mail, so restrictions
+ * recognise the contact by it. */
+static int read_target(const struct directory *directory, const char *target, struct arena *arena,
+                       struct conf_meant *out, struct buf *why)
 {
     char reason[CONF_WHY];
 
-    if (conf_is_oraddr(target, reason)) {
-        buf_text(out, target);
+    *out = (struct conf_meant){.address = target};
+    if (conf_is_oraddr(target, reason))
         return X4_OK;
-    }
+    if (conf_typed_kind(target) == CONF_TYPED_INTERNET)
+        return conf_map_internet_address(directory, (struct conf_typed){target, ADDRESS_ORIGINATOR},
+                                         arena, out, why);
     if (strchr(target, '='))
         buf_printf(why, "'%.100s' is not an O/R address: %s", target, reason);
     else
@@ -55,15 +33,7 @@ static int copy_target(const char *target, struct buf *out, struct buf *why)
                    "'%.100s' is neither an Internet address such as carol@example.org nor an O/R "
                    "address such as S=Dupont; P=BISTRO; A= ; C=FR",
                    target);
-    return X4_ECONFIG;
-}
-
-static bool is_internet(const char *target, struct arena *arena)
-{
-    struct address_mailbox mailbox;
-
-    return strchr(target, '@') &&
-           address_mailbox_parse(slice_str(target), arena, &mailbox) == X4_OK;
+    return X4_ESYNTAX;
 }
 
 bool conf_contact_is_internet(const struct conf_object *contact)
@@ -79,26 +49,21 @@ struct target {
 static int find_target(const struct directory *directory, const struct slot *slot,
                        struct conf_errors *errors, struct target *out)
 {
-    const char *target = conf_str(&slot->object, "target");
     const struct conf_spot spot = conf_spot_of(slot, "target", errors);
-    struct buf address, why;
+    struct conf_meant meant;
     struct arena arena;
+    struct buf why;
     int error;
 
     arena_init(&arena, LIMIT_ENVELOPE_ARENA);
-    buf_init(&address, LIMIT_ORADDR_TEXT);
     buf_init(&why, 2 * CONF_WHY);
-    *out = (struct target){.is_mapped = is_internet(target, &arena)};
-    error = out->is_mapped ? map_target(directory, &slot->object, &arena, &address, &why)
-                           : copy_target(target, &address, &why);
-    if (!error && buf_cstr(&address))
-        out->address = strdup(buf_cstr(&address));
-    if (error == X4_ECONFIG && buf_view(&why).len)
+    error = read_target(directory, conf_str(&slot->object, "target"), &arena, &meant, &why);
+    *out = (struct target){error ? NULL : strdup(meant.address), meant.gateway != NULL};
+    if (error == X4_ESYNTAX)
         conf_error_add(&spot, "%.*s", SLICE_ARG(buf_view(&why)));
     buf_free(&why);
-    buf_free(&address);
     arena_free(&arena);
-    return out->address || error == X4_ECONFIG ? X4_OK : X4_ENOMEM;
+    return out->address || error == X4_ESYNTAX ? X4_OK : X4_ENOMEM;
 }
 
 /* Takes over the address. */
@@ -106,7 +71,9 @@ static int give_target(struct entry *entry, struct target target)
 {
     entry->address = target.address;
     entry->is_mapped = target.is_mapped;
-    entry->target = (struct party_key){conf_oraddr_key(target.address), entry};
+    entry->target = (struct party_key){conf_oraddr_key(target.address), entry,
+                                       conf_attribute_find(entry->slot.object.class_, "target"),
+                                       .is_member = true};
     return entry->target.text ? X4_OK : X4_ENOMEM;
 }
 

@@ -142,10 +142,7 @@ static struct directory *directory_new(json_t *fallback)
     directory->objects.kind = &slots;
     directory->addresses.kind = &addresses;
     directory->memberships.kind = &conf_memberships;
-    directory->last = calloc(1, sizeof(*directory->last));
     directory->fallback = json_incref(fallback);
-    if (!directory->last)
-        directory_unref(&directory);
     return directory;
 }
 
@@ -189,7 +186,6 @@ void directory_unref(struct directory **directory)
     sorted_free(&d->objects);
     json_decref(d->fallback);
     json_decref(d->loading);
-    free(d->last);
     free(d);
 }
 
@@ -249,7 +245,9 @@ const struct conf_object *directory_next(const struct directory *directory, enum
                                          const struct conf_object *after)
 {
     const struct sorted *objects = &directory->objects;
-    struct sorted_at *at = directory->last;
+    /* Where this thread has found its last result. It is a guess, which saves a search. */
+    static _Thread_local struct sorted_at last;
+    struct sorted_at *at = &last;
     const unsigned marks = id == CONF_CLASS_COUNT ? ~0u : 1u << id;
     const struct slot *slot = after ? sorted_get(objects, *at) : NULL;
     bool found = after && ((slot && &slot->object == after) ||

@@ -4,8 +4,8 @@
  * everything that has not changed, down to the struct conf_object. So an object with the same
  * address in memory is unchanged.
  *
- * A snapshot may be read, referenced and freed on any thread, but directory_next() only on one
- * at a time. Changes are made one after the other, on any thread.
+ * A snapshot may be read, referenced and freed on any thread.
+ * Changes are made one after the other, on any thread.
  *
  * Read apply.c first, which reads a document, and then builder.c, which makes the snapshot.
  *

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The index from the members of distribution lists to the lists that have them. Restrictions on
- * senders ask which lists a sender is in, and the answer must not need a search through all
- * lists. */
+/* The index from recipients to the objects that name them, above all from the members of
+ * distribution lists to those lists. Restrictions on senders ask which lists a sender is in, and
+ * operators what depends on a person. Neither answer may need a search through all objects. */
 #include "base/error.h"
 #include "conf/directory/conf_internal.h"
 
@@ -10,9 +10,13 @@
 static int compare(const void *a, const void *b)
 {
     const struct party_key *x = a, *y = b;
-    const int order = conf_dn_compare(x->text, y->text);
+    int order = conf_dn_compare(x->text, y->text);
 
-    return order ? order : conf_dn_compare(x->holder->dn, y->holder->dn);
+    if (!order)
+        order = (int)y->is_member - (int)x->is_member;
+    if (!order)
+        order = conf_dn_compare(x->holder->dn, y->holder->dn);
+    return order ? order : strcmp(x->attribute->name, y->attribute->name);
 }
 
 static void take(void *item)

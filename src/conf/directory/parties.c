@@ -2,7 +2,8 @@
 /* Finds the recipients and senders that attributes of the configuration name, and decides whether a
  * sender is among those of an attribute, directly or through nested lists. Each such attribute has
  * an index, which is built here with its object, so that no message has to wait for a search
- * through a long list. It also finds the recipient that an attribute assigns to an address. */
+ * through a long list. It also finds the recipient that an attribute assigns to an address, and all
+ * that names a recipient. */
 #include "conf/directory/parties.h"
 
 #include "base/limits.h"
@@ -155,36 +156,55 @@ static bool add_space(struct party_index *index, const char *space, size_t n)
            route_table_add(index->spaces, slice_str(space), 1, (uint32_t)n, NULL) == X4_OK;
 }
 
-static bool add_item(struct entry *entry, const json_t *item, size_t n)
+static bool add_item(struct entry *entry, const json_t *value, size_t n)
 {
     struct party_index *index = entry->parties;
-    const char *text = json_string_value(item);
+    const struct conf_attribute *a = index->attribute;
+    const char *text = conf_party_item(value, n);
+    const json_t *space = json_object_get(json_array_get(value, n), "space");
     char *key;
 
-    if (!text)
-        return add_space(index, json_string_value(json_object_get(item, "space")), n);
-    if (index->attribute->type == CONF_SENDERS && !conf_party_is_name(text))
+    if (space && !add_space(index, json_string_value(space), n))
+        return false;
+    if (a->type == CONF_SENDERS && !conf_party_is_name(text))
         return add_space(index, text, 0);
     key = conf_party_is_name(text) ? strdup(text) : conf_oraddr_key(text);
-    index->keys[index->count++] = (struct party_key){key, entry};
+    index->keys[index->count++] = (struct party_key){key, entry, a, a->type == CONF_RECIPIENTS};
     return key != NULL;
 }
 
-static bool add_index(struct entry *entry, const struct conf_attribute *a, const json_t *list)
+static bool add_index(struct entry *entry, const struct conf_attribute *a, const json_t *value)
 {
-    struct party_index *index =
-        calloc(1, sizeof(*index) + json_array_size(list) * sizeof(*index->keys));
+    const size_t count = json_is_array(value) ? json_array_size(value) : 1;
+    struct party_index *index = calloc(1, sizeof(*index) + count * sizeof(*index->keys));
 
     if (!index)
         return false;
     index->attribute = a;
     index->next = entry->parties;
     entry->parties = index;
-    for (size_t n = 0; n < json_array_size(list); n++)
-        if (!add_item(entry, json_array_get(list, n), n))
+    for (size_t n = 0; n < count && conf_party_item(value, n); n++)
+        if (!add_item(entry, value, n))
             return false;
     qsort(index->keys, index->count, sizeof(*index->keys), compare_keys);
     return !index->spaces || route_table_seal(index->spaces) == X4_OK;
+}
+
+/* These attributes have other types, and name a recipient all the same. An address that is wrong
+ * has no key, and is refused later. */
+static void index_target(struct entry *entry)
+{
+    static const char *const names[CONF_CLASS_COUNT] = {[CONF_SERVER] = "dead-letter-mailbox",
+                                                        [CONF_GATEWAY] = "postmaster",
+                                                        [CONF_ALIAS] = "or-address"};
+    const struct conf_class *class_ = entry->slot.object.class_;
+    const char *name = names[class_->id];
+    const char *text = name ? json_string_value(json_object_get(entry->json, name)) : NULL;
+    const struct conf_attribute *a = text ? conf_attribute_find(class_, name) : NULL;
+
+    if (a)
+        entry->target =
+            (struct party_key){a->type == CONF_DN ? strdup(text) : conf_oraddr_key(text), entry, a};
 }
 
 bool conf_index_parties(struct entry *entry)
@@ -199,6 +219,7 @@ bool conf_index_parties(struct entry *entry)
         if (value && !add_index(entry, a, value))
             return false;
     }
+    index_target(entry);
     return true;
 }
 
@@ -232,11 +253,12 @@ unsigned conf_party_marks(const struct entry *entry)
 
 void *conf_member_key(const struct entry *entry, size_t n)
 {
-    struct party_index *index = index_of(&entry->slot.object, "members");
-
-    if (entry->target.text)
-        return n == 0 ? &entry->slot.entry->target : NULL;
-    return index && n < index->count ? &index->keys[n] : NULL;
+    for (struct party_index *index = entry->parties; index; index = index->next) {
+        if (n < index->count)
+            return &index->keys[n];
+        n -= index->count;
+    }
+    return n == 0 && entry->target.text ? &entry->slot.entry->target : NULL;
 }
 
 /* ---- look-ups -------------------------------------------------------------------------------- */
@@ -262,12 +284,13 @@ static bool nth_reference(const struct conf_object *object, size_t n, struct ref
     return n < entry->key_count + 2;
 }
 
-static bool has_object(const struct party_index *index, const struct conf_object *holder,
-                       const struct conf_object *object)
+/* Does the attribute name the object by one of its first `most` texts? */
+static bool has_reference(const struct party_index *index, const struct conf_object *holder,
+                          const struct conf_object *object, size_t most)
 {
     struct reference name;
 
-    for (size_t n = 0; nth_reference(object, n, &name); n++) {
+    for (size_t n = 0; n < most && nth_reference(object, n, &name); n++) {
         if (bsearch(name.text, index->keys, index->count, sizeof(*index->keys),
                     conf_party_key_compare) &&
             (!name.near || is_same_site(name.near, holder->dn)))
@@ -337,26 +360,31 @@ static bool is_among(const struct conf_sender *s, const struct conf_object *obje
 static bool grow(struct conf_sender *s)
 {
     const size_t capacity = s->capacity ? 2 * s->capacity : OBJECTS_MIN;
-    const struct conf_object **more = calloc(3 * capacity, sizeof(*more));
+    const struct conf_object **more = calloc(4 * capacity, sizeof(*more));
 
     if (!more)
         return false;
     s->hashed = more + capacity;
     s->capacity = capacity;
-    for (size_t i = 0; i < s->count; i++)
+    for (size_t i = 0; i < s->count; i++) {
         *place_of(s, s->objects[i]) = more[i] = s->objects[i];
+        more[3 * capacity + i] = s->through[i];
+    }
+    s->through = more + 3 * capacity;
     free(s->objects);
     s->objects = more;
     return true;
 }
 
-static bool add_object(struct conf_sender *s, const struct conf_object *object)
+static bool add_object(struct conf_sender *s, const struct conf_object *object,
+                       const struct conf_object *through)
 {
     if (is_among(s, object))
         return true;
     if (s->count == s->capacity && !grow(s))
         return false;
     *place_of(s, object) = object;
+    s->through[s->count] = through;
     s->objects[s->count++] = object;
     return true;
 }
@@ -370,7 +398,7 @@ static bool has_any(const struct directory *directory, const struct conf_object 
 
     if (s->count <= index->count) {
         for (size_t i = 0; i < s->count && !found; i++)
-            found = has_object(index, holder, s->objects[i]);
+            found = has_reference(index, holder, s->objects[i], SIZE_MAX);
         return found;
     }
     for (size_t i = 0; i < index->count && !found; i++) {
@@ -388,40 +416,91 @@ static int compare_before(const void *text, const void *key)
     return conf_party_key_compare(text, key) > 0 ? 1 : -1;
 }
 
-/* Adds the lists that have this text among their members. Unless near is NULL, only lists in the
- * site of that DN count. */
+/* Adds the lists that have this text among their members. It stands for the object `through`, or
+ * for a stranger if that is NULL. Unless near is NULL, only lists in the site of that DN count. */
 static bool add_lists(struct conf_sender *s, const struct directory *directory, const char *text,
-                      const char *near)
+                      const char *near, const struct conf_object *through)
 {
     const struct sorted *all = &directory->memberships;
     const struct party_key *member;
     struct sorted_at at;
 
     sorted_find(all, text, compare_before, &at);
-    for (; (member = sorted_get(all, at)) && conf_party_key_compare(text, member) == 0;
+    for (; (member = sorted_get(all, at)) && member->is_member &&
+           conf_party_key_compare(text, member) == 0;
          sorted_step(all, &at)) {
         const struct conf_object *list = &member->holder->slot.object;
 
-        if ((!near || is_same_site(near, list->dn)) && !add_object(s, list))
+        if ((!near || is_same_site(near, list->dn)) && !add_object(s, list, through))
             return false;
     }
     return true;
 }
 
+/* Adds the lists of all objects so far, and the lists of those. */
+static int add_outer_lists(struct conf_sender *s, const struct directory *directory)
+{
+    struct reference name;
+
+    for (size_t i = 0; i < s->count; i++) {
+        for (size_t n = 0; nth_reference(s->objects[i], n, &name); n++)
+            if (!add_lists(s, directory, name.text, name.near, s->objects[i]))
+                return X4_ENOMEM;
+    }
+    return X4_OK;
+}
+
 static int find_objects(struct conf_sender *s, const struct directory *directory, const char *key)
 {
     const struct conf_object *own = directory_find_address(directory, key);
-    struct reference name;
-    bool good;
 
     conf_sender_free(s);
     s->key = strdup(key);
-    good = s->key && (own ? add_object(s, own) : add_lists(s, directory, key, NULL));
-    for (size_t i = 0; good && i < s->count; i++) {
-        for (size_t n = 0; good && nth_reference(s->objects[i], n, &name); n++)
-            good = add_lists(s, directory, name.text, name.near);
+    if (!s->key || !(own ? add_object(s, own, NULL) : add_lists(s, directory, key, NULL, NULL)))
+        return X4_ENOMEM;
+    return add_outer_lists(s, directory);
+}
+
+/* A list that spells the address of a contact reaches that contact too. */
+int conf_find_lists(const struct directory *directory, const struct conf_object *recipient,
+                    struct conf_sender *out)
+{
+    const char *target = ((const struct slot *)recipient)->entry->target.text;
+
+    conf_sender_free(out);
+    if (!add_object(out, recipient, NULL) ||
+        (target && !add_lists(out, directory, target, NULL, recipient)))
+        return X4_ENOMEM;
+    return add_outer_lists(out, directory);
+}
+
+/* Has this attribute of the holder one of the first n texts that name the object? */
+static bool names_earlier(const struct party_key *key, const struct conf_object *object, size_t n)
+{
+    const struct conf_object *holder = &key->holder->slot.object;
+    const struct party_index *index = index_of(holder, key->attribute->name);
+
+    return index && has_reference(index, holder, object, n);
+}
+
+void conf_each_reference(const struct directory *directory, const struct conf_object *recipient,
+                         conf_reference_fn *each, void *ctx)
+{
+    const struct sorted *all = &directory->memberships;
+    const struct party_key *key;
+    struct reference name;
+    struct sorted_at at;
+
+    for (size_t n = 0; nth_reference(recipient, n, &name); n++) {
+        sorted_find(all, name.text, compare_before, &at);
+        for (; (key = sorted_get(all, at)) && conf_party_key_compare(name.text, key) == 0;
+             sorted_step(all, &at)) {
+            if ((!name.near || is_same_site(name.near, key->holder->dn)) &&
+                !names_earlier(key, recipient, n) &&
+                !each(ctx, &key->holder->slot.object, key->attribute))
+                return;
+        }
     }
-    return good ? X4_OK : X4_ENOMEM;
 }
 
 /* Fills the cache for this sender, unless it has that one already. An address that is too long for

@@ -48,6 +48,13 @@ bool conf_is_away(const struct conf_object *mailbox, int64_t now_ms);
 bool conf_same_parties(const struct conf_object *a, const struct conf_object *b,
                        const char *attribute);
 
+/* Calls each() once for every attribute of any object that names the recipient or has one of its
+ * addresses, until that returns false. Address spaces do not count. */
+typedef bool conf_reference_fn(void *ctx, const struct conf_object *holder,
+                               const struct conf_attribute *attribute);
+void conf_each_reference(const struct directory *directory, const struct conf_object *recipient,
+                         conf_reference_fn *each, void *ctx);
+
 /* A cache of the objects that stand for one sender: its own mailbox or list, its contacts, and the
  * lists that contain these at any depth. It is filled anew when another sender is asked for.
  * Initialise it with zeros, and use it with one directory only. */
@@ -55,9 +62,14 @@ struct conf_sender {
     char *key;
     const struct conf_object **objects; /* in the order in which they were found */
     const struct conf_object **hashed;  /* the same as a hash set of 2 * capacity places */
+    const struct conf_object **through; /* of each of the objects, the member that has led to it */
     size_t count, capacity;
 };
 void conf_sender_free(struct conf_sender *sender);
+/* Fills *out with the recipient itself, followed by the lists and contacts whose mail reaches it.
+ * X4_OK, X4_ENOMEM. */
+int conf_find_lists(const struct directory *directory, const struct conf_object *recipient,
+                    struct conf_sender *out);
 /* Is an address among those of a SENDERS attribute? 1, 0, or X4_ENOMEM. */
 int conf_has_sender(const struct directory *directory, const struct conf_object *holder,
                     const char *attribute, const struct or_address *address,

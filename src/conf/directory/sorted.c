@@ -229,7 +229,9 @@ bool sorted_find(const struct sorted *set, const void *key,
 
 void *sorted_get(const struct sorted *set, struct sorted_at at)
 {
-    return at.page < set->page_count ? set->page[at.page]->item[at.index] : NULL;
+    return at.page < set->page_count && at.index < set->page[at.page]->count
+               ? set->page[at.page]->item[at.index]
+               : NULL;
 }
 
 static bool has_mark(const struct sorted *set, struct sorted_at at, unsigned marks)

@@ -66,8 +66,6 @@ static const struct conf_attribute contact_attributes[] = {
     A("target", TEXT, 1, 1024, NULL, "", LIVE, CONF_REQUIRED,
       "O/R address or Internet address for which the contact stands", .label = "Address",
       .example = "carol@example.org"),
-    REFERENCE("gateway", GATEWAY, LIVE, 0,
-              "Gateway that maps an Internet address; absent = the only one"),
     A("addresses", ORADDRS, 0, 100, "[]", "", LIVE, CONF_UNIQUE,
       "O/R addresses in our own address space whose mail is redirected to the target; most "
       "contacts have none",

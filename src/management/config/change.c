@@ -14,6 +14,7 @@
 #include "management/config/later_edits.h"
 #include "management/config/reload.h"
 #include "management/config/revision.h"
+#include "management/mailbox/dead_letters.h"
 #include "management/mailbox/entry_counts.h"
 #include "management/monitor/monitor.h"
 #include "management/routing/routing.h"
@@ -151,7 +152,8 @@ struct change {
     json_t *sheet;        /* the report of an import */
     size_t shown;         /* how many of the changes the answer has */
     int64_t reverts;
-    const char *comment; /* lives as long as the reply */
+    const struct conf_object *heir; /* see struct admin_change */
+    const char *comment;            /* lives as long as the reply */
 
     /* While the answer is printed: */
     size_t list, at; /* the next element */
@@ -289,6 +291,18 @@ static void put_in_force(struct change *ch)
     json_decref(after);
 }
 
+static const char *removed_mailbox(const json_t *changes)
+{
+    const json_t *item;
+
+    for (size_t i = 0; x4_json_text_is(item = json_array_get(changes, i), "change", "removed");
+         i++) {
+        if (x4_json_text_is(item, "class", "mailbox"))
+            return x4_json_text(item, "object");
+    }
+    return "nobody";
+}
+
 static void log_applied(const struct change *ch)
 {
     const unsigned *count = ch->prepared->count;
@@ -305,6 +319,12 @@ static void log_applied(const struct change *ch)
         CONTROL_EVENT(ch->task.c, EVENT_CONFIG_REVERTED,
                       EV_STR("user", admin_reply_user(ch->task.reply)),
                       EV_INT("reverted", ch->reverts), EV_INT("revision", revision_in_force(ch)));
+    if (ch->heir) {
+        CONTROL_EVENT(
+            ch->task.c, EVENT_REMAINS_GIVEN, EV_STR("user", admin_reply_user(ch->task.reply)),
+            EV_STR("from", removed_mailbox(ch->changes)), EV_STR("mailbox", ch->heir->dn));
+        dead_letters_recount(ch->task.c->dead_letters);
+    }
     buf_free(&objects);
     control_audit_accounts(ch->task.c, ch->changes, admin_reply_user(ch->task.reply));
 }
@@ -450,7 +470,7 @@ static bool check_next_removal(struct change *ch)
     class_ = conf_class_find(x4_json_text(item, "class"));
     if (class_->id == CONF_CONNECTOR)
         warn_of_connector(ch, dn);
-    else if (class_->id == CONF_MAILBOX)
+    else if (class_->id == CONF_MAILBOX && !ch->heir)
         entry_counts_add(&ch->removed, slice_str(dn));
     ch->checked++;
     return true;
@@ -567,6 +587,7 @@ void control_change(void *ctx, const struct admin_change *request, struct admin_
                           .not_reverted = json_incref(request->not_reverted),
                           .shown = request->shown,
                           .reverts = request->reverts,
+                          .heir = request->heir,
                           .comment = request->comment ? request->comment : "",
                           .warnings = json_array()};
     ch->sheet = request->sheet ? task_keep(ch, json_incref(request->sheet)) : NULL;

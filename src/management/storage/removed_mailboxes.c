@@ -41,8 +41,10 @@ void remains_set_aside(struct store_txn *txn, const struct admin_change *change,
 {
     char stored_name[STORED_NAME_MAX];
 
-    store_move_deliveries(txn, slice_str(dn),
-                          stored_name_of("in", directory_revision(change->after), dn, stored_name));
+    store_move_deliveries(
+        txn, slice_str(dn),
+        change->heir ? slice_str(change->heir->dn)
+                     : stored_name_of("in", directory_revision(change->after), dn, stored_name));
 }
 
 /* A revert brings a mailbox's own entries back. Any other new mailbox must start empty, although

@@ -129,12 +129,22 @@ int cmd_show(struct ctl *ctl)
     return request_end(&r);
 }
 
+/* Does the path of a request lead into a container of mailboxes, lists or contacts? */
+static bool names_person(const char *path)
+{
+    return path && (strcasestr(path, "/cn=Recipients/") || strcasestr(path, "/cn=Contacts/") ||
+                    strcasestr(path, "/cn=Distribution%20Lists/"));
+}
+
 int cmd_delete(struct ctl *ctl)
 {
     struct request r = object_request(ctl, "DELETE");
+    const bool is_person = r.status == EXIT_DONE && names_person(request_target(&r));
     const int status = send_change(&r);
 
     if (status == EXIT_CONFIG && !ctl->json)
         complain(0, "it was not removed, because other objects need it");
+    if (is_person && (status == EXIT_CONFIG || status == EXIT_REFUSED) && !ctl->json)
+        complain(0, "x400ctl leave removes a person from all that names it, and sees to its mail");
     return status;
 }

@@ -14,6 +14,12 @@ command_fn cmd_gateway_map, cmd_gateway_import;
 command_fn cmd_revisions, cmd_revision_show, cmd_revision_compare, cmd_revision_revert;
 command_fn cmd_set;
 command_fn cmd_import;
+command_fn cmd_people, cmd_leave;
+
+/* Like resolve(), for the name of a mailbox, list or contact. */
+const char *resolve_person(struct ctl *ctl, const char *name, int *status);
+/* Prints a Person of the API in sentences. */
+void show_person(const json_t *person);
 command_fn cmd_member_add, cmd_member_remove;
 
 /* Begins a request about the object that the command's first word names. */

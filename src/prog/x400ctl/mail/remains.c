@@ -47,21 +47,34 @@ int cmd_remains_give(struct ctl *ctl)
 /* The MTA deletes only some of the entries for each request. A request names the remains by the
  * number of one entry, which it may itself delete, so each answer gives the number for the next
  * request. */
+static int delete_all(struct request *r, long long *deleted)
+{
+    while (request_send(r)) {
+        *deleted += x4_json_int(r->json, "removed");
+        if (!x4_json_text(r->json, "next"))
+            break;
+        buf_reset(&r->target);
+        buf_printf(&r->target, "/v1/remains/%s", x4_json_text_or(r->json, "next", ""));
+    }
+    return request_end(r);
+}
+
+int delete_remains(struct ctl *ctl, const char *number, long long *deleted)
+{
+    struct request r = request_begin(ctl, "DELETE", "/v1/remains/%s", number);
+
+    return delete_all(&r, deleted);
+}
+
 int cmd_remains_delete(struct ctl *ctl)
 {
     struct request r = numbered_request(ctl, "DELETE", "remains", "");
     long long deleted = 0;
+    const int status = delete_all(&r, &deleted);
 
-    while (request_send(&r)) {
-        deleted += x4_json_int(r.json, "removed");
-        if (!x4_json_text(r.json, "next"))
-            break;
-        buf_reset(&r.target);
-        buf_printf(&r.target, "/v1/remains/%s", x4_json_text_or(r.json, "next", ""));
-    }
-    if (r.status == EXIT_DONE && ctl->json)
+    if (status == EXIT_DONE && ctl->json)
         printf("{\"removed\": %lld}\n", deleted);
-    else if (r.status == EXIT_DONE)
+    else if (status == EXIT_DONE)
         printf("%lld %s deleted\n", deleted, deleted == 1 ? "entry" : "entries");
-    return request_end(&r);
+    return status;
 }

@@ -1,0 +1,79 @@
+// SPDX-License-Identifier: Apache-2.0
+// People: the mailboxes, lists and contacts of the directory.
+declare namespace Api {
+  /** Whether a deputy gets the mail because its owner is away: now, from a later time on, or not. */
+  type Away = 'now' | 'later' | 'no';
+
+  interface Membership {
+    list: Dn;
+    /** The member of that list through which it reaches the person. Absent: it does so directly. */
+    through?: Dn;
+  }
+
+  interface Deputy {
+    /** The name of an object, or an O/R address. */
+    name: string;
+    dn?: Dn;
+    when: ('away' | 'full' | 'disabled')[];
+    /** As the attributes of these names have it. */
+    'away-from'?: string;
+    'away-until'?: string;
+    'deliver-to-both': boolean;
+  }
+
+  interface Naming {
+    object: Dn;
+    class: string;
+    attribute: string;
+  }
+
+  /** A list with a count has at most 20 items in a page, and 1,000 for one person. */
+  interface Person {
+    dn: Dn;
+    name: string;
+    kind: 'mailbox' | 'list' | 'contact';
+    'display-name'?: string;
+    /** The O/R address to which its mail is sent. */
+    address: string;
+    /** Those of a contact are local, and their mail is redirected to its address. */
+    'other-addresses': string[];
+    'internet-address'?: string;
+    away: Away;
+    /** The lists that reach it, the nearest first. */
+    'member-of': { items: Membership[]; count: Integer };
+    'deputy-of': { items: { mailbox: Dn; away: Away }[]; count: Integer };
+    /** Of a mailbox. */
+    enabled?: boolean;
+    deputy?: Deputy;
+    /** Of a list. */
+    members?: Integer;
+    /** Of a contact, as it is configured. */
+    target?: string;
+    /** For one person only: where it is named, other than as a member or deputy. */
+    'named-in'?: { items: Naming[]; count: Integer };
+    /** For one mailbox only. */
+    entries?: Integer;
+    unread?: Integer;
+  }
+
+  interface PeoplePage {
+    items: Person[];
+    next: string | null;
+    /** Of all pages. */
+    total: Integer;
+  }
+
+  interface Leaving {
+    /** The mailbox that gets the entries; needs all rights. Absent: they become remains. */
+    'give-mail-to'?: Dn;
+    /** A name, O/R address or Internet address. A contact then sends its future mail there. */
+    'forward-to'?: string;
+  }
+
+  interface Routes {
+    'GET /v1/people': { answer: PeoplePage };
+    'GET /v1/people/fields': { answer: FilterField[] };
+    'GET /v1/people{dn}': { answer: Person };
+    'POST /v1/people{dn}/leave': { body: Leaving; answer: ChangeResult };
+  }
+}

@@ -1,0 +1,246 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* Answers /v1/people, by supplying the mailboxes, lists and contacts of the directory to the common
+ * search (search/search.h). One pass ranks all that match by name, and a second one describes those
+ * of the page. */
+#include "base/limits.h"
+#include "management/common/handlers.h"
+#include "management/people/people.h"
+#include "management/search/ranking.h"
+#include "management/search/search.h"
+
+enum { NAMED_IN_A_ROW = 20, WORK_OF_A_LOOKUP = 3, WORK_OF_A_DESCRIPTION = 64 };
+
+enum { KIND, AWAY, NAME, DEPUTY, ADDRESS, MEMBER_OF };
+static const struct filter_field fields[] = {
+    [KIND] = {"kind", FILTER_WORD, "mailbox|list|contact", "what it is"},
+    [AWAY] = {"away", FILTER_WORD, "now|later|no", "whether a deputy gets the mail"},
+    [NAME] = {"name", FILTER_TEXT, NULL, "name or display name"},
+    [DEPUTY] = {"deputy", FILTER_TEXT, NULL, "name or address of its deputy"},
+    [ADDRESS] = {"address", FILTER_TEXT, NULL, "one of its O/R addresses, or its Internet address"},
+    [MEMBER_OF] = {"member-of", FILTER_TEXT, NULL, "a list that reaches it, also through others"},
+    {0},
+};
+
+/* The state of one search. Each of its rows is a struct ranked that points to an object. */
+struct people_search {
+    struct search search;
+    struct people people;
+    const struct conf_object *next; /* to be scanned */
+    bool reversed;
+    int64_t total;
+    struct rank from;
+    struct ranking ranking;
+};
+
+static struct people_search *people_of(struct search *s)
+{
+    return (struct people_search *)s;
+}
+
+/* ---- the filter ------------------------------------------------------------------------------ */
+
+static bool has_name(const struct conf_object *o, const struct filter_term *term)
+{
+    return search_text_fits(term, conf_dn_leaf(o->dn)) ||
+           search_text_fits(term, conf_str(o, "display-name"));
+}
+
+static bool has_sign(const struct filter_term *term, const char *signs)
+{
+    for (const struct filter_value *v = term->values; v; v = v->next) {
+        for (const char *sign = signs; *sign; sign++) {
+            if (memchr(v->text.p, *sign, v->text.len))
+                return true;
+        }
+    }
+    return false;
+}
+
+/* Parsing an address is what takes time, and a plain word fits it as it was typed or not at all. */
+static bool address_fits(struct search *s, const struct filter_term *term, const char *address)
+{
+    return has_sign(term, "=,; /") ? search_address_fits(s, term, address)
+                                   : search_text_fits(term, address);
+}
+
+static bool has_address(struct search *s, const struct conf_object *o,
+                        const struct filter_term *term)
+{
+    const char *address;
+    struct arena arena;
+    bool fits = o->class_->id == CONF_CONTACT && address_fits(s, term, conf_str(o, "target"));
+
+    for (size_t i = 0; !fits && (address = conf_item(o, "addresses", i)); i++)
+        fits = address_fits(s, term, address);
+    if (fits || !has_sign(term, "@."))
+        return fits;
+    arena_init(&arena, LIMIT_ENVELOPE_ARENA);
+    fits = search_text_fits(term, person_internet_address(&people_of(s)->people, o, &arena));
+    arena_free(&arena);
+    return fits;
+}
+
+static bool has_deputy(struct search *s, const struct conf_object *o,
+                       const struct filter_term *term)
+{
+    const char *item = o->class_->id == CONF_MAILBOX ? conf_str(o, "deputy") : NULL;
+    const struct conf_object *deputy = item ? conf_party_object(s->directory, o, item) : NULL;
+
+    return deputy ? has_name(deputy, term) : item && address_fits(s, term, item);
+}
+
+static bool is_member(struct search *s, const struct conf_object *o, const struct filter_term *term)
+{
+    struct people *people = &people_of(s)->people;
+
+    if (!search_check(s, conf_find_lists(s->directory, o, &people->lists)))
+        return false;
+    people->work += people->lists.count * WORK_OF_A_LOOKUP;
+    for (size_t i = 1; i < people->lists.count; i++) {
+        const struct conf_object *list = people->lists.objects[i];
+
+        if (list->class_->id == CONF_LIST &&
+            (has_name(list, term) || (term->whole && search_text_fits(term, list->dn))))
+            return true;
+    }
+    return false;
+}
+
+/* A bare word is looked for in a person's own names and addresses only. */
+static bool test(struct search *s, void *row, size_t field, const struct filter_term *term)
+{
+    const struct conf_object *o = ((const struct ranked *)row)->row;
+
+    if (field == NAME)
+        return has_name(o, term);
+    if (field == ADDRESS)
+        return has_address(s, o, term);
+    if (term->field != field)
+        return false;
+    if (field == KIND || field == AWAY)
+        return search_text_fits(term, field == KIND ? o->class_->name
+                                                    : person_away(&people_of(s)->people, o));
+    return field == DEPUTY ? has_deputy(s, o, term) : is_member(s, o, term);
+}
+
+/* ---- the passes ------------------------------------------------------------------------------ */
+
+static void charge(struct people_search *p)
+{
+    p->search.work += p->people.work;
+    p->people.work = 0;
+}
+
+/* The mailboxes, then the lists, then the contacts. */
+static const struct conf_object *next_person(const struct directory *directory,
+                                             const struct conf_object *after)
+{
+    int id = after ? (int)after->class_->id : CONF_MAILBOX;
+    const struct conf_object *next = directory_next(directory, (enum conf_class_id)id, after);
+
+    while (!next && id < CONF_CONTACT)
+        next = directory_next(directory, (enum conf_class_id)(++id), NULL);
+    return next;
+}
+
+static struct rank rank_of(const struct people_search *p, const char *dn)
+{
+    return (struct rank){.name = conf_dn_leaf(dn), .dn = dn, .reversed = p->reversed};
+}
+
+/* A row is complete as it is, so it is ranked here, and the filter need not test it again. */
+static int scan_directory(struct search *s, struct store *reader)
+{
+    struct people_search *p = people_of(s);
+
+    (void)reader;
+    for (bool goes_on = true; goes_on && p->next;) {
+        struct ranked row = {.rank = rank_of(p, p->next->dn), .row = p->next};
+
+        p->next = next_person(s->directory, p->next);
+        if (search_judge(s, &row) == SEARCH_YES) {
+            p->total++;
+            ranking_add(&p->ranking, &row);
+        }
+        charge(p);
+        goes_on = search_take(s, 0, NULL);
+    }
+    return X4_OK;
+}
+
+static int scan_page(struct search *s, struct store *reader)
+{
+    const struct ranking *r = &people_of(s)->ranking;
+
+    (void)reader;
+    return search_take_array(s, r->best, r->count, sizeof(*r->best));
+}
+
+static bool show(struct search *s, void *row)
+{
+    struct people_search *p = people_of(s);
+    json_t *json = person_json(&p->people, ((const struct ranked *)row)->row);
+
+    p->people.work += WORK_OF_A_DESCRIPTION;
+    charge(p);
+    return search_print(s, json);
+}
+
+static const struct search_pass *go_on_to_page(struct search *s)
+{
+    static const struct search_pass showing = {scan_page, NULL, NULL, show};
+
+    ranking_finish(&people_of(s)->ranking);
+    return &showing;
+}
+
+/* The cursor is the DN of the first person of the next page. */
+static json_t *end_page(struct search *s)
+{
+    const struct people_search *p = people_of(s);
+    const struct ranking *r = &p->ranking;
+
+    return json_pack("{s:s?, s:I}", "next", r->has_more ? r->best[r->limit].rank.dn : NULL, "total",
+                     (json_int_t)p->total);
+}
+
+static void clear(struct search *s)
+{
+    people_free(&people_of(s)->people);
+}
+
+void control_people(void *ctx, const struct admin_query *query, struct admin_reply *reply)
+{
+    static const struct search_source source = {sizeof(struct people_search), fields, clear};
+    static const struct search_pass ranking = {scan_directory, NULL, test, NULL,
+                                               .next = go_on_to_page};
+    const char *cursor = admin_query_text(query, "cursor");
+    const size_t limit = (size_t)admin_query_int(query, "limit", ADMIN_PAGE_ROWS);
+    bool reversed;
+    const int sort = search_read_sort(admin_query_text(query, "sort"), "name", &reversed, reply);
+    struct people_search *p =
+        sort < 0 ? NULL : search_new(ctx, &source, admin_query_text(query, "filter"), reply);
+    struct search *s = (struct search *)p;
+
+    if (!p)
+        return;
+    if (cursor && *cursor && *cursor != '/') {
+        task_refuse(s, X4_EINVAL, "cursor: must be next of the page before");
+        return;
+    }
+    s->pass = &ranking;
+    s->rest = end_page;
+    s->goes_to_end = true;
+    p->people = (struct people){s->directory, s->now_ms, NAMED_IN_A_ROW};
+    p->next = next_person(s->directory, NULL);
+    p->reversed = reversed;
+    search_check(s, ranking_init(&p->ranking, limit, &s->task.arena));
+    cursor = cursor && *cursor ? search_copy(s, cursor, &s->task.arena) : NULL;
+    if (cursor) {
+        p->from = rank_of(p, cursor);
+        p->ranking.from = &p->from;
+    }
+    search_answer(s);
+}
+
+SEARCH_FIELDS_HANDLER(control_people_fields, fields)

@@ -1,0 +1,268 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* Describes a mailbox, list or contact for the API: its addresses, the lists that reach it, its
+ * absence, and whose deputy it is. It also answers /v1/people{dn}, which adds the number of its
+ * entries and all else that would be affected if it left. */
+#include "base/limits.h"
+#include "conf/directory/gateway.h"
+#include "management/common/handlers.h"
+#include "management/common/task.h"
+#include "management/mailbox/entry_counts.h"
+#include "management/people/people.h"
+
+enum { NAMED_AT_MOST = 1000, WORK_OF_MAPPING = 16 };
+
+void people_free(struct people *people)
+{
+    conf_sender_free(&people->lists);
+}
+
+const char *person_away(const struct people *people, const struct conf_object *person)
+{
+    int64_t from;
+
+    if (person->class_->id != CONF_MAILBOX || !conf_str(person, "deputy"))
+        return "no";
+    if (conf_is_away(person, people->now_ms))
+        return "now";
+    return conf_time(person, "away-from", false, &from) && from > people->now_ms &&
+                   conf_is_away(person, from)
+               ? "later"
+               : "no";
+}
+
+/* Every gateway can spell any O/R address left of its own domain, so one with an alias or a mapping
+ * for it is preferred. A short address is known only once x400gw has handed it out. */
+const char *person_internet_address(struct people *people, const struct conf_object *person,
+                                    struct arena *arena)
+{
+    const struct conf_object *gateway = directory_next(people->directory, CONF_GATEWAY, NULL);
+    const char *found = NULL;
+    struct or_address address;
+
+    if (person->class_->id == CONF_CONTACT && conf_contact_is_internet(person))
+        return conf_str(person, "target");
+    if (!gateway ||
+        or_address_parse(slice_str(conf_recipient_address(person)), arena, &address, NULL))
+        return NULL;
+    for (; gateway; gateway = directory_next(people->directory, CONF_GATEWAY, gateway)) {
+        const struct address_mapper mapper = {conf_gateway_map(people->directory, gateway), NULL};
+        struct address_result mapped;
+
+        people->work += WORK_OF_MAPPING;
+        if (address_to_internet(&mapper, &address, ADDRESS_ORIGINATOR, arena, &mapped) ||
+            mapped.refusal || mapped.rule == ADDRESS_BY_SHORT || !mapped.internet.len)
+            continue;
+        if (!found || mapped.line)
+            found = (const char *)mapped.internet.p;
+    }
+    return found;
+}
+
+/* ---- what names a person --------------------------------------------------------------------- */
+
+/* The first items of a list, and how many there are. */
+struct some {
+    struct people *people;
+    json_t *items;
+    json_int_t count;
+    bool failed;
+};
+
+static struct some some_new(struct people *people)
+{
+    return (struct some){people, json_array()};
+}
+
+/* Counts an item. True: it is to be added. */
+static bool has_room(struct some *some)
+{
+    some->people->work++;
+    return (size_t)some->count++ < some->people->most;
+}
+
+static void add(struct some *some, json_t *item)
+{
+    some->failed |= json_array_append_new(some->items, item) != 0;
+}
+
+static json_t *some_json(struct some *some)
+{
+    json_t *json =
+        some->failed ? NULL : json_pack("{s:O, s:I}", "items", some->items, "count", some->count);
+
+    json_decref(some->items);
+    return json;
+}
+
+static json_t *lists_json(struct people *people, const struct conf_object *person)
+{
+    const struct conf_sender *found = &people->lists;
+    struct some lists = some_new(people);
+
+    lists.failed = conf_find_lists(people->directory, person, &people->lists) != X4_OK;
+    for (size_t i = 1; !lists.failed && i < found->count; i++) {
+        if (found->objects[i]->class_->id == CONF_LIST && has_room(&lists))
+            add(&lists, json_pack("{s:s, s:s*}", "list", found->objects[i]->dn, "through",
+                                  found->through[i] == person ? NULL : found->through[i]->dn));
+    }
+    return some_json(&lists);
+}
+
+static bool add_if_deputy(void *some, const struct conf_object *holder,
+                          const struct conf_attribute *attribute)
+{
+    if (strcmp(attribute->name, "deputy") == 0 && has_room(some))
+        add(some, json_pack("{s:s, s:s}", "mailbox", holder->dn, "away",
+                            person_away(((struct some *)some)->people, holder)));
+    return true;
+}
+
+static bool add_if_other(void *some, const struct conf_object *holder,
+                         const struct conf_attribute *attribute)
+{
+    if (strcmp(attribute->name, "deputy") != 0 && strcmp(attribute->name, "members") != 0 &&
+        has_room(some))
+        add(some, json_pack("{s:s, s:s, s:s}", "object", holder->dn, "class", holder->class_->name,
+                            "attribute", attribute->name));
+    return true;
+}
+
+static json_t *references_json(struct people *people, const struct conf_object *person,
+                               conf_reference_fn *each)
+{
+    struct some some = some_new(people);
+
+    conf_each_reference(people->directory, person, each, &some);
+    return some_json(&some);
+}
+
+/* ---- the description ------------------------------------------------------------------------- */
+
+static json_t *deputy_json(const struct people *people, const struct conf_object *mailbox)
+{
+    const char *item = conf_str(mailbox, "deputy");
+    const struct conf_object *deputy = conf_party_object(people->directory, mailbox, item);
+
+    return json_pack("{s:s, s:s*, s:O, s:s*, s:s*, s:b}", "name",
+                     deputy ? conf_dn_leaf(deputy->dn) : item, "dn", deputy ? deputy->dn : NULL,
+                     "when", conf_value(mailbox, "deputy-when"), "away-from",
+                     conf_str(mailbox, "away-from"), "away-until", conf_str(mailbox, "away-until"),
+                     "deliver-to-both", conf_bool(mailbox, "deliver-to-both"));
+}
+
+/* The members that only one class has. */
+static json_t *particulars_json(const struct people *people, const struct conf_object *person)
+{
+    if (person->class_->id == CONF_LIST)
+        return json_pack("{s:I}", "members", (json_int_t)conf_count(person, "members"));
+    if (person->class_->id == CONF_CONTACT)
+        return json_pack("{s:s}", "target", conf_str(person, "target"));
+    return json_pack("{s:b, s:o*}", "enabled", conf_bool(person, "enabled"), "deputy",
+                     conf_str(person, "deputy") ? deputy_json(people, person) : NULL);
+}
+
+/* The configuration keeps an address as it was typed. */
+static json_t *address_json(const char *text, struct arena *arena)
+{
+    struct or_address address;
+
+    return or_address_parse(slice_str(text), arena, &address, NULL) ? NULL
+                                                                    : control_address(&address);
+}
+
+static json_t *other_addresses_json(const struct conf_object *person, struct arena *arena)
+{
+    json_t *all = json_array();
+    const char *text;
+
+    for (size_t n = person->class_->id != CONF_CONTACT; (text = conf_item(person, "addresses", n));
+         n++)
+        json_array_append_new(all, address_json(text, arena));
+    return all;
+}
+
+json_t *person_json(struct people *people, const struct conf_object *person)
+{
+    struct arena arena;
+    json_t *json;
+
+    arena_init(&arena, LIMIT_ENVELOPE_ARENA);
+    json = json_pack("{s:s, s:s, s:s, s:s*, s:o, s:o, s:s*, s:s, s:o, s:o}", "dn", person->dn,
+                     "name", conf_dn_leaf(person->dn), "kind", person->class_->name, "display-name",
+                     conf_str(person, "display-name"), "address",
+                     address_json(conf_recipient_address(person), &arena), "other-addresses",
+                     other_addresses_json(person, &arena), "internet-address",
+                     person_internet_address(people, person, &arena), "away",
+                     person_away(people, person), "member-of", lists_json(people, person),
+                     "deputy-of", references_json(people, person, add_if_deputy));
+    arena_free(&arena);
+    if (json_object_update_new(json, particulars_json(people, person)) == 0)
+        return json;
+    json_decref(json);
+    return NULL;
+}
+
+/* ---- the request ----------------------------------------------------------------------------- */
+
+struct person_request {
+    struct task task;
+    struct people people;
+    const struct conf_object *person;
+    struct entry_counts entries;
+    json_t *json;
+};
+
+static void clear(void *ctx)
+{
+    struct person_request *q = ctx;
+
+    people_free(&q->people);
+    json_decref(q->json);
+}
+
+static int read_some(struct store *reader, void *ctx)
+{
+    struct person_request *q = ctx;
+
+    if (!q->json) {
+        q->json = person_json(&q->people, q->person);
+        if (json_object_set_new(q->json, "named-in",
+                                references_json(&q->people, q->person, add_if_other)))
+            return X4_ENOMEM;
+    }
+    return q->entries.count ? entry_counts_read(&q->entries, reader) : X4_OK;
+}
+
+static void answer(void *ctx)
+{
+    struct person_request *q = ctx;
+
+    if (q->entries.complete < q->entries.count) {
+        task_read(q, read_some, answer);
+        return;
+    }
+    if (q->entries.count) {
+        json_object_set_new(q->json, "entries", json_integer(q->entries.tally[0].entries));
+        json_object_set_new(q->json, "unread", json_integer(q->entries.tally[0].unread));
+    }
+    task_answer(q, json_incref(q->json));
+}
+
+void control_person(void *ctx, const struct admin_query *query, struct admin_reply *reply)
+{
+    struct person_request *q;
+
+    if (!conf_recipient_address(query->object)) {
+        admin_reply_error(reply, X4_ENOTFOUND, "%s is no mailbox, list or contact",
+                          query->object->dn);
+        return;
+    }
+    q = task_new(ctx, reply, sizeof(*q), clear);
+    if (!q)
+        return;
+    q->people = (struct people){task_directory(q), mta_wall(control_mta(ctx)), NAMED_AT_MOST};
+    q->person = query->object;
+    if (q->person->class_->id == CONF_MAILBOX)
+        entry_counts_add(&q->entries, slice_str(q->person->dn));
+    task_read(q, read_some, answer);
+}

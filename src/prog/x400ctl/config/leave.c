@@ -1,0 +1,108 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* "x400ctl leave": shows what hangs on a mailbox, list or contact, has x400d remove it from all of
+ * that in one revision, and sees to its mail. A mailbox with entries is not removed until the
+ * operator has said what is to become of them. */
+#include "prog/x400ctl/config/config.h"
+
+#include "conf/schema/dn.h"
+#include "prog/x400ctl/mail/mail.h"
+
+#include <string.h>
+
+static int count_fates(const struct args *args)
+{
+    return (args_option(args, "give-mail-to") != NULL) + (args_option(args, "keep-mail") != NULL) +
+           (args_option(args, "delete-mail") != NULL);
+}
+
+static int ask_for_fate(const json_t *person)
+{
+    return complain(EXIT_REFUSED,
+                    "nothing was changed, because %s has mail; add --give-mail-to MAILBOX, "
+                    "--keep-mail or --delete-mail",
+                    x4_json_text_or(person, "name", ""));
+}
+
+/* The entries are now the remains that this revision has made. Until they are deleted, a revert
+ * would bring them back. */
+static int delete_mail(struct ctl *ctl, const char *dn, long long revision)
+{
+    struct request r = request_begin(ctl, "GET", "/v1/remains");
+    long long deleted = 0;
+    json_t *remains;
+    size_t i;
+
+    request_send(&r);
+    json_array_foreach(r.json, i, remains)
+    {
+        if (x4_json_int(remains, "revision") == revision && x4_json_text_is(remains, "mailbox", dn))
+            r.status = delete_remains(ctl, x4_json_text_or(remains, "id", ""), &deleted);
+    }
+    if (r.status != EXIT_DONE)
+        complain(0, "the mailbox is removed, but entries are left: see x400ctl remains list");
+    else if (!ctl->json)
+        printf("%lld %s deleted for good.\n", deleted, deleted == 1 ? "entry was" : "entries were");
+    return request_end(&r);
+}
+
+static void show_outcome(const struct args *args, const json_t *person, const char *heir,
+                         long long revision)
+{
+    const long long entries = x4_json_int(person, "entries");
+
+    print_line(stdout, "%s has left, in revision %lld.", x4_json_text_or(person, "name", ""),
+               revision);
+    if (heir && entries)
+        print_line(stdout, "%lld %s now in the mailbox %s.", entries,
+                   entries == 1 ? "entry is" : "entries are", conf_dn_leaf(heir));
+    if (args_option(args, "forward-to"))
+        print_line(stdout, "Future mail goes to %s, until the contact of that name is deleted.",
+                   args_option(args, "forward-to"));
+}
+
+static int send_leave(struct ctl *ctl, const json_t *person)
+{
+    const struct args *args = &ctl->args;
+    const char *dn = x4_json_text_or(person, "dn", "");
+    struct request r = request_begin(ctl, "POST", "/v1/people");
+    const char *heir = resolve(ctl, "mailbox", args_option(args, "give-mail-to"), &r.status);
+    json_t *body = json_pack("{s:s*, s:s*}", "give-mail-to", heir, "forward-to",
+                             args_option(args, "forward-to"));
+
+    if (!body && r.status == EXIT_DONE)
+        r.status = complain(EXIT_USAGE, "--forward-to is not UTF-8 text");
+    request_append_dn(&r, NULL, dn);
+    buf_text(&r.target, "/leave");
+    request_set_json(&r, body);
+    if (!request_change(&r, show_changes) || args_option(args, "dry-run"))
+        return request_end(&r);
+    if (!ctl->json)
+        show_outcome(args, person, heir, x4_json_int(r.json, "revision"));
+    if (args_option(args, "delete-mail"))
+        r.status = delete_mail(ctl, dn, x4_json_int(r.json, "revision"));
+    return request_end(&r);
+}
+
+int cmd_leave(struct ctl *ctl)
+{
+    const int fates = count_fates(&ctl->args);
+    struct request r;
+
+    if (fates > 1)
+        return complain(EXIT_USAGE,
+                        "--give-mail-to, --keep-mail and --delete-mail exclude each other");
+    r = request_begin(ctl, "GET", "/v1/people");
+    request_append_dn(&r, NULL, resolve_person(ctl, ctl->args.word[0], &r.status));
+    if (!request_send(&r))
+        return request_end(&r);
+    if (!ctl->json) {
+        show_person(r.json);
+        printf("\n");
+        fflush(stdout);
+    }
+    if (fates == 0 && x4_json_int(r.json, "entries") && !args_option(&ctl->args, "dry-run"))
+        r.status = ask_for_fate(r.json);
+    else
+        r.status = send_leave(ctl, r.json);
+    return request_end(&r);
+}

@@ -1,0 +1,329 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* "x400ctl people", which lists mailboxes, lists and contacts, or describes one in sentences. */
+#include "prog/x400ctl/config/config.h"
+
+#include "base/limits.h"
+#include "conf/schema/dn.h"
+#include "oraddr/readable.h"
+#include "prog/x400ctl/request/paging.h"
+
+#include <string.h>
+
+enum { ROWS_OF_A_PAGE = 1000, NAMED_IN_A_SENTENCE = 30, LINE_MAX_LEN = 64 * 1024 };
+
+static const char *leaf_of(const json_t *object, const char *name)
+{
+    return conf_dn_leaf(x4_json_text_or(object, name, ""));
+}
+
+static void put_address(const char *text, struct buf *out)
+{
+    or_text_for_people(slice_str(text), out);
+}
+
+/* ---- what both the table and the sentences say ----------------------------------------------- */
+
+typedef void item_fn(const json_t *item, struct buf *out);
+
+/* Appends "a, b and c" for {items, count}, or "a, b and 7 more". */
+static void put_some(const json_t *some, size_t most, item_fn *put, struct buf *out)
+{
+    const json_t *items = json_object_get(some, "items");
+    const size_t count = (size_t)x4_json_int(some, "count");
+    const size_t shown = json_array_size(items) < most ? json_array_size(items) : most;
+
+    for (size_t i = 0; i < shown; i++) {
+        buf_text(out, i == 0 ? "" : i + 1 == count ? " and " : ", ");
+        put(json_array_get(items, i), out);
+    }
+    if (shown < count)
+        buf_printf(out, " and %zu more", count - shown);
+}
+
+static void put_membership(const json_t *item, struct buf *out)
+{
+    buf_text(out, leaf_of(item, "list"));
+    if (x4_json_text(item, "through"))
+        buf_printf(out, " (through %s)", leaf_of(item, "through"));
+}
+
+static void put_period(const json_t *person, struct buf *out)
+{
+    const json_t *deputy = json_object_get(person, "deputy");
+
+    if (x4_json_text_is(person, "away", "later"))
+        buf_printf(out, " from %s", x4_json_text_or(deputy, "away-from", ""));
+    if (x4_json_text(deputy, "away-until"))
+        buf_printf(out, " until %s", x4_json_text(deputy, "away-until"));
+}
+
+/* ---- the table ------------------------------------------------------------------------------- */
+
+static void add_text(struct table *table, struct buf *text)
+{
+    table_add(table, buf_cstr(text));
+    buf_reset(text);
+}
+
+static void add_row(struct table *table, const json_t *person, struct buf *text)
+{
+    table_add_member(table, person, "name");
+    table_add_member(table, person, "kind");
+    put_some(json_object_get(person, "member-of"), SIZE_MAX, put_membership, text);
+    add_text(table, text);
+    if (!x4_json_text_is(person, "away", "no")) {
+        buf_text(text, "to ");
+        put_address(x4_json_text(json_object_get(person, "deputy"), "name"), text);
+        put_period(person, text);
+    }
+    add_text(table, text);
+    put_address(x4_json_text_or(person, "target", x4_json_text(person, "address")), text);
+    add_text(table, text);
+}
+
+static void show_people(const json_t *people)
+{
+    struct table table;
+    struct buf text;
+    json_t *person;
+    size_t i;
+
+    buf_init(&text, LINE_MAX_LEN);
+    table_begin(&table, "=NAME|=KIND|~MEMBER OF|~AWAY|+ADDRESS");
+    json_array_foreach(people, i, person) add_row(&table, person, &text);
+    table_end(&table, "nobody was found; x400ctl add mailbox NAME makes a mailbox");
+    buf_free(&text);
+}
+
+/* ---- one person ------------------------------------------------------------------------------ */
+
+static void say(struct buf *sentence)
+{
+    if (sentence->len && buf_cstr(sentence))
+        print_wrapped(buf_cstr(sentence), 0);
+    buf_reset(sentence);
+}
+
+static void put_count(long long count, const char *one, const char *many, struct buf *out)
+{
+    if (count == 0)
+        buf_printf(out, "no %s", many);
+    else
+        buf_printf(out, "%lld %s", count, count == 1 ? one : many);
+}
+
+static void say_what(const json_t *person, struct buf *s)
+{
+    const char *name = x4_json_text_or(person, "name", "");
+    const char *display_name = x4_json_text_or(person, "display-name", "");
+
+    buf_text(s, name);
+    if (*display_name && strcmp(display_name, name) != 0)
+        buf_printf(s, " (%s)", display_name);
+    if (x4_json_text_is(person, "kind", "contact")) {
+        buf_text(s, " is a contact");
+    } else if (x4_json_text_is(person, "kind", "list")) {
+        buf_text(s, " is a list with ");
+        put_count(x4_json_int(person, "members"), "member", "members", s);
+    } else {
+        buf_printf(s, " is a %smailbox with ", x4_json_flag(person, "enabled") ? "" : "disabled ");
+        put_count(x4_json_int(person, "entries"), "entry", "entries", s);
+        if (x4_json_int(person, "unread"))
+            buf_printf(s, ", %lld unread", x4_json_int(person, "unread"));
+    }
+    buf_text(s, ".");
+    say(s);
+}
+
+static void show_address(const char *label, const char *address, struct buf *s)
+{
+    if (address) {
+        put_address(address, s);
+        print_line(stdout, "  %-10s%.*s", label, SLICE_ARG(buf_view(s)));
+    }
+    buf_reset(s);
+}
+
+static void show_addresses(const json_t *person, struct buf *s)
+{
+    const char *label = x4_json_text_is(person, "kind", "contact") ? "Here" : "Also";
+    json_t *other;
+    size_t i;
+
+    show_address("Address", x4_json_text(person, "address"), s);
+    json_array_foreach(json_object_get(person, "other-addresses"), i, other)
+        show_address(label, json_string_value(other), s);
+    show_address("Internet", x4_json_text(person, "internet-address"), s);
+}
+
+/* For a deputy who has nothing to do now: "when the mailbox is full or disabled". */
+static void put_occasions(const json_t *deputy, struct buf *s)
+{
+    const char *joint = ", for when the mailbox is ";
+    json_t *when;
+    size_t i;
+
+    json_array_foreach(json_object_get(deputy, "when"), i, when)
+    {
+        if (slice_eq(slice_str(json_string_value(when)), SLICE_LIT("away")))
+            continue;
+        buf_printf(s, "%s%s", joint, json_string_value(when));
+        joint = " or ";
+    }
+}
+
+static void say_absence(const json_t *person, struct buf *s)
+{
+    const json_t *deputy = json_object_get(person, "deputy");
+
+    if (!deputy)
+        return;
+    if (x4_json_text_is(person, "away", "no")) {
+        buf_text(s, "Not away. The deputy is ");
+        put_address(x4_json_text(deputy, "name"), s);
+        put_occasions(deputy, s);
+        buf_text(s, ".");
+    } else {
+        buf_text(s, x4_json_text_is(person, "away", "now") ? "Away" : "Will be away");
+        put_period(person, s);
+        buf_text(s, ": ");
+        put_address(x4_json_text(deputy, "name"), s);
+        buf_text(s, x4_json_flag(deputy, "deliver-to-both")
+                        ? " gets a copy, and the mailbox keeps the mail."
+                        : " gets the mail instead.");
+    }
+    say(s);
+}
+
+static void put_represented(const json_t *item, struct buf *out)
+{
+    buf_text(out, leaf_of(item, "mailbox"));
+    if (x4_json_text_is(item, "away", "now"))
+        buf_text(out, " (away now)");
+}
+
+static void put_naming(const json_t *item, struct buf *out)
+{
+    buf_printf(out, "%s of the %s %s", x4_json_text_or(item, "attribute", ""),
+               x4_json_text_or(item, "class", ""), leaf_of(item, "object"));
+}
+
+static bool say_some(const json_t *some, const char *opening, item_fn *put, struct buf *s)
+{
+    if (x4_json_int(some, "count") == 0)
+        return false;
+    buf_text(s, opening);
+    put_some(some, NAMED_IN_A_SENTENCE, put, s);
+    buf_text(s, ".");
+    say(s);
+    return true;
+}
+
+void show_person(const json_t *person)
+{
+    struct buf s;
+
+    buf_init(&s, LINE_MAX_LEN);
+    say_what(person, &s);
+    show_addresses(person, &s);
+    say_absence(person, &s);
+    if (!say_some(json_object_get(person, "member-of"), "Member of ", put_membership, &s))
+        printf("Member of no list.\n");
+    say_some(json_object_get(person, "deputy-of"), "Deputy of ", put_represented, &s);
+    say_some(json_object_get(person, "named-in"), "Named in ", put_naming, &s);
+    buf_free(&s);
+}
+
+const char *resolve_person(struct ctl *ctl, const char *name, int *status)
+{
+    struct request r = request_begin(ctl, "GET", "/v1/address");
+    const char *dn = NULL;
+
+    r.status = *status;
+    request_add(&r, "text", name);
+    if (request_send(&r) && !x4_json_text(r.json, "recipient"))
+        r.status = complain(
+            EXIT_REFUSED, "%s is an address and no name; x400ctl people --search finds who has it",
+            name);
+    if (r.status == EXIT_DONE)
+        dn = arena_str(&ctl->names, slice_str(x4_json_text(r.json, "recipient")));
+    if (r.status == EXIT_DONE && !dn)
+        r.status = complain(EXIT_TEMPORARY, "out of memory");
+    *status = request_end(&r);
+    return dn;
+}
+
+/* ---- the command ----------------------------------------------------------------------------- */
+
+static int make_filter(struct ctl *ctl, struct buf *filter)
+{
+    const char *kind = args_option(&ctl->args, "kind"), *words = args_option(&ctl->args, "search");
+    int status = EXIT_DONE;
+    const char *list = resolve(ctl, "list", args_option(&ctl->args, "member-of"), &status);
+
+    if (list) {
+        /* "=" instead of ":" asks for the whole DN. */
+        filter_put_term("member-of", slice_str(list), filter);
+        if (!filter->error)
+            filter->p[strlen("member-of")] = '=';
+    }
+    if (kind)
+        filter_put_term("kind", slice_str(kind), filter);
+    if (args_option(&ctl->args, "away"))
+        buf_text(filter, " away:now,later");
+    if (words) {
+        buf_text(filter, " \"");
+        for (const char *c = words; *c; c++)
+            buf_printf(filter, "%s%c", *c == '"' || *c == '\\' ? "\\" : "", *c);
+        buf_text(filter, "\"");
+    }
+    if (args_option(&ctl->args, "filter"))
+        buf_printf(filter, " %s", args_option(&ctl->args, "filter"));
+    return status || buf_cstr(filter) ? status : complain(EXIT_USAGE, "the filter is too long");
+}
+
+static int list_people(struct ctl *ctl)
+{
+    const size_t limit = (size_t)args_int(&ctl->args, "limit", ROWS_OF_A_PAGE);
+    struct request r = request_begin(ctl, "GET", "/v1/people");
+    json_t *people = json_array();
+    long long total = 0;
+    struct buf filter;
+
+    buf_init(&filter, 2 * FILTER_TEXT_MAX);
+    r.status = make_filter(ctl, &filter);
+    request_add(&r, "filter", buf_cstr(&filter));
+    request_add_int(&r, "limit", limit && limit < ROWS_OF_A_PAGE ? (int64_t)limit : ROWS_OF_A_PAGE);
+    while (json_array_size(people) < limit && request_next_page(&r, "cursor")) {
+        json_array_extend(people, json_object_get(r.json, "items"));
+        total = x4_json_int(r.json, "total");
+    }
+    while (json_array_size(people) > limit)
+        json_array_remove(people, json_array_size(people) - 1);
+    if (r.status == EXIT_DONE)
+        print_result(ctl, people, show_people);
+    if (r.status == EXIT_DONE && (size_t)total > json_array_size(people))
+        complain(0, "these are %zu of %lld; --search narrows them, and --limit shows more",
+                 json_array_size(people), total);
+    json_decref(people);
+    buf_free(&filter);
+    return request_end(&r);
+}
+
+int cmd_people(struct ctl *ctl)
+{
+    static const char *const of_lists[] = {"kind",   "away",   "member-of",
+                                           "search", "filter", "limit"};
+    struct request r;
+
+    if (ctl->args.word_count == 0)
+        return list_people(ctl);
+    for (size_t i = 0; i < sizeof(of_lists) / sizeof(of_lists[0]); i++) {
+        if (args_option(&ctl->args, of_lists[i]))
+            return complain(EXIT_USAGE, "--%s is for the list of people, so leave out the name",
+                            of_lists[i]);
+    }
+    r = request_begin(ctl, "GET", "/v1/people");
+    request_append_dn(&r, NULL, resolve_person(ctl, ctl->args.word[0], &r.status));
+    return request_show(&r, show_person);
+}
