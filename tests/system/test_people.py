@@ -98,10 +98,10 @@ def test_a_contact_follows_the_gateway(mta):
 
 
 def test_delivery_to_both_is_tracked(mta):
-    sent = mta.ctl('send', '--from', 'cay', '--to', 'ann', '--text', 'hello', '--report', 'delivery')
+    mta.ctl('send', '--from', 'cay', '--to', 'ann', '--text', 'hello', '--report', 'delivery')
     assert [len(mta.messages(user)) for user in ('ann', 'bob')] == [1, 1]
     assert len(mta.wait_reports('cay', 1)) == 1
-    [message] = Api(mta).get('/v1/tracking/messages', filter=f'id="{sent["mts-id"]}"')['items']
+    [message] = Api(mta).get('/v1/track/search')['items']
     assert [r['outcome'] for r in message['recipients']] == ['delivered', 'delivered']
     assert mta.ctl('route', 'ann')['copy-to'] == HERE.user('bob')
 
@@ -139,7 +139,7 @@ def test_a_leaver_is_taken_out_of_everything(mta):
 
 
 def test_giving_mail_away_needs_the_right_to_contents(mta):
-    Api(mta).call('PUT', '/v1/objects/o=Acme/cn=Administrators/cn=ada', {'role': 'administrator'})
+    Api(mta).call('PUT', '/v1/objects/o=Test/cn=Administrators/cn=ada', {'role': 'administrator'})
     ada, path = Api(mta, 'ada'), f'/v1/people{HERE.mailbox("bob")}/leave'
     assert ada.ask('POST', path, {'give-mail-to': HERE.mailbox('ann')}).status == 403
     assert ada.ask('POST', path, {'forward': 'ann'}).status == 400

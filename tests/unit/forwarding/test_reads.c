@@ -197,6 +197,9 @@ static void ask_about_the_directory(void)
     submit(EVE);
     delete_at("/v1/objects" EVES);
     delete_at(TEXT("/v1/remains/%s", first_id("/v1/remains")));
+    post("/v1/apply", "objects: {" EVES ": {addresses: ['" EVE "']}}");
+    get("/v1/people" EVES);
+    ask("POST /v1/people" EVES "/leave", "{'give-mail-to':'" MAILBOX "'}", 200);
     get("/v1/objects" MAILBOX);
     ask("PUT /v1/objects" ACCOUNT, "{'role':'viewer'}", 200);
 }

@@ -2,7 +2,7 @@
 // A distribution list in the directory, the routes and a mailbox.
 import { test } from '../harness';
 
-test('a list: whom it reaches, and what its members see', async (world) => {
+test('job: keep a list, and see whom it reaches', async (world) => {
   const london = await world.mta('London');
   const [dn, address] = [`${london.base}/cn=Distribution Lists/cn=sales`, london.user('sales')];
   const members = ['bob', london.user('typo'), address];
@@ -13,6 +13,12 @@ test('a list: whom it reaches, and what its members see', async (world) => {
   await ada.check('list');
   await ada.click(ada.link('Whom it reaches'));
   await ada.sees(ada.row(/fails.*typo.*no such mailbox/));
+  await ada.open(`/people${dn}`);
+  await ada.type('ann', ada.field('New member'));
+  await ada.click('Add member');
+  await ada.click('Apply');
+  await ada.sees(ada.row(/delivered.*S=ann/));
+  await ada.check('people-list');
   await ada.open(`/route?to=${encodeURIComponent(address)}`);
   await ada.sees('It goes to the members of the list sales.');
   await ada.sees(ada.row(/^loop/));

@@ -7,6 +7,7 @@ import { navigate } from '../../router';
 import { shellCommand } from '../../text';
 import { copy, type MenuItem } from '../../ui';
 import { ifMatch, Review } from '../changes/review';
+import { isPerson, LeaveDialog } from '../people/leave';
 import { duplicateHref, fitsShape, newHref } from './names';
 import type { Schema } from './schema';
 import { asYaml, ownValues } from './values';
@@ -55,6 +56,7 @@ export function DeleteDialog({
   onClose: () => void;
 }) {
   const seen = useRef<number>();
+  if (isPerson(dn)) return <LeaveDialog dn={dn} {...handlers} />;
   return (
     <Review
       title={`Delete “${nameOf(dn)}”`}

@@ -1,17 +1,132 @@
 // SPDX-License-Identifier: Apache-2.0
-// The people of the site: mailboxes, lists and contacts.
-import { navigate } from '../../router';
-import { Button, PageHead } from '../../ui';
+// /people and /people/DN: the mailboxes, lists and contacts, and the panel of one of them.
+import { shortAddress } from '../../address';
+import { call } from '../../api';
+import { live } from '../../live';
+import type { PageProps } from '../../pages';
+import { useApi } from '../../resource';
+import { navigate, param, setParams } from '../../router';
+import {
+  Button,
+  Empty,
+  FilterBox,
+  Grid,
+  Loaded,
+  Menu,
+  PageHead,
+  Split,
+  Text,
+  type Column,
+  type MenuItem,
+} from '../../ui';
 import { newHref } from '../directory/names';
+import { usePaging } from '../mailboxes/paging';
+import './people.css';
+import { Person } from './person';
+import { Absence, namesOf, personHref } from './words';
 
-export default function People() {
+const COLUMNS: Column<Api.Person>[] = [
+  {
+    title: 'Name',
+    sort: 'name',
+    cell: ({ name, 'display-name': shown }) => (
+      <>
+        <Text>{name}</Text> <small>{shown !== name && <Text>{shown}</Text>}</small>
+      </>
+    ),
+  },
+  { title: 'Kind', width: 72, cell: ({ kind }) => kind },
+  {
+    title: 'Member of',
+    cell: ({ 'member-of': { items, count } }) =>
+      namesOf(
+        items.map(({ list }) => list),
+        count,
+      ),
+  },
+  { title: 'Away', width: 190, grow: 1, cell: (person) => <Absence person={person} /> },
+  {
+    title: 'Address',
+    grow: 2,
+    optional: true,
+    cell: ({ target, address }) =>
+      target?.includes('=') === false ? target : shortAddress(address),
+  },
+];
+
+const CHIPS = {
+  Mailboxes: 'kind:mailbox',
+  Lists: 'kind:list',
+  Contacts: 'kind:contact',
+  Away: 'away:now,later',
+};
+
+const NEW_ITEMS: MenuItem[] = ['mailbox', 'list', 'contact'].map((kind) => ({
+  label: `New ${kind}`,
+  need: 'configure',
+  run: () => navigate(newHref(kind)),
+}));
+
+function Nobody() {
+  return param('q') ? (
+    <Empty
+      title="Nobody matches"
+      action={<Button onClick={() => setParams({ q: null })}>Show all</Button>}
+    />
+  ) : (
+    <Empty title="There is nobody yet" action={<a href={newHref('mailbox')}>Make a mailbox</a>}>
+      Mailboxes, distribution lists and contacts are shown here.
+    </Empty>
+  );
+}
+
+function Everybody({ current }: { current?: Api.Dn }) {
+  const fields = useApi('GET /v1/people/fields');
+  const { list, pager } = usePaging(
+    // With an order the list is not polled; it changes with the revision.
+    { filter: param('q'), sort: param('sort') || 'name' },
+    (query, signal) => call('GET /v1/people', { query: { ...query, total: undefined }, signal }),
+    [live.revision.value],
+  );
+  return (
+    <>
+      <FilterBox
+        placeholder="Name or address"
+        fields={fields.data}
+        error={list.error}
+        chips={CHIPS}
+      />
+      <Loaded resource={list}>
+        {({ items }) => (
+          <Grid
+            main
+            label="People"
+            columns={COLUMNS}
+            rows={items}
+            id={({ dn }) => dn}
+            href={({ dn }) => personHref(dn)}
+            current={current}
+            sorted={param('sort') || 'name'}
+            view={list.view}
+            empty={<Nobody />}
+          />
+        )}
+      </Loaded>
+      {pager}
+    </>
+  );
+}
+
+export default function People({ path }: PageProps) {
+  const dn = path.length ? `/${path.join('/')}` : undefined;
   return (
     <>
       <PageHead title="People">
-        <Button need="configure" onClick={() => navigate(newHref('mailbox'))}>
-          New mailbox
-        </Button>
+        <Menu kind="primary" need="configure" label="New" items={NEW_ITEMS} />
       </PageHead>
+      <Split detail={dn && <Person key={dn} dn={dn} />}>
+        <Everybody current={dn} />
+      </Split>
     </>
   );
 }

@@ -1,11 +1,16 @@
 // SPDX-License-Identifier: Apache-2.0
-// A mailbox or list by its name, with suggestions, or an O/R address.
+// A mailbox, list or contact by its name, with suggestions, or an O/R address.
 import { useId, useState } from 'preact/hooks';
 import { nameOf } from '../../../format';
 import { useApi } from '../../../resource';
 import { typing, type WidgetProps } from './widget';
 
 const siteOf = (dn: Api.Dn) => dn.split('/', 3).join('/').toLowerCase();
+const KINDS = ['list', 'mailbox', 'contact'];
+
+/** How the attributes of `holder` name a recipient: within one site its name is enough. */
+export const written = (recipient: Api.Dn, holder?: Api.Dn): string =>
+  holder && siteOf(holder) === siteOf(recipient) ? nameOf(recipient) : recipient;
 
 interface Props extends Pick<WidgetProps, 'dn'> {
   control?: WidgetProps['control'];
@@ -13,26 +18,34 @@ interface Props extends Pick<WidgetProps, 'dn'> {
   text: string;
   /** Parts of addresses are allowed. */
   patterns?: boolean;
+  /** Only names of these classes are wanted. */
+  kinds?: string[];
   onChange: (text: string) => void;
 }
 
-export function RecipientInput({ dn, control, label, text, patterns, onChange }: Props) {
+export function RecipientInput({ dn, control, label, text, patterns, kinds, onChange }: Props) {
   const id = useId();
   const [focused, setFocused] = useState(false);
   const ask = (kind: string) =>
-    focused && !text.includes('=') ? { query: { class: kind, search: text } } : null;
+    focused && (kinds ?? KINDS).includes(kind) && !text.includes('=')
+      ? { query: { class: kind, search: text } }
+      : null;
   const found = [
     useApi('GET /v1/directory', ask('list')),
     useApi('GET /v1/directory', ask('mailbox')),
+    useApi('GET /v1/directory', ask('contact')),
   ].flatMap(({ data }) => data?.items.filter((item) => item.dn !== dn) ?? []);
-  const written = (other: Api.Dn) => (dn && siteOf(dn) === siteOf(other) ? nameOf(other) : other);
   return (
     <>
       <input
         class="grow"
         list={id}
         aria-label={label}
-        placeholder={`Mailbox, list or ${patterns ? 'address space' : 'O/R address'}`}
+        placeholder={
+          kinds
+            ? `Name of a ${kinds.join(' or ')}`
+            : `Name or ${patterns ? 'address space' : 'address'}`
+        }
         onFocus={() => setFocused(true)}
         onBlur={() => setFocused(false)}
         {...control}
@@ -40,7 +53,7 @@ export function RecipientInput({ dn, control, label, text, patterns, onChange }:
       />
       <datalist id={id}>
         {found.map((item) => (
-          <option key={item.dn} value={written(item.dn)} />
+          <option key={item.dn} value={written(item.dn, dn)} />
         ))}
       </datalist>
     </>

@@ -1,0 +1,156 @@
+// SPDX-License-Identifier: Apache-2.0
+// The dialog for somebody who leaves. It asks what becomes of the mail, and its review shows every
+// list and other object from which x400d will take the person.
+import { useEffect, useState } from 'preact/hooks';
+import { call } from '../../api';
+import { nameOf, plural, type Query } from '../../format';
+import { useApi } from '../../resource';
+import { may } from '../../session';
+import { shellCommand } from '../../text';
+import { attempt, Field, SelectField, toast } from '../../ui';
+import { ifMatch, Review } from '../changes/review';
+import { RecipientInput } from '../directory/widgets/recipient';
+import { loadMailbox } from '../mailboxes/names';
+import './people.css';
+
+const TYPING_MS = 400;
+const FATES = [
+  ['keep', 'Keep it aside'],
+  ['give', 'Give it to a mailbox'],
+  ['delete', 'Delete it for good'],
+] as const;
+type Fate = (typeof FATES)[number][0];
+
+export const isPerson = (dn: Api.Dn): boolean =>
+  /^\/o=[^/]*\/ou=[^/]*\/cn=(Recipients|Distribution Lists|Contacts)\/cn=[^/]*$/i.test(dn);
+
+/** The text as it is after a pause in typing, so that half a name is not refused. */
+function useSettled(text: string): string {
+  const [settled, setSettled] = useState(text);
+  useEffect(() => {
+    const timer = setTimeout(() => setSettled(text), TYPING_MS);
+    return () => clearTimeout(timer);
+  }, [text]);
+  return settled;
+}
+
+/** The entries are the remains that this revision has made. x400d deletes some at a time. */
+async function deleteMail(dn: Api.Dn, revision: number): Promise<void> {
+  const all = await call('GET /v1/remains');
+  let id = all.find((remains) => remains.revision === revision && remains.mailbox === dn)?.id;
+  let deleted = 0;
+  while (id) {
+    const { removed, next } = await call('DELETE /v1/remains/{id}', { path: { id } });
+    deleted += removed;
+    id = next ?? undefined;
+  }
+  toast(`${plural(deleted, 'entry', 'entries')} deleted for good.`);
+}
+
+interface Choices {
+  fate: Fate;
+  heir: string;
+  forward: string;
+}
+
+function commandOf(dn: Api.Dn, { fate, heir, forward }: Choices): string {
+  const mail = fate === 'give' ? ['--give-mail-to', heir] : [`--${fate}-mail`];
+  return shellCommand([
+    'x400ctl',
+    'leave',
+    dn,
+    ...mail,
+    ...(forward ? ['--forward-to', forward] : []),
+  ]);
+}
+
+async function leave(dn: Api.Dn, { fate, heir, forward }: Choices, query: Query, seen?: number) {
+  const body: Api.Leaving = {
+    ...(fate === 'give' && heir && { 'give-mail-to': (await loadMailbox(heir)).mailbox }),
+    ...(forward && { 'forward-to': forward }),
+  };
+  const result = await call('POST /v1/people{dn}/leave', {
+    path: { dn },
+    query,
+    body,
+    headers: ifMatch(seen),
+  });
+  if (fate === 'delete' && !query['dry-run']) void attempt(() => deleteMail(dn, result.revision));
+  return result;
+}
+
+interface FormProps {
+  person: Api.Person;
+  choices: Choices;
+  onChange: (choices: Choices) => void;
+}
+
+function MailForm({ person: { dn, entries = 0 }, choices, onChange }: FormProps) {
+  const input = (name: 'heir' | 'forward') => ({
+    dn,
+    text: choices[name],
+    onChange: (text: string) => onChange({ ...choices, [name]: text }),
+  });
+  return (
+    <div class="people-period">
+      {entries > 0 && (
+        <SelectField
+          label={`The mail (${plural(entries, 'entry', 'entries')})`}
+          value={choices.fate}
+          options={may('contents') ? FATES : FATES.slice(0, 1)}
+          onChange={(fate) => onChange({ ...choices, fate })}
+        />
+      )}
+      {choices.fate === 'give' && (
+        <Field label="Give it to">
+          {(control) => (
+            <RecipientInput
+              label="Give it to"
+              kinds={['mailbox']}
+              control={control}
+              {...input('heir')}
+            />
+          )}
+        </Field>
+      )}
+      <Field label="Send future mail to" hint="Empty: it is returned">
+        {(control) => (
+          <RecipientInput label="Send future mail to" control={control} {...input('forward')} />
+        )}
+      </Field>
+    </div>
+  );
+}
+
+export function LeaveDialog({
+  dn,
+  ...handlers
+}: {
+  dn: Api.Dn;
+  onApplied?: () => void;
+  onClose: () => void;
+}) {
+  const person = useApi('GET /v1/people{dn}', { path: { dn } }).data;
+  const [typed, setTyped] = useState<Choices>({ fate: 'keep', heir: '', forward: '' });
+  const [heir, forward] = [useSettled(typed.heir.trim()), useSettled(typed.forward.trim())];
+  const choices = { fate: typed.fate, heir, forward };
+  const isTyping = heir !== typed.heir.trim() || forward !== typed.forward.trim();
+  const isMailbox = /\/cn=Recipients\//i.test(dn);
+  return (
+    <Review
+      danger
+      title={isMailbox ? `“${nameOf(dn)}” leaves` : `Delete “${nameOf(dn)}”`}
+      label={isMailbox ? 'Remove this mailbox' : 'Delete this object'}
+      question={JSON.stringify(choices)}
+      command={commandOf(dn, choices)}
+      blocked={
+        (isTyping && 'One moment') ||
+        (typed.fate === 'give' && !heir && 'Name the mailbox that gets the mail')
+      }
+      change={(query, seen) => leave(dn, choices, query, seen)}
+      {...handlers}
+    >
+      {person && isMailbox && <MailForm person={person} choices={typed} onChange={setTyped} />}
+    </Review>
+  );
+}

@@ -1,0 +1,143 @@
+// SPDX-License-Identifier: Apache-2.0
+// The lists that reach a person, and adding one member to a list or removing one. x400d edits the
+// members that the list has at that moment, so two people who do so at once both succeed.
+import type { ComponentChildren } from 'preact';
+import { useState } from 'preact/hooks';
+import { call } from '../../api';
+import { count, nameOf } from '../../format';
+import { shellCommand } from '../../text';
+import { Button, Section } from '../../ui';
+import { Review } from '../changes/review';
+import { RecipientInput, written } from '../directory/widgets/recipient';
+import { PersonLink } from './words';
+
+interface Edit {
+  verb: 'add' | 'remove';
+  /** Its DN, or a name in the site of the member. */
+  list: string;
+  /** A DN, or what was typed. */
+  member: string;
+}
+
+function ReviewEdit({
+  verb,
+  list,
+  member,
+  ...handlers
+}: Edit & { onApplied?: () => void; onClose: () => void }) {
+  const isDn = member.startsWith('/o=');
+  const site = member.split('/', 3).join('/');
+  const dn = list.startsWith('/') ? list : `${site}/cn=Distribution Lists/cn=${list}`;
+  const item = isDn ? written(member, dn) : member;
+  const who = `“${isDn ? nameOf(member) : member}”`;
+  return (
+    <Review
+      title={
+        verb === 'add' ? `Add ${who} to “${nameOf(dn)}”` : `Remove ${who} from “${nameOf(dn)}”`
+      }
+      nothing={`${who} is a member already`}
+      command={shellCommand(['x400ctl', 'member', verb, dn, item])}
+      change={(query) =>
+        call('PATCH /v1/objects{dn}', {
+          path: { dn },
+          query,
+          body: { [verb === 'add' ? 'members+' : 'members-']: [item] },
+        })
+      }
+      {...handlers}
+    />
+  );
+}
+
+interface AdderProps {
+  /** Of the object whose panel this is. */
+  dn: Api.Dn;
+  label: string;
+  kinds?: string[];
+  edit: (typed: string) => Edit;
+  children: ComponentChildren;
+}
+
+function Adder({ edit, children, ...input }: AdderProps) {
+  const [text, setText] = useState('');
+  const [reviewing, setReviewing] = useState(false);
+  function submit(event: Event) {
+    event.preventDefault();
+    setReviewing(Boolean(text.trim()));
+  }
+  return (
+    <>
+      <form class="row control people-adder" onSubmit={submit}>
+        <RecipientInput {...input} text={text} onChange={setText} />
+        <Button type="submit" need="configure" disabled={!text.trim() && 'Type a name first'}>
+          {children}
+        </Button>
+      </form>
+      {reviewing && (
+        <ReviewEdit
+          {...edit(text.trim())}
+          onApplied={() => setText('')}
+          onClose={() => setReviewing(false)}
+        />
+      )}
+    </>
+  );
+}
+
+export const AddMember = ({ list }: { list: Api.Dn }) => (
+  <Adder dn={list} label="New member" edit={(member) => ({ verb: 'add', list, member })}>
+    Add member
+  </Adder>
+);
+
+export function MemberOf({ person: { dn, 'member-of': lists } }: { person: Api.Person }) {
+  const [leaving, setLeaving] = useState<Api.Dn>();
+  const more = lists.count - lists.items.length;
+  return (
+    <Section title="Member of">
+      {lists.count === 0 ? (
+        <p class="dim">No list.</p>
+      ) : (
+        <ul class="people-lines">
+          {lists.items.map(({ list, through }) => (
+            <li key={list}>
+              <PersonLink dn={list} />
+              {through ? (
+                <span class="dim">
+                  through <PersonLink dn={through} />
+                </span>
+              ) : (
+                <Button
+                  small
+                  kind="quiet"
+                  need="configure"
+                  aria-label={`Remove from ${nameOf(list)}`}
+                  onClick={() => setLeaving(list)}
+                >
+                  Remove
+                </Button>
+              )}
+            </li>
+          ))}
+          {more > 0 && <li class="dim">and {count(more)} more</li>}
+        </ul>
+      )}
+      <Adder
+        dn={dn}
+        label="List"
+        kinds={['list']}
+        edit={(list) => ({ verb: 'add', list, member: dn })}
+      >
+        Add to list
+      </Adder>
+      {leaving && (
+        <ReviewEdit
+          verb="remove"
+          list={leaving}
+          member={dn}
+          onClose={() => setLeaving(undefined)}
+        />
+      )}
+    </Section>
+  );
+}

@@ -1,0 +1,124 @@
+// SPDX-License-Identifier: Apache-2.0
+// The panel of one mailbox, list or contact: who it is, its lists, its absence, and what names it.
+import { useState } from 'preact/hooks';
+import { shortAddress } from '../../address';
+import { count, nameOf, plural, withQuery } from '../../format';
+import { live } from '../../live';
+import { useApi } from '../../resource';
+import { navigate, param } from '../../router';
+import { Button, Facts, Loaded, quoteValue, Section, Text } from '../../ui';
+import { objectHref } from '../directory/names';
+import { mailboxHref } from '../mailboxes/names';
+import { Members } from '../route/members';
+import '../route/route.css';
+import { Away } from './away';
+import { LeaveDialog } from './leave';
+import { AddMember, MemberOf } from './memberships';
+import { PersonLink } from './words';
+
+const listHref = () => withQuery('/people', { q: param('q'), sort: param('sort') });
+
+function About({ person }: { person: Api.Person }) {
+  const { kind, entries, members, 'other-addresses': others } = person;
+  const filter = `member-of=${quoteValue(person.name)}`;
+  return (
+    <Facts
+      facts={{
+        'Display name': person['display-name'],
+        Address: shortAddress(person.address),
+        [kind === 'contact' ? 'Sent on from' : 'Also']: others.length > 0 && (
+          <Text lines>{others.map((other) => shortAddress(other)).join('\n')}</Text>
+        ),
+        Internet: person['internet-address'],
+        Mail: entries !== undefined && (
+          <a href={mailboxHref(person.dn)}>
+            {plural(entries, 'entry', 'entries')}, {count(person.unread ?? 0)} unread
+          </a>
+        ),
+        Members: members !== undefined && (
+          <a href={withQuery('/people', { q: filter })}>{plural(members, 'member')}</a>
+        ),
+      }}
+    />
+  );
+}
+
+function NamedBy({
+  person: { 'deputy-of': deputyOf, 'named-in': namedIn },
+}: {
+  person: Api.Person;
+}) {
+  const others = namedIn?.items ?? [];
+  const more = deputyOf.count + (namedIn?.count ?? 0) - deputyOf.items.length - others.length;
+  if (!deputyOf.count && !others.length) return null;
+  return (
+    <Section title="Also named as">
+      <ul class="people-lines">
+        {deputyOf.items.map(({ mailbox, away }) => (
+          <li key={mailbox}>
+            <span>
+              deputy of <PersonLink dn={mailbox} />
+              {away === 'now' && ', who is away now'}
+            </span>
+          </li>
+        ))}
+        {others.map(({ object, attribute, class: kind }) => (
+          <li key={object + attribute}>
+            <span>
+              {attribute} of the {kind}{' '}
+              <a href={`${objectHref(object)}#${attribute}`}>
+                <Text>{nameOf(object)}</Text>
+              </a>
+            </span>
+          </li>
+        ))}
+        {more > 0 && <li class="dim">and {count(more)} more</li>}
+      </ul>
+    </Section>
+  );
+}
+
+function Panel({ person }: { person: Api.Person }) {
+  const [dialog, setDialog] = useState<'leave'>();
+  const { dn, kind } = person;
+  const close = () => setDialog(undefined);
+  return (
+    <>
+      <div class="row">
+        <a class="page-up" href={listHref()}>
+          All people
+        </a>
+        <h2 class="people-name">
+          <Text>{person.name}</Text>
+        </h2>
+        <span class="dim">{person.enabled === false ? 'disabled mailbox' : kind}</span>
+        <div class="actions">
+          <a class="button quiet" href={objectHref(dn)}>
+            Properties
+          </a>
+          <Button kind="danger" need="configure" onClick={() => setDialog('leave')}>
+            {kind === 'mailbox' ? 'Leave…' : 'Delete…'}
+          </Button>
+        </div>
+      </div>
+      <About person={person} />
+      {kind === 'list' && (
+        <>
+          <Members list={dn} />
+          <AddMember list={dn} />
+        </>
+      )}
+      <MemberOf person={person} />
+      {kind === 'mailbox' && <Away person={person} />}
+      <NamedBy person={person} />
+      {dialog === 'leave' && (
+        <LeaveDialog dn={dn} onClose={close} onApplied={() => navigate(listHref())} />
+      )}
+    </>
+  );
+}
+
+export function Person({ dn }: { dn: Api.Dn }) {
+  const person = useApi('GET /v1/people{dn}', { path: { dn } }, { on: [live.revision.value] });
+  return <Loaded resource={person}>{(data) => <Panel person={data} />}</Loaded>;
+}

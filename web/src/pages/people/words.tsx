@@ -1,0 +1,40 @@
+// SPDX-License-Identifier: Apache-2.0
+// What the table and the panel of People both say of a person, and links to one.
+import { shortAddress } from '../../address';
+import { encodePath, nameOf, withQuery } from '../../format';
+import { param } from '../../router';
+import { State, Text } from '../../ui';
+
+/** Keeps the filter, so that the list beside the panel stays as it is. */
+export const personHref = (dn: Api.Dn): string =>
+  withQuery(`/people${encodePath(dn)}`, { q: param('q'), sort: param('sort') });
+
+export const PersonLink = ({ dn }: { dn: Api.Dn }) => (
+  <a href={personHref(dn)}>
+    <Text>{nameOf(dn)}</Text>
+  </a>
+);
+
+/** "from 2030-12-23 until 2031-01-06"; a beginning that has passed no longer matters. */
+export function periodOf({ away, deputy }: Api.Person): string {
+  const from = away === 'later' && `from ${deputy?.['away-from']}`;
+  const until = deputy?.['away-until'] && `until ${deputy['away-until']}`;
+  return [from, until].filter(Boolean).join(' ');
+}
+
+export function Absence({ person }: { person: Api.Person }) {
+  if (person.away === 'no')
+    return person.enabled === false ? <State tone="off">disabled</State> : null;
+  const deputy = shortAddress(person.deputy?.name);
+  return (
+    <State tone={person.away === 'now' ? 'busy' : 'idle'}>
+      <Text>{`${periodOf(person) || 'away'}, to ${deputy}`}</Text>
+    </State>
+  );
+}
+
+/** "sales, all and 3 more" */
+export function namesOf(dns: Api.Dn[], count: number): string {
+  const more = count > dns.length ? ` and ${count - dns.length} more` : '';
+  return dns.map(nameOf).join(', ') + more;
+}

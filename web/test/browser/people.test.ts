@@ -1,0 +1,96 @@
+// SPDX-License-Identifier: Apache-2.0
+// The page People: lists and their members, absences, and somebody who leaves.
+import assert from 'node:assert/strict';
+import { test } from '../harness';
+
+type World = Parameters<Parameters<typeof test>[1]>[0];
+
+async function office(world: World) {
+  const london = await world.mta('London');
+  const list = (name: string, members: string[], more = {}) =>
+    london.seed(`${london.base}/cn=Distribution Lists/cn=${name}`, {
+      addresses: [london.user(name)],
+      members,
+      ...more,
+    });
+  list('sales', ['bob', 'dupont'], { owner: 'bob' });
+  list('all', ['sales', 'ann']);
+  london.seed(`${london.base}/cn=Contacts/cn=dupont`, { target: 'S=Dupont; P=BISTRO; A= ; C=FR' });
+  london.seed(london.mailbox('cay'), {
+    addresses: [london.user('cay')],
+    'display-name': 'Cay Brown',
+    deputy: 'bob',
+    'away-until': '2999-01-06',
+  });
+  await london.start();
+  const ada = await world.signIn(await world.console(london), 'ada', '/people');
+  const person = (name: string) => london.ctl<Api.Person>('people', name);
+  return { london, ada, person };
+}
+
+test('job: see which lists a person is in, and who is away', async (world) => {
+  const { ada, person } = await office(world);
+  await ada.sees(ada.row(/^bob.*sales, all/));
+  await ada.check('people');
+  await ada.click('Away');
+  await ada.seesNo(ada.row(/^bob/));
+  await ada.click(ada.row(/^cay.*until 2999-01-06, to bob/));
+  await ada.click('bob');
+  await ada.sees('through sales');
+  await ada.sees('deputy of cay, who is away now');
+  await ada.check('person');
+  await ada.click('Remove from sales');
+  await ada.click('Apply');
+  await ada.sees('No list.');
+  await ada.type('all', ada.field('List'));
+  await ada.click('Add to list');
+  await ada.click('Apply');
+  await ada.sees(ada.button('Remove from all'));
+  assert.equal((await person('bob'))['member-of'].count, 1);
+});
+
+test('job: name a deputy for a holiday', async (world) => {
+  const { london, ada, person } = await office(world);
+  await ada.click(ada.row(/^bob/));
+  await ada.click('Set absence…');
+  await ada.type('anne', ada.field('Deputy'));
+  await ada.type('2999-01-06', ada.field('Last day'));
+  await ada.click(ada.field('Keep the mail here too; the deputy gets a copy'));
+  await ada.click('Review');
+  await ada.sees(/there is no .*'anne'/);
+  await ada.check('absence');
+  await ada.type('ann', ada.field('Deputy'));
+  await ada.click('Review');
+  await ada.click('Apply');
+  await ada.sees('Away until 2999-01-06: ann gets a copy');
+  await london.send(london.user('bob'));
+  assert.deepEqual([(await person('bob')).entries, (await person('ann')).entries], [1, 1]);
+  await ada.click('End absence…');
+  await ada.click('Apply');
+  await ada.sees('Not away, and no deputy.');
+});
+
+test('job: delete a leaver, and hand his mail over', async (world) => {
+  const { london, ada, person } = await office(world);
+  await london.send(london.user('bob'));
+  await ada.click(ada.row(/^bob/));
+  await ada.click('Leave…');
+  await ada.act('choose', () => ada.field('The mail (1 entry)').selectOption('give'));
+  await ada.type('cay', ada.field('Give it to'));
+  await ada.type('ann', ada.field('Send future mail to'));
+  await ada.sees(ada.role('dialog').getByText('target'));
+  await ada.check('leaver');
+  await ada.click('Remove this mailbox');
+  await ada.sees(ada.row(/^bob.*contact/));
+  await london.send(london.user('bob'));
+  assert.deepEqual([(await person('cay')).entries, (await person('ann')).entries], [1, 1]);
+  assert.equal((await person('sales')).members, 1);
+
+  await ada.click(ada.row(/^cay/));
+  await ada.click('Leave…');
+  await ada.act('choose', () => ada.field('The mail (1 entry)').selectOption('delete'));
+  await ada.click('Remove this mailbox');
+  await ada.confirmPassword();
+  await ada.sees('1 entry deleted for good.');
+  assert.deepEqual(await london.ctl('remains', 'list'), []);
+});
