@@ -80,7 +80,8 @@ def test_route_answer(mta):
 
 
 def test_mistakes_in_the_configuration(mta):
-    for *change, said in (('deputy=bbo', "no mailbox or list 'bbo'"), ('deputy=ann', 'its own deputy'),
+    for *change, said in (('deputy=bbo', "no mailbox, list or contact 'bbo'; did you mean bob?"),
+                          ('deputy=ann', 'its own deputy'),
                           ('deputy=S=x; Z=1', 'not an O/R address'),
                           ('reject-from=Z=1', 'not an address space'),
                           ('away-from=2030-02-30', 'not a time'),

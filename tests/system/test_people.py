@@ -2,6 +2,7 @@
 """People: who there is, in which lists and away, contacts, and somebody who leaves."""
 import pytest
 from harness.api import Api
+from harness.console import trust
 from harness.site import Place, site
 
 HERE = Place('london')
@@ -42,7 +43,7 @@ def mta(world):
     server = next(dn for dn in objects if dn.rsplit('/', 2)[-2] == 'cn=Servers')
     objects[server].update({'dead-letter-mailbox': HERE.mailbox('bob'),
                             'default-recipients': [{'space': 'C=XA', 'to': 'bob'}]})
-    return world.mta(HERE, {'objects': objects}).start()
+    return trust(world.mta(HERE, {'objects': objects})).start()
 
 
 def names(mta, *options):
@@ -129,18 +130,19 @@ def test_a_leaver_is_taken_out_of_everything(mta):
     mta.ctl('revision', 'revert', revision)
     assert len(mta.messages('bob')) == 1
 
-    mta.ctl('leave', 'bob', '--give-mail-to', 'ann', '--forward-to', 'ann')
+    mta.ctl('leave', 'bob', '--give-mail-to', 'cay', '--forward-to', 'ann')
     mta.wait_event(GIVEN)
     mta.ctl('send', '--from', 'cay', '--to', 'bob@example.com', '--text', 'hello')
-    assert len(mta.messages('ann')) == 2 and mta.ctl('people', 'bob')['kind'] == 'contact'
+    assert [mta.ctl('people', name)['entries'] for name in ('cay', 'ann')] == [1, 1]
+    assert mta.ctl('people', 'bob')['kind'] == 'contact'
 
-    assert '2 entries were deleted' in mta.run('leave', 'ann', '--delete-mail')[1]
+    assert '1 entry was deleted' in mta.run('leave', 'ann', '--delete-mail')[1]
     assert mta.ctl('remains', 'list') == []
 
 
 def test_giving_mail_away_needs_the_right_to_contents(mta):
-    Api(mta).call('PUT', '/v1/objects/o=Test/cn=Administrators/cn=ada', {'role': 'administrator'})
-    ada, path = Api(mta, 'ada'), f'/v1/people{HERE.mailbox("bob")}/leave'
+    ada = Api(mta, 'name=ada; role=administrator')
+    path = f'/v1/people{HERE.mailbox("bob")}/leave'
     assert ada.ask('POST', path, {'give-mail-to': HERE.mailbox('ann')}).status == 403
     assert ada.ask('POST', path, {'forward': 'ann'}).status == 400
     assert ada.ask('POST', path, {}).status == 200

@@ -1,8 +1,27 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Checks that each mailbox or list that an attribute names as a recipient or sender exists, and
- * that a short name cannot mean both a mailbox and a list. */
+/* Checks that each mailbox, list or contact that an attribute names as a recipient or sender
+ * exists, and that a short name cannot mean two of them. */
 #include "conf/directory/conf_internal.h"
 #include "conf/directory/parties.h"
+#include "conf/directory/typed_address.h"
+
+/* A suggestion takes a search through all recipients, and a file may have any number of wrong
+ * names. */
+enum { SUGGESTIONS_MAX = 3 };
+
+static void refuse_name(const struct directory *directory, const char *name,
+                        const struct conf_spot *spot)
+{
+    const struct conf_object *near =
+        spot->errors->count < SUGGESTIONS_MAX ? conf_nearest_recipient(directory, name) : NULL;
+
+    if (near) /* if only its site differs, it takes the whole name */
+        conf_error_add(
+            spot, "there is no mailbox, list or contact '%.200s'; did you mean %s?", name,
+            conf_dn_equal(name, conf_dn_leaf(near->dn)) ? near->dn : conf_dn_leaf(near->dn));
+    else
+        conf_error_add(spot, "there is no mailbox, list or contact '%.200s'", name);
+}
 
 static void check_names(const struct directory *before, const struct directory *directory,
                         const struct conf_object *holder, const struct conf_spot *spot)
@@ -19,7 +38,7 @@ static void check_names(const struct directory *before, const struct directory *
         if (removed)
             conf_error_add(spot, "it needs %s, which would be removed", removed->dn);
         else
-            conf_error_add(spot, "there is no mailbox or list '%.200s'", item);
+            refuse_name(directory, item, spot);
     }
 }
 

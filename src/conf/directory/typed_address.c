@@ -177,6 +177,14 @@ static struct name_search search(const struct directory *directory, const char *
     return s;
 }
 
+const struct conf_object *conf_nearest_recipient(const struct directory *directory,
+                                                 const char *name)
+{
+    const struct conf_object *fitting = search(directory, name, note_fit).found[0];
+
+    return fitting ? fitting : search(directory, name, note_nearness).found[0];
+}
+
 static int explain_name(const struct directory *directory, const struct name_search *s,
                         struct buf *why)
 {

@@ -39,3 +39,8 @@ int conf_meant_address(const struct directory *directory, struct conf_typed type
 /* The same with the address as a name, which lies wholly in the arena. */
 int conf_meant_name(const struct directory *directory, struct conf_typed typed, struct arena *arena,
                     struct or_name *out, struct buf *why);
+
+/* For a suggestion: the recipient that has this name or display name, or else the one whose name is
+ * most like it; NULL: none is. This too goes through all recipients. */
+const struct conf_object *conf_nearest_recipient(const struct directory *directory,
+                                                 const char *name);

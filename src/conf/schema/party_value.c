@@ -62,13 +62,13 @@ json_t *conf_normal_party(const struct conf_spot *spot, enum conf_type type, con
     if (type == CONF_ASSIGNMENTS)
         return normal_assignment(spot, value, base);
     if (!text || !*text)
-        return REFUSE(spot, "must be the name of a mailbox or list, or an O/R address");
+        return REFUSE(spot, "must be the name of a mailbox, list or contact, or an address");
     if (conf_dn_has_shape(text, "cn=*/cn=*") || (*text == '/' && conf_party_is_name(text))) {
         char *dn = conf_dn_normal(spot, base, text);
         json_t *result = dn && conf_party_is_name(dn) ? json_string(dn) : NULL;
 
         if (dn && !result)
-            conf_error_add(spot, "%s is not the name of a mailbox or list", dn);
+            conf_error_add(spot, "%s is not the name of a mailbox, list or contact", dn);
         free(dn);
         return result;
     }

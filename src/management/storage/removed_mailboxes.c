@@ -41,10 +41,12 @@ void remains_set_aside(struct store_txn *txn, const struct admin_change *change,
 {
     char stored_name[STORED_NAME_MAX];
 
-    store_move_deliveries(
-        txn, slice_str(dn),
-        change->heir ? slice_str(change->heir->dn)
-                     : stored_name_of("in", directory_revision(change->after), dn, stored_name));
+    if (change->heir) {
+        store_move_deliveries(txn, slice_str(dn), slice_str(change->heir->dn));
+        return;
+    }
+    store_move_deliveries(txn, slice_str(dn),
+                          stored_name_of("in", directory_revision(change->after), dn, stored_name));
 }
 
 /* A revert brings a mailbox's own entries back. Any other new mailbox must start empty, although

@@ -241,7 +241,7 @@ test('tree, table, duplicate and delete; a viewer only looks', async (world) => 
   await ada.click('Apply');
   await ada.click('More');
   await ada.click('Delete…');
-  await ada.click('Delete this object');
+  await ada.click('Remove this mailbox');
   await ada.sees('603 objects');
   await ada.press('z');
   await ada.sees('604 objects');

@@ -81,6 +81,7 @@ test('job: delete a leaver, and hand his mail over', async (world) => {
   await ada.sees(ada.role('dialog').getByText('target'));
   await ada.check('leaver');
   await ada.click('Remove this mailbox');
+  await ada.seesNo(ada.role('dialog'));
   await ada.sees(ada.row(/^bob.*contact/));
   await london.send(london.user('bob'));
   assert.deepEqual([(await person('cay')).entries, (await person('ann')).entries], [1, 1]);

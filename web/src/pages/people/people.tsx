@@ -44,7 +44,7 @@ const COLUMNS: Column<Api.Person>[] = [
         count,
       ),
   },
-  { title: 'Away', width: 190, grow: 1, cell: (person) => <Absence person={person} /> },
+  { title: 'Away', width: 204, grow: 1, cell: (person) => <Absence person={person} /> },
   {
     title: 'Address',
     grow: 2,
