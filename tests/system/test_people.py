@@ -60,6 +60,7 @@ def test_who_there_is(mta):
             (('--member-of', 'all', '--kind', 'mailbox'), 'ann bob'),
             (('--search', 'ann smith'), 'ann'),
             (('--search', 'bob@example'), 'bob'),
+            (('--search', '/S=cay/O=Test/PRMD=LONDON/C=GB/@x400.example.com'), 'cay'),
             (('--search', 'S=Dupont; C=FR'), 'dupont'),
             (('--search', 'sales'), 'sales'),
             (('--limit', 2), 'all ann')):

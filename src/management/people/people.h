@@ -24,7 +24,3 @@ void people_free(struct people *people);
 json_t *person_json(struct people *people, const struct conf_object *person);
 /* "now", "later", or "no". */
 const char *person_away(const struct people *people, const struct conf_object *person);
-/* The address at which Internet mail reaches the person, in the arena or the directory. NULL: no
- * gateway gives one. */
-const char *person_internet_address(struct people *people, const struct conf_object *person,
-                                    struct arena *arena);

@@ -2,13 +2,18 @@
 /* Answers /v1/people, by supplying the mailboxes, lists and contacts of the directory to the common
  * search (search/search.h). One pass ranks all that match by name, and a second one describes those
  * of the page. */
+#include "base/ascii.h"
 #include "base/limits.h"
+#include "conf/directory/typed_address.h"
+#include "conf/schema/values.h"
 #include "management/common/handlers.h"
 #include "management/people/people.h"
 #include "management/search/ranking.h"
 #include "management/search/search.h"
 
-enum { NAMED_IN_A_ROW = 20, WORK_OF_A_LOOKUP = 3, WORK_OF_A_DESCRIPTION = 64 };
+#include <stdlib.h>
+
+enum { NAMED_IN_A_ROW = 20, CLUE_MAX = 32, WORK_OF_A_LOOKUP = 3, WORK_OF_A_DESCRIPTION = 64 };
 
 enum { KIND, AWAY, NAME, DEPUTY, ADDRESS, MEMBER_OF };
 static const struct filter_field fields[] = {
@@ -26,7 +31,11 @@ struct people_search {
     struct search search;
     struct people people;
     const struct conf_object *next; /* to be scanned */
-    bool reversed;
+    struct owner {
+        const struct conf_object *object;
+        bool is_known;
+    } owners[FILTER_VALUES_MAX]; /* see owner_of() */
+    bool has_aliases, reversed;
     int64_t total;
     struct rank from;
     struct ranking ranking;
@@ -45,39 +54,119 @@ static bool has_name(const struct conf_object *o, const struct filter_term *term
            search_text_fits(term, conf_str(o, "display-name"));
 }
 
-static bool has_sign(const struct filter_term *term, const char *signs)
+static bool has_sign(const struct filter_value *value, const char *signs)
 {
-    for (const struct filter_value *v = term->values; v; v = v->next) {
-        for (const char *sign = signs; *sign; sign++) {
-            if (memchr(v->text.p, *sign, v->text.len))
-                return true;
-        }
+    for (const char *sign = signs; *sign; sign++) {
+        if (memchr(value->text.p, *sign, value->text.len))
+            return true;
     }
     return false;
 }
 
-/* Parsing an address is what takes time, and a plain word fits it as it was typed or not at all. */
+/* The first word of a value that is not the label of an attribute, or "". Any spelling of an
+ * address that the value means has that word. */
+static void read_clue(struct slice text, char clue[CLUE_MAX])
+{
+    size_t len = 0;
+
+    for (size_t i = 0; i <= text.len; i++) {
+        const uint8_t c = i < text.len ? text.p[i] : 0;
+
+        if ((ascii_is_alpha(c) || ascii_is_digit(c)) && len < CLUE_MAX - 1)
+            clue[len++] = (char)c;
+        else if (c == '=' || c == ':')
+            len = 0;
+        else if (len)
+            break;
+    }
+    clue[len] = '\0';
+}
+
+/* Parsing an address is what takes time. That is needed only for a value that may be another
+ * spelling of it, such as "Smith, Ann" or "C=GB; S=Smith". */
 static bool address_fits(struct search *s, const struct filter_term *term, const char *address)
 {
-    return has_sign(term, "=,; /") ? search_address_fits(s, term, address)
-                                   : search_text_fits(term, address);
+    char clue[CLUE_MAX];
+
+    for (const struct filter_value *v = term->values; v; v = v->next) {
+        if (!has_sign(v, "=,; /."))
+            continue;
+        read_clue(v->text, clue);
+        if (strcasestr(address, clue))
+            return search_address_fits(s, term, address);
+    }
+    return search_text_fits(term, address);
+}
+
+/* Whose address the gateways make of a whole Internet address; NULL: nobody's. */
+static const struct conf_object *owner_of(struct search *s, const struct filter_value *value)
+{
+    struct owner *owner = &people_of(s)->owners[value->index];
+    struct conf_typed typed = {.role = ADDRESS_HEADING};
+    struct conf_meant meant;
+    struct buf why;
+
+    if (owner->is_known)
+        return owner->object;
+    owner->is_known = true;
+    typed.text = arena_str(&s->task.arena, value->text);
+    buf_init(&why, LIMIT_EVENT_TEXT);
+    if (typed.text &&
+        conf_map_internet_address(s->directory, typed, &s->task.arena, &meant, &why) == X4_OK) {
+        char *key = conf_oraddr_key(meant.address);
+
+        owner->object = key ? directory_find_address(s->directory, key) : NULL;
+        free(key);
+    }
+    buf_free(&why);
+    return owner->object;
+}
+
+struct alias_test {
+    const struct filter_term *term;
+    bool fits;
+};
+
+static bool test_alias(void *ctx, const struct conf_object *holder,
+                       const struct conf_attribute *attribute)
+{
+    struct alias_test *t = ctx;
+
+    (void)attribute;
+    t->fits = holder->class_->id == CONF_ALIAS &&
+              search_text_fits(t->term, conf_str(holder, "internet-address"));
+    return !t->fits;
+}
+
+/* Mapping every address to the Internet would take seconds. So a person is found by a part of an
+ * alias, or by a whole address, which is mapped once in the other direction. */
+static bool has_internet_address(struct search *s, const struct conf_object *o,
+                                 const struct filter_term *term)
+{
+    struct alias_test aliases = {term};
+    bool may_be_one = false;
+
+    for (const struct filter_value *v = term->values; v; v = v->next) {
+        if (has_sign(v, "@") && owner_of(s, v) == o)
+            return true;
+        may_be_one |= has_sign(v, "@.");
+    }
+    if (may_be_one && people_of(s)->has_aliases) {
+        s->work += WORK_OF_A_LOOKUP;
+        conf_each_reference(s->directory, o, test_alias, &aliases);
+    }
+    return aliases.fits;
 }
 
 static bool has_address(struct search *s, const struct conf_object *o,
                         const struct filter_term *term)
 {
     const char *address;
-    struct arena arena;
     bool fits = o->class_->id == CONF_CONTACT && address_fits(s, term, conf_str(o, "target"));
 
     for (size_t i = 0; !fits && (address = conf_item(o, "addresses", i)); i++)
         fits = address_fits(s, term, address);
-    if (fits || !has_sign(term, "@."))
-        return fits;
-    arena_init(&arena, LIMIT_ENVELOPE_ARENA);
-    fits = search_text_fits(term, person_internet_address(&people_of(s)->people, o, &arena));
-    arena_free(&arena);
-    return fits;
+    return fits || has_internet_address(s, o, term);
 }
 
 static bool has_deputy(struct search *s, const struct conf_object *o,
@@ -233,6 +322,7 @@ void control_people(void *ctx, const struct admin_query *query, struct admin_rep
     s->goes_to_end = true;
     p->people = (struct people){s->directory, s->now_ms, NAMED_IN_A_ROW};
     p->next = next_person(s->directory, NULL);
+    p->has_aliases = directory_next(s->directory, CONF_ALIAS, NULL) != NULL;
     p->reversed = reversed;
     search_check(s, ranking_init(&p->ranking, limit, &s->task.arena));
     cursor = cursor && *cursor ? search_copy(s, cursor, &s->task.arena) : NULL;

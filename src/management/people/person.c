@@ -30,9 +30,10 @@ const char *person_away(const struct people *people, const struct conf_object *p
                : "no";
 }
 
-/* Every gateway can spell any O/R address left of its own domain, so one with an alias or a mapping
- * for it is preferred. A short address is known only once x400gw has handed it out. */
-const char *person_internet_address(struct people *people, const struct conf_object *person,
+/* The address at which Internet mail reaches the person; NULL: no gateway gives one. Every gateway
+ * can spell any O/R address left of its own domain, so one with an alias or a mapping for it is
+ * preferred. A short address is known only once x400gw has handed it out. */
+static const char *internet_address(struct people *people, const struct conf_object *person,
                                     struct arena *arena)
 {
     const struct conf_object *gateway = directory_next(people->directory, CONF_GATEWAY, NULL);
@@ -192,9 +193,9 @@ json_t *person_json(struct people *people, const struct conf_object *person)
                      conf_str(person, "display-name"), "address",
                      address_json(conf_recipient_address(person), &arena), "other-addresses",
                      other_addresses_json(person, &arena), "internet-address",
-                     person_internet_address(people, person, &arena), "away",
-                     person_away(people, person), "member-of", lists_json(people, person),
-                     "deputy-of", references_json(people, person, add_if_deputy));
+                     internet_address(people, person, &arena), "away", person_away(people, person),
+                     "member-of", lists_json(people, person), "deputy-of",
+                     references_json(people, person, add_if_deputy));
     arena_free(&arena);
     if (json_object_update_new(json, particulars_json(people, person)) == 0)
         return json;

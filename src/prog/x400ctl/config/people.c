@@ -230,7 +230,7 @@ void show_person(const json_t *person)
     if (!say_some(json_object_get(person, "member-of"), "Member of ", put_membership, &s))
         printf("Member of no list.\n");
     say_some(json_object_get(person, "deputy-of"), "Deputy of ", put_represented, &s);
-    say_some(json_object_get(person, "named-in"), "Named in ", put_naming, &s);
+    say_some(json_object_get(person, "named-in"), "Also named as ", put_naming, &s);
     buf_free(&s);
 }
 
