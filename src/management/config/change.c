@@ -14,7 +14,6 @@
 #include "management/config/later_edits.h"
 #include "management/config/reload.h"
 #include "management/config/revision.h"
-#include "management/mailbox/dead_letters.h"
 #include "management/mailbox/entry_counts.h"
 #include "management/monitor/monitor.h"
 #include "management/routing/routing.h"
@@ -291,18 +290,6 @@ static void put_in_force(struct change *ch)
     json_decref(after);
 }
 
-static const char *removed_mailbox(const json_t *changes)
-{
-    const json_t *item;
-
-    for (size_t i = 0; x4_json_text_is(item = json_array_get(changes, i), "change", "removed");
-         i++) {
-        if (x4_json_text_is(item, "class", "mailbox"))
-            return x4_json_text(item, "object");
-    }
-    return "nobody";
-}
-
 static void log_applied(const struct change *ch)
 {
     const unsigned *count = ch->prepared->count;
@@ -319,12 +306,8 @@ static void log_applied(const struct change *ch)
         CONTROL_EVENT(ch->task.c, EVENT_CONFIG_REVERTED,
                       EV_STR("user", admin_reply_user(ch->task.reply)),
                       EV_INT("reverted", ch->reverts), EV_INT("revision", revision_in_force(ch)));
-    if (ch->heir) {
-        CONTROL_EVENT(
-            ch->task.c, EVENT_REMAINS_GIVEN, EV_STR("user", admin_reply_user(ch->task.reply)),
-            EV_STR("from", removed_mailbox(ch->changes)), EV_STR("mailbox", ch->heir->dn));
-        dead_letters_recount(ch->task.c->dead_letters);
-    }
+    if (ch->heir)
+        remains_log_inherited(ch->task.c, ch->changes, ch->heir->dn, ch->task.reply);
     buf_free(&objects);
     control_audit_accounts(ch->task.c, ch->changes, admin_reply_user(ch->task.reply));
 }

@@ -253,13 +253,29 @@ void control_remains_content(void *ctx, const struct admin_query *query, struct 
 
 /* ---- giving and deleting --------------------------------------------------------------------- */
 
+static void log_given(struct control *c, const char *from, const char *to,
+                      const struct admin_reply *reply)
+{
+    dead_letters_recount(c->dead_letters);
+    CONTROL_EVENT(c, EVENT_REMAINS_GIVEN, EV_STR("user", admin_reply_user(reply)),
+                  EV_STR("from", from), EV_STR("mailbox", to));
+}
+
+/* Removed objects come first in a difference. */
+void remains_log_inherited(struct control *c, const json_t *diff, const char *heir,
+                           const struct admin_reply *reply)
+{
+    for (size_t i = 0; x4_json_text_is(json_array_get(diff, i), "change", "removed"); i++) {
+        if (x4_json_text_is(json_array_get(diff, i), "class", "mailbox"))
+            log_given(c, x4_json_text(json_array_get(diff, i), "object"), heir, reply);
+    }
+}
+
 static void given(void *ctx)
 {
     struct remains_request *f = ctx;
 
-    dead_letters_recount(f->task.c->dead_letters);
-    CONTROL_EVENT(f->task.c, EVENT_REMAINS_GIVEN, EV_STR("user", admin_reply_user(f->task.reply)),
-                  EV_STR("from", f->stored_name), EV_STR("mailbox", f->to));
+    log_given(f->task.c, f->stored_name, f->to, f->task.reply);
     task_answer(f, json_pack("{s:s}", "mailbox", f->to));
 }
 

@@ -16,6 +16,10 @@ void remains_set_aside(struct store_txn *txn, const struct admin_change *change,
 void remains_settle_for_new_mailbox(struct store_txn *txn, const struct admin_change *change,
                                     const char *dn);
 
+/* After the commit of a change with an heir: logs whose entries that mailbox has got. */
+void remains_log_inherited(struct control *c, const json_t *diff, const char *heir,
+                           const struct admin_reply *reply);
+
 /* Whether the entries under this name are remains, and not the mail of a mailbox. directory is the
  * version that the store had after they were read. It is needed because another node may have made
  * a mailbox that this one does not know yet. */
