@@ -30,7 +30,7 @@ const MINUTE_MS = 60_000;
 export const DAY_MS = 1440 * MINUTE_MS;
 /** The distances between the labels of a time axis that people can count in. */
 const TICK_STEPS_MS = [
-  ...[1, 2, 5, 10, 15, 30, 60, 120, 180, 360, 720].map((minutes) => minutes * MINUTE_MS),
+  ...[1, 2, 3, 5, 10, 15, 30, 60, 120, 180, 360, 720].map((minutes) => minutes * MINUTE_MS),
   ...[1, 2, 7, 14, 28, 91].map((days) => days * DAY_MS),
 ];
 

@@ -148,7 +148,15 @@ test('ticked connectors are tested together; a plot is read by keys', async (wor
   const plot = otto.role('slider', 'Queued');
   await otto.sees(plot.and(otto.page.locator('[aria-valuetext*="most 40,"]')));
   await otto.check('connector');
+  const tabs = await otto
+    .role('navigation', 'Property pages')
+    .getByRole('link')
+    .evaluateAll((all: HTMLElement[]) => all.map((tab) => tab.offsetTop));
+  assert.deepEqual([tabs.length > 11, new Set(tabs).size], [true, 1]);
+  assert.ok(Number(await plot.getAttribute('aria-valuemax')) < 130, 'the period fits a new MTA');
+  await otto.sees(otto.role('slider', 'Messages per 10 s'));
   await plot.press('Home');
+  await otto.sees(otto.page.locator('.plot-readout', { hasText: 'most 0' }));
   await otto.sees(plot.and(otto.page.locator('[aria-valuetext*="most 0,"]')));
   await otto.click(otto.link('1 h'));
   await otto.sees(otto.role('slider', 'Messages per 10 s'));

@@ -8,7 +8,9 @@ import { firstActivity } from '../../ui/plot-scale';
 
 export const HOUR_MS = 3_600_000;
 const LONGEST_FITTED_MS = 6 * HOUR_MS;
-const FITTED_MS = [HOUR_MS / 6, HOUR_MS, LONGEST_FITTED_MS];
+/** A line shows that it rises only if some of the quiet before is seen too. */
+const MARGIN_S = 30;
+const FITTED_MS = [2, 5, 10, 20, 30, 60, 120, 180].map((minutes) => minutes * 60_000);
 
 /**
  * The last `spanMs` of a connector, or of the whole MTA; 0 loads nothing. Longer periods are renewed
@@ -38,11 +40,11 @@ function fittedSpan({ counts, levels, points, 'step-s': stepS }: Api.Series): nu
     levels.queued?.max ?? [],
     levels.associations?.max ?? [],
   ]);
-  const ageMs =
-    first === undefined
-      ? (live.status.peek()?.['uptime-s'] ?? 0) * 1000
-      : (points - first) * stepS * 1000;
-  return FITTED_MS.find((span) => span >= ageMs) ?? LONGEST_FITTED_MS;
+  const uptimeS = live.status.peek()?.['uptime-s'] ?? 0;
+  const busyS = first === undefined ? uptimeS : (points - first) * stepS;
+  // Steps are coarse, so the start of the MTA tells better when traffic began, if it is near.
+  const ageS = busyS - 2 * stepS < uptimeS ? Math.min(busyS, uptimeS) : busyS;
+  return FITTED_MS.find((span) => span > (ageS + MARGIN_S) * 1000) ?? LONGEST_FITTED_MS;
 }
 
 /**

@@ -179,7 +179,7 @@ function History({ dn }: { dn: Api.Dn }) {
   const fitted = useFittedSpan(dn);
   const hours = RANGES.get(param('range')) ?? fitted / HOUR_MS;
   const series = useSeries(hours * HOUR_MS, hours <= 1 ? 361 : 121, dn); // an hour by 10 s
-  const filter = `${eventFilter(dn)} severity:warning,error since:-${hours * 60}m`;
+  const filter = `${eventFilter(dn)} severity:warning,error since:-${Math.round(hours * 60)}m`;
   const events = useApi('GET /v1/events/search', hours ? { query: { filter, limit: 200 } } : null, {
     every: 30_000,
   });
@@ -187,14 +187,14 @@ function History({ dn }: { dn: Api.Dn }) {
     ms: event['time-ms'],
     label: `event ${event.number}`,
   }));
-  const ranges = [...RANGES].map(([range, length]) => (
+  const ranges = ['', ...RANGES.keys()].map((range) => (
     <a
       key={range}
       class="connector-range"
       href={withParams({ range })}
-      aria-current={length === hours}
+      aria-current={range === (RANGES.has(param('range')) ? param('range') : '')}
     >
-      {range.replace(/\D/, ' $&')}
+      {range.replace(/\D/, ' $&') || 'Fit'}
     </a>
   ));
   function plots({ counts, levels, 'from-ms': fromMs, 'step-s': step }: Api.Series) {
