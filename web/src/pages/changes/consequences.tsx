@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // What a dry run says beside the difference: errors, harms, warnings, and queued mail that is concerned.
+import { shortAddress } from '../../address';
 import type { ApiError } from '../../api';
 import { count, nameOf, plural } from '../../format';
 import { ErrorNotice, Notice, Text } from '../../ui';
@@ -120,7 +121,7 @@ export function QueuedMail({ queued }: { queued?: Api.ChangedRoutes }) {
           </p>
           {sample.map(({ id, recipient, 'mts-id': mtsId }) => (
             <a key={id} href={`/queue/${id}`} target="message">
-              <Text>{recipient}</Text>{' '}
+              <Text>{shortAddress(recipient ?? '')}</Text>{' '}
               <small>
                 <Text>{mtsId.replace(/^.*;|\]$/g, '')}</Text>
               </small>

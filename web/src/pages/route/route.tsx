@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // Where would this address go?
 import { useLayoutEffect, useState } from 'preact/hooks';
+import { withAddresses } from '../../address';
 import { nameOf } from '../../format';
 import { live } from '../../live';
 import { useApi } from '../../resource';
@@ -12,7 +13,11 @@ import { Members } from './members';
 import './route.css';
 import { RoutingTable } from './table';
 
-const asked = () => ({ to: param('to'), source: param('source'), kib: param('kib') });
+const asked = () => ({
+  to: withAddresses(param('to')),
+  source: param('source'),
+  kib: param('kib'),
+});
 
 function Question({ error }: { error?: string }) {
   const [form, setForm] = useState(asked);

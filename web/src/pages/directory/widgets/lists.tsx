@@ -7,7 +7,7 @@ import { Button, Text } from '../../../ui';
 import { addressOf, audience, PARTS, partsOf } from './address';
 import { HostNote, useHostNames } from './host';
 import { RecipientInput } from './recipient';
-import { example, typing, type WidgetProps } from './widget';
+import { asShown, example, typing, type WidgetProps } from './widget';
 
 const ROWS_SHOWN = 50;
 
@@ -195,7 +195,7 @@ export function ListWidget({ dn, attribute, control, value, saved, onChange }: W
             attribute={attribute}
             control={at ? undefined : control}
             label={`${attribute.label} ${at + 1}`}
-            item={item}
+            item={{ ...item, space: asShown(item.space, saved) }}
             note={hosts && <HostNote host={item.space.trim()} known={names} />}
             onChange={(next) => splice(at, 1, [next])}
             onLines={(lines) => insertLines(at, lines)}

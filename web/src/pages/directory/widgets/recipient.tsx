@@ -3,7 +3,7 @@
 import { useId, useState } from 'preact/hooks';
 import { nameOf } from '../../../format';
 import { useApi } from '../../../resource';
-import { typing, type WidgetProps } from './widget';
+import { asShown, typing, type WidgetProps } from './widget';
 
 const siteOf = (dn: Api.Dn) => dn.split('/', 3).join('/').toLowerCase();
 const KINDS = ['list', 'mailbox', 'contact'];
@@ -60,12 +60,12 @@ export function RecipientInput({ dn, control, label, text, patterns, kinds, onCh
   );
 }
 
-export function RecipientWidget({ dn, attribute, control, value, onChange }: WidgetProps) {
+export function RecipientWidget({ dn, attribute, control, value, saved, onChange }: WidgetProps) {
   return (
     <RecipientInput
       {...{ dn, control, onChange }}
       label={attribute.label}
-      text={String(value ?? '')}
+      text={asShown(String(value ?? ''), saved)}
     />
   );
 }

@@ -1,4 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
+import { withAddresses } from '../../../address';
 import type { ControlProps } from '../../../ui';
 import type { Attribute } from '../schema';
 import type { Value } from '../values';
@@ -26,6 +27,12 @@ export function typing(value: string, onChange: (text: string) => void) {
     spellcheck: false,
     onInput: (event: { currentTarget: { value: string } }) => onChange(event.currentTarget.value),
   };
+}
+
+/** A saved O/R address is shown in the form that it has everywhere. What is being typed stays. */
+export function asShown(text: string, saved: Value): string {
+  const all: unknown[] = [saved].flat();
+  return all.includes(text) ? withAddresses(text) : text;
 }
 
 export const example = ({ 'x-example': text }: Attribute) => text && `e.g. ${text}`;
