@@ -83,18 +83,13 @@ function Readout(props: Pick<PlotProps, 'lines'> & { index: number; when: string
   );
 }
 
-/** To a screen reader it is a slider over the time, which speaks the values of each step. */
-export function Plot({ title, fromMs, stepMs, lines, marks = [] }: PlotProps) {
-  const all = lines.map((line) => line.values);
-  const points = all[0]?.length ?? 0;
-  const top = roundTop(all.flat());
-  const stepOf = (ms: number) => Math.floor((ms - fromMs) / stepMs);
-  const index = Math.max(0, Math.min(points - 1, stepOf(cursorMs.value ?? Infinity)));
-  const left = (step: number) => ({ left: `${(100 * (step + 0.5)) / points}%` });
-  const when = timeText(fromMs + index * stepMs, stepMs < 60_000 ? undefined : 'minute');
-  const marked = marks.find((mark) => stepOf(mark.ms) === index)?.label;
-  const spoken = lines.map(({ label, values }) => `${label} ${valueText(values[index])}`);
-  const labels = timeLabels(fromMs, fromMs + points * stepMs);
+/** Lets pointer and keys move the cursor, which is now at the step `index`. */
+function useCursor({
+  fromMs,
+  stepMs,
+  points,
+  index,
+}: Record<'fromMs' | 'stepMs' | 'points' | 'index', number>) {
   // The other plots of the page follow with their cursors and legends only.
   const [isUsed, setUsed] = useState(false);
   function leave() {
@@ -122,6 +117,26 @@ export function Plot({ title, fromMs, stepMs, lines, marks = [] }: PlotProps) {
     event.preventDefault();
     point(fromMs + (index + by) * stepMs);
   }
+  const onFocus = () => point(fromMs + index * stepMs);
+  return {
+    isUsed,
+    handlers: { onPointerMove, onKeyDown, onFocus, onPointerLeave: leave, onBlur: leave },
+  };
+}
+
+/** To a screen reader it is a slider over the time, which speaks the values of each step. */
+export function Plot({ title, fromMs, stepMs, lines, marks = [] }: PlotProps) {
+  const all = lines.map((line) => line.values);
+  const points = all[0]?.length ?? 0;
+  const top = roundTop(all.flat());
+  const stepOf = (ms: number) => Math.floor((ms - fromMs) / stepMs);
+  const index = Math.max(0, Math.min(points - 1, stepOf(cursorMs.value ?? Infinity)));
+  const left = (step: number) => ({ left: `${(100 * (step + 0.5)) / points}%` });
+  const when = timeText(fromMs + index * stepMs, stepMs < 60_000 ? undefined : 'minute');
+  const marked = marks.find((mark) => stepOf(mark.ms) === index)?.label;
+  const spoken = lines.map(({ label, values }) => `${label} ${valueText(values[index])}`);
+  const labels = timeLabels(fromMs, fromMs + points * stepMs);
+  const { isUsed, handlers } = useCursor({ fromMs, stepMs, points, index });
   return (
     <figure class="plot">
       <figcaption>
@@ -146,11 +161,7 @@ export function Plot({ title, fromMs, stepMs, lines, marks = [] }: PlotProps) {
         aria-valuemax={points - 1}
         aria-valuenow={index}
         aria-valuetext={[when, ...spoken, marked].filter(Boolean).join(', ')}
-        onPointerMove={onPointerMove}
-        onPointerLeave={leave}
-        onKeyDown={onKeyDown}
-        onFocus={() => point(fromMs + index * stepMs)}
-        onBlur={leave}
+        {...handlers}
       >
         {labels.map(({ text, place }) => (
           <i key={text} class="plot-grid" style={place} />
