@@ -4,7 +4,7 @@ import { HOSTILE, HOSTILE_SHOWN, PASSWORD, shared, test } from '../harness';
 
 const site = shared((world) => world.pair());
 
-test('job: make a new account, and replace its forgotten password', async (world) => {
+test('job: make a new account, which can sign in and replaces no other', async (world) => {
   const { london, admin } = await site();
   await london.api(`PATCH /v1/objects${london.account('alan')}`, {
     'display-name': HOSTILE,
@@ -51,6 +51,23 @@ test('job: make a new account, and replace its forgotten password', async (world
   await ada.click('Delete this object');
   await nina.sees('Your session has ended');
   await ada.sees(ada.role('grid', 'Accounts').filter({ hasNotText: 'nina' }));
+});
+
+test('job: replace a forgotten password', async (world) => {
+  const { london, admin } = await site();
+  await london.api(`PUT /v1/objects${london.account('fred')}`, { role: 'viewer' });
+  const ada = await world.signIn(admin, 'ada', '/accounts/fred');
+  await ada.click('Set password');
+  await ada.type('to remember');
+  await ada.type('to remember', ada.field('Once more'));
+  await ada.press('Enter');
+  await ada.confirmPassword();
+  await ada.seesNo(ada.role('dialog'));
+  const fred = await (await world.visitor(admin)).open('/now');
+  await fred.type('fred');
+  await fred.type('to remember', fred.field('Password'));
+  await fred.press('Enter');
+  await fred.sees('fred · viewer');
 });
 
 test('an ended session goes on where it was', async (world) => {
