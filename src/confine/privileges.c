@@ -67,8 +67,11 @@ int privileges_drop(const char *user, char *text, size_t size)
     const struct passwd *pw = user ? getpwnam(user) : NULL;
 
     prctl(PR_SET_NO_NEW_PRIVS, 1, 0, 0, 0);
-    if ((user && !pw) || (pw && geteuid() != pw->pw_uid && become(pw)) ||
-        (geteuid() != 0 && keep_bind_service())) {
+    if (user && !pw) {
+        snprintf(text, size, "cannot become user %s: there is no such user", user);
+        return X4_EDENIED;
+    }
+    if ((pw && geteuid() != pw->pw_uid && become(pw)) || (geteuid() != 0 && keep_bind_service())) {
         snprintf(text, size, "cannot become user %s: %s", user ? user : "of its own",
                  strerror(errno));
         return X4_EDENIED;
