@@ -10,8 +10,10 @@ void x400_bound(struct x400_assoc *a, const struct stack_open *open)
     const struct x400_connector *c = a->connector;
 
     a->state = X400_OPEN;
-    if (!a->initiator)
+    if (!a->initiator) {
         calls_bound(a->x->all, &a->ticket);
+        a->connector->declined_two_way = false;
+    }
     a->mode = open->mode;
     a->two_way = open->two_way_alternate;
     a->checkpoint_kib = stack_checkpoint_kib(a->stack);
