@@ -1,5 +1,5 @@
 # Node file of x400d: what is local to this machine (x400d.conf(5)).
-# Start with: x400d -c /etc/x400d/node.yaml
+# x400ctl init writes one like it. Start with: x400d -c /etc/x400d/node.yaml
 node-name: ex1
 store: /var/lib/x400d
 socket: /run/x400d/control

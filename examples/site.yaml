@@ -1,11 +1,12 @@
 # Site file (x400-site(5)): one MTA in London with a connector to Paris.
-# Apply with: x400ctl apply site.yaml; changes take effect at once.
+# It is the seed for a first start; x400ctl init writes a smaller one. Make later changes with
+# x400ctl set, add and rename. Applying this file again would undo those that concern its objects.
 base: /o=Acme/ou=London
 objects:
   /o=Acme:
     display-name: Acme Limited
   /o=Acme/ou=London:
-    gdi: {country: GB, admd: " ", prmd: ACME}
+    gdi: P=ACME; A= ; C=GB
 
   cn=Configuration/cn=MTA Defaults:
     checkpoint-size: 30
@@ -28,7 +29,6 @@ objects:
     remote-hosts: [mta.paris.example, 192.0.2.80]
     outgoing-t-selector: PARIS
     conformance: 1988-normal
-    two-way-alternate: true
     address-spaces:
       - C=FR; A= ; P=ACME
       - {space: C=FR, cost: 10}

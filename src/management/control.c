@@ -19,6 +19,7 @@
 #include "management/queue/queue.h"
 #include "management/queue/statistics.h"
 #include "management/storage/disk_usage.h"
+#include "management/storage/renamed_mailboxes.h"
 #include "management/submission/submission.h"
 #include "store/shared.h"
 
@@ -54,8 +55,9 @@ struct control *control_new(const struct control_params *params)
     c->statistics = queue_statistics_new(c);
     c->disk_usage = disk_usage_new(c);
     c->dead_letters = dead_letters_new(c);
-    if (!c->recorder || !c->statistics || !c->disk_usage || !c->dead_letters ||
-        (store_is_shared(control_store(c)) && !join(c)))
+    c->late_deliveries = late_deliveries_new(c);
+    if (!c->recorder || !c->late_deliveries || !c->statistics || !c->disk_usage ||
+        !c->dead_letters || (store_is_shared(control_store(c)) && !join(c)))
         control_free(&c);
     return c;
 }
@@ -68,6 +70,7 @@ int control_watch(struct control *c)
     queue_statistics_refresh(c->statistics);
     disk_usage_keep_fresh(c->disk_usage);
     dead_letters_recount(c->dead_letters);
+    late_deliveries_follow(c->late_deliveries);
     if (c->link)
         cluster_link_start(c->link);
     return c->gateways && c->attention && c->series ? connectors_load_pauses(c->p.connectors)
@@ -101,6 +104,7 @@ void control_free(struct control **handle)
     task_free(c->statistics);
     task_free(c->disk_usage);
     task_free(c->dead_letters);
+    task_free(c->late_deliveries);
     queue_cache_forget(c);
     free(c);
 }

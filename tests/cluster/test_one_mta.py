@@ -185,3 +185,29 @@ def test_a_node_that_stops_right_after_its_start_has_not_failed(cold):
         leaves.process.send_signal(number)  # so it gets the second signal before it can begin to drain
     assert leaves.wait_end() == 0
     assert how_it_has_left(stays) == {'stopped'}
+
+
+def test_a_rename_takes_mail_and_queue_along(lab):
+    """Each node takes mail for the mailbox and for the paused connector while both are renamed."""
+    def work(node):
+        for _ in range(0 if node is None else 3):
+            send(lab, node, '--to', lab.place.user('bob'))
+        for old, new in () if node else names:
+            lab.ask('rename', old, new)
+
+    def queued():
+        return [item['connector'].rsplit('=', 1)[1] for item in lab.ask('queue', 'list')['items']]
+
+    names = ('bob', 'Robert'), ('to peer1', 'first peer')
+    had, count = len(lab.nodes[0].messages('bob')), 1 + 3 * len(lab.nodes)
+    lab.ask('connector', 'pause', 'to peer1', '--urgent-too')
+    send(lab, lab.nodes[0], '--to', lab.place.user('bob'))
+    together(work, [None, *lab.nodes])
+    try:
+        wait_for(lambda: queued() == count * ['first peer'], 'the queue has moved')
+        assert len(lab.nodes[1].wait_messages('Robert', had + count)) == had + count
+    finally:
+        for old, new in names:
+            lab.ask('rename', new, old)
+        lab.ask('connector', 'resume', 'to peer1')
+    lab.wait_idle()

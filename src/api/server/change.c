@@ -6,6 +6,8 @@
 #include "base/error.h"
 #include "conf/directory/history.h"
 #include "conf/directory/leaver.h"
+#include "conf/directory/new_object.h"
+#include "conf/directory/rename.h"
 #include "conf/sheet/sheet.h"
 #include "text/utf8.h"
 
@@ -352,11 +354,41 @@ static int apply_document(const struct directory *from, const char *dn, const js
     return directory_apply(from, &document, DIRECTORY_MERGE, out, errors);
 }
 
+static int rename_one(const struct directory *from, const char *dn, const json_t *json,
+                      struct directory **out, struct conf_errors *errors)
+{
+    const char *object = x4_json_text(json, "object"), *name = x4_json_text(json, "name");
+
+    (void)dn;
+    if (object && name && json_object_size(json) == 2)
+        return directory_rename(from, object, name, out, errors);
+    conf_error_add(&(struct conf_spot){.errors = errors},
+                   "the body must have the texts object and name, and nothing else");
+    return X4_ECONFIG;
+}
+
+/* A rename is taken back by another, so that mail, passwords and later changes stay with the
+ * object. All else in its revision are references, which that rewrites too. */
+static void revert_rename(struct proposal *p, const json_t *removal)
+{
+    const char *to = x4_json_text(removal, "renamed-to");
+    const struct conf_object *later = directory_successor(p->change.before, to);
+
+    json_decref(p->json);
+    p->fn = rename_one;
+    p->json = json_pack("{s:s, s:s}", "object", later ? later->dn : to, "name",
+                        conf_dn_leaf(x4_json_text_or(removal, "object", "")));
+    p->result = p->json ? X4_OK : X4_ENOMEM;
+}
+
 static void revert_part(void *ctx)
 {
     struct proposal *p = ctx;
 
-    for (size_t i = 0; !p->result && i < json_array_size(p->reverted.changes); i++)
+    if (x4_json_text(json_array_get(p->reverted.changes, 0), "renamed-to"))
+        revert_rename(p, json_array_get(p->reverted.changes, 0));
+    for (size_t i = 0;
+         !p->result && p->fn != rename_one && i < json_array_size(p->reverted.changes); i++)
         p->result = conf_change_revert(p->change.before, json_array_get(p->reverted.changes, i),
                                        json_object_get(p->json, "objects"), p->change.not_reverted);
 }
@@ -421,6 +453,23 @@ static void change_by_body(struct request *request, change_fn *fn)
     if (json)
         start_change(request, fn, json);
     json_decref(json);
+}
+
+static int add_one(const struct directory *from, const char *dn, const json_t *json,
+                   struct directory **out, struct conf_errors *errors)
+{
+    (void)dn;
+    return directory_add(from, json, out, errors);
+}
+
+void admin_add_object(struct request *request)
+{
+    change_by_body(request, add_one);
+}
+
+void admin_rename_object(struct request *request)
+{
+    change_by_body(request, rename_one);
 }
 
 void admin_put_object(struct request *request)

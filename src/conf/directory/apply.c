@@ -2,6 +2,7 @@
 /* Applies changes to a snapshot of the directory, which gives a new snapshot. */
 #include "base/error.h"
 #include "conf/directory/conf_internal.h"
+#include "conf/directory/rename.h"
 
 #include <stdlib.h>
 
@@ -346,8 +347,10 @@ int directory_finish_after(struct directory *loaded, const struct directory *bef
     const int result = document.root ? apply(run, &document, DIRECTORY_REPLACE, out) : X4_ENOMEM;
 
     conf_document_free(&document);
-    if (result == X4_OK)
+    if (result == X4_OK) {
         (*out)->revision = loaded->revision;
+        directory_load_names(*out, json_incref(loaded->names));
+    }
     return result;
 }
 

@@ -309,6 +309,9 @@ static int build(struct builder *b, const struct directory *from, bool replace,
         error = conf_index_gateways(from, directory, errors);
     if (!error && errors->count == 0) /* a gateway that is wrong may have no map */
         error = link_contacts(b, from, directory, errors);
+    for (size_t i = 0; !error && i < b->count; i++)
+        if (is_new(&b->items[i]))
+            error = conf_note_added_name(from, directory, &b->items[i].entry->slot.object);
     if (error)
         return error;
     conf_check_changes(from, directory, errors);

@@ -65,6 +65,7 @@ struct directory {
     struct sorted memberships;     /* struct party_key */
     struct gateway_maps *gateways; /* NULL: there are none */
     json_t *fallback; /* the defaults of each class by its name; shared by all snapshots */
+    json_t *names;    /* the records of rename.c; shared until one changes; may be NULL */
     json_t *loading;  /* objects from directory_load(), for directory_finish() */
 };
 
@@ -97,6 +98,11 @@ void conf_builder_add(struct builder *b, struct entry *entry, bool gone);
 int conf_builder_finish(struct builder *b, const struct directory *from, bool replace,
                         struct directory **out, struct conf_errors *errors);
 void conf_builder_free(struct builder *b);
+
+/* If a rename has concerned the name of this new object, notes that the name now has another
+ * holder. X4_OK, X4_ENOMEM. */
+int conf_note_added_name(const struct directory *before, struct directory *after,
+                         const struct conf_object *added);
 
 /* Where to report an error in an attribute (NULL: in the object as a whole). If the document does
  * not have the attribute, that is the line of the object. */

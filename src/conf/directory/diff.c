@@ -2,6 +2,9 @@
 /* Compares snapshots, and shows them as JSON. */
 #include "conf/directory/conf_internal.h"
 
+#include "base/json.h"
+#include "conf/directory/rename.h"
+
 typedef void diff_fn(void *ctx, enum directory_change change, const struct conf_object *before,
                      const struct conf_object *after);
 
@@ -95,12 +98,31 @@ static void append_change(void *ctx, enum directory_change change, const struct 
                                          changed_attributes(before, after)));
 }
 
+/* A revision that renames an object removes no other, so that one comes first. */
+static void mark_rename(json_t *list, const struct directory *after)
+{
+    json_t *first = json_array_get(list, 0), *item;
+    const char *to =
+        directory_renamed_in(after, x4_json_text_or(first, "object", ""), after->revision);
+    size_t i;
+
+    if (!to)
+        return;
+    json_object_set_new(first, "renamed-to", json_string(to));
+    json_array_foreach(list, i, item)
+    {
+        if (x4_json_text_is(item, "object", to))
+            json_object_set(item, "renamed-from", json_object_get(first, "object"));
+    }
+}
+
 json_t *directory_diff_json(const struct directory *before, const struct directory *after)
 {
     json_t *list = json_array();
 
     if (list)
         directory_diff(before, after, append_change, list);
+    mark_rename(list, after);
     return list;
 }
 

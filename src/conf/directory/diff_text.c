@@ -30,9 +30,14 @@ void directory_diff_text(const json_t *diff, struct buf *out)
     for (size_t i = 0; i < count && i < OBJECTS_SHOWN; i++) {
         const json_t *item = json_array_get(diff, i);
         const char *change = x4_json_text(item, "change");
+        const char *to = x4_json_text(item, "renamed-to");
 
-        buf_printf(out, "%s%s %s %s", i ? "; " : "", change, x4_json_text(item, "class"),
-                   conf_dn_leaf(x4_json_text(item, "object")));
+        if (x4_json_text(item, "renamed-from"))
+            continue;
+        buf_printf(out, "%s%s %s %s", i ? "; " : "", to ? "renamed" : change,
+                   x4_json_text(item, "class"), conf_dn_leaf(x4_json_text(item, "object")));
+        if (to)
+            buf_printf(out, " to %s", conf_dn_leaf(to));
         if (strcmp(change, "changed") == 0)
             put_attributes(json_object_get(item, "attributes"), out);
     }

@@ -162,8 +162,10 @@ struct directory *conf_directory_after(const struct directory *from)
 {
     struct directory *directory = directory_new(from->fallback);
 
-    if (directory)
+    if (directory) {
         directory->revision = from->revision + 1;
+        directory->names = json_incref(from->names);
+    }
     return directory;
 }
 
@@ -185,6 +187,7 @@ void directory_unref(struct directory **directory)
     sorted_free(&d->addresses);
     sorted_free(&d->objects);
     json_decref(d->fallback);
+    json_decref(d->names);
     json_decref(d->loading);
     free(d);
 }

@@ -121,7 +121,8 @@ void directory_diff(const struct directory *before, const struct directory *afte
                                  const struct conf_object *after_object),
                     void *ctx);
 /* The same as JSON for people and programs: [{change, object, class, attributes: {name: {from,
- * to, default, reload}}}]; secrets as "***". NULL: out of memory. */
+ * to, default, reload}}}]; secrets as "***". Of a renamed object, the removal has the new DN as
+ * "renamed-to", and the addition the old one as "renamed-from". NULL: out of memory. */
 json_t *directory_diff_json(const struct directory *before, const struct directory *after);
 
 /* The first of these changes in one line: "changed connector to Paris (enabled); added mailbox

@@ -153,6 +153,9 @@ int conf_change_add(json_t *sum, json_t *change, size_t most)
         return X4_ESYNTAX;
     conf_dn_key(slice_str(dn), key);
     net = json_object_get(sum, key);
+    /* In a sum the other half of a rename may have cancelled out. */
+    json_object_del(change, "renamed-to");
+    json_object_del(change, "renamed-from");
     if (!net && json_object_size(sum) >= most)
         return X4_ELIMIT;
     if (!net)

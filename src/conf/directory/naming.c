@@ -34,6 +34,21 @@ static const struct conf_object *next_below(const struct directory *directory, c
     return o && conf_dn_is_below(o->dn, above) ? o : NULL;
 }
 
+const struct conf_object *conf_only_stack(const struct directory *directory,
+                                          const struct conf_object *site)
+{
+    const struct conf_object *server = NULL, *only = NULL;
+
+    while ((server = directory_next_within(directory, site, CONF_SERVER, server))) {
+        for (const struct conf_object *o = NULL; (o = next_below(directory, server->dn, o));) {
+            if (only)
+                return NULL;
+            only = o;
+        }
+    }
+    return only;
+}
+
 /* ---- the site -------------------------------------------------------------------------------- */
 
 static const struct conf_object *next_site(const struct directory *directory,

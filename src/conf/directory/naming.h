@@ -25,6 +25,10 @@ struct conf_naming {
 bool conf_naming_init(struct conf_naming *naming, const struct directory *directory,
                       const char *site, const struct conf_spot *spot);
 
+/* The stack that a new connector of the site takes; NULL if it has none, or several. */
+const struct conf_object *conf_only_stack(const struct directory *directory,
+                                          const struct conf_object *site);
+
 /* The DN for a new object of a class that has one place in a site, such as a mailbox, list or
  * connector. The caller free()s it. NULL after an error was added. */
 char *conf_naming_dn(const struct conf_naming *naming, const struct conf_class *class_,

@@ -234,6 +234,10 @@ static const struct conf_attribute server_attributes[] = {
 static const struct conf_attribute stack_attributes[] = {
     A("local-addresses", ADDRESSES, 0, 32, "[]", "", REOPEN, 0,
       "Addresses to listen on and to connect from; none = all", .example = "192.0.2.10"),
+    A("public-hosts", HOSTS, 0, 32, "[]", "", LIVE, 0,
+      "Host names or addresses by which partners reach this stack, for x400ctl partner; none = "
+      "local-addresses, or else the name of the machine",
+      .example = "mta.example.net"),
     A("port", INT, 0, 65535, "102", "", REOPEN, 0,
       "TCP port to listen on; 0 = chosen by the system and shown by x400ctl status"),
     A("freebind", BOOL, 0, 0, "false", "", REOPEN, 0,

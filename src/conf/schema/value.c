@@ -391,7 +391,7 @@ static json_t *normal_sink(const struct task *task, const json_t *value)
     return text ? json_pack("{s:s, s:o}", "to", to, "level", text) : NULL;
 }
 
-static json_t *normal_gdi(const struct task *task, const json_t *value)
+static json_t *normal_gdi_members(const struct task *task, const json_t *value)
 {
     static const char *const names[] = {"country", "admd", "prmd", NULL};
     const char *country, *admd, *prmd;
@@ -414,6 +414,23 @@ static json_t *normal_gdi(const struct task *task, const json_t *value)
         return json_pack("{s:s, s:s}", "country", country, "admd", admd && *admd ? admd : " ");
     return json_pack("{s:s, s:s, s:s}", "country", country, "admd", admd && *admd ? admd : " ",
                      "prmd", prmd);
+}
+
+static json_t *normal_gdi(const struct task *task, const json_t *value)
+{
+    char buffer[128], why[CONF_WHY];
+    json_t *members, *result;
+
+    if (!json_is_string(value))
+        return normal_gdi_members(task, value);
+    members = conf_domain_parse(json_string_value(value), why);
+    if (!members || json_object_get(members, "organization"))
+        result = REFUSE(task, "%s is not a domain such as P=ACME; A= ; C=GB: %s",
+                        shown(task, value, buffer), members ? "O is not a part of a domain" : why);
+    else
+        result = normal_gdi_members(task, members);
+    json_decref(members);
+    return result;
 }
 
 static json_t *normal_path(const struct task *task, const json_t *value)

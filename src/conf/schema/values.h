@@ -31,5 +31,10 @@ enum { CONF_WHY = 512 };
 bool conf_is_oraddr(const char *text, char why[CONF_WHY]);
 /* An O/R address whose values may hold the wildcards * and %; or * alone. */
 bool conf_is_space(const char *text, char why[CONF_WHY]);
+/* Reads "P=ACME; A= ; C=GB" as {country, admd, prmd}, without the members that are blank, and with
+ * "organization" if there is an O. The values are not checked yet. NULL: why says what is wrong. */
+json_t *conf_domain_parse(const char *text, char why[CONF_WHY]);
+/* That text of a GDI in its normal form, as a JSON string. */
+json_t *conf_domain_text(const json_t *gdi);
 /* The canonical form of an O/R address, to be free()d; NULL: not an address, or no memory. */
 char *conf_oraddr_key(const char *text);

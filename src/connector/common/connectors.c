@@ -161,8 +161,8 @@ static void follow_every_connector(const struct following *f)
     }
 }
 
-/* The configuration has no operation for renaming. So if one change removes a connector and adds
- * another for the same peer, we take the new one for the old one under a new name. */
+/* If one change removes a connector and adds another for the same peer, as a rename does and as a
+ * site file can, we take the new one for the old one under a new name. */
 static void follow_rename(const struct following *f, struct connector *c)
 {
     const struct directory *d = mta_directory(f->all->mta);

@@ -19,6 +19,7 @@ struct control {
     struct overdue_watch *reports;     /* tracking/ */
     struct dead_letters *dead_letters; /* mailbox/ */
     struct disk_usage *disk_usage;     /* storage/ */
+    struct late_deliveries *late_deliveries;
     struct backup_attempt {
         int64_t begun_ms;  /* 0: there has been none since the start */
         const char *state; /* as the API spells it */

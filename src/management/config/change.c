@@ -6,6 +6,7 @@
  * be rerouted. Whatever grows with the size of the change is done in portions. */
 #include "base/error.h"
 #include "base/limits.h"
+#include "conf/directory/rename.h"
 #include "management/common/cluster_view.h"
 #include "management/common/context.h"
 #include "management/common/printing.h"
@@ -25,6 +26,7 @@
 #include "store/shared.h"
 
 #include <assert.h>
+#include <stdio.h>
 #include <stdlib.h>
 
 enum { NODES_WAIT_MS = 5000, NODES_POLL_MS = 50 };
@@ -39,6 +41,7 @@ struct prepared {
     struct store_txn *txn; /* NULL: a dry run */
     int error;             /* of the transaction */
     unsigned count[DIRECTORY_REMOVED + 1];
+    const struct conf_object *renamed; /* as it was before; a change renames at most one object */
     int64_t revision_part; /* the new value of control.revision_part, after the commit */
     bool needs_preview;    /* It may end as a dry run, and may alter routes. */
     struct harms *harms;
@@ -67,21 +70,28 @@ static void put_change(void *ctx, enum directory_change change, const struct con
                        const struct conf_object *after)
 {
     struct prepared *p = ctx;
+    const struct directory *next = p->request->after;
 
     p->count[change]++;
-    if (before)
+    if (!after && directory_renamed_in(next, before->dn, directory_revision(next)))
+        p->renamed = before;
+    if (!before || !after)
+        control_put_name(p->txn, p->request, (before ? before : after)->dn);
+    if (before && before != p->renamed)
         mta_former_holder_note(p->txn, p->request->before, before, after, p->request->time_ms);
     if (change == DIRECTORY_REMOVED && before->class_->id == CONF_CONNECTOR)
         mta_former_peer_note(p->mta, p->txn, before, p->request->time_ms);
     if (change == DIRECTORY_REMOVED && before->class_->id == CONF_ACCOUNT)
         control_forget_account(p->txn, before->dn);
-    if (change == DIRECTORY_REMOVED && before->class_->id == CONF_MAILBOX)
+    if (change == DIRECTORY_REMOVED && before->class_->id == CONF_MAILBOX && !p->renamed)
         remains_set_aside(p->txn, p->request, before->dn);
     if (change == DIRECTORY_ADDED && after->class_->id == CONF_MAILBOX)
         remains_settle_for_new_mailbox(p->txn, p->request, after->dn);
+    if (change == DIRECTORY_ADDED && p->renamed)
+        control_put_rename(p->txn, p->request, p->renamed, after->dn);
     if (change == DIRECTORY_REMOVED && has_records(before))
         name_history_record(p->txn, p->request, before->dn, true);
-    if (change == DIRECTORY_ADDED && has_records(after))
+    if (change == DIRECTORY_ADDED && has_records(after) && !p->renamed)
         name_history_record(p->txn, p->request, after->dn, false);
     if (change == DIRECTORY_REMOVED)
         store_delete_entry(p->txn, slice_str(before->dn));
@@ -118,8 +128,9 @@ int control_prepare(void *ctx, struct admin_change *change, char *text, size_t s
         prepared_free(p);
     if (error)
         return error;
-    p->needs_preview =
-        (change->dry_run || change->if_harmless) && reroute_preview_is_needed(change->diff);
+    p->needs_preview = (change->dry_run || change->if_harmless) &&
+                       !x4_json_text(json_array_get(change->diff, 0), "renamed-to") &&
+                       reroute_preview_is_needed(change->diff);
     p->files = trust_try_files(mta_io(c->p.mta), change->before, change->after,
                                mta_settings_server(p->settings), &p->large_files);
     change->prepared = p;
@@ -451,11 +462,13 @@ static bool check_next_removal(struct change *ch)
     if (!x4_json_text_is(item, "change", "removed"))
         return false;
     class_ = conf_class_find(x4_json_text(item, "class"));
+    ch->checked++;
+    if (x4_json_text(item, "renamed-to"))
+        return true;
     if (class_->id == CONF_CONNECTOR)
         warn_of_connector(ch, dn);
     else if (class_->id == CONF_MAILBOX && !ch->heir)
         entry_counts_add(&ch->removed, slice_str(dn));
-    ch->checked++;
     return true;
 }
 
@@ -546,8 +559,15 @@ void control_change(void *ctx, const struct admin_change *request, struct admin_
     struct admin_change prepared = *request;
     char text[CONTROL_TEXT] = "";
     int error = c->changing || request->before != mta_directory(c->p.mta) ? X4_EBUSY : X4_OK;
+    const char *in_use = error ? NULL : control_name_in_use(c, request);
     struct change *ch;
 
+    if (in_use) {
+        error = X4_EBUSY;
+        snprintf(text, sizeof(text),
+                 "the connector %s was renamed, and its queue is still moving; try again soon",
+                 conf_dn_leaf(in_use));
+    }
     if (!error && !prepared.prepared) {
         prepared.user = admin_reply_user(reply);
         prepared.time_ms = mta_wall(c->p.mta);

@@ -10,6 +10,7 @@
 #include "management/config/reload.h"
 #include "management/mailbox/dead_letters.h"
 #include "management/monitor/series.h"
+#include "management/storage/renamed_mailboxes.h"
 
 void control_follow_directory(struct control *c)
 {
@@ -18,6 +19,7 @@ void control_follow_directory(struct control *c)
         return;
     series_follow_names(c->series);
     dead_letters_recount(c->dead_letters);
+    late_deliveries_follow(c->late_deliveries);
 }
 
 int control_configure(struct control *c, struct directory *directory, char *text, size_t size)

@@ -34,6 +34,17 @@ void control_free_aside(const struct control *c, void (*free_it)(void *what), vo
 /* The MTA stops: refuses a change that is not being committed yet. */
 void control_end_change(struct control *c);
 
+/* Gives a directory that is being loaded the records of its former names. */
+int control_read_names(struct store *store, struct directory *directory);
+/* These add to the transaction of a change: the record of a name if that has changed, and what
+ * follows an object to its new DN. The second comes after the object is added under that DN. */
+void control_put_name(struct store_txn *txn, const struct admin_change *change, const char *dn);
+void control_put_rename(struct store_txn *txn, const struct admin_change *change,
+                        const struct conf_object *before, const char *to);
+/* Returns a DN that the change gives to a connector while the queue of a renamed one is still
+ * there, or NULL. */
+const char *control_name_in_use(const struct control *c, const struct admin_change *change);
+
 /* Deletes an account's notes, so that a later account of that name does not inherit them. */
 void control_forget_account(struct store_txn *txn, const char *dn);
 /* Logs an event for each account that a change adds, alters or removes, but at most 100 events. The

@@ -48,6 +48,8 @@ int control_read_directory(struct store *store, struct stored_directory *out)
     if (!error && l.count == 0)
         error = X4_ENOTFOUND;
     if (!error)
+        error = control_read_names(store, l.directory);
+    if (!error)
         error = revision_read_head(store, &out->head);
     if (!error)
         error = store_directory_version(store, &version);

@@ -5,6 +5,7 @@
  * message's envelope and heading are loaded. Every search of the archive is logged as an event. */
 #include "api/spec/columns.h"
 #include "base/error.h"
+#include "conf/directory/rename.h"
 #include "management/common/handlers.h"
 #include "management/object/object.h"
 #include "management/search/heading.h"
@@ -153,14 +154,20 @@ static json_t *label_of(struct search *s, struct row *row)
     return row->json;
 }
 
+static struct name_holder holder_of(struct search *s, const struct row *row)
+{
+    if (!row->mailbox)
+        return (struct name_holder){.dn = NULL};
+    return name_history_follow(s->directory, archive_of(s)->histories, row->mailbox,
+                               row->delivery.delivered_ms);
+}
+
 static bool offer(struct search *s, void *ctx, const struct store_row *stored)
 {
     struct archive *a = archive_of(s);
     struct row *row = ctx;
     const int error = read_mail(a, stored);
-    const int64_t removal =
-        name_history_removal(row->mailbox ? json_object_get(a->histories, row->mailbox) : NULL,
-                             row->delivery.delivered_ms);
+    const struct name_holder holder = holder_of(s, row);
     bool goes_on;
 
     if (error == X4_ENOTFOUND) /* It has expired while a long heading was read. */
@@ -169,8 +176,10 @@ static bool offer(struct search *s, void *ctx, const struct store_row *stored)
     row->has_no_envelope = error == X4_EDAMAGED || error == X4_EMISSING;
     if (label_of(s, row) && search_check(s, row->has_no_envelope ? X4_OK : error))
         search_check(s, describe(a, row, stored));
-    if (removal)
-        json_object_set_new(row->json, "mailbox-removed", json_integer(removal));
+    if (holder.dn != row->mailbox)
+        json_object_set_new(row->json, "mailbox", json_string(holder.dn));
+    if (holder.removal)
+        json_object_set_new(row->json, "mailbox-removed", json_integer(holder.removal));
     if (row->has_no_envelope || a->mail.damaged) {
         json_object_set_new(row->json, "damaged", json_true());
         search_note_damage(s, row->delivery.object_id, "the archive lists it as damaged");
@@ -204,6 +213,8 @@ static bool test_mailbox(struct search *s, struct row *row, size_t field,
     const char *dn = x4_json_text(label_of(s, row), "mailbox");
     const bool is_removed = json_object_get(row->json, "mailbox-removed") != NULL;
 
+    if (dn && !row->is_loaded && directory_was_renamed(s->directory, dn))
+        return search_undecided(s);
     if (!dn || !search_text_fits(term, conf_dn_leaf(dn)))
         return false;
     if (!row->is_loaded)
@@ -315,15 +326,20 @@ static int load_runs(struct search *s, struct store *reader, void **rows, size_t
 static int load(struct search *s, struct store *reader, void **rows, size_t count)
 {
     const char *dns[SEARCH_LOADED_AT_ONCE] = {NULL};
-    size_t named = 0;
-    int error;
+    size_t named = 1;
+    int error = X4_OK;
 
-    for (size_t i = 0; i < count; i++) {
-        dns[named] = ((const struct row *)rows[i])->mailbox;
-        named += dns[named] != NULL;
-    }
     archive_of(s)->reader = reader;
-    error = name_history_read(reader, dns, named, archive_of(s)->histories);
+    while (named && !error) { /* Each further round follows one rename. */
+        named = 0;
+        for (size_t i = 0; i < count; i++) {
+            const struct name_holder holder = holder_of(s, rows[i]);
+
+            if (holder.is_unread)
+                dns[named++] = holder.dn;
+        }
+        error = named ? name_history_read(reader, dns, named, archive_of(s)->histories) : X4_OK;
+    }
     return error ? error : load_runs(s, reader, rows, count);
 }
 

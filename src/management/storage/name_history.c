@@ -9,6 +9,7 @@
 #include "base/error.h"
 #include "base/json.h"
 #include "base/limits.h"
+#include "conf/directory/rename.h"
 #include "store/batch.h"
 
 #include <inttypes.h>
@@ -105,6 +106,36 @@ int64_t name_history_removal(const json_t *history, int64_t time_ms)
             removal = 0;
     }
     return removal;
+}
+
+static int64_t time_of_removal(const json_t *history, int64_t revision)
+{
+    size_t i = 0;
+
+    while (i < json_array_size(history) && member(history, i, "removed") != revision)
+        i++;
+    return member(history, i, "time-ms");
+}
+
+/* A rename has the note of a removal too. A record that is later than the last of these was made
+ * while the rename was being committed. Revisions must grow, because a clock that was set back
+ * could lead in a circle. */
+struct name_holder name_history_follow(const struct directory *directory, const json_t *histories,
+                                       const char *dn, int64_t time_ms)
+{
+    for (int64_t last = 0;;) {
+        const json_t *history = json_object_get(histories, dn);
+        const int64_t removal = name_history_removal(history, time_ms);
+        const char *to = removal > last ? directory_renamed_in(directory, dn, removal) : NULL;
+        const struct conf_object *late = removal > last ? NULL : directory_successor(directory, dn);
+
+        if (!history || !to)
+            return (struct name_holder){history && late ? late->dn : dn,
+                                        removal > last ? removal : 0, history == NULL};
+        time_ms = time_of_removal(history, removal) + 1;
+        last = removal;
+        dn = to;
+    }
 }
 
 int64_t name_history_last_ms(const json_t *history)

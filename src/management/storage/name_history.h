@@ -19,5 +19,13 @@ int name_history_read(struct store *store, const char *const *dns, size_t count,
 /* Returns the revision that removed the object which had the name at that time, or 0 if it still
  * has it. */
 int64_t name_history_removal(const json_t *history, int64_t time_ms);
+/* The object that had a name at some time, followed through its renames. */
+struct name_holder {
+    const char *dn;  /* its last DN, which lives as long as the arguments */
+    int64_t removal; /* the revision that removed it; 0: it is still there */
+    bool is_unread;  /* The history of dn has to be read, and the question asked again. */
+};
+struct name_holder name_history_follow(const struct directory *directory, const json_t *histories,
+                                       const char *dn, int64_t time_ms);
 /* When an object of this name was last removed or brought back; 0: never. */
 int64_t name_history_last_ms(const json_t *history);

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Receives objects. The content goes to the store in chunks while it arrives; at the end, one
  * transaction writes the object and everything that follows from it. */
+#include "conf/directory/rename.h"
 #include "mta/accept/reception.h"
 #include "mta/dedup/resend.h"
 #include "mta/retain/archive.h"
@@ -399,7 +400,8 @@ static int end_digests(struct mta_in *in)
 
     if (error || in->submission || in->framing)
         return error;
-    return mta_digest_end(in->digest, in->source, p1_in_head(&in->split), in->apdu_digest);
+    return mta_digest_end(in->digest, directory_lasting_name(mta_directory(in->mta), in->source),
+                          p1_in_head(&in->split), in->apdu_digest);
 }
 
 /* The content distinguishes objects with the same identifier. */

@@ -198,9 +198,12 @@ static bool has_departed(const struct mta_item_fetch *f, int64_t id)
 }
 
 /* May an earlier home of the queue have sent this item? Such an item is found when the queue is
- * first read, unless a commit of ours was still adding it at that time. */
+ * first read, unless a commit of ours was still adding it at that time. One that comes later with
+ * the form of a copy has been offered from the queue of the connector's former name. */
 static bool may_have_been_sent(const struct mta *mta, const struct mta_item *item)
 {
+    if (item->form && mta_queue_is_loaded(item->queue))
+        return true;
     return item->arrival_ms <= item->queue->ownership.doubt_until_ms &&
            (!mta_queue_is_loaded(item->queue) || store_epoch_of(item->id) == mta->cluster->epoch);
 }

@@ -5,6 +5,8 @@
 
 #include "mta/dedup/dedup.h"
 
+#include "conf/directory/rename.h"
+
 /* Leaving out the times is safe only if the object cannot be in a loop. Its trace must begin in the
  * domain that made its identifier, which shows that nobody has started the trace afresh. And the
  * trace must not contain our domain, within which a loop can be hidden (routing/hidden_loops.c). */
@@ -37,6 +39,7 @@ static bool make_timeless_digest(struct mta_work *w, uint8_t out[MTA_DIGEST])
     const struct ber_list *trace = mts_apdu_trace(&w->apdu);
     const struct mts_extension *internal =
         mts_extension_find(mts_apdu_extensions(&w->apdu), MTS_EXT_INTERNAL_TRACE_INFORMATION);
+    const char *source = directory_lasting_name(mta_directory(w->mta), w->source);
     uint8_t *copy;
 
     if (!is_new_to_our_domain(w, trace, mts_apdu_identifier(&w->apdu)))
@@ -51,7 +54,7 @@ static bool make_timeless_digest(struct mta_work *w, uint8_t out[MTA_DIGEST])
         blank(copy, w->stored, internal->value);
 
     /* This is a stored format. */
-    const struct slice parts[] = {SLICE_LIT("timeless"), slice_str(w->source),
+    const struct slice parts[] = {SLICE_LIT("timeless"), slice_str(source),
                                   slice_make(copy, w->stored.len), w->next_history.checksum};
 
     if (mta_digest_of(parts, sizeof(parts) / sizeof(parts[0]), out))

@@ -216,6 +216,8 @@ struct mta_queue {
     struct mta_failed_opens failed_opens;
     struct mta_rerouting rerouting;
     int64_t orphans_rest_until; /* monotonic; its connector is gone, see requeue/batch.c */
+    int64_t held_rest_until;    /* monotonic; it was renamed, see requeue/renamed_queue.c */
+    bool has_unmovable;         /* that rest is to begin */
     bool backlog;               /* a long queue was reported, and has not shrunk yet */
     struct mta_peer_profile profile;
     struct mta_capabilities capabilities; /* see rules.c */

@@ -1,8 +1,10 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Works through queued items in small batches, so that the event loop is not held up (batch.h). It
  * returns expired items to their originators, routes deferred ones whose time has come, and finds
- * other routes for those whose connector fails or was removed. */
+ * other routes for those whose connector fails or was removed, and moves those of a renamed one. */
 #include "mta/requeue/batch.h"
+
+#include "conf/directory/rename.h"
 #include "mta/requeue/item_decision.h"
 
 enum { ORPHANS_REST_MS = 60 * 1000, DOUBT_AFTER_START_MS = 10 * 60 * 1000 };
@@ -28,6 +30,15 @@ static struct mta_item *next_due(const struct mta *mta, const struct mta_item *i
                : LIST_ITEM(item->by_age.next, struct mta_item, by_age);
 }
 
+static struct mta_item *next_in_place(const struct mta_item *item)
+{
+    if (item->place != MTA_PLACE_HELD)
+        return mta_queue_after(item);
+    return item->in_place.next == &item->queue->held
+               ? NULL
+               : LIST_ITEM(item->in_place.next, struct mta_item, in_place);
+}
+
 bool mta_batch_must_wait(struct mta *mta, struct mta_item *item, bool expired)
 {
     const size_t most = mta_row_cache_is_full(mta) ? 1 : FOR_A_BATCH;
@@ -38,8 +49,7 @@ bool mta_batch_must_wait(struct mta *mta, struct mta_item *item, bool expired)
         return false;
     if (mta->batch->request)
         return true;
-    for (; item && wanted.count < most;
-         item = expired ? next_due(mta, item) : mta_queue_after(item))
+    for (; item && wanted.count < most; item = expired ? next_due(mta, item) : next_in_place(item))
         ids[wanted.count++] = item->id;
     if (mta_request_items(mta, &wanted, &mta->batch->request))
         mta->works->loaded_octets = SIZE_MAX / 2; /* out of memory: this batch ends */
@@ -136,11 +146,16 @@ static size_t redecide_orphans(struct mta *mta, size_t most)
     size_t done = 0;
 
     LIST_FOR(struct mta_queue, q, &mta->queues->all, link) {
-        if (done >= most || (!q->ready_count && list_empty(&q->waiting)) || !is_orphan(mta, q) ||
+        const bool has_unheld = q->ready_count || !list_empty(&q->waiting);
+        const struct conf_object *renamed =
+            has_unheld || q->held_count ? directory_successor(mta_directory(mta), q->dn) : NULL;
+
+        if (done >= most || (!has_unheld && !renamed) || !is_orphan(mta, q) ||
             !mta_directory_is_current(mta))
             continue;
         wake_orphans(mta, q);
-        done += mta_queue_redecide(mta, q, most - done);
+        done += renamed ? mta_queue_follow_rename(mta, q, renamed->dn, most - done)
+                        : mta_queue_redecide(mta, q, most - done);
     }
     return done;
 }

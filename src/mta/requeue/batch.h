@@ -19,7 +19,7 @@ struct mta_batch {
  * crash. */
 void mta_run_batch(void *mta);
 /* Must the batch wait until this item is cached? It then runs again by itself. expired says that
- * the item comes from mta_ages_next(), and not from the ready items of its queue. */
+ * the item comes from mta_ages_next(), and not from the ready or held items of its queue. */
 bool mta_batch_must_wait(struct mta *mta, struct mta_item *item, bool expired);
 /* Has this batch read so much that others must have their turn, or does it wait for items? */
 bool mta_batch_is_full(const struct mta *mta);

@@ -75,6 +75,13 @@ size_t mta_queue_redecide(struct mta *mta, struct mta_queue *queue, size_t most)
 void mta_reroute_rejected(struct mta_work *work, const bool *cannot,
                           const struct mta_failed *failed);
 
+/* ---- renamed_queue.c ------------------------------------------------------------------------- */
+
+/* Moves ready and held items, at most so many, to the queue of the connector's new DN. Returns how
+ * many it has tried. */
+size_t mta_queue_follow_rename(struct mta *mta, struct mta_queue *queue, const char *dn,
+                               size_t most);
+
 /* ---- quarantine.c ---------------------------------------------------------------------------- */
 
 /* The first function processes the APDU as if it had just arrived, and returns X4_ESYNTAX if it

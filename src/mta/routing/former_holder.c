@@ -20,7 +20,7 @@
 
 #define TOPIC SLICE_LIT("former-holder")
 
-enum { NAME_OCTETS = 16, KEY_SIZE = 2 * NAME_OCTETS + 21 };
+enum { NAME_OCTETS = 16, KEY_SIZE = 2 * NAME_OCTETS + 21, RENAMES_FOLLOWED = 8 };
 
 /* ---- the notes ------------------------------------------------------------------------------- */
 
@@ -163,6 +163,12 @@ void mta_former_peer_note(const struct mta *mta, struct store_txn *txn,
                  json_pack("{s:s*, s:O*}", "mta", to.mta_name, "hosts", to.hosts));
 }
 
+void mta_former_holder_note_rename(struct store_txn *txn, const char *dn, const char *to,
+                                   int64_t now_ms)
+{
+    note_removal(txn, dn, now_ms, json_pack("{s:s, s:I}", "dn", to, "ms", (json_int_t)now_ms));
+}
+
 void mta_former_holder_note(struct store_txn *txn, const struct directory *directory_before,
                             const struct conf_object *before, const struct conf_object *after,
                             int64_t now_ms)
@@ -251,6 +257,27 @@ struct holder {
     struct mta_reporting_list list;
 };
 
+/* Follows the object that had this DN at that time through its renames. Returns its present DN, or
+ * NULL if it has been removed. */
+static const char *follow_renames(struct mta_lookups *lookups, const char *dn, int64_t since_ms,
+                                  struct arena *arena)
+{
+    for (unsigned n = 0; dn && n < RENAMES_FOLLOWED; n++) {
+        const struct slice text = find_removal(lookups, dn, since_ms);
+        json_t *note = slice_present(text) ? x4_json_parse(text) : NULL;
+        const char *to = x4_json_text(note, "dn");
+
+        if (!slice_present(text))
+            return dn;
+        dn = to ? arena_str(arena, slice_str(to)) : NULL;
+        since_ms = x4_json_int(note, "ms") + 1;
+        if (!note || (to && !dn))
+            lookups->error = X4_ENOMEM;
+        json_decref(note);
+    }
+    return NULL;
+}
+
 /* The notes are our own, so what goes wrong in reading one can only be a lack of memory. */
 static struct holder find_holder(struct mta_lookups *lookups, const struct or_address *address,
                                  int64_t time_ms, struct arena *arena)
@@ -263,9 +290,10 @@ static struct holder find_holder(struct mta_lookups *lookups, const struct or_ad
     const json_t *list = json_object_get(note, "list");
     const char *dn = x4_json_text(note, "dn"), *owner = x4_json_text(list, "owner");
     struct holder h = {.dn = dn ? arena_str(arena, slice_str(dn)) : NULL};
+    const char *present = follow_renames(lookups, h.dn, x4_json_int(note, "until-ms"), arena);
 
-    if (h.dn)
-        h.was_removed = slice_present(find_removal(lookups, dn, x4_json_int(note, "until-ms")));
+    h.was_removed = h.dn && !present;
+    h.dn = present ? present : h.dn;
     if (list)
         h.list = (struct mta_reporting_list){
             .dn = h.dn,

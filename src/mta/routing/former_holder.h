@@ -17,6 +17,10 @@ struct mta_work;
 void mta_former_holder_note(struct store_txn *txn, const struct directory *directory_before,
                             const struct conf_object *before, const struct conf_object *after,
                             int64_t now_ms);
+/* Notes that a mailbox or list has another DN from now on, so that it is still found for the
+ * addresses that it has lost before. */
+void mta_former_holder_note_rename(struct store_txn *txn, const char *dn, const char *to,
+                                   int64_t now_ms);
 /* Notes to which MTA a removed connector has led, so that a successor can be recognized. */
 void mta_former_peer_note(const struct mta *mta, struct store_txn *txn,
                           const struct conf_object *connector, int64_t now_ms);
@@ -25,8 +29,8 @@ void mta_former_peer_note(const struct mta *mta, struct store_txn *txn,
  * it is a namesake. X4_OK, X4_ENOMEM. */
 int mta_was_removed_since(struct mta_lookups *lookups, const char *dn, int64_t since_ms, bool *out);
 
-/* To rename a connector is to remove it and to add another. A new one counts as the successor of a
- * removed one if this says that both lead to the same MTA. */
+/* A connector is also renamed by removing it and adding another. A new one counts as the successor
+ * of a removed one if this says that both lead to the same MTA. */
 bool mta_leads_to_same_peer(const struct mta *mta, const struct conf_object *a,
                             const struct conf_object *b);
 /* The DN of the connector that the work's object came from, or of its successor if it has been

@@ -16,12 +16,13 @@ static void place_items(struct mta_pending *p)
     while (!list_empty(&p->items)) {
         struct mta_item *item = LIST_ITEM(p->items.next, struct mta_item, in_place);
         struct mta_queue *queue = item->queue;
+        const bool is_held = queue == p->mta->quarantine || item->taken_from == MTA_PLACE_HELD;
 
         list_remove(&item->in_place);
         mta_item_add(p->mta, item, queue,
-                     queue == p->mta->quarantine ? MTA_PLACE_HELD
-                     : item->next_ms             ? MTA_PLACE_WAITING
-                                                 : MTA_PLACE_READY);
+                     is_held         ? MTA_PLACE_HELD
+                     : item->next_ms ? MTA_PLACE_WAITING
+                                     : MTA_PLACE_READY);
         mta_kick(queue);
     }
 }

@@ -15,6 +15,7 @@
 #include "store/fetch.h"
 #include "store/shared.h"
 
+#include <errno.h>
 #include <signal.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -70,6 +71,8 @@ int x400d_load(struct daemon *d, const char *path)
     error = conf_node_load(path, &d->node, &errors);
     conf_errors_print(&errors);
     conf_errors_free(&errors);
+    if (error && access(path, F_OK) != 0 && errno == ENOENT)
+        fputs("x400ctl init writes the files of a new MTA.\n", stderr);
     if (error || !find_accounts(d) || storage_choose(d))
         return X4_ECONFIG;
     d->seed = conf_str(&d->node, "seed");

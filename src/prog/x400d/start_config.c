@@ -127,7 +127,9 @@ static void tell_edited(const struct daemon *d, const struct directory *present)
 bool start_config_has_seed(struct daemon *d)
 {
     if (!d->seed)
-        snprintf(d->why, sizeof(d->why), "%s: the store has no configuration, and there is no seed",
+        snprintf(d->why, sizeof(d->why),
+                 "%s: the store has no configuration, and there is no seed; "
+                 "x400ctl init writes the files of a new MTA",
                  d->config);
     return d->seed != NULL;
 }

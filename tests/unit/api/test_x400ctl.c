@@ -400,8 +400,9 @@ static void refusals_have_their_status(void **state)
     assert_string_equal(buf_cstr(&s->err),
                         "x400ctl: there is no connector to Rome; there is to Paris\n");
     assert_int_equal(RUN(s, "show", "nothing"), 1);
-    assert_string_equal(buf_cstr(&s->err),
-                        "x400ctl: there is no object nothing; x400ctl show lists all\n");
+    assert_string_equal(
+        buf_cstr(&s->err),
+        "x400ctl: there is no object nothing; x400ctl show lists all, x400ctl add makes one\n");
     assert_int_equal(RUN(s, "show", "/o=Nobody"), 1);
     assert_string_equal(buf_cstr(&s->err), "x400ctl: there is no object /o=Nobody\n");
     assert_int_equal(RUN(s, "route", "?=x"), 2);
@@ -519,8 +520,8 @@ static void one_of_the_same_name_can_be_meant(void **state)
                         "  site          " SITE "\n"
                         "  mailbox       " SITE "/cn=Recipients/cn=LONDON\n");
     assert_int_equal(RUN(s, "set", "a\nx400ctl: b", "display-name=x"), 1);
-    assert_string_equal(buf_cstr(&s->err),
-                        "x400ctl: there is no object a?x400ctl: b; x400ctl show lists all\n");
+    assert_string_equal(buf_cstr(&s->err), "x400ctl: there is no object a?x400ctl: b; x400ctl show "
+                                           "lists all, x400ctl add makes one\n");
     assert_int_equal(RUN(s, "set", "cn=london", "display-name=a"), 0);
     must_hold(out_of(s), SITE "/cn=Recipients/cn=LONDON (mailbox)\n");
     assert_int_equal(RUN(s, "set", "ou=london", "display-name=b"), 0);

@@ -91,7 +91,10 @@ static const struct {
      "remote-gdi: admd: 'a_b' is not allowed: must be 0..16 PrintableString characters"},
     {"remote-gdi: {country: GB, prmd: ''}",
      "remote-gdi: prmd: '' is not allowed: must be 1..16 PrintableString characters"},
-    {"remote-gdi: GB", "remote-gdi: 'GB' is not a mapping with country, admd or prmd"},
+    {"remote-gdi: O=X; C=GB", "remote-gdi: 'O=X; C=GB' is not a domain such as P=ACME; A= ; C=GB: "
+                              "O is not a part of a domain"},
+    {"remote-gdi: P=*; C=GB",
+     "remote-gdi: prmd: '*' is not allowed: must be 1..16 PrintableString characters"},
     {"collect: sun\n    schedule: mon\n    two-way-alternate: true",
      "collect: schedule allows no call at any of these times"},
     {"schedule: remote-initiated",

@@ -200,6 +200,8 @@ static void ask_about_the_directory(void)
     post("/v1/apply", "objects: {" EVES ": {addresses: ['" EVE "']}}");
     get("/v1/people" EVES);
     ask("POST /v1/people" EVES "/leave", "{'give-mail-to':'" MAILBOX "'}", 200);
+    post("/v1/objects", "{'class':'mailbox','name':'Zoe'}");
+    post("/v1/rename", "{'object':'" SITE "/cn=Recipients/cn=Zoe','name':'Zara'}");
     get("/v1/objects" MAILBOX);
     ask("PUT /v1/objects" ACCOUNT, "{'role':'viewer'}", 200);
 }

@@ -4,6 +4,7 @@
 #include "fixture.h"
 
 #include "base/error.h"
+#include "conf/directory/rename.h"
 #include "mta/routing/former_holder.h"
 
 #include <setjmp.h>
@@ -159,6 +160,52 @@ static void its_failed_opens_do_not_bring_its_queue_back(void **state)
     assert_null(mta_find_queue(b->mta, TO_PARIS));
 }
 
+/* ---- a connector that is renamed ------------------------------------------------------------- */
+
+static void rename_paris(struct bench *b)
+{
+    struct directory *after;
+    struct conf_errors errors;
+    char text[512];
+
+    renew(b, TO_PARIS);
+    conf_errors_init(&errors, "test");
+    assert_int_equal(directory_rename(b->directory, TO_PARIS, "to France", &after, &errors), X4_OK);
+    directory_unref(&b->directory);
+    b->directory = after;
+    assert_int_equal(mta_configure(b->mta, after, text, sizeof(text)), X4_OK);
+}
+
+static void a_repetition_is_recognized_after_a_rename(void **state)
+{
+    struct bench *b = *state;
+    const struct slice apdu =
+        bench_foreign(b, &(struct letter){.originator = BOB, .recipients = {EVA}}, CONTENT);
+
+    assert_int_equal(bench_receive(b, TO_PARIS, apdu), X4_OK);
+    rename_paris(b);
+    assert_int_equal(bench_receive(b, TO_FRANCE, apdu), X4_OK);
+    assert_true(bench_has_event(b, EVENT_DUPLICATE_DROPPED));
+    assert_int_equal(bench_queued(b, TO_BERLIN), 1);
+}
+
+static void a_crash_leaves_no_item_under_the_old_name(void **state)
+{
+    struct bench *b = *state;
+
+    for (int i = 0; i < MANY; i++)
+        bench_submit(b, &(struct letter){.recipients = {BOB}}, CONTENT);
+    bench_advance(b, 15 * SECOND_MS);
+    rename_paris(b);
+    while (!mta_find_queue(b->mta, TO_FRANCE) || !bench_queued(b, TO_FRANCE))
+        bench_step(b);
+    assert_in_range(bench_queued(b, TO_FRANCE), 1, MANY - 1);
+    bench_crash(b);
+    bench_advance(b, SECOND_MS);
+    assert_int_equal(bench_queued(b, TO_FRANCE), MANY);
+    assert_int_equal(mta_item_count(b->mta), MANY);
+}
+
 #define T(name) cmocka_unit_test_setup_teardown(name, bench_setup, bench_teardown)
 
 int main(void)
@@ -170,6 +217,8 @@ int main(void)
         T(nothing_goes_back_over_a_renamed_connector),
         T(another_mta_of_that_name_is_a_way),
         T(its_failed_opens_do_not_bring_its_queue_back),
+        T(a_repetition_is_recognized_after_a_rename),
+        T(a_crash_leaves_no_item_under_the_old_name),
     };
 
     return cmocka_run_group_tests(tests, NULL, NULL);

@@ -25,6 +25,15 @@ ROUTE(PATCH, "/v1/objects{dn}", CONFIGURE, JSON, JSON, admin_patch_object, HERE(
       PARAMS(CHANGE_PARAMS))
 ROUTE(DELETE, "/v1/objects{dn}", CONFIGURE, NONE, JSON, admin_delete_object, HERE(STORE),
       "Remove an object", PARAMS(CHANGE_PARAMS))
+ROUTE(POST, "/v1/objects", CONFIGURE, JSON, JSON, admin_add_object, HERE(STORE),
+      "Add an object by its name; its DN, address and stack follow from the site",
+      PARAMS(CHANGE_PARAMS))
+ROUTE(POST, "/v1/rename", CONFIGURE, JSON, JSON, admin_rename_object, HERE(STORE),
+      "Rename an object; it keeps its mail, and what refers to it follows", PARAMS(CHANGE_PARAMS))
+CALL(GET, "/v1/partner", VIEW, NONE, JSON, partner, HERE(ALWAYS),
+     "The sheet that tells a partner how to reach this MTA",
+     PARAMS({"connector", "string", "DN of the connector to that partner, if there is one already"},
+            {"secrets", "boolean", "also give our password; needs the right to configure"}))
 ROUTE(POST, "/v1/apply", CONFIGURE, DOCUMENT, JSON, admin_apply, HERE(STORE),
       "Apply a site file, all of it or nothing; returns the changes",
       PARAMS(CHANGE_PARAMS,

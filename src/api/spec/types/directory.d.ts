@@ -141,6 +141,9 @@ declare namespace Api {
     object: Dn;
     class: string;
     attributes: Record<string, AttributeChange>;
+    /** A rename is a removal, which has the new DN here, and an addition, which has the old one. */
+    'renamed-to'?: Dn;
+    'renamed-from'?: Dn;
   }
 
   interface ChangedRoute {
@@ -229,6 +232,28 @@ declare namespace Api {
     changes: ObjectChange[];
   }
 
+  interface NewObject {
+    class: string;
+    /** "Ann Smith"; or a DN, whose organization and site are made if they are missing. */
+    name: string;
+    /** Its name or DN; default: the only site, or the only one with a server. */
+    site?: string;
+    /** These come before what follows from the name and the sheet. */
+    attributes?: Attributes;
+    /** For a connector: the text that GET /v1/partner has given at the partner's MTA. */
+    sheet?: string;
+  }
+
+  interface PartnerSheet {
+    /** For people, and for the partner's x400d. It never has a password. */
+    sheet: string;
+    'has-password': boolean;
+    /** The one that we send; only with secrets. */
+    password?: string;
+    /** What the operator should check before passing the sheet on. */
+    remark?: string;
+  }
+
   interface Routes {
     'GET /v1/schema': { answer: Record<string, ClassSchema> };
     'GET /v1/directory': {
@@ -239,6 +264,9 @@ declare namespace Api {
     'PUT /v1/objects{dn}': { body: Attributes; answer: ChangeResult };
     'PATCH /v1/objects{dn}': { body: Attributes; answer: ChangeResult };
     'DELETE /v1/objects{dn}': { answer: ChangeResult };
+    'POST /v1/objects': { body: NewObject; answer: ChangeResult };
+    'POST /v1/rename': { body: { object: Dn; name: string }; answer: ChangeResult };
+    'GET /v1/partner': { answer: PartnerSheet };
     'POST /v1/apply': { body: string; answer: ChangeResult };
     'POST /v1/sheet': { body: string; answer: ChangeResult };
     'GET /v1/revisions': { answer: { items: Revision[]; next: string | null } };

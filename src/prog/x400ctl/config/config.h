@@ -14,6 +14,7 @@ command_fn cmd_gateway_map, cmd_gateway_import;
 command_fn cmd_revisions, cmd_revision_show, cmd_revision_compare, cmd_revision_revert;
 command_fn cmd_set;
 command_fn cmd_import;
+command_fn cmd_init, cmd_add, cmd_add_contact, cmd_add_connector, cmd_rename, cmd_partner;
 command_fn cmd_people, cmd_leave;
 
 /* Like resolve(), for the name of a mailbox, list or contact. */
@@ -24,6 +25,9 @@ command_fn cmd_member_add, cmd_member_remove;
 
 /* Begins a request about the object that the command's first word names. */
 struct request object_request(struct ctl *ctl, const char *method);
+/* Returns the command's words from this one on, each ATTRIBUTE=VALUE, as a JSON object. After a
+ * message the result is NULL, and *status is the exit status. */
+json_t *read_assignments(struct ctl *ctl, size_t first, int *status);
 /* Sends a request that changes the configuration, and prints the answer with show(), which should
  * call show_consequences(). It passes on --dry-run and --comment, and at a terminal it asks before
  * a change that does harm, unless --yes is given. The request may be sent more than once, so its

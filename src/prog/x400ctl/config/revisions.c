@@ -104,7 +104,13 @@ void show_difference(const json_t *json, size_t most)
         for (size_t m = 0; m < sizeof(marks) / sizeof(marks[0]); m++)
             if (x4_json_text_is(item, "change", marks[m].change))
                 mark = marks[m].mark;
-        printf("%s %s (%s)\n", mark, x4_json_text(item, "object"), x4_json_text(item, "class"));
+        if (x4_json_text(item, "renamed-from"))
+            continue;
+        if (x4_json_text(item, "renamed-to"))
+            printf("> %s (%s) is renamed to %s\n", x4_json_text(item, "object"),
+                   x4_json_text(item, "class"), conf_dn_leaf(x4_json_text(item, "renamed-to")));
+        else
+            printf("%s %s (%s)\n", mark, x4_json_text(item, "object"), x4_json_text(item, "class"));
         if (*mark == '*')
             show_attributes(json_object_get(item, "attributes"));
     }

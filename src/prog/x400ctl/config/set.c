@@ -75,19 +75,37 @@ static bool put_assignment(json_t *changes, const struct conf_attribute *a, cons
     return good;
 }
 
+/* A password that is named without a value is asked for, or read from standard input. Returns NULL
+ * after printing an error. */
+static json_t *read_secret(const struct conf_attribute *a)
+{
+    char question[128], line[ANSWER_SIZE];
+    json_t *value;
+
+    snprintf(question, sizeof(question), "%s:", a->name);
+    value = ask_password(question, line) && *line ? json_string(line) : NULL;
+    explicit_bzero(line, sizeof(line));
+    if (!value)
+        complain(0, "%s: no password was given; %s= removes it", a->name, a->name);
+    return value;
+}
+
 /* Returns all assignments as one JSON object, or NULL after printing an error. */
-static json_t *parse_assignments(const struct args *args)
+static json_t *parse_assignments(const struct args *args, size_t first)
 {
     json_t *changes = json_object();
 
-    for (size_t i = 1; i < args->word_count; i++) {
+    for (size_t i = first; i < args->word_count; i++) {
         char *word = args->word[i];
         char *equals = strchr(word, '=');
         const struct conf_attribute *a = NULL;
         char name[128], attribute[128];
         json_t *value = NULL;
 
-        if (!equals || equals == word || equals - word >= (long)sizeof(name)) {
+        if (!equals && (a = find_attribute(word)) && a->flags & CONF_SECRET) {
+            snprintf(name, sizeof(name), "%s", a->name);
+            value = read_secret(a);
+        } else if (!equals || equals == word || equals - word >= (long)sizeof(name)) {
             complain(0, "%s is not ATTRIBUTE=VALUE", word);
         } else if (!equals[1] && (equals[-1] == '+' || equals[-1] == '-')) {
             complain(0, "%s needs the value to %s", word, equals[-1] == '+' ? "add" : "remove");
@@ -191,6 +209,17 @@ static int resolve_references(struct ctl *ctl, json_t *changes)
     return status;
 }
 
+json_t *read_assignments(struct ctl *ctl, size_t first, int *status)
+{
+    json_t *changes = parse_assignments(&ctl->args, first);
+
+    *status = changes ? resolve_references(ctl, changes) : EXIT_USAGE;
+    if (*status == EXIT_DONE)
+        return changes;
+    json_decref(changes);
+    return NULL;
+}
+
 int cmd_set(struct ctl *ctl)
 {
     struct request r;
@@ -199,12 +228,9 @@ int cmd_set(struct ctl *ctl)
 
     if (ctl->args.word_count == 1)
         return list_attributes(ctl);
-    changes = parse_assignments(&ctl->args);
-    status = changes ? resolve_references(ctl, changes) : EXIT_USAGE;
-    if (status != EXIT_DONE) {
-        json_decref(changes);
+    changes = read_assignments(ctl, 1, &status);
+    if (!changes)
         return status;
-    }
     r = object_request(ctl, "PATCH");
     request_set_json(&r, changes);
     return send_change(&r);

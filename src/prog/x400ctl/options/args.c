@@ -28,11 +28,27 @@ static const struct option_spec *find_option(const struct option_spec *options, 
     return NULL;
 }
 
+/* Other commands name their subject first, so people also type "mailbox add". But "list add" alone
+ * asks for a list of that name. */
+static const struct command *find_reversed_add(const struct args *args)
+{
+    if (args->word_count < 2 || strcmp(args->word[1], "add") != 0 ||
+        (args->word_count == 2 && strcmp(args->word[0], "list") == 0))
+        return NULL;
+    for (const struct command *c = args->commands; c->name; c++)
+        if (strncmp(c->name, "add ", 4) == 0 && strcmp(c->name + 4, args->word[0]) == 0)
+            return c;
+    return NULL;
+}
+
 /* The command that the words begin with; *used: how many words that are. */
 static const struct command *find_command(const struct args *args, size_t *used)
 {
     char two[128] = "";
 
+    *used = 2;
+    if (find_reversed_add(args))
+        return find_reversed_add(args);
     if (args->word_count >= 2)
         snprintf(two, sizeof(two), "%s %s", args->word[0], args->word[1]);
     for (const struct command *c = args->commands; args->word_count > 0 && c->name; c++) {

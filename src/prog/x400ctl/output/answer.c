@@ -176,3 +176,16 @@ void suggest_command(const char *why, ...)
         print_command(buf_cstr(&line), why);
     buf_free(&line);
 }
+
+void suggest_shell(const char *before, const char *word, const char *after)
+{
+    struct buf quoted;
+
+    buf_init(&quoted, TEXT_MAX);
+    put_shell_word(word, &quoted);
+    if (buf_cstr(&quoted)) {
+        begin_advice();
+        print_line(stdout, "%s%s%s", before, buf_cstr(&quoted) + strlen(" "), after);
+    }
+    buf_free(&quoted);
+}

@@ -28,6 +28,8 @@ void begin_paragraph(void);
  * with these words, which end with NULL and are quoted for the shell. */
 void print_advice(const char *text);
 void suggest_command(const char *why, ...) __attribute__((sentinel));
+/* Suggests a command of another program. word is quoted, and what is around it stays as it is. */
+void suggest_shell(const char *before, const char *word, const char *after);
 /* Makes suggested commands name the control socket, for it is not the one they would find. */
 void suggest_with_socket(const char *path);
 

@@ -122,3 +122,9 @@ bool read_file(const char *path, struct buf *out);
 /* The same for a text that a person has saved, which comes as clean UTF-8 (text/text_file.h). */
 bool read_text_file(const char *path, struct buf *out);
 void complain_of_text(const char *path, struct text_file_fault fault, const char *advice);
+/* Asks a question at the terminal, and reads the answer without its line end. False: the input has
+ * ended. */
+enum { ANSWER_SIZE = 1024 };
+bool ask(const char *question, char line[ANSWER_SIZE]);
+/* The same without showing what is typed. Without a terminal it only reads a line. */
+bool ask_password(const char *question, char line[ANSWER_SIZE]);

@@ -83,7 +83,7 @@ static int not_found(struct ctl *ctl, const char *kind, const char *name)
             buf_printf(&list, "%s%s", list.len ? ", " : "", conf_dn_leaf(key));
     }
     if (!kind)
-        complain(0, "there is no object %s; x400ctl show lists all", name);
+        complain(0, "there is no object %s; x400ctl show lists all, x400ctl add makes one", name);
     else
         complain(0, "there is no %s %s%s%s%s", kind, name, list.len ? "; there is " : "",
                  buf_cstr(&list) ? buf_cstr(&list) : "", n > SHOWN ? ", ..." : "");

@@ -1,0 +1,185 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* Makes a document for one new object from its name, and applies it (new_object.h). */
+#include "conf/directory/new_object.h"
+
+#include "base/error.h"
+#include "base/json.h"
+#include "base/words.h"
+#include "conf/directory/naming.h"
+#include "conf/directory/partner_sheet.h"
+
+#include <stdio.h>
+#include <stdlib.h>
+#include <strings.h>
+
+struct addition {
+    const struct directory *from;
+    const json_t *order;
+    const struct conf_class *class_;
+    struct conf_naming naming; /* without a site if that is new too */
+    struct conf_spot spot;
+    json_t *objects;    /* of the document */
+    json_t *attributes; /* of the new object among them */
+};
+
+static bool is_well_formed(const json_t *order, struct conf_errors *errors)
+{
+    static const char members[] = "class|name|site|sheet|attributes";
+    const char *key;
+    json_t *value;
+
+    json_object_foreach((json_t *)(uintptr_t)order, key, value)
+    {
+        const struct conf_spot spot = {errors, NULL, NULL, key};
+        const bool is_attributes = strcmp(key, "attributes") == 0;
+
+        if (words_index(members, key) < 0)
+            conf_error_add(&spot, "unknown: must be class, name, site, attributes or sheet");
+        else if (is_attributes ? !json_is_object(value) : !json_is_string(value))
+            conf_error_add(&spot, "must be %s", is_attributes ? "a mapping" : "a text");
+    }
+    if (!errors->count && !*x4_json_text_or(order, "name", ""))
+        conf_error_add(&(struct conf_spot){errors, NULL, NULL, "name"}, "missing");
+    return errors->count == 0;
+}
+
+static const struct conf_class *find_class(const json_t *order, struct conf_errors *errors)
+{
+    const char *name = x4_json_text_or(order, "class", "");
+    const struct conf_class *class_ = conf_class_find(name);
+    const char *near = class_ ? NULL : conf_suggest_class(name);
+
+    if (!class_)
+        conf_error_add(&(struct conf_spot){errors, NULL, NULL, "class"},
+                       "'%.64s' is not a class%s%s%s", name, near ? "; did you mean " : "",
+                       near ? near : "", near ? "?" : "");
+    return class_;
+}
+
+/* A full name may lie in a site, or in an organization, that has yet to be made. */
+static void add_parents(struct addition *a, const char *dn)
+{
+    const char *end = dn;
+
+    for (enum conf_class_id id = CONF_ORGANIZATION; id <= CONF_SITE; id++) {
+        char parent[CONF_DN_MAX + 1];
+
+        conf_dn_step(&end);
+        snprintf(parent, sizeof(parent), "%.*s", (int)(end - dn), dn);
+        if (!*end || !conf_dn_has_shape(parent, conf_class(id)->shape))
+            return;
+        if (!directory_find(a->from, parent))
+            json_object_set_new(a->objects, parent, json_object());
+        else if (id == CONF_SITE)
+            conf_naming_init(&a->naming, a->from, parent, &a->spot);
+    }
+}
+
+/* Returns the DN, or NULL after an error was added. */
+static char *place(struct addition *a)
+{
+    const char *name = x4_json_text_or(a->order, "name", "");
+    char *dn = NULL;
+
+    if (*name == '/' && (dn = conf_dn_normal(&a->spot, NULL, name)))
+        add_parents(a, dn);
+    else if (*name != '/' &&
+             conf_naming_init(&a->naming, a->from, x4_json_text(a->order, "site"), &a->spot))
+        dn = conf_naming_dn(&a->naming, a->class_, name, &a->spot);
+    return dn;
+}
+
+static bool is_given(const struct addition *a, const char *name)
+{
+    const json_t *value = json_object_get(a->attributes, name);
+
+    return value && !json_is_null(value);
+}
+
+static void complete_recipient(struct addition *a, const char *name)
+{
+    struct conf_spot spot = a->spot;
+    char *address;
+
+    if (strchr(name, ' ') && !json_object_get(a->attributes, "display-name"))
+        json_object_set_new(a->attributes, "display-name", json_string(name));
+    if (a->class_->id == CONF_CONTACT || is_given(a, "addresses"))
+        return;
+    spot.attribute = "addresses";
+    address = conf_naming_address(&a->naming, a->class_, &(struct conf_person){name}, &spot);
+    json_object_set_new(a->attributes, "addresses", json_pack("[s*]", address));
+    free(address);
+}
+
+/* Returns the stack that is given, or else the only one of the site. */
+static const struct conf_object *choose_stack(struct addition *a)
+{
+    struct conf_spot spot = a->spot;
+    const struct conf_object *stack;
+
+    if (is_given(a, "stack"))
+        return directory_find_as_written(a->from, x4_json_text_or(a->attributes, "stack", ""));
+    stack = a->naming.site ? conf_only_stack(a->from, a->naming.site) : NULL;
+    spot.attribute = "stack";
+    if (stack)
+        json_object_set_new(a->attributes, "stack", json_string(stack->dn));
+    else
+        conf_error_add(&spot, "missing, and the site does not have exactly one");
+    return stack;
+}
+
+/* People call a connector "to Paris", and its MTA PARIS. */
+static void complete_connector(struct addition *a, const char *name)
+{
+    const struct conf_object *stack = choose_stack(a);
+    const char *sheet = x4_json_text(a->order, "sheet");
+
+    if (sheet && stack && stack->class_->id == CONF_STACK)
+        conf_partner_sheet_take(a->from, stack, slice_str(sheet), a->attributes, &a->spot);
+    if (!is_given(a, "remote-mta-name"))
+        json_object_set_new(a->attributes, "remote-mta-name",
+                            json_string(name + (strncasecmp(name, "to ", 3) == 0 ? 3 : 0)));
+}
+
+static void complete(struct addition *a, const char *dn)
+{
+    const enum conf_class_id id = a->class_->id;
+    const json_t *given = json_object_get(a->order, "attributes");
+
+    a->spot.dn = dn;
+    json_object_set_new(a->objects, dn, given ? json_deep_copy(given) : json_object());
+    a->attributes = json_object_get(a->objects, dn);
+    json_object_set_new(a->attributes, "class", json_string(a->class_->name));
+    if (directory_find(a->from, dn))
+        conf_error_add(&a->spot, "it exists already");
+    else if (a->class_ == conf_class(CONF_CONNECTOR))
+        complete_connector(a, conf_dn_leaf(dn));
+    else if (x4_json_text(a->order, "sheet"))
+        conf_error_add(&a->spot, "only a connector can be made from a partner's sheet");
+    else if (id == CONF_MAILBOX || id == CONF_LIST || id == CONF_CONTACT)
+        complete_recipient(a, conf_dn_leaf(dn));
+}
+
+int directory_add(const struct directory *from, const json_t *order, struct directory **out,
+                  struct conf_errors *errors)
+{
+    struct conf_document document = {.root = json_pack("{s:{}}", "objects")};
+    struct addition a = {.from = from,
+                         .order = order,
+                         .class_ = is_well_formed(order, errors) ? find_class(order, errors) : NULL,
+                         .spot = {.errors = errors},
+                         .objects = json_object_get(document.root, "objects")};
+    char *dn = a.class_ ? place(&a) : NULL;
+    int error = X4_ENOMEM;
+
+    *out = NULL;
+    if (dn)
+        complete(&a, dn);
+    if (errors->count > 0)
+        error = X4_ECONFIG;
+    else if (a.attributes)
+        error = directory_apply(from, &document, DIRECTORY_MERGE, out, errors);
+    conf_document_free(&document);
+    free(dn);
+    return error;
+}

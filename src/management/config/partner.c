@@ -1,0 +1,97 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* Answers GET /v1/partner with the sheet that tells a partner how to reach this MTA. Most of it
+ * comes from the configuration (conf/directory/partner_sheet.h). This file adds what only the
+ * running MTA knows: the name of its machine, a port that the system has chosen, and the names in
+ * its certificate. */
+#include "base/error.h"
+#include "conf/directory/partner_sheet.h"
+#include "management/common/context.h"
+#include "management/common/handlers.h"
+
+#include <stdlib.h>
+#include <sys/utsname.h>
+
+/* Without a connector this is the first stack of our server. False after an error reply. */
+static bool find_subject(const struct mta *mta, const char *dn, struct conf_own_facts *out,
+                         struct admin_reply *reply)
+{
+    const struct directory *directory = mta_directory(mta);
+
+    out->connector = dn ? directory_find(directory, dn) : NULL;
+    if (dn && (!out->connector || out->connector->class_ != conf_class(CONF_CONNECTOR))) {
+        admin_reply_error(reply, X4_ENOTFOUND, "there is no X.400 connector %s", dn);
+        return false;
+    }
+    if (dn)
+        out->stack = directory_follow(directory, out->connector, "stack");
+    while (!dn && (out->stack = directory_next(directory, CONF_STACK, out->stack)) &&
+           !conf_dn_is_below(out->stack->dn, mta_server(mta)->dn))
+        ;
+    if (!out->stack)
+        admin_reply_error(reply, X4_ESTATE, "this MTA has no stack, so nobody can call it");
+    return out->stack != NULL;
+}
+
+static int port_of(const struct control *c, const struct conf_object *stack)
+{
+    json_t *listeners = connectors_listeners(c->p.connectors), *listener;
+    int port = (int)conf_int(stack, "port");
+    size_t i;
+
+    json_array_foreach(listeners, i, listener)
+    {
+        const char *colon = strrchr(x4_json_text_or(listener, "local", ""), ':');
+
+        if (!port && colon && conf_dn_equal(x4_json_text_or(listener, "stack", ""), stack->dn))
+            port = (int)strtol(colon + 1, NULL, 10);
+    }
+    json_decref(listeners);
+    return port;
+}
+
+static const char *certificate_names(const json_t *files, const struct conf_object *stack)
+{
+    const char *path = conf_str(stack, "certificate");
+
+    for (size_t i = 0; path && i < json_array_size(files); i++) {
+        const json_t *file = json_array_get(files, i);
+
+        if (x4_json_text_is(file, "attribute", "certificate") &&
+            x4_json_text_is(file, "file", path))
+            return x4_json_text(json_array_get(json_object_get(file, "contents"), 0), "names");
+    }
+    return NULL;
+}
+
+void control_partner(void *ctx, const struct admin_query *query, struct admin_reply *reply)
+{
+    const struct control *c = ctx;
+    const struct directory *directory = mta_directory(c->p.mta);
+    struct conf_own_facts facts = {.stack = NULL};
+    const char *password = NULL;
+    json_t *files, *remark = NULL;
+    struct utsname machine;
+    struct buf sheet;
+
+    if (!find_subject(c->p.mta, admin_query_text(query, "connector"), &facts, reply))
+        return;
+    files = trust_describe_files(c->p.connectors);
+    facts.host_name = uname(&machine) == 0 ? machine.nodename : c->p.node;
+    facts.port = port_of(c, facts.stack);
+    facts.certificate_names = certificate_names(files, facts.stack);
+    buf_init(&sheet, CONTROL_ARENA);
+    if (!conf_partner_sheet_print(directory, &facts, &sheet))
+        remark =
+            json_sprintf("%s is only the name of this machine; if partners reach it by another, "
+                         "set public-hosts of the stack %s",
+                         facts.host_name, conf_dn_leaf(facts.stack->dn));
+    if (admin_query_flag(query, "secrets")) {
+        password = conf_own_password(directory, &facts);
+        CONTROL_EVENT(c, EVENT_SECRETS_SHOWN, EV_STR("user", admin_reply_user(reply)));
+    }
+    admin_reply_json(reply, json_pack("{s:s, s:b, s:s*, s:o*}", "sheet", buf_cstr(&sheet),
+                                      "has-password", conf_own_password(directory, &facts) != NULL,
+                                      "password", password, "remark", remark));
+    buf_free(&sheet);
+    json_decref(files);
+}

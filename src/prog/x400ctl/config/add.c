@@ -1,0 +1,274 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* "x400ctl add" makes a mailbox, list, contact or connector, and "x400ctl rename" gives one another
+ * name. x400d works out all that follows from the name; these commands only turn options into
+ * attributes, and say what has been made and what to do next. */
+#include "prog/x400ctl/config/config.h"
+
+#include "conf/schema/dn.h"
+#include "prog/x400ctl/output/answer.h"
+
+#include <string.h>
+#include <unistd.h>
+
+/* The options that stand for attributes. A name means the same for all classes that have it. */
+static const struct {
+    const char *option, *attribute;
+    bool is_list;
+} shorthands[] = {
+    {"address", "addresses", true},
+    {"member", "members", true},
+    {"owner", "owner", false},
+    {"deputy", "deputy", false},
+    {"host", "remote-hosts", true},
+    {"port", "remote-port", false},
+    {"mta-name", "remote-mta-name", false},
+    {"space", "address-spaces", true},
+};
+
+static void take_options(const struct args *args, json_t *attributes)
+{
+    for (size_t i = 0; i < sizeof(shorthands) / sizeof(shorthands[0]); i++) {
+        const char *last = args_option(args, shorthands[i].option), *value;
+        json_t *list;
+
+        if (!last)
+            continue;
+        list = shorthands[i].is_list ? json_array() : NULL;
+        for (size_t n = 0; list && (value = args_each(args, shorthands[i].option, n)); n++)
+            json_array_append_new(list, json_string(value));
+        json_object_set_new(attributes, shorthands[i].attribute, list ? list : json_string(last));
+    }
+}
+
+/* ---- the answer ------------------------------------------------------------------------------ */
+
+static const json_t *added_object(const json_t *json)
+{
+    const json_t *changes = json_object_get(json, "changes");
+
+    /* A parent that had to be made comes before it. */
+    return json_array_get(changes, json_array_size(changes) - 1);
+}
+
+static json_t *value_of(const json_t *added, const char *attribute)
+{
+    return json_object_get(json_object_get(json_object_get(added, "attributes"), attribute), "to");
+}
+
+/* Each item has a line of its own, but a long list is only counted. */
+static void print_values(const char *label, const json_t *values)
+{
+    enum { SHOWN = 5 };
+    const json_t *item;
+    size_t i;
+
+    json_array_foreach(values, i, item)
+    {
+        if (i < SHOWN)
+            print_fact(i ? "" : label, "%s",
+                       json_is_string(item) ? json_string_value(item)
+                                            : x4_json_text_or(item, "space", ""));
+    }
+    if (i > SHOWN)
+        print_fact("", "and %zu more", i - SHOWN);
+}
+
+/* What a sheet has set was written by somebody else, so the operator should see it. */
+static void print_partner(const json_t *added)
+{
+    const char *tls = json_string_value(value_of(added, "tls"));
+    const char *authentication = json_string_value(value_of(added, "authentication"));
+    const json_t *port = value_of(added, "remote-port");
+
+    print_fact("Partner", "%s, %s, %s", json_string_value(value_of(added, "remote-mta-name")),
+               authentication && strcmp(authentication, "strong") == 0 ? "with signed binds"
+               : value_of(added, "remote-mta-password")                ? "with a password"
+                                                                       : "without a password",
+               tls && strcmp(tls, "off") != 0 ? "over TLS" : "without TLS");
+    print_values("Host", value_of(added, "remote-hosts"));
+    print_fact("Port", "%lld", port ? json_integer_value(port) : 102);
+    print_values("Mail for", value_of(added, "address-spaces"));
+}
+
+static void show_object(const json_t *json, const char *verb)
+{
+    const json_t *added = added_object(json);
+    struct verdict verdict;
+
+    verdict_set(&verdict, "ok", "%s the %s %s", verb, x4_json_text_or(added, "class", "object"),
+                conf_dn_leaf(x4_json_text_or(added, "object", "")));
+    print_verdict(&verdict);
+    print_values("Address", value_of(added, "addresses"));
+    print_values("Members", value_of(added, "members"));
+    if (value_of(added, "target"))
+        print_fact("Stands for", "%s", json_string_value(value_of(added, "target")));
+    if (value_of(added, "remote-mta-name"))
+        print_partner(added);
+    show_consequences(json);
+}
+
+static void show_planned(const json_t *json)
+{
+    show_object(json, "This would add");
+}
+
+static void show_added(const json_t *json)
+{
+    const json_t *added = added_object(json);
+    const char *name = conf_dn_leaf(x4_json_text_or(added, "object", ""));
+
+    show_object(json, "Added");
+    if (x4_json_text_is(added, "class", "mailbox"))
+        suggest_command("try it", "send", "--from", name, "--to", name, "--subject", "Hello",
+                        "--text", "Hello", NULL);
+    else if (x4_json_text_is(added, "class", "list"))
+        suggest_command("add members", "member", "add", name, "NAME", NULL);
+    else if (x4_json_text_is(added, "class", "contact"))
+        suggest_command("see where its mail goes", "route", name, NULL);
+    else if (value_of(added, "address-spaces"))
+        suggest_command("test it, once the partner has a connector to us", "ping", name, NULL);
+    else
+        suggest_command("no mail goes there yet", "set", name, "address-spaces=P=NAME; A= ; C=XX",
+                        NULL);
+}
+
+/* ---- adding ---------------------------------------------------------------------------------- */
+
+/* Takes the reference to the attributes, and that to the sheet, which may be NULL. */
+static int add(struct ctl *ctl, json_t *attributes, json_t *sheet)
+{
+    const struct args *args = &ctl->args;
+    struct request r = request_begin(ctl, "POST", "/v1/objects");
+    json_t *order;
+
+    take_options(args, attributes);
+    order = json_pack("{s:s, s:s, s:s*, s:o, s:o*}", "class", strchr(args->command->name, ' ') + 1,
+                      "name", args->word[0], "site", args_option(args, "site"), "attributes",
+                      attributes, "sheet", sheet);
+    if (!order)
+        r.status = complain(EXIT_USAGE, "the name is not in UTF-8");
+    request_set_json(&r, order);
+    request_change(&r, args_option(args, "dry-run") ? show_planned : show_added);
+    return request_end(&r);
+}
+
+int cmd_add(struct ctl *ctl)
+{
+    int status;
+    json_t *attributes = read_assignments(ctl, 1, &status);
+
+    return attributes ? add(ctl, attributes, NULL) : status;
+}
+
+int cmd_add_contact(struct ctl *ctl)
+{
+    int status;
+    json_t *attributes = read_assignments(ctl, 2, &status);
+
+    json_object_set_new(attributes, "target", json_string(ctl->args.word[1]));
+    return attributes ? add(ctl, attributes, NULL) : status;
+}
+
+/* Returns the text of a file, or only its first line. NULL after a message. */
+static json_t *read_text(const char *path, bool is_line)
+{
+    struct buf text;
+    json_t *result;
+
+    if (!read_text_file(path, &text))
+        return NULL;
+    if (is_line && buf_cstr(&text))
+        text.len = strcspn(buf_cstr(&text), "\r\n");
+    result = json_stringn((const char *)buf_view(&text).p, text.len);
+    if (!result)
+        complain(0, "%s is not a text", path);
+    buf_free(&text);
+    return result;
+}
+
+/* An empty password means that the partner sends none. False after a message. */
+static bool get_password(const struct ctl *ctl, json_t *attributes)
+{
+    static const char attribute[] = "remote-mta-password";
+    const char *file = args_option(&ctl->args, "password-file");
+    char line[ANSWER_SIZE];
+    json_t *password;
+
+    if (!file && (json_object_get(attributes, attribute) || !isatty(STDIN_FILENO)))
+        return true;
+    if (file)
+        password = read_text(file, true);
+    else if (ask_password("Password that the partner sends (Enter: it sends none):", line))
+        password = json_string(line);
+    else
+        return complain(false, "nothing was changed");
+    explicit_bzero(line, sizeof(line));
+    if (json_string_length(password))
+        json_object_set(attributes, attribute, password);
+    json_decref(password);
+    return password != NULL;
+}
+
+int cmd_add_connector(struct ctl *ctl)
+{
+    const char *from = args_option(&ctl->args, "from");
+    int status;
+    json_t *attributes = read_assignments(ctl, 1, &status), *sheet = NULL;
+
+    if (!attributes)
+        return status;
+    if (!from && !args_option(&ctl->args, "host") && !json_object_size(attributes))
+        complain(0, "say who the partner is, with --from SHEET or with --host, --mta-name and "
+                    "--space; see x400ctl add connector --help");
+    else if ((!from || (sheet = read_text(from, false))) && get_password(ctl, attributes))
+        return add(ctl, attributes, sheet);
+    json_decref(attributes);
+    json_decref(sheet);
+    return EXIT_USAGE;
+}
+
+/* ---- renaming -------------------------------------------------------------------------------- */
+
+static void show_renamed(const json_t *json)
+{
+    const json_t *changes = json_object_get(json, "changes"), *old = json_array_get(changes, 0);
+    json_t *holders = json_array(), *item;
+    struct verdict verdict;
+    char revision[24];
+    size_t i;
+
+    verdict_set(&verdict, "ok", "Renamed the %s %s to %s", x4_json_text_or(old, "class", "object"),
+                conf_dn_leaf(x4_json_text_or(old, "object", "")),
+                conf_dn_leaf(x4_json_text_or(old, "renamed-to", "")));
+    print_verdict(&verdict);
+    print_fact("It keeps", "%s",
+               x4_json_text_is(old, "class", "mailbox")     ? "its mail and its addresses"
+               : x4_json_text_is(old, "class", "connector") ? "its queue"
+                                                            : "");
+    json_array_foreach(changes, i, item)
+    {
+        if (x4_json_text_is(item, "change", "changed"))
+            json_array_append_new(holders,
+                                  json_sprintf("the %s %s", x4_json_text_or(item, "class", ""),
+                                               conf_dn_leaf(x4_json_text_or(item, "object", ""))));
+    }
+    print_values("Changed in", holders);
+    json_decref(holders);
+    show_consequences(json);
+    snprintf(revision, sizeof(revision), "%lld", x4_json_int(json, "revision"));
+    suggest_command("if you want to take it back", "revision", "revert", revision, NULL);
+}
+
+int cmd_rename(struct ctl *ctl)
+{
+    const struct args *args = &ctl->args;
+    struct request r = request_begin(ctl, "POST", "/v1/rename");
+    const char *dn = resolve(ctl, args_option(args, "class"), args->word[0], &r.status);
+    json_t *order = dn ? json_pack("{s:s, s:s}", "object", dn, "name", args->word[1]) : NULL;
+
+    if (dn && !order)
+        r.status = complain(EXIT_USAGE, "the name is not in UTF-8");
+    request_set_json(&r, order);
+    request_change(&r, args_option(args, "dry-run") ? show_changes : show_renamed);
+    return request_end(&r);
+}

@@ -1,0 +1,388 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* "x400ctl init" writes the node file and the site file of a new MTA, from little more than its
+ * domain. It is the one command that runs before there is an x400d to ask. So it checks both files
+ * with the code that will read them, and writes either both or none. */
+#include "prog/x400ctl/config/config.h"
+
+#include "base/error.h"
+#include "conf/directory/new_object.h"
+#include "conf/node/node.h"
+#include "conf/schema/values.h"
+#include "prog/x400ctl/output/answer.h"
+
+#include <dirent.h>
+#include <errno.h>
+#include <fcntl.h>
+#include <grp.h>
+#include <limits.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/random.h>
+#include <sys/stat.h>
+#include <unistd.h>
+
+#define SYSTEM_DIRECTORY X400D_SYSCONFDIR "/x400d"
+#define SYSTEM_STORE     "/var/lib/x400d"
+#define SYSTEM_USER      "x400d"
+
+enum { PASSWORD_LEN = 20, UNPRIVILEGED_PORT = 10102, NAME_SIZE = 256, PATH_SIZE = PATH_MAX + 16 };
+
+struct plan {
+    const struct args *args;
+    bool is_private; /* It lies in a directory of the user's, and not in those of the system. */
+    char directory[PATH_MAX];
+    char node_file[PATH_SIZE], site_file[PATH_SIZE], store[PATH_SIZE], socket[PATH_SIZE];
+    gid_t group; /* of the files of the system */
+    json_t *domain;
+    char mta_name[NAME_SIZE];
+    struct directory *objects;
+    char *node_text, *site_text;
+};
+
+/* ---- what is asked for ----------------------------------------------------------------------- */
+
+static json_t *read_domain(const char *text)
+{
+    char why[CONF_WHY];
+    json_t *domain = conf_domain_parse(text, why);
+
+    if (domain && (x4_json_text(domain, "prmd") || x4_json_text(domain, "admd")))
+        return domain;
+    complain(0, "'%s' is not a domain such as 'P=ACME; A= ; C=GB': %s", text,
+             domain ? "it has neither P nor A" : why);
+    json_decref(domain);
+    return NULL;
+}
+
+/* NULL after a message. */
+static json_t *get_domain(const struct args *args)
+{
+    char line[ANSWER_SIZE];
+    json_t *domain = NULL;
+
+    if (args->word_count)
+        return read_domain(args->word[0]);
+    if (!isatty(STDIN_FILENO)) {
+        complain(0, "the domain is missing, as in: x400ctl init 'P=ACME; A= ; C=GB'");
+        return NULL;
+    }
+    fputs("The domain is what all your X.400 addresses end in: your own name (P), that of your\n"
+          "provider or a blank (A), and the country (C), as in P=ACME; A= ; C=GB. If this MTA is\n"
+          "for one site of several, put that in front: O=London; P=ACME; A= ; C=GB.\n",
+          stderr);
+    while (!domain && ask("Domain:", line))
+        domain = read_domain(line);
+    return domain;
+}
+
+/* ---- the site file --------------------------------------------------------------------------- */
+
+/* A part of the domain as a value of a DN, which cannot have a slash. */
+static void name_from(const json_t *domain, const char *first, char name[NAME_SIZE])
+{
+    snprintf(name, NAME_SIZE, "%s",
+             x4_json_text_or(domain, first,
+                             x4_json_text_or(domain, "prmd", x4_json_text_or(domain, "admd", ""))));
+    for (char *c = name; (c = strchr(c, '/'));)
+        *c = '-';
+}
+
+/* People may have to read it out, so it lacks the letters and digits that look alike. */
+static json_t *new_password(void)
+{
+    static const char letters[] = "abcdefghijkmnpqrstuvwxyz23456789";
+    uint8_t random[PASSWORD_LEN];
+    char text[PASSWORD_LEN];
+
+    if (getrandom(random, sizeof(random), 0) != (ssize_t)sizeof(random))
+        return NULL;
+    for (size_t i = 0; i < PASSWORD_LEN; i++)
+        text[i] = letters[random[i] % (sizeof(letters) - 1)];
+    return json_stringn(text, sizeof(text));
+}
+
+static json_t *all_of(const struct args *args, const char *option)
+{
+    json_t *list = args_option(args, option) ? json_array() : NULL;
+    const char *value;
+
+    for (size_t n = 0; (value = args_each(args, option, n)); n++)
+        json_array_append_new(list, json_string(value));
+    return list;
+}
+
+/* An address that is given may be the virtual one of a cluster, which a node does not always have.
+ */
+static json_t *stack_attributes(const struct plan *p)
+{
+    json_t *addresses = all_of(p->args, "listen");
+    const int64_t port = args_int(p->args, "port", p->is_private ? UNPRIVILEGED_PORT : 102);
+
+    if (!addresses && p->is_private && !args_option(p->args, "host"))
+        addresses = json_pack("[s]", "127.0.0.1");
+    return json_pack("{s:o*, s:o*, s:I, s:o*}", "local-addresses", addresses, "public-hosts",
+                     all_of(p->args, "host"), "port", (json_int_t)port, "freebind",
+                     args_option(p->args, "listen") ? json_true() : NULL);
+}
+
+/* Each step takes over its reference, and does nothing after an error. */
+static void step(struct plan *p, struct conf_errors *errors, json_t *order)
+{
+    struct directory *next = NULL;
+
+    if (p->objects && order)
+        directory_add(p->objects, order, &next, errors);
+    directory_unref(&p->objects);
+    p->objects = next;
+    json_decref(order);
+}
+
+static void make_objects(struct plan *p, struct conf_errors *errors)
+{
+    char organization[NAME_SIZE], name[NAME_SIZE], site[3 * NAME_SIZE], server[5 * NAME_SIZE];
+    json_t *gdi = json_copy(p->domain);
+
+    name_from(p->domain, "prmd", organization);
+    name_from(p->domain, "organization", name);
+    snprintf(site, sizeof(site), "/o=%s/ou=%s", organization, name);
+    for (char *c = name; *c; c++)
+        *c = *c >= 'a' && *c <= 'z' ? (char)(*c - 'a' + 'A') : *c;
+    snprintf(p->mta_name, sizeof(p->mta_name), "%s",
+             args_option(p->args, "mta-name") ? args_option(p->args, "mta-name") : name);
+    snprintf(server, sizeof(server), "%s/cn=Configuration/cn=Servers/cn=%s", site, p->mta_name);
+    json_object_del(gdi, "organization");
+    p->objects = directory_empty();
+    step(p, errors,
+         json_pack("{s:s, s:s, s:{s:o}}", "class", "site", "name", site, "attributes", "gdi", gdi));
+    step(p, errors, json_pack("{s:s, s:s}", "class", "mailbox", "name", "postmaster"));
+    step(p, errors,
+         json_pack("{s:s, s:s, s:{s:s, s:o, s:s+}}", "class", "server", "name", server,
+                   "attributes", "mta-name", p->mta_name, "mta-password", new_password(),
+                   "dead-letter-mailbox", site, "/cn=Recipients/cn=postmaster"));
+    step(p, errors,
+         json_pack("{s:s, s:s+, s:o}", "class", "stack", "name", server, "/cn=TCP", "attributes",
+                   stack_attributes(p)));
+}
+
+/* ---- the node file --------------------------------------------------------------------------- */
+
+static json_t *node_attributes(const struct plan *p)
+{
+    if (p->is_private)
+        return json_pack("{s:s, s:s, s:s}", "store", p->store, "socket", p->socket, "seed",
+                         p->site_file);
+    return json_pack("{s:s, s:s, s:s, s:s, s:[{s:s, s:s}, {s:s, s:s}]}", "store", p->store,
+                     "socket-group", SYSTEM_USER, "user", SYSTEM_USER, "seed", p->site_file, "log",
+                     "to", "system", "level", "info", "to", "/var/log/x400d/events.jsonl", "level",
+                     "info");
+}
+
+static char *print_new(json_t *tree)
+{
+    char *text = tree ? conf_yaml_print(tree) : NULL;
+
+    json_decref(tree);
+    return text;
+}
+
+static int make_texts(struct plan *p)
+{
+    struct conf_errors errors;
+    struct conf_object node;
+    size_t count;
+
+    conf_errors_init(&errors, NULL);
+    make_objects(p, &errors);
+    p->site_text = p->objects ? print_new(directory_json(p->objects, true)) : NULL;
+    p->node_text = print_new(node_attributes(p));
+    if (p->site_text && p->node_text && !conf_node_parse(slice_str(p->node_text), &node, &errors))
+        conf_node_free(&node);
+    count = errors.count;
+    for (size_t i = 0; i < count && i < CONF_ERRORS; i++)
+        complain(0, "%s%s%s", errors.item[i].attribute, *errors.item[i].attribute ? ": " : "",
+                 errors.item[i].message);
+    conf_errors_free(&errors);
+    if (count)
+        return complain(EXIT_CONFIG, "nothing was written; see x400ctl init --help");
+    return p->site_text && p->node_text ? EXIT_DONE
+                                        : complain(EXIT_USAGE, "an argument is not in UTF-8");
+}
+
+/* ---- the place ------------------------------------------------------------------------------- */
+
+static bool has_files(const char *path)
+{
+    DIR *directory = opendir(path);
+    const struct dirent *entry;
+    bool any = false;
+
+    while (directory && !any && (entry = readdir(directory)))
+        any = entry->d_name[0] != '.' && strcmp(entry->d_name, "lost+found") != 0;
+    if (directory)
+        closedir(directory);
+    return any;
+}
+
+static int find_system_place(struct plan *p)
+{
+    const struct group *group = getgrnam(SYSTEM_USER);
+
+    if (geteuid() != 0)
+        return complain(EXIT_DENIED, "only root can set up the MTA of this machine; use sudo, or "
+                                     "--directory PATH for one of your own");
+    if (!group)
+        return complain(EXIT_REFUSED, "there is no group " SYSTEM_USER " yet; run systemd-sysusers "
+                                      "and systemd-tmpfiles --create, or use --directory PATH");
+    p->group = group->gr_gid;
+    snprintf(p->directory, sizeof(p->directory), SYSTEM_DIRECTORY);
+    snprintf(p->store, sizeof(p->store), SYSTEM_STORE);
+    return EXIT_DONE;
+}
+
+/* The directory itself is made only when all has been checked. */
+static int find_private_place(struct plan *p, const char *path)
+{
+    char here[PATH_MAX] = "";
+
+    if (!realpath(path, p->directory) &&
+        (!*path || (*path != '/' && !getcwd(here, sizeof(here))) ||
+         (size_t)snprintf(p->directory, sizeof(p->directory), "%s%s%s", here, *here ? "/" : "",
+                          path) >= sizeof(p->directory)))
+        return complain(EXIT_USAGE, "--directory: '%s' cannot be used", path);
+    for (size_t len = strlen(p->directory); len > 1 && p->directory[len - 1] == '/'; len--)
+        p->directory[len - 1] = '\0';
+    snprintf(p->store, sizeof(p->store), "%s/store", p->directory);
+    snprintf(p->socket, sizeof(p->socket), "%s/control", p->directory);
+    return EXIT_DONE;
+}
+
+/* A store that has a configuration would not read the new site file. */
+static int find_place(struct plan *p)
+{
+    const char *path = args_option(p->args, "directory"), *taken = NULL;
+    const int status = path ? find_private_place(p, path) : find_system_place(p);
+    struct stat there;
+
+    if (status != EXIT_DONE)
+        return status;
+    p->is_private = path != NULL;
+    snprintf(p->node_file, sizeof(p->node_file), "%s/node.yaml", p->directory);
+    snprintf(p->site_file, sizeof(p->site_file), "%s/site.yaml", p->directory);
+    if (lstat(p->node_file, &there) == 0)
+        taken = p->node_file;
+    else if (lstat(p->site_file, &there) == 0)
+        taken = p->site_file;
+    else if (has_files(p->store))
+        taken = p->store;
+    return !taken ? EXIT_DONE
+                  : complain(EXIT_REFUSED,
+                             "%s exists, so an MTA has been set up here; nothing was written. "
+                             "Change it with x400ctl set and x400ctl add",
+                             taken);
+}
+
+/* ---- writing --------------------------------------------------------------------------------- */
+
+/* The site file has a password, so others may not read these files. False after a message. */
+static bool write_new(const struct plan *p, const char *path, const char *head, const char *text)
+{
+    const int fd = open(path, O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC, 0600);
+    const bool is_written =
+        fd >= 0 && (p->is_private || (fchown(fd, 0, p->group) == 0 && fchmod(fd, 0640) == 0)) &&
+        dprintf(fd, "%s%s", head, text) >= 0 && fsync(fd) == 0;
+
+    if (!is_written)
+        complain(0, "%s cannot be written: %s", path, strerror(errno));
+    if (fd >= 0 && !is_written)
+        unlink(path);
+    if (fd >= 0)
+        close(fd);
+    return is_written;
+}
+
+static bool make_directory(const struct plan *p)
+{
+    if (mkdir(p->directory, 0700) != 0)
+        return errno == EEXIST;
+    return p->is_private ||
+           (chown(p->directory, 0, p->group) == 0 && chmod(p->directory, 0750) == 0);
+}
+
+static int write_files(const struct plan *p)
+{
+    if (!make_directory(p))
+        return complain(EXIT_REFUSED, "%s cannot be made: %s", p->directory, strerror(errno));
+    if (!write_new(
+            p, p->site_file,
+            "# Site file (x400-site(5)). x400d reads it only at its first start. From then on "
+            "the\n# configuration is in its store: change it with x400ctl, or in the "
+            "Administrator.\n",
+            p->site_text))
+        return EXIT_REFUSED;
+    if (write_new(p, p->node_file, "# Node file: what is local to this machine (x400d.conf(5)).\n",
+                  p->node_text))
+        return EXIT_DONE;
+    unlink(p->site_file);
+    return EXIT_REFUSED;
+}
+
+static void tell(const struct plan *p, const char *postmaster)
+{
+    const struct conf_object *stack = directory_next(p->objects, CONF_STACK, NULL);
+    struct verdict verdict;
+
+    verdict_set(&verdict, "ok", "The MTA %s is set up, and can be started", p->mta_name);
+    print_verdict(&verdict);
+    print_fact("Files", "%s and site.yaml", p->node_file);
+    print_fact("Listens on", "%s, port %d",
+               conf_count(stack, "local-addresses") ? conf_item(stack, "local-addresses", 0)
+                                                    : "all addresses",
+               (int)conf_int(stack, "port"));
+    print_fact("Mailbox", "%s", postmaster);
+    suggest_with_socket(NULL);
+    if (p->is_private) {
+        suggest_shell("x400d -c ", p->node_file, " &");
+        suggest_shell("export X400_SOCKET=", p->socket, "");
+    } else {
+        suggest_shell("systemctl enable --now ", "x400d", "");
+    }
+    suggest_command("make a mailbox", "add", "mailbox", "Ann Smith", NULL);
+    suggest_command("write to it", "send", "--from", "postmaster", "--to", "Ann Smith", "--subject",
+                    "Hello", "--text", "Hello", NULL);
+    suggest_command("read that", "mailbox", "read", "Ann Smith", "last", NULL);
+}
+
+static void answer(const struct ctl *ctl, const struct plan *p)
+{
+    const char *postmaster =
+        conf_item(directory_next(p->objects, CONF_MAILBOX, NULL), "addresses", 0);
+    json_t *json = json_pack("{s:s, s:s, s:s, s:s*, s:s}", "mta-name", p->mta_name, "node-file",
+                             p->node_file, "site-file", p->site_file, "socket",
+                             p->is_private ? p->socket : NULL, "postmaster", postmaster);
+
+    if (ctl->json)
+        print_json(json);
+    else
+        tell(p, postmaster);
+    json_decref(json);
+}
+
+int cmd_init(struct ctl *ctl)
+{
+    struct plan p = {.args = &ctl->args};
+    int status = find_place(&p);
+
+    if (status == EXIT_DONE && !(p.domain = get_domain(p.args)))
+        status = EXIT_USAGE;
+    if (status == EXIT_DONE)
+        status = make_texts(&p);
+    if (status == EXIT_DONE)
+        status = write_files(&p);
+    if (status == EXIT_DONE)
+        answer(ctl, &p);
+    directory_unref(&p.objects);
+    json_decref(p.domain);
+    free(p.node_text);
+    free(p.site_text);
+    return status;
+}

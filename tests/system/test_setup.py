@@ -1,0 +1,120 @@
+# SPDX-License-Identifier: Apache-2.0
+"""From nothing to mail between two sites with x400ctl alone: init, add and partner."""
+import os
+import pty
+import stat
+import subprocess
+
+import pytest
+from harness.api import Api
+from harness.mta import HANGS, X400CTL, Mta, wait_for
+from harness.site import Place
+
+USAGE, CONFIG = 2, 5
+REJECTED, PASSWORD_SHOWN = 20001, 20065
+LUC = 'G=Luc; S=Dupont; P=BISTRO; A= ; C=FR'
+
+
+def init(directory, *arguments, **more):
+    return subprocess.run([X400CTL, 'init', '--directory', directory, *arguments], capture_output=True,
+                          text=True, timeout=HANGS, check=False, **{'stdin': subprocess.DEVNULL, **more})
+
+
+def new_site(directory, domain):
+    """The harness drives it, but with the files that init writes."""
+    place = Place(directory.name)
+    mta = Mta(place, directory, {})
+    mta.config.unlink()
+    mta.seed.unlink()
+    done = init(directory, domain, '--listen', place.address, '--port', '0')
+    assert done.returncode == 0, done.stderr
+    return mta
+
+
+@pytest.fixture(scope='module')
+def sites(tmp_path_factory):
+    root = tmp_path_factory.mktemp('setup')
+    both = new_site(root / 'london', 'O=London; P=ACME; A= ; C=GB'), new_site(root / 'paris', 'c=FR;p=BISTRO')
+    try:
+        yield [mta.start() for mta in both]
+        for mta in both:
+            mta.stop()
+    finally:
+        for mta in both:
+            mta.kill()
+
+
+def say(mta, *arguments, text=''):
+    code, out, err = mta.run(*arguments, text_input=text.encode())
+    assert code == 0, err
+    return out
+
+
+def wait_subject(mta, mailbox, subject):
+    wait_for(lambda: subject in mta.run('mailbox', 'read', mailbox, 'last')[1], f'{mailbox} has {subject}')
+
+
+def test_two_sites_get_from_init_to_mail_both_ways(sites, tmp_path):
+    london, paris = sites
+    assert 'G=Ann; S=Smith; O=London; P=ACME; A= ; C=GB' in say(london, 'add', 'mailbox', 'Ann Smith')
+    assert LUC in say(paris, 'mailbox', 'add', 'Luc Dupont')
+    for here, there in sites, sites[::-1]:
+        sheet, password = say(there, 'partner'), say(there, 'partner', '--password')
+        assert len(password) > 20 and password.strip() not in sheet
+        saved = tmp_path / 'sheet.txt'
+        saved.write_text(sheet, encoding='utf-16', newline='\r\n')
+        add = 'add', 'connector', there.place.name, '--from', saved
+        code, _, err = here.run(*add, text_input=b'')
+        assert code == CONFIG and 'the partner sends a password' in err
+        assert 'with a password' in say(here, *add, '--password-file', '-', text=password)
+    say(london, 'add', 'contact', 'Luc', LUC)
+    say(london, 'add', 'list', 'Lunch Club', '--member', 'Luc', 'owner=Ann Smith')
+
+    say(london, 'set', 'paris', 'two-way-alternate=true')  # Paris declines that, which is no matter
+    say(london, 'send', '--from', 'Ann Smith', '--to', 'Lunch Club', '--subject', 'Noon?', '--text', 'x')
+    wait_subject(paris, 'Luc Dupont', 'Noon?')
+    say(paris, 'mailbox', 'reply', 'Luc Dupont', 'last', '--text', 'Oui')
+    wait_subject(london, 'Ann Smith', 'Re: Noon?')
+    for mta in sites:
+        mta.wait_logged()
+        assert {e['number'] for e in mta.ctl('events', '--severity', 'warning')} == {REJECTED, PASSWORD_SHOWN}
+    assert 'two-way-alternate: true' in Api(london).get(
+        '/v1/partner', connector='/o=ACME/ou=London/cn=Configuration/cn=Connections/cn=paris')['sheet']
+
+
+def test_nothing_is_replaced(sites):
+    london = sites[0]
+    seed = london.seed.read_text()
+    assert stat.S_IMODE(london.seed.stat().st_mode) == 0o600
+    again = init(london.directory, 'P=OTHER; C=GB')
+    assert again.returncode == 1 and 'node.yaml exists' in again.stderr and london.seed.read_text() == seed
+    code, _, err = london.run('add', 'mailbox', 'Postmaster', 'quota=1')
+    assert code == CONFIG and 'it exists already' in err
+    assert 'x400ctl add' in london.run('set', 'nobody', 'quota=1')[2]
+
+
+def test_a_password_need_not_be_an_argument(sites):
+    say(sites[0], 'add', 'connector', 'to Rome', '--host', '127.0.0.1', 'enabled=false')
+    say(sites[0], 'set', 'to Rome', 'local-mta-password', text='tiber\n')
+    assert say(sites[0], 'partner', 'to Rome', '--password') == 'tiber\n'
+
+
+@pytest.mark.parametrize('arguments, code, said', [
+    ([], USAGE, 'the domain is missing'),
+    (['P=ACME, C=GB'], USAGE, "did you mean 'P=ACME; C=GB'?"),
+    (['P=ACME'], USAGE, 'it has no country'),
+    (['S=Smith; P=ACME; C=GB'], USAGE, 'S is not a part of a domain'),
+    (['P=ACME; C=GB', '--listen', 'mta.example'], CONFIG, "'mta.example' is not an IPv4 or IPv6 address"),
+])
+def test_init_writes_nothing_after_a_mistake(tmp_path, arguments, code, said):
+    done = init(tmp_path / 'new', *arguments)
+    assert (done.returncode, said in done.stderr, (tmp_path / 'new').exists()) == (code, True, False), done
+
+
+def test_init_asks_at_a_terminal(tmp_path):
+    keyboard, terminal = pty.openpty()
+    os.write(keyboard, b'ACME\nC=DE; A= ; P=NORDWIND\n')
+    done = init(tmp_path, stdin=terminal)
+    os.close(keyboard)
+    os.close(terminal)
+    assert done.stderr.count('Domain:') == 2 and 'The MTA NORDWIND is set up' in done.stdout
