@@ -164,12 +164,3 @@ test('ticked connectors are tested together; a plot is read by keys', async (wor
   await otto.click(otto.link('10 min'));
   await otto.sees(plot.and(otto.page.locator('[aria-valuemax="60"], [aria-valuemax="59"]')));
 });
-
-test('a new MTA shows the first steps', async (world) => {
-  const london = await (await world.mta('London')).start();
-  const ada = await world.signIn(await world.console(london));
-  await ada.sees(`It listens on ${london.address}:${london.port}.`);
-  await ada.check('now-new');
-  await ada.click('New connector');
-  await ada.sees(ada.role('heading', 'New connector'));
-});

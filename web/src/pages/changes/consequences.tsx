@@ -55,8 +55,9 @@ export function notReverted(result: Api.ChangeResult): string[] {
 
 /** Revisions hold no passwords, so such a change cannot be taken back in full. */
 export function losesPassword({ changes }: Api.ChangeResult): boolean {
-  return changes.some(({ attributes }) =>
-    Object.values(attributes).some(({ from }) => from === HIDDEN),
+  return changes.some(
+    ({ attributes, 'renamed-to': isRenamed }) =>
+      !isRenamed && Object.values(attributes).some(({ from }) => from === HIDDEN),
   );
 }
 

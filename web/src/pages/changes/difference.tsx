@@ -73,6 +73,7 @@ function Side({
 }
 
 function ObjectRows({ change, schema }: { change: Api.ObjectChange; schema?: Api.ClassSchema }) {
+  const renamed = change['renamed-to'];
   return (
     <tbody>
       <tr class="changes-object">
@@ -81,10 +82,16 @@ function ObjectRows({ change, schema }: { change: Api.ObjectChange; schema?: Api
             <Text>{nameOf(change.object)}</Text>
           </b>{' '}
           <span class="dim">{change.class}</span>{' '}
-          <span class={TONES[change.change]}>{change.change}</span>
+          {renamed ? (
+            <span class="warn">
+              renamed to <Text>{nameOf(renamed)}</Text>
+            </span>
+          ) : (
+            <span class={TONES[change.change]}>{change.change}</span>
+          )}
         </th>
       </tr>
-      {Object.entries(change.attributes).map(([name, values]) => {
+      {Object.entries(renamed ? {} : change.attributes).map(([name, values]) => {
         const side = (which: Which) => (
           <Side change={values} which={which} field={schema?.properties[name]} />
         );
@@ -114,7 +121,11 @@ function ObjectRows({ change, schema }: { change: Api.ObjectChange; schema?: Api
   );
 }
 
-export function Difference({ changes }: { changes: readonly Api.ObjectChange[] }) {
+export function Difference({ changes: all }: { changes: readonly Api.ObjectChange[] }) {
+  // x400d lists a rename as a removal and an addition. To people it is one changed object.
+  const changes = all
+    .filter((change) => !change['renamed-from'])
+    .map((change) => (change['renamed-to'] ? { ...change, change: 'changed' as const } : change));
   const classes = useSchema().data;
   const [shown, setShown] = useState(OBJECTS_AT_ONCE);
   const totals = Object.keys(TONES).map(

@@ -9,9 +9,11 @@ import { Empty, PageHead, Skeleton, type MenuItem } from '../../ui';
 import { DeleteDialog } from '../directory/actions';
 import { duplicateHref } from '../directory/names';
 import { Properties } from '../directory/properties';
+import { RenameDialog } from '../directory/rename';
 import { Jobs } from '../queue/jobs';
 import { ConnectorActions } from './actions';
 import { ConnectorState } from './columns';
+import { OwnSheet } from './partner';
 import { connectedSitesTab } from './sites';
 import { Status } from './status';
 import { TestConnection, TestDialog } from './test';
@@ -30,7 +32,11 @@ function resolve(name: string): Api.Dn | undefined {
 function Head({ dn }: { dn: Api.Dn }) {
   const [testing, setTesting] = useState(false);
   const [deleting, setDeleting] = useState(false);
+  const [renaming, setRenaming] = useState(false);
+  const [telling, setTelling] = useState(false);
   const more: MenuItem[] = [
+    { label: 'Our sheet for this partner', run: () => setTelling(true) },
+    { label: 'Rename…', need: 'configure', run: () => setRenaming(true) },
     { label: 'Duplicate', need: 'configure', run: () => navigate(duplicateHref('connector', dn)) },
     { label: 'Delete…', need: 'configure', danger: true, run: () => setDeleting(true) },
   ];
@@ -46,6 +52,14 @@ function Head({ dn }: { dn: Api.Dn }) {
           <ConnectorActions connectors={[connector]} more={more} onTest={() => setTesting(true)} />
         )}
       </PageHead>
+      {telling && <OwnSheet connector={dn} onClose={() => setTelling(false)} />}
+      {renaming && (
+        <RenameDialog
+          dn={dn}
+          onClose={() => setRenaming(false)}
+          onRenamed={(to) => navigate(connectorHref(to), { replace: true })}
+        />
+      )}
       {deleting && (
         <DeleteDialog
           dn={dn}

@@ -9,6 +9,7 @@ import {
   Empty,
   FilterBox,
   Grid,
+  Menu,
   PageHead,
   SelectionBar,
   Skeleton,
@@ -20,6 +21,7 @@ import { ConnectorActions } from './actions';
 import { ALL_COLUMNS, COLUMNS_WITH_HOME, sorted } from './columns';
 import { Connector } from './connector';
 import { health, passesMail } from './health';
+import { FromSheet, OwnSheet } from './partner';
 import { TestDialog } from './test';
 
 function matches(connector: Api.Connector, filter: string): boolean {
@@ -46,6 +48,7 @@ function List() {
   );
   const selection = useSelection(filter);
   const selected = rows.filter((connector) => selection.has(connector.connector));
+  const [sheet, setSheet] = useState<'own' | 'theirs'>();
   const [testing, setTesting] = useState<Api.Dn[]>();
   const empty = all.length ? (
     <Empty
@@ -64,6 +67,17 @@ function List() {
           `${count(all.filter(passesMail).length)} of ${count(all.length)} pass mail`
         }
       >
+        <Menu
+          label="Partner"
+          items={[
+            { label: 'Show our sheet', run: () => setSheet('own') },
+            {
+              label: 'New connector from a sheet…',
+              need: 'configure',
+              run: () => setSheet('theirs'),
+            },
+          ]}
+        />
         <Button
           need="configure"
           kind={all.length ? undefined : 'primary'}
@@ -94,6 +108,8 @@ function List() {
           />
         </SelectionBar>
       )}
+      {sheet === 'own' && <OwnSheet onClose={() => setSheet(undefined)} />}
+      {sheet === 'theirs' && <FromSheet onClose={() => setSheet(undefined)} />}
       {testing && <TestDialog dns={testing} onClose={() => setTesting(undefined)} />}
     </>
   );

@@ -8,7 +8,8 @@ import { shellCommand } from '../../text';
 import { copy, type MenuItem } from '../../ui';
 import { ifMatch, Review } from '../changes/review';
 import { isPerson, LeaveDialog } from '../people/leave';
-import { duplicateHref, fitsShape, newHref } from './names';
+import { classRank, classWords, duplicateHref, fitsShape, newHref } from './names';
+import { canBeRenamed } from './rename';
 import type { Schema } from './schema';
 import { asYaml, ownValues } from './values';
 
@@ -28,20 +29,29 @@ export function classOf(dn: Api.Dn, classes: Schema): string | undefined {
 export function newItems(dn: Api.Dn, classes: Schema): MenuItem[] {
   return Object.entries(classes)
     .filter(([, schema]) => fitsShape(dn, schema['x-name'], true))
+    .sort(([a], [b]) => classRank(a) - classRank(b))
     .map(([name]) => ({
-      label: `New ${name}`,
+      label: `New ${classWords(name)}`,
       need: 'configure',
       run: () => navigate(newHref(name, dn)),
     }));
 }
 
-export function nodeItems(dn: Api.Dn, classes: Schema, onDelete: (dn: Api.Dn) => void): MenuItem[] {
+export function nodeItems(
+  dn: Api.Dn,
+  classes: Schema,
+  onDelete: (dn: Api.Dn) => void,
+  onRename: (dn: Api.Dn) => void,
+): MenuItem[] {
   const className = classOf(dn, classes);
   const common = [...newItems(dn, classes), { label: 'Copy DN', run: () => copy(dn) }];
   if (!className) return common;
   return [
     ...common,
     { label: 'Copy as YAML', run: async () => copy(asYaml(dn, ownValues(await read(dn)))) },
+    ...(canBeRenamed(className)
+      ? [{ label: 'Rename…', need: 'configure' as const, run: () => onRename(dn) }]
+      : []),
     { label: 'Duplicate', need: 'configure', run: () => navigate(duplicateHref(className, dn)) },
     { label: 'Delete…', need: 'configure', danger: true, run: () => onDelete(dn) },
   ];

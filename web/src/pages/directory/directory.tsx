@@ -16,6 +16,7 @@ import { TryAddress } from './gateway';
 import { isWithin, newHref, objectHref, parentOf, sameDn } from './names';
 import { NewObject } from './new-object';
 import { Properties } from './properties';
+import { RenameDialog } from './rename';
 import { useSchema, type Schema } from './schema';
 import { ObjectTable } from './table';
 import { Tree } from './tree';
@@ -147,6 +148,7 @@ export default function Directory({ path }: PageProps) {
   const tab = steps.find((step) => !step.includes('='));
   const schema = useSchema();
   const [doomed, setDoomed] = useState<Api.Dn>();
+  const [renaming, setRenaming] = useState<Api.Dn>();
   const search = useRef<HTMLInputElement>(null);
   useKeys({ '/': ['Search the directory', () => search.current?.focus()] });
   const classes = schema.data;
@@ -157,7 +159,7 @@ export default function Directory({ path }: PageProps) {
         <Loaded resource={schema}>{() => null}</Loaded>
       </>
     );
-  const menu = (node: Api.Dn) => nodeItems(node, classes, setDoomed);
+  const menu = (node: Api.Dn) => nodeItems(node, classes, setDoomed, setRenaming);
   return (
     <div class="directory">
       <div class="directory-side control">
@@ -177,6 +179,13 @@ export default function Directory({ path }: PageProps) {
       <div class="stack grow">
         <Content {...{ dn, tab, classes }} menu={menu(dn)} />
       </div>
+      {renaming && (
+        <RenameDialog
+          dn={renaming}
+          onClose={() => setRenaming(undefined)}
+          onRenamed={(to) => sameDn(dn, renaming) && navigate(objectHref(to), { replace: true })}
+        />
+      )}
       {doomed && (
         <DeleteDialog
           dn={doomed}

@@ -31,3 +31,24 @@ export const ownerShape = (shape: string): string => parentOf(shape).replace(/[^
 export function nameBelow(owner: Api.Dn, shape: string, name: string): Api.Dn {
   return owner + shape.slice(ownerShape(shape).length, -1) + name;
 }
+
+/** What people call the classes, in the order of how often they make one. */
+const CLASS_WORDS: Record<string, string> = {
+  mailbox: 'mailbox',
+  list: 'distribution list',
+  contact: 'contact',
+  connector: 'connector',
+  account: 'console account',
+  gateway: 'Internet mail gateway',
+  alias: 'Internet alias',
+  mapping: 'domain mapping',
+  stack: 'stack',
+  'mta-defaults': 'set of connector defaults',
+};
+export const classWords = (className: string): string => CLASS_WORDS[className] ?? className;
+
+/** Other classes come last. */
+export function classRank(className: string): number {
+  const classes = Object.keys(CLASS_WORDS);
+  return classes.includes(className) ? classes.indexOf(className) : classes.length;
+}

@@ -3,7 +3,7 @@
 import { signal } from '@preact/signals';
 import { useLayoutEffect, useState } from 'preact/hooks';
 import { call, type ApiError } from '../../api';
-import { nameOf } from '../../format';
+import { nameOf, type Query } from '../../format';
 import { connectorHref, live } from '../../live';
 import { useLoad } from '../../resource';
 import { back, navigate, param, withParams } from '../../router';
@@ -11,9 +11,10 @@ import { visible } from '../../text';
 import { Button, Copy, Empty, Loaded, PageHead, SelectField, TextField } from '../../ui';
 import { Review } from '../changes/review';
 import { TestConnection } from '../connectors/test';
-import { draftOf, fieldErrors } from './draft';
+import { draftOf, errorsOf, fieldErrors } from './draft';
 import { Form, showFirstError } from './form';
-import { isWithin, nameBelow, objectHref, ownerShape } from './names';
+import { getsAddressFromName, MadeAddress, useMadeAddress } from './made-address';
+import { classWords, isWithin, nameBelow, objectHref, ownerShape } from './names';
 import { attributesOf, useSchema, type Attribute, type Schema } from './schema';
 import { applyCommand, asYaml, ownValues } from './values';
 
@@ -130,9 +131,26 @@ function NewForm({ id, className, schema, owners, values }: NewFormProps) {
       draft.set(attribute, value);
     document.getElementById('name')?.focus();
   }, []);
-  const attributes = attributesOf(schema).map(forNewObject);
+  const isNamed = getsAddressFromName(className);
+  const made = useMadeAddress(className, name.owner, name.text);
+  const offered = !draft.changes.addresses && made;
+  const attributes = attributesOf(schema)
+    .map(forNewObject)
+    .map((a) => (isNamed && a.name === 'addresses' ? { ...a, needed: false } : a));
   const href = (tab: string) => withParams({ tab });
-  const yaml = asYaml(dn, draft.changes, schema);
+  const yaml = asYaml(dn, { ...draft.changes, ...(offered && { addresses: [offered] }) }, schema);
+  const create = (query: Query) =>
+    isNamed
+      ? call('POST /v1/objects', {
+          query,
+          body: { class: className, name: dn, attributes: draft.changes },
+        })
+      : call('PUT /v1/objects{dn}', {
+          path: { dn },
+          query,
+          body: draft.changes,
+          headers: { 'If-None-Match': '*' },
+        });
   function leave(go: () => void) {
     draft.discard();
     name.set();
@@ -140,7 +158,9 @@ function NewForm({ id, className, schema, owners, values }: NewFormProps) {
   }
   function refused(error: ApiError) {
     const errors = fieldErrors(error, dn);
+    const ofName = isNamed && errorsOf(error).find(({ attribute }) => !attribute);
     if (error.status === 412) name.refuse(error.message);
+    else if (ofName) name.refuse(ofName.message);
     else if (!errors) return;
     setReviewing(false);
     draft.mark(errors ?? {});
@@ -161,6 +181,9 @@ function NewForm({ id, className, schema, owners, values }: NewFormProps) {
   return (
     <>
       {name.fields}
+      {offered && (
+        <MadeAddress address={offered} onEdit={() => draft.set('addresses', [offered])} />
+      )}
       <Form
         {...{ attributes, href, draft, defaults, bar }}
         tab={param('tab')}
@@ -170,14 +193,7 @@ function NewForm({ id, className, schema, owners, values }: NewFormProps) {
         <Review
           title={`Create “${name.text}”`}
           command={applyCommand(yaml)}
-          change={(query) =>
-            call('PUT /v1/objects{dn}', {
-              path: { dn },
-              query,
-              body: draft.changes,
-              headers: { 'If-None-Match': '*' },
-            })
-          }
+          change={create}
           onRefused={refused}
           onApplied={() => leave(() => showCreated(dn))}
           onClose={() => setReviewing(false)}
@@ -206,7 +222,7 @@ export function NewObject({ className }: { className: string }) {
   return (
     <>
       <PageHead
-        title={`New ${className}`}
+        title={`New ${classWords(className)}`}
         note={like && `like ${visible(nameOf(like))}, without passwords and O/R addresses`}
       />
       {schema ? (

@@ -1,35 +1,105 @@
 // SPDX-License-Identifier: Apache-2.0
-// What a new MTA needs before it can exchange mail.
+// Leads through what a new MTA needs: a name, a stack, a mailbox, a first message and a partner.
+import { useState } from 'preact/hooks';
+import { live } from '../../live';
+import { useApi } from '../../resource';
 import { navigate } from '../../router';
 import { Button, Section, State, Text } from '../../ui';
 import { fieldHref } from '../connectors/links';
+import { FromSheet, OwnSheet } from '../connectors/partner';
+import { newHref } from '../directory/names';
+import { writeTest } from '../mailboxes/draft';
 
-export function FirstSteps({ status }: { status: Api.Status }) {
+interface Step {
+  title: string;
+  /** Absent: we cannot know. */
+  done?: boolean;
+  text: string;
+  label: string;
+  need?: 'configure' | 'operate';
+  disabled?: string | false;
+  run: () => void;
+}
+
+function serverSteps(status: Api.Status): Step[] {
   const stack =
     status.listeners[0]?.stack ??
     status.problems.find((problem) => problem.kind === 'listener')?.object;
   const addresses = status.listeners.map((listener) => listener.local).join(' and ');
-  const steps = [
+  return [
     {
       title: 'Name this MTA',
       done: true,
-      text: `Peers will know it as ${status['mta-name']}.`,
+      text: `Partners will know it as ${status['mta-name']}.`,
       label: 'Change name',
-      href: fieldHref(status.server, 'mta-name'),
+      need: 'configure',
+      run: () => navigate(fieldHref(status.server, 'mta-name')),
     },
     {
-      title: 'Listen for peers',
+      title: 'Listen for partners',
       done: Boolean(addresses),
       text: addresses ? `It listens on ${addresses}.` : 'A stack says on which address and port.',
       label: stack ? 'Change stack' : 'New stack',
-      href: stack ? fieldHref(stack, 'local-addresses') : '/directory?new=stack',
+      need: 'configure',
+      run: () => navigate(stack ? fieldHref(stack, 'local-addresses') : newHref('stack')),
+    },
+  ];
+}
+
+/** The postmaster, whom x400ctl init makes, does not count as somebody's mailbox. */
+function useMailSteps(): Step[] {
+  const mailboxes = useApi(
+    'GET /v1/directory',
+    { query: { class: 'mailbox', limit: 2 } },
+    { on: [live.revision.value] },
+  ).data?.items;
+  const sent = useApi('GET /v1/track/search', { query: { limit: 1 } }).data?.items.length;
+  const person = mailboxes?.find(({ name }) => name.toLowerCase() !== 'postmaster');
+  const first = person ?? mailboxes?.[0];
+  return [
+    {
+      title: 'Make a mailbox',
+      done: Boolean(person),
+      text: person ? `${person.name} has one.` : 'A name is enough; the address follows from it.',
+      label: 'New mailbox',
+      need: 'configure',
+      run: () => navigate(newHref('mailbox')),
     },
     {
-      title: 'Connect to another MTA',
+      title: 'Send a message',
+      done: Boolean(sent),
+      text: sent ? 'Track shows what became of it.' : 'Write to that mailbox, and see it arrive.',
+      label: 'Send a test',
+      need: 'operate',
+      disabled: !first && 'Needs a mailbox',
+      run() {
+        if (!first) return;
+        writeTest(first.name, first.address);
+        navigate(`/mailboxes/${encodeURIComponent(first.dn)}`);
+      },
+    },
+  ];
+}
+
+export function FirstSteps({ status }: { status: Api.Status }) {
+  const [dialog, setDialog] = useState<'own' | 'theirs'>();
+  const close = () => setDialog(undefined);
+  const steps: Step[] = [
+    ...serverSteps(status),
+    ...useMailSteps(),
+    {
+      title: 'Tell a partner about us',
+      text: 'One sheet has all that the other side needs.',
+      label: 'Show our sheet',
+      run: () => setDialog('own'),
+    },
+    {
+      title: 'Connect to the partner',
       done: false,
-      text: 'You need its name, password and host, and the addresses that it serves.',
+      text: 'With its sheet, or with its name, password, host and addresses.',
       label: 'New connector',
-      href: '/connectors/new',
+      need: 'configure',
+      run: () => setDialog('theirs'),
     },
   ];
   const next = steps.find((step) => !step.done);
@@ -46,15 +116,18 @@ export function FirstSteps({ status }: { status: Api.Status }) {
               <Text>{step.text}</Text>
             </p>
             <Button
-              need="configure"
+              need={step.need}
+              disabled={step.disabled}
               kind={step === next ? 'primary' : undefined}
-              onClick={() => navigate(step.href)}
+              onClick={step.run}
             >
               {step.label}
             </Button>
           </li>
         ))}
       </ol>
+      {dialog === 'own' && <OwnSheet onClose={close} />}
+      {dialog === 'theirs' && <FromSheet onClose={close} />}
     </Section>
   );
 }

@@ -1,0 +1,48 @@
+// SPDX-License-Identifier: Apache-2.0
+// Shows the address that x400d would make of the name of a new mailbox or list, while it is typed.
+import { useEffect, useState } from 'preact/hooks';
+import { call } from '../../api';
+import { useLoad } from '../../resource';
+import { whyNot } from '../../session';
+import { Button, Text } from '../../ui';
+
+const TYPING_PAUSE_MS = 200;
+/** Until a name is typed, this one shows what the addresses of the site look like. */
+const SAMPLE = 'Firstname Surname';
+
+export const getsAddressFromName = (className: string): boolean =>
+  ['mailbox', 'list'].includes(className);
+
+/** A dry run gives the address. undefined: x400d makes none of this name, or has not answered yet. */
+export function useMadeAddress(className: string, site: Api.Dn, typed: string): string | undefined {
+  const wanted = typed || (className === 'list' ? 'Name' : SAMPLE);
+  const [name, setName] = useState(wanted);
+  useEffect(() => {
+    const timer = setTimeout(() => setName(wanted), TYPING_PAUSE_MS);
+    return () => clearTimeout(timer);
+  }, [wanted]);
+  const asks = getsAddressFromName(className) && !whyNot('configure');
+  const { data, error } = useLoad(asks ? `${site} ${name}` : null, (signal) =>
+    call('POST /v1/objects', {
+      query: { 'dry-run': true },
+      body: { class: className, name, site },
+      signal,
+    }),
+  );
+  const addresses = error ? undefined : data?.changes[0]?.attributes.addresses?.to;
+  return (addresses as string[] | undefined)?.[0];
+}
+
+export function MadeAddress({ address, onEdit }: { address: string; onEdit: () => void }) {
+  return (
+    <p class="row">
+      <span>
+        <span class="dim">Its address will be </span>
+        <Text>{address}</Text>
+      </span>
+      <Button small onClick={onEdit}>
+        Change it
+      </Button>
+    </p>
+  );
+}

@@ -1,0 +1,89 @@
+// SPDX-License-Identifier: Apache-2.0
+// From a new MTA to the first message and the first partner; renaming.
+import assert from 'node:assert/strict';
+import { test, until } from '../harness';
+
+test('job: a stack, a mailbox and the first message from First steps', async (world) => {
+  const london = await world.mta('London');
+  const absent = [london.stack, london.mailbox('ann'), london.mailbox('bob')];
+  london.objects = Object.fromEntries(
+    Object.entries(london.objects).filter(([dn]) => !absent.includes(dn)),
+  );
+  const ada = await world.signIn(await world.console(await london.start()));
+  await ada.check('now-new');
+  await ada.click('New stack');
+  await ada.type('TCP', ada.field('Name'));
+  await ada.type(london.address, ada.page.locator('#local-addresses'));
+  await ada.type(String(london.port), ada.page.locator('#port'));
+  await ada.click('Review');
+  await ada.click('Apply');
+  await ada.sees('Applied');
+  await ada.open('/now');
+  await ada.sees(`It listens on ${london.address}:${london.port}.`);
+
+  await ada.click('New mailbox');
+  await ada.type('Zoë van Dyke', ada.field('Name'));
+  const address = 'G=Zoe; S=van Dyke; P=LONDON; A= ; C=GB';
+  await ada.sees(address);
+  await ada.check('new-mailbox');
+  await ada.click('Review');
+  await ada.click('Apply');
+  await ada.sees('Applied');
+  const made = await london.ctl<Api.Attributes>('show', 'Zoë van Dyke');
+  assert.deepEqual(made.addresses, [address]);
+
+  await ada.open('/now');
+  await ada.sees('Zoë van Dyke has one.');
+  await ada.click('Send a test');
+  await ada.click('Send');
+  await until('the message and its report are there', async () => {
+    return (await london.ctl<unknown[]>('mailbox', 'list', 'Zoë van Dyke')).length === 2;
+  });
+  await ada.open('/now');
+  await ada.sees('Track shows what became of it.');
+});
+
+test('a connector from the sheet of a partner', async (world) => {
+  const [london, paris] = [await world.mta('London'), await world.mta('Paris')];
+  await paris.connect(london).start();
+  const ada = await world.signIn(await world.console(await london.start()));
+  await ada.click('Show our sheet');
+  await ada.sees(`port: ${london.port}`);
+  await ada.check('own-sheet');
+  await ada.click('Close');
+
+  await ada.click('New connector');
+  await ada.type('to Paris', ada.field('Name'));
+  const { sheet } = await paris.ctl<Api.PartnerSheet>('partner');
+  await ada.type(sheet, ada.field('The partner’s sheet'));
+  await ada.click('Review');
+  await ada.sees('the partner sends a password');
+  await ada.check('from-sheet');
+  await ada.type(paris.password, ada.field('The partner’s password'));
+  await ada.click('Review');
+  await ada.click('Apply');
+  await ada.sees(ada.role('heading', 'to Paris'));
+  await london.send(paris.user('bob'));
+  await until('Bob has it', async () => (await paris.ctl<[]>('mailbox', 'list', 'bob')).length);
+});
+
+test('job: rename a mailbox and keep its mail', async (world) => {
+  const london = await world.mta('London');
+  await london.seed(london.mailbox('ann'), { deputy: 'bob' }).start();
+  await london.send(london.user('bob'));
+  const admin = await world.console(london);
+  const ada = await world.signIn(admin, 'ada', `/directory${london.mailbox('bob')}`);
+  await ada.click('More');
+  await ada.click('Rename…');
+  await ada.type('ann');
+  await ada.press('Enter');
+  await ada.sees('there is a mailbox ann already');
+  await ada.type('Robert', ada.field('New name'));
+  await ada.press('Enter');
+  await ada.sees('renamed to Robert');
+  await ada.check('rename');
+  await ada.click('Rename');
+  await ada.sees(ada.role('heading', 'Robert'));
+  assert.equal((await london.ctl<unknown[]>('mailbox', 'list', 'Robert')).length, 1);
+  assert.equal((await london.ctl<Api.Attributes>('show', 'ann')).deputy, 'Robert');
+});
