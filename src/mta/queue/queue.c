@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "mta/queue/queue.h"
 
+#include "mta/queue/oldest.h"
 #include "mta/queue/ready.h"
 
 #include <assert.h>
@@ -24,6 +25,7 @@ void mta_queue_init(struct mta_queue *q)
         list_init(&q->ready[rank]);
         buf_init(&q->marks[rank], MTA_MARKS_OCTETS);
     }
+    buf_init(&q->unsorted, MTA_UNSORTED_OCTETS);
     list_init(&q->waiting);
     list_init(&q->held);
     list_init(&q->taken);
@@ -62,6 +64,7 @@ static void place(struct mta_queue *q, struct mta_item *item, enum mta_place whe
     case MTA_PLACE_NONE: break;
     }
     item->place = (uint8_t)where;
+    mta_oldest_add(item);
 }
 
 struct mta_item *mta_queue_after(const struct mta_item *item)
@@ -82,6 +85,7 @@ static void unplace(struct mta_item *item)
         item->queue->rerouting.next = mta_queue_after(item);
     if (count_of(item->queue, item->place))
         --*count_of(item->queue, item->place);
+    mta_oldest_remove(item);
     if (item->place == MTA_PLACE_READY)
         mta_ready_remove(item);
     else
@@ -165,28 +169,6 @@ int64_t mta_queue_next(const struct mta_queue *q)
     if (list_empty(&q->waiting))
         return INT64_MAX;
     return LIST_ITEM(q->waiting.next, struct mta_item, in_place)->next_ms;
-}
-
-static int64_t oldest_of(const struct list *l, int64_t oldest)
-{
-    if (!list_empty(l)) {
-        int64_t first = LIST_ITEM(l->next, struct mta_item, in_place)->arrival_ms;
-
-        if (oldest == 0 || first < oldest)
-            return first;
-    }
-    return oldest;
-}
-
-int64_t mta_queue_oldest(const struct mta_queue *q)
-{
-    int64_t oldest = 0;
-
-    for (int rank = 0; rank < MTA_RANKS; rank++)
-        oldest = oldest_of(&q->ready[rank], oldest);
-    oldest = oldest_of(&q->waiting, oldest);
-    oldest = oldest_of(&q->held, oldest);
-    return oldest_of(&q->taken, oldest);
 }
 
 static struct list *bucket_of(const struct mta_table *t, int64_t id)

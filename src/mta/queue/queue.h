@@ -52,15 +52,16 @@ struct mta_item {
     int64_t next_ms;
     int64_t expires_ms;
     uint64_t content_len;
-    int refusals;       /* by the peer, over an open association */
-    int attempts;       /* transfers and failed opens; stored when the item is put back */
-    unsigned open_base; /* the queue's open_failures when the item came */
-    uint8_t kind;       /* enum store_kind */
-    uint8_t rank;       /* enum mta_rank */
-    uint8_t place;      /* enum mta_place */
-    uint8_t taken_from; /* enum mta_place: before it was taken */
-    bool ranked;        /* by an operator */
-    bool rewritten;     /* its row has changed since it was made or loaded */
+    int refusals;           /* by the peer, over an open association */
+    int attempts;           /* transfers and failed opens; stored when the item is put back */
+    unsigned open_base;     /* the queue's open_failures when the item came */
+    uint32_t unsorted_slot; /* see oldest.c; 0: none */
+    uint8_t kind;           /* enum store_kind */
+    uint8_t rank;           /* enum mta_rank */
+    uint8_t place;          /* enum mta_place */
+    uint8_t taken_from;     /* enum mta_place: before it was taken */
+    bool ranked;            /* by an operator */
+    bool rewritten;         /* its row has changed since it was made or loaded */
     bool in_doubt; /* the next hop may have it already, and would recognize a duplicate (R2.14e) */
     bool refused_in_doubt; /* the peer has refused it once while it was in doubt */
     bool unoffered;        /* its row says that the next hop cannot have it, see send_clearance.c */
@@ -200,6 +201,7 @@ struct mta_queue {
     uint64_t limit_at_start; /* the size limit of the connector then; 0: none */
     struct list ready[MTA_RANKS];
     struct buf marks[MTA_RANKS]; /* index of each ready list, see ready.c */
+    struct buf unsorted;         /* the items that are not in order of arrival, see oldest.c */
     struct list waiting;         /* by next_ms, earliest first */
     struct list held;
     struct list taken;
@@ -250,9 +252,7 @@ int mta_item_attempts(const struct mta_item *item);
 enum { MTA_OPENS_UNLIMITED = INT_MAX };
 /* The earliest next_ms of a waiting item; INT64_MAX: none. */
 int64_t mta_queue_next(const struct mta_queue *q);
-/* The earliest arrival among the first items of the queue's lists; 0 if it is empty. An older item
- * may be further back, because held and waiting items, for example, are not sorted by arrival. Only
- * mta_item_scan_step() finds the oldest for certain. */
+/* The earliest arrival of its items; 0 if it is empty. */
 int64_t mta_queue_oldest(const struct mta_queue *q);
 
 /* All items by id. */

@@ -45,6 +45,7 @@ void mta_queues_free(struct mta *mta)
     LIST_FOR_SAFE(struct mta_queue, q, &mta->queues->all, link) {
         for (int rank = 0; rank < MTA_RANKS; rank++)
             buf_free(&q->marks[rank]);
+        buf_free(&q->unsorted);
         mta_failed_opens_free(&q->failed_opens);
         free(q->dn);
         free(q);

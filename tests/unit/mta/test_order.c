@@ -2,6 +2,7 @@
 /* The order in which items are sent, and what operators' orders do to it. */
 #include "cached.h"
 #include "fixture.h"
+#include "mta/core/state.h"
 
 #include <setjmp.h>
 #include <stdarg.h>
@@ -52,6 +53,45 @@ static void released_items_have_their_old_places(void **state)
                          0);
     bench_finish_fetches(b);
     assert_order(b, ids, MANY);
+}
+
+static int64_t oldest_by_search(const struct bench *b, const int64_t *ids, const bool *is_gone)
+{
+    int64_t oldest = 0;
+
+    for (size_t i = MANY; i-- > 0;)
+        oldest = is_gone[i] ? oldest : mta_table_find(&b->mta->queues->items, ids[i])->arrival_ms;
+    return oldest;
+}
+
+/* The items are held, refused, taken and removed out of their order. */
+static void the_oldest_item_is_known_wherever_it_is(void **state)
+{
+    static const enum mta_place places[] = {MTA_PLACE_HELD, MTA_PLACE_WAITING, MTA_PLACE_TAKEN,
+                                            MTA_PLACE_READY};
+    struct bench *b = *state;
+    int64_t ids[MANY] = {0};
+    bool is_gone[MANY] = {false};
+    struct mta_queue *q;
+
+    fill(b, ids, MANY);
+    q = mta_find_queue(b->mta, TO_BERLIN);
+    for (size_t i = 1; i <= MANY; i++) {
+        struct mta_item *item = mta_table_find(&b->mta->queues->items, ids[i * STRIDE % MANY]);
+
+        item->refusals = (int)(i % 3);
+        mta_queue_move(item, places[i % 4]);
+        assert_int_equal(mta_queue_oldest(q), oldest_by_search(b, ids, is_gone));
+    }
+    for (size_t i = 0; i < MANY; i++) {
+        const size_t at = i % 2 ? MANY - 1 - i / 2 : i / 2;
+
+        mta_queue_remove(mta_table_find(&b->mta->queues->items, ids[at]));
+        is_gone[at] = true;
+        assert_int_equal(mta_queue_oldest(q), oldest_by_search(b, ids, is_gone));
+    }
+    for (size_t i = 0; i < MANY; i++)
+        mta_queue_put(q, mta_table_find(&b->mta->queues->items, ids[i]), MTA_PLACE_READY);
 }
 
 static void a_new_rank_is_in_order_of_arrival(void **state)
@@ -124,7 +164,7 @@ int main(void)
     const struct CMUnitTest tests[] = {
         T(released_items_have_their_old_places),       T(a_new_rank_is_in_order_of_arrival),
         T(a_refused_item_goes_behind_those_that_wait), T(orders_before_a_commit_all_last),
-        T(a_rank_follows_a_reroute_before_its_commit),
+        T(a_rank_follows_a_reroute_before_its_commit), T(the_oldest_item_is_known_wherever_it_is),
     };
 
     return cmocka_run_group_tests(tests, NULL, NULL);

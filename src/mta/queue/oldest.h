@@ -1,0 +1,11 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* Keeps track of the oldest item of a queue, for mta_queue_oldest(). Only queue.c uses this. */
+#pragma once
+
+#include "mta/queue/queue.h"
+
+enum { MTA_UNSORTED_OCTETS = 1024 * 1024 * 1024 };
+
+/* Call these after the item has got a place in its queue, and when it leaves that place. */
+void mta_oldest_add(struct mta_item *item);
+void mta_oldest_remove(struct mta_item *item);
