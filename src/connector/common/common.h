@@ -47,6 +47,7 @@ struct connector_figures {
     unsigned associations;
     enum mta_activation activation;
     bool enabled, paused;
+    bool has_test;         /* Its kind knows connectors_ping(). */
     bool sendable;         /* something is ready, and no pause keeps it back */
     const json_t *failure; /* an OpenRefusal of the API; NULL: it is not known to fail */
     int64_t failing_since_ms;
@@ -85,7 +86,8 @@ bool connectors_lacks_address(const struct connectors *all, const char *dn,
  * request has returned an error. */
 typedef void connector_answer_fn(void *ctx, json_t *result);
 
-/* A connection test. It changes neither the limits nor the retry state of a connector. */
+/* A connection test. If a connector in force passes it, the mail that has waited for its next
+ * try is sent. Otherwise the test changes nothing. */
 struct connector_ping {
     const json_t *params; /* {connector}, {host, port}, or all three */
     /* A configuration that is not in force yet and contains the connector to test, or NULL. */

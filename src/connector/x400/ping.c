@@ -1,7 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* A test bind: resolves the host, tries its addresses one after the other, opens and releases an
  * association, and returns what both sides sent. The association is not one of the connector's, so
- * limits, retry timers and queues are not affected. */
+ * it counts against no limit, and its failure has no effect. If the connector in force passes,
+ * though, it stops waiting for its next try. */
 #include "connector/x400/x400.h"
 
 #include "base/error.h"
@@ -29,7 +30,8 @@ struct x400_ping {
     struct io_addr target[PING_TARGETS];
     unsigned count, at;
     bool draft, is_routine;
-    unsigned next_host;         /* of profile */
+    bool is_in_force;   /* The test is of a connector as it is, not of a draft or another host. */
+    unsigned next_host; /* of profile */
     char unresolved[PING_TEXT]; /* why the last name has no address */
     struct link tcp_link;
     struct x400_spending spending; /* of the responder's token */
@@ -64,15 +66,44 @@ static void refuse_ping(struct x400_ping *p, struct x400_failure failure)
     conclude(p, failure);
 }
 
+/* The peer takes calls again, so the mail need not wait for the next try. The connector makes a
+ * call of its own, and only the success of that ends its failure. Returns how many items it will
+ * send. */
+static size_t end_waiting(const struct x400_ping *p)
+{
+    struct x400_connector *c = x400_find(p->x, p->profile.object->dn);
+
+    if (!c || !x400_may_open(c))
+        return 0;
+    if (c->collect.failure)
+        x400_collect_now(&c->base);
+    if (!c->failure)
+        return 0;
+    x400_open_now(&c->base);
+    connector_kick(&c->base);
+    return connector_sendable(&c->base);
+}
+
+static json_t *summary_of(const struct x400_ping *p, size_t sending)
+{
+    const char *name = conf_str(p->profile.object, "remote-mta-name");
+
+    if (p->refused)
+        return json_incref(json_object_get(p->refused, "summary"));
+    if (!sending)
+        return json_sprintf("The test passed: %s accepts us", name);
+    return json_sprintf("The test passed: %s accepts us, and %zu waiting message%s now", name,
+                        sending, sending == 1 ? " goes" : "s go");
+}
+
 static void finish(struct x400_ping *p)
 {
+    const size_t sending = p->ok && p->is_in_force && !p->is_routine ? end_waiting(p) : 0;
     const char *why = json_string_value(json_object_get(p->refused, "text"));
     const char *peer = *p->peer   ? p->peer
                        : *p->host ? p->host
                                   : NULL; /* no host of the connector could be looked up */
-    json_t *summary = p->refused ? json_incref(json_object_get(p->refused, "summary"))
-                                 : json_sprintf("The test passed: %s accepts us",
-                                                conf_str(p->profile.object, "remote-mta-name"));
+    json_t *summary = summary_of(p, sending);
 
     if (!p->is_routine)
         LOG_EVENT(p->x->log, x400_wall(p->x), EVENT_PING,
@@ -84,8 +115,9 @@ static void finish(struct x400_ping *p)
     list_remove(&p->link);
     directory_unref(&p->directory);
     p->done(p->ctx,
-            json_pack("{s:b, s:o*, s:s, s:s, s:o, s:o*}", "ok", p->ok, "summary", summary, "peer",
-                      p->peer, "local", p->local, "steps", p->steps, "refused", p->refused));
+            json_pack("{s:b, s:o*, s:s, s:s, s:o, s:o*, s:o*}", "ok", p->ok, "summary", summary,
+                      "peer", p->peer, "local", p->local, "steps", p->steps, "refused", p->refused,
+                      "sending", sending ? json_integer((json_int_t)sending) : NULL));
     json_decref(p->tag);
     free(p);
 }
@@ -95,6 +127,7 @@ void x400_pings_free(struct x400 *x)
     while (!list_empty(&x->pings)) {
         struct x400_ping *p = LIST_ITEM(x->pings.next, struct x400_ping, link);
 
+        p->is_in_force = false;
         refuse_ping(p, x400_failure(X400_CAUSE_LOCAL, "it is being stopped"));
         finish(p);
     }
@@ -370,6 +403,7 @@ static int begin_ping(struct x400_ping *p, const json_t *params)
     struct io_addr addr;
 
     if (!host) {
+        p->is_in_force = true;
         gather(p);
         return X4_OK;
     }

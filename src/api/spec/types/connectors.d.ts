@@ -171,6 +171,8 @@ declare namespace Api {
     local: string;
     steps: PingStep[];
     refused?: OpenRefusal;
+    /** So many items had waited for the next try, and go now that the connector has passed. */
+    sending?: Integer;
   }
 
   interface PingProgress {
