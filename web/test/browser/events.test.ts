@@ -186,7 +186,7 @@ test('the log book follows, pauses, and acknowledges only what was seen', async 
   await vera.check('events-catalogue');
 });
 
-test('the report of a busy shift prints on one page', async (world) => {
+test('job: print the report of a busy shift on one page', async (world) => {
   const { london, paris, admin } = await world.pair();
   await london.send(paris.user('bob'));
   const latest = async (filter: string) =>

@@ -40,7 +40,7 @@ test('the palette finds pages, objects, messages, commands and the manual', asyn
   await ada.sees(ada.role('dialog', 'Preferences'));
 });
 
-test('keys, preferences, a wrong clock and the wall screen', async (world) => {
+test('job: set up a wall screen; keys, preferences and a wrong clock', async (world) => {
   const vera = await world.signIn((await site()).admin, 'vera', '/cluster');
   const time = (form: RegExp) => vera.sees(vera.role('timer').locator('strong', { hasText: form }));
   await time(/^\d\d:\d\d:\d\dZ$/);

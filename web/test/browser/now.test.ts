@@ -164,3 +164,80 @@ test('ticked connectors are tested together; a plot is read by keys', async (wor
   await otto.click(otto.link('10 min'));
   await otto.sees(plot.and(otto.page.locator('[aria-valuemax="60"], [aria-valuemax="59"]')));
 });
+
+test('job: a night with the peer down', async (world) => {
+  const { london, paris, admin } = await world.pair({ 'open-interval': 3600 });
+  for (const subject of ['One', 'Two']) await london.send(paris.user('bob'), subject);
+  const otto = await world.signIn(admin, 'otto');
+  await otto.sees(otto.role('heading', 'Mail to Paris is stopped'));
+  await otto.sees(/^2 messages wait, the oldest for/);
+  await otto.click('Try now');
+  await otto.sees(otto.row(/could not be opened.*2 times, event 289 and 1 more/));
+  await otto.check('now-stopped');
+  await paris.start();
+  await otto.click('Test now');
+  await otto.sees('PARIS accepts us, and 2 waiting messages go now');
+  await otto.press('Escape');
+  await otto.sees(otto.role('heading', 'Mail flows'));
+  const arrived = () => paris.ctl<unknown[]>('mailbox', 'list', paris.mailbox('bob'));
+  await until('both have arrived', async () => (await arrived()).length === 2);
+});
+
+test('job: read an alarm on a phone', async (world) => {
+  const otto = await world.signIn((await troubled()).admin, 'otto');
+  await otto.resize({ width: 360, height: 740 });
+  for (const text of ['PARIS refuses our name or password', /^Locally initiated association/]) {
+    const cell = otto
+      .role('cell')
+      .filter({ has: otto.page.getByText(text) })
+      .first();
+    await otto.sees(cell);
+    const [width, isCut] = await cell.evaluate((box) => [
+      box.clientWidth,
+      box.scrollHeight > box.clientHeight + 1,
+    ]);
+    assert.ok(Number(width) > 280 && !isCut, `${String(text)} has ${width} px`);
+  }
+  assert.equal(await otto.page.evaluate(() => document.documentElement.scrollWidth), 360);
+  if (process.env.SHOTS) await otto.page.screenshot({ path: `${process.env.SHOTS}/now-phone.png` });
+});
+
+test('one row for an incident, errors first, and the tile agrees with Track', async (world) => {
+  const { london, paris, admin } = await world.pair();
+  await paris.start();
+  await london.api(
+    `PUT /v1/objects${london.mailbox('all').replace('Recipients', 'Distribution Lists')}`,
+    {
+      addresses: [london.user('all')],
+      members: ['bob', london.user('nobody')],
+    },
+  );
+  await london.send(paris.user('nobody'));
+  await london.send(london.user('all'));
+  await london.ctl(
+    'set',
+    london.stack,
+    'tls=optional',
+    `certificate=${london.directory}/none.pem`,
+    '--force',
+  );
+  const otto = await world.signIn(admin, 'otto');
+  await otto.sees(
+    otto
+      .role('table', 'Needs you')
+      .getByRole('row')
+      .filter({ hasText: /^error.*none\.pem/ }),
+  );
+  const incident = otto.row(/Member nobody of “all” was not reached.*event 20303 and 3 more/);
+  await otto.sees(incident);
+  await otto.sees(otto.link(/^Not delivered 2 in 10 min/));
+  await otto.check('now-incident');
+  await otto.click(incident.getByRole('button', { name: 'Acknowledge' }));
+  await otto.click('Acknowledge');
+  await otto.seesNo(otto.row(/nobody/));
+  await otto.click(otto.link(/^Not delivered/));
+  await until(
+    'Track has two',
+    async () => (await otto.row(/not delivered|returned/i).count()) === 2,
+  );
+});

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // TLS in the test of a connector, in its associations, and among what needs attention.
+import { writeFileSync } from 'node:fs';
 import { certify, test } from '../harness';
 
 test('a test names the field that keeps TLS from working', async (world) => {
@@ -25,4 +26,18 @@ test('a test names the field that keeps TLS from working', async (world) => {
   await tab.sees(tab.row(/1\.3ours/));
   await tab.click(/^Now/);
   await tab.sees(/\(certificate\) ends within 5 days/);
+});
+
+test('the shift report knows a renewal during which the file was unusable', async (world) => {
+  const { london, admin } = await world.pair();
+  const file = await certify(london, 'LONDON');
+  const vera = await world.signIn(admin, 'vera');
+  const says = (headline: string) => vera.sees(vera.role('heading', headline));
+  await says('A certificate ends soon');
+  writeFileSync(file, 'half written');
+  await says('A certificate cannot be used');
+  await certify(london, 'LONDON', 365);
+  await says('Mail flows');
+  await vera.click('Shift report');
+  await vera.sees(vera.row(/A certificate ends soon.*solved in/));
 });

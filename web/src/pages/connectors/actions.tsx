@@ -147,7 +147,11 @@ export function ConnectorActions(props: {
           {label('Resume', paused)}
         </Button>
       )}
-      <Button {...common} title="Open a test association; no mail is sent" onClick={props.onTest}>
+      <Button
+        {...common}
+        title="Open a test association; if it passes, waiting mail is sent"
+        onClick={props.onTest}
+      >
         {label('Test', all)}
       </Button>
       <Button {...common} title="Do not wait for the next try" onClick={() => act('open', all)}>

@@ -6,6 +6,7 @@ import { nameOf } from '../../format';
 import { live } from '../../live';
 import { Button, Dialog, ErrorNotice, Facts, Notice, State, Text } from '../../ui';
 import { sameDn } from '../directory/names';
+import { act } from './actions';
 import { fieldHref } from './links';
 import { RefusalFacts, usePeerEvent } from './refusal';
 import { doing, Stages, Steps, stepTime } from './test-steps';
@@ -67,7 +68,7 @@ function Result({
     <div class="stack">
       <Notice tone={refused ? 'bad' : 'ok'}>
         <strong>
-          <Text>{refused?.summary ?? `The test passed: ${peer} accepts us`}</Text>
+          <Text>{ping.summary ?? refused?.summary ?? `The test passed: ${peer} accepts us`}</Text>
         </strong>
       </Notice>
       <Stages ping={ping} progress={progress} />
@@ -154,15 +155,35 @@ export function TestDialog({
   const [round, setRound] = useState(0);
   const outcomes = useTests(dns, draft, round);
   const result = (dn: Api.Dn) => <Result key={dn} {...{ dn, draft, onClose }} {...outcomes[dn]} />;
-  const again = (
-    <Button disabled={dns.some((dn) => !isOver(outcomes[dn]))} onClick={() => setRound(round + 1)}>
-      Test again
-    </Button>
+  const failing = draft ? [] : dns.filter((dn) => live.connectorsByDn.value[dn]?.failure);
+  const footer = (
+    <>
+      {failing.length > 0 && (
+        <Button
+          need="operate"
+          title="Do not wait for the next try"
+          onClick={() => act('open', failing)}
+        >
+          Try now
+        </Button>
+      )}
+      <Button
+        disabled={dns.some((dn) => !isOver(outcomes[dn]))}
+        onClick={() => setRound(round + 1)}
+      >
+        Test again
+      </Button>
+    </>
   );
   const title =
     dns.length > 1 ? `Test of ${dns.length} connectors` : `Test of “${dns.map(nameOf).join()}”`;
   return (
-    <Dialog wide title={draft ? `${title}, not saved yet` : title} onClose={onClose} footer={again}>
+    <Dialog
+      wide
+      title={draft ? `${title}, not saved yet` : title}
+      onClose={onClose}
+      footer={footer}
+    >
       {dns.length === 1
         ? dns.map(result)
         : dns.map((dn) => (

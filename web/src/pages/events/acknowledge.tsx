@@ -72,12 +72,12 @@ export function AcknowledgeDialog({
   );
 }
 
-/** A button for the group that ends with the event `seq`. */
-export function Acknowledge({ seq, count, text }: { seq: number; count?: number; text?: string }) {
+/** A button for the groups that end with these events. */
+export function Acknowledge(props: Seen) {
   const [seen, setSeen] = useState<Seen>();
   return (
     <>
-      <Button small need="operate" onClick={() => setSeen({ events: [seq], count, text })}>
+      <Button small need="operate" onClick={() => setSeen({ ...props })}>
         Acknowledge
       </Button>
       {seen && <AcknowledgeDialog seen={seen} onClose={() => setSeen(undefined)} />}

@@ -131,7 +131,7 @@ function Handling({ event }: { event: Api.Event }) {
       <Button small need="operate" onClick={take}>
         {mine ? 'Give it back' : 'Take it'}
       </Button>
-      <Acknowledge seq={seq} count={open} />
+      <Acknowledge events={[seq]} count={open} />
     </>
   );
   return (

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // What happened in a period, for the shift report.
 import { call } from '../../api';
-import { count, nameOf } from '../../format';
+import { count } from '../../format';
 import { live } from '../../live';
 import { duration, iso } from '../../time';
 import type { Tone } from '../../ui';
@@ -34,12 +34,14 @@ const ACTS = `user:* -${COMMENTS} -number:20035,20061,20070,20071,20072,20210,20
 export const minuteText = (ms: number) => iso(ms).slice(0, 16);
 
 /** Each matter with how long it lasted. The events are given newest first. */
-function stops(events: readonly Api.Event[], fromMs: number): Line[] {
+function stops(events: readonly Api.Event[], fromMs: number, toMs: number): Line[] {
   const lines: Line[] = [];
-  // Several matters can have the same headline.
+  // A matter may end under another headline than it began with. Events of release 0.2.0 have only
+  // the headline, which several matters can share.
   const open = new Map<unknown, Line[]>();
   for (const event of [...events].reverse()) {
     const { matter, level, detail, seconds } = event.fields;
+    const key = event.fields['matter-id'] ?? matter;
     const ms = event['time-ms'];
     if (event.name === 'ATTENTION') {
       const line: Line = {
@@ -49,11 +51,11 @@ function stops(events: readonly Api.Event[], fromMs: number): Line[] {
         text: `${matter}: ${detail}`,
         note: 'not solved',
       };
-      open.set(matter, [...(open.get(matter) ?? []), line]);
+      open.set(key, [...(open.get(key) ?? []), line]);
       lines.push(line);
     } else if (event.name === 'ATTENTION_SOLVED') {
       const lasted = Number(seconds) * 1000;
-      const begun = open.get(matter)?.shift();
+      const begun = open.get(key)?.shift();
       const line = begun ?? {
         ms: ms - lasted,
         label: 'earlier',
@@ -68,13 +70,17 @@ function stops(events: readonly Api.Event[], fromMs: number): Line[] {
       lines.push({ ms, label: 'x400d', text: sentence(event), note: '' });
     }
   }
-  for (const { level, object, text, 'since-ms': ms } of live.attention.peek()) {
+  for (const matter of live.attention.peek()) {
+    const { id, level, summary, text, 'since-ms': ms, 'solved-ms': solvedMs } = matter;
+    // The log says so only a minute later.
+    const justSolved = solvedMs && solvedMs < toMs && open.get(id)?.at(-1);
+    if (justSolved) justSolved.note = `solved in ${duration(solvedMs - ms)}`;
     if (ms < fromMs && (level === 'stopped' || level === 'late'))
       lines.push({
         ms,
         tone: 'bad',
         label: level,
-        text: object ? `${nameOf(object)}: ${text}` : text,
+        text: summary ?? text,
         note: 'not solved',
       });
   }
@@ -152,7 +158,7 @@ export async function loadShift(from: number, to: number, signal: AbortSignal) {
   }
   const [series, ...parts] = await Promise.all([
     call('GET /v1/series', { query: { from, to: to - 1, points: 1000 }, signal }),
-    part('Stops and delays', STOPS, (events) => stops(events, from)),
+    part('Stops and delays', STOPS, (events) => stops(events, from, to)),
     grave(),
     part('Acts by operators', ACTS, acts),
     part('Comments', COMMENTS, comments),

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // How an event is worded and linked.
-import { personOf, withAddresses } from '../../address';
-import { localId, nameOf, withQuery } from '../../format';
+import { withAddresses } from '../../address';
+import { localId, withQuery } from '../../format';
 import { quoteValue, State, Text, type Tone } from '../../ui';
 
 export const isGrave = ({ severity }: Api.EventKind) =>
@@ -24,26 +24,11 @@ export function Severity({ of }: { of: Api.EventKind }) {
   );
 }
 
-const NO_DETAIL = /: -$| \(filter: -; reason: -\)$/;
-
-/** Its text for one line: names in place of DNs and addresses, and what happened first. */
-export function sentence({ text, fields }: Api.Event): string {
-  const subject = `${fields['mts-id'] ?? ''}: `;
-  let short = text.startsWith(subject)
-    ? `${text.slice(subject.length).replace(NO_DETAIL, '')} · ${fields['mts-id']}`
-    : text;
-  for (const [name, value] of Object.entries(fields)) {
-    if (typeof value !== 'string') continue;
-    if (name === 'report-mts-id') short = short.replace(` ${value}`, '');
-    else if (name.endsWith('mts-id')) short = short.replace(value, () => localId(value));
-    else if (name === 'to' || name === 'originator')
-      short = short.replace(value, () => value.replace(/^\/.*\//, personOf));
-    else if (isDn(value) && name !== 'objects')
-      short = short.replace(value, () => `“${nameOf(value)}”`);
-  }
-  return withAddresses(short)
-    .replace(/\/o=[^/]+(\/(ou|cn)=[^/=]+)*\/cn=/g, '')
-    .replace(NO_DETAIL, '');
+/** Its text for one line, which x400d makes, and then the message that it is about. */
+export function sentence({ text, summary, fields }: Api.Event): string {
+  const message = String(fields['mts-id'] ?? '');
+  const short = withAddresses(summary ?? text);
+  return summary && text.startsWith(`${message}: `) ? `${short} · ${localId(message)}` : short;
 }
 
 /** The filter of its group. */

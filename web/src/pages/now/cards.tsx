@@ -1,7 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 // The traffic of the last ten minutes, each figure over a line of up to six hours.
+import { call } from '../../api';
 import { count, size, withQuery } from '../../format';
 import { live } from '../../live';
+import { useLoad } from '../../resource';
 import { Sparkline } from '../../ui/plot';
 import type { Values } from '../../ui/plot-scale';
 import { fieldHref } from '../connectors/links';
@@ -11,8 +13,10 @@ const MIB = 1024 * 1024;
 const TRAFFIC = [
   { title: 'In', of: ['received', 'submitted'], filter: '' },
   { title: 'Out', of: ['sent', 'delivered'], filter: ' outcome:sent,delivered' },
-  { title: 'Not delivered', of: ['non-delivered'], filter: ' outcome:not-delivered,returned' },
 ];
+const FAILED = 'since:-10m outcome:not-delivered,returned';
+/** Track reads every message of the period, so it is not asked again and again about more. */
+const TRACKED_MOST = 1000;
 
 const total = (values: readonly number[]) => values.reduce((sum, value) => sum + value, 0);
 
@@ -42,6 +46,33 @@ function Card(props: {
   );
 }
 
+/**
+ * Track also knows the messages that another MTA has reported as not delivered. The counter, which
+ * has to do on a busy MTA, has only the recipients that have failed here.
+ */
+function NotDelivered(props: { recent?: Api.Series; history?: Api.Series; spanMs: number }) {
+  const { recent, history, spanMs } = props;
+  const arrived = recent && total(added(recent, ['received', 'submitted']));
+  const here = total(added(recent, ['non-delivered']));
+  const { data } = useLoad(
+    arrived && arrived <= TRACKED_MOST ? 'not delivered' : null,
+    (signal) =>
+      call('GET /v1/track/search', { query: { filter: FAILED, limit: TRACKED_MOST }, signal }),
+    { every: 30_000, on: [arrived, here] },
+  );
+  const tracked = arrived === 0 ? 0 : data && !data.next ? data.items.length : undefined;
+  return (
+    <Card
+      title="Not delivered"
+      figure={recent ? count(tracked ?? here) : '–'}
+      note={recent && tracked === undefined ? 'here, in 10 min' : 'in 10 min'}
+      href={withQuery('/track', { q: FAILED })}
+      values={added(history, ['non-delivered'])}
+      spanMs={spanMs}
+    />
+  );
+}
+
 export function Cards({ status: { disk, server } }: { status: Api.Status }) {
   const recent = useSeries(HOUR_MS / 6, 61).data;
   const spanMs = useFittedSpan();
@@ -60,6 +91,7 @@ export function Cards({ status: { disk, server } }: { status: Api.Status }) {
           spanMs={spanMs}
         />
       ))}
+      <NotDelivered {...{ recent, history, spanMs }} />
       <Card
         title={live.status.value?.nodes ? 'Database' : 'Disk'}
         figure={limited ? size(disk['free-mib'] * MIB) : '–'}

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // A table of what needs an operator.
 import { useRef, useState } from 'preact/hooks';
+import { withAddresses } from '../../address';
 import { call } from '../../api';
 import { count, nameOf } from '../../format';
 import { paused } from '../../live';
@@ -71,41 +72,59 @@ function Owner({ matter, show }: RowProps) {
   return <Menu small kind="quiet" need="operate" label="Taken" items={items} />;
 }
 
+export const isError = (matter: Api.Attention): boolean => matter.event?.severity === 'error';
+
+/** A name such as "x400-admin" keeps its small letter. */
+const asSentence = (text: string) =>
+  text.replace(/^[a-z](?=[a-z-]*[ :])/, (first) => first.toUpperCase());
+
+function What({
+  matter: { object, text, summary, event, count: times },
+}: {
+  matter: Api.Attention;
+}) {
+  if (event)
+    return (
+      <div title={visible(text)}>
+        <Text>{asSentence(withAddresses(summary ?? text))}</Text>{' '}
+        <span class="dim matter-event">
+          {times > 1 && `${count(times)} times, `}event {event.number}
+          {event.related && ` and ${event.related.length} more`}
+        </span>
+      </div>
+    );
+  return (
+    <div>
+      {object && (
+        <>
+          <a href={objectHref(object)}>
+            <Text>{nameOf(object)}</Text>
+          </a>
+          :{' '}
+        </>
+      )}
+      <Text>{text}</Text>
+    </div>
+  );
+}
+
 function Row({ matter, show, gone }: RowProps & { gone?: boolean }) {
-  const { object, owner, comment, text, event } = matter;
+  const { owner, comment, event } = matter;
   const level = gone ? 'solved' : matter.level;
-  const sentence = event && object ? text.replaceAll(object, () => `“${nameOf(object)}”`) : text;
+  const offers = [...matter.offers].sort(
+    (a, b) => Number(b.action === 'open') - Number(a.action === 'open'),
+  );
   return (
     <tr class={level === 'solved' ? 'solved' : undefined}>
       <td>
         {event && level === 'look' ? (
-          <State tone={event.severity === 'warning' ? 'warn' : 'bad'}>{event.severity}</State>
+          <State tone={isError(matter) ? 'bad' : 'warn'}>{event.severity}</State>
         ) : (
           <State tone={LEVEL_TONES[level]}>{level}</State>
         )}
       </td>
       <td>
-        <div
-          class={event ? 'matter-event' : undefined}
-          title={event ? visible(sentence) : undefined}
-        >
-          {event ? (
-            <b>
-              {event.number}
-              {matter.count > 1 && ` × ${count(matter.count)}`}:{' '}
-            </b>
-          ) : (
-            object && (
-              <>
-                <a href={objectHref(object)}>
-                  <Text>{nameOf(object)}</Text>
-                </a>
-                :{' '}
-              </>
-            )
-          )}
-          <Text>{sentence}</Text>
-        </div>
+        <What matter={matter} />
         {(owner || comment) && (
           <div class="dim">
             <Text>{[owner && `Taken by ${owner}`, comment].filter(Boolean).join(': ')}</Text>
@@ -123,7 +142,7 @@ function Row({ matter, show, gone }: RowProps & { gone?: boolean }) {
       <td>
         {level !== 'solved' && matter.rule !== 'more' && (
           <div class="actions">
-            {matter.offers.map((offer) => (
+            {offers.map((offer) => (
               <Offer key={offer.action} {...{ matter, offer, show }} />
             ))}
             {!event && <Owner matter={matter} show={show} />}
@@ -156,7 +175,8 @@ export function Matters(props: {
   );
   const [unfolded, setUnfolded] = useState(false);
   if (!props.matters.length) return null;
-  const fold = lines.length > props.foldAt && (
+  const kept = lines.filter(({ row }, i) => i < props.foldAt || isError(row));
+  const fold = kept.length < lines.length && (
     <Button small kind="quiet" onClick={() => setUnfolded(!unfolded)}>
       {unfolded ? 'Show fewer' : `Show all ${lines.length}`}
     </Button>
@@ -175,7 +195,7 @@ export function Matters(props: {
           </tr>
         </thead>
         <tbody>
-          {lines.slice(0, unfolded ? undefined : props.foldAt).map(({ id, row, gone }) => (
+          {(unfolded ? lines : kept).map(({ id, row, gone }) => (
             <Row key={id} matter={row} gone={gone} show={props.show} />
           ))}
         </tbody>

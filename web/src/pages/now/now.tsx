@@ -12,7 +12,7 @@ import { Jobs } from '../queue/jobs';
 import { banner } from './banner';
 import { Cards } from './cards';
 import { FirstSteps } from './first-steps';
-import { Matters } from './matters';
+import { isError, Matters } from './matters';
 import './now.css';
 import { SoundButton } from './sound';
 
@@ -63,7 +63,8 @@ export default function Now() {
   const [dialog, show] = useState<ComponentChildren>(null);
   const status = live.status.value;
   const matters = live.attention.value;
-  const present = matters.filter((matter) => matter.rule !== 'events');
+  const isWarning = (matter: Api.Attention) => matter.rule === 'events' && !isError(matter);
+  const present = matters.filter((matter) => !isWarning(matter));
   return (
     <>
       <Verdict />
@@ -81,7 +82,7 @@ export default function Now() {
           {live.connectors.value.length > 0 && <Connectors />}
           <Matters
             title="Not acknowledged"
-            matters={matters.filter((matter) => matter.rule === 'events')}
+            matters={matters.filter(isWarning)}
             foldAt={5}
             show={show}
           />

@@ -43,6 +43,8 @@ export function Offer({
   switch (action) {
     case 'test':
       return button('Test now', () => show(<TestDialog dns={[dn]} onClose={close} />));
+    case 'open':
+      return button('Try now', () => act(action, [dn]));
     case 'edit':
       return link(`Check ${subjectOf(text)}`, fieldHref(dn, text));
     case 'add-host':
@@ -73,7 +75,13 @@ export function Offer({
     case 'resume':
       return button('Resume', () => act(action, [dn]));
     case 'acknowledge':
-      return <Acknowledge seq={Number(text)} count={matter.count} text={matter.text} />;
+      return (
+        <Acknowledge
+          events={[Number(text), ...(matter.event?.related ?? [])]}
+          count={matter.event?.related ? undefined : matter.count}
+          text={matter.summary ?? matter.text}
+        />
+      );
     case 'command':
       return (
         <Button small title={text} onClick={() => copy(text)}>
