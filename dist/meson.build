@@ -23,6 +23,7 @@ install_data('../examples/demo/london.yaml', '../examples/demo/paris.yaml',
   '../examples/demo/berne.yaml', '../examples/demo/common.sh', '../examples/demo/internet.yaml',
   '../examples/demo/letter.eml', '../examples/demo/receipt.eml',
   install_dir: prefix / get_option('datadir') / 'x400d/demo')
+install_data('x400d.rules.yml', install_dir: prefix / get_option('datadir') / 'x400d/prometheus')
 install_data('x400gw-postfix', install_mode: 'rwxr-xr-x', install_dir: paths.get('sbindir'))
 install_data('x400ctl.bash', rename: 'x400ctl',
   install_dir: prefix / get_option('datadir') / 'bash-completion/completions')

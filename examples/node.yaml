@@ -7,6 +7,7 @@ socket-mode: 0660
 socket-group: x400d
 user: x400d
 seed: /etc/x400d/site.yaml    # applied once, while the directory is empty
+# notify-webhook: https://chat.example.org/hooks/SECRET    # is told when mail stops
 log:
   - {to: system, level: info}
   - {to: /var/log/x400d/events.jsonl, level: debug}

@@ -330,6 +330,9 @@ EVENT(ATTENTION_SOLVED, 20191, INFO, ADMIN,
       "solved after {seconds} s: {matter}", "")
 EVENT(ATTENTION_NOTED, 20192, INFO, ADMIN,
       "{user} {action}: {matter} (comment: {comment})", "")
+EVENT(NOTIFIED, 20193, INFO, ADMIN, "notified by {channel}: {detail}", "")
+EVENT(NOTIFY_FAILED, 20194, WARNING, ADMIN, "a notification by {channel} failed: {detail}; {effect}",
+      "Check notify-command or notify-webhook in the node file, and try: x400ctl notify test")
 EVENT(ACKNOWLEDGED, 20200, INFO, ADMIN,
       "events {events} acknowledged by {user}: {comment}", "")
 EVENT(ALERT_SILENCED, 20201, INFO, ADMIN,

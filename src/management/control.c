@@ -4,7 +4,7 @@
 #include "management/control.h"
 
 #include "base/error.h"
-#include "management/attention/attention.h"
+#include "management/attention/notify.h"
 #include "management/cluster_link.h"
 #include "management/common/handlers.h"
 #include "management/common/task.h"
@@ -93,6 +93,7 @@ void control_free(struct control **handle)
     control_end_jobs(c);
     if (c->cluster_view)
         control_end_change(c);
+    notify_stop(c);
     task_free(c->recorder);
     task_free(c->alerts);
     task_free(c->reports);
@@ -114,6 +115,7 @@ void control_set_admin(struct control *c, struct admin *admin)
     c->admin = admin;
     if (admin)
         return;
+    notify_stop(c);
     control_end_submissions(c);
     control_end_jobs(c);
     control_end_change(c);
@@ -132,7 +134,7 @@ const struct admin_backend control_backend = {
     .probe = control_probe,
     .next_events = control_next_events,
     .ping = control_ping,
-    .metrics = control_metrics,
+    .metrics = attention_metrics,
 #define ROUTE(...)
 #define CALL(method, path, right, body, answer, name, ...) .name = control_##name,
 #include "api/spec/routes.inc"

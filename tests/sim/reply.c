@@ -165,6 +165,13 @@ void admin_metric(struct admin_metrics *out, enum admin_metric_type type, const 
     (void)help;
 }
 
+void admin_metric_labelled(struct admin_metrics *out, const char *const *labels, double value)
+{
+    (void)out;
+    (void)labels;
+    (void)value;
+}
+
 void admin_metric_value(struct admin_metrics *out, const char *label, const char *label_value,
                         double value)
 {

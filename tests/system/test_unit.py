@@ -136,6 +136,35 @@ def test_service_runs_and_leaves_its_directory(service):
     assert service.run('stat', '-c', '%U', '/run/x400d').stdout == 'x400d\n'
 
 
+TAKE_ONE_POST = """
+import http.server, subprocess
+class Hook(http.server.BaseHTTPRequestHandler):
+    def do_POST(self):
+        print(self.rfile.read(int(self.headers['Content-Length'])).decode(), flush=True)
+        self.send_response(204)
+        self.end_headers()
+server = http.server.HTTPServer(('127.0.0.1', 0), Hook)
+with open('/etc/x400d/node.yaml', 'a') as node:
+    node.write('notify-command: /etc/x400d/notify\\n')
+    node.write(f'notify-webhook: http://127.0.0.1:{server.server_port}/\\n')
+subprocess.run(['systemctl', 'restart', 'x400d'], check=True)
+test = subprocess.Popen(['x400ctl', 'notify', 'test'])
+server.timeout = 60
+server.handle_request()
+exit(test.wait())
+"""
+
+
+def test_notifications_leave_the_sandbox_and_the_command_has_no_rights(service):
+    service.write('/etc/x400d/notify', '#!/bin/sh\nexec >/var/log/x400d/notified\n'
+                  'id -un; grep CapEff /proc/self/status; x400ctl health; rm /etc/x400d/notify; true\n')
+    service.run('chmod', '755', '/etc/x400d/notify')
+    done = service.run('python3', '-c', TAKE_ONE_POST)
+    assert done.returncode == 0 and 'notifications arrive' in done.stdout, done.stdout + done.stderr
+    said = service.run('sh', '-c', 'cd /var/log/x400d; cat notified; rm notified /etc/x400d/notify')
+    assert said.returncode == 0 and re.match(r'x400d\nCapEff:\s+0+\nX400 ', said.stdout), said
+
+
 SIGN_IN_AND_ASK = """
 import json, ssl, urllib.request as u
 tls = ssl.create_default_context(cafile='/var/lib/x400-admin/certificate.pem')

@@ -218,8 +218,8 @@ static void aim_at_remote(struct api_call *call, const struct api_remote *remote
     curl.easy_setopt(
         easy, CURLOPT_SSLVERSION,
         (long)(remote->only_tls_1_3 ? CURL_SSLVERSION_TLSv1_3 : CURL_SSLVERSION_TLSv1_2));
-    if (!set_pem(easy, CURLOPT_SSLCERT_BLOB, remote->certificates) ||
-        !set_pem(easy, CURLOPT_SSLKEY_BLOB, remote->key) ||
+    if ((remote->certificates.len && (!set_pem(easy, CURLOPT_SSLCERT_BLOB, remote->certificates) ||
+                                      !set_pem(easy, CURLOPT_SSLKEY_BLOB, remote->key))) ||
         (remote->trusted.len && !set_pem(easy, CURLOPT_CAINFO_BLOB, remote->trusted)))
         fail(call, "libcurl does not take the certificates");
     if (remote->trusted.len) {
@@ -239,7 +239,7 @@ static void prepare(struct api_call *call, const struct api_request *request)
     else if (curl.easy_setopt(easy, CURLOPT_URL, "http://localhost") ||
              curl.easy_setopt(easy, CURLOPT_UNIX_SOCKET_PATH, request->socket))
         fail(call, "libcurl cannot use Unix sockets");
-    if (!request->target || strpbrk(request->target, " \r\n"))
+    if (request->target ? strpbrk(request->target, " \r\n") != NULL : !request->remote)
         fail(call, "the request's path cannot be sent");
     add_header(call, (struct api_header){"Expect", ""}); /* an empty value switches it off */
     for (size_t i = 0; i < API_HEADERS; i++) {
@@ -252,7 +252,9 @@ static void prepare(struct api_call *call, const struct api_request *request)
     curl.easy_setopt(easy, CURLOPT_REQUEST_TARGET, request->target);
     curl.easy_setopt(easy, CURLOPT_HTTPHEADER, call->headers);
     curl.easy_setopt(easy, CURLOPT_HTTP_VERSION, (long)CURL_HTTP_VERSION_1_1);
-    curl.easy_setopt(easy, CURLOPT_PROXY, "");
+    curl.easy_setopt(easy, CURLOPT_PROXY,
+                     request->remote && request->remote->proxy ? request->remote->proxy : "");
+    curl.easy_setopt(easy, CURLOPT_NOPROXY, ""); /* The environment has no say. */
     curl.easy_setopt(easy, CURLOPT_NOSIGNAL, 1L);
     curl.easy_setopt(easy, CURLOPT_ERRORBUFFER, call->error);
     curl.easy_setopt(easy, CURLOPT_READFUNCTION, give_body);

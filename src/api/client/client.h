@@ -30,12 +30,13 @@ struct api_connection;
 struct api_connection *api_connection_new(void);
 void api_connection_free(struct api_connection **connection);
 
-/* An x400-admin of another site. Certificates and key are in PEM. */
+/* An x400-admin of another site, or a webhook. Certificates and key are in PEM. */
 struct api_remote {
     const char *url;
-    struct slice certificates, key;
-    struct slice trusted; /* empty: the system's authorities */
-    bool is_pinned;       /* trusted is the server's own certificate, good under any name */
+    const char *proxy;              /* the URL of one; NULL: none */
+    struct slice certificates, key; /* empty: we show none */
+    struct slice trusted;           /* empty: the system's authorities */
+    bool is_pinned; /* trusted is the server's own certificate, good under any name */
     bool only_tls_1_3;
 };
 
@@ -51,7 +52,7 @@ struct api_request {
     const struct api_remote *remote;   /* else the x400-admin to call */
     struct api_connection *connection; /* NULL: the call has one of its own */
     const char *method;
-    const char *target; /* "/v1/queue?limit=5", percent-encoded */
+    const char *target; /* "/v1/queue?limit=5", percent-encoded; NULL: as in a remote's URL */
     struct api_header headers[API_HEADERS];
     int64_t length;              /* of the body; -1: not known */
     int patience_s;              /* how long the server may be silent; 0: for ever */

@@ -86,6 +86,8 @@ void admin_metric(struct admin_metrics *out, enum admin_metric_type type, const 
 /* A value of it, connector="to Paris" say, escaped here; label NULL: the only one. */
 void admin_metric_value(struct admin_metrics *out, const char *label, const char *label_value,
                         double value);
+/* The same with several labels: a name, its value, and so on, up to a name that is NULL. */
+void admin_metric_labelled(struct admin_metrics *out, const char *const *labels, double value);
 
 enum { ADMIN_PAGE_ROWS = 100 }; /* unless a request has a limit */
 

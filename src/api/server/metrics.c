@@ -31,16 +31,21 @@ static void put_label_value(struct buf *out, const char *text)
     }
 }
 
+void admin_metric_labelled(struct admin_metrics *out, const char *const *labels, double value)
+{
+    buf_text(&out->out, out->name);
+    for (size_t i = 0; labels[i]; i += 2) {
+        buf_printf(&out->out, "%c%s=\"", i ? ',' : '{', labels[i]);
+        put_label_value(&out->out, labels[i + 1] ? labels[i + 1] : "");
+        buf_u8(&out->out, '"');
+    }
+    buf_printf(&out->out, "%s %.15g\n", *labels ? "}" : "", value);
+}
+
 void admin_metric_value(struct admin_metrics *out, const char *label, const char *label_value,
                         double value)
 {
-    buf_text(&out->out, out->name);
-    if (label) {
-        buf_printf(&out->out, "{%s=\"", label);
-        put_label_value(&out->out, label_value ? label_value : "");
-        buf_text(&out->out, "\"}");
-    }
-    buf_printf(&out->out, " %.15g\n", value);
+    admin_metric_labelled(out, (const char *const[]){label, label_value, NULL}, value);
 }
 
 void admin_get_metrics(struct request *request)

@@ -433,6 +433,9 @@ static const struct conf_attribute account_attributes[] = {
 
 #include "conf/schema/schema_gateway.inc"
 
+/* in the order of enum verdict_level */
+static const char *const notify_values[] = {"all", "warning", "critical", NULL};
+
 static const struct conf_attribute node_attributes[] = {
     A("node-name", TEXT, 1, 64, NULL, "", RESTART, 0,
       "Name of this node in the store's lock and in events; absent = the host name"),
@@ -465,6 +468,18 @@ static const struct conf_attribute node_attributes[] = {
       "Site file to apply at the start if the store has no configuration"),
     A("log", SINKS, 0, 6, "[{\"to\":\"stderr\",\"level\":\"info\"}]", "", RESTART, 0,
       "Destinations of events, each with its minimum severity"),
+    A("notify-command", PATH, 1, 4000, NULL, "", RESTART, 0,
+      "Program to run, without arguments, when matters that need attention arise or end"),
+    A("notify-webhook", IA5, 1, 4000, NULL, "", RESTART, CONF_SECRET,
+      "URL to which the same is posted as JSON"),
+    A("notify-proxy", IA5, 1, 4000, NULL, "", RESTART, CONF_SECRET,
+      "URL of an HTTP proxy for the webhook"),
+    CHOICE("notify-level", ENUM, notify_values, "\"warning\"", RESTART, 0,
+           "Least level of which to notify; all includes events that are not acknowledged"),
+    A("notify-delay", INT, 0, 86400, "30", "s", RESTART, 0,
+      "Time for which a matter must be there, or gone, before that is told"),
+    A("notify-timeout", INT, 1, 300, "20", "s", RESTART, 0,
+      "Time that the command or the webhook may take"),
 };
 
 #define NAME(id, name) static const char name_##id[] = name;

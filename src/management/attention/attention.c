@@ -14,7 +14,7 @@
 #include "base/json.h"
 #include "conf/node/console.h"
 #include "management/attention/certificates.h"
-#include "management/attention/verdict.h"
+#include "management/attention/notify.h"
 #include "management/common/handlers.h"
 #include "management/common/notes.h"
 #include "management/common/sorted_table.h"
@@ -181,7 +181,8 @@ static void log_if_new(const struct attention *a, struct matter *m)
     if (m->is_unlogged)
         CONTROL_EVENT(a->task.c, EVENT_ATTENTION,
                       EV_STR("level", attention_levels[m->finding.level]),
-                      EV_STR("matter", m->finding.headline), EV_STR("detail", m->finding.text));
+                      EV_STR("matter", m->finding.headline), EV_STR("detail", m->finding.text),
+                      EV_STR("matter-id", m->id));
     m->is_unlogged = false;
 }
 
@@ -257,7 +258,8 @@ static void forget(struct attention *a, struct matter *m)
 
     if (m->solved_ms)
         CONTROL_EVENT(a->task.c, EVENT_ATTENTION_SOLVED, EV_STR("matter", m->finding.headline),
-                      EV_INT("seconds", (m->solved_ms - m->since_ms) / 1000));
+                      EV_INT("seconds", (m->solved_ms - m->since_ms) / 1000),
+                      EV_STR("matter-id", m->id));
     if (txn) {
         store_delete_note(txn, SLICE_LIT(TOPIC), slice_str(m->id));
         store_commit(&txn, NULL, NULL);
@@ -287,6 +289,7 @@ static void evaluate(struct attention *a)
     a->count = kept;
     arena_free(old);
     arena_init(old, CONTROL_ARENA);
+    notify_review(a->task.c->notify);
 }
 
 /* ---- the list -------------------------------------------------------------------------------- */
@@ -310,6 +313,11 @@ static int worst_first(const void *x, const void *y)
     return strcmp(a->id, b->id);
 }
 
+json_t *finding_summary(const struct finding *f)
+{
+    return f->summary ? json_string(f->summary) : json_sprintf("%s: %s", f->headline, f->text);
+}
+
 static json_t *event_json_of(const struct finding *f)
 {
     json_t *related = f->related_count ? json_array() : NULL;
@@ -324,8 +332,6 @@ static json_t *matter_json(const struct matter *m)
 {
     const struct finding *f = &m->finding;
     json_t *event = f->event ? event_json_of(f) : NULL;
-    json_t *summary =
-        f->summary ? json_string(f->summary) : json_sprintf("%s: %s", f->headline, f->text);
     json_t *offers = json_array();
 
     for (size_t i = 0; i < ATTENTION_OFFERS && f->offers[i].action; i++)
@@ -334,7 +340,7 @@ static json_t *matter_json(const struct matter *m)
     return json_pack(
         "{s:s, s:s, s:s, s:s*, s:s, s:s, s:o, s:I, s:o*, s:I, s:b, s:o, s:s*, s:s*, s:o*, s:o*}",
         "id", m->id, "rule", f->rule, "level", attention_levels[f->level], "object", f->object,
-        "headline", f->headline, "text", f->text, "summary", summary, "since-ms",
+        "headline", f->headline, "text", f->text, "summary", finding_summary(f), "since-ms",
         (json_int_t)m->since_ms, "solved-ms", m->solved_ms ? json_integer(m->solved_ms) : NULL,
         "count", (json_int_t)f->count, "alarm", f->alarm, "offers", offers, "owner",
         x4_json_text_or(m->note, "owner", f->owner), "comment",
@@ -456,20 +462,22 @@ void control_attention(void *ctx, const struct admin_query *query, struct admin_
         reply_list(a, reply);
 }
 
-json_t *attention_digest(struct control *c)
+void attention_evaluate(struct control *c)
 {
-    struct attention *a = c->attention;
-    json_t *digest = verdict_digest_new(c);
+    if (!c->attention) /* The MTA is still starting. */
+        return;
+    evaluate(c->attention);
+    fetch_notes(c->attention, NULL);
+}
 
-    if (!a) /* The MTA is still starting. */
-        return digest;
-    evaluate(a);
-    fetch_notes(a, NULL);
-    for (size_t i = 0; i < a->count; i++) {
-        if (a->by_id[i]->found)
-            verdict_digest_add(c, digest, &a->by_id[i]->finding, a->by_id[i]->since_ms);
+void attention_each_open(const struct control *c, matter_fn *each, void *ctx)
+{
+    for (size_t i = 0; c->attention && i < c->attention->count; i++) {
+        const struct matter *m = c->attention->by_id[i];
+
+        if (m->found)
+            each(ctx, m->id, &m->finding, m->since_ms);
     }
-    return digest;
 }
 
 /* ---- owners and comments --------------------------------------------------------------------- */

@@ -5,7 +5,8 @@
  * A rule tests the present state and yields a finding (rules.c, event_rules.c, node_rules.c).
  * attention.c runs all rules for each request and at least every 30 seconds, and follows each
  * finding over time as a matter: since when it holds, who has taken it, and when it was solved.
- * verdict.c sums the matters up in one sentence.
+ * verdict.c sums the matters up in one sentence, metrics.c gives them to Prometheus, and notify.h
+ * tells somebody of them.
  *
  * Rules run on the event loop and read only counters, never the store or single items. So the list
  * is cheap, and it is there when the store is in trouble. Read rules.c first; docs/attention.md
@@ -23,7 +24,7 @@ enum attention_level {
     ATTENTION_SOLVED
 };
 extern const char *const attention_levels[ATTENTION_SOLVED + 1]; /* their names in the API */
-enum { ATTENTION_OFFERS = 3 };
+enum { ATTENTION_OFFERS = 4 };
 
 struct finding {
     const char *rule;
@@ -58,8 +59,19 @@ typedef void finding_fn(void *ctx, const struct finding *finding);
 void attention_find(struct control *c, const json_t *consoles, struct arena *arena,
                     finding_fn *found, void *ctx);
 
+/* The summary of a finding as a JSON string. */
+json_t *finding_summary(const struct finding *finding);
+
+/* Tests all rules now. */
+void attention_evaluate(struct control *c);
+/* Visits the matters that the last test of the rules has found. */
+typedef void matter_fn(void *ctx, const char *id, const struct finding *finding, int64_t since_ms);
+void attention_each_open(const struct control *c, matter_fn *each, void *ctx);
 /* Tests all rules, and returns the digest of this node's matters (verdict.h). */
 json_t *attention_digest(struct control *c);
+
+/* For struct admin_backend: all metrics of the management. ctx is the struct control. */
+void attention_metrics(void *ctx, struct admin_metrics *out);
 
 /* It is a task, which task_free() ends. NULL: out of memory. */
 struct attention *attention_new(struct control *c);

@@ -244,10 +244,12 @@ static bool cannot_open(const struct subject *s, struct finding *f)
     f->since_ms = s->connector.failing_since_ms;
     f->headline = mail_is(s, "Mail", "is stopped");
     f->text = TEXT("%s", x4_json_text_or(failure, "summary", ""));
-    offer(f, "test", NULL);
+    if (s->connector.has_test)
+        offer(f, "test", NULL);
     if (field)
         offer(f, "edit", TEXT("%s", field));
     offer(f, "reroute", connector_filter(s, s->name, "-state:held"));
+    offer(f, "open", NULL);
     return true;
 }
 
@@ -258,7 +260,8 @@ static bool cannot_collect(const struct subject *s, struct finding *f)
     f->since_ms = s->connector.not_collected_since_ms;
     f->headline = TEXT("Mail cannot be collected over %s", s->name);
     f->text = TEXT("%s", s->connector.not_collected);
-    offer(f, "test", NULL);
+    if (s->connector.has_test)
+        offer(f, "test", NULL);
     return true;
 }
 

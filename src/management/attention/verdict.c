@@ -40,7 +40,7 @@ static bool is_connector(const struct mta_queue *queue)
     return connector_figures(queue, &connector);
 }
 
-json_t *verdict_digest_new(const struct control *c)
+static json_t *digest_new(const struct control *c)
 {
     json_int_t not_passing = 0;
 
@@ -77,9 +77,15 @@ static json_t *mail_in(const struct mta_queue *queue)
                                  : NULL;
 }
 
-void verdict_digest_add(const struct control *c, json_t *digest, const struct finding *f,
-                        int64_t since_ms)
+struct digesting {
+    const struct control *c;
+    json_t *digest;
+};
+
+static void add_matter(void *ctx, const char *id, const struct finding *f, int64_t since_ms)
 {
+    const struct control *c = ((struct digesting *)ctx)->c;
+    json_t *digest = ((struct digesting *)ctx)->digest;
     const struct mta_queue *queue = f->object ? mta_find_queue(c->p.mta, f->object) : NULL;
     const bool is_stopped = strcmp(f->rule, "cannot-open") == 0;
     json_t *figures = json_pack("{s:{s:i}, s:i, s:o*}", "matters", attention_levels[f->level], 1,
@@ -91,10 +97,20 @@ void verdict_digest_add(const struct control *c, json_t *digest, const struct fi
                   "is-soon", f->level == ATTENTION_SOON, "headline", f->headline, "node", c->p.node,
                   "passes-no-mail", queue && !passes_mail(queue), "mail", mail_in(queue));
 
+    (void)id;
     control_add_figures(json_object_get(digest, "figures"), figures);
     keep_if_worse(digest, matter);
     json_decref(figures);
     json_decref(matter);
+}
+
+json_t *attention_digest(struct control *c)
+{
+    struct digesting d = {c, digest_new(c)};
+
+    attention_evaluate(c);
+    attention_each_open(c, add_matter, &d);
+    return d.digest;
 }
 
 /* ---- the whole MTA --------------------------------------------------------------------------- */

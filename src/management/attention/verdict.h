@@ -15,9 +15,5 @@ extern const char *const verdict_levels[VERDICT_CRITICAL + 1]; /* their names in
 /* What a single matter makes of the verdict. */
 enum verdict_level verdict_level_of(const struct finding *finding);
 
-/* Begins the digest of this node, to which each of its open matters is then added. */
-json_t *verdict_digest_new(const struct control *c);
-void verdict_digest_add(const struct control *c, json_t *digest, const struct finding *finding,
-                        int64_t since_ms);
 /* Returns a Verdict of the API. Takes the reference of this node's digest. */
 json_t *verdict_from(const struct control *c, json_t *digest);

@@ -34,6 +34,7 @@ struct control {
     struct series *series;       /* monitor/; NULL before control_watch() */
     struct gateways *gateways;   /* gateways/; NULL before control_watch() */
     struct attention *attention; /* attention/; NULL before control_watch() */
+    struct notify *notify;       /* NULL unless somebody is to be notified */
     struct change *changing;     /* config/: the change in progress, or NULL */
     int64_t revision_part;       /* see struct revision_head */
     struct reload *reload;       /* NULL unless the store is shared */

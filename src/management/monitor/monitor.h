@@ -34,6 +34,10 @@ json_t *control_all_nodes(const struct control *c);
 /* Adds the figures and states of the other nodes to this node's status, so that it describes the
  * whole MTA. */
 void control_add_other_nodes(const struct control *c, json_t *status);
+/* Checks that the request is meant for this node. A request for another running node would have
+ * been forwarded there, so any other name is an error. Returns false after an error reply. */
+bool control_is_meant_node(const struct control *c, const struct admin_query *query,
+                           struct admin_reply *reply);
 void control_add_node_problems(const struct control *c, json_t *problems);
 void control_node_metrics(const struct control *c, struct admin_metrics *out);
 

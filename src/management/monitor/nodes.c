@@ -232,10 +232,8 @@ void control_nodes(void *ctx, const struct admin_query *query, struct admin_repl
     admin_reply_json(reply, control_all_nodes(ctx));
 }
 
-/* Checks that the request is meant for this node. A request for another running node would have
- * been forwarded there, so any other name is an error. Returns false after an error reply. */
-static bool is_meant(const struct control *c, const struct admin_query *query,
-                     struct admin_reply *reply)
+bool control_is_meant_node(const struct control *c, const struct admin_query *query,
+                           struct admin_reply *reply)
 {
     const char *name = admin_query_text(query, "node");
 
@@ -248,7 +246,7 @@ static bool is_meant(const struct control *c, const struct admin_query *query,
 
 void control_node(void *ctx, const struct admin_query *query, struct admin_reply *reply)
 {
-    if (is_meant(ctx, query, reply))
+    if (control_is_meant_node(ctx, query, reply))
         admin_reply_json(reply, this_node(ctx));
 }
 
@@ -262,7 +260,7 @@ static void log_command(const struct control *c, const char *node, const char *a
 static void drain(struct control *c, const struct admin_query *query, bool on,
                   struct admin_reply *reply)
 {
-    if (!is_meant(c, query, reply))
+    if (!control_is_meant_node(c, query, reply))
         return;
     log_command(c, c->p.node, on ? "drain" : "resume", reply);
     mta_node_drain(c->p.mta, on);

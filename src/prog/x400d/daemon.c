@@ -233,6 +233,7 @@ static void say_stopped(struct daemon *d)
 
 static void take_apart(struct daemon *d)
 {
+    notifiers_close(d);
     if (d->forwarding)
         forwarding_stop(d->forwarding);
     if (d->store)
@@ -314,6 +315,8 @@ static int start(struct daemon *d)
     if (!error)
         error = control_watch(d->control);
     if (!error)
+        error = notifiers_connect(d);
+    if (!error)
         error = daemon_watch_signals(d->io, on_signal, d);
     if (!error)
         error = watch_memory(d);
@@ -359,6 +362,8 @@ int x400d_run(struct daemon *d)
 {
     int error = give_up_rights(d);
 
+    if (!error)
+        error = notifiers_fork(d);
     if (!error) {
         d->io = io_uv_new();
         error = d->io ? X4_OK : X4_ENOMEM;

@@ -6,6 +6,7 @@
 #include "connector/kinds.h"
 #include "io/io_uv.h"
 #include "management/control.h"
+#include "prog/x400d/notifier.h"
 #include "prog/x400d/storage.h"
 
 #include <sys/types.h>
@@ -29,6 +30,7 @@ struct daemon {
     struct control *control;
     struct admin *admin;
     struct forwarding *forwarding; /* NULL: the store is not shared */
+    struct notifier notifiers[NOTIFY_CHANNELS];
     struct io_timer *admin_timer;
     struct io_timer *memory_timer;
     bool inquiry;  /* see struct mta_params */

@@ -46,8 +46,12 @@ static int test_as_user(struct daemon *d)
         printf("%s: names no user, so only the rights of root are checked; if x400d is started as "
                "another user, run the test as that one\n",
                d->config);
-    if (!user || geteuid() == privileges_user(user))
-        return preflight_paths(d) ? X4_ECONFIG : preflight_files_in_use(d);
+    if (!user || geteuid() == privileges_user(user)) {
+        if (notifiers_check(d) == X4_OK)
+            return preflight_paths(d) ? X4_ECONFIG : preflight_files_in_use(d);
+        fprintf(stderr, "%s: %s\n", d->config, d->why);
+        return X4_ECONFIG;
+    }
     printf("%s: store, socket and log are not checked; run the test as root or as %s\n", d->config,
            user);
     return X4_OK;

@@ -56,6 +56,7 @@ NEEDS = {
     'patroni': Need('Patroni and etcd', lambda: installed('patroni', 'etcd')),
     'systemd': Need('systemd and logrotate', lambda: installed('systemd-analyze', 'logrotate')),
     'libsystemd': Need('a build with libsystemd', lambda: b'libsystemd.so' in X400D.read_bytes()),
+    'prometheus': Need('Prometheus', lambda: installed('prometheus', 'promtool')),
     'man': Need('man', lambda: installed('man')),
     'tshark': Need('tshark', lambda: installed('tshark')),
     'captures': Need('root, and tshark', lambda: is_root() and installed('tshark') and installed('sharkd')),

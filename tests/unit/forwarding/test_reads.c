@@ -255,6 +255,7 @@ static void ask_as_the_console(void)
 static void ask_about_nodes(void)
 {
     ask("DELETE /v1/node?node=ex7", NULL, 404);
+    ask("POST /v1/notifications/test", NULL, 409);
     post("/v1/node/drain", NULL);
     post("/v1/node/resume", NULL);
 }

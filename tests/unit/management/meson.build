@@ -17,6 +17,9 @@ test('control-watch', executable('test_control_watch', ['test_watch.c', '../../s
     link_args: '-Wl,--wrap=store_put_note,--wrap=mta_item_scan_step',
     dependencies: [dep_lib_control, dep_pair, dep_cmocka]),
   suite: 'unit', timeout: 120)
+test('control-notify', executable('test_control_notify', ['test_notify.c', '../../sim/reply.c'],
+    dependencies: [dep_lib_control, dep_pair, dep_cmocka]),
+  suite: 'unit', timeout: 120)
 test('control-usage', executable('test_control_usage', 'test_usage.c',
     link_args: '-Wl,--wrap=store_scan_objects',
     dependencies: [dep_lib_control, dep_mta_test]),

@@ -22,6 +22,9 @@ CALL(GET, "/v1/attention", VIEW, NONE, JSON, attention, AT(AVAILABLE_NODES, atte
      "What needs an operator, worst first")
 CALL(POST, "/v1/attention", OPERATE, JSON, JSON, attend, AT(ALL_NODES, first, STORE),
      "Take one of these matters, give it back, or comment on it")
+CALL(POST, "/v1/notifications/test", OPERATE, NONE, JSON, test_notification,
+     AT(NAMED_NODE, first, ALWAYS), "Try the command and the webhook that a node notifies with",
+     PARAMS(WHICH_NODE))
 CALL(POST, "/v1/observations", OBSERVE, JSON, JSON, observe, HERE(ALWAYS),
      "What x400-admin knows of its certificate and its peers, or a gateway of itself and its mail")
 CALL(GET, "/v1/series", VIEW, NONE, JSON, series, AT(SERIES_HOME, first, STORE),

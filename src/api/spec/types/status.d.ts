@@ -239,6 +239,7 @@ declare namespace Api {
   interface Offer {
     action:
       | 'test'
+      | 'open'
       | 'edit'
       | 'add-host'
       | 'queue'
@@ -360,6 +361,8 @@ declare namespace Api {
         | GatewayObservations;
       answer: { 'valid-s': Integer };
     };
+    /** For each channel, in the order in which they have answered. */
+    'POST /v1/notifications/test': { answer: { channel: 'command' | 'webhook'; error?: string }[] };
     'GET /v1/series': { answer: Series };
   }
 }

@@ -143,7 +143,8 @@ static struct api_call *open_call(struct request *r)
                                         .method = r->method,
                                         .target = request_target(r),
                                         .headers = {{"Content-Type", r->upload.content_type}},
-                                        .length = upload_length(&r->upload)};
+                                        .length = upload_length(&r->upload),
+                                        .patience_s = r->patience_s};
     struct api_call *call = request.target ? api_call_open(&request) : NULL;
 
     if (request.target && !call)

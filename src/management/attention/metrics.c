@@ -1,0 +1,146 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* The metrics from which Prometheus can tell whether mail flows: the verdict, the matters, the
+ * state of each connector and the ends of certificates. dist/x400d.rules.yml has alert rules for
+ * them. management/monitor/status.c gives the plain counters. */
+#include "base/units.h"
+#include "base/words.h"
+#include "management/attention/notify.h"
+#include "management/attention/verdict.h"
+#include "management/common/context.h"
+#include "management/monitor/monitor.h"
+
+static void count_by_rule(void *by_rule, const char *id, const struct finding *finding,
+                          int64_t since_ms)
+{
+    (void)id;
+    (void)since_ms;
+    control_count(by_rule, finding->rule, 1);
+}
+
+static void matter_metrics(struct control *c, struct admin_metrics *out)
+{
+    json_t *digest = attention_digest(c), *by_rule = json_object(), *verdict, *count;
+    const json_t *by_level = json_object_get(json_object_get(digest, "figures"), "matters");
+    const char *rule;
+
+    admin_metric(out, ADMIN_GAUGE, "x400d_matters", "Open matters of this node, by level");
+    for (int i = 0; i < ATTENTION_SOLVED; i++)
+        admin_metric_value(out, "level", attention_levels[i],
+                           (double)x4_json_int(by_level, attention_levels[i]));
+    admin_metric(out, ADMIN_GAUGE, "x400d_rule_matters",
+                 "Open matters of this node, for each rule that has any");
+    attention_each_open(c, count_by_rule, by_rule);
+    json_object_foreach(by_rule, rule, count)
+        admin_metric_value(out, "rule", rule, (double)json_integer_value(count));
+    json_decref(by_rule);
+    verdict = verdict_from(c, digest);
+    admin_metric(out, ADMIN_GAUGE, "x400d_attention_level",
+                 "The verdict on the whole MTA: 0 ok, 1 warning, 2 critical");
+    admin_metric_value(out, NULL, NULL,
+                       words_index("ok|warning|critical", x4_json_text_or(verdict, "level", "")));
+    json_decref(verdict);
+}
+
+/* ---- connectors ------------------------------------------------------------------------------ */
+
+/* Returns the Connectors of the API whose home this node is, so that each comes from one node. */
+static json_t *own_connectors(const struct control *c)
+{
+    json_t *list = json_array();
+
+    for (struct mta_queue *q = mta_next_queue(c->p.mta, NULL); q; q = mta_next_queue(c->p.mta, q)) {
+        if (mta_is_home(q))
+            json_array_append_new(list, connectors_show(c->p.connectors, q->dn));
+    }
+    return list;
+}
+
+static void put_for(struct admin_metrics *out, const json_t *connector, const char *state,
+                    double value)
+{
+    const char *const labels[] = {"connector",
+                                  x4_json_text(connector, "connector"),
+                                  "name",
+                                  x4_json_text(connector, "name"),
+                                  state ? "state" : NULL,
+                                  state,
+                                  NULL};
+
+    admin_metric_labelled(out, labels, value);
+}
+
+static double age_s(const struct control *c, int64_t ms)
+{
+    const int64_t now = mta_wall(c->p.mta);
+
+    return ms && ms < now ? (double)(now - ms) / SECOND_MS : 0;
+}
+
+static void connector_metrics(const struct control *c, struct admin_metrics *out)
+{
+    static const char *const states[] = {"connected", "idle",   "opening", "retrying",
+                                         "scheduled", "paused", "disabled"};
+    json_t *all = own_connectors(c), *one;
+    size_t i;
+
+    admin_metric(out, ADMIN_GAUGE, "x400d_connector_state", "1 for the state of a connector");
+    json_array_foreach(all, i, one)
+    {
+        for (size_t k = 0; k < sizeof(states) / sizeof(*states); k++)
+            put_for(out, one, states[k], x4_json_text_is(one, "state", states[k]));
+    }
+    admin_metric(out, ADMIN_GAUGE, "x400d_connector_failing",
+                 "Whether the last attempt to open a connector has failed");
+    json_array_foreach(all, i, one)
+        put_for(out, one, NULL, json_is_object(json_object_get(one, "failure")));
+    admin_metric(out, ADMIN_GAUGE, "x400d_connector_waiting",
+                 "Items in the queue of a connector that are not held");
+    json_array_foreach(all, i, one)
+        put_for(out, one, NULL, (double)(x4_json_int(one, "queued") - x4_json_int(one, "held")));
+    admin_metric(
+        out, ADMIN_GAUGE, "x400d_connector_oldest_age_seconds",
+        "Age of the oldest item in the queue of a connector, held or not; 0 if it is empty");
+    json_array_foreach(all, i, one)
+        put_for(out, one, NULL, age_s(c, x4_json_int(one, "oldest-ms")));
+    json_decref(all);
+}
+
+/* ---- certificates ---------------------------------------------------------------------------- */
+
+static void put_for_file(struct admin_metrics *out, const json_t *file, double value)
+{
+    const char *const labels[] = {
+        "file",   x4_json_text(file, "file"),   "attribute", x4_json_text(file, "attribute"),
+        "object", x4_json_text(file, "object"), NULL};
+
+    admin_metric_labelled(out, labels, value);
+}
+
+static void certificate_metrics(const struct control *c, struct admin_metrics *out)
+{
+    json_t *files = trust_files(c->p.connectors), *file;
+    size_t i;
+
+    admin_metric(out, ADMIN_GAUGE, "x400d_certificate_end_timestamp_seconds",
+                 "When the certificate or revocation list that is in use ends");
+    json_array_foreach(files, i, file)
+    {
+        if (json_object_get(file, "ends-ms"))
+            put_for_file(out, file, (double)x4_json_int(file, "ends-ms") / SECOND_MS);
+    }
+    admin_metric(out, ADMIN_GAUGE, "x400d_certificate_file_usable",
+                 "Whether a file of certificates or revocation lists can be used as it is now");
+    json_array_foreach(files, i, file) put_for_file(out, file, !x4_json_text(file, "problem"));
+    json_decref(files);
+}
+
+void attention_metrics(void *ctx, struct admin_metrics *out)
+{
+    struct control *c = ctx;
+
+    control_metrics(c, out);
+    matter_metrics(c, out);
+    connector_metrics(c, out);
+    certificate_metrics(c, out);
+    notify_metrics(c->notify, out);
+}

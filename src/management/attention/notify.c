@@ -1,0 +1,385 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* Decides which matters somebody is told of, and when.
+ *
+ * Each review compares the open matters with those that have been told. A difference that has
+ * lasted for the delay is due, and all that is due goes into one notification. A few notifications
+ * may follow each other at once, and then one a minute. Nothing is lost by waiting, because the
+ * difference is still there at the next review.
+ *
+ * What has been told is kept in notes (small values in the store), so that a restart repeats
+ * nothing. In a cluster each node tells of the matters that it reports. It reads the notes again
+ * before it does, because another node may have told of the matter before its queue moved here. If
+ * the store does not answer, it tells all the same: twice is better than never. */
+#include "management/attention/outbox.h"
+
+#include "base/units.h"
+#include "management/common/handlers.h"
+#include "management/common/notes.h"
+#include "management/common/sorted_table.h"
+#include "management/common/task.h"
+#include "management/monitor/monitor.h"
+#include "mta/core/node.h"
+#include "mta/core/notes.h"
+
+#include <stdlib.h>
+
+enum {
+    REVIEW_MS = 2 * SECOND_MS, /* how often the rules are tested while nobody asks */
+    BURST = 5,
+    PACE_MS = MINUTE_MS,
+    /* After a restart or a move, a connector has to fail anew before its matter is back. */
+    RETURN_MS = 3 * MINUTE_MS,
+    READ_AGAIN_MS = MINUTE_MS, /* for matters that have ended while they moved here */
+    READ_WAIT_MS = 5 * SECOND_MS,
+    WATCHED_MAX = 8192,
+};
+#define TOPIC   "notified"
+#define NOTE_MS (INT64_C(365) * DAY_MS)
+
+/* A matter that is open, or has been told as open. */
+struct watched {
+    const char *id;     /* first, for sorted_table.h */
+    json_t *found;      /* {matter, duty, node} of the latest finding; NULL: none in this run */
+    json_t *told;       /* the same, as it was told; NULL: nobody has been told */
+    int64_t changed_at; /* when it was opened or closed; monotonic */
+    int64_t closed_ms;
+    bool is_open, was_open;
+    bool is_settled; /* We know whether it was told: its note has been read since we have it. */
+};
+
+struct notify {
+    struct task task;
+    struct notify_params params;
+    struct outbox *outboxes[NOTIFY_CHANNELS];
+    int64_t paced_until; /* Each notification adds PACE_MS to this. */
+    json_t *notes;       /* by id, while they are being read */
+    int64_t read_at;     /* when the last read began */
+    bool has_read;
+    struct task *test; /* its answer has the results so far */
+    size_t count;
+    struct watched *by_id[WATCHED_MAX];
+};
+
+static struct watched *watch(struct notify *n, const char *id)
+{
+    struct watched *w = sorted_table_find(n->by_id, n->count, id);
+
+    if (w || n->count == WATCHED_MAX)
+        return w;
+    w = sorted_table_add(n->by_id, &n->count, id, sizeof(*w));
+    if (w) {
+        w->changed_at = control_now(n->task.c);
+        w->closed_ms = mta_wall(n->task.c->p.mta);
+        w->is_settled = n->has_read && !n->task.c->cluster_view;
+    }
+    return w;
+}
+
+static void replace(json_t **place, json_t *value)
+{
+    json_decref(*place);
+    *place = value;
+}
+
+/* Is it for this node to tell of the end? The upkeep takes over for a connector that is gone. */
+static bool is_ours(const struct control *c, const json_t *record)
+{
+    const char *duty = x4_json_text(record, "duty");
+    const struct mta_queue *queue = duty ? mta_find_queue(c->p.mta, duty) : NULL;
+
+    if (!c->cluster_view)
+        return true;
+    if (!duty)
+        return x4_json_text_is(record, "node", c->p.node);
+    if (!queue || (*duty == '/' && !directory_find(mta_directory(c->p.mta), duty)))
+        return mta_does_upkeep(c->p.mta);
+    return mta_is_home(queue);
+}
+
+/* ---- the notes ------------------------------------------------------------------------------- */
+
+static int read_notes(struct store *reader, void *ctx)
+{
+    return control_read_notes(reader, TOPIC, ((struct notify *)ctx)->notes);
+}
+
+static void notes_read(void *ctx, int result)
+{
+    struct notify *n = ctx;
+    const char *id;
+    json_t *note;
+
+    json_object_foreach(n->notes, id, note)
+    {
+        if (is_ours(n->task.c, note))
+            watch(n, id);
+    }
+    for (size_t i = 0; !result && i < n->count; i++) {
+        struct watched *w = n->by_id[i];
+
+        if (!w->is_settled || !w->found)
+            replace(&w->told, json_incref(json_object_get(n->notes, w->id)));
+        w->is_settled = true;
+    }
+    n->has_read |= !result;
+    json_object_clear(n->notes);
+    if (!result)
+        task_wake_in(n, 0);
+}
+
+static void read_notes_if_needed(struct notify *n)
+{
+    const int64_t since = control_now(n->task.c) - n->read_at;
+    bool is_needed = n->has_read ? n->task.c->cluster_view && since >= READ_AGAIN_MS : true;
+
+    for (size_t i = 0; i < n->count; i++)
+        is_needed |= !n->by_id[i]->is_settled;
+    if (!is_needed || n->task.is_reading || (n->read_at && since < SECOND_MS))
+        return;
+    n->read_at = control_now(n->task.c);
+    task_try_read(n, read_notes, notes_read);
+}
+
+static void write_note(const struct notify *n, struct store_txn *txn, const struct watched *w)
+{
+    if (txn && w->told)
+        mta_note_put(txn, slice_str(TOPIC), slice_str(w->id), mta_wall(n->task.c->p.mta) + NOTE_MS,
+                     json_incref(w->told));
+    else if (txn)
+        store_delete_note(txn, slice_str(TOPIC), slice_str(w->id));
+}
+
+/* ---- what is due ----------------------------------------------------------------------------- */
+
+static void note_open(void *ctx, const char *id, const struct finding *f, int64_t since_ms)
+{
+    struct notify *n = ctx;
+    struct watched *w = verdict_level_of(f) >= n->params.least ? watch(n, id) : NULL;
+    json_t *found =
+        w ? json_pack("{s:o, s:s*, s:s}", "matter", notification_matter(id, f, since_ms), "duty",
+                      f->duty ? f->duty->dn : NULL, "node", n->task.c->p.node)
+          : NULL;
+
+    if (found) {
+        replace(&w->found, found);
+        w->is_open = true;
+    }
+}
+
+static void free_watched(struct watched *w)
+{
+    json_decref(w->found);
+    json_decref(w->told);
+    free(w);
+}
+
+static void follow_matters(struct notify *n)
+{
+    size_t kept = 0;
+
+    for (size_t i = 0; i < n->count; i++)
+        n->by_id[i]->is_open = false;
+    attention_each_open(n->task.c, note_open, n);
+    for (size_t i = 0; i < n->count; i++) {
+        struct watched *w = n->by_id[i];
+
+        if (w->is_open != w->was_open) {
+            w->changed_at = control_now(n->task.c);
+            w->closed_ms = mta_wall(n->task.c->p.mta);
+        }
+        w->was_open = w->is_open;
+        if (w->is_open || (w->told && is_ours(n->task.c, w->told)))
+            n->by_id[kept++] = w;
+        else
+            free_watched(w);
+    }
+    n->count = kept;
+}
+
+static int severity_of(const json_t *record)
+{
+    const json_t *matter = json_object_get(record, "matter");
+    int level = VERDICT_CRITICAL;
+
+    while (level > VERDICT_OK && !x4_json_text_is(matter, "severity", verdict_levels[level]))
+        level--;
+    return level;
+}
+
+/* A matter that has been told is told again if it gets worse, as when a certificate ends. */
+static bool is_due(const struct notify *n, const struct watched *w)
+{
+    const int64_t lasted = control_now(n->task.c) - w->changed_at;
+
+    if (lasted < n->params.delay_ms + (w->is_settled ? 0 : READ_WAIT_MS))
+        return false;
+    if (w->is_open)
+        return !w->told || severity_of(w->found) > severity_of(w->told);
+    return w->told && (w->found || lasted >= RETURN_MS);
+}
+
+/* Returns the matter as the notification has it, and counts it as told. */
+static json_t *tell(struct watched *w)
+{
+    json_t *matter = json_copy(json_object_get(w->is_open ? w->found : w->told, "matter"));
+
+    json_object_set_new(matter, "state", json_string(w->is_open ? "open" : "ended"));
+    if (!w->is_open)
+        json_object_set_new(matter, "ended-ms", json_integer(w->closed_ms));
+    replace(&w->told, w->is_open ? json_incref(w->found) : NULL);
+    w->is_settled = true;
+    return matter;
+}
+
+/* Returns the matters that are due, the worst first and those that have ended last. */
+static json_t *take_due(struct notify *n)
+{
+    struct store_txn *txn = NULL;
+    json_t *matters = json_array();
+
+    for (int level = VERDICT_CRITICAL; level >= VERDICT_OK - 1; level--) {
+        for (size_t i = 0; i < n->count; i++) {
+            struct watched *w = n->by_id[i];
+
+            if (!is_due(n, w) || (w->is_open ? severity_of(w->found) : VERDICT_OK - 1) != level)
+                continue;
+            json_array_append_new(matters, tell(w));
+            txn = txn ? txn : store_begin(control_store(n->task.c));
+            write_note(n, txn, w);
+        }
+    }
+    if (txn)
+        store_commit(&txn, NULL, NULL);
+    return matters;
+}
+
+void notify_review(struct notify *n)
+{
+    json_t *matters, *notification;
+    int64_t now;
+
+    if (!n)
+        return;
+    now = control_now(n->task.c);
+    follow_matters(n);
+    read_notes_if_needed(n);
+    if (n->paced_until - now > (BURST - 1) * PACE_MS)
+        return;
+    matters = take_due(n);
+    notification = json_array_size(matters) ? notification_new(n->task.c, matters) : NULL;
+    for (size_t i = 0; notification && i < NOTIFY_CHANNELS; i++) {
+        if (n->outboxes[i])
+            outbox_add(n->outboxes[i], notification);
+    }
+    if (notification)
+        n->paced_until = (n->paced_until > now ? n->paced_until : now) + PACE_MS;
+    json_decref(notification);
+    json_decref(matters);
+}
+
+/* ---- a test ---------------------------------------------------------------------------------- */
+
+static void note_test_result(void *ctx, const char *channel, const char *error)
+{
+    struct notify *n = ctx;
+    size_t channels = 0;
+
+    for (size_t i = 0; i < NOTIFY_CHANNELS; i++)
+        channels += n->params.channels[i].name != NULL;
+    json_array_append_new(n->test->answer,
+                          json_pack("{s:s, s:o*}", "channel", channel, "error",
+                                    error ? control_text(slice_str(error)) : NULL));
+    if (json_array_size(n->test->answer) < channels)
+        return;
+    task_finish(n->test, X4_OK);
+    n->test = NULL;
+}
+
+void control_test_notification(void *ctx, const struct admin_query *query,
+                               struct admin_reply *reply)
+{
+    struct control *c = ctx;
+    struct notify *n = c->notify;
+    json_t *notification;
+
+    if (!control_is_meant_node(c, query, reply))
+        return;
+    if (!n) {
+        admin_reply_error(reply, X4_ESTATE,
+                          "nobody is notified: set notify-command or notify-webhook in the node "
+                          "file of %s, and restart x400d",
+                          c->p.node);
+        return;
+    }
+    notification = n->test ? NULL : notification_new(c, NULL);
+    if (!notification) {
+        admin_reply_error(reply, X4_EBUSY, "another test is still running");
+        return;
+    }
+    n->test = task_with_answer(c, reply, json_array());
+    for (size_t i = 0; n->test && i < NOTIFY_CHANNELS; i++) {
+        if (n->outboxes[i])
+            outbox_test(n->outboxes[i], notification, note_test_result, n);
+    }
+    json_decref(notification);
+}
+
+/* ---- the whole ------------------------------------------------------------------------------- */
+
+void notify_sent(struct control *c, size_t channel, const char *error)
+{
+    if (c->notify && c->notify->outboxes[channel])
+        outbox_sent(c->notify->outboxes[channel], error);
+}
+
+void notify_metrics(const struct notify *n, struct admin_metrics *out)
+{
+    admin_metric(out, ADMIN_GAUGE, "x400d_notification_failing",
+                 "Whether the last attempt to notify over a channel has failed");
+    for (size_t i = 0; n && i < NOTIFY_CHANNELS; i++) {
+        if (n->outboxes[i])
+            admin_metric_value(out, "channel", outbox_name(n->outboxes[i]),
+                               outbox_is_failing(n->outboxes[i]));
+    }
+}
+
+static void review_on_timer(void *ctx)
+{
+    struct notify *n = ctx;
+
+    attention_evaluate(n->task.c);
+    task_wake_in(n, REVIEW_MS);
+}
+
+static void clear(void *ctx)
+{
+    struct notify *n = ctx;
+
+    for (size_t i = 0; i < n->count; i++)
+        free_watched(n->by_id[i]);
+}
+
+void notify_stop(struct control *c)
+{
+    for (size_t i = 0; c->notify && i < NOTIFY_CHANNELS; i++)
+        task_free(c->notify->outboxes[i]);
+    task_free(c->notify);
+    c->notify = NULL;
+}
+
+int notify_start(struct control *c, const struct notify_params *params)
+{
+    struct notify *n = task_new_with_timer(c, NULL, sizeof(*n), clear, review_on_timer);
+
+    if (!n)
+        return X4_ENOMEM;
+    c->notify = n;
+    n->params = *params;
+    n->notes = task_keep(n, json_object());
+    for (size_t i = 0; i < NOTIFY_CHANNELS; i++) {
+        if (params->channels[i].name && !(n->outboxes[i] = outbox_new(c, &params->channels[i])))
+            return X4_ENOMEM;
+    }
+    task_wake_in(n, 0);
+    return n->notes ? X4_OK : X4_ENOMEM;
+}

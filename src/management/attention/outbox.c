@@ -1,0 +1,141 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* The notifications that wait for one channel. They go one at a time and in order, so that nobody
+ * hears of the end of a matter before its beginning. One that fails is tried again, ever more
+ * seldom, if the channel allows that. The queue is in memory and short: when it is full, the oldest
+ * is dropped. */
+#include "management/attention/outbox.h"
+
+#include "base/units.h"
+#include "management/common/task.h"
+
+enum { QUEUED_MAX = 32 };
+
+/* The waits before the further attempts, which add up to about an hour. */
+static const int retry_s[] = {1, 5, 15, 60, 120, 300, 600, 900, 900, 900};
+
+struct outbox {
+    struct task task;
+    struct notify_channel channel;
+    json_t *queue;
+    enum { SENDING_NOTHING, SENDING_QUEUED, SENDING_TEST } sending;
+    size_t failures;  /* of the first in the queue */
+    int64_t retry_at; /* monotonic */
+    bool is_failing;
+    json_t *test; /* until it has been tried */
+    outbox_done_fn *test_done;
+    void *test_ctx;
+};
+
+static void log_failure(const struct outbox *o, const char *error, const char *effect)
+{
+    CONTROL_EVENT(o->task.c, EVENT_NOTIFY_FAILED, EV_STR("channel", o->channel.name),
+                  EV_STR("detail", error), EV_STR("effect", effect));
+}
+
+static void end_test(struct outbox *o, const char *error)
+{
+    json_decref(o->test);
+    o->test = NULL;
+    o->retry_at = error ? o->retry_at : 0;
+    o->test_done(o->test_ctx, o->channel.name, error);
+}
+
+/* Of the failures of one notification, only the first and the last are logged. */
+static void end_attempt(struct outbox *o, const char *error)
+{
+    if (error && o->channel.is_retried && o->failures < sizeof(retry_s) / sizeof(*retry_s)) {
+        if (!o->failures)
+            log_failure(o, error, "it is tried again for an hour");
+        o->retry_at = control_now(o->task.c) + retry_s[o->failures++] * SECOND_MS;
+        return;
+    }
+    if (error)
+        log_failure(o, error, "it is given up");
+    else
+        CONTROL_EVENT(o->task.c, EVENT_NOTIFIED, EV_STR("channel", o->channel.name),
+                      EV_STR("detail", x4_json_text(json_array_get(o->queue, 0), "subject")));
+    json_array_remove(o->queue, 0);
+    o->failures = 0;
+}
+
+void outbox_sent(struct outbox *o, const char *error)
+{
+    const bool was_test = o->sending == SENDING_TEST;
+
+    if (o->sending == SENDING_NOTHING)
+        return;
+    o->sending = SENDING_NOTHING;
+    o->is_failing = error != NULL;
+    (was_test ? end_test : end_attempt)(o, error);
+    task_wake_in(o, 0);
+}
+
+static void send_next(void *ctx)
+{
+    struct outbox *o = ctx;
+    const int64_t wait = o->retry_at - control_now(o->task.c);
+    const char *error;
+    struct buf text;
+
+    if (o->sending != SENDING_NOTHING || (!o->test && !json_array_size(o->queue)))
+        return;
+    if (!o->test && wait > 0) {
+        task_wake_in(o, wait);
+        return;
+    }
+    o->sending = o->test ? SENDING_TEST : SENDING_QUEUED;
+    buf_init(&text, NOTIFICATION_MAX);
+    x4_json_print_new(json_incref(o->test ? o->test : json_array_get(o->queue, 0)), &text);
+    error = text.error ? x4_strerror(text.error) : o->channel.send(o->channel.ctx, buf_view(&text));
+    buf_free(&text);
+    if (error)
+        outbox_sent(o, error);
+}
+
+/* The first in the queue may be on its way, so the second is the one to drop. */
+void outbox_add(struct outbox *o, json_t *notification)
+{
+    if (json_array_size(o->queue) == QUEUED_MAX) {
+        log_failure(o, "too many notifications wait", "an old one is given up");
+        json_array_remove(o->queue, 1);
+    }
+    json_array_append(o->queue, notification);
+    task_wake_in(o, 0);
+}
+
+void outbox_test(struct outbox *o, json_t *notification, outbox_done_fn *done, void *ctx)
+{
+    o->test = json_incref(notification);
+    o->test_done = done;
+    o->test_ctx = ctx;
+    task_wake_in(o, 0);
+}
+
+const char *outbox_name(const struct outbox *o)
+{
+    return o->channel.name;
+}
+
+bool outbox_is_failing(const struct outbox *o)
+{
+    return o->is_failing;
+}
+
+static void clear(void *ctx)
+{
+    struct outbox *o = ctx;
+
+    if (o->test)
+        end_test(o, "the MTA is stopping");
+}
+
+struct outbox *outbox_new(struct control *c, const struct notify_channel *channel)
+{
+    struct outbox *o = task_new_with_timer(c, NULL, sizeof(*o), clear, send_next);
+
+    if (!o)
+        return NULL;
+    o->channel = *channel;
+    o->queue = task_keep(o, json_array());
+    return o;
+}

@@ -1,0 +1,134 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* "x400ctl health", which is a plugin for Nagios and the monitors that follow its conventions, and
+ * "x400ctl notify test", which tries the command and the webhook of the node file. */
+#include "prog/x400ctl/operate/operate.h"
+
+#include "base/words.h"
+
+/* The exit statuses of a plugin, in the order of the verdict's levels. */
+enum { PLUGIN_OK, PLUGIN_WARNING, PLUGIN_CRITICAL, PLUGIN_UNKNOWN };
+enum { PATIENCE_S = 4 }; /* for each of two requests; Nagios allows a plugin 10 seconds */
+
+static const char *const states[] = {"OK", "WARNING", "CRITICAL", "UNKNOWN"};
+
+/* A monitor takes what follows a "|" for figures, so no text may have one. */
+static void print_text(const char *text)
+{
+    for (; *text; text++)
+        putchar(*text == '|' ? '/' : *text == '\n' || *text == '\t' ? ' ' : *text);
+}
+
+static void print_figures(const json_t *status)
+{
+    static const char *const gauges[] = {"queued", "held", "quarantine", "associations"};
+    const json_t *verdict = json_object_get(status, "verdict");
+    const json_t *connectors = json_object_get(verdict, "connectors");
+    json_t *matters = json_object_get(verdict, "matters"), *count;
+    const char *level;
+
+    printf(" |");
+    for (size_t i = 0; i < sizeof(gauges) / sizeof(*gauges); i++)
+        printf(" %s=%lld;;;0", gauges[i], x4_json_int(status, gauges[i]));
+    printf(" connectors_passing=%lld;;;0;%lld", x4_json_int(connectors, "passing"),
+           x4_json_int(connectors, "all"));
+    json_object_foreach(matters, level, count)
+        printf(" matters_%s=%lld;;;0", level, json_integer_value(count));
+    if (free_mib(status) != -1)
+        printf(" disk_free=%lldMB;;;0", (long long)free_mib(status));
+    printf("\n");
+}
+
+static void print_report(int state, const json_t *status, const json_t *matters)
+{
+    const json_t *verdict = json_object_get(status, "verdict");
+
+    printf("X400 %s - ", states[state]);
+    print_text(x4_json_text_or(verdict, "text", ""));
+    printf(". ");
+    print_text(x4_json_text_or(verdict, "detail", ""));
+    print_figures(status);
+    for (size_t i = 0; i < json_array_size(matters); i++) {
+        const json_t *m = json_array_get(matters, i);
+
+        if (x4_json_text_is(m, "level", "solved"))
+            continue;
+        printf("%s: ", x4_json_text_or(json_object_get(m, "event"), "severity",
+                                       x4_json_text_or(m, "level", "")));
+        print_text(x4_json_text_or(m, "summary", x4_json_text_or(m, "text", "")));
+        printf("\n");
+    }
+}
+
+/* Returns NULL after telling standard error why. */
+static json_t *ask(struct ctl *ctl, const char *path, int *failure)
+{
+    struct request r = request_begin(ctl, "GET", "%s", path);
+    json_t *answer;
+
+    r.patience_s = PATIENCE_S;
+    answer = request_send(&r) ? json_incref(r.json) : NULL;
+    *failure = request_end(&r);
+    return answer;
+}
+
+static int say_unknown(const struct ctl *ctl, int failure)
+{
+    const char *why = failure == EXIT_NO_DAEMON ? "x400d does not answer"
+                      : failure == EXIT_DENIED  ? "This user may not ask x400d"
+                                                : "x400d gives no verdict";
+    json_t *answer = json_pack("{s:{s:s, s:s}}", "verdict", "level", "unknown", "text", why);
+
+    if (ctl->json)
+        print_json(answer);
+    else
+        print_line(stdout, "X400 %s - %s on %s", states[PLUGIN_UNKNOWN], why, ctl->socket);
+    json_decref(answer);
+    return PLUGIN_UNKNOWN;
+}
+
+int cmd_health(struct ctl *ctl)
+{
+    int failure;
+    json_t *status = ask(ctl, "/v1/status", &failure), *matters, *both;
+    json_t *verdict = json_object_get(status, "verdict");
+    const int state = words_index("ok|warning|critical", x4_json_text_or(verdict, "level", ""));
+
+    if (state < PLUGIN_OK || state > PLUGIN_CRITICAL) {
+        json_decref(status);
+        return say_unknown(ctl, failure);
+    }
+    matters = ask(ctl, "/v1/attention", &failure); /* The verdict holds without them. */
+    both = json_pack("{s:O, s:O*}", "verdict", verdict, "matters", matters);
+    if (ctl->json)
+        print_json(both);
+    else
+        print_report(state, status, matters);
+    json_decref(both);
+    json_decref(matters);
+    json_decref(status);
+    return state;
+}
+
+static void show_test(const json_t *results)
+{
+    for (size_t i = 0; i < json_array_size(results); i++) {
+        const json_t *result = json_array_get(results, i);
+        const char *error = x4_json_text(result, "error");
+
+        print_line(stdout, "The %s %s%s", x4_json_text_or(result, "channel", ""),
+                   error ? "has failed: " : "has taken the test notification.", error ? error : "");
+    }
+}
+
+int cmd_notify_test(struct ctl *ctl)
+{
+    struct request r = request_begin(ctl, "POST", "/v1/notifications/test");
+
+    request_add(&r, "node", ctl->args.word_count ? ctl->args.word[0] : NULL);
+    request_print(&r, show_test);
+    for (size_t i = 0; r.status == EXIT_DONE && i < json_array_size(r.json); i++) {
+        if (x4_json_text(json_array_get(r.json, i), "error"))
+            r.status = EXIT_REFUSED;
+    }
+    return request_end(&r);
+}

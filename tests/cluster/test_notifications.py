@@ -1,0 +1,40 @@
+# SPDX-License-Identifier: Apache-2.0
+"""All nodes give the same verdict, and a matter is told once, whichever node has it."""
+import json
+import signal
+
+from harness.mta import wait_for
+from harness.notified import script
+
+
+def test_a_stop_is_known_everywhere_and_told_once(cold, tmp_path):
+    def told():
+        lines = (tmp_path / 'told').read_text().split('\n')[:-1]
+        return [(matter['state'], note['node']) for note in map(json.loads, lines)
+                for matter in note['matters'] if matter['rule'] == 'cannot-open']
+
+    def wait_until_all_say(code, text):
+        for node in cold.up:
+            wait_for(lambda n=node: (said := n.run('health'))[0] == code and text in said[1].split('\n')[0],
+                     f'{node.name} says {text}')
+
+    (tmp_path / 'told').touch()
+    for node in cold.nodes:
+        node.configure(notify_command=script(tmp_path, f'cat >>{tmp_path}/told'), notify_delay=0)
+    lab, peer = cold.open(), cold.peers[0]
+    wait_until_all_say(0, 'Mail flows on all 4 connectors')
+    peer.stop()
+    lab.nodes[0].send(lab.place.user('ann'), [peer.place.user('ann')])
+    wait_until_all_say(2, 'Mail to peer1 is stopped. 1 message waits')
+    home = lab.home('peer1')
+    wait_for(told, 'it is told')
+
+    lab.hand_over(home, lab.others(home)[0])
+    assert lab.end(home, signal.SIGTERM) == 0
+    heir = lab.home('peer1')
+    wait_until_all_say(2, 'Mail to peer1 is stopped')
+    assert heir.run('notify', 'test')[0] == 0
+    peer.start()
+    wait_for(lambda: len(told()) > 1, 'the end is told')
+    assert told() == [('open', home.name), ('ended', heir.name)]
+    assert next(node for node in lab.up if node is not heir).run('notify', 'test', heir.name)[0] == 0

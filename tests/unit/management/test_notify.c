@@ -1,0 +1,262 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* The verdict, and who is notified of what and when, over hours of virtual time. */
+#include "../connector/pair.h"
+#include "management/attention/notify.h"
+#include "management/control.h"
+#include "reply.h"
+
+#include <setjmp.h>
+#include <stdarg.h>
+#include <stdlib.h>
+
+#include <cmocka.h>
+
+enum { SECOND = 1000, MINUTE = 60 * SECOND, HOUR = 60 * MINUTE };
+
+static struct pair *p;
+static struct control *control;
+static json_t *verdict;
+
+static struct channel {
+    struct buf told; /* "state severity; " of each notification that it has taken */
+    unsigned attempts;
+    bool is_down, is_sending;
+} channels[NOTIFY_CHANNELS];
+
+static const char *send_to(void *ctx, struct slice notification)
+{
+    struct channel *channel = ctx;
+    json_t *json;
+
+    assert_false(channel->is_sending);
+    channel->attempts++;
+    if (channel->is_down)
+        return "it is down";
+    json = x4_json_parse(notification);
+    buf_printf(&channel->told, "%s %s; ", x4_json_text_or(json, "state", ""),
+               x4_json_text_or(json, "severity", ""));
+    json_decref(json);
+    channel->is_sending = true;
+    return NULL;
+}
+
+static void pass(int ms)
+{
+    for (; ms > 0; ms -= SECOND) {
+        pair_advance(p, SECOND);
+        for (size_t i = 0; i < NOTIFY_CHANNELS; i++) {
+            if (channels[i].is_sending)
+                notify_sent(control, i, NULL);
+            channels[i].is_sending = false;
+        }
+    }
+}
+
+static void run(enum verdict_level least, int delay_ms)
+{
+    const struct notify_params params = {
+        least,
+        delay_ms,
+        {{"command", false, send_to, &channels[0]}, {"webhook", true, send_to, &channels[1]}}};
+
+    control_free(&control);
+    control =
+        control_new(&(struct control_params){p->a.mta, p->a.connectors, "1", "a", "memory", 0});
+    assert_int_equal(control_watch(control), X4_OK);
+    assert_int_equal(notify_start(control, &params), X4_OK);
+    pair_settle(p);
+}
+
+/* One message waits for a connector that is disabled, which is a warning. */
+static int begin(void **state)
+{
+    (void)state;
+    p = pair_new(&(struct pair_options){
+        .a_connector = "enabled: false, late-normal: 0, open-interval: 10", .a_server = ""});
+    for (size_t i = 0; i < NOTIFY_CHANNELS; i++) {
+        channels[i] = (struct channel){.attempts = 0};
+        buf_init(&channels[i].told, 64 * 1024);
+    }
+    site_send(&p->a, &(struct parcel){.octets = 10});
+    pair_settle(p);
+    return 0;
+}
+
+static int end(void **state)
+{
+    (void)state;
+    control_free(&control);
+    pair_free(&p);
+    for (size_t i = 0; i < NOTIFY_CHANNELS; i++)
+        buf_free(&channels[i].told);
+    json_decref(verdict);
+    verdict = NULL;
+    return 0;
+}
+
+static void assert_told_by(size_t channel, const char *expected)
+{
+    assert_string_equal(buf_cstr(&channels[channel].told), expected);
+    buf_reset(&channels[channel].told);
+}
+
+static void assert_told(const char *expected)
+{
+    assert_told_by(0, expected);
+    assert_told_by(1, expected);
+}
+
+/* The message stays, but no rule holds while it waits for the peer to call. */
+static void set_matter(bool is_open)
+{
+    site_change(&p->a, is_open ? "{\"enabled\": false}"
+                               : "{\"enabled\": true, \"schedule\": \"remote-initiated\", "
+                                 "\"two-way-alternate\": true}");
+}
+
+static void keep_verdict(void *ctx, int error, json_t *body, const char *text)
+{
+    (void)ctx;
+    if (error)
+        fail_msg("%s", text);
+    json_decref(verdict);
+    verdict = json_incref(json_object_get(body, "verdict"));
+}
+
+static void assert_verdict(const char *level, const char *text, const char *detail)
+{
+    control_backend.status(control, &(struct admin_query){.params = NULL},
+                           sim_reply_new(&(struct admin_reply){.done = keep_verdict}));
+    assert_string_equal(x4_json_text_or(verdict, "level", ""), level);
+    assert_non_null(strstr(x4_json_text_or(verdict, "text", ""), text));
+    assert_string_equal(x4_json_text_or(verdict, "detail", ""), detail);
+}
+
+static void the_verdict_follows_the_mail_and_the_level_chooses_what_is_told(void **state)
+{
+    (void)state;
+    run(VERDICT_CRITICAL, 0);
+    pass(2 * MINUTE);
+    assert_verdict("warning", " waits", "1 message waits for 2 min.");
+    assert_told("");
+    site_send(&p->a, &(struct parcel){.octets = 10});
+    site_change(&p->a, "{\"enabled\": true, \"remote-port\": 103}");
+    pass(MINUTE);
+    assert_verdict("critical", " is stopped", "2 messages wait, the oldest for 3 min.");
+    assert_told("open critical; ");
+    site_change(&p->a, "{\"remote-port\": 102}");
+    pass(MINUTE);
+    assert_verdict("ok", "Mail flows", "Nothing needs you.");
+    assert_told("ended ok; ");
+}
+
+static void what_does_not_last_is_not_told(void **state)
+{
+    (void)state;
+    run(VERDICT_WARNING, 30 * SECOND);
+    pass(25 * SECOND);
+    set_matter(false);
+    pass(5 * SECOND);
+    set_matter(true);
+    pass(25 * SECOND);
+    assert_told("");
+    pass(10 * SECOND);
+    assert_told("open warning; ");
+    set_matter(false);
+    pass(25 * SECOND);
+    set_matter(true);
+    pass(10 * MINUTE);
+    assert_told("");
+    set_matter(false);
+    pass(35 * SECOND);
+    assert_told("ended ok; ");
+}
+
+static void a_restart_repeats_nothing_and_forgets_no_end(void **state)
+{
+    (void)state;
+    run(VERDICT_WARNING, 0);
+    pass(5 * SECOND);
+    assert_told("open warning; ");
+    run(VERDICT_WARNING, 0);
+    pass(10 * MINUTE);
+    assert_told("");
+    control_free(&control);
+    set_matter(false);
+    run(VERDICT_WARNING, 0);
+    pass(2 * MINUTE);
+    assert_told("");
+    pass(2 * MINUTE);
+    assert_told("ended ok; ");
+    run(VERDICT_WARNING, 0);
+    pass(10 * MINUTE);
+    assert_told("");
+    set_matter(true);
+    pass(5 * SECOND);
+    assert_told("open warning; ");
+}
+
+static void a_matter_that_comes_and_goes_makes_no_storm(void **state)
+{
+    const struct buf *told = &channels[0].told;
+
+    (void)state;
+    run(VERDICT_WARNING, 0);
+    for (int i = 1; i <= 150; i++) {
+        pass(4 * SECOND);
+        set_matter(i % 2);
+    }
+    pass(2 * MINUTE);
+    assert_in_range(channels[0].attempts, 10, 5 + 12);
+    assert_true(slice_eq(slice_from(buf_view(told), told->len - 10), SLICE_LIT("ended ok; ")));
+}
+
+static void only_the_webhook_is_tried_again_and_in_order(void **state)
+{
+    (void)state;
+    channels[0].is_down = channels[1].is_down = true;
+    run(VERDICT_WARNING, 0);
+    pass(MINUTE);
+    set_matter(false);
+    pass(MINUTE);
+    assert_int_equal(channels[0].attempts, 2);
+    assert_int_equal(channels[1].attempts, 5);
+    assert_int_equal(site_events(&p->a, EVENT_NOTIFY_FAILED), 3);
+    channels[0].is_down = channels[1].is_down = false;
+    pass(3 * MINUTE);
+    assert_told_by(0, "");
+    assert_told_by(1, "open warning; ended ok; ");
+}
+
+static void a_webhook_that_stays_down_is_given_up_and_its_queue_is_bounded(void **state)
+{
+    (void)state;
+    channels[1].is_down = true;
+    run(VERDICT_WARNING, 0);
+    pass(HOUR + 10 * MINUTE);
+    assert_int_equal(channels[1].attempts, 11);
+    assert_int_equal(site_events(&p->a, EVENT_NOTIFY_FAILED), 2);
+    for (int i = 0; i < 41; i++) {
+        set_matter(i % 2);
+        pass(MINUTE);
+    }
+    channels[1].is_down = false;
+    channels[1].attempts = 0;
+    pass(20 * MINUTE);
+    assert_int_equal(channels[1].attempts, 32);
+}
+
+int main(void)
+{
+#define T(fn) cmocka_unit_test_setup_teardown(fn, begin, end)
+    const struct CMUnitTest tests[] = {
+        T(the_verdict_follows_the_mail_and_the_level_chooses_what_is_told),
+        T(what_does_not_last_is_not_told),
+        T(a_restart_repeats_nothing_and_forgets_no_end),
+        T(a_matter_that_comes_and_goes_makes_no_storm),
+        T(only_the_webhook_is_tried_again_and_in_order),
+        T(a_webhook_that_stays_down_is_given_up_and_its_queue_is_bounded),
+    };
+
+    return cmocka_run_group_tests(tests, NULL, NULL);
+}
