@@ -285,16 +285,17 @@ def test_mistakes_in_the_node_file_are_named(crossing):
 
 @unrecorded
 @pytest.mark.needs('root')
-def test_the_gateway_user_may_only_view_though_it_is_in_the_group(world):
+def test_the_gateway_user_may_only_view_and_observe_though_it_is_in_the_group(world):
     place = Place('london')
     mta = world.mta(place, site(place))
     mta.config.write_text(json.dumps({**json.loads(mta.config.read_text()), 'socket-group': 'nogroup',
                                       'gateway-user': 'nobody'}))
     mta.start().directory.chmod(0o755)
-    script = ('import socket\nfor path in b"export", b"export?secrets=1":\n'
+    script = ('import socket\n'
+              'for line in b"GET /v1/export", b"GET /v1/export?secrets=1", b"POST /v1/observations":\n'
               ' s = socket.socket(socket.AF_UNIX)\n'
-              ' s.connect("control"); s.sendall(b"GET /v1/%s HTTP/1.0\\r\\n\\r\\n" % path)\n'
+              ' s.connect("control"); s.sendall(b"%s HTTP/1.0\\r\\n\\r\\n" % line)\n'
               ' print(int(s.recv(12)[9:]))')
-    for user, expected in ('nobody', ['200', '403']), ('daemon', ['200', '200']):
+    for user, expected in ('nobody', ['200', '403', '400']), ('daemon', ['200', '200', '400']):
         assert subprocess.check_output([sys.executable, '-I', '-c', script], cwd=mta.directory, user=user,
                                        group='nogroup', text=True, timeout=HANGS).split() == expected

@@ -2,7 +2,10 @@
 """What operators see of a gateway in x400d: whether it runs, what it has refused, and what the mail server
 has said. What takes a wait, such as finding a dead gateway, is in tests/gateway/test_watched.py."""
 import contextlib
+import http.server
 import socket
+import socketserver
+import threading
 import time
 
 import pytest
@@ -105,6 +108,7 @@ def test_a_gateway_that_is_blocked_or_stopped_is_one_matter(x):
     assert list(matters(x)) == ['gateway-stopped']
     assert '1 message waits' in matters(x)['gateway-stopped']['text']
     assert f'x400d_gateway_up{{gateway="{gateway_dn(x.here)}"}} 0' in x.api.get('/metrics').decode()
+    assert x.api.get('/v1/status')['verdict']['connectors']['passing'] == 0
     listed = x.mta.run('--brief', 'gateway', 'list')[1]
     assert 'does not run: it was stopped' in listed and 'systemctl start x400gw' in listed
     x.gateway.start()
@@ -150,6 +154,30 @@ def test_a_gateway_cannot_forge_events_or_fill_the_store(x):
     texts = {m['rule']: m['text'] for m in x.api.get('/v1/attention')}
     assert '/etc/gate.pem ends within 3 days' in texts['gateway-certificate']
     assert 'it requires TLS, and its connector has tls: off' in texts['gateway-blocked']
+
+
+def test_an_mta_of_release_0_2_0_gets_no_observations(x, world):
+    """It would log each as a denied request. Like this server, it has no /v1/gateways."""
+    asked = []
+
+    class Old(http.server.BaseHTTPRequestHandler):
+        def do_GET(self):
+            asked.append(f'{self.command} {self.path}')
+            self.send_error(404)
+
+        do_POST = do_GET
+
+        def log_message(self, *_):
+            pass
+
+    with socketserver.UnixStreamServer(str(world.directory / 'old'), Old) as old:
+        threading.Thread(target=old.serve_forever, args=[0.02], daemon=True).start()
+        x.gateway.configure({'control': old.server_address})
+        x.gateway.restart()
+        wait_for(lambda: 'GET /v1/gateways' in asked, 'it asks')
+        x.gateway.stop()
+        old.shutdown()
+    assert not [line for line in asked if line.startswith('POST')]
 
 
 def test_refusals_outlast_a_restart_of_the_mta(x):

@@ -9,7 +9,7 @@ import pytest
 from harness.api import Api
 from harness.site import Place, site
 
-ROLES = {'viewer': {'view'}, 'operator': {'view', 'operate'}, 'console': {'view', 'console'},
+ROLES = {'viewer': {'view'}, 'operator': {'view', 'operate'}, 'console': {'view', 'console', 'observe'},
          'administrator': {'view', 'operate', 'configure'}}
 DENIED = 20061
 

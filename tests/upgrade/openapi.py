@@ -101,6 +101,9 @@ def promises_less(old, new):
 def breaks(old_document, new_document):
     """Where a program that was written against the old description would fail."""
     (*olds, old_rights), (*news, new_rights) = contract(old_document), contract(new_document)
+    for rights in old_rights.values():
+        if 'console' in rights:  # Only the role console has that right, and it has observe too.
+            rights.add('observe')
     lines = [f'{route} needs more rights' for route, rights in old_rights.items()
              if new_rights.get(route, rights) - rights]
     for old, new, worse in zip(olds, news, (takes_less, promises_less)):

@@ -31,7 +31,8 @@ bool gateway_explains_queue(const struct subject *s)
     return false;
 }
 
-static void describe(const struct subject *s, struct finding *f, const char *headline)
+static void describe(const struct subject *s, struct finding *f, const char *headline,
+                     const char *opening)
 {
     const size_t queued = (size_t)x4_json_int(s->gateway, "queued");
     const char *waiting =
@@ -41,9 +42,10 @@ static void describe(const struct subject *s, struct finding *f, const char *hea
     f->since_ms = x4_json_int(s->gateway, "since-ms");
     f->count = queued ? queued : 1;
     f->headline = TEXT("The gateway %s %s", x4_json_text_or(s->gateway, "name", ""), headline);
-    f->text = waiting ? TEXT("%s. %s%s", x4_json_text_or(s->gateway, "summary", ""), waiting,
-                             x4_json_text_or(s->gateway, "advice", ""))
-                      : NULL;
+    f->text = waiting
+                  ? TEXT("The gateway %s %s. %s%s", opening, x4_json_text_or(s->gateway, "why", ""),
+                         waiting, x4_json_text_or(s->gateway, "advice", ""))
+                  : NULL;
     offer(f, "gateway", NULL);
     if (x4_json_text(s->gateway, "command"))
         offer(f, "command", TEXT("%s", x4_json_text_or(s->gateway, "command", "")));
@@ -56,7 +58,7 @@ bool gateway_is_stopped(const struct subject *s, struct finding *f)
     if (!is_in_trouble(s, s->gateway, "stopped") ||
         (for_ms >= 0 && for_ms < RESTART_MS && !x4_json_int(s->gateway, "queued")))
         return false;
-    describe(s, f, "does not run");
+    describe(s, f, "does not run", "does not run:");
     return true;
 }
 
@@ -64,7 +66,7 @@ bool gateway_is_blocked(const struct subject *s, struct finding *f)
 {
     if (!is_in_trouble(s, s->gateway, "blocked"))
         return false;
-    describe(s, f, "passes no mail");
+    describe(s, f, "passes no mail", "runs, but");
     return true;
 }
 

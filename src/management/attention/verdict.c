@@ -9,6 +9,7 @@
 #include "base/duration.h"
 #include "management/common/cluster_view.h"
 #include "management/common/context.h"
+#include "management/gateways/gateways.h"
 #include "mta/core/node.h"
 
 const char *const verdict_levels[] = {
@@ -25,12 +26,13 @@ enum verdict_level verdict_level_of(const struct finding *finding)
 
 /* ---- the digest of this node ----------------------------------------------------------------- */
 
-static bool passes_mail(const struct mta_queue *queue)
+static bool passes_mail(const struct control *c, const struct mta_queue *queue)
 {
     struct connector_figures connector;
 
     return connector_figures(queue, &connector) && !connector.failure && !connector.paused &&
-           (connector.activation == MTA_ACTIVE || connector.activation == MTA_WHEN_CALLED);
+           (connector.activation == MTA_ACTIVE || connector.activation == MTA_WHEN_CALLED) &&
+           !gateways_stop_mail(c, queue->dn);
 }
 
 static bool is_connector(const struct mta_queue *queue)
@@ -45,7 +47,7 @@ static json_t *digest_new(const struct control *c)
     json_int_t not_passing = 0;
 
     for (struct mta_queue *q = mta_next_queue(c->p.mta, NULL); q; q = mta_next_queue(c->p.mta, q))
-        not_passing += mta_is_home(q) && is_connector(q) && !passes_mail(q);
+        not_passing += mta_is_home(q) && is_connector(q) && !passes_mail(c, q);
     return json_pack("{s:{s:I}}", "figures", "not-passing", not_passing);
 }
 
@@ -95,7 +97,7 @@ static void add_matter(void *ctx, const char *id, const struct finding *f, int64
         json_pack("{s:i, s:I, s:i, s:s, s:b, s:s, s:s, s:b, s:o*}", "rank", rank_of(f), "since-ms",
                   (json_int_t)since_ms, "verdict", (int)verdict_level_of(f), "rule", f->rule,
                   "is-soon", f->level == ATTENTION_SOON, "headline", f->headline, "node", c->p.node,
-                  "passes-no-mail", queue && !passes_mail(queue), "mail", mail_in(queue));
+                  "passes-no-mail", queue && !passes_mail(c, queue), "mail", mail_in(queue));
 
     (void)id;
     control_add_figures(json_object_get(digest, "figures"), figures);

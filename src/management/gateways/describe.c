@@ -127,6 +127,16 @@ bool gateways_is_exception(struct slice text)
     return slice_find(text, SLICE_LIT("receiving ability")) != NULL;
 }
 
+bool gateways_stop_mail(const struct control *c, const char *connector)
+{
+    const struct known_gateway *k = c->gateways ? behind(c->gateways->task.c, connector) : NULL;
+    json_t *row = k ? row_of(c->gateways->task.c, k) : NULL;
+    const bool stops = json_object_get(row, "why") != NULL;
+
+    json_decref(row);
+    return stops;
+}
+
 void gateways_explain_connector(struct control *c, json_t *state)
 {
     const struct known_gateway *k = behind(c, x4_json_text(state, "connector"));
@@ -137,8 +147,10 @@ void gateways_explain_connector(struct control *c, json_t *state)
     json_object_set_new(state, "gateway", json_string(k->dn));
     if (gateways_is_exception(slice_str(x4_json_text(state, "last-error"))))
         json_object_set(state, "last-error", k->last_deferral);
-    row = failure ? row_of(c, k) : NULL;
-    if (x4_json_text_is(row, "source", "told") && json_object_get(row, "why")) {
+    row = row_of(c, k);
+    if (json_object_get(row, "why"))
+        json_object_set(state, "gateway-trouble", json_object_get(row, "summary"));
+    if (failure && x4_json_text_is(row, "source", "told") && json_object_get(row, "why")) {
         failure = json_copy(failure); /* The connector shares it with us. */
         json_object_set(failure, "summary", json_object_get(row, "summary"));
         if (json_object_get(row, "command")) /* No attribute is at fault. */

@@ -28,6 +28,9 @@ static struct condition condition_of(const json_t *c)
         return (struct condition){"off", "closed", "is opened by operators only", ""};
     if (json_is_null(json_object_get(c, "home")))
         return (struct condition){"bad", "no home", "is stopped: ", "no node sends its mail"};
+    if (x4_json_text(c, "gateway-trouble"))
+        return (struct condition){"bad", "stopped", "is stopped. ",
+                                  x4_json_text(c, "gateway-trouble")};
     /* A connector that fails stays so during its next attempt, so that nothing flickers. */
     if (failure && x4_json_int(c, "queued") > x4_json_int(c, "held"))
         return (struct condition){"bad", "stopped", "is stopped: ", failure};

@@ -131,6 +131,25 @@ static void headers_are_limited_each_and_together(void **state)
     expect("many header", MIXED, "--b\r\nContent-Type: a/b" TEN(TEN(";a=b")) "\r\n", 500);
 }
 
+static void only_the_outermost_message_id_is_kept(void **state)
+{
+    static const char *const cases[][2] = {
+        {"message-id : <a@b>\r\nMessage-ID: <second@b>\r\n\r\n", "<a@b>"},
+        {"Message-ID:\r\n <folded@b>\r\nTo: x\r\n y\r\n\r\n", "<folded@b>"},
+        {"Content-Type: message/rfc822\r\n\r\nMessage-ID: <inner@b>\r\n\r\n", ""},
+        {"Subject: x\r\n\r\nMessage-ID: <text@b>\r\n", ""},
+    };
+
+    (void)state;
+    for (size_t i = 0; i < sizeof(cases) / sizeof(*cases); i++) {
+        struct mime_guard *guard = mime_guard_new();
+
+        assert_null(mime_guard_feed(guard, slice_str(cases[i][0])));
+        assert_true(slice_eq(mime_guard_message_id(guard), slice_str(cases[i][1])));
+        mime_guard_free(&guard);
+    }
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -139,6 +158,7 @@ int main(void)
         cmocka_unit_test_setup_teardown(a_boundary_in_disguise_does_not_help, setup, teardown),
         cmocka_unit_test_setup_teardown(depth_is_of_multiparts_and_messages, setup, teardown),
         cmocka_unit_test_setup_teardown(headers_are_limited_each_and_together, setup, teardown),
+        cmocka_unit_test(only_the_outermost_message_id_is_kept),
     };
 
     return cmocka_run_group_tests(tests, NULL, NULL);

@@ -62,7 +62,7 @@ test('job: find out why an Internet server has refused our mail', async (world) 
   const others = ['--to', gateway.user('carol'), '--to', gateway.user('grey')];
   await london.send(gateway.user('unknown'), 'Lunch', ...others);
   const otto = await world.signIn(admin, 'otto', '/track?q=to:unknown@example.org');
-  await otto.click(otto.row(/unknown@example.org/).getByRole('link'));
+  await otto.click(otto.row(/unknown@example.org/));
   const recipients = otto.role('region', 'Recipients');
   for (const words of ['550 5.1.1 no such user', '450 greylisted', '250 queued as 4Xq7'])
     await otto.sees(recipients.getByText(`The mail server says ${words}`));

@@ -97,6 +97,8 @@ declare namespace Api {
     learned?: Learned;
     /** The gateway that it leads to. */
     gateway?: Dn;
+    /** The summary of that gateway, while it is stopped or blocked. */
+    'gateway-trouble'?: string;
     /** These count from the start of the MTA. */
     sent: Integer;
     received: Integer;

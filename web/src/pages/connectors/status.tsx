@@ -121,6 +121,8 @@ function Situation({ connector: c }: Props) {
           <RefusalFacts refusal={c.failure} href={(field) => fieldHref(c.connector, field)} />
         </div>
       )}
+      {c['gateway-trouble'] && !c.failure && (
+<Notice tone="bad"><Text>{c['gateway-trouble']}</Text></Notice>)}
       {c.gateway && (
         <p>
           It leads to the gateway{' '}
