@@ -91,6 +91,7 @@ struct shown {
     const json_t *envelope; /* control_object_describe(); NULL: it cannot be read */
     bool listed;            /* false: shown alone, with its envelope */
     struct waiting waits;
+    json_t *words; /* why a gateway has put it off, or NULL */
 };
 
 /* When the item will be returned to its originator if nothing changes: at the end of its lifetime,
@@ -113,11 +114,8 @@ static int64_t end_of(const struct shown *q)
 
 static json_t *reason_of(const struct shown *q)
 {
-    json_t *words = gateways_explain_item(q->c, q->item->queue->dn,
-                                          x4_json_text(q->envelope, "mts-id"), q->row->reason);
-
-    if (words)
-        return words;
+    if (q->words)
+        return json_incref(q->words);
     return q->row->reason.len ? control_text(q->row->reason) : json_string(q->waits.why);
 }
 
@@ -180,11 +178,16 @@ static void put_columns(struct shown *q, json_t *out)
 
     gateways_explain_connector(q->c, connector);
     explain_wait(q->item, connector, &q->waits);
+    q->words = gateways_explain_item(q->c, q->item->queue->dn, x4_json_text(q->envelope, "mts-id"),
+                                     q->row->reason);
+    if (q->words && q->item->place == MTA_PLACE_WAITING)
+        snprintf(q->waits.text, sizeof(q->waits.text), "%s", json_string_value(q->words));
     if (mta_is_inquiry(control_mta(q->c)) && q->item->place != MTA_PLACE_HELD)
         q->waits = (struct waiting){.text = "the end of the inquiry", .why = ""};
 #define PUT(name, value, title, cell) put(q, out, name, value);
     QUEUE_COLUMNS(PUT)
 #undef PUT
+    json_decref(q->words);
     json_decref(connector);
 }
 

@@ -357,7 +357,12 @@ declare namespace Api {
     /** The first form takes the role console. Its certificate, a file, tells consoles apart. */
     'POST /v1/observations': {
       body:
-        | { certificate: string; 'ends-ms': Instant; peers: ObservedPeer[]; files?: DescribedFile[] }
+        | {
+            certificate: string;
+            'ends-ms': Instant;
+            peers: ObservedPeer[];
+            files?: DescribedFile[];
+          }
         | GatewayObservations;
       answer: { 'valid-s': Integer };
     };

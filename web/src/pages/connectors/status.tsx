@@ -122,7 +122,10 @@ function Situation({ connector: c }: Props) {
         </div>
       )}
       {c['gateway-trouble'] && !c.failure && (
-<Notice tone="bad"><Text>{c['gateway-trouble']}</Text></Notice>)}
+        <Notice tone="bad">
+          <Text>{c['gateway-trouble']}</Text>
+        </Notice>
+      )}
       {c.gateway && (
         <p>
           It leads to the gateway{' '}

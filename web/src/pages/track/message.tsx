@@ -117,7 +117,9 @@ function Summary({ message, results }: { message: Api.TrackedMessage; results: R
     From: shortAddress(message.originator),
     'MTS identifier': message['mts-id'],
     'Content identifier': message['content-id'],
-    'Priority and size': message['content-length'] !== undefined && `${message.priority} ${message.kind ?? ''}, ${size(message['content-length'] ?? 0)}`,
+    'Priority and size':
+      message['content-length'] !== undefined &&
+      `${message.priority} ${message.kind ?? ''}, ${size(message['content-length'] ?? 0)}`,
   };
   return (
     <>
