@@ -60,7 +60,7 @@ static void print_report(int state, const json_t *status, const json_t *matters)
 }
 
 /* Returns NULL after telling standard error why. */
-static json_t *ask(struct ctl *ctl, const char *path, int *failure)
+static json_t *get_answer(struct ctl *ctl, const char *path, int *failure)
 {
     struct request r = request_begin(ctl, "GET", "%s", path);
     json_t *answer;
@@ -89,7 +89,7 @@ static int say_unknown(const struct ctl *ctl, int failure)
 int cmd_health(struct ctl *ctl)
 {
     int failure;
-    json_t *status = ask(ctl, "/v1/status", &failure), *matters, *both;
+    json_t *status = get_answer(ctl, "/v1/status", &failure), *matters, *both;
     json_t *verdict = json_object_get(status, "verdict");
     const int state = words_index("ok|warning|critical", x4_json_text_or(verdict, "level", ""));
 
@@ -97,7 +97,7 @@ int cmd_health(struct ctl *ctl)
         json_decref(status);
         return say_unknown(ctl, failure);
     }
-    matters = ask(ctl, "/v1/attention", &failure); /* The verdict holds without them. */
+    matters = get_answer(ctl, "/v1/attention", &failure); /* The verdict holds without them. */
     both = json_pack("{s:O, s:O*}", "verdict", verdict, "matters", matters);
     if (ctl->json)
         print_json(both);
