@@ -15,7 +15,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 
-enum { TYPE_MAX = 20, ADDRESSES_MAX = 100, SCRATCH_MAX = 4 * 1024 * 1024 };
+enum { TYPE_MAX = 20, ADDRESSES_MAX = 100, KEPT_KEYS = 2048, SCRATCH_MAX = 4 * 1024 * 1024 };
 
 #define NO_GATEWAY "There is no gateway, so "
 
@@ -35,19 +35,28 @@ struct slice address_take_type(const char **address)
     return type;
 }
 
-bool is_same_or_address(const char *a, const char *b)
+/* Each address of a row is compared with all its others, so their keys are kept for a while. */
+static const json_t *key_of(struct import *im, const char *address)
 {
-    char *x, *y;
-    bool same;
+    if (!json_object_get(im->keys, address)) {
+        char *key = conf_oraddr_key(address);
+
+        import_set(im, im->keys, address, key ? json_string_nocheck(key) : json_null());
+        free(key);
+    }
+    return json_object_get(im->keys, address);
+}
+
+bool is_same_or_address(struct import *im, const char *a, const char *b)
+{
+    const json_t *key;
 
     if (strcmp(a, b) == 0)
         return true;
-    x = conf_oraddr_key(a);
-    y = x ? conf_oraddr_key(b) : NULL;
-    same = y && strcmp(x, y) == 0;
-    free(x);
-    free(y);
-    return same;
+    if (json_object_size(im->keys) > KEPT_KEYS)
+        json_object_clear(im->keys);
+    key = key_of(im, a);
+    return json_is_string(key) && json_equal(key, key_of(im, b));
 }
 
 /* Exchange's "c=GB;a= ;p=ACME;s=Smith;" is stored in the form that people see everywhere else. That
@@ -124,29 +133,29 @@ struct found {
     bool has_main;
 };
 
-static size_t index_in(const json_t *list, const char *address, enum kind kind)
+static size_t index_in(struct import *im, const json_t *list, const char *address, enum kind kind)
 {
     size_t i = 0;
 
     for (; i < json_array_size(list); i++) {
         const char *other = json_string_value(json_array_get(list, i));
 
-        if (kind == X400 ? is_same_or_address(other, address) : conf_dn_equal(other, address))
+        if (kind == X400 ? is_same_or_address(im, other, address) : conf_dn_equal(other, address))
             break;
     }
     return i;
 }
 
-static bool is_in(const json_t *list, const char *address, enum kind kind)
+static bool is_in(struct import *im, const json_t *list, const char *address, enum kind kind)
 {
-    return index_in(list, address, kind) < json_array_size(list);
+    return index_in(im, list, address, kind) < json_array_size(list);
 }
 
 /* Exchange writes the type of the main address in capitals, wherever it stands among the others. */
 static void add_found(struct import *im, struct found *found, json_t *address, enum kind kind,
                       bool is_main)
 {
-    if (!address || is_in(found->list, json_string_value(address), kind)) {
+    if (!address || is_in(im, found->list, json_string_value(address), kind)) {
         json_decref(address);
     } else if (is_main && !found->has_main) {
         im->failed |= json_array_insert_new(found->list, 0, address) != 0;
@@ -160,7 +169,7 @@ static void add_found(struct import *im, struct found *found, json_t *address, e
 static json_t *or_address_of(struct import *im, const struct row *row, const char *text)
 {
     const json_t *old = json_object_get(row->json, "addresses");
-    json_t *same = json_array_get(old, index_in(old, text, X400));
+    json_t *same = json_array_get(old, index_in(im, old, text, X400));
 
     return same ? json_incref(same) : import_or_address(im, text);
 }
@@ -218,7 +227,7 @@ static void set_target(struct import *im, struct row *row, json_t *target, enum 
     const char *old = x4_json_text(row->json, "target"), *text = json_string_value(target);
 
     if (!text ||
-        (old && (strcmp(old, text) == 0 || (kind == X400 && is_same_or_address(old, text)))))
+        (old && (strcmp(old, text) == 0 || (kind == X400 && is_same_or_address(im, old, text)))))
         return;
     if (kind == INTERNET && !im->aliases.gateway && !json_object_get(row->json, "gateway"))
         leave_out(im, row, NO_GATEWAY "these contacts on the Internet are left out");
@@ -263,7 +272,7 @@ static void find_target(struct import *im, struct row *row, struct found found[O
     }
     target = x4_json_text(row->json, "target");
     for (enum kind kind = X400; target && kind < OTHER; kind++)
-        json_array_remove(found[kind].list, index_in(found[kind].list, target, kind));
+        json_array_remove(found[kind].list, index_in(im, found[kind].list, target, kind));
 }
 
 /* ---- the whole row --------------------------------------------------------------------------- */
@@ -293,7 +302,7 @@ static void keep_old(struct import *im, json_t *old, struct found *found, enum k
 
     json_array_foreach(found->list, i, address)
     {
-        if (!is_in(old, json_string_value(address), kind))
+        if (!is_in(im, old, json_string_value(address), kind))
             import_append(im, old, json_incref(address));
     }
     json_decref(found->list);

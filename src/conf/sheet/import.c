@@ -255,7 +255,7 @@ static int apply_objects(struct import *im, struct sheet_import *import)
 static int import_text(struct import *im, struct slice text, struct sheet_import *import)
 {
     im->failed = sheet_aliases_init(&im->aliases, im->from, im->naming.site) || !im->by_name ||
-                 !im->by_internet || !im->objects || !im->not_taken;
+                 !im->by_internet || !im->keys || !im->objects || !im->not_taken;
     if (!im->failed)
         read_sheet(im, text);
     make_objects(im);
@@ -273,6 +273,7 @@ static void import_free(struct import *im)
     free(im->rows);
     json_decref(im->by_name);
     json_decref(im->by_internet);
+    json_decref(im->keys);
     json_decref(im->objects);
     json_decref(im->not_taken);
     sheet_aliases_free(&im->aliases);
@@ -286,6 +287,7 @@ int sheet_import(const struct directory *from, struct sheet_import *import,
     struct import im = {.from = from,
                         .by_name = json_object(),
                         .by_internet = json_object(),
+                        .keys = json_object(),
                         .objects = json_object(),
                         .not_taken = json_object(),
                         .errors = errors};

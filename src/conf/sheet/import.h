@@ -40,6 +40,7 @@ struct import {
 
     /* These lead from a text, in lower case, to the index of a row. */
     json_t *by_name, *by_internet;
+    json_t *keys;      /* {O/R address: its key}, of those compared lately */
     json_t *objects;   /* what is to be applied, as in a site file */
     json_t *not_taken; /* {beginning of a sentence: {what it lists: true}} */
     struct conf_errors *errors;
@@ -102,4 +103,4 @@ struct slice address_take_type(const char **address);
  * added. */
 json_t *import_or_address(struct import *im, const char *text);
 /* Are these texts the same O/R address? */
-bool is_same_or_address(const char *a, const char *b);
+bool is_same_or_address(struct import *im, const char *a, const char *b);

@@ -17,12 +17,13 @@ static const char *main_address(const struct row *row)
     return json_string_value(json_array_get(json_object_get(row->json, "addresses"), 0));
 }
 
-static bool has_or_address(const struct row *row, const struct sheet_alias *alias)
+static bool has_or_address(struct import *im, const struct row *row,
+                           const struct sheet_alias *alias)
 {
     const json_t *addresses = json_object_get(row->json, "addresses");
 
     for (size_t i = 0; i < json_array_size(addresses); i++) {
-        if (is_same_or_address(json_string_value(json_array_get(addresses, i)),
+        if (is_same_or_address(im, json_string_value(json_array_get(addresses, i)),
                                conf_str(alias->object, "or-address")))
             return true;
     }
@@ -77,7 +78,7 @@ static void put_alias(struct import *im, const struct row *row, const char *inte
                        : json_pack("{s:s}", "internet-address", internet);
     char dn[3 * CONF_DN_MAX];
 
-    if (!old || !is_same_or_address(conf_str(old->object, "or-address"), main_address(row)))
+    if (!old || !is_same_or_address(im, conf_str(old->object, "or-address"), main_address(row)))
         import_set(im, json, "or-address", json_string(main_address(row)));
     if (!is_main)
         import_set(im, json, "direction", json_string("to-x400"));
@@ -102,7 +103,7 @@ static bool claim(struct import *im, const struct row *row, const char *internet
         return false;
     }
     import_index_row(im, im->by_internet, internet, row);
-    if (!old || (old->owner ? old->owner == row->old : has_or_address(row, old)) ||
+    if (!old || (old->owner ? old->owner == row->old : has_or_address(im, row, old)) ||
         json_is_null(json_object_get(im->objects, old->object->dn)))
         return true;
     import_refuse(im, row, column, "%s already belongs to %s", internet,
@@ -123,7 +124,7 @@ void import_put_aliases(struct import *im, const struct row *row)
     if (!main_address(row))
         return;
     for (i = 0; !row->internet && !keeps_or_addresses(row) && i < count; i++) {
-        if (!has_or_address(row, &had[i]))
+        if (!has_or_address(im, row, &had[i]))
             put_alias(im, row, had[i].internet, &had[i], i == 0 && had->is_main);
     }
     json_array_foreach(row->internet, i, item)

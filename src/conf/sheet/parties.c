@@ -338,6 +338,16 @@ static void add_members(struct import *im, const char *dn, const json_t *names)
     json_t *members = had ? json_copy(had) : json_array(), *set = set_of(im, had);
     size_t i;
 
+    json_array_foreach(had, i, name)
+    {
+        const char *member = json_string_value(name);
+        const struct row *row = conf_party_is_name(member) ? NULL : row_of_member(im, member);
+
+        if (row && row->old &&
+            json_equal(json_object_get(row->old->json, "addresses"),
+                       json_object_get(row->json, "addresses")))
+            add_key(im, set, row->name, name);
+    }
     json_array_foreach(names, i, name)
     {
         if (add_key(im, set, json_string_value(name), name))

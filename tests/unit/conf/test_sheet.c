@@ -196,6 +196,7 @@ static void plain_sheets(void **state)
          "changed mailbox ann, quota: null, enabled: false, deputy-when: full | away\n"},
         {"name,away from,away until\nann,1.2.2030,12/24/2030 18:00\n",
          "changed mailbox ann, away-from: 2030-02-01, away-until: 2030-12-24 18:00\n"},
+        {"name,member of\nbob,sales\nann,sales\n", ""},
         {"name,member of\nbob,~DEL\n", "changed list sales, members: ann\n"},
         {"name,note\nann,\"Bob\" says 5\" is enough\n",
          "changed mailbox ann, note: \"Bob\" says 5\" is enough\n"},

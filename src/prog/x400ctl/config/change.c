@@ -143,8 +143,10 @@ bool request_change(struct request *r, show_fn *show)
     request_add_option(r, "comment");
     if (!may_ask(ctl) || args_option(&ctl->args, "dry-run"))
         request_send(r);
-    else if (send_and_ask(r) && show == show_changes)
-        show = show_applied;
+    else if (send_and_ask(r))
+        show = show == show_changes                ? show_applied
+               : json_object_get(r->json, "sheet") ? show_consequences
+                                                   : show;
     if (r->status != EXIT_DONE)
         return false;
     print_result(ctl, r->json, show);
