@@ -19,7 +19,10 @@ export function Refusal({ error, source }: { error?: ApiError; source?: string }
       <Notice tone="bad">
         {plural(Number(error?.body.count ?? errors.length), 'error')}. Nothing was changed.
       </Notice>
-      {errors.map(({ line = 0, column, object, attribute, message }, at) => {
+      {errors.map(({ line = 0, column, object, attribute, message, place }, at) => {
+        const where =
+          place?.replace('row', 'Row') ?? `Line ${line}${column ? `, column ${column}` : ''}`;
+        const about = place ? [] : [nameOf(object), attribute];
         const text = lines?.[line - 1]
           ?.trimEnd()
           .slice(0, 300)
@@ -27,12 +30,8 @@ export function Refusal({ error, source }: { error?: ApiError; source?: string }
         return (
           <div key={at} class="changes-error">
             <p>
-              {line > 0 && (
-                <b>
-                  Line {line}, column {column}:{' '}
-                </b>
-              )}
-              <Text>{[nameOf(object), attribute, message].filter(Boolean).join(': ')}</Text>
+              {line > 0 && <b>{where}: </b>}
+              <Text>{[...about, message].filter(Boolean).join(': ')}</Text>
             </p>
             {text && (
               <pre class="card">
@@ -78,6 +77,28 @@ export function Harms({ plan }: { plan: Api.ChangeResult }) {
 }
 
 /** The remarks, which follow the texts of the harms. */
+/** What an import comes to, and what it passes over. */
+export function SheetReport({ sheet }: { sheet: Api.SheetReport }) {
+  return (
+    <>
+      {sheet.changes > 0 && (
+        <p>
+          <b>{`${plural(sheet.rows, 'row')}: ${sheet.summary}.`}</b>
+        </p>
+      )}
+      {sheet['not-taken'].length > 0 && (
+        <Notice tone="idle">
+          {sheet['not-taken'].map((text) => (
+            <p key={text}>
+              <Text>{text}</Text>
+            </p>
+          ))}
+        </Notice>
+      )}
+    </>
+  );
+}
+
 export function Warnings({ plan }: { plan: Api.ChangeResult }) {
   const all = [...notReverted(plan), ...plan.warnings.slice(plan.harms?.length).map(nameOf)];
   if (losesPassword(plan))

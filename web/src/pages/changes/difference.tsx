@@ -121,7 +121,14 @@ function ObjectRows({ change, schema }: { change: Api.ObjectChange; schema?: Api
   );
 }
 
-export function Difference({ changes: all }: { changes: readonly Api.ObjectChange[] }) {
+/** With a total, these may be only the first changes, and the caller sums them up. */
+export function Difference({
+  changes: all,
+  total,
+}: {
+  changes: readonly Api.ObjectChange[];
+  total?: number;
+}) {
   // x400d lists a rename as a removal and an addition. To people it is one changed object.
   const changes = all
     .filter((change) => !change['renamed-from'])
@@ -134,7 +141,7 @@ export function Difference({ changes: all }: { changes: readonly Api.ObjectChang
   if (!changes.length) return null;
   return (
     <>
-      {changes.length > 1 && (
+      {changes.length > 1 && total === undefined && (
         <p>
           {plural(changes.length, 'object')}: {totals.join(', ')}
         </p>
@@ -154,8 +161,11 @@ export function Difference({ changes: all }: { changes: readonly Api.ObjectChang
       </table>
       {changes.length > shown && (
         <Button onClick={() => setShown(shown * 2)}>
-          Show more of the other {count(changes.length - shown)}
+          Show more of the other {count((total ?? changes.length) - shown)}
         </Button>
+      )}
+      {total !== undefined && total > changes.length && changes.length <= shown && (
+        <p class="dim">and {count(total - changes.length)} more</p>
       )}
     </>
   );

@@ -23,6 +23,7 @@ import {
   notReverted,
   QueuedMail,
   Refusal,
+  SheetReport,
   Warnings,
 } from './consequences';
 import { Difference } from './difference';
@@ -66,9 +67,9 @@ function tell(done: string, result: Api.ChangeResult, undo?: () => unknown): voi
 }
 
 /** What "Undo" would do, as the rest of a sentence. */
-function undoText({ changes: [first, ...others] }: Api.ChangeResult): string {
+function undoText({ changes: [first, ...others], sheet }: Api.ChangeResult): string {
   if (!first || others.length)
-    return `takes back the change of ${plural(others.length + 1, 'object')}`;
+    return `takes back the change of ${plural(sheet?.changes ?? others.length + 1, 'object')}`;
   const name = `“${nameOf(first.object)}”`;
   const names = Object.keys(first.attributes);
   if (first.change === 'added') return `removes the new ${first.class} ${name}`;
@@ -146,9 +147,10 @@ export function Review(props: ReviewProps) {
       {dry.loading && <Skeleton />}
       <Refusal error={dry.error} source={props.source} />
       {plan && <Harms plan={plan} />}
+      {plan?.sheet && <SheetReport sheet={plan.sheet} />}
       {plan && <Warnings plan={plan} />}
       {empty && <Empty title={nothing} />}
-      {plan && !blocked && <Difference changes={plan.changes} />}
+      {plan && !blocked && <Difference changes={plan.changes} total={plan.sheet?.changes} />}
       <QueuedMail queued={plan?.queued} />
       {ids.length > 0 && (
         <Checkbox

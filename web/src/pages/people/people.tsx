@@ -23,6 +23,7 @@ import { newHref } from '../directory/names';
 import { usePaging } from '../mailboxes/paging';
 import './people.css';
 import { Person } from './person';
+import { ExportPeople, ImportPeople } from './sheets';
 import { Absence, namesOf, personHref } from './words';
 
 const COLUMNS: Column<Api.Person>[] = [
@@ -122,6 +123,8 @@ export default function People({ path }: PageProps) {
   return (
     <>
       <PageHead title="People">
+        <ImportPeople />
+        <ExportPeople />
         <Menu kind="primary" need="configure" label="New" items={NEW_ITEMS} />
       </PageHead>
       <Split detail={dn && <Person key={dn} dn={dn} />}>

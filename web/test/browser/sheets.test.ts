@@ -1,0 +1,39 @@
+// SPDX-License-Identifier: Apache-2.0
+// People from a spreadsheet and to one, on the page People.
+import assert from 'node:assert/strict';
+import { test } from '../harness';
+
+test('job: add 200 mailboxes from a spreadsheet', async (world) => {
+  const london = await world.mta('London');
+  await london.start();
+  const ada = await world.signIn(await world.console(london), 'ada', '/people');
+  const rows = Array.from({ length: 200 }, (_, n) => `\tPat\tClerk${n}\tStaff\t${n}`);
+  const cells = ['class\tfirst name\tlast name\tmember of\troom', 'list\t\tStaff', ...rows].join(
+    '\n',
+  );
+  await ada.click('Import…');
+  await ada.check('import');
+  await ada.type(cells.replace('Clerk7\tStaff', 'Clerk7\tStaf'), ada.field('Cells'));
+  await ada.click('Review');
+  await ada.sees(/Row 10, column D \(member of\).*did you mean Staff\?/);
+  await ada.check('import-refused');
+  await ada.press('Escape');
+  await ada.type(cells, ada.field('Cells'));
+  await ada.click('Review');
+  await ada.sees('201 rows: 200 mailboxes and 1 list added.');
+  await ada.sees('These columns are not taken: room.');
+  await ada.check('import-review');
+  await ada.click('Import');
+  await ada.sees(/Applied. Undo takes back the change of 201 objects/);
+  const staff = await london.ctl<{ members: string[] }>('show', 'Staff');
+  assert.equal(staff.members.length, 200);
+
+  await ada.click('Export');
+  const [saved] = await Promise.all([
+    ada.page.waitForEvent('download'),
+    ada.click('For Exchange’s Directory Import'),
+  ]);
+  await ada.click('Import…');
+  await ada.page.locator('dialog input[type=file]').setInputFiles(await saved.path());
+  await ada.sees('The people are already as in this sheet');
+});
