@@ -22,6 +22,7 @@ import links  # noqa: E402
 import postfix  # noqa: E402
 import relay  # noqa: E402
 import secured  # noqa: E402
+import sheets  # noqa: E402
 import sizes  # noqa: E402
 import x400  # noqa: E402
 from measure import KIB, MIB  # noqa: E402
@@ -81,6 +82,14 @@ def test_idle_queue_and_growth(monkeypatch, tmp_path):
         result = bench(BUILD, tmp_path, False, heard([]))
         assert len(result['rows']) == rows
         assert sizes.text(result).count('\n| ') == 2 + rows
+
+
+def test_sheets(monkeypatch, tmp_path):
+    for name, value in (('ROWS', 4), ('LISTS', 2)):
+        monkeypatch.setattr(sheets, name, value)
+    monkeypatch.setattr(sheets, 'longest_transfer', lambda *_: 0)
+    _, text = sheets.bench(argparse.Namespace(build=BUILD, quick=False), tmp_path, heard([]))
+    assert text.count('| revert') == 2
 
 
 def test_tls_beside_the_clear(monkeypatch, tmp_path):
