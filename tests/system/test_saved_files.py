@@ -78,7 +78,7 @@ def test_files_of_the_daemons(consoles, world, tmp_path):
     for said_by, keys in (
             (said_by_x400d, {'store': tmp_path / 'empty', 'socket': tmp_path / 's', 'seed': missing}),
             (said_by_console, {'state': console.state, 'certificate': missing, 'key': missing}),
-            (said_by_gateway, {**gateway_keys, 'site': missing})):
+            (said_by_gateway, {**gateway_keys, 'directory': missing})):
         for name, save in SAVED.items():
             said = said_by(save(yaml_of(keys)))
             assert f'{missing}: No such file' in said, (name, said)
