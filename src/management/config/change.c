@@ -1,9 +1,9 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Carries out a change of the configuration. The API's thread prepares the new settings and the
- * transaction, and looks for harm that the change will do. The event loop then collects warnings
- * about what the change would leave behind, commits it, puts it in force, and waits until the other
- * nodes have done so too. A dry run stops before the commit, and shows which queued messages would
- * be rerouted. Whatever grows with the size of the change is done in portions. */
+/* Carries out a change of the configuration. It has been prepared on the API's thread (prepare.c).
+ * The event loop collects warnings about what the change would harm or leave behind, commits it,
+ * puts it in force, and waits until the other nodes have done so too. A dry run stops before the
+ * commit, and shows which queued messages would be rerouted. Whatever grows with the size of the
+ * change is done in portions. */
 #include "base/error.h"
 #include "base/limits.h"
 #include "conf/directory/rename.h"
@@ -13,16 +13,14 @@
 #include "management/common/task.h"
 #include "management/config/config.h"
 #include "management/config/later_edits.h"
+#include "management/config/prepare.h"
 #include "management/config/reload.h"
 #include "management/config/revision.h"
 #include "management/mailbox/entry_counts.h"
 #include "management/monitor/monitor.h"
 #include "management/routing/routing.h"
-#include "management/storage/name_history.h"
 #include "management/storage/removed_mailboxes.h"
-#include "mta/config/identifiers.h"
 #include "mta/config/settings.h"
-#include "mta/routing/former_holder.h"
 #include "store/shared.h"
 
 #include <assert.h>
@@ -30,115 +28,6 @@
 #include <stdlib.h>
 
 enum { NODES_WAIT_MS = 5000, NODES_POLL_MS = 50 };
-
-/* ---- on a thread ----------------------------------------------------------------------------- */
-
-/* What the API's thread prepares for a change. */
-struct prepared {
-    const struct mta *mta;
-    const struct admin_change *request; /* valid only during the preparation */
-    struct mta_settings *settings;
-    struct store_txn *txn; /* NULL: a dry run */
-    int error;             /* of the transaction */
-    unsigned count[DIRECTORY_REMOVED + 1];
-    const struct conf_object *renamed; /* as it was before; a change renames at most one object */
-    int64_t revision_part; /* the new value of control.revision_part, after the commit */
-    bool needs_preview;    /* It may end as a dry run, and may alter routes. */
-    struct harms *harms;
-    json_t *files; /* the certificate files that the change names newly */
-    struct trust_read_ahead *large_files;
-};
-
-static void prepared_free(void *ctx)
-{
-    struct prepared *p = ctx;
-
-    mta_settings_free(&p->settings);
-    store_abandon(&p->txn);
-    json_decref(p->files);
-    harms_free(&p->harms);
-    trust_read_ahead_free(&p->large_files);
-    free(p);
-}
-
-static bool has_records(const struct conf_object *o)
-{
-    return o->class_->id == CONF_MAILBOX || o->class_->id == CONF_CONNECTOR;
-}
-
-static void put_change(void *ctx, enum directory_change change, const struct conf_object *before,
-                       const struct conf_object *after)
-{
-    struct prepared *p = ctx;
-    const struct directory *next = p->request->after;
-
-    p->count[change]++;
-    if (!after && directory_renamed_in(next, before->dn, directory_revision(next)))
-        p->renamed = before;
-    if (!before || !after)
-        control_put_name(p->txn, p->request, (before ? before : after)->dn);
-    if (before && before != p->renamed)
-        mta_former_holder_note(p->txn, p->request->before, before, after, p->request->time_ms);
-    if (change == DIRECTORY_REMOVED && before->class_->id == CONF_CONNECTOR)
-        mta_former_peer_note(p->mta, p->txn, before, p->request->time_ms);
-    if (change == DIRECTORY_REMOVED && before->class_->id == CONF_ACCOUNT)
-        control_forget_account(p->txn, before->dn);
-    if (change == DIRECTORY_REMOVED && before->class_->id == CONF_MAILBOX && !p->renamed)
-        remains_set_aside(p->txn, p->request, before->dn);
-    if (change == DIRECTORY_ADDED && after->class_->id == CONF_MAILBOX)
-        remains_settle_for_new_mailbox(p->txn, p->request, after->dn);
-    if (change == DIRECTORY_ADDED && p->renamed)
-        control_put_rename(p->txn, p->request, p->renamed, after->dn);
-    if (change == DIRECTORY_REMOVED && has_records(before))
-        name_history_record(p->txn, p->request, before->dn, true);
-    if (change == DIRECTORY_ADDED && has_records(after) && !p->renamed)
-        name_history_record(p->txn, p->request, after->dn, false);
-    if (change == DIRECTORY_REMOVED)
-        store_delete_entry(p->txn, slice_str(before->dn));
-    else if (!p->error)
-        p->error = control_put_entry(p->txn, after);
-}
-
-int control_prepare(void *ctx, struct admin_change *change, char *text, size_t size)
-{
-    const struct control *c = ctx;
-    struct prepared *p = calloc(1, sizeof(*p));
-    int error = p ? mta_prepare(c->p.mta, change->after, &p->settings, text, size) : X4_ENOMEM;
-
-    if (!error) {
-        p->harms = harms_find(mta_settings_in_force(c->p.mta), p->settings, change->time_ms);
-        error = p->harms ? X4_OK : X4_ENOMEM;
-    }
-    if (!error && !change->dry_run) {
-        p->txn = store_begin(control_store(c));
-        if (p->txn) {
-            store_expect(p->txn, c->version);
-            store_notify(p->txn, STORE_NOTIFY_DIRECTORY, c->version + 1, 0);
-            mta_identifiers_note(p->txn, c->p.mta, p->settings, change->time_ms);
-            p->mta = c->p.mta;
-            p->request = change;
-            directory_diff(change->before, change->after, put_change, p);
-        }
-        error = p->txn ? p->error : X4_ENOMEM;
-        p->revision_part = c->revision_part;
-        if (!error)
-            error = revision_put(p->txn, change, p->count, &p->revision_part);
-    }
-    if (error && p)
-        prepared_free(p);
-    if (error)
-        return error;
-    p->needs_preview = (change->dry_run || change->if_harmless) &&
-                       !x4_json_text(json_array_get(change->diff, 0), "renamed-to") &&
-                       reroute_preview_is_needed(change->diff);
-    p->files = trust_try_files(mta_io(c->p.mta), change->before, change->after,
-                               mta_settings_server(p->settings), &p->large_files);
-    change->prepared = p;
-    change->drop = prepared_free;
-    return X4_OK;
-}
-
-/* ---- on the loop ----------------------------------------------------------------------------- */
 
 struct change {
     struct task task;
@@ -182,7 +71,7 @@ static void give_way(struct change *ch)
         ch->task.c->changing = NULL;
     task_free(ch->preview);
     if (ch->prepared)
-        control_free_aside(ch->task.c, prepared_free, ch->prepared);
+        control_free_aside(ch->task.c, control_prepared_free, ch->prepared);
     ch->preview = NULL;
     ch->prepared = NULL;
 }
