@@ -7,21 +7,19 @@
 
 bool may_ask(const struct ctl *ctl)
 {
-    return isatty(STDIN_FILENO) && isatty(STDOUT_FILENO) && !ctl->json &&
+    return isatty(STDIN_FILENO) && isatty(STDOUT_FILENO) && isatty(STDERR_FILENO) && !ctl->json &&
            !args_option(&ctl->args, "yes");
 }
 
 bool ask_yes(const char *question)
 {
-    char line[256];
+    char line[ANSWER_SIZE];
     struct slice word;
 
-    printf("%s [y/N] ", question);
     fflush(stdout);
-    if (!fgets(line, sizeof(line), stdin)) {
-        printf("\n");
+    fprintf(stderr, "%s ", question);
+    if (!ask("[y/N]", line))
         return false;
-    }
-    word = slice_make(line, strcspn(line, " \r\n"));
+    word = slice_make(line, strcspn(line, " "));
     return slice_eq_nocase(word, SLICE_LIT("y")) || slice_eq_nocase(word, SLICE_LIT("yes"));
 }
