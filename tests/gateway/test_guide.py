@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: Apache-2.0
-"""The commands of docs/gateway.md as they stand, on a machine without a network that has systemd, the
+"""The commands of docs/guide/gateway.md as they stand, on a machine without a network that has systemd, the
 installed programs, and Postfix with Debian's configuration. tools/prove-fresh gives it the files of a fresh
 Debian with our packages instead."""
 import os
@@ -10,7 +10,7 @@ import pytest
 from harness import postfix, systemd
 from harness.mta import BUILD, wait_for
 
-GUIDE = (postfix.ROOT / 'docs/gateway.md').read_text()
+GUIDE = (postfix.ROOT / 'docs/guide/gateway.md').read_text()
 EXAMPLES = '/usr/share/doc/x400d/examples'
 FRESH = os.environ.get('X400D_FRESH')
 CONFIGURE = """
