@@ -5,8 +5,10 @@ import { useState } from 'preact/hooks';
 import { timeText } from '../clock';
 import { count } from '../format';
 import { preferences } from '../preferences';
-import { duration, formatDay, formatTime } from '../time';
-import { DAY_MS, roundTop, stairs, timeTicks, type Values } from './plot-scale';
+import { formatDay, formatTime } from '../time';
+import { roundTop, type Values } from './plot-scale';
+import { DAY_MS, timeTicks } from './plot-ticks';
+import { Lines } from './sparkline';
 import './plot.css';
 
 export interface PlotProps {
@@ -25,32 +27,6 @@ const TICKS_MOST = 5;
 const cursorMs = signal<number | null>(null);
 const short = new Intl.NumberFormat('en', { notation: 'compact' });
 const valueText = (value?: number | null) => (value == null ? '–' : count(value));
-
-function Lines({ all, top }: { all: readonly Values[]; top: number }) {
-  return (
-    <svg viewBox="0 0 100 100" preserveAspectRatio="none" aria-hidden="true">
-      <path class="plot-fill" d={stairs(all[0] ?? [], top, true)} />
-      {all.map((values, i) => (
-        <path key={i} class={`plot-line-${i}`} d={stairs(values, top)} />
-      ))}
-    </svg>
-  );
-}
-
-/** A line without axes, beside a figure that says the same in words. */
-export function Sparkline({ values, spanMs }: { values: Values; spanMs: number }) {
-  return (
-    <>
-      <span class="sparkline">
-        <Lines all={[values]} top={roundTop(values)} />
-      </span>
-      <span class="sparkline-axis" aria-hidden="true">
-        <span>{spanMs > 0 && `${duration(spanMs)} ago`}</span>
-        <span>now</span>
-      </span>
-    </>
-  );
-}
 
 /** The round times within a period, each with its text and its place from the left. */
 function timeLabels(fromMs: number, toMs: number) {

@@ -4,7 +4,7 @@ import { call } from '../../api';
 import { count, size, withQuery } from '../../format';
 import { live } from '../../live';
 import { useLoad } from '../../resource';
-import { Sparkline } from '../../ui/plot';
+import { Sparkline } from '../../ui/sparkline';
 import type { Values } from '../../ui/plot-scale';
 import { fieldHref } from '../connectors/links';
 import { HOUR_MS, useFittedSpan, useSeries } from '../connectors/series';

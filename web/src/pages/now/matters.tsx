@@ -85,7 +85,7 @@ function What({
 }) {
   if (event)
     return (
-      <div title={visible(text)}>
+      <div title={visible(withAddresses(text))}>
         <Text>{asSentence(withAddresses(summary ?? text))}</Text>{' '}
         <span class="dim matter-event">
           {times > 1 && `${count(times)} times, `}event {event.number}
@@ -103,7 +103,7 @@ function What({
           :{' '}
         </>
       )}
-      <Text>{text}</Text>
+      <Text>{withAddresses(text)}</Text>
     </div>
   );
 }

@@ -1,0 +1,31 @@
+// SPDX-License-Identifier: Apache-2.0
+// The lines of a plot, and a small one without axes. It is apart from plot.tsx so that Now stays light.
+import { duration } from '../time';
+import { roundTop, stairs, type Values } from './plot-scale';
+import './plot.css';
+
+export function Lines({ all, top }: { all: readonly Values[]; top: number }) {
+  return (
+    <svg viewBox="0 0 100 100" preserveAspectRatio="none" aria-hidden="true">
+      <path class="plot-fill" d={stairs(all[0] ?? [], top, true)} />
+      {all.map((values, i) => (
+        <path key={i} class={`plot-line-${i}`} d={stairs(values, top)} />
+      ))}
+    </svg>
+  );
+}
+
+/** A line without axes, beside a figure that says the same in words. */
+export function Sparkline({ values, spanMs }: { values: Values; spanMs: number }) {
+  return (
+    <>
+      <span class="sparkline">
+        <Lines all={[values]} top={roundTop(values)} />
+      </span>
+      <span class="sparkline-axis" aria-hidden="true">
+        <span>{spanMs > 0 && `${duration(spanMs)} ago`}</span>
+        <span>now</span>
+      </span>
+    </>
+  );
+}
