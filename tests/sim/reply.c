@@ -142,7 +142,7 @@ const char *admin_reply_user(const struct admin_reply *r)
 
 unsigned admin_reply_rights(const struct admin_reply *r)
 {
-    return API_EVERYTHING & ~r->withheld;
+    return (API_EVERYTHING | API_CONSOLE) & ~r->withheld;
 }
 
 void admin_reply_resume(struct admin_reply *r)
