@@ -46,7 +46,12 @@ test('job: see which lists a person is in, and who is away', async (world) => {
   await ada.click('Add to list');
   await ada.click('Apply');
   await ada.sees(ada.button('Remove from all'));
-  assert.equal((await person('bob'))['member-of'].count, 1);
+  await ada.click('Rename…');
+  await ada.type('rob', ada.field('New name'));
+  await ada.click('Review');
+  await ada.click('Rename');
+  await ada.sees(ada.role('heading', 'rob'));
+  assert.equal((await person('rob'))['member-of'].count, 1);
 });
 
 test('job: name a deputy for a holiday', async (world) => {

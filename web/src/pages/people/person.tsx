@@ -8,13 +8,14 @@ import { useApi } from '../../resource';
 import { navigate, param } from '../../router';
 import { Button, Facts, Loaded, quoteValue, Section, Text } from '../../ui';
 import { objectHref } from '../directory/names';
+import { RenameDialog } from '../directory/rename';
 import { mailboxHref } from '../mailboxes/names';
 import { Members } from '../route/members';
 import '../route/route.css';
 import { Away } from './away';
 import { LeaveDialog } from './leave';
 import { AddMember, MemberOf } from './memberships';
-import { PersonLink } from './words';
+import { personHref, PersonLink } from './words';
 
 const listHref = () => withQuery('/people', { q: param('q'), sort: param('sort') });
 
@@ -79,7 +80,7 @@ function NamedBy({
 }
 
 function Panel({ person }: { person: Api.Person }) {
-  const [dialog, setDialog] = useState<'leave'>();
+  const [dialog, setDialog] = useState<'rename' | 'leave'>();
   const { dn, kind } = person;
   const close = () => setDialog(undefined);
   return (
@@ -96,6 +97,9 @@ function Panel({ person }: { person: Api.Person }) {
           <a class="button quiet" href={objectHref(dn)}>
             Properties
           </a>
+          <Button need="configure" onClick={() => setDialog('rename')}>
+            Rename…
+          </Button>
           <Button kind="danger" need="configure" onClick={() => setDialog('leave')}>
             {kind === 'mailbox' ? 'Leave…' : 'Delete…'}
           </Button>
@@ -111,6 +115,13 @@ function Panel({ person }: { person: Api.Person }) {
       <MemberOf person={person} />
       {kind === 'mailbox' && <Away person={person} />}
       <NamedBy person={person} />
+      {dialog === 'rename' && (
+        <RenameDialog
+          dn={dn}
+          onClose={close}
+          onRenamed={(to) => navigate(personHref(to), { replace: true })}
+        />
+      )}
       {dialog === 'leave' && (
         <LeaveDialog dn={dn} onClose={close} onApplied={() => navigate(listHref())} />
       )}
