@@ -4,14 +4,14 @@ import type { ComponentChildren } from 'preact';
 import { useState } from 'preact/hooks';
 import { count } from '../../format';
 import { connectorHref, live, liveState, silentSince } from '../../live';
+import { useLoad } from '../../resource';
 import { param } from '../../router';
-import { Grid, Section, Shape, Text } from '../../ui';
+import { Grid, Loaded, Section, Shape, Text } from '../../ui';
 import { COLUMNS, sorted } from '../connectors/columns';
 import { passesMail } from '../connectors/health';
 import { Jobs } from '../queue/jobs';
 import { banner } from './banner';
 import { Cards } from './cards';
-import { FirstSteps } from './first-steps';
 import { isError, Matters } from './matters';
 import './now.css';
 import { SoundButton } from './sound';
@@ -57,6 +57,12 @@ function Connectors() {
       )}
     </Section>
   );
+}
+
+/** They bring their forms along, so they are fetched only by an MTA that still needs them. */
+function FirstSteps({ status }: { status: Api.Status }) {
+  const steps = useLoad('first steps', () => import('./first-steps'));
+  return <Loaded resource={steps}>{(module) => <module.FirstSteps status={status} />}</Loaded>;
 }
 
 export default function Now() {
