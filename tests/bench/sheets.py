@@ -101,6 +101,7 @@ def bench(arguments: argparse.Namespace, scratch: pathlib.Path | str,
         say(f'{name}, {count:,} rows')
         with sizes.fresh(arguments.build, scratch, 'sheets') as relay:
             got = result[name] = run(relay, sheet(count))
+        say(f'  {got}')
         lines += [*measure.table([name, 'x400d CPU s', 'x400ctl CPU s', 's'],
                                  [[step, *(f'{spent[key]:.1f}' for key in ('x400d', 'x400ctl', 'seconds'))]
                                   for step, spent in got['steps'].items()]), '',

@@ -174,7 +174,7 @@ def test_revisions_hold_no_password(here):
 def test_history_is_bounded(here):
     for n in range(4):  # revisions 2 to 5 with parts 1 to 4
         here.set(here.to_paris, {'note': str(n)})
-    here.stored("""UPDATE notes SET json = '{"revision":1001,"part":2049}' WHERE topic = 'revision-head'""")
+    here.stored("""UPDATE notes SET json = '{"revision":1001,"part":8193}' WHERE topic = 'revision-head'""")
     here.mta.start()
     spaces = [f'C=FR; A= ; P={n}; O={"o" * 60}' for n in range(400)]  # as large as two parts
     assert here.set(here.to_paris, {'address-spaces': spaces}) == 1002
