@@ -60,6 +60,16 @@ static json_t *truth_of(const char *cell)
                                                                   : json_string(cell);
 }
 
+/* Scripts write 1200.0 in a column that has empty cells. "1.000" may be a thousand, and is refused.
+ */
+static json_t *number_of(const char *cell)
+{
+    const size_t digits = strspn(cell, "0123456789");
+
+    return digits && words_index(".0|.00", cell + digits) >= 0 ? json_stringn(cell, digits)
+                                                               : json_string(cell);
+}
+
 static json_t *one_line(const char *cell)
 {
     char *line = strdup(cell);
@@ -132,6 +142,7 @@ static void set_attribute(struct import *im, struct row *row, const struct conf_
         return;
     }
     written = a->type == CONF_BOOL    ? truth_of(cell)
+              : a->type == CONF_INT   ? number_of(cell)
               : a->type == CONF_TIME  ? time_of(cell, &spot)
               : a->type == CONF_FLAGS ? words_of(im, cell)
                                       : one_line(cell);

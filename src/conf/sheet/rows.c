@@ -309,8 +309,8 @@ static enum row_action find_action(struct import *im, const struct row *row,
 
 /* ---- one row --------------------------------------------------------------------------------- */
 
-/* Other rows could not name a recipient whose name looks like an address. This also stops a last
- * row such as "Total: 200". */
+/* Other rows could not name a recipient whose name looks like an address. Nor must the sum below a
+ * table become a mailbox. */
 static bool make_dn(struct import *im, struct row *row, const struct sheet_column *named)
 {
     const struct conf_spot spot = {.errors = im->errors};
@@ -321,6 +321,10 @@ static bool make_dn(struct import *im, struct row *row, const struct sheet_colum
         row->dn = row->old->dn;
     else if (strpbrk(row->name, "=*:"))
         conf_error_add(&spot, "'%.100s' is not allowed: a name has no = * or :", row->name);
+    else if (words_index("total|totals|grand total|sum", row->name) >= 0 &&
+             !row_text(im, row, SHEET_CLASS))
+        conf_error_add(&spot, "'%s' looks like a row of sums; remove it, or give it a class",
+                       row->name);
     else
         dn = conf_naming_dn(&im->naming, row->class_, row->name, &spot);
     if (dn)

@@ -20,7 +20,7 @@
 enum {
     REVISIONS_KEPT = 1000,
     PART_SIZE = 32 * 1024, /* A part that holds one larger object uses up several numbers. */
-    PARTS_KEPT = 8192, /* Half of them hold the import of 100,000 people with their aliases. */
+    PARTS_KEPT = 8192,     /* Half of them hold the import of 100,000 people with their aliases. */
     PARTS_OF_ONE =
         PARTS_KEPT / 2, /* A larger difference is not kept, because it would push out all others. */
     KEY_SIZE = 24,

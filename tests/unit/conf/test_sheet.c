@@ -197,6 +197,7 @@ static void plain_sheets(void **state)
         {"name,away from,away until\nann,1.2.2030,12/24/2030 18:00\n",
          "changed mailbox ann, away-from: 2030-02-01, away-until: 2030-12-24 18:00\n"},
         {"name,member of\nbob,sales\nann,sales\n", ""},
+        {"name,quota\nann,1200.0\n", "changed mailbox ann, quota: 1200\n"},
         {"name,member of\nbob,~DEL\n", "changed list sales, members: ann\n"},
         {"name,note\nann,\"Bob\" says 5\" is enough\n",
          "changed mailbox ann, note: \"Bob\" says 5\" is enough\n"},
@@ -332,6 +333,8 @@ static void mistakes_have_their_place(void **state)
          "row 2, column B (address): 'S=ann" SPACE "' already belongs to "
          "/o=Acme/ou=London/cn=Recipients/cn=ann\n"
          "row 3, column C (deputy): a mailbox cannot be its own deputy\n"},
+        {"name,quota\ncy,5\nTotal,5\n", "row 3, column A (name): 'Total' looks like a row of sums; "
+                                        "remove it, or give it a class\n"},
         {"name,members\nann,bob\n",
          "row 2, column B (members): ann is a mailbox, and only a list has members\n"},
         {"name,adress\ncy,x\n",
