@@ -18,7 +18,7 @@ LINTED ?=
 .PHONY: help build page dist demo demo-cluster demo-mail demo-web test test-all test-cluster asan lint fuzz coverage bench sim sim-long install uninstall deb fresh deps clean
 
 help:
-	@echo "make demo     build, then two MTAs exchange a message and its delivery report"
+	@echo "make demo     build, then two MTAs exchange a message, and one explains a refused call"
 	@echo "make demo-web three MTAs with traffic and their web consoles, until Ctrl-C"
 	@echo "make demo-mail  Internet mail to X.400 and back, through a private Postfix; as root"
 	@echo "make demo-cluster  three nodes over a private PostgreSQL; one is killed under load"
@@ -42,35 +42,35 @@ help:
 	@echo "make deps     only install the packages for all of these"
 	@echo "make clean    remove the build directories"
 
+# Installs the packages of these sets, and builds these targets or all.
+define build_quietly
+@tools/deps build $(1)
+@tools/setup build
+@tools/progress Building ninja -C build $(2)
+endef
+
 build:
-	tools/deps build
-	tools/setup build
-	ninja -C build
+	$(call build_quietly)
 
 page:
-	tools/deps page
-	tools/build-page build/web/page
+	@tools/deps page
+	@tools/build-page build/web/page
 
 demo:
-	tools/deps build
-	tools/setup build
-	ninja -C build $(call program,x400d) $(call program,x400ctl)
-	examples/demo/run build
+	$(call build_quietly,,$(call program,x400d) $(call program,x400ctl))
+	@examples/demo/run build
 
 demo-cluster:
-	tools/deps build cluster
-	tools/setup build
-	ninja -C build $(CLUSTER_PROGRAMS)
-	examples/demo/cluster build
+	$(call build_quietly,cluster,$(CLUSTER_PROGRAMS))
+	@examples/demo/cluster build
 
 demo-mail:
-	tools/deps build mail
-	tools/setup build
-	ninja -C build $(foreach name,x400d x400ctl x400gw,$(call program,$(name)))
-	examples/demo/mail build
+	$(call build_quietly,mail,$(foreach name,x400d x400ctl x400gw,$(call program,$(name))))
+	@examples/demo/mail build
 
-demo-web: page build
-	examples/demo/web build
+demo-web: page
+	$(call build_quietly,,$(PROGRAMS))
+	@examples/demo/web build
 
 test:
 	@tools/deps build
