@@ -23,6 +23,7 @@ port=$(shuf -i 20000-29999 -n 1)
 ann="/G=Ann/S=Smith/O=London/PRMD=ACME/ADMD= /C=GB/"
 bob="/G=Bob/S=Martin/O=Paris/PRMD=BISTRO/ADMD= /C=FR/"
 daemons=
+export COLUMNS=96 # of what x400ctl prints, which is indented
 patience=200 # tenths of a second
 
 finish() {
@@ -56,12 +57,12 @@ show() { # MTA COMMAND...
     printf '%s$ x400ctl' "$mta"
     for word in "$@"; do
         case $word in
-        *[!A-Za-z0-9/=_.-]*) printf ' "%s"' "$word" ;;
+        *[!A-Za-z0-9/=_.:-]*) printf ' "%s"' "$word" ;;
         *) printf ' %s' "$word" ;;
         esac
     done
     printf '\n'
-    ctl "$mta" "$@" >"$scratch/shown"
+    ctl "$mta" --brief "$@" >"$scratch/shown"
     sed 's/^/    /' "$scratch/shown"
 }
 # Runs a command every tenth of a second until it succeeds.

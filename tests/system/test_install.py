@@ -220,7 +220,9 @@ def test_demo_runs_with_the_installed_programs(tree):
     path = ':'.join([str(tree.path('sbin')), str(tree.path('bin')), os.environ['PATH']])
     done = run(tree.path('share/x400d/demo/run'), env={**os.environ, 'PATH': path}, cwd='/')
     assert done.returncode == 0, done.stdout + done.stderr
-    assert 'Done: the message went over, the report came back' in done.stdout
+    assert 'Report: delivered to Bob Martin' in done.stdout
+    assert re.search(r'9301 .* from 127.0.0.11:.* not in remote-hosts \(127.0.0.10\)$', done.stdout, re.M)
+    assert done.stdout.count('\n') <= 24, 'one screen'
 
 
 def test_web_demo_runs_with_the_installed_programs(tree, tmp_path_factory):
