@@ -1,0 +1,106 @@
+# SPDX-License-Identifier: Apache-2.0
+"""The commands of docs/guide as they stand, on a machine without a network that has systemd and the
+installed programs. tools/prove-fresh gives it the files of a fresh Debian with our packages instead.
+The pages on clusters and Internet mail have tests of their own, in tests/cluster and tests/gateway."""
+import os
+import pathlib
+import re
+
+import pytest
+
+from harness import postfix, systemd
+from harness.mta import BUILD, wait_for
+
+ROOT = pathlib.Path(__file__).resolve().parents[2]
+GUIDE = ROOT / 'docs/guide'
+FRESH = os.environ.get('X400D_FRESH')
+PAGES = ('install', 'first-mailbox', 'first-partner', 'routing', 'lists', 'missing', 'monitoring', 'backup',
+         'exchange')
+NOT_OUTPUT = ('Obj-Class',)
+# Steps for which a script would be too quick, with what they print in the end.
+TAKES_A_MOMENT = {'x400ctl mailbox read ann-smith last': 'Delivered', 'x400ctl health': 'X400 OK',
+                  'curl ': 'x400d_attention_level 0'}
+# The packages are installed already. The reader types a password where one is asked for.
+SHELL = """
+PATH=$PATH:/usr/local/sbin:/usr/local/bin
+cd /run/reader
+apt() { [ "$1" = install ] && systemctl try-restart x400d x400-admin; }
+x400-admin() { echo 'correct horse battery' | command x400-admin "$@"; }
+"""
+BEFORE = """
+systemd-tmpfiles --create x400d.conf
+ip link set lo up
+mkdir /run/reader
+mount -t tmpfs tmpfs /var/backups
+systemctl daemon-reload
+systemctl start systemd-journald
+echo matterhorn > /run/reader/berne.password
+"""
+EXCHANGE_ROWS = ('Mailbox,dora,Dora Lind,X400:c=GB;a= ;p=ACME;o=London;s=Lind;g=Dora;,,,,,\r\n'
+                 'dl,staff,Staff,X400:c=GB;a= ;p=ACME;o=London;s=Staff;,,Recipients/cn=dora,,,\r\n')
+
+
+def blocks(page):
+    """(language, text) of each block. The partner to practise with is started when the sheets are due."""
+    found = re.findall(r'^```(\w*)\n(.*?)^```', (GUIDE / f'{page}.md').read_text(), re.S | re.M)
+    if page == 'first-partner':
+        found.insert(1, found.pop())
+    return found
+
+
+@pytest.mark.needs('systemd', 'namespaces')
+def test_guide_can_be_followed(tmp_path):
+    def shell(script):
+        done = machine.run('bash', '-ec', SHELL + script)
+        print(script, done.stdout, done.stderr, sep='\n')
+        assert done.returncode == 0, script + done.stdout + done.stderr
+        return done.stdout
+
+    def follow(language, text, said):
+        if language == 'sh':
+            for start, awaited in TAKES_A_MOMENT.items():
+                if text.startswith(start):
+                    wait_for(lambda: awaited in machine.run('bash', '-c', SHELL + text).stdout, awaited)
+            return shell(re.sub(r'^x400ctl (?!partner)', 'x400ctl --brief ', text, flags=re.M))
+        if text.startswith(NOT_OUTPUT):
+            shell(f"cat > exchange.csv <<'END'\n{text}{EXCHANGE_ROWS}END\n")
+        else:
+            assert text in said
+        return said
+
+    tree = tmp_path / 'tree'
+    tree.mkdir()
+    if not FRESH:
+        postfix.run('meson', 'install', '-C', BUILD, '--no-rebuild', '--destdir', tree)
+    with systemd.Machine(tree, tmp_path / 'log', FRESH or '/') as machine:
+        try:
+            assert machine.run('sh', '-ec', BEFORE).returncode == 0
+            said = ''
+            for page in PAGES:
+                assert blocks(page), page
+                for language, text in blocks(page):
+                    said = follow(language, text, said)
+            assert 'At noon?' in shell('x400ctl --socket paris/control mailbox read bob-martin last')
+            assert 'It works.' in shell('x400ctl mailbox read ann-smith first')
+            assert 'S=Lind' in shell('x400ctl list staff')
+            assert 'LONDON' in shell('journalctl -t x400d-alarm')
+        finally:
+            print(machine.run('journalctl', '--no-pager', '-n', '40').stdout)
+
+
+def test_every_page_is_listed_and_followed():
+    pages = {page.stem for page in GUIDE.glob('*.md')} - {'README'}
+    assert set(re.findall(r'\]\(([\w-]+)\.md', (GUIDE / 'README.md').read_text())) == pages
+    assert pages - set(PAGES) == {'ideas', 'tls', 'cluster', 'gateway'}
+
+
+def test_the_page_on_exchange_names_what_exists():
+    page = (GUIDE / 'exchange.md').read_text()
+    manuals = (ROOT / 'man/x400-site.5').read_text() + (ROOT / 'man/x400d.conf.5').read_text()
+    attributes = set(re.findall(r'`([a-z][a-z-]*)`', page)) - {'file-transfer'}
+    assert len(attributes) > 50 and not attributes - set(re.findall(r'^\.It Ic (\S+)', manuals, re.M))
+
+    ours = re.findall(r'^EVENT\(\w+, (\d+),', (ROOT / 'src/log/catalogue.inc').read_text(), re.M)
+    table = page.partition('| | events |')[2].partition('\n\n')[0].replace('1984', '')
+    assert set(re.findall(r'\b\d+\b', table)) == {number for number in ours if int(number) < 10000}
+    assert set(re.findall(r'\b20\d{3}\b', page)) <= set(ours)
