@@ -1,14 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
-// The manual pages, which mandoc has turned into HTML at build time.
+// The guide and the manual pages, which have been turned into HTML at build time.
 import { useLayoutEffect, useRef } from 'preact/hooks';
 import type { Finder, PageProps } from '../../pages';
 import { useLoad } from '../../resource';
 import { fragment } from '../../router';
-import { Command, Empty, Loaded, PageHead, Tabs } from '../../ui';
+import { Command, Empty, Loaded, PageHead } from '../../ui';
 import './help.css';
 
 /** Set by tools/build-page. */
-declare const MANUALS: string[];
+declare const HELP_PAGES: { name: string; title: string; part: string }[];
 
 const ATTRIBUTES = 'x400-site.5';
 
@@ -30,15 +30,39 @@ function Manual({ text }: { text: Element }) {
     place.current?.replaceChildren(text);
     const entry = document.getElementById(fragment.value);
     entry?.classList.add('manual-entry');
-    entry?.scrollIntoView({ block: 'center' });
+    (entry ?? place.current?.closest('main')?.firstElementChild)?.scrollIntoView({
+      block: 'center',
+    });
     return () => entry?.classList.remove('manual-entry');
   }, [text, fragment.value]);
   return <article class="manual" ref={place} />;
 }
 
-export default function Help({ path: [name = 'x400d.8'] }: PageProps) {
-  const manual = useLoad(name, async () => (MANUALS.includes(name) ? loadManual(name) : null));
-  const tabs = MANUALS.map((id) => ({ id, label: id.replace(/\.\d$/, ''), href: `/help/${id}` }));
+function Contents({ current }: { current: string }) {
+  const parts = [...new Set(HELP_PAGES.map(({ part }) => part))];
+  return (
+    <nav class="help-contents" aria-label="Pages of the help">
+      {parts.map((part) => (
+        <section key={part}>
+          <h2>{part}</h2>
+          {HELP_PAGES.filter((page) => page.part === part).map(({ name, title }) => (
+            <a
+              key={name}
+              href={`/help/${name}`}
+              aria-current={name === current ? 'page' : undefined}
+            >
+              {title}
+            </a>
+          ))}
+        </section>
+      ))}
+    </nav>
+  );
+}
+
+export default function Help({ path: [name = HELP_PAGES[0]?.name ?? ''] }: PageProps) {
+  const isHere = HELP_PAGES.some((page) => page.name === name);
+  const manual = useLoad(name, async () => (isHere ? loadManual(name) : null));
   return (
     <>
       <PageHead
@@ -49,16 +73,18 @@ export default function Help({ path: [name = 'x400d.8'] }: PageProps) {
           </>
         }
       />
-      <Tabs label="Manual pages" tabs={tabs} current={name} />
-      <Loaded resource={manual}>
-        {(text) =>
-          text ? (
-            <Manual text={text} />
-          ) : (
-            <Empty title="This manual page is not here" action={<Command>man -k x400</Command>} />
-          )
-        }
-      </Loaded>
+      <div class="help">
+        <Loaded resource={manual}>
+          {(text) =>
+            text ? (
+              <Manual text={text} />
+            ) : (
+              <Empty title="This page is not here" action={<Command>man -k x400</Command>} />
+            )
+          }
+        </Loaded>
+        <Contents current={name} />
+      </div>
     </>
   );
 }
@@ -67,7 +93,10 @@ let attributes: Element | null = null;
 
 export const find: Finder = async (text) => {
   attributes ??= await loadManual(ATTRIBUTES);
-  return [...(attributes?.querySelectorAll('dt[id]:not([id*="~"])') ?? [])]
+  const pages = HELP_PAGES.filter(({ title }) => title.toLowerCase().includes(text.toLowerCase()))
+    .slice(0, 2)
+    .map(({ name, title }) => ({ kind: 'help', title, href: `/help/${name}` }));
+  const entries = [...(attributes?.querySelectorAll('dt[id]:not([id*="~"])') ?? [])]
     .filter(({ id }) => id.includes(text.toLowerCase().replaceAll(' ', '-')))
     .slice(0, 3)
     .map(({ id, nextElementSibling: explanation }) => ({
@@ -76,4 +105,5 @@ export const find: Finder = async (text) => {
       detail: explanation?.textContent?.replace(/\s+/g, ' '),
       href: `/help/${ATTRIBUTES}#${id}`,
     }));
+  return [...entries, ...pages];
 };
