@@ -95,11 +95,11 @@ task(17, async (world) => {
   const alert = (who: Operator) =>
     who.page
       .locator('tr, li')
-      .filter({ hasText: 'no route from' })
+      .filter({ hasText: 'No route to' })
       .filter({ hasText: /144 (times|events)|× ?144|144 ?×/ });
   await vera.sees(alert(vera));
   await otto.click(alert(otto).getByRole('button', { name: 'Acknowledge' }));
-  await otto.sees('Acknowledge 144 events');
+  await otto.sees('Acknowledge these events');
   await otto.type('The bank has been told');
   await otto.press('Enter');
   await vera.seesNo(alert(vera).getByRole('button', { name: 'Acknowledge' }));
@@ -113,6 +113,7 @@ task(17, async (world) => {
     [group?.count, group?.last.acknowledged?.user, group?.last.acknowledged?.comment],
     [144, 'otto', 'The bank has been told'],
   );
+  assert.deepEqual(await london.ctl('events', '--filter', 'number:62,142,290 acked:no'), []);
 });
 
 task(18, async (world) => {

@@ -214,13 +214,7 @@ test('one row for an incident, errors first, and the tile agrees with Track', as
   );
   await london.send(paris.user('nobody'));
   await london.send(london.user('all'));
-  await london.ctl(
-    'set',
-    london.stack,
-    'tls=optional',
-    `certificate=${london.directory}/none.pem`,
-    '--force',
-  );
+  await london.ctl('set', london.stack, 'tls=optional', `certificate=${london.directory}/none.pem`);
   const otto = await world.signIn(admin, 'otto');
   await otto.sees(
     otto

@@ -88,8 +88,8 @@ function What({
       <div title={visible(withAddresses(text))}>
         <Text>{asSentence(withAddresses(summary ?? text))}</Text>{' '}
         <span class="dim matter-event">
-          {times > 1 && `${count(times)} times, `}event {event.number}
-          {event.related && ` and ${event.related.length} more`}
+          ({times > 1 && `${count(times)} times, `}event {event.number}
+          {event.related && ` and ${event.related.length} more`})
         </span>
       </div>
     );
