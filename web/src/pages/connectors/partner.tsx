@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // The two halves of connecting to a partner: the sheet that tells how to reach us, and a connector
 // that is made from the partner's sheet. x400d writes and reads the sheets.
-import { useState } from 'preact/hooks';
+import { useRef, useState } from 'preact/hooks';
 import { call } from '../../api';
 import type { Query } from '../../format';
 import { connectorHref } from '../../live';
@@ -81,6 +81,53 @@ async function textOf(file: File): Promise<string> {
   return new TextDecoder(encoding).decode(octets);
 }
 
+function SheetField({
+  value,
+  error,
+  onChange,
+}: {
+  value: string;
+  error?: string;
+  onChange: (text: string) => void;
+}) {
+  const chooser = useRef<HTMLInputElement>(null);
+  return (
+    <>
+      <Field
+        label="The partner’s sheet"
+        hint="Paste what x400ctl partner, or this console, shows at the partner’s x400d."
+        error={error}
+      >
+        {(control) => (
+          <textarea
+            {...control}
+            required
+            class="partner-sheet"
+            rows={9}
+            autofocus={Boolean(error)}
+            spellcheck={false}
+            value={value}
+            onInput={(event) => onChange(event.currentTarget.value)}
+          />
+        )}
+      </Field>
+      <div class="row">
+        <Button small onClick={() => chooser.current?.click()}>
+          Read it from a file…
+        </Button>
+      </div>
+      <input
+        ref={chooser}
+        type="file"
+        hidden
+        onChange={({ currentTarget: { files } }) =>
+          attempt(async () => files?.[0] && onChange(await textOf(files[0])))
+        }
+      />
+    </>
+  );
+}
+
 export function FromSheet({ onClose }: { onClose: () => void }) {
   const [form, setForm] = useState({ name: '', sheet: '', password: '' });
   const [errors, setErrors] = useState<Partial<typeof form>>({});
@@ -140,34 +187,12 @@ export function FromSheet({ onClose }: { onClose: () => void }) {
         onChange={edit('name')}
         error={errors.name}
       />
-      <Field
-        label="The partner’s sheet"
-        hint="Paste what x400ctl partner, or this console, shows at the partner’s x400d."
-        error={errors.sheet}
-      >
-        {(control) => (
-          <textarea
-            {...control}
-            required
-            class="partner-sheet"
-            rows={9}
-            spellcheck={false}
-            value={sheet}
-            onInput={(event) => edit('sheet')(event.currentTarget.value)}
-          />
-        )}
-      </Field>
-      <input
-        type="file"
-        aria-label="Read the sheet from a file"
-        onChange={({ currentTarget: { files } }) =>
-          attempt(async () => files?.[0] && edit('sheet')(await textOf(files[0])))
-        }
-      />
+      <SheetField value={sheet} onChange={edit('sheet')} error={errors.sheet} />
       <TextField
         label="The partner’s password"
         type="password"
         autocomplete="new-password"
+        autofocus={Boolean(errors.password)}
         hint="It is told separately. Leave this empty if the partner sends none."
         value={password}
         onChange={edit('password')}

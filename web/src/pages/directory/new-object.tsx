@@ -111,6 +111,14 @@ function useName(id: string, owners: Api.Dn[], shape: string, suggested: string)
   };
 }
 
+/** Neither route replaces an object. The first also makes an address if none is given. */
+function create(className: string, dn: Api.Dn, attributes: Api.Attributes, query: Query) {
+  if (getsAddressFromName(className))
+    return call('POST /v1/objects', { query, body: { class: className, name: dn, attributes } });
+  const headers = { 'If-None-Match': '*' };
+  return call('PUT /v1/objects{dn}', { path: { dn }, query, body: attributes, headers });
+}
+
 interface NewFormProps extends Awaited<ReturnType<typeof prepare>> {
   id: string;
   className: string;
@@ -139,18 +147,6 @@ function NewForm({ id, className, schema, owners, values }: NewFormProps) {
     .map((a) => (isNamed && a.name === 'addresses' ? { ...a, needed: false } : a));
   const href = (tab: string) => withParams({ tab });
   const yaml = asYaml(dn, { ...draft.changes, ...(offered && { addresses: [offered] }) }, schema);
-  const create = (query: Query) =>
-    isNamed
-      ? call('POST /v1/objects', {
-          query,
-          body: { class: className, name: dn, attributes: draft.changes },
-        })
-      : call('PUT /v1/objects{dn}', {
-          path: { dn },
-          query,
-          body: draft.changes,
-          headers: { 'If-None-Match': '*' },
-        });
   function leave(go: () => void) {
     draft.discard();
     name.set();
@@ -193,7 +189,7 @@ function NewForm({ id, className, schema, owners, values }: NewFormProps) {
         <Review
           title={`Create “${name.text}”`}
           command={applyCommand(yaml)}
-          change={create}
+          change={(query) => create(className, dn, draft.changes, query)}
           onRefused={refused}
           onApplied={() => leave(() => showCreated(dn))}
           onClose={() => setReviewing(false)}

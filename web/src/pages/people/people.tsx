@@ -19,7 +19,7 @@ import {
   type Column,
   type MenuItem,
 } from '../../ui';
-import { newHref } from '../directory/names';
+import { classWords, newHref } from '../directory/names';
 import { usePaging } from '../mailboxes/paging';
 import './people.css';
 import { Person } from './person';
@@ -63,7 +63,7 @@ const CHIPS = {
 };
 
 const NEW_ITEMS: MenuItem[] = ['mailbox', 'list', 'contact'].map((kind) => ({
-  label: `New ${kind}`,
+  label: `New ${classWords(kind)}`,
   need: 'configure',
   run: () => navigate(newHref(kind)),
 }));
