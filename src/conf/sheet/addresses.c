@@ -229,7 +229,7 @@ static void set_target(struct import *im, struct row *row, json_t *target, enum 
     if (!text ||
         (old && (strcmp(old, text) == 0 || (kind == X400 && is_same_or_address(im, old, text)))))
         return;
-    if (kind == INTERNET && !im->aliases.gateway && !json_object_get(row->json, "gateway"))
+    if (kind == INTERNET && !im->aliases.gateway)
         leave_out(im, row, NO_GATEWAY "these contacts on the Internet are left out");
     else
         import_set(im, row->json, "target", json_incref(target));

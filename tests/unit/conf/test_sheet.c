@@ -371,7 +371,7 @@ static void awkward_values_survive_an_export(void **state)
               "    deputy-when: []\n"
               "    reject-from: [sales, 'C=FR; P=B%', '*', ann]\n"
               "  cn=Contacts/cn=“c”:\n"
-              "    {target: c@example.org, gateway: " GATEWAY ", note: \"'=x\"}\n"
+              "    {target: c@example.org, note: \"'=x\"}\n"
               "  cn=Distribution Lists/cn=odd:\n"
               "    addresses: ['S=odd" SPACE "']\n"
               "    owner: cn=Recipients/cn=bob\n"

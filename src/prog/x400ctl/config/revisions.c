@@ -6,6 +6,7 @@
 #include "conf/directory/directory.h"
 
 #include <string.h>
+#include <unistd.h>
 
 enum { SHORT_LIST = 3, VALUES_SHOWN = 20 };
 
@@ -158,7 +159,9 @@ void show_consequences(const json_t *json)
 
 void show_changes(const json_t *json)
 {
-    show_difference(json, SIZE_MAX);
+    enum { READABLE = 200 }; /* objects; a script gets all */
+
+    show_difference(json, isatty(STDOUT_FILENO) ? READABLE : SIZE_MAX);
     if (json_array_size(json_object_get(json, "changes")) == 0)
         printf("nothing to change\n");
     show_consequences(json);
