@@ -123,8 +123,8 @@ static size_t address_length(struct slice text, size_t at)
     const struct slice rest = slice_sub(text, at, LIMIT_ORADDR_TEXT);
     const uint8_t *country, *end;
 
-    if (rest.len < 2 || rest.p[0] != '/' || rest.p[1] < 'A' || rest.p[1] > 'Z' ||
-        (at > 0 && !strchr(" (<=\"'", text.p[at - 1])))
+    if (!slice_present(rest) || rest.len < 2 || rest.p[0] != '/' || rest.p[1] < 'A' ||
+        rest.p[1] > 'Z' || (at > 0 && !strchr(" (<=\"'", text.p[at - 1])))
         return 0;
     country = slice_find(rest, SLICE_LIT("/C="));
     end = country ? slice_find(slice_from(rest, (size_t)(country - rest.p) + 1), SLICE_LIT("/"))

@@ -127,11 +127,16 @@ struct name_holder name_history_follow(const struct directory *directory, const 
         const json_t *history = json_object_get(histories, dn);
         const int64_t removal = name_history_removal(history, time_ms);
         const char *to = removal > last ? directory_renamed_in(directory, dn, removal) : NULL;
-        const struct conf_object *late = removal > last ? NULL : directory_successor(directory, dn);
 
-        if (!history || !to)
-            return (struct name_holder){history && late ? late->dn : dn,
-                                        removal > last ? removal : 0, history == NULL};
+        if (!history)
+            return (struct name_holder){dn, 0, true};
+        if (removal <= last) {
+            const struct conf_object *late = directory_successor(directory, dn);
+
+            return (struct name_holder){late ? late->dn : dn, 0, false};
+        }
+        if (!to)
+            return (struct name_holder){dn, removal, false};
         time_ms = time_of_removal(history, removal) + 1;
         last = removal;
         dn = to;
