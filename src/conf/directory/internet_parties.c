@@ -58,14 +58,17 @@ static bool map_party(const struct directory *mapping, const struct conf_spot *s
     return is_mapped;
 }
 
-/* Returns the new value. A single party that is left out becomes null, which is the default. */
+/* Returns the new value. A single party cannot be left out while the gateways are not known,
+ * because other attributes may depend on it. So an address that means nobody stands in for it. */
 static json_t *map_value(const struct directory *mapping, const struct conf_spot *spot,
                          enum conf_type type, const json_t *value)
 {
     json_t *copy = json_deep_copy(value), *result, *item;
     size_t i;
 
-    if (!json_is_array(copy)) {
+    if (!json_is_array(copy) && !mapping) {
+        result = json_string("S=not yet mapped; A= ; C=ZZ");
+    } else if (!json_is_array(copy)) {
         result = !copy || map_party(mapping, spot, type, copy) ? json_incref(copy) : json_null();
     } else {
         result = json_array();
