@@ -5,10 +5,8 @@
  * found under its name and under each of its addresses, however these are spelt. */
 #include "base/error.h"
 #include "base/limits.h"
-#include "base/words.h"
 #include "conf/directory/conf_internal.h"
 #include "conf/directory/parties.h"
-#include "conf/directory/search.h"
 #include "conf/directory/typed_address.h"
 #include "conf/schema/values.h"
 #include "oraddr/attr.h"
@@ -17,9 +15,9 @@
 #include <stdio.h>
 #include <stdlib.h>
 
-/* A name that is not spelt exactly is compared with all recipients, which a long request must not
- * do for each of its values. */
-enum { SEARCHES_MAX = 20 };
+/* A name that is not spelt exactly is compared with all recipients, and other changes wait
+ * meanwhile. This allows a hundred such names among 100,000 recipients. */
+enum { COMPARISONS_MAX = 10 * 1000 * 1000 };
 
 struct edit {
     const struct directory *directory;
@@ -28,7 +26,7 @@ struct edit {
     struct conf_spot spot;
     struct arena arena; /* for one value at a time */
     struct buf key;
-    unsigned searches;
+    size_t comparisons;
 };
 
 /* ---- what a value means ---------------------------------------------------------------------- */
@@ -80,74 +78,37 @@ static const char *key_of(struct edit *e, const json_t *item)
 
 /* ---- who is meant ---------------------------------------------------------------------------- */
 
-struct candidates {
-    const struct conf_object *fitting; /* the last one of which the text is a name */
-    unsigned fits;
-    const struct conf_object *nearest;
-};
-
-static struct candidates search_recipients(const struct directory *directory, const char *name)
-{
-    const unsigned marks = 1u << CONF_MAILBOX | 1u << CONF_LIST | 1u << CONF_CONTACT;
-    const struct sorted *all = &directory->objects;
-    unsigned least = (unsigned)strlen(name) / 3 + 1;
-    struct candidates found = {.fits = 0};
-    const struct slot *slot;
-
-    for (struct sorted_at at = sorted_first(all, marks); (slot = sorted_get(all, at));
-         sorted_next(all, &at, marks)) {
-        const struct conf_object *o = &slot->object;
-        const unsigned distance = words_distance(slice_str(name), slice_str(conf_dn_leaf(o->dn)));
-
-        if (conf_name_fit(o->dn, name) != CONF_FIT_NONE ||
-            slice_eq_nocase(slice_str(conf_str(o, "display-name")), slice_str(name))) {
-            found.fitting = o;
-            found.fits++;
-        } else if (distance < least) {
-            found.nearest = o;
-            least = distance;
-        }
-    }
-    return found;
-}
-
-/* Returns how the object that is edited names the recipient that a person has called so. */
-static json_t *meant_name(struct edit *e, const char *name)
-{
-    struct candidates found = {.fits = 0};
-
-    if (e->searches++ < SEARCHES_MAX)
-        found = search_recipients(e->directory, name);
-    if (found.fits == 1) {
-        const char *leaf = conf_dn_leaf(found.fitting->dn);
-
-        return json_string(conf_party_object(e->directory, e->object, leaf) == found.fitting
-                               ? leaf
-                               : found.fitting->dn);
-    }
-    if (found.fits > 1)
-        conf_error_add(&e->spot, "%u recipients are called '%.200s'; give the whole name, as in %s",
-                       found.fits, name, found.fitting->dn);
-    else if (found.nearest)
-        conf_error_add(&e->spot, "there is no mailbox, list or contact '%.200s'; did you mean %s?",
-                       name, conf_dn_leaf(found.nearest->dn));
-    else
-        conf_error_add(&e->spot, "there is no mailbox, list or contact '%.200s'", name);
-    return NULL;
-}
-
-static json_t *mapped_address(struct edit *e, const char *text)
+/* Returns how the object that is edited names whom a person means by a name or an Internet address,
+ * or NULL after an error was added. */
+static json_t *meant_party(struct edit *e, const char *text)
 {
     const struct conf_typed typed = {text, e->attribute->type == CONF_SENDERS ? ADDRESS_ORIGINATOR
                                                                               : ADDRESS_HEADING};
+    const bool is_name = conf_typed_kind(text) == CONF_TYPED_NAME;
     struct conf_meant meant;
+    const char *leaf;
 
+    if (is_name && e->comparisons > COMPARISONS_MAX) {
+        conf_error_add(&e->spot,
+                       "too many names in one change have to be searched for; give '%.200s' by the "
+                       "exact name of its mailbox, list or contact",
+                       text);
+        return NULL;
+    }
+    e->comparisons += is_name ? directory_size(e->directory) : 0;
     buf_reset(&e->key);
-    if (conf_map_internet_address(e->directory, typed, &e->arena, &meant, &e->key) == X4_OK)
+    if (is_name ? conf_meant_address(e->directory, typed, &e->arena, &meant, &e->key)
+                : conf_map_internet_address(e->directory, typed, &e->arena, &meant, &e->key)) {
+        conf_error_add(&e->spot, "%.*s",
+                       SLICE_ARG(e->key.len ? buf_view(&e->key) : SLICE_LIT("out of memory")));
+        return NULL;
+    }
+    if (!meant.recipient)
         return json_string(meant.address);
-    conf_error_add(&e->spot, "%.*s",
-                   SLICE_ARG(e->key.len ? buf_view(&e->key) : SLICE_LIT("out of memory")));
-    return NULL;
+    leaf = conf_dn_leaf(meant.recipient->dn);
+    return json_string(conf_party_object(e->directory, e->object, leaf) == meant.recipient
+                           ? leaf
+                           : meant.recipient->dn);
 }
 
 /* Returns a value as the attribute would have it, or NULL after an error was added. */
@@ -156,12 +117,11 @@ static json_t *meant_value(struct edit *e, json_t *typed)
     const enum conf_type type = e->attribute->type;
     const char *text = json_string_value(typed);
 
-    if (!text || !*text || (type != CONF_RECIPIENTS && type != CONF_SENDERS) ||
+    if (!text || (type != CONF_RECIPIENTS && type != CONF_SENDERS) ||
+        conf_typed_kind(text) == CONF_TYPED_OR_ADDRESS ||
         conf_party_object(e->directory, e->object, text))
         return json_incref(typed);
-    if (conf_typed_kind(text) == CONF_TYPED_INTERNET)
-        return mapped_address(e, text);
-    return conf_party_is_name(text) ? meant_name(e, text) : json_incref(typed);
+    return meant_party(e, text);
 }
 
 /* ---- the edit -------------------------------------------------------------------------------- */
