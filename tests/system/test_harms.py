@@ -20,14 +20,14 @@ OURS = 'O=Test; P=LONDON; A= ; C=GB'
 BRANCH = 'O=Leeds; P=LONDON; A= ; C=GB'
 THEIRS = 'O=Test; P=PARIS; A= ; C=FR'
 TO_PARIS, TO_HUB = HERE.connector(PARIS), HERE.connector(HUB)
-ALL, FEW = (f'{HERE.base}/cn=Distribution Lists/cn={name}' for name in ('all', 'few'))
+ALL, FEW, RING = (f'{HERE.base}/cn=Distribution Lists/cn={name}' for name in ('all', 'few', 'ring'))
 USERS = ['ann', 'bob', 'cy', 'di', 'ed', 'Flo Ray']
 ANN, BOB, CY, NEW = map(HERE.mailbox, ('ann', 'bob', 'cy', 'new'))
 FILES = {'certificate': '/none/mta.pem', 'trust-anchors': '/none/ca.pem'}
 
 
 def site_file():
-    hub = {'address-spaces': ['C=GB', 'P=LONDON; A= ; C=GB', BRANCH, 'DDA:RFC-822=*']}
+    hub = {'address-spaces': ['C=GB', 'P=LONDON; A= ; C=GB', BRANCH, 'DDA:RFC-822=*', 'X121=23*']}
     paris = {'tls': 'required', 'authentication': 'strong', 'accept-from': ['ann']}
     made = site(HERE, [(PARIS, paris), (HUB, hub)], USERS, {'archive': True}, {'tls': 'optional', **FILES})
     made['objects'][ALL] = {'addresses': [HERE.user('all')], 'members': USERS}
@@ -76,7 +76,7 @@ HARMFUL = [
     ('foreign-domain', {NEW: at('S=Ola; P=LONDON; A= ; C=UK')}, 'did you mean'),
     ('foreign-domain', {NEW: at('S=Ola; P=WERK; A= ; C=DE')}, 'P=WERK; A= ; C=DE, but our domain is'),
     ('route-lost', {TO_PARIS: None}, 'last route to C=FR; A= ; P=PARIS'),
-    ('route-lost', {TO_HUB: {'address-spaces': ['C=GB']}}, r'DDA:RFC-822=\*'),
+    ('route-lost', {TO_HUB: {'address-spaces': ['C=GB', 'X121=23*']}}, r'DDA:RFC-822=\*'),
     ('security-lowered', {TO_PARIS: {'tls': 'off'}}, 'in the clear'),
     ('security-lowered', {TO_PARIS: {'tls': 'outgoing'}}, 'no longer required'),
     ('security-lowered', {TO_PARIS: {'authentication': None}}, 'strong to simple'),
@@ -88,6 +88,11 @@ HARMFUL = [
     ('members-lost', {ALL: {'members': []}}, 'had 6 members'),
     ('members-lost', {ALL: {'members': ['ann']}}, 'loses 5 of its 6'),
     ('members-lost', {FEW: {'members': ['bob']}}, 'loses 2 of its 2'),
+    ('members-lost', {FEW: {'members': ['ring']}, RING: {**at(HERE.user('ring')), 'members': ['few']}},
+     'contain each other, so its mail reaches nobody'),
+    ('leads-nowhere', {ANN: {'deputy': 'ring'}, RING: {**at(HERE.user('ring')), 'members': ['ring']}},
+     'that list reaches nobody'),
+    ('route-lost', {TO_HUB: {'address-spaces': ['C=GB', 'DDA:RFC-822=*']}}, r'X121=23\*'),
     ('look-alike', {NEW: at(f'S=O\u2019Neil; {OURS}')}, r"U\+2019.*did you mean 'S=O'Neil;"),
     ('look-alike', {NEW: at(f'S=Meyer\u2013Lange; {OURS}')}, "did you mean 'S=Meyer-Lange;"),
     ('look-alike', {NEW: at(f'S=Zett\u200b; {OURS}')}, "zero-width space.*did you mean 'S=Zett;"),
@@ -115,6 +120,7 @@ ORDINARY = [
     {ALL: {'members': [f'S={user}; {OURS}' for user in USERS]}},
     {ALL: {'members': [*USERS, f'S=Dupont; {THEIRS}', 'few']}},
     {FEW: {'members': ['ann']}},
+    {ALL: {'members': [*USERS, 'few']}, FEW: {'members': ['ann', 'cy', 'all']}},
     {ANN: {'deputy': 'bob', 'away-from': '2090-02-01'}},
     {ANN: {'deputy': 'bob', 'deputy-when': ['full']}},
     {ANN: {'deputy': 'bob', 'deliver-to-both': True}},
@@ -178,6 +184,21 @@ def test_a_claim_is_applied_for_a_script_named_as_the_reason_and_not_repeated(mt
     assert 'the mailbox ' in apply({TO_PARIS: connector(HERE, PARIS)})['harms'][0]['text']
     assert 'harms' not in mta.ctl('set', HERE.server, 'share-address-space=true')
     assert [h['object'] for h in mta.ctl('set', HERE.server, 'share-address-space=')['harms']] == [TO_PARIS]
+
+
+def test_a_rename_repeats_no_harm(mta):
+    assert mta.ctl('member', 'add', 'few', 'gone')['harms'][0]['kind'] == 'leads-nowhere'
+    assert 'harms' not in mta.ctl('rename', 'gone', 'left')
+    assert 'harms' not in mta.ctl('rename', 'few', 'some')
+    assert [harm['kind'] for harm in mta.ctl('rename', 'some', 's\u043eme')['harms']] == ['look-alike']
+
+
+def test_many_members_are_added_by_their_display_names(mta):
+    people = {f'p{n}': f'Person {n}' for n in range(30)}
+    Api(mta).post('/v1/apply', {'objects': {HERE.mailbox(name): {**at(HERE.user(name)), 'display-name': shown}
+                                            for name, shown in people.items()}})
+    mta.ctl('member', 'add', 'all', *people.values())
+    assert members(mta) == [*USERS, *people]
 
 
 def test_a_file_that_undoes_later_changes(mta):
@@ -276,7 +297,7 @@ def test_values_are_added_and_removed_by_what_they_mean(mta):
     mta.ctl('set', TO_HUB, 'address-spaces-=c=gb;p=london;a= ', 'address-spaces+={space: C=GB, cost: 9}',
             'identify-by+=called-tsel')
     hub = mta.ctl('show', TO_HUB)
-    assert [space['cost'] for space in hub['address-spaces']] == [9, 1, 1]
+    assert [space['cost'] for space in hub['address-spaces']] == [9, 1, 1, 1]
     assert hub['identify-by'] == ['address', 'mta-name', 'password', 'called-tsel']
 
     with concurrent.futures.ThreadPoolExecutor(8) as pool:

@@ -24,8 +24,8 @@ enum harm_kind {
 enum { HARMS_TOLD = 3 }; /* of one kind; the others are only counted */
 
 struct harms {
-    /* The event loop uses `before` meanwhile, so directory_next() is not for its directory. */
-    const struct mta_settings *before, *after;
+    const struct mta_settings *before, *after; /* The event loop uses `before` meanwhile. */
+    const struct conf_object *renamed;         /* under its old name, if the change is a rename */
     int64_t now_ms;
     struct arena arena; /* for one address at a time, see harm_read_address() */
     struct buf key;

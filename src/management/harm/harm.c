@@ -3,6 +3,7 @@
  * what they find, and folds many harms of a kind into one line. It also has the helpers that
  * several checks use. */
 #include "base/limits.h"
+#include "conf/directory/rename.h"
 #include "conf/schema/dn.h"
 #include "management/harm/checks.h"
 
@@ -147,12 +148,22 @@ bool harm_space_is_shared(const struct mta_settings *settings)
 
 /* ---- the search ------------------------------------------------------------------------------ */
 
+/* A rename looks like a removal, which comes first, an addition, and changes of all that refers to
+ * the object. But mail goes where it went before, so only the new name can do harm. */
 static void check_object(void *ctx, enum directory_change change, const struct conf_object *before,
                          const struct conf_object *after)
 {
     const enum conf_class_id id = (change == DIRECTORY_REMOVED ? before : after)->class_->id;
     struct harms *h = ctx;
+    const struct directory *next = h->after->directory;
 
+    if (change == DIRECTORY_REMOVED &&
+        directory_renamed_in(next, before->dn, directory_revision(next)))
+        h->renamed = before;
+    if (h->renamed && change == DIRECTORY_ADDED)
+        harm_check_spelling(h, h->renamed, after);
+    if (h->renamed)
+        return;
     for (int kind = 0; kind < HARM_KINDS; kind++) {
         if (!(kinds[kind].classes & 1u << id))
             continue;

@@ -3,6 +3,7 @@
  * deputies whom no mail can reach, and deputies who pass mail round in a circle. */
 #include "conf/schema/normal_form.h"
 #include "management/harm/checks.h"
+#include "mta/config/lists.h"
 
 #include <stdlib.h>
 
@@ -48,6 +49,15 @@ static bool is_most(size_t lost, size_t had)
     return 2 * lost > had && (lost > FEW_MEMBERS || (lost == had && had > 1));
 }
 
+static bool reaches_nobody(struct harms *h, const struct mta_settings *settings,
+                           const struct conf_object *list)
+{
+    const int result = mta_list_reaches_nobody(settings->directory, list);
+
+    h->is_short_of_memory |= result < 0;
+    return result > 0;
+}
+
 /* Addresses are slow to compare, so that is done only if the texts suggest a harm. */
 void harm_check_members(struct harms *h, const struct conf_object *before,
                         const struct conf_object *after)
@@ -61,6 +71,14 @@ void harm_check_members(struct harms *h, const struct conf_object *before,
         harm_report(h, HARM_MEMBERS_LOST, after,
                     "it had %zu member%s and will have none, so its mail reaches nobody", had,
                     had == 1 ? "" : "s");
+        return;
+    }
+    /* Lists may contain each other, because each is expanded only once. But a person must be in one
+     * of them, or the mail ends without a report. */
+    if (reaches_nobody(h, h->after, after) && !reaches_nobody(h, h->before, before)) {
+        harm_report(h, HARM_MEMBERS_LOST, after,
+                    "it will have only lists that are empty or contain each other, so its mail "
+                    "reaches nobody");
         return;
     }
     lost =
@@ -130,9 +148,9 @@ static void check_party(struct harms *h, const struct harm_value *value)
     }
     if (local && refuses_mail(local))
         why = "that mailbox is disabled";
-    else if (local && local->class_->id == CONF_LIST && conf_count(local, "members") == 0 &&
-             value->object->class_->id != CONF_LIST)
-        why = "that list has no members";
+    else if (local && local->class_->id == CONF_LIST && value->object->class_->id != CONF_LIST &&
+             reaches_nobody(h, h->after, local))
+        why = "that list reaches nobody";
     if (why)
         harm_report(h, HARM_LEADS_NOWHERE, value->object, "its %s %s will get no mail: %s",
                     role_of(value->attribute), shown, why);

@@ -47,7 +47,8 @@ void harm_check_spelling(struct harms *h, const struct conf_object *before,
         "addresses",   "address-spaces", "members",    "deputy",           "owner",     "target",
         "accept-from", "reject-from",    "or-address", "internet-address", "or-prefix", "domain"};
     struct look_alike first;
-    const char *plain = before ? NULL : plain_spelling(h, conf_dn_leaf(after->dn), &first);
+    const bool is_new_name = after && (!before || before == h->renamed);
+    const char *plain = is_new_name ? plain_spelling(h, conf_dn_leaf(after->dn), &first) : NULL;
 
     if (plain)
         harm_report(h, HARM_LOOK_ALIKE, after,
