@@ -117,11 +117,13 @@ static bool put_address(struct slice text, struct buf *out)
 }
 
 /* Returns the length of the address that may begin at this offset, or 0. Within a sentence its end
- * is known by the country, which is printed last. */
+ * is known by the country, which is printed last. If "@" follows, it is only the local part of an
+ * Internet address (RFC 2156 4.1.3), which must stay as it is. */
 static size_t address_length(struct slice text, size_t at)
 {
     const struct slice rest = slice_sub(text, at, LIMIT_ORADDR_TEXT);
     const uint8_t *country, *end;
+    struct slice after;
 
     if (!slice_present(rest) || rest.len < 2 || rest.p[0] != '/' || rest.p[1] < 'A' ||
         rest.p[1] > 'Z' || (at > 0 && !strchr(" (<=\"'", text.p[at - 1])))
@@ -129,7 +131,13 @@ static size_t address_length(struct slice text, size_t at)
     country = slice_find(rest, SLICE_LIT("/C="));
     end = country ? slice_find(slice_from(rest, (size_t)(country - rest.p) + 1), SLICE_LIT("/"))
                   : NULL;
-    return end ? (size_t)(end - rest.p) + 1 : at == 0 ? rest.len : 0;
+    if (!end)
+        return at == 0 ? rest.len : 0;
+    after = slice_from(text, (size_t)(end - text.p) + 1);
+    if (slice_starts_with_nocase(after, SLICE_LIT("@")) ||
+        slice_starts_with_nocase(after, SLICE_LIT("\"@")))
+        return 0;
+    return (size_t)(end - rest.p) + 1;
 }
 
 /* Returns the length of the domain of an MTS identifier, which looks like an address, or 0. */

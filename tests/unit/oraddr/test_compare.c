@@ -223,6 +223,7 @@ static void people_get_one_form_and_nothing_else_changes(void **state)
         {"[/PRMD=A /ADMD= /C=GB/;EX1.7]"},
         {"/o=Acme/ou=London/cn=Recipients/cn=ann", NULL, "/o=Acme/ou=London/cn=Recipients/cn=ann"},
         {"/O=Acme/CN=ann sent to /S=b/ADMD= /C=FR/", "/O=Acme/CN=ann sent to S=b; A= ; C=FR"},
+        {"to /S=a/ADMD=X/C=GB/@gate.example and <\"/S=b/ADMD= /C=GB/\"@gate.example>"},
         {"/S=cut/ADMD= /C=G"},
         {"/"},
     };

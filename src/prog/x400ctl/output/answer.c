@@ -140,8 +140,9 @@ static void put_shell_word(const char *word, struct buf *out)
     buf_text(out, is_plain ? "" : "'");
 }
 
-/* A command is never wrapped, because a line break would end it. If its comment does not fit beside
- * it, that stands above. */
+/* A command is never wrapped, because a line break would end it. Nor does it go through
+ * print_line(), which would rewrite its addresses after they have been quoted. If its comment does
+ * not fit beside it, that stands above. */
 static void print_command(const char *command, const char *why)
 {
     enum { COMMAND_WIDTH = 44 };
@@ -150,9 +151,11 @@ static void print_command(const char *command, const char *why)
     begin_advice();
     if (output_width() && INDENT + len + strlen("  # ") + strlen(why) > (size_t)output_width()) {
         printf("# %s\n%*s", why, INDENT, "");
-        print_line(stdout, "%s", command);
+        print_safe(stdout, command);
+        printf("\n");
     } else {
-        print_line(stdout, "%-*s  # %s", COMMAND_WIDTH, command, why);
+        print_safe(stdout, command);
+        printf("%*s  # %s\n", (int)(len - strlen(command)), "", why);
     }
 }
 
@@ -185,7 +188,9 @@ void suggest_shell(const char *before, const char *word, const char *after)
     put_shell_word(word, &quoted);
     if (buf_cstr(&quoted)) {
         begin_advice();
-        print_line(stdout, "%s%s%s", before, buf_cstr(&quoted) + strlen(" "), after);
+        printf("%s", before);
+        print_safe(stdout, buf_cstr(&quoted) + strlen(" "));
+        printf("%s\n", after);
     }
     buf_free(&quoted);
 }
