@@ -79,20 +79,21 @@ int connection_accept(int listener)
 }
 
 /* Returns false with errno set. */
-static bool reach(int fd, const struct endpoint *p, int64_t deadline)
+static bool reach(int fd, const struct endpoint *p, int stop, int64_t deadline)
 {
     int cause = ETIMEDOUT;
     socklen_t len = sizeof(cause);
 
     if (connect(fd, &p->any, p->len) && errno != EINPROGRESS)
         return false;
-    if (wait_for(fd, POLLOUT, CONNECTION_NO_STOP, deadline) == X4_OK)
+    if (wait_for(fd, POLLOUT, stop, deadline) == X4_OK)
         getsockopt(fd, SOL_SOCKET, SO_ERROR, &cause, &len);
     errno = cause;
     return cause == 0;
 }
 
-int connection_open(struct conf_listener to, const char *from, int64_t deadline, struct why *why)
+int connection_open(struct conf_listener to, const char *from, int stop, int64_t deadline,
+                    struct why *why)
 {
     const struct endpoint p = endpoint_of(to.address, to.port);
     const int fd = tune(io_socket_open(p.any.sa_family));
@@ -103,7 +104,7 @@ int connection_open(struct conf_listener to, const char *from, int64_t deadline,
         if (own.any.sa_family == p.any.sa_family && bind(fd, &own.any, own.len))
             return give_up(fd, &own, why);
     }
-    return fd >= 0 && reach(fd, &p, deadline) ? fd : give_up(fd, &p, why);
+    return fd >= 0 && reach(fd, &p, stop, deadline) ? fd : give_up(fd, &p, why);
 }
 
 int connection_read(int fd, int stop, uint8_t to[PIECE], int64_t deadline)

@@ -10,8 +10,10 @@
 enum { CONNECTION_NO_STOP = -1 };
 
 int connection_accept(int listener);
-/* from is the host address that we call from, or NULL for any. */
-int connection_open(struct conf_listener to, const char *from, int64_t deadline, struct why *why);
+/* from is the host address that we call from, or NULL for any. The call is given up when stop
+ * becomes readable. */
+int connection_open(struct conf_listener to, const char *from, int stop, int64_t deadline,
+                    struct why *why);
 /* Returns the number of octets, X4_ENET at the end of the connection, X4_ETIMEOUT, or X4_ESTATE if
  * the descriptor stop has become readable. */
 int connection_read(int fd, int stop, uint8_t to[PIECE], int64_t deadline);

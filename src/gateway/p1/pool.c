@@ -37,7 +37,8 @@ static int on_opening(void *association, const struct stack_event *event)
 static struct p1_association *call(const struct gateway *g, int64_t deadline, struct why *why)
 {
     const struct conf_listener own = node_address(g, "p1-listen");
-    const int fd = connection_open(node_address(g, "mta"), own.address, deadline, why);
+    const int fd =
+        connection_open(node_address(g, "mta"), own.address, CONNECTION_NO_STOP, deadline, why);
     struct p1_association *a = fd >= 0 ? p1_association_new(g, fd, true) : NULL;
 
     if (fd >= 0 && !a)

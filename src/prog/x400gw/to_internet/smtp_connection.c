@@ -21,13 +21,16 @@ static int lost(struct smtp_connection *c, struct why *why)
     return why_set(why, X4_ENET, "the mail server is not available: %s", why->text);
 }
 
+static int stop_of(const struct smtp_connection *c)
+{
+    return c->stop ? *c->stop : CONNECTION_NO_STOP;
+}
+
 static int send_and_receive(struct smtp_connection *c)
 {
     uint8_t buffer[PIECE];
     const int error = connection_flush(c->fd, smtp_client_output(c->client), c->deadline);
-    const int got = error ? error
-                          : connection_read(c->fd, c->stop ? *c->stop : CONNECTION_NO_STOP, buffer,
-                                            c->deadline);
+    const int got = error ? error : connection_read(c->fd, stop_of(c), buffer, c->deadline);
 
     if (got < 0)
         return got;
@@ -86,7 +89,7 @@ int smtp_connection_open(struct smtp_connection *c, const struct gateway *g, con
         return X4_OK;
     hang_up(c);
     c->ready = false;
-    c->fd = connection_open(node_address(g, "smtp"), NULL, c->deadline, why);
+    c->fd = connection_open(node_address(g, "smtp"), NULL, stop_of(c), c->deadline, why);
     if (c->fd < 0)
         return lost(c, why);
     c->client = smtp_client_new(name);
