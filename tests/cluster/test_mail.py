@@ -145,6 +145,13 @@ def test_one_gateway_serves_all_nodes(lab):
     wait_for(post, 'the gateway takes it', every=0.2)
     for node in lab.nodes:
         wait_for(lambda: seen_by(node) == ('running', 'told'), 'every node knows that it runs', every=0.2)
+    server.deferred.add('grey@example.org')
+    lab.undisturbed(lambda: called.send(
+        here.user('ann'), [f'/RFC-822=grey(a)example.org{gateway_address(here)}'], 'test', 'text'))
+    for node in lab.nodes:
+        wait_for(lambda: [server.deferral in item['reason'] for item in node.queue()] == [True],
+                 'every node has the words of the mail server', every=0.2)
+    lab.undisturbed(lambda: called.ctl('queue', 'delete', called.queue()[0]['id']))
     lab.end(called, signal.SIGTERM)
     lab.hand_over(called, heir)
     wait_for(post, 'its repetition reaches another node', every=0.2)

@@ -3,6 +3,7 @@
 has said. What takes a wait, such as finding a dead gateway, is in tests/gateway/test_watched.py."""
 import contextlib
 import http.server
+import shlex
 import socket
 import socketserver
 import threading
@@ -12,8 +13,10 @@ import pytest
 
 from harness.api import Api
 from harness.crossing import SENDER, letter
-from harness.gateway import DOMAIN, gateway_dn
+from harness.gateway import DOMAIN, Gateway, gateway_dn
 from harness.mta import wait_for
+from harness.site import Place, connector
+from harness.steps import MailServer
 
 REFUSED, FOLDED, DENIED = 20511, 20499, 20061
 
@@ -68,6 +71,73 @@ def test_refused_mail_is_found_in_tracking_and_events(x):
     assert shown.startswith('The gateway Internet runs') and '0 passed, 3 refused' in shown
     assert '<mallory@example.org> to' in shown
     assert len(x.api.get('/v1/events/search', filter='from:mallory to:nobody')['items']) == 1
+
+
+def test_a_suggested_command_has_a_strangers_address_as_one_word(x):
+    for n, address in enumerate([f'/S=no/O=Test/PRMD=LONDON/ADMD=X/C=GB/@{DOMAIN}',
+                                 "a=/DD.RFC-822=(039)(096)id(096)(039)/ADMD=X/C=GB/.b@example.net"]):
+        event = refusal(f'{n}@example.org', recipient=address)
+        assert x.api.ask('POST', '/v1/observations', observations(x, n, [event])).status == 200
+        told = x.mta.run('--brief', 'track', found(x, f'from:{n}@example.org')[0]['mts-id'])[1]
+        assert shlex.split(told.splitlines()[-1], comments=True)[-2:] == ['map', address], told
+
+
+def test_two_gateways_are_told_apart(x, world):
+    here, place = x.here, Place('second', password='of-the-second')
+    dn, at = gateway_dn(here).replace('Internet', 'Second'), f'/O=Second/PRMD={here.prmd}/ADMD= /C=GB/'
+    x.gateway.configure({'gateway': 'Internet'})
+    x.gateway.restart()
+    x.api.post('/v1/apply', {'objects': {
+        dn: {'domain': 'second.example.com', 'or-address': at},
+        here.connector(place): connector(here, place, **{'address-spaces': [f'{here.space}; O=Second']})}})
+
+    def states():
+        return {g['name']: (g['state'], g['connector']) for g in x.api.get('/v1/gateways')}
+
+    def deferrals():
+        return [r for r in x.api.get('/v1/track', **{'mts-id': x.mta.queue()[0]['mts-id']})
+                if r['action'] == 'gateway-deferred']
+
+    with contextlib.closing(MailServer(place.address)) as server:
+        second = Gateway(place, world.directory / 'second', x.mta, {'smtp': str(server), 'gateway': 'Second'})
+        world.mtas.insert(0, second.start())
+        wait_for(lambda: {state for state, _ in states().values()} == {'running'}, 'both run')
+        x.server.deferred.add('grey@example.org')
+        server.deferred.add('grey@example.org')
+        server.deferral = '452 4.2.2 full'
+        x.mta.send('ann', [x.x400('grey'), f'/RFC-822=grey(a)example.org{at}'])
+        wait_for(lambda: sorted(item['reason'].partition('says ')[2][:3] for item in x.mta.queue()) ==
+                 ['450', '452'], 'each item has the words of its own gateway')
+
+        # Only other words are tracked again.
+        x.mta.ctl('queue', 'release', *[item['id'] for item in x.mta.queue()])
+        wait_for(lambda: [g['counts']['deferred'] for g in x.api.get('/v1/gateways')] == [2, 2], 'both retry')
+        server.deferral = '452 4.2.2 still full'
+        x.mta.ctl('queue', 'release', *[item['id'] for item in x.mta.queue()])
+        wait_for(lambda: any('still full' in r['text'] for r in deferrals()), 'the new words are tracked')
+        assert len(deferrals()) == 3
+        second.stop()
+    x.mta.ctl('rename', 'to second', 'out')
+    assert states() == {'Internet': ('running', here.connector(x.gate)),
+                        'Second': ('stopped', here.connector(place).replace('to second', 'out'))}
+
+
+def test_a_mail_server_that_does_not_answer_does_not_delay_a_stop(x):
+    """A listener whose backlog is full lets a call wait."""
+    def is_calling():
+        with open('/proc/net/tcp') as table:
+            return any(f':{port:04X} 02 ' in line for line in table)
+
+    with socket.create_server((x.gate.address, 0), backlog=0) as deaf:
+        port = deaf.getsockname()[1]
+        with socket.create_connection(deaf.getsockname()):
+            x.gateway.configure({'smtp': f'{x.gate.address}:{port}'})
+            x.gateway.restart()
+            x.send(['eve'])
+            wait_for(is_calling, 'the gateway calls')
+            began = time.monotonic()
+            x.gateway.stop()
+            assert time.monotonic() - began < 15  # The call would be given up after 20 s.
 
 
 def test_the_words_of_the_mail_server_are_in_queue_tracking_and_connector(x):

@@ -66,7 +66,7 @@ static json_t *row_of(struct control *c, const struct known_gateway *k)
                                           "certificate", "other-side", "counts"};
     const struct directory *directory = mta_directory(c->p.mta);
     const struct conf_object *object = directory_find(directory, k->dn);
-    const char *dn = gateway_connector(k), *mismatch = NULL;
+    const char *dn = gateway_connector(c, k), *mismatch = NULL;
     const struct conf_object *connector = dn ? directory_find(directory, dn) : NULL;
     const struct mta_queue *queue = connector ? mta_find_queue(c->p.mta, connector->dn) : NULL;
     const json_t *told = json_object_get(k->best, "told");
@@ -114,7 +114,7 @@ static const struct known_gateway *behind(struct control *c, const char *connect
     const struct gateways *all = gateways_in_force(c);
 
     for (size_t i = 0; all && connector && i < all->count; i++) {
-        const char *dn = gateway_connector(all->known[i]);
+        const char *dn = gateway_connector(c, all->known[i]);
 
         if (dn && is_listed(all->known[i]) && conf_dn_equal(dn, connector))
             return all->known[i];
@@ -164,11 +164,14 @@ void gateways_explain_connector(struct control *c, json_t *state)
 json_t *gateways_explain_item(struct control *c, const char *connector, const char *mts_id,
                               struct slice reason)
 {
+    const struct known_gateway *k = gateways_is_exception(reason) ? behind(c, connector) : NULL;
+    char key[DEFERRAL_KEY_SIZE];
     json_t *words;
 
-    if (!gateways_is_exception(reason) || !behind(c, connector))
+    if (!k)
         return NULL;
-    words = mts_id ? json_object_get(c->gateways->deferrals, mts_id) : NULL;
+    words = mts_id ? json_object_get(c->gateways->deferrals, records_deferral_key(k, mts_id, key))
+                   : NULL;
     return words
                ? json_incref(words)
                : json_string("the gateway has put it off; tracking or the gateway's log says why");

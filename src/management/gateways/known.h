@@ -45,8 +45,9 @@ struct gateways {
     int64_t revision; /* of the configuration that the list follows */
     struct known_gateway *known[GATEWAYS_MOST];
     size_t count;
-    json_t *deferrals; /* {MTS identifier: words}, the oldest first */
+    json_t *deferrals; /* {records_deferral_key(): words}, the oldest first */
     json_t *latest;    /* the few of those that this node has heard last */
+    json_t *tracked;   /* {hash of that key and the recipients: words}, as last tracked */
 };
 
 /* ---- watch.c --------------------------------------------------------------------------------- */
@@ -54,7 +55,7 @@ struct gateways {
 /* Makes the list follow the configuration. Returns NULL before the MTA has started. */
 struct gateways *gateways_in_force(struct control *c);
 /* Returns the DN of the connector that leads to it, or NULL. */
-const char *gateway_connector(const struct known_gateway *k);
+const char *gateway_connector(const struct control *c, const struct known_gateway *k);
 
 /* ---- records.c ------------------------------------------------------------------------------- */
 
@@ -64,6 +65,11 @@ const char *records_fault(const json_t *body);
 void records_take(struct gateways *all, struct known_gateway *k, const json_t *body);
 /* Logs how many events were not stored, if that is due. */
 void records_mention_folded(struct gateways *all, struct known_gateway *k);
-/* Remembers why a message waits. Does not take the reference. */
-void records_keep_deferral(json_t *table, size_t most, const char *mts_id, json_t *words);
-enum { DEFERRALS_MOST = 10000 };
+
+enum { DEFERRALS_MOST = 10000, DEFERRAL_KEY_SIZE = CONF_DN_MAX + EVENT_VALUE_MAX + 2 };
+/* One message may wait at several gateways, each for a reason of its own. So the key is the
+ * gateway's DN, a line feed and the MTS identifier. */
+const char *records_deferral_key(const struct known_gateway *k, const char *mts_id,
+                                 char key[DEFERRAL_KEY_SIZE]);
+/* Remembers why a message waits, and returns whether that is news. Does not take the reference. */
+bool records_keep_deferral(json_t *table, size_t most, const char *key, json_t *words);

@@ -14,6 +14,8 @@
 #include "mixer/address/message_id.h"
 #include "mta/retain/track.h"
 
+#include <stdio.h>
+
 enum {
     ITEMS_MOST = 1000, /* in each list of a request */
     FIELDS_MOST = 12,  /* of an event */
@@ -112,7 +114,8 @@ void records_mention_folded(struct gateways *all, struct known_gateway *k)
     if (!a->folded || control_now(all->task.c) < a->mention_at)
         return;
     CONTROL_EVENT(all->task.c, EVENT_GATEWAY_EVENTS_FOLDED, EV_STR("gateway", k->dn),
-                  EV_STR("connector", gateway_connector(k)), EV_INT("count", a->folded));
+                  EV_STR("connector", gateway_connector(all->task.c, k)),
+                  EV_INT("count", a->folded));
     a->folded = 0;
     a->mention_at = control_now(all->task.c) + MENTION_MS;
 }
@@ -187,7 +190,7 @@ static const char *track_refusal(struct batch *b, const json_t *event)
     t.excerpt = excerpt_of(b, x4_json_text(fields, "message-id"), excerpt);
     track(b, &t, event,
           json_pack("{s:s, s:s*, s:o, s:o*, s:o*, s:o*}", "kind", "message", "from",
-                    gateway_connector(b->k), "originator",
+                    gateway_connector(b->all->task.c, b->k), "originator",
                     *sender ? text_of(fields, "sender", ADDRESS_MOST) : json_string("<>"), "reply",
                     text_of(fields, "reply", EVENT_VALUE_MAX), "stage",
                     text_of(fields, "stage", NAME_MOST), "client",
@@ -196,32 +199,54 @@ static const char *track_refusal(struct batch *b, const json_t *event)
     return t.mts_id;
 }
 
-void records_keep_deferral(json_t *table, size_t most, const char *mts_id, json_t *words)
+const char *records_deferral_key(const struct known_gateway *k, const char *mts_id,
+                                 char key[DEFERRAL_KEY_SIZE])
 {
+    snprintf(key, DEFERRAL_KEY_SIZE, "%s\n%.*s", k->dn, EVENT_VALUE_MAX, mts_id);
+    return key;
+}
+
+bool records_keep_deferral(json_t *table, size_t most, const char *key, json_t *words)
+{
+    const bool is_news = !json_equal(json_object_get(table, key), words);
+
     json_incref(words);
-    json_object_del(table, mts_id); /* It moves to the end. */
-    json_object_set_new(table, mts_id, words);
+    json_object_del(table, key); /* It moves to the end. */
+    json_object_set_new(table, key, words);
     if (json_object_size(table) > most)
         json_object_del(table, json_object_iter_key(json_object_iter(table)));
+    return is_news;
+}
+
+/* Returns whether the deferral is to be tracked. A message may be put off hundreds of times with
+ * the same words, which would fill the store and hide the other steps of its way. */
+static bool note_deferral(struct batch *b, const struct mta_tracked *t, json_t *words)
+{
+    char key[DEFERRAL_KEY_SIZE];
+    uint64_t hash = hash_octets(HASH_START, slice_str(records_deferral_key(b->k, t->mts_id, key)));
+
+    records_keep_deferral(b->all->deferrals, DEFERRALS_MOST, key, words);
+    records_keep_deferral(b->all->latest, PUBLISHED_DEFERRALS, key, words);
+    json_decref(b->k->last_deferral);
+    b->k->last_deferral = json_incref(words);
+    for (size_t i = 0; i < json_array_size(t->recipients); i++)
+        hash = hash_octets(hash, slice_str(json_string_value(json_array_get(t->recipients, i))));
+    snprintf(key, sizeof(key), "%llx", (unsigned long long)hash);
+    return records_keep_deferral(b->all->tracked, DEFERRALS_MOST, key, words);
 }
 
 static void take_reply(struct batch *b, const json_t *reply)
 {
     const char *result = x4_json_text_or(reply, "result", "");
-    const struct mta_tracked t = {x4_json_text(reply, "mts-id"),
+    const struct mta_tracked t = {x4_json_text_or(reply, "mts-id", ""),
                                   arena_printf(&b->arena, "gateway-%s", result),
                                   json_object_get(reply, "recipients")};
     json_t *words = text_of(reply, "reply", EVENT_VALUE_MAX);
 
-    if (words && strcmp(result, "deferred") == 0) {
-        records_keep_deferral(b->all->deferrals, DEFERRALS_MOST, t.mts_id, words);
-        records_keep_deferral(b->all->latest, PUBLISHED_DEFERRALS, t.mts_id, words);
-        json_decref(b->k->last_deferral);
-        b->k->last_deferral = json_incref(words);
-    }
-    if (t.action)
+    if (words && t.action && (strcmp(result, "deferred") != 0 || note_deferral(b, &t, words)))
         track(b, &t, reply,
-              json_pack("{s:s*, s:O}", "connector", gateway_connector(b->k), "reply", words));
+              json_pack("{s:s*, s:O}", "connector", gateway_connector(b->all->task.c, b->k),
+                        "reply", words));
     json_decref(words);
 }
 
@@ -261,7 +286,7 @@ static void take_event(struct batch *b, const json_t *event)
                                                  : EV_STR(name, json_string_value(value));
     }
     fields[count++] = EV_STR("gateway", b->k->dn);
-    fields[count++] = EV_STR("connector", gateway_connector(b->k));
+    fields[count++] = EV_STR("connector", gateway_connector(b->all->task.c, b->k));
     if (time_if_late(b, event))
         fields[count++] = EV_INT("happened-ms", time_if_late(b, event));
     log_event(mta_log(b->mta), mta_wall(b->mta), (enum event_number)number, fields, count);

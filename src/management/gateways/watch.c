@@ -34,10 +34,14 @@ static struct known_gateway *find(const struct gateways *all, const char *dn)
     return NULL;
 }
 
-const char *gateway_connector(const struct known_gateway *k)
+/* The connector that a gateway has named may have been renamed or removed since it last spoke. */
+const char *gateway_connector(const struct control *c, const struct known_gateway *k)
 {
-    return x4_json_text_or(json_object_get(k->best, "told"), "connector",
-                           *k->routed ? k->routed : NULL);
+    const char *told = x4_json_text(json_object_get(k->best, "told"), "connector");
+
+    if (told && directory_find(mta_directory(c->p.mta), told))
+        return told;
+    return *k->routed ? k->routed : NULL;
 }
 
 /* ---- the gateways of the configuration ------------------------------------------------------- */
@@ -188,13 +192,24 @@ static void learn_from(struct gateways *all, const struct cluster_node *node)
 {
     json_t *row = x4_json_parse(node->figures), *words;
     const json_t *published = json_object_get(row, "gateways");
-    const char *mts_id;
+    char dn[CONF_DN_MAX + 1];
+    const char *key;
 
     for (size_t i = 0; i < all->count; i++)
         consider(all->known[i],
                  json_object_get(json_object_get(published, "sightings"), all->known[i]->dn));
-    json_object_foreach(json_object_get(published, "deferrals"), mts_id, words)
-        records_keep_deferral(all->deferrals, DEFERRALS_MOST, mts_id, words);
+    json_object_foreach(json_object_get(published, "deferrals"), key, words)
+    {
+        struct known_gateway *k;
+
+        snprintf(dn, sizeof(dn), "%.*s", (int)strcspn(key, "\n"), key);
+        k = find(all, dn);
+        if (k && json_is_string(words) &&
+            records_keep_deferral(all->deferrals, DEFERRALS_MOST, key, words)) {
+            json_decref(k->last_deferral);
+            k->last_deferral = json_incref(words);
+        }
+    }
     json_decref(row);
 }
 
@@ -249,7 +264,7 @@ static void tested(void *ctx, json_t *ping)
 static void test_if_due(struct gateways *all, struct known_gateway *k)
 {
     const struct control *c = all->task.c;
-    const char *connector = gateway_connector(k);
+    const char *connector = gateway_connector(c, k);
     const struct mta_queue *queue = connector ? mta_find_queue(c->p.mta, connector) : NULL;
     struct connector_figures figures;
     json_t *params;
@@ -420,6 +435,7 @@ struct gateways *gateways_new(struct control *c)
     all->revision = -1;
     all->deferrals = task_keep(all, json_object());
     all->latest = task_keep(all, json_object());
+    all->tracked = task_keep(all, json_object());
     task_wake_in(all, TICK_MS);
     return all;
 }

@@ -58,11 +58,12 @@ class Stepped:
 
 class MailServer(Stepped):
     """Steps: each command, whose action may give the reply; "dot" before the mail is kept, and "queued"
-    after it. Recipients that begin with "unknown" are refused, and those in deferred get 450."""
+    after it. Recipients that begin with "unknown" are refused, and those in deferred get deferral."""
 
     def __init__(self, host):
         self.mails = []
         self.deferred = set()
+        self.deferral = '450 4.1.2 no such domain now'
         self.offers = ['PIPELINING', 'DSN']
         super().__init__((host, 0))
 
@@ -80,7 +81,7 @@ class MailServer(Stepped):
                 elif verb == 'RCPT' and path.startswith('unknown'):
                     reply = '550 5.1.1 nobody of that name'
                 elif verb == 'RCPT' and path in self.deferred:
-                    reply = '450 4.1.2 no such domain now'
+                    reply = self.deferral
                 elif verb == 'RCPT':
                     recipients.append(path)
                 elif verb == 'DATA':
