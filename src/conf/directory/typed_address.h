@@ -32,8 +32,8 @@ int conf_map_internet_address(const struct directory *directory, struct conf_typ
                               struct arena *arena, struct conf_meant *out, struct buf *why);
 
 /* The same for a text of any kind. A name may be what x400ctl takes for an object, or a display
- * name. It is compared with all recipients, so this is for what one person
- * types, not for the rows of a file. After X4_ESYNTAX `why` says what was probably meant. */
+ * name. It is compared with all recipients, so this is for what one person types, not for the rows
+ * of a file. After X4_ESYNTAX `why` says what was probably meant. */
 int conf_meant_address(const struct directory *directory, struct conf_typed typed,
                        struct arena *arena, struct conf_meant *out, struct buf *why);
 /* The same with the address as a name, which lies wholly in the arena. */

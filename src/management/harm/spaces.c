@@ -83,8 +83,8 @@ static enum directory_level level_of_space(struct harms *h, struct slice space)
     return level;
 }
 
-/* Makes an address that lies in a space, with a digit for each wildcard. A letter
- * would not do in a numeric attribute. */
+/* Makes an address that lies in a space, with a digit for each wildcard. A letter would not do in a
+ * numeric attribute. */
 static bool sample_of_space(struct harms *h, const char *space, struct harm_address *out)
 {
     char *text = arena_str(&h->arena, slice_str(strchr(space, '=') ? space : "C=*"));
