@@ -95,7 +95,7 @@ static void unplace(struct mta_item *item)
 
 void mta_queue_put(struct mta_queue *q, struct mta_item *item, enum mta_place where)
 {
-    assert(item->place == MTA_PLACE_NONE);
+    assert(item->place == MTA_PLACE_NONE && !item->unsorted_slot);
     item->queue = q;
     item->open_base = q->open_failures;
     q->count++;

@@ -50,6 +50,7 @@ static struct mta_item *copy_for(const struct mta_item *item, struct mta_queue *
     list_init(&moved->in_place);
     list_init(&moved->by_id);
     list_init(&moved->by_age);
+    moved->unsorted_slot = 0;
     moved->queue = to;
     moved->content = NULL;
     moved->rows = NULL;

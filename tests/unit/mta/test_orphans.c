@@ -206,6 +206,27 @@ static void a_crash_leaves_no_item_under_the_old_name(void **state)
     assert_int_equal(mta_item_count(b->mta), MANY);
 }
 
+/* It went to the back of the old queue, but is the first of the new one. */
+static void an_item_that_was_refused_is_sent_after_a_rename(void **state)
+{
+    struct bench *b = *state;
+    struct mta_item *refused;
+
+    for (int i = 0; i < 2; i++) {
+        bench_submit(b, &(struct letter){.recipients = {BOB}}, CONTENT);
+        bench_advance(b, SECOND_MS);
+    }
+    refused = mta_queue_first(mta_find_queue(b->mta, TO_PARIS), MTA_RANK_NON_URGENT);
+    refused->refusals = 1;
+    mta_queue_move(refused, MTA_PLACE_READY);
+    bench_send(b, TO_PARIS);
+    rename_paris(b);
+    bench_advance(b, SECOND_MS);
+    bench_send(b, TO_FRANCE);
+    assert_int_equal(mta_item_count(b->mta), 0);
+    assert_int_equal(mta_queue_oldest(mta_find_queue(b->mta, TO_FRANCE)), 0);
+}
+
 #define T(name) cmocka_unit_test_setup_teardown(name, bench_setup, bench_teardown)
 
 int main(void)
@@ -219,6 +240,7 @@ int main(void)
         T(its_failed_opens_do_not_bring_its_queue_back),
         T(a_repetition_is_recognized_after_a_rename),
         T(a_crash_leaves_no_item_under_the_old_name),
+        T(an_item_that_was_refused_is_sent_after_a_rename),
     };
 
     return cmocka_run_group_tests(tests, NULL, NULL);
