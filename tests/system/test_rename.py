@@ -64,6 +64,15 @@ def test_a_mailbox_keeps_its_mail_and_its_references(london):
     assert london.ctl('export') == before
 
 
+def test_a_revert_does_not_take_a_namesake_for_the_renamed(london):
+    write(london, london.place.user('bob'))
+    first = london.ctl('rename', 'bob', 'Robert')['revision']
+    london.ctl('rename', 'Robert', 'Rob')
+    london.ctl('add', 'mailbox', 'Robert', '--address', london.place.user('another'))
+    london.ctl('revision', 'revert', first)
+    assert (len(london.entries('bob')), london.entries('Robert')) == (1, [])
+
+
 def test_mail_that_arrives_meanwhile_follows(london):
     names, bob = [f'bob{n or ""}' for n in range(100)], london.place.user('bob')
     with concurrent.futures.ThreadPoolExecutor() as pool:

@@ -371,12 +371,12 @@ static int rename_one(const struct directory *from, const char *dn, const json_t
  * object. All else in its revision are references, which that rewrites too. */
 static void revert_rename(struct proposal *p, const json_t *removal)
 {
-    const char *to = x4_json_text(removal, "renamed-to");
-    const struct conf_object *later = directory_successor(p->change.before, to);
+    const char *now = directory_name_since(p->change.before, x4_json_text(removal, "renamed-to"),
+                                           p->change.reverts);
 
     json_decref(p->json);
     p->fn = rename_one;
-    p->json = json_pack("{s:s, s:s}", "object", later ? later->dn : to, "name",
+    p->json = json_pack("{s:s, s:s}", "object", now, "name",
                         conf_dn_leaf(x4_json_text_or(removal, "object", "")));
     p->result = p->json ? X4_OK : X4_ENOMEM;
 }

@@ -49,21 +49,40 @@ const char *directory_renamed_in(const struct directory *directory, const char *
     return NULL;
 }
 
-/* Each step leads to a later revision, so the number of records bounds the walk. */
+/* The first rename of this name after a revision, or NULL. */
+static const json_t *next_rename(const struct directory *directory, const char *dn,
+                                 int64_t revision)
+{
+    const json_t *renames = json_object_get(directory_name_record(directory, dn), "renames");
+
+    for (size_t i = 0; i < json_array_size(renames); i++)
+        if (x4_json_int(json_array_get(renames, i), "revision") > revision)
+            return json_array_get(renames, i);
+    return NULL;
+}
+
+/* Each step leads to a later revision, so the walk ends. */
+const char *directory_name_since(const struct directory *directory, const char *dn,
+                                 int64_t revision)
+{
+    for (const json_t *step; (step = next_rename(directory, dn, revision));) {
+        dn = x4_json_text_or(step, "to", "");
+        revision = x4_json_int(step, "revision");
+    }
+    return dn;
+}
+
 const struct conf_object *directory_successor(const struct directory *directory, const char *dn)
 {
-    for (size_t left = json_object_size(directory->names); dn && left > 0; left--) {
-        const json_t *record = directory_name_record(directory, dn);
-        const json_t *renames = json_object_get(record, "renames");
-        const struct conf_object *found;
+    const json_t *record = directory_name_record(directory, dn);
+    const json_t *renames = json_object_get(record, "renames");
+    const json_t *last = json_array_get(renames, json_array_size(renames) - 1);
 
-        if (!x4_json_text(record, "former"))
-            break;
-        dn = x4_json_text(json_array_get(renames, json_array_size(renames) - 1), "to");
-        if (dn && (found = directory_find(directory, dn)))
-            return found;
-    }
-    return NULL;
+    if (!x4_json_text(record, "former"))
+        return NULL;
+    return directory_find(directory,
+                          directory_name_since(directory, x4_json_text_or(last, "to", ""),
+                                               x4_json_int(last, "revision")));
 }
 
 void directory_each_former_name(const struct directory *directory,

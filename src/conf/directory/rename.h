@@ -20,6 +20,10 @@ const char *directory_renamed_in(const struct directory *directory, const char *
                                  int64_t revision);
 /* Has any object of this name ever been renamed? */
 bool directory_was_renamed(const struct directory *directory, const char *dn);
+/* The present DN of the object that had this one in that revision. Removals are not recorded, so an
+ * object that is added under the name of a removed one counts as that. */
+const char *directory_name_since(const struct directory *directory, const char *dn,
+                                 int64_t revision);
 /* The object that last had this name and has lost it by renaming. NULL: there is none, it has been
  * removed since, or the name has been given to another. */
 const struct conf_object *directory_successor(const struct directory *directory, const char *dn);
