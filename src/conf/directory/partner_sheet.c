@@ -260,8 +260,8 @@ static void refuse_prefixes(const struct reading *r)
     json_decref(hosts);
 }
 
-/* Returns how many attributes the space has besides those of the domain, or -1 if it does not name
- * exactly that domain. */
+/* Returns how many attributes the space narrows besides those of the domain, or -1 if it does not
+ * name exactly that domain. */
 static int depth_in(const char *space, const json_t *domain)
 {
     static const char *const members[] = {
@@ -277,7 +277,7 @@ static int depth_in(const char *space, const json_t *domain)
     for (size_t i = 0; i < attributes.count; i++) {
         if (attributes.items[i].attr <= OR_PRMD)
             named[attributes.items[i].attr] = slice_trim(attributes.items[i].text, " ");
-        else
+        else if (!slice_eq(attributes.items[i].text, SLICE_LIT("*")))
             depth++;
     }
     for (int attr = OR_C; attr <= OR_PRMD; attr++) {
@@ -312,6 +312,13 @@ static const struct conf_object *find_rival(const struct reading *r, const char 
     return NULL;
 }
 
+/* A blank ADMD stands for any, so without a PRMD such a domain names nobody in particular. */
+static bool is_country(const json_t *domain)
+{
+    return !x4_json_text(domain, "prmd") &&
+           slice_trim(slice_str(x4_json_text_or(domain, "admd", "")), " ").len == 0;
+}
+
 static void take_spaces(const struct reading *r)
 {
     static const char advice[] = "if that is meant, give address-spaces yourself";
@@ -335,6 +342,8 @@ static void take_spaces(const struct reading *r)
 
         if (depth < 0)
             REFUSE(r, key, "'%.100s' reaches beyond the partner's domain; %s", space, advice);
+        else if (is_country(domain))
+            REFUSE(r, key, "'%.100s' names neither P nor A; %s", space, advice);
         else if (depth == 0 && is_own_domain)
             REFUSE(r, key, "'%.100s' is all of our own domain; %s", space, advice);
         else if (rival)

@@ -52,6 +52,10 @@ static void a_sheet_only_describes_the_partner(void **state)
          "to Paris so far" IF_MEANT},
         {HEAD "domain: P=ACME; C=GB\nsite-space: P=ACME; C=GB",
          "line 4: site-space: 'P=ACME; C=GB' is all of our own domain" IF_MEANT},
+        {HEAD "domain: P=ACME; C=GB\nsite-space: O=*; P=ACME; C=GB",
+         "line 4: site-space: 'O=*; P=ACME; C=GB' is all of our own domain" IF_MEANT},
+        {HEAD "domain: A= ; C=GB\naddress-spaces: C=GB",
+         "line 4: address-spaces: 'C=GB' names neither P nor A" IF_MEANT},
         {"mta-name: A\ndomain: P=B; C=NO\nhosts: [a.example, 0.0.0.0/0]",
          "line 3: hosts: 0.0.0.0/0 is a whole network; if it may call us, give remote-hosts "
          "yourself"},
