@@ -105,6 +105,8 @@ HARMFUL = [
     ('leads-nowhere', {f'{HERE.base}/cn=Contacts/cn=x': {'target': 'S=x; P=WERK; A= ; C=DE'}}, 'target'),
     ('deputy-circle', {ANN: {'deputy': 'bob'}}, 'its deputy bob passes its mail back'),
     ('deputy-circle', {ANN: {'deputy': 'cy'}, CY: {'deputy': f'S=bob; {OURS}'}}, 'back'),
+    ('deputy-circle', {ANN: {'deputy': 'x'}, f'{HERE.base}/cn=Contacts/cn=x': {'target': f'S=ann; {OURS}'}},
+     'its deputy x passes'),
 ]
 
 ORDINARY = [

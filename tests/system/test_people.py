@@ -141,6 +141,16 @@ def test_a_leaver_is_taken_out_of_everything(mta):
     assert mta.ctl('remains', 'list') == []
 
 
+def test_forwarding_to_somebody_who_leaves_too(mta):
+    mta.ctl('leave', 'bob', '--forward-to', 'ann')
+    assert 'contact bob: its target' in str(mta.ctl('leave', 'ann', '--dry-run')['warnings'])
+    assert 'the one who leaves' in mta.run('leave', 'ann', '--forward-to', 'bob')[2]
+    mta.ctl('set', 'cay', 'accept-from=[]')
+    mta.ctl('leave', 'ann', '--forward-to', 'cay')
+    mta.send(HERE.user('cay'), [HERE.user('bob')])
+    assert (len(mta.messages('cay')), mta.reports('cay')) == (1, [])
+
+
 def test_giving_mail_away_needs_the_right_to_contents(mta):
     ada = Api(mta, 'name=ada; role=administrator')
     path = f'/v1/people{HERE.mailbox("bob")}/leave'

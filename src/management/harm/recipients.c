@@ -213,7 +213,8 @@ struct period {
 };
 
 /* Returns the deputy who gets all mail of a mailbox at some time of a period, and narrows the
- * period to that time. NULL: there is none, or the mailbox keeps a copy. */
+ * period to that time. NULL: there is none, or the mailbox keeps a copy. A contact passes its mail
+ * to its target at any time. */
 static const struct conf_object *stand_in(struct harms *h, const struct directory *directory,
                                           const struct conf_object *o, struct period *when)
 {
@@ -222,6 +223,8 @@ static const struct conf_object *stand_in(struct harms *h, const struct director
     struct harm_address a;
     int64_t ms;
 
+    if (o->class_->id == CONF_CONTACT && harm_read_address(h, conf_recipient_address(o), &a))
+        return directory_find_address(directory, a.key);
     if (!item)
         return NULL;
     if (conf_bool(o, "enabled") || !has_word(o, "deputy-when", "disabled")) {
