@@ -211,3 +211,18 @@ def test_a_rename_takes_mail_and_queue_along(lab):
             lab.ask('rename', new, old)
         lab.ask('connector', 'resume', 'to peer1')
     lab.wait_idle()
+
+
+def test_delivery_to_both_outlasts_the_home_of_the_copies(lab):
+    """Each node delivers to the mailbox, and the one that holds the copies for the deputy is killed."""
+    peer, bob = lab.peers[0], lab.place.user('bob')
+    had = len(lab.nodes[0].messages('bob')), len(peer.messages('bob'))
+    lab.ask('set', 'bob', f'deputy={peer.place.user("bob")}', 'deliver-to-both=true')
+    lab.ask('connector', 'pause', 'to peer1', '--urgent-too')
+    together(lambda node: node.send(lab.place.user('ann'), [bob]), lab.nodes)
+    with lab.without(lab.home('peer1'), signal.SIGKILL):
+        lab.ask('connector', 'resume', 'to peer1')
+        peer.wait_messages('bob', had[1] + len(lab.nodes))
+    lab.wait_idle()
+    now = len(lab.nodes[0].messages('bob')), len(peer.messages('bob'))
+    assert now == (had[0] + len(lab.nodes), had[1] + len(lab.nodes))

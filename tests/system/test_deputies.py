@@ -2,6 +2,7 @@
 """Redirection as originators, readers and operators see it."""
 import pytest
 from harness.api import Api
+from harness.mta import wait_for
 from harness.site import Place, site
 
 
@@ -44,6 +45,26 @@ def test_an_operator_returns_it_in_spite_of_an_alternate(mta):
     send(mta, Place('paris').user('x'), '--alternate', mta.place.user('bob'))
     mta.ctl('queue', 'return', mta.queue()[0]['id'])
     assert (len(mta.reports('ann')), mta.messages('bob')) == (1, [])
+
+
+def test_a_copy_that_fails_elsewhere_is_not_reported_to_the_originator(world):
+    """It is still queued when its MTA is killed."""
+    def outcomes(mta):
+        [message] = [row for row in Api(mta).get('/v1/track/search')['items'] if row['mts-id'] == sent]
+        return [recipient['outcome'] for recipient in message['recipients']]
+
+    here, there = Place('london'), Place('paris', country='FR')
+    london = start(world, here, [there], cy={'deputy': there.user('nobody'), 'deliver-to-both': True})
+    paris = start(world, there, [here])
+    london.ctl('connector', 'pause', 'to paris')
+    sent = send(paris, here.user('cy'))
+    london.wait_messages('cy', 1)
+    london.kill()
+    london.start().ctl('connector', 'resume', 'to paris')
+    wait_for(lambda: outcomes(london) == ['delivered', 'not-delivered'], 'the report has come back')
+    london.wait_idle()
+    assert (len(london.entries('cy')), paris.entries('ann')) == (1, [])
+    assert 'redirected' not in outcomes(paris)
 
 
 def test_previews_know_which_mailboxes_are_full(world):

@@ -186,21 +186,31 @@ static struct mta_history history_of(const struct mta_work *w, const struct mta_
     return history;
 }
 
+static void enqueue_part(struct mta_work *w, const struct mta_group *g, size_t first, size_t count)
+{
+    const struct mta_recipients recipients = {
+        .index = g->recipients + first,
+        .count = w->kind == STORE_REPORT ? 0 : count,
+        .history = history_of(w, g),
+    };
+    struct mta_item *item =
+        mta_enqueue_item(w, g->queue, mta_recipients_write(w->arena, &recipients));
+
+    if (item)
+        item->unoffered = recipients.history.form == MTA_FORM_UNOFFERED;
+}
+
+/* Each courtesy copy is an item of its own, because it leaves with the name of its own mailbox in
+ * the envelope (send/courtesy_copy.c). */
 void mta_enqueue_groups(struct mta_work *w)
 {
     for (size_t i = 0; i < w->routing.group_count; i++) {
         const struct mta_group *g = &w->routing.groups[i];
-        const struct mta_recipients recipients = {
-            .index = g->recipients,
-            .count = w->kind == STORE_REPORT ? 0 : g->count,
-            .history = history_of(w, g),
-        };
-        struct mta_item *item =
-            mta_enqueue_item(w, g->queue, mta_recipients_write(w->arena, &recipients));
+        const size_t count = w->next_history.is_courtesy_copy ? 1 : g->count;
 
+        for (size_t first = 0; first < g->count; first += count)
+            enqueue_part(w, g, first, count);
         mta_resubmission_note_exit(w, g->queue);
-        if (item)
-            item->unoffered = recipients.history.form == MTA_FORM_UNOFFERED;
     }
 }
 

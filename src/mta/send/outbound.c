@@ -97,8 +97,11 @@ static int make_prefix(struct mta_work *w, const struct mta_peer *peer, struct m
         .to_p22 = o->content.needs_p22,
         .extensions = peer->extensions,
     };
+    struct slice stored = w->stored;
+    const int error =
+        w->recipients.history.is_courtesy_copy ? mta_courtesy_copy_form(w, &stored) : X4_OK;
 
-    return p1_out_prefix(w->stored, o->content.len, &relay, &o->prefix);
+    return error ? error : p1_out_prefix(stored, o->content.len, &relay, &o->prefix);
 }
 
 static void out_free(struct mta_out **out)

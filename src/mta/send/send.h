@@ -33,6 +33,12 @@ void mta_prefetch_review(struct mta_queue *queue);
 int mta_peer_check(struct mta_work *w, const struct mta_peer *peer, struct mta_content **converted,
                    bool *decided);
 
+/* ---- courtesy_copy.c ------------------------------------------------------------------------- */
+
+/* Replaces *stored, the stored form of a courtesy copy, by the one from which it is sent. That is
+ * in the work's arena. */
+int mta_courtesy_copy_form(struct mta_work *w, struct slice *stored);
+
 /* ---- item_delete.c --------------------------------------------------------------------------- */
 
 /* Deletes an item that was sent, in this transaction, which it commits. If the disk fails, the

@@ -126,6 +126,35 @@ static void a_copy_that_leaves_asks_for_nothing(void **state)
                                    MTS_EXT_ORIGINATOR_REQUESTED_ALTERNATE_RECIPIENT));
 }
 
+/* The lists that a message has passed, of which the last gets its reports. */
+static struct ber_list lists_of(struct bench *b, const struct mts_apdu *apdu)
+{
+    struct ber_list lists;
+
+    assert_int_equal(mts_extension_get(&apdu->message.envelope.extensions,
+                                       MTS_EXT_DL_EXPANSION_HISTORY, &b->arena, &lists),
+                     X4_OK);
+    return lists;
+}
+
+static void each_copy_that_leaves_is_reported_to_its_own_mailbox(void **state)
+{
+    static const char *const keepers[] = {ANN, JIM};
+    struct bench *b = *state;
+
+    list(b, LIST_TEAM, TEAM, "\"ann\", \"jim\"");
+    both(b, BOX_ANN, EVA);
+    both(b, BOX_JIM, "/S=Udo/O=Berlin/PRMD=BIER/ADMD= /C=DE/");
+    receive(b, &(struct letter){.originator = BOB, .recipients = {TEAM}});
+    for (size_t i = 0; i < 2; i++) {
+        const struct ber_list lists = lists_of(b, bench_decode(b, bench_send(b, TO_BERLIN)));
+
+        assert_int_equal(lists.count, 2);
+        assert_name(b, &BER_ITEM(lists, struct mts_dl_expansion, 0)->name, TEAM);
+        assert_name(b, &BER_ITEM(lists, struct mts_dl_expansion, 1)->name, keepers[i]);
+    }
+}
+
 static void a_deputy_who_fails_is_logged_and_not_reported(void **state)
 {
     static const char *const failing[] = {"{\"enabled\": false}", "{\"reject-from\": [\"C=FR\"]}",
@@ -364,6 +393,7 @@ int main(void)
     const struct CMUnitTest tests[] = {
         TEST(both_get_it_once_and_one_delivery_is_reported),
         TEST(a_copy_that_leaves_asks_for_nothing),
+        TEST(each_copy_that_leaves_is_reported_to_its_own_mailbox),
         cmocka_unit_test(a_deputy_who_fails_is_logged_and_not_reported),
         TEST(nor_is_a_copy_that_expires_after_a_restart),
         cmocka_unit_test(what_the_mailbox_cannot_keep_goes_to_the_deputy_alone),
