@@ -3,6 +3,7 @@
 #include "base/error.h"
 #include "conf/directory/conf_internal.h"
 #include "conf/directory/rename.h"
+#include "conf/directory/typed_address.h"
 
 #include <stdlib.h>
 
@@ -296,15 +297,16 @@ int directory_patch(const struct directory *from, const char *dn, const json_t *
                     struct directory **out, struct conf_errors *errors)
 {
     const struct conf_object *old = directory_find(from, dn);
-    json_t *merged;
+    json_t *merged, *given;
     int result;
 
     *out = NULL;
     if (!old)
         return X4_ENOTFOUND;
     merged = json_deep_copy(old->json);
-    if (!json_is_object(changes) || !merged ||
-        json_object_update(merged, (json_t *)(uintptr_t)changes) != 0) {
+    given = json_deep_copy(changes);
+    conf_spell_out_names(from, old->dn, old->class_, given);
+    if (json_object_update_new(merged, given) != 0) {
         json_decref(merged);
         return json_is_object(changes) ? X4_ENOMEM : X4_EINVAL;
     }

@@ -31,21 +31,23 @@ enum conf_typed_kind conf_typed_kind(const char *text)
 
 /* ---- Internet addresses ---------------------------------------------------------------------- */
 
-/* Mail programs copy an address with its owner's name, and browsers with "mailto:". */
-static struct slice bare_address(const char *text)
+struct slice conf_bare_internet_address(struct slice text)
 {
-    const struct slice scheme = SLICE_LIT("mailto:");
-    const char *open = strrchr(text, '<'), *close = open ? strchr(open, '>') : NULL;
-    struct slice address =
-        close ? slice_make(open + 1, (size_t)(close - open - 1)) : slice_str(text);
+    const struct slice types[] = {SLICE_LIT("mailto:"), SLICE_LIT("SMTP:")};
+    const uint8_t *open = text.len ? memrchr(text.p, '<', text.len) : NULL;
+    const uint8_t *close = open ? memchr(open, '>', text.len - (size_t)(open - text.p)) : NULL;
 
-    while (address.len && address.p[0] == ' ')
-        address = slice_from(address, 1);
-    while (address.len && address.p[address.len - 1] == ' ')
-        address.len--;
-    if (slice_eq_nocase(slice_sub(address, 0, scheme.len), scheme))
-        return slice_from(address, scheme.len);
-    return address;
+    if (close)
+        text = slice_make(open + 1, (size_t)(close - open - 1));
+    while (text.len && text.p[0] == ' ')
+        text = slice_from(text, 1);
+    while (text.len && text.p[text.len - 1] == ' ')
+        text.len--;
+    for (size_t i = 0; i < sizeof(types) / sizeof(types[0]); i++) {
+        if (slice_starts_with_nocase(text, types[i]))
+            return slice_from(text, types[i].len);
+    }
+    return text;
 }
 
 /* A gateway takes any address that it does not know by wrapping it into an attribute of its own. */
@@ -67,7 +69,7 @@ static int print_address(const struct or_address *address, struct arena *arena, 
 int conf_map_internet_address(const struct directory *directory, struct conf_typed typed,
                               struct arena *arena, struct conf_meant *out, struct buf *why)
 {
-    const struct slice internet = bare_address(typed.text);
+    const struct slice internet = conf_bare_internet_address(slice_str(typed.text));
     struct sorted_at at = sorted_first(&directory->objects, 1u << CONF_GATEWAY);
     struct address_result best = {.refusal = NULL}, mapped;
     const struct slot *slot;
@@ -147,6 +149,10 @@ static void note_nearness(struct name_search *s, const struct conf_object *recip
     const size_t most = (typed.len + 2) / 3;
     unsigned distance;
 
+    /* A given name alone is the weakest hint. */
+    if (!s->found[0] && name.len > typed.len && name.p[typed.len] == ' ' &&
+        slice_starts_with_nocase(name, typed))
+        s->found[0] = recipient;
     if (name.len > typed.len + most || typed.len > name.len + most ||
         (ascii_lower(name.p[0]) != ascii_lower(typed.p[0]) &&
          ascii_lower(name.p[name.len - 1]) != ascii_lower(typed.p[typed.len - 1])))
@@ -200,6 +206,42 @@ static int explain_name(const struct directory *directory, const struct name_sea
     if (near)
         buf_printf(why, "; did you mean %s?", conf_dn_leaf(near->dn));
     return X4_ESYNTAX;
+}
+
+/* A name that is not spelt exactly is compared with all recipients, which a long request may do
+ * only so many times. */
+enum { SEARCHES_MAX = 100 };
+
+/* A name that fits somebody of another site stays, and is refused with that DN as a suggestion. */
+static void spell_out(const struct directory *directory, const char *dn, json_t *item,
+                      unsigned *searches)
+{
+    const char *name = json_string_value(item), *leaf;
+    struct name_search s;
+
+    if (!name || conf_typed_kind(name) != CONF_TYPED_NAME || *name == '/' ||
+        conf_find_in_site(directory, dn, name, NULL) || (*searches)++ >= SEARCHES_MAX)
+        return;
+    s = search(directory, name, note_fit);
+    leaf = s.count == 1 ? conf_dn_leaf(s.found[0]->dn) : NULL;
+    if (leaf && conf_find_in_site(directory, dn, leaf, NULL) == s.found[0])
+        json_string_set(item, leaf);
+}
+
+void conf_spell_out_names(const struct directory *directory, const char *dn,
+                          const struct conf_class *class_, json_t *attributes)
+{
+    unsigned searches = 0;
+
+    for (size_t i = 0; i < class_->count; i++) {
+        json_t *value = json_object_get(attributes, class_->attributes[i].name);
+
+        if (!conf_type_names_parties(class_->attributes[i].type))
+            continue;
+        spell_out(directory, dn, value, &searches);
+        for (size_t n = 0; n < json_array_size(value); n++)
+            spell_out(directory, dn, json_array_get(value, n), &searches);
+    }
 }
 
 int conf_meant_address(const struct directory *directory, struct conf_typed typed,

@@ -14,6 +14,10 @@ enum conf_typed_kind {
 };
 enum conf_typed_kind conf_typed_kind(const char *text);
 
+/* Returns an Internet address without what is copied along with it: its owner's name from a mail
+ * program, "mailto:" from a browser, or "SMTP:" from Exchange. */
+struct slice conf_bare_internet_address(struct slice text);
+
 struct conf_meant {
     const char *address; /* as text, in the arena or the directory; it has been checked */
     const struct conf_object *recipient; /* whose name the text is; NULL: nobody's */
@@ -39,6 +43,11 @@ int conf_meant_address(const struct directory *directory, struct conf_typed type
 /* The same with the address as a name, which lies wholly in the arena. */
 int conf_meant_name(const struct directory *directory, struct conf_typed typed, struct arena *arena,
                     struct or_name *out, struct buf *why);
+
+/* In attributes that somebody has typed for the object dn, replaces each name such as "ann-smith"
+ * by that of the recipient whom it means. All else stays, for the check of the object to judge. */
+void conf_spell_out_names(const struct directory *directory, const char *dn,
+                          const struct conf_class *class_, json_t *attributes);
 
 /* For a suggestion: the recipient that has this name or display name, or else the one whose name is
  * most like it; NULL: none is. This too goes through all recipients. */

@@ -276,7 +276,7 @@ static int read_name(struct expansion *w, const char *what, struct conf_typed ty
                      struct or_name *name, struct buf *why)
 {
     buf_reset(why);
-    buf_printf(why, "%s: ", what);
+    buf_text(why, what);
     return conf_meant_name(w->directory, typed, &w->task.arena, name, why);
 }
 
@@ -291,10 +291,10 @@ static int read_question(struct expansion *w, const struct admin_query *query, s
         buf_text(why, "address: missing");
         return X4_ESYNTAX;
     }
-    error = read_name(w, "address", (struct conf_typed){address, ADDRESS_HEADING}, &name, why);
+    error = read_name(w, "", (struct conf_typed){address, ADDRESS_HEADING}, &name, why);
     w->has_originator = originator != NULL;
     if (!error && originator)
-        error = read_name(w, "originator", (struct conf_typed){originator, ADDRESS_ORIGINATOR},
+        error = read_name(w, "originator: ", (struct conf_typed){originator, ADDRESS_ORIGINATOR},
                           &w->top.envelope.originator, why);
     return error ? error : mta_party_of(w->directory, &name, &w->task.arena, &w->asked);
 }

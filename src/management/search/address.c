@@ -8,6 +8,7 @@
 #include "base/error.h"
 #include "base/limits.h"
 #include "conf/directory/gateway.h"
+#include "conf/directory/typed_address.h"
 #include "management/search/search.h"
 #include "oraddr/attr.h"
 #include "oraddr/charset.h"
@@ -187,29 +188,8 @@ static void add_dotted_name(struct search *s, struct address_pattern **list, str
         add_attributes(s, list, slice_str(text), false);
 }
 
-/* Removes the "SMTP:" that Exchange puts in front of an address, or the "mailto:" of a link. */
-static struct slice without_type(struct slice text)
-{
-    const struct slice types[] = {SLICE_LIT("SMTP:"), SLICE_LIT("mailto:")};
-
-    for (size_t i = 0; i < sizeof(types) / sizeof(types[0]); i++) {
-        if (slice_eq_nocase(slice_sub(text, 0, types[i].len), types[i]))
-            return slice_from(text, types[i].len);
-    }
-    return text;
-}
-
-/* "Carol <carol@example.org>" is what people copy from their mail. */
-static struct slice without_display_name(struct slice text)
-{
-    const uint8_t *open = slice_find(text, SLICE_LIT("<"));
-    const size_t from = open ? (size_t)(open - text.p) + 1 : 0;
-
-    return open && text.p[text.len - 1] == '>' ? slice_sub(text, from, text.len - from - 1) : text;
-}
-
 /* An Internet address is either carried in a domain-defined attribute, or mapped to other
- * attributes by a gateway. */
+ * attributes by a gateway. Mail may have passed any of them, so all are asked. */
 static void add_internet(struct search *s, struct address_pattern **list, struct slice internet)
 {
     struct or_attribute *carried = arena_alloc(&s->task.arena, sizeof(*carried));
@@ -269,7 +249,7 @@ static const struct address_pattern *patterns_of(struct search *s, const struct 
     else if (slice_find(value->text, SLICE_LIT(".")) && !slice_find(value->text, SLICE_LIT("@")))
         add_dotted_name(s, list, value->text);
     if (slice_find(value->text, SLICE_LIT("@")))
-        add_internet(s, list, without_type(without_display_name(value->text)));
+        add_internet(s, list, conf_bare_internet_address(value->text));
     add_mailboxes(s, list, value);
     return *list;
 }
