@@ -6,10 +6,13 @@
 #include "base/json.h"
 #include "base/words.h"
 #include "conf/directory/naming.h"
+#include "conf/directory/parties.h"
 #include "conf/directory/partner_sheet.h"
+#include "conf/directory/typed_address.h"
 
 #include <stdio.h>
 #include <stdlib.h>
+#include <string.h>
 #include <strings.h>
 
 struct addition {
@@ -24,17 +27,18 @@ struct addition {
 
 static bool is_well_formed(const json_t *order, struct conf_errors *errors)
 {
-    static const char members[] = "class|name|site|sheet|attributes";
+    static const char members[] = "class|name|site|sheet|attributes|connector";
     const char *key;
     json_t *value;
 
     json_object_foreach((json_t *)(uintptr_t)order, key, value)
     {
         const struct conf_spot spot = {errors, NULL, NULL, key};
-        const bool is_attributes = strcmp(key, "attributes") == 0;
+        const bool is_attributes = words_index("attributes|connector", key) >= 0;
 
         if (words_index(members, key) < 0)
-            conf_error_add(&spot, "unknown: must be class, name, site, attributes or sheet");
+            conf_error_add(&spot,
+                           "unknown: must be class, name, site, attributes, sheet or connector");
         else if (is_attributes ? !json_is_object(value) : !json_is_string(value))
             conf_error_add(&spot, "must be %s", is_attributes ? "a mapping" : "a text");
     }
@@ -141,17 +145,82 @@ static void complete_connector(struct addition *a, const char *name)
                             json_string(name + (strncasecmp(name, "to ", 3) == 0 ? 3 : 0)));
 }
 
+/* ---- a gateway ------------------------------------------------------------------------------- */
+
+/* Returns the end of an address space that begins with this attribute, or NULL. */
+static const char *space_from(const char *space, const char *label)
+{
+    while (space && strncmp(space, label, strlen(label)) != 0)
+        space = (space = strstr(space, "; ")) ? space + strlen("; ") : NULL;
+    return space;
+}
+
+/* Without a PRMD only our own organization is ours, so the gateway becomes a unit of that. */
+static json_t *gateway_address(const char *space)
+{
+    const char *domain = space_from(space, "P="), *organization = space_from(space, "O=");
+
+    return domain         ? json_sprintf("O=MailGate; %s", domain)
+           : organization ? json_sprintf("OU1=MailGate; %s", organization)
+                          : NULL;
+}
+
+static void add_gateway_connector(struct addition *a, const json_t *given)
+{
+    const char *space = x4_json_text(a->attributes, "or-address");
+    char name[CONF_DN_MAX + 4], *dn;
+    json_t *connector;
+
+    snprintf(name, sizeof(name), "to %s", conf_dn_leaf(a->spot.dn));
+    dn = conf_naming_dn(&a->naming, conf_class(CONF_CONNECTOR), name, &a->spot);
+    if (dn && directory_find(a->from, dn))
+        conf_error_add(&a->spot, "there is a connector %s already", conf_dn_leaf(dn));
+    connector = json_pack("{s:[s*]}", "address-spaces", space);
+    json_object_update_new(connector, json_deep_copy(given));
+    json_object_set_new(a->objects, dn, connector);
+    free(dn);
+}
+
+/* Makes the gateway's domain stand for the site's addresses, and routes its own address to it. */
+static void complete_gateway(struct addition *a, const json_t *connector)
+{
+    const struct conf_object *postmaster =
+        conf_find_in_site(a->from, a->spot.dn, "postmaster", NULL);
+    char dn[3 * CONF_DN_MAX];
+
+    if (!is_given(a, "or-address"))
+        json_object_set_new(a->attributes, "or-address", gateway_address(a->naming.space));
+    if (postmaster && !json_object_get(a->attributes, "postmaster"))
+        json_object_set_new(a->attributes, "postmaster",
+                            json_string(conf_recipient_address(postmaster)));
+    if (!is_given(a, "domain") || !is_given(a, "or-address"))
+        return; /* The gateway itself is refused for that. */
+    snprintf(dn, sizeof(dn), "%s/cn=Mappings/cn=%s", a->spot.dn, conf_dn_leaf(a->naming.site->dn));
+    json_object_set_new(a->objects, dn,
+                        json_pack("{s:O, s:s}", "domain", json_object_get(a->attributes, "domain"),
+                                  "or-prefix", a->naming.space));
+    add_gateway_connector(a, connector);
+}
+
+/* ---- any object ------------------------------------------------------------------------------ */
+
 static void complete(struct addition *a, const char *dn)
 {
     const enum conf_class_id id = a->class_->id;
     const json_t *given = json_object_get(a->order, "attributes");
+    const json_t *connector = json_object_get(a->order, "connector");
 
     a->spot.dn = dn;
     json_object_set_new(a->objects, dn, given ? json_deep_copy(given) : json_object());
     a->attributes = json_object_get(a->objects, dn);
     json_object_set_new(a->attributes, "class", json_string(a->class_->name));
+    conf_spell_out_names(a->from, dn, a->class_, a->attributes);
     if (directory_find(a->from, dn))
         conf_error_add(&a->spot, "it exists already");
+    else if (connector && (id != CONF_GATEWAY || !a->naming.site))
+        conf_error_add(&a->spot, "only a gateway of a site that exists is made with a connector");
+    else if (connector)
+        complete_gateway(a, connector);
     else if (a->class_ == conf_class(CONF_CONNECTOR))
         complete_connector(a, conf_dn_leaf(dn));
     else if (x4_json_text(a->order, "sheet"))

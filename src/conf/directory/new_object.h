@@ -6,7 +6,7 @@
 #include "conf/directory/directory.h"
 
 /* A new snapshot with one more object. order is a NewObject of the API: {class, name, site,
- * attributes, sheet}. An object that exists is never replaced. X4_OK, X4_ECONFIG (errors tells),
- * X4_ENOMEM. */
+ * attributes, sheet, connector}. An object that exists is never replaced. X4_OK, X4_ECONFIG (errors
+ * tells), X4_ENOMEM. */
 int directory_add(const struct directory *from, const json_t *order, struct directory **out,
                   struct conf_errors *errors);

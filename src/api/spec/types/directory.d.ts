@@ -242,6 +242,11 @@ declare namespace Api {
     attributes?: Attributes;
     /** For a connector: the text that GET /v1/partner has given at the partner's MTA. */
     sheet?: string;
+    /**
+     * For a gateway: the attributes of a connector "to NAME" to it. That is then made too, and so
+     * are a mapping of its domain to the site's addresses, its or-address and its postmaster.
+     */
+    connector?: Attributes;
   }
 
   interface PartnerSheet {
