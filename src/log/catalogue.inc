@@ -239,6 +239,8 @@ EVENT(LESS_PROTECTED, 20064, WARNING, SECURITY,
 EVENT(SECRETS_SHOWN, 20065, WARNING, SECURITY,
       "configuration exported with passwords by {user}",
       "If this was not intended, change the passwords.")
+EVENT(OWN_PASSWORD_SHOWN, 20066, INFO, SECURITY,
+      "{user} has read the password that this MTA sends to {partner}", "")
 EVENT(SIGNED_IN, 20070, INFO, SECURITY,
       "{user} signed in from {from} as {role}, by {method}", "")
 EVENT(SIGN_IN_REFUSED, 20071, WARNING, SECURITY,

@@ -87,7 +87,8 @@ void control_partner(void *ctx, const struct admin_query *query, struct admin_re
                          facts.host_name, conf_dn_leaf(facts.stack->dn));
     if (admin_query_flag(query, "secrets")) {
         password = conf_own_password(directory, &facts);
-        CONTROL_EVENT(c, EVENT_SECRETS_SHOWN, EV_STR("user", admin_reply_user(reply)));
+        CONTROL_EVENT(c, EVENT_OWN_PASSWORD_SHOWN, EV_STR("user", admin_reply_user(reply)),
+                      EV_STR("partner", facts.connector ? facts.connector->dn : "its partners"));
     }
     admin_reply_json(reply, json_pack("{s:s, s:b, s:s*, s:o*}", "sheet", buf_cstr(&sheet),
                                       "has-password", conf_own_password(directory, &facts) != NULL,
