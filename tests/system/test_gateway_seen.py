@@ -223,6 +223,8 @@ def test_a_gateway_cannot_forge_events_or_fill_the_store(x):
     assert post(observations(x, 4, certificate=ends)) == 200
     texts = {m['rule']: m['text'] for m in x.api.get('/v1/attention')}
     assert '/etc/gate.pem ends within 3 days' in texts['gateway-certificate']
+    [listed] = Api(x.mta).get('/v1/certificates')
+    assert (listed['file'], listed['state']) == ('/etc/gate.pem', 'ends-soon')
     assert 'it requires TLS, and its connector has tls: off' in texts['gateway-blocked']
 
 

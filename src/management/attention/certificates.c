@@ -1,11 +1,12 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Answers /v1/certificates with all files of certificates and revocation lists: those of this
- * node's stacks and connectors, and those that its consoles (x400-admin) have told it of. Each gets
+ * node's stacks and connectors, and those that its consoles and gateways have told it of. Each gets
  * a state and a sentence that says what is wrong with it, which the clients only show. */
 #include "management/attention/certificates.h"
 
 #include "base/units.h"
 #include "management/common/handlers.h"
+#include "management/gateways/gateways.h"
 
 /* Revocation lists are issued every few days, so they are due only on their last day. */
 enum { CERTIFICATE_DAYS = 21, LIST_DAYS = 1 };
@@ -56,6 +57,26 @@ static void judge(const struct control *c, json_t *file, struct arena *arena)
     json_object_set_new(file, "text", json_string(text));
 }
 
+/* A gateway tells only the file and the end of the certificate that it uses. */
+static void add_of_gateways(struct control *c, json_t *files)
+{
+    json_t *gateways = gateways_list(c), *gateway;
+    size_t i;
+
+    json_array_foreach(gateways, i, gateway)
+    {
+        const json_t *told = json_object_get(gateway, "certificate");
+
+        if (x4_json_text(told, "file"))
+            json_array_append_new(
+                files, json_pack("{s:s, s:s, s:[O], s:b, s:O*, s:[]}", "attribute", "certificate",
+                                 "file", x4_json_text(told, "file"), "used-by",
+                                 json_object_get(gateway, "gateway"), "in-use", true, "ends-ms",
+                                 json_object_get(told, "ends-ms"), "contents"));
+    }
+    json_decref(gateways);
+}
+
 void control_certificates(void *ctx, const struct admin_query *query, struct admin_reply *reply)
 {
     struct control *c = ctx;
@@ -70,6 +91,7 @@ void control_certificates(void *ctx, const struct admin_query *query, struct adm
         for (size_t k = 0; k < json_array_size(own); k++)
             json_array_append_new(files, json_deep_copy(json_array_get(own, k)));
     }
+    add_of_gateways(c, files);
     arena_init(&arena, CONTROL_ARENA);
     for (size_t i = 0; i < json_array_size(files); i++)
         judge(c, json_array_get(files, i), &arena);

@@ -59,14 +59,14 @@ declare namespace Api {
     revoked?: Integer;
   }
 
-  /** A file of certificates or revocation lists, of x400d or of a console. */
+  /** A file of certificates or revocation lists, of x400d, a console or a gateway. */
   interface DescribedFile {
     /** Of a stack or connector; of a console, a key of x400-admin.conf(5). */
     attribute: string;
     file: string;
     /** The file of the private key, if that is another. */
     key?: string;
-    /** The stacks and connectors that name it; none, if it is a console's. */
+    /** The stacks, connectors or gateway that name it; none, if it is a console's. */
     'used-by': Dn[];
     /** The first of these. */
     object?: Dn;
@@ -79,7 +79,7 @@ declare namespace Api {
     remark?: string;
     /** The connectors that are without a usable certificate because of it. */
     connectors?: Dn[];
-    /** What is in use; of a long file only the beginning. */
+    /** What is in use; of a long file only the beginning, and of a gateway nothing. */
     contents: CertificateContent[];
     'more-contents'?: Integer;
   }

@@ -65,6 +65,8 @@ static void print_file(const json_t *file)
     print_users(file);
     for (size_t i = 0; i < shown; i++)
         print_content(json_array_get(contents, i));
+    if (!count)
+        print_time_fact("Ends", x4_json_int(file, "ends-ms"));
     if (more)
         print_fact("More", "%lld in this file; see --json", more);
 }

@@ -29,9 +29,11 @@ export const isOfConsole = (file: Api.Certificate): boolean => !file['used-by'].
 export const isOurs = ({ attribute }: Api.Certificate): boolean =>
   attribute.endsWith('certificate');
 
-/** "stack TCP" or "connector to Paris". Of the two, only stacks lie below a server. */
-export const userOf = (dn: Api.Dn): string =>
-  `${dn.includes('/cn=Servers/') ? 'stack' : 'connector'} ${nameOf(dn)}`;
+/** "stack TCP", "gateway Internet" or "connector to Paris". Only stacks lie below a server. */
+export function userOf(dn: Api.Dn): string {
+  if (dn.includes('/cn=Gateways/')) return `gateway ${nameOf(dn)}`;
+  return `${dn.includes('/cn=Servers/') ? 'stack' : 'connector'} ${nameOf(dn)}`;
+}
 
 /** "LONDON" of "CN=LONDON,O=Acme". */
 export const commonName = (name = ''): string =>
