@@ -54,6 +54,17 @@ static const struct route_value *value_for(const struct route_query *q,
     return NULL;
 }
 
+/* Values are compared in lower case, but nobody writes a country so. */
+static void put_value(struct buf *out, const struct route_test *test, struct slice text)
+{
+    const size_t from = out->len;
+
+    put_quoted(out, text);
+    for (size_t i = from; test->attr == OR_C && i < out->len; i++)
+        if (out->p[i] >= 'a' && out->p[i] <= 'z')
+            out->p[i] = (uint8_t)(out->p[i] - 'a' + 'A');
+}
+
 static void put_mismatch(struct buf *out, const struct route_query *q,
                          const struct route_test *test)
 {
@@ -66,13 +77,13 @@ static void put_mismatch(struct buf *out, const struct route_query *q,
             buf_text(out, " and the PRMD is known under several ADMDs");
     } else if (v) {
         buf_text(out, " is ");
-        put_quoted(out, v->text);
+        put_value(out, test, v->text);
     } else {
         buf_text(out, " is absent");
     }
     buf_text(out, ", the address space wants ");
     if (test->pattern.len)
-        put_quoted(out, test->pattern);
+        put_value(out, test, test->pattern);
     else
         buf_text(out, "a blank one");
 }
