@@ -13,7 +13,7 @@ install_data('x400d.tmpfiles', rename: 'x400d.conf', install_dir: prefix / 'lib/
 install_data('x400d.logrotate', rename: 'x400d',
   install_dir: get_option('sysconfdir') / 'logrotate.d', install_mode: 'rw-r--r--')
 install_data('../examples/node.yaml', '../examples/site.yaml', '../examples/cluster-site.yaml',
-  '../examples/admin.yaml', '../examples/gateway.yaml', '../examples/gateway-site.yaml',
+  '../examples/admin.yaml',
   '../examples/active-site.yaml', '../examples/keepalived.conf',
   install_dir: prefix / get_option('datadir') / 'doc/x400d/examples')
 install_data('../examples/demo/run', '../examples/demo/web', '../examples/demo/mail',

@@ -11,7 +11,6 @@ from harness import postfix, systemd
 from harness.mta import BUILD, wait_for
 
 GUIDE = (postfix.ROOT / 'docs/guide/gateway.md').read_text()
-EXAMPLES = '/usr/share/doc/x400d/examples'
 FRESH = os.environ.get('X400D_FRESH')
 CONFIGURE = """
 cp /usr/share/postfix/main.cf.debian /etc/postfix/main.cf
@@ -20,30 +19,30 @@ postconf myhostname=mail.example.com alias_maps=
 """
 BEFORE = f"""
 systemd-tmpfiles --create x400d.conf
-install -g x400d -m 640 {EXAMPLES}/node.yaml {EXAMPLES}/site.yaml /etc/x400d
+x400ctl init 'O=London; P=ACME; A= ; C=GB'
 ip link set lo up
 mount -t tmpfs tmpfs /var/mail
 {'' if FRESH else CONFIGURE}
 systemctl daemon-reload
 systemctl start systemd-journald x400d postfix
+x400ctl add mailbox 'Ann Smith'
 """
 
 
 @pytest.mark.needs('postfix', 'systemd', 'namespaces')
 def test_guide_can_be_followed(tmp_path):
     def shell(script):
-        done = machine.run('sh', '-ec', 'editor() { ls "$@"; }\n' + script.replace(EXAMPLES, examples))
+        done = machine.run('sh', '-ec', script)
         assert done.returncode == 0, done.stdout + done.stderr
         return done.stdout
 
     def mailbox():
         return machine.run('cat', '/var/mail/root').stdout
 
-    tree, examples = tmp_path / 'tree', EXAMPLES
+    tree = tmp_path / 'tree'
     tree.mkdir()
     if not FRESH:
         postfix.run('meson', 'install', '-C', BUILD, '--no-rebuild', '--destdir', tree)
-        examples = f'/{next(tree.rglob("examples")).relative_to(tree)}'
     *steps, answer = re.findall(r'```sh\n(.*?)```', GUIDE, re.S)
     addresses = re.findall(r'^\| `(\S+@\S+)` \| `(.*?)` \|', GUIDE, re.M)
     assert steps and addresses
@@ -51,6 +50,7 @@ def test_guide_can_be_followed(tmp_path):
         try:
             for step in (BEFORE, *steps):
                 print(shell(step))
+            assert shell('stat -c %U:%G:%a /etc/x400d/gateway.yaml') == 'root:x400gw:640\n'
             wait_for(lambda: 'Action: delivered' in mailbox(), 'the notice of delivery')
             assert 'Hello' in shell(answer)
             wait_for(lambda: 'It works.' in mailbox(), 'the answer')

@@ -157,8 +157,7 @@ def test_the_examples_are_silent(world):
     """Each takes the place of a bare site, and one with a gateway goes on top of its site."""
     root = pathlib.Path(__file__).parents[2] / 'examples'
     mta = world.single(users=())
-    gateways = {root / 'site.yaml': root / 'gateway-site.yaml',
-                root / 'demo/london.yaml': root / 'demo/internet.yaml'}
+    gateways = {root / 'demo/london.yaml': root / 'demo/internet.yaml'}
     sites = [path for path in root.rglob('*.yaml')
              if '\nobjects:' in path.read_text() and path not in gateways.values()]
     assert len(sites) >= 6
@@ -272,7 +271,7 @@ def test_a_terminal_asks_and_applies_what_was_confirmed(mta):
     assert 'Applied as revision 4' in overtaken.read('yes') and members(mta) == ['ann']
 
     unasked = Terminal(mta, 'member', 'remove', 'all', 'ann', '--yes')
-    assert 'warning: list all' in unasked.read() and unasked.process.returncode == 0
+    assert 'Warning     list all' in unasked.read() and unasked.process.returncode == 0
     assert members(mta) == []
 
 

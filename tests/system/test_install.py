@@ -49,8 +49,7 @@ BELOW_PREFIX = {
     'share/x400d/demo/london.yaml': DATA,
     'share/x400d/demo/paris.yaml': DATA,
     **{f'{EXAMPLES}/{name}': DATA for name in ('node.yaml', 'site.yaml', 'cluster-site.yaml', 'admin.yaml',
-                                                'gateway.yaml', 'gateway-site.yaml', 'active-site.yaml',
-                                                'keepalived.conf')},
+                                               'active-site.yaml', 'keepalived.conf')},
     **{f'share/man/{page}': DATA for page in MANUALS},
 }
 PROGRAMS = [name for name in BELOW_PREFIX if 'bin/' in name and name != 'sbin/x400gw-postfix']  # a script

@@ -74,11 +74,11 @@ def test_who_there_is(mta):
     assert api.get('/v1/people' + HERE.mailbox('bob'))['named-in']['count'] == 5
 
     said = mta.run('people', 'bob')[1]
-    for sentence in ('bob is a mailbox with no entries.', 'Internet  bob@example.com',
-                     'Member of sales and all (through sales).', 'Deputy of cay and ann (away now).',
+    for sentence in ('bob is a mailbox with no entries', 'Internet    bob@example.com',
+                     'Member of   sales and all (through sales)', 'Deputy of   cay and ann (away now)',
                      'owner of the list sales'):
         assert sentence in said, said
-    assert ('Away until 2999-01-06: bob gets a copy, and the mailbox keeps the mail.'
+    assert ('now until 2999-01-06\n  Deputy      bob gets a copy, and the mailbox keeps the mail'
             in mta.run('people', 'Ann Smith')[1])
     assert 'did you mean carol?' in mta.run('people', 'karol')[2]
 

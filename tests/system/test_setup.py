@@ -7,11 +7,11 @@ import subprocess
 
 import pytest
 from harness.api import Api
-from harness.mta import HANGS, X400CTL, Mta, wait_for
+from harness.mta import BUILD, HANGS, X400CTL, Mta, wait_for
 from harness.site import Place
 
 USAGE, CONFIG = 2, 5
-REJECTED, PASSWORD_SHOWN = 20001, 20065
+REJECTED, PASSWORD_SHOWN = 20001, 20066
 LUC = 'G=Luc; S=Dupont; P=BISTRO; A= ; C=FR'
 
 
@@ -77,9 +77,55 @@ def test_two_sites_get_from_init_to_mail_both_ways(sites, tmp_path):
     wait_subject(london, 'Ann Smith', 'Re: Noon?')
     for mta in sites:
         mta.wait_logged()
-        assert {e['number'] for e in mta.ctl('events', '--severity', 'warning')} == {REJECTED, PASSWORD_SHOWN}
+        assert {e['number'] for e in mta.ctl('events', '--severity', 'warning')} == {REJECTED}
+        assert mta.ctl('events', '--filter', f'number:{PASSWORD_SHOWN}')
     assert 'two-way-alternate: true' in Api(london).get(
         '/v1/partner', connector='/o=ACME/ou=London/cn=Configuration/cn=Connections/cn=paris')['sheet']
+
+
+@pytest.mark.parametrize('which, mailbox', [(0, 'O=London; P=ACME'), (1, 'P=BISTRO')])
+def test_a_gateway_is_added_with_its_file_or_not_at_all(sites, tmp_path, which, mailbox):
+    mta, file = sites[which], tmp_path / 'gateway.yaml'
+    add = 'add', 'gateway', '--directory', tmp_path
+    assert mta.run(*add, 'no domain')[0] == CONFIG
+    assert 'This would add' in say(mta, *add, 'x400.example.com', '--dry-run')
+    assert not file.exists() and 'gateway' not in say(mta, 'show')
+
+    say(mta, *add, 'x400.example.com')
+    written = file.read_text()
+    assert stat.S_IMODE(file.stat().st_mode) == 0o600
+    assert say(mta, 'partner', 'to Internet', '--password').strip() in written
+    assert say(mta, 'partner', '--password').strip() not in written
+    checked = subprocess.run([BUILD / 'src/prog/x400gw/x400gw', '-t', '-c', file], capture_output=True,
+                             timeout=HANGS, check=False)
+    assert checked.returncode == 0, checked
+    assert f'G=Eve; S=Ford; {mailbox};' in say(mta, '--brief', 'gateway', 'map', 'Eve.Ford@x400.example.com')
+    assert 'over the connector to Internet' in say(mta, '--brief', 'route', 'carol@example.org')
+    assert mta.run(*add, 'other.example.com')[0] == 1 and file.read_text() == written
+
+
+def test_people_get_names_and_a_verdict_where_scripts_get_dns(sites):
+    def told(*arguments):
+        _, out, err = sites[0].run('--brief', *arguments)
+        assert '/cn=' not in out + err
+        return out + err
+
+    for name in 'Ida Berg', 'Ben Jones':
+        say(sites[0], 'add', 'mailbox', name)
+    assert 'Members     Ida Berg' in told('add', 'list', 'Sales', '--member', 'ida-berg')
+    assert told('set', 'ida-berg', 'deputy=ben-jones') == ('Changed the mailbox Ida Berg\n'
+                                                           '    deputy: (default) -> Ben Jones\n')
+    assert say(sites[0], 'set', 'ida-berg', 'quota=9').startswith('* /o=ACME/ou=London/cn=Recipients/cn=Ida')
+    assert told('list', 'sales').startswith('Mail would reach 1 recipient, 1 here\n')
+    assert say(sites[0], 'list', 'sales').startswith('ADDRESS ')
+    assert told('route', 'ida-berg').startswith('It would go into the mailbox Ben Jones\n')
+    assert told('route', 'S=x; P=Y; C=DE').startswith('It would be returned')
+    assert told('list', 'Ida').endswith("ctl: there is no mailbox, list or contact 'Ida'; "
+                                        'did you mean Ida Berg?\n')
+    assert 'did you mean Sales?' in told('show', 'saless')
+    assert told('delete', 'ida-berg').startswith('x400ctl: Sales: members: it needs Ida Berg,')
+    left = told('leave', 'ida-berg', '--forward-to', 'ben-jones', '--yes')
+    assert left.startswith('Removed the mailbox Ida Berg\n') and 'goes to Ben Jones' in left
 
 
 def test_nothing_is_replaced(sites):

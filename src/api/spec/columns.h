@@ -28,8 +28,8 @@
     X("priority", priority_of(q), "=PRIORITY", table_add_member)                                   \
     X("rank", json_string(control_rank_name(q->item->rank)), NULL, NULL)                           \
     X("state", json_string(control_place_name(q->item->place)), "=STATE", table_add_member)        \
-    X("originator", envelope_member(q, "originator"), "FROM", table_add_member)                    \
-    X("recipient", json_incref(recipient_at(q->envelope, q->row, 0)), "TO", table_add_member)      \
+    X("originator", envelope_member(q, "originator"), "FROM", table_add_person)                    \
+    X("recipient", json_incref(recipient_at(q->envelope, q->row, 0)), "TO", table_add_person)      \
     X("to", first_recipients(q), NULL, NULL)                                                       \
     X("arrival-ms", envelope_member(q, "arrival-ms"), "=SINCE", table_add_time)                    \
     X("attempts", JSON_NUMBER(mta_item_attempts(q->item)), "+TRIES", table_add_member)             \

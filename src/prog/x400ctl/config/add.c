@@ -50,11 +50,6 @@ static const json_t *added_object(const json_t *json)
     return json_array_get(changes, json_array_size(changes) - 1);
 }
 
-static json_t *value_of(const json_t *added, const char *attribute)
-{
-    return json_object_get(json_object_get(json_object_get(added, "attributes"), attribute), "to");
-}
-
 /* Each item has a line of its own, but a long list is only counted. */
 static void print_values(const char *label, const json_t *values)
 {
@@ -76,48 +71,43 @@ static void print_values(const char *label, const json_t *values)
 /* What a sheet has set was written by somebody else, so the operator should see it. */
 static void print_partner(const json_t *added)
 {
-    const char *tls = json_string_value(value_of(added, "tls"));
-    const char *authentication = json_string_value(value_of(added, "authentication"));
-    const json_t *port = value_of(added, "remote-port");
+    const char *tls = json_string_value(new_value(added, "tls"));
+    const char *authentication = json_string_value(new_value(added, "authentication"));
+    const json_t *port = new_value(added, "remote-port");
 
-    print_fact("Partner", "%s, %s, %s", json_string_value(value_of(added, "remote-mta-name")),
+    print_fact("Partner", "%s, %s, %s", json_string_value(new_value(added, "remote-mta-name")),
                authentication && strcmp(authentication, "strong") == 0 ? "with signed binds"
-               : value_of(added, "remote-mta-password")                ? "with a password"
+               : new_value(added, "remote-mta-password")               ? "with a password"
                                                                        : "without a password",
                tls && strcmp(tls, "off") != 0 ? "over TLS" : "without TLS");
-    print_values("Host", value_of(added, "remote-hosts"));
+    print_values("Host", new_value(added, "remote-hosts"));
     print_fact("Port", "%lld", port ? json_integer_value(port) : 102);
-    print_values("Mail for", value_of(added, "address-spaces"));
+    print_values("Mail for", new_value(added, "address-spaces"));
 }
 
-static void show_object(const json_t *json, const char *verb)
+static void show_object(const json_t *json)
 {
     const json_t *added = added_object(json);
-    struct verdict verdict;
 
-    verdict_set(&verdict, "ok", "%s the %s %s", verb, x4_json_text_or(added, "class", "object"),
-                conf_dn_leaf(x4_json_text_or(added, "object", "")));
-    print_verdict(&verdict);
-    print_values("Address", value_of(added, "addresses"));
-    print_values("Members", value_of(added, "members"));
-    if (value_of(added, "target"))
-        print_fact("Stands for", "%s", json_string_value(value_of(added, "target")));
-    if (value_of(added, "remote-mta-name"))
+    print_change_verdict(json, "Added", "add", "the %s %s",
+                         x4_json_text_or(added, "class", "object"), changed_name(added));
+    print_values("Address", new_value(added, "addresses"));
+    print_values("Members", new_value(added, "members"));
+    if (new_value(added, "target"))
+        print_fact("Stands for", "%s", json_string_value(new_value(added, "target")));
+    if (new_value(added, "remote-mta-name"))
         print_partner(added);
     show_consequences(json);
-}
-
-static void show_planned(const json_t *json)
-{
-    show_object(json, "This would add");
 }
 
 static void show_added(const json_t *json)
 {
     const json_t *added = added_object(json);
-    const char *name = conf_dn_leaf(x4_json_text_or(added, "object", ""));
+    const char *name = changed_name(added);
 
-    show_object(json, "Added");
+    show_object(json);
+    if (x4_json_flag(json, "dry-run"))
+        return;
     if (x4_json_text_is(added, "class", "mailbox"))
         suggest_command("try it", "send", "--from", name, "--to", name, "--subject", "Hello",
                         "--text", "Hello", NULL);
@@ -125,7 +115,7 @@ static void show_added(const json_t *json)
         suggest_command("add members", "member", "add", name, "NAME", NULL);
     else if (x4_json_text_is(added, "class", "contact"))
         suggest_command("see where its mail goes", "route", name, NULL);
-    else if (value_of(added, "address-spaces"))
+    else if (new_value(added, "address-spaces"))
         suggest_command("test it, once the partner has a connector to us", "ping", name, NULL);
     else
         suggest_command("no mail goes there yet", "set", name, "address-spaces=P=NAME; A= ; C=XX",
@@ -148,7 +138,7 @@ static int add(struct ctl *ctl, json_t *attributes, json_t *sheet)
     if (!order)
         r.status = complain(EXIT_USAGE, "the name is not in UTF-8");
     request_set_json(&r, order);
-    request_change(&r, args_option(args, "dry-run") ? show_planned : show_added);
+    request_change(&r, show_added);
     return request_end(&r);
 }
 
@@ -233,14 +223,11 @@ static void show_renamed(const json_t *json)
 {
     const json_t *changes = json_object_get(json, "changes"), *old = json_array_get(changes, 0);
     json_t *holders = json_array(), *item;
-    struct verdict verdict;
-    char revision[24];
     size_t i;
 
-    verdict_set(&verdict, "ok", "Renamed the %s %s to %s", x4_json_text_or(old, "class", "object"),
-                conf_dn_leaf(x4_json_text_or(old, "object", "")),
-                conf_dn_leaf(x4_json_text_or(old, "renamed-to", "")));
-    print_verdict(&verdict);
+    print_change_verdict(json, "Renamed", "rename", "the %s %s to %s",
+                         x4_json_text_or(old, "class", "object"), changed_name(old),
+                         conf_dn_leaf(x4_json_text_or(old, "renamed-to", "")));
     print_fact("It keeps", "%s",
                x4_json_text_is(old, "class", "mailbox")     ? "its mail and its addresses"
                : x4_json_text_is(old, "class", "connector") ? "its queue"
@@ -248,15 +235,14 @@ static void show_renamed(const json_t *json)
     json_array_foreach(changes, i, item)
     {
         if (x4_json_text_is(item, "change", "changed"))
-            json_array_append_new(holders,
-                                  json_sprintf("the %s %s", x4_json_text_or(item, "class", ""),
-                                               conf_dn_leaf(x4_json_text_or(item, "object", ""))));
+            json_array_append_new(
+                holders,
+                json_sprintf("the %s %s", x4_json_text_or(item, "class", ""), changed_name(item)));
     }
     print_values("Changed in", holders);
     json_decref(holders);
     show_consequences(json);
-    snprintf(revision, sizeof(revision), "%lld", x4_json_int(json, "revision"));
-    suggest_command("if you want to take it back", "revision", "revert", revision, NULL);
+    suggest_revert(json);
 }
 
 int cmd_rename(struct ctl *ctl)
@@ -269,6 +255,6 @@ int cmd_rename(struct ctl *ctl)
     if (dn && !order)
         r.status = complain(EXIT_USAGE, "the name is not in UTF-8");
     request_set_json(&r, order);
-    request_change(&r, args_option(args, "dry-run") ? show_changes : show_renamed);
+    request_change(&r, show_renamed);
     return request_end(&r);
 }

@@ -4,6 +4,7 @@
  * warn if the backup contains damaged messages. */
 #include "prog/x400ctl/config/config.h"
 
+#include "prog/x400ctl/output/answer.h"
 #include "prog/x400ctl/request/paging.h"
 #include "terminal/terminal.h"
 
@@ -97,7 +98,14 @@ static void warn_of_damage(struct ctl *ctl)
 int cmd_backup(struct ctl *ctl)
 {
     const int status = make_backup(ctl, ctl->args.word[0]);
+    struct verdict v;
 
+    if (status == EXIT_DONE && output_is_for_people() && !ctl->json &&
+        strcmp(ctl->args.word[0], "-") != 0) {
+        verdict_set(&v, "ok", "The backup is in %s; it has all mail and all passwords",
+                    ctl->args.word[0]);
+        print_verdict(&v);
+    }
     if (status == EXIT_DONE)
         warn_of_damage(ctl);
     return status;

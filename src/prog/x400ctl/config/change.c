@@ -125,11 +125,12 @@ static bool send_and_ask(struct request *r)
 static void show_applied(const json_t *json)
 {
     if (json_array_size(json_object_get(json, "changes")) == 0)
-        printf("nothing to change\n");
+        print_no_change("");
     else
-        printf("Applied as revision %lld; x400ctl revision revert %lld takes it back.\n",
-               x4_json_int(json, "revision"), x4_json_int(json, "revision"));
+        print_change_verdict(json, "Applied", "apply", "as revision %lld",
+                             x4_json_int(json, "revision"));
     show_consequences(json);
+    suggest_revert(json);
 }
 
 bool request_change(struct request *r, show_fn *show)
@@ -144,13 +145,13 @@ bool request_change(struct request *r, show_fn *show)
     if (!may_ask(ctl) || args_option(&ctl->args, "dry-run"))
         request_send(r);
     else if (send_and_ask(r))
-        show = show == show_changes                ? show_applied
-               : json_object_get(r->json, "sheet") ? show_consequences
-                                                   : show;
+        show = show == show_changes || json_object_get(r->json, "sheet") ? show_applied : show;
     if (r->status != EXIT_DONE)
         return false;
-    print_result(ctl, r->json, show);
     if (!ctl->json && args_option(&ctl->args, "dry-run"))
+        json_object_set_new(r->json, "dry-run", json_true());
+    print_result(ctl, r->json, show);
+    if (x4_json_flag(r->json, "dry-run"))
         printf("(dry run: nothing was changed)\n");
     return true;
 }

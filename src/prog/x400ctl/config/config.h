@@ -14,7 +14,8 @@ command_fn cmd_gateway_map, cmd_gateway_import;
 command_fn cmd_revisions, cmd_revision_show, cmd_revision_compare, cmd_revision_revert;
 command_fn cmd_set;
 command_fn cmd_import;
-command_fn cmd_init, cmd_add, cmd_add_contact, cmd_add_connector, cmd_rename, cmd_partner;
+command_fn cmd_init, cmd_add, cmd_add_contact, cmd_add_connector, cmd_add_gateway, cmd_rename,
+    cmd_partner;
 command_fn cmd_people, cmd_leave;
 
 /* Like resolve(), for the name of a mailbox, list or contact. */
@@ -42,6 +43,20 @@ int apply_document(struct ctl *ctl, const char *file, struct slice text);
 int export_sheet(struct ctl *ctl, bool for_exchange);
 /* If the answer is that of an import, prints its summary and what it has passed over. */
 show_fn show_sheet_report;
+
+/* ---- the answer to a change (difference.c) --------------------------------------------------- */
+
+/* The name of the object of an ObjectChange, and the value that an attribute has got in it. */
+const char *changed_name(const json_t *change);
+json_t *new_value(const json_t *change, const char *attribute);
+/* Prints "Added the list Sales", or after a dry run "This would add the list Sales".
+ * request_change() marks the answer to a dry run with the member "dry-run". */
+void print_change_verdict(const json_t *json, const char *done, const char *verb,
+                          const char *format, ...) __attribute__((format(printf, 4, 5)));
+/* The verdict if all is as it should be already. why may be empty. */
+void print_no_change(const char *why);
+/* Suggests the command that takes the change back, if one was made. */
+show_fn suggest_revert;
 /* Prints the answer to a change: its difference, and then its consequences. */
 show_fn show_changes;
 /* Prints the changed objects of an answer or a revision, but at most so many. */

@@ -3,6 +3,9 @@
  * them would go. */
 #include "prog/x400ctl/config/config.h"
 
+#include "conf/schema/dn.h"
+#include "prog/x400ctl/request/answer.h"
+
 static void show_lists(const json_t *json)
 {
     static const struct column columns[] = {{"list", "=LIST", table_add_leaf},
@@ -27,8 +30,47 @@ static void show_expansion(const json_t *json)
            x4_json_int(totals, "connector"), x4_json_int(totals, "fails"));
 }
 
+static void judge(const json_t *expansion, struct verdict *v)
+{
+    const json_t *totals = json_object_get(expansion, "totals");
+    const long long here = x4_json_int(totals, "mailbox"), failing = x4_json_int(totals, "fails");
+    const long long reached = here + x4_json_int(totals, "connector");
+    char rest[64] = "";
+
+    if (failing)
+        snprintf(rest, sizeof(rest), "; %lld would fail", failing);
+    if (reached)
+        verdict_set(v, failing ? "warn" : "ok", "Mail would reach %lld recipient%s, %lld here%s",
+                    reached, plural_s(reached), here, rest);
+    else
+        verdict_set(v, "bad", "Mail would reach nobody%s", rest);
+}
+
+static void add_outcome(struct table *table, const json_t *row, const char *name)
+{
+    const char *to = x4_json_text(row, "to"), *why = x4_json_text(row, "why");
+    json_t *text = json_sprintf("%s%s%s%s%s", x4_json_text_or(row, name, ""), to ? " " : "",
+                                to ? conf_dn_leaf(to) : "", why ? ": " : "", why ? why : "");
+
+    table_add(table, json_string_value(text));
+    json_decref(text);
+}
+
+static void tell(const json_t *expansion)
+{
+    static const struct column columns[] = {{"address", "~WHO", table_add_person},
+                                            {"list", "MEMBER OF", table_add_leaf},
+                                            {"outcome", "~OUTCOME", add_outcome},
+                                            {NULL}};
+
+    printf("\n");
+    show_list(json_object_get(expansion, "items"), columns, "nobody would fail");
+}
+
 int cmd_list(struct ctl *ctl)
 {
+    static const struct answer_form form = {judge, tell, show_expansion,
+                                            .value_column = NO_VERDICT};
     const char *name = ctl->args.word[0];
     struct request r;
 
@@ -44,5 +86,6 @@ int cmd_list(struct ctl *ctl)
     request_add(&r, "originator", args_option(&ctl->args, "from"));
     request_add_option(&r, "size");
     request_add_option(&r, "failing");
-    return request_show(&r, show_expansion);
+    request_answer(&r, &form);
+    return request_end(&r);
 }

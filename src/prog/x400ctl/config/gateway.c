@@ -16,14 +16,17 @@
 static void show_step(const char *title, const json_t *step)
 {
     const char *address = x4_json_text(step, "address"), *refused = x4_json_text(step, "refused");
+    const char *object = x4_json_text(step, "object");
 
     print_line(stdout, "  %-17s%s%s", title, refused ? "refused, " : "",
                address   ? address
                : refused ? refused
                          : "unknown");
     printf("  %-17s%s", "", x4_json_text(step, "why"));
-    print_labelled(" (", step, "object");
-    printf("%s\n", x4_json_text(step, "object") ? ")" : "");
+    if (object)
+        print_line(stdout, " (%s)", output_is_for_people() ? conf_dn_leaf(object) : object);
+    else
+        printf("\n");
 }
 
 static bool same_member(const json_t *a, const json_t *b, const char *name)
@@ -117,7 +120,8 @@ static const char *find_gateway(struct ctl *ctl, int *status)
     else if (json_object_size(all))
         r.status = complain(EXIT_REFUSED, "there are several gateways; name one with --gateway");
     else if (r.status == EXIT_DONE)
-        r.status = complain(EXIT_REFUSED, "the directory has no gateway; see x400-site(5)");
+        r.status =
+            complain(EXIT_REFUSED, "the directory has no gateway; x400ctl add gateway makes one");
     *status = request_end(&r);
     return dn;
 }

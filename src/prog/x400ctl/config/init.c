@@ -8,31 +8,25 @@
 #include "conf/directory/new_object.h"
 #include "conf/node/node.h"
 #include "conf/schema/values.h"
+#include "prog/x400ctl/config/new_file.h"
 #include "prog/x400ctl/output/answer.h"
 
 #include <dirent.h>
-#include <errno.h>
-#include <fcntl.h>
-#include <grp.h>
-#include <limits.h>
 #include <stdlib.h>
 #include <string.h>
-#include <sys/random.h>
 #include <sys/stat.h>
 #include <unistd.h>
 
-#define SYSTEM_DIRECTORY X400D_SYSCONFDIR "/x400d"
-#define SYSTEM_STORE     "/var/lib/x400d"
-#define SYSTEM_USER      "x400d"
+#define SYSTEM_STORE "/var/lib/x400d"
+#define SYSTEM_USER  "x400d"
 
-enum { PASSWORD_LEN = 20, UNPRIVILEGED_PORT = 10102, NAME_SIZE = 256, PATH_SIZE = PATH_MAX + 16 };
+enum { UNPRIVILEGED_PORT = 10102, NAME_SIZE = 256 };
 
 struct plan {
     const struct args *args;
-    bool is_private; /* It lies in a directory of the user's, and not in those of the system. */
-    char directory[PATH_MAX];
-    char node_file[PATH_SIZE], site_file[PATH_SIZE], store[PATH_SIZE], socket[PATH_SIZE];
-    gid_t group; /* of the files of the system */
+    struct place place;
+    char node_file[PLACE_PATH_SIZE], site_file[PLACE_PATH_SIZE], store[PLACE_PATH_SIZE],
+        socket[PLACE_PATH_SIZE];
     json_t *domain;
     char mta_name[NAME_SIZE];
     struct directory *objects;
@@ -87,20 +81,6 @@ static void name_from(const json_t *domain, const char *first, char name[NAME_SI
         *c = '-';
 }
 
-/* People may have to read it out, so it lacks the letters and digits that look alike. */
-static json_t *new_password(void)
-{
-    static const char letters[] = "abcdefghijkmnpqrstuvwxyz23456789";
-    uint8_t random[PASSWORD_LEN];
-    char text[PASSWORD_LEN];
-
-    if (getrandom(random, sizeof(random), 0) != (ssize_t)sizeof(random))
-        return NULL;
-    for (size_t i = 0; i < PASSWORD_LEN; i++)
-        text[i] = letters[random[i] % (sizeof(letters) - 1)];
-    return json_stringn(text, sizeof(text));
-}
-
 static json_t *all_of(const struct args *args, const char *option)
 {
     json_t *list = args_option(args, option) ? json_array() : NULL;
@@ -116,9 +96,10 @@ static json_t *all_of(const struct args *args, const char *option)
 static json_t *stack_attributes(const struct plan *p)
 {
     json_t *addresses = all_of(p->args, "listen");
-    const int64_t port = args_int(p->args, "port", p->is_private ? UNPRIVILEGED_PORT : 102);
+    const int64_t port =
+        args_int(p->args, "port", place_is_private(&p->place) ? UNPRIVILEGED_PORT : 102);
 
-    if (!addresses && p->is_private && !args_option(p->args, "host"))
+    if (!addresses && place_is_private(&p->place) && !args_option(p->args, "host"))
         addresses = json_pack("[s]", "127.0.0.1");
     return json_pack("{s:o*, s:o*, s:I, s:o*}", "local-addresses", addresses, "public-hosts",
                      all_of(p->args, "host"), "port", (json_int_t)port, "freebind",
@@ -168,21 +149,13 @@ static void make_objects(struct plan *p, struct conf_errors *errors)
 
 static json_t *node_attributes(const struct plan *p)
 {
-    if (p->is_private)
+    if (place_is_private(&p->place))
         return json_pack("{s:s, s:s, s:s}", "store", p->store, "socket", p->socket, "seed",
                          p->site_file);
     return json_pack("{s:s, s:s, s:s, s:s, s:[{s:s, s:s}, {s:s, s:s}]}", "store", p->store,
                      "socket-group", SYSTEM_USER, "user", SYSTEM_USER, "seed", p->site_file, "log",
                      "to", "system", "level", "info", "to", "/var/log/x400d/events.jsonl", "level",
                      "info");
-}
-
-static char *print_new(json_t *tree)
-{
-    char *text = tree ? conf_yaml_print(tree) : NULL;
-
-    json_decref(tree);
-    return text;
 }
 
 static int make_texts(struct plan *p)
@@ -193,8 +166,8 @@ static int make_texts(struct plan *p)
 
     conf_errors_init(&errors, NULL);
     make_objects(p, &errors);
-    p->site_text = p->objects ? print_new(directory_json(p->objects, true)) : NULL;
-    p->node_text = print_new(node_attributes(p));
+    p->site_text = p->objects ? yaml_of_new(directory_json(p->objects, true)) : NULL;
+    p->node_text = yaml_of_new(node_attributes(p));
     if (p->site_text && p->node_text && !conf_node_parse(slice_str(p->node_text), &node, &errors))
         conf_node_free(&node);
     count = errors.count;
@@ -223,51 +196,22 @@ static bool has_files(const char *path)
     return any;
 }
 
-static int find_system_place(struct plan *p)
-{
-    const struct group *group = getgrnam(SYSTEM_USER);
-
-    if (geteuid() != 0)
-        return complain(EXIT_DENIED, "only root can set up the MTA of this machine; use sudo, or "
-                                     "--directory PATH for one of your own");
-    if (!group)
-        return complain(EXIT_REFUSED, "there is no group " SYSTEM_USER " yet; run systemd-sysusers "
-                                      "and systemd-tmpfiles --create, or use --directory PATH");
-    p->group = group->gr_gid;
-    snprintf(p->directory, sizeof(p->directory), SYSTEM_DIRECTORY);
-    snprintf(p->store, sizeof(p->store), SYSTEM_STORE);
-    return EXIT_DONE;
-}
-
-/* The directory itself is made only when all has been checked. */
-static int find_private_place(struct plan *p, const char *path)
-{
-    char here[PATH_MAX] = "";
-
-    if (!realpath(path, p->directory) &&
-        (!*path || (*path != '/' && !getcwd(here, sizeof(here))) ||
-         (size_t)snprintf(p->directory, sizeof(p->directory), "%s%s%s", here, *here ? "/" : "",
-                          path) >= sizeof(p->directory)))
-        return complain(EXIT_USAGE, "--directory: '%s' cannot be used", path);
-    for (size_t len = strlen(p->directory); len > 1 && p->directory[len - 1] == '/'; len--)
-        p->directory[len - 1] = '\0';
-    snprintf(p->store, sizeof(p->store), "%s/store", p->directory);
-    snprintf(p->socket, sizeof(p->socket), "%s/control", p->directory);
-    return EXIT_DONE;
-}
-
 /* A store that has a configuration would not read the new site file. */
 static int find_place(struct plan *p)
 {
-    const char *path = args_option(p->args, "directory"), *taken = NULL;
-    const int status = path ? find_private_place(p, path) : find_system_place(p);
+    const int status = place_find(&p->place, args_option(p->args, "directory"), SYSTEM_USER);
+    const char *taken = NULL;
     struct stat there;
 
     if (status != EXIT_DONE)
         return status;
-    p->is_private = path != NULL;
-    snprintf(p->node_file, sizeof(p->node_file), "%s/node.yaml", p->directory);
-    snprintf(p->site_file, sizeof(p->site_file), "%s/site.yaml", p->directory);
+    if (place_is_private(&p->place))
+        snprintf(p->store, sizeof(p->store), "%s/store", p->place.directory);
+    else
+        snprintf(p->store, sizeof(p->store), SYSTEM_STORE);
+    snprintf(p->socket, sizeof(p->socket), "%s/control", p->place.directory);
+    snprintf(p->node_file, sizeof(p->node_file), "%s/node.yaml", p->place.directory);
+    snprintf(p->site_file, sizeof(p->site_file), "%s/site.yaml", p->place.directory);
     if (lstat(p->node_file, &there) == 0)
         taken = p->node_file;
     else if (lstat(p->site_file, &there) == 0)
@@ -283,44 +227,17 @@ static int find_place(struct plan *p)
 
 /* ---- writing --------------------------------------------------------------------------------- */
 
-/* The site file has a password, so others may not read these files. False after a message. */
-static bool write_new(const struct plan *p, const char *path, const char *head, const char *text)
-{
-    const int fd = open(path, O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC, 0600);
-    const bool is_written =
-        fd >= 0 && (p->is_private || (fchown(fd, 0, p->group) == 0 && fchmod(fd, 0640) == 0)) &&
-        dprintf(fd, "%s%s", head, text) >= 0 && fsync(fd) == 0;
-
-    if (!is_written)
-        complain(0, "%s cannot be written: %s", path, strerror(errno));
-    if (fd >= 0 && !is_written)
-        unlink(path);
-    if (fd >= 0)
-        close(fd);
-    return is_written;
-}
-
-static bool make_directory(const struct plan *p)
-{
-    if (mkdir(p->directory, 0700) != 0)
-        return errno == EEXIST;
-    return p->is_private ||
-           (chown(p->directory, 0, p->group) == 0 && chmod(p->directory, 0750) == 0);
-}
-
 static int write_files(const struct plan *p)
 {
-    if (!make_directory(p))
-        return complain(EXIT_REFUSED, "%s cannot be made: %s", p->directory, strerror(errno));
-    if (!write_new(
-            p, p->site_file,
+    if (!place_write(
+            &p->place, p->site_file,
             "# Site file (x400-site(5)). x400d reads it only at its first start. From then on "
             "the\n# configuration is in its store: change it with x400ctl, or in the "
             "Administrator.\n",
             p->site_text))
         return EXIT_REFUSED;
-    if (write_new(p, p->node_file, "# Node file: what is local to this machine (x400d.conf(5)).\n",
-                  p->node_text))
+    if (place_write(&p->place, p->node_file,
+                    "# Node file: what is local to this machine (x400d.conf(5)).\n", p->node_text))
         return EXIT_DONE;
     unlink(p->site_file);
     return EXIT_REFUSED;
@@ -340,7 +257,7 @@ static void tell(const struct plan *p, const char *postmaster)
                (int)conf_int(stack, "port"));
     print_fact("Mailbox", "%s", postmaster);
     suggest_with_socket(NULL);
-    if (p->is_private) {
+    if (place_is_private(&p->place)) {
         suggest_shell("x400d -c ", p->node_file, " &");
         suggest_shell("export X400_SOCKET=", p->socket, "");
     } else {
@@ -356,9 +273,10 @@ static void answer(const struct ctl *ctl, const struct plan *p)
 {
     const char *postmaster =
         conf_item(directory_next(p->objects, CONF_MAILBOX, NULL), "addresses", 0);
-    json_t *json = json_pack("{s:s, s:s, s:s, s:s*, s:s}", "mta-name", p->mta_name, "node-file",
-                             p->node_file, "site-file", p->site_file, "socket",
-                             p->is_private ? p->socket : NULL, "postmaster", postmaster);
+    json_t *json =
+        json_pack("{s:s, s:s, s:s, s:s*, s:s}", "mta-name", p->mta_name, "node-file", p->node_file,
+                  "site-file", p->site_file, "socket",
+                  place_is_private(&p->place) ? p->socket : NULL, "postmaster", postmaster);
 
     if (ctl->json)
         print_json(json);

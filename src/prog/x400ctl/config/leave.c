@@ -1,11 +1,13 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* "x400ctl leave": shows what hangs on a mailbox, list or contact, has x400d remove it from all of
- * that in one revision, and sees to its mail. A mailbox with entries is not removed until the
+/* "x400ctl leave": has x400d remove a mailbox, list or contact from all that names it
+ * in one revision, and sees to its mail. A mailbox with entries is not removed until the
  * operator has said what is to become of them. */
 #include "prog/x400ctl/config/config.h"
 
+#include "conf/directory/typed_address.h"
 #include "conf/schema/dn.h"
 #include "prog/x400ctl/mail/mail.h"
+#include "prog/x400ctl/output/answer.h"
 
 #include <string.h>
 
@@ -15,8 +17,13 @@ static int count_fates(const struct args *args)
            (args_option(args, "delete-mail") != NULL);
 }
 
-static int ask_for_fate(const json_t *person)
+/* What hangs on the person helps to choose. */
+static int ask_for_fate(const struct ctl *ctl, const json_t *person)
 {
+    if (!ctl->json) {
+        show_person(person);
+        printf("\n");
+    }
     return complain(EXIT_REFUSED,
                     "nothing was changed, because %s has mail; add --give-mail-to MAILBOX, "
                     "--keep-mail or --delete-mail",
@@ -41,23 +48,42 @@ static int delete_mail(struct ctl *ctl, const char *dn, long long revision)
     if (r.status != EXIT_DONE)
         complain(0, "the mailbox is removed, but entries are left: see x400ctl remains list");
     else if (!ctl->json)
-        printf("%lld %s deleted for good.\n", deleted, deleted == 1 ? "entry was" : "entries were");
+        print_fact("Old mail", "%lld %s deleted for good", deleted,
+                   deleted == 1 ? "entry was" : "entries were");
     return request_end(&r);
 }
 
-static void show_outcome(const struct args *args, const json_t *person, const char *heir,
-                         long long revision)
+static void show_removal(const json_t *json)
+{
+    const json_t *leaver = json_array_get(json_object_get(json, "changes"), 0);
+
+    print_change_verdict(json, "Removed", "remove", "the %s %s",
+                         x4_json_text_or(leaver, "class", "object"), changed_name(leaver));
+    show_difference(json, SIZE_MAX);
+    show_consequences(json);
+}
+
+/* Names the person whom --forward-to has meant. An address speaks for itself. */
+static void show_forwarding(struct ctl *ctl, const char *typed, const char *leaver)
+{
+    int status = EXIT_DONE;
+    const char *dn =
+        conf_typed_kind(typed) == CONF_TYPED_NAME ? resolve_person(ctl, typed, &status) : NULL;
+
+    print_fact("New mail", "goes to %s, until you delete the contact %s",
+               dn ? conf_dn_leaf(dn) : typed, leaver);
+}
+
+static void show_outcome(struct ctl *ctl, const json_t *person, const char *heir)
 {
     const long long entries = x4_json_int(person, "entries");
+    const char *forward_to = args_option(&ctl->args, "forward-to");
 
-    print_line(stdout, "%s has left, in revision %lld.", x4_json_text_or(person, "name", ""),
-               revision);
     if (heir && entries)
-        print_line(stdout, "%lld %s now in the mailbox %s.", entries,
+        print_fact("Old mail", "%lld %s now in the mailbox %s", entries,
                    entries == 1 ? "entry is" : "entries are", conf_dn_leaf(heir));
-    if (args_option(args, "forward-to"))
-        print_line(stdout, "Future mail goes to %s, until the contact of that name is deleted.",
-                   args_option(args, "forward-to"));
+    if (forward_to)
+        show_forwarding(ctl, forward_to, x4_json_text_or(person, "name", ""));
 }
 
 static int send_leave(struct ctl *ctl, const json_t *person)
@@ -74,12 +100,14 @@ static int send_leave(struct ctl *ctl, const json_t *person)
     request_append_dn(&r, NULL, dn);
     buf_text(&r.target, "/leave");
     request_set_json(&r, body);
-    if (!request_change(&r, show_changes) || args_option(args, "dry-run"))
+    if (!request_change(&r, show_removal) || args_option(args, "dry-run"))
         return request_end(&r);
     if (!ctl->json)
-        show_outcome(args, person, heir, x4_json_int(r.json, "revision"));
+        show_outcome(ctl, person, heir);
     if (args_option(args, "delete-mail"))
         r.status = delete_mail(ctl, dn, x4_json_int(r.json, "revision"));
+    else if (!ctl->json && !heir)
+        suggest_revert(r.json);
     return request_end(&r);
 }
 
@@ -95,13 +123,8 @@ int cmd_leave(struct ctl *ctl)
     request_append_dn(&r, NULL, resolve_person(ctl, ctl->args.word[0], &r.status));
     if (!request_send(&r))
         return request_end(&r);
-    if (!ctl->json) {
-        show_person(r.json);
-        printf("\n");
-        fflush(stdout);
-    }
     if (fates == 0 && x4_json_int(r.json, "entries") && !args_option(&ctl->args, "dry-run"))
-        r.status = ask_for_fate(r.json);
+        r.status = ask_for_fate(ctl, r.json);
     else
         r.status = send_leave(ctl, r.json);
     return request_end(&r);

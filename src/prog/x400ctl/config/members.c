@@ -3,7 +3,7 @@
  * moment, so two people who do so at once both succeed. */
 #include "prog/x400ctl/config/config.h"
 
-#include "conf/schema/dn.h"
+#include "prog/x400ctl/output/answer.h"
 
 static void show_members_changed(const json_t *json)
 {
@@ -12,11 +12,11 @@ static void show_members_changed(const json_t *json)
     const size_t count = json_array_size(json_object_get(members, "to"));
 
     if (change) {
-        print_line(stdout, "%s: %zu member%s", conf_dn_leaf(x4_json_text(change, "object")), count,
-                   count == 1 ? "" : "s");
+        print_change_verdict(json, "Changed", "change", "the list %s to have %zu member%s",
+                             changed_name(change), count, plural_s((long long)count));
         show_list_difference(members, "    ");
     } else {
-        printf("nothing to change: whom you name is a member already\n");
+        print_no_change("whom you name is a member already");
     }
     show_consequences(json);
 }

@@ -5,6 +5,7 @@
 #include "base/limits.h"
 #include "conf/schema/dn.h"
 #include "oraddr/readable.h"
+#include "prog/x400ctl/output/answer.h"
 #include "prog/x400ctl/request/paging.h"
 
 #include <string.h>
@@ -89,7 +90,7 @@ static void show_people(const json_t *people)
     size_t i;
 
     buf_init(&text, LINE_MAX_LEN);
-    table_begin(&table, "=NAME|=KIND|~MEMBER OF|~AWAY|+ADDRESS");
+    table_begin(&table, "=NAME|=KIND|~MEMBER OF|~AWAY|ADDRESS");
     json_array_foreach(people, i, person) add_row(&table, person, &text);
     table_end(&table, "nobody was found; x400ctl add mailbox NAME makes a mailbox");
     buf_free(&text);
@@ -97,11 +98,10 @@ static void show_people(const json_t *people)
 
 /* ---- one person ------------------------------------------------------------------------------ */
 
-static void say(struct buf *sentence)
+static void say(const char *label, struct buf *text)
 {
-    if (sentence->len && buf_cstr(sentence))
-        print_wrapped(buf_cstr(sentence), 0);
-    buf_reset(sentence);
+    print_fact(label, "%.*s", SLICE_ARG(buf_view(text)));
+    buf_reset(text);
 }
 
 static void put_count(long long count, const char *one, const char *many, struct buf *out)
@@ -116,6 +116,7 @@ static void say_what(const json_t *person, struct buf *s)
 {
     const char *name = x4_json_text_or(person, "name", "");
     const char *display_name = x4_json_text_or(person, "display-name", "");
+    struct verdict v;
 
     buf_text(s, name);
     if (*display_name && strcmp(display_name, name) != 0)
@@ -131,29 +132,21 @@ static void say_what(const json_t *person, struct buf *s)
         if (x4_json_int(person, "unread"))
             buf_printf(s, ", %lld unread", x4_json_int(person, "unread"));
     }
-    buf_text(s, ".");
-    say(s);
-}
-
-static void show_address(const char *label, const char *address, struct buf *s)
-{
-    if (address) {
-        put_address(address, s);
-        print_line(stdout, "  %-10s%.*s", label, SLICE_ARG(buf_view(s)));
-    }
+    verdict_set(&v, "idle", "%.*s", SLICE_ARG(buf_view(s)));
+    print_verdict(&v);
     buf_reset(s);
 }
 
-static void show_addresses(const json_t *person, struct buf *s)
+static void show_addresses(const json_t *person)
 {
-    const char *label = x4_json_text_is(person, "kind", "contact") ? "Here" : "Also";
+    const bool is_contact = x4_json_text_is(person, "kind", "contact");
     json_t *other;
     size_t i;
 
-    show_address("Address", x4_json_text(person, "address"), s);
+    print_member_fact(is_contact ? "Stands for" : "Address", person, "address");
     json_array_foreach(json_object_get(person, "other-addresses"), i, other)
-        show_address(label, json_string_value(other), s);
-    show_address("Internet", x4_json_text(person, "internet-address"), s);
+        print_fact(is_contact && i == 0 ? "Address" : "", "%s", json_string_value(other));
+    print_member_fact("Internet", person, "internet-address");
 }
 
 /* For a deputy who has nothing to do now: "when the mailbox is full or disabled". */
@@ -178,21 +171,19 @@ static void say_absence(const json_t *person, struct buf *s)
 
     if (!deputy)
         return;
-    if (x4_json_text_is(person, "away", "no")) {
-        buf_text(s, "Not away. The deputy is ");
-        put_address(x4_json_text(deputy, "name"), s);
-        put_occasions(deputy, s);
-        buf_text(s, ".");
-    } else {
-        buf_text(s, x4_json_text_is(person, "away", "now") ? "Away" : "Will be away");
+    if (!x4_json_text_is(person, "away", "no")) {
+        buf_text(s, x4_json_text_is(person, "away", "now") ? "now" : "not yet, but");
         put_period(person, s);
-        buf_text(s, ": ");
-        put_address(x4_json_text(deputy, "name"), s);
-        buf_text(s, x4_json_flag(deputy, "deliver-to-both")
-                        ? " gets a copy, and the mailbox keeps the mail."
-                        : " gets the mail instead.");
+        say("Away", s);
     }
-    say(s);
+    put_address(x4_json_text(deputy, "name"), s);
+    if (x4_json_text_is(person, "away", "no"))
+        put_occasions(deputy, s);
+    else
+        buf_text(s, x4_json_flag(deputy, "deliver-to-both")
+                        ? " gets a copy, and the mailbox keeps the mail"
+                        : " gets the mail instead");
+    say("Deputy", s);
 }
 
 static void put_represented(const json_t *item, struct buf *out)
@@ -208,15 +199,10 @@ static void put_naming(const json_t *item, struct buf *out)
                x4_json_text_or(item, "class", ""), leaf_of(item, "object"));
 }
 
-static bool say_some(const json_t *some, const char *opening, item_fn *put, struct buf *s)
+static void say_some(const json_t *some, const char *label, item_fn *put, struct buf *s)
 {
-    if (x4_json_int(some, "count") == 0)
-        return false;
-    buf_text(s, opening);
     put_some(some, NAMED_IN_A_SENTENCE, put, s);
-    buf_text(s, ".");
-    say(s);
-    return true;
+    say(label, s);
 }
 
 void show_person(const json_t *person)
@@ -225,12 +211,11 @@ void show_person(const json_t *person)
 
     buf_init(&s, LINE_MAX_LEN);
     say_what(person, &s);
-    show_addresses(person, &s);
+    show_addresses(person);
     say_absence(person, &s);
-    if (!say_some(json_object_get(person, "member-of"), "Member of ", put_membership, &s))
-        printf("Member of no list.\n");
-    say_some(json_object_get(person, "deputy-of"), "Deputy of ", put_represented, &s);
-    say_some(json_object_get(person, "named-in"), "Also named as ", put_naming, &s);
+    say_some(json_object_get(person, "member-of"), "Member of", put_membership, &s);
+    say_some(json_object_get(person, "deputy-of"), "Deputy of", put_represented, &s);
+    say_some(json_object_get(person, "named-in"), "Named as", put_naming, &s);
     buf_free(&s);
 }
 

@@ -3,6 +3,7 @@
  * x400d reads and writes the file, so only its octets pass through here. */
 #include "prog/x400ctl/config/config.h"
 
+#include "prog/x400ctl/output/answer.h"
 #include "terminal/terminal.h"
 
 #include <string.h>
@@ -13,14 +14,17 @@ void show_sheet_report(const json_t *json)
 {
     const json_t *sheet = json_object_get(json, "sheet");
     const long long rows = x4_json_int(sheet, "rows");
+    struct verdict v;
     json_t *sentence;
     size_t i;
 
     if (!sheet)
         return;
-    printf("%lld %s: %s.\n", rows, rows == 1 ? "row" : "rows", x4_json_text(sheet, "summary"));
+    verdict_set(&v, "idle", "%lld row%s: %s%s", rows, plural_s(rows),
+                x4_json_text_or(sheet, "summary", ""), output_is_for_people() ? "" : ".");
+    print_verdict(&v);
     json_array_foreach(json_object_get(sheet, "not-taken"), i, sentence)
-        printf("%s\n", json_string_value(sentence));
+        print_wrapped(json_string_value(sentence), 0);
 }
 
 static void show_import(const json_t *json)
@@ -28,6 +32,7 @@ static void show_import(const json_t *json)
     show_sheet_report(json);
     show_difference(json, SIZE_MAX);
     show_consequences(json);
+    suggest_revert(json);
 }
 
 int cmd_import(struct ctl *ctl)
@@ -44,10 +49,7 @@ int cmd_import(struct ctl *ctl)
     if (!ctl->json && !args_option(&ctl->args, "all"))
         request_add_int(&r, "limit", SHOWN_OBJECTS);
     r.upload = (struct upload){.content_type = "text/csv", .body = buf_view(&saved)};
-    if (request_change(&r, show_import) && !ctl->json && !args_option(&ctl->args, "dry-run") &&
-        json_array_size(json_object_get(r.json, "changes")))
-        printf("Applied as revision %lld; x400ctl revision revert %lld takes it back.\n",
-               x4_json_int(r.json, "revision"), x4_json_int(r.json, "revision"));
+    request_change(&r, show_import);
     buf_free(&saved);
     return request_end(&r);
 }

@@ -16,11 +16,12 @@ enum { ARENA_MAX = 256 * 1024 * 1024, PIECE = 64 * 1024 };
 
 static void show_mailboxes(const json_t *json)
 {
-    static const struct column columns[] = {{"name", "NAME", table_add_member},
-                                            {"entries", ">ENTRIES", table_add_member},
-                                            {"unread", ">UNREAD", table_add_member},
-                                            {"mailbox", "MAILBOX", table_add_member},
-                                            {NULL}};
+    const struct column columns[] = {
+        {"name", "NAME", table_add_member},
+        {"entries", ">ENTRIES", table_add_member},
+        {"unread", ">UNREAD", table_add_member},
+        {"mailbox", output_is_for_people() ? NULL : "MAILBOX", table_add_member},
+        {NULL}};
 
     show_list(json, columns, "no mailboxes");
 }

@@ -7,6 +7,7 @@
 #include "clock/clock.h"
 #include "ipm/show/internet_mail.h"
 #include "ipm/show/show.h"
+#include "mts/identifier_text.h"
 #include "oraddr/oraddr.h"
 #include "prog/x400ctl/output/answer.h"
 
@@ -214,6 +215,21 @@ static void show_lists(const json_t *entry)
     show_line("Your list:", x4_json_text(entry, "reporting-list"));
 }
 
+/* A report does not carry the subject. People get the identifier as "x400ctl track" takes it. */
+static void show_reported(const json_t *entry)
+{
+    const char *id = x4_json_text(entry, "subject-mts-id");
+    char local[256];
+
+    if (id && output_is_for_people()) {
+        snprintf(local, sizeof(local), "%.*s", SLICE_ARG(mts_identifier_local_text(slice_str(id))));
+        show_line("Report on:", local);
+        show_line("Content:", x4_json_text(entry, "content-identifier"));
+    } else {
+        show_line("Report on:", id);
+    }
+}
+
 static void show_for_reader(const json_t *entry, struct slice content)
 {
     const char *priority = x4_json_text(entry, "priority");
@@ -226,7 +242,7 @@ static void show_for_reader(const json_t *entry, struct slice content)
     if (label)
         show_line(label, sender);
     show_lists(entry);
-    show_line("Report on:", x4_json_text(entry, "subject-mts-id"));
+    show_reported(entry);
     if (priority && strcmp(priority, "normal") != 0)
         show_line("Priority:", priority);
     show_receipt(json_object_get(entry, "receipt"));

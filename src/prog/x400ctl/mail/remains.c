@@ -8,7 +8,7 @@ static void show_remains(const json_t *json)
     static const struct column columns[] = {
         {"id", ">NUMBER", table_add_member},       {"revision", ">REVISION", table_add_member},
         {"entries", ">ENTRIES", table_add_member}, {"unread", ">UNREAD", table_add_member},
-        {"mailbox", "MAILBOX", table_add_member},  {NULL}};
+        {"mailbox", "MAILBOX", table_add_name},    {NULL}};
 
     show_list(json, columns, "no removed mailbox has left entries");
 }
@@ -32,7 +32,11 @@ int cmd_remains_export(struct ctl *ctl)
 
 static void show_given(const json_t *json)
 {
-    print_line(stdout, "given to %s", x4_json_text_or(json, "mailbox", ""));
+    struct buf space;
+
+    print_line(stdout, "given to %s",
+               text_with_names(x4_json_text_or(json, "mailbox", ""), &space));
+    buf_free(&space);
 }
 
 int cmd_remains_give(struct ctl *ctl)

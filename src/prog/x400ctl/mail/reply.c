@@ -7,6 +7,7 @@
 #include "base/error.h"
 #include "base/limits.h"
 #include "ipm/write/notification.h"
+#include "mts/identifier_text.h"
 #include "ua/reply_check.h"
 #include "ua/submission.h"
 
@@ -14,7 +15,13 @@
 
 static void show_confirmed(const json_t *receipt)
 {
-    print_line(stdout, "receipt sent as %s", x4_json_text_or(receipt, "mts-id", "?"));
+    const char *mts_id = x4_json_text_or(receipt, "mts-id", "?");
+
+    if (output_is_for_people())
+        print_line(stdout, "The receipt is submitted; x400ctl track %.*s shows its way",
+                   SLICE_ARG(mts_identifier_local_text(slice_str(mts_id))));
+    else
+        print_line(stdout, "receipt sent as %s", mts_id);
 }
 
 int cmd_mailbox_confirm(struct ctl *ctl)

@@ -1,12 +1,10 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The commands that list connectors and associations, give orders to a connector, and explain a
- * route. */
+/* The commands that list connectors and associations, and give orders to a connector. */
 #include "prog/x400ctl/operate/operate.h"
 
 #include "api/spec/columns.h"
 #include "conf/directory/directory.h"
 
-#include <stdlib.h>
 #include <string.h>
 
 static void show_connectors(const json_t *json)
@@ -23,16 +21,6 @@ int cmd_connector_list(struct ctl *ctl)
     return get_and_show(ctl, "/v1/connectors", show_connectors);
 }
 
-/* Begins a request about the connector that the command names, with something behind its path. */
-static struct request connector_request(struct ctl *ctl, const char *method, const char *behind)
-{
-    struct request r = request_begin(ctl, method, "/v1/connectors");
-
-    request_append_dn(&r, "connector", ctl->args.word[0]);
-    buf_text(&r.target, behind);
-    return r;
-}
-
 static void show_done(const json_t *json)
 {
     const json_t *warnings = json_object_get(json, "warnings");
@@ -43,24 +31,65 @@ static void show_done(const json_t *json)
     json_array_foreach(warnings, i, item) printf("warning: %s\n", json_string_value(item));
 }
 
-/* The second word of the command, such as "open", is the last step of the path. */
+static void tell_done(const struct ctl *ctl, const json_t *json, const char *dn)
+{
+    static const struct {
+        const char *command, *state, *undo;
+    } orders[] = {{"open", "is calling its peer", NULL},
+                  {"collect", "is calling its peer for mail", NULL},
+                  {"close", "is releasing its associations", NULL},
+                  {"enable", "is enabled", NULL},
+                  {"disable", "is disabled", "enable"},
+                  {"pause", "is paused", "resume"},
+                  {"resume", "is no longer paused", NULL}};
+    const char *command = ctl->args.command->name + strlen("connector ");
+    struct verdict v;
+    json_t *warning;
+    size_t n = 0, i;
+
+    while (n + 1 < sizeof(orders) / sizeof(orders[0]) && strcmp(orders[n].command, command) != 0)
+        n++;
+    verdict_set(&v, "ok", "“%s” %s", conf_dn_leaf(dn), orders[n].state);
+    print_verdict(&v);
+    json_array_foreach(json_object_get(json, "warnings"), i, warning)
+        print_fact("Warning", "%s", json_string_value(warning));
+    if (orders[n].undo)
+        suggest_command("when it is to send again", "connector", orders[n].undo, conf_dn_leaf(dn),
+                        NULL);
+}
+
+/* The second word of the command, such as "open", is the last step of the path. Takes the reference
+ * to the body, which may be NULL. */
+static int give_order(struct ctl *ctl, json_t *body)
+{
+    struct request r = request_begin(ctl, "POST", "/v1/connectors");
+    const char *dn = resolve(ctl, "connector", ctl->args.word[0], &r.status);
+
+    request_append_dn(&r, NULL, dn);
+    buf_printf(&r.target, "/%s", ctl->args.command->name + strlen("connector "));
+    if (body)
+        request_set_json(&r, body);
+    if (ctl->json || !output_is_for_people())
+        return request_show(&r, show_done);
+    if (request_send(&r))
+        tell_done(ctl, r.json, dn);
+    if (r.is_incomplete)
+        complain_of_missing_nodes();
+    return request_end(&r);
+}
+
 int cmd_connector_action(struct ctl *ctl)
 {
-    struct request r = connector_request(ctl, "POST", "/");
-
-    buf_text(&r.target, ctl->args.command->name + strlen("connector "));
-    return request_show(&r, show_done);
+    return give_order(ctl, NULL);
 }
 
 int cmd_connector_pause(struct ctl *ctl)
 {
-    struct request r = connector_request(ctl, "POST", "/pause");
     json_t *body = json_pack("{s:b}", "urgent-passes", !args_option(&ctl->args, "urgent-too"));
 
     if (args_option(&ctl->args, "until"))
         json_object_set_new(body, "until-ms", json_integer(args_time(&ctl->args, "until")));
-    request_set_json(&r, body);
-    return request_show(&r, show_done);
+    return give_order(ctl, body);
 }
 
 static void add_tls(struct table *table, const json_t *object, const char *name)
@@ -90,63 +119,4 @@ static void show_associations(const json_t *json)
 int cmd_associations(struct ctl *ctl)
 {
     return get_and_show(ctl, "/v1/associations", show_associations);
-}
-
-static void show_fact(const char *label, const char *text, const char *remark)
-{
-    if (text)
-        print_line(stdout, "%-12s %s%s%s", label, text, remark ? ": " : "", remark ? remark : "");
-}
-
-static void show_route(const json_t *json)
-{
-    const char *chosen = x4_json_text(json, "chosen");
-    struct table table;
-    size_t i;
-    json_t *c;
-
-    show_fact("address", x4_json_text(json, "normal-form"), NULL);
-    json_array_foreach(json_object_get(json, "redirections"), i, c)
-        show_fact("to deputy", x4_json_text(c, "to"), x4_json_text(c, "why"));
-    if (x4_json_text(json, "copy-to"))
-        show_fact("copy to", x4_json_text(json, "copy-to"), "the mailbox delivers to both");
-    printf("\n");
-    table_begin(&table, "=|CONNECTOR|ADDRESS SPACE|>COST|=USABLE|+WHY");
-    json_array_foreach(json_object_get(json, "candidates"), i, c)
-    {
-        const char *name = x4_json_text(c, "connector");
-        const bool usable = x4_json_flag(c, "usable");
-
-        table_add(&table, usable && name && chosen && strcmp(name, chosen) == 0 ? "=>" : " ");
-        table_add_leaf(&table, c, name ? "connector" : "mailbox");
-        table_add_member(&table, c, "space");
-        table_add_member(&table, c, "cost");
-        table_add_member(&table, c, "usable");
-        table_add_member(&table, c, "why");
-    }
-    table_end(&table, "no connector is a candidate");
-    printf("\n");
-    if (chosen && output_is_for_people())
-        chosen = conf_dn_leaf(chosen);
-    show_fact("goes to", chosen ? chosen : "nowhere: a non-delivery report would be generated",
-              NULL);
-    show_fact("because", x4_json_text(json, "no-route"), NULL);
-    show_fact("or to", x4_json_text(json, "default-recipient"),
-              "the default recipient, if the originator allows it");
-}
-
-int cmd_route(struct ctl *ctl)
-{
-    const struct args *args = &ctl->args;
-    struct request r = request_begin(ctl, "GET", "/v1/route");
-
-    if (!value_check("route", "ADDRESS", args->word[0]))
-        r.status = EXIT_USAGE;
-    request_add(&r, "address", resolve_address(ctl, args->word[0], false, &r.status));
-    request_add(&r, "originator", args_option(args, "from"));
-    request_add_option(&r, "size");
-    request_add(&r, "source", resolve(ctl, "connector", args_option(args, "source"), &r.status));
-    if (request_print(&r, show_route) && !x4_json_text(r.json, "chosen"))
-        r.status = EXIT_REFUSED;
-    return request_end(&r);
 }

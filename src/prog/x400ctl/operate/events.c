@@ -173,7 +173,9 @@ static void show_groups(const json_t *groups)
         table_add_member(&table, last, "number");
         table_add_member(&table, group, "count");
         table_add_leaf(&table, json_object_get(last, "fields"), "connector");
-        table_add_member(&table, last, "text");
+        table_add_member(&table, last,
+                         output_is_for_people() && x4_json_text(last, "summary") ? "summary"
+                                                                                 : "text");
     }
     table_end(&table, "no event matches");
 }
@@ -226,8 +228,7 @@ int cmd_events(struct ctl *ctl)
     if (args_option(&ctl->args, "filter") || args_option(&ctl->args, "groups"))
         return search_events(ctl);
     w.least = args_word(&ctl->args, "severity", 0);
-    if (wants_summaries(ctl) && !args_option(&ctl->args, "follow") &&
-        !args_option(&ctl->args, "after"))
+    if (wants_summaries(ctl) && !args_option(&ctl->args, "after"))
         return show_newest(ctl, w.least);
     status = show_stored(&w);
     while (status == EXIT_DONE && args_option(&ctl->args, "follow")) {

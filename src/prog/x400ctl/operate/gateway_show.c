@@ -72,7 +72,7 @@ static void tell_all(const json_t *all)
     const json_t *worst = first_in_trouble(all);
 
     if (!json_array_size(all)) {
-        print_advice("x400gw(8) says how to set one up for Internet mail.");
+        suggest_command("set one up for Internet mail", "add", "gateway", "DOMAIN", NULL);
         return;
     }
     printf("\n");
@@ -184,7 +184,7 @@ static json_t *pick(const json_t *all, const char *dn)
     complain(0, "%s",
              dn                     ? "that gateway belongs to another MTA"
              : json_array_size(all) ? "there are several gateways; name one of x400ctl gateway list"
-                                    : "this MTA has no gateway; see x400gw(8)");
+                                    : "this MTA has no gateway; x400ctl add gateway makes one");
     return NULL;
 }
 

@@ -85,6 +85,8 @@ static void tell_step(const json_t *step, const json_t *refusal)
     const char *layer = x4_json_text_or(step, "layer", "?");
     const char *result = x4_json_text_or(step, "result", "?");
 
+    if (strcmp(layer, "association") == 0) /* The word is as wide as the column of labels. */
+        layer = x4_json_text_is(step, "result", "released") ? "Unbind" : "Bind";
     if (strstr(x4_json_text_or(refusal, "text", ""), result)) /* It is told below. */
         result = "failed";
     if (x4_json_text(detail, "local"))
@@ -102,6 +104,19 @@ static void tell_step(const json_t *step, const json_t *refusal)
         print_fact(layer, "%s", result);
 }
 
+static bool has_field(const json_t *refusal, const char *name)
+{
+    json_t *field;
+    size_t i;
+
+    json_array_foreach(json_object_get(refusal, "peer-fields"), i, field)
+    {
+        if (slice_eq(slice_str(json_string_value(field)), slice_str(name)))
+            return true;
+    }
+    return false;
+}
+
 /* The member "connector" is not the daemon's; cmd_ping() adds it. */
 static void tell(const json_t *ping)
 {
@@ -115,6 +130,9 @@ static void tell(const json_t *ping)
         return;
     begin_paragraph();
     tell_refusal(refusal);
+    if (x4_json_text_is(refusal, "side", "there") && has_field(refusal, "remote-mta-password"))
+        print_advice("A peer says the same if it has no connector to us yet, or expects our calls "
+                     "from another address. Its own log tells which it is.");
     if (dn)
         suggest_command("see its attributes", "show", "--class", "connector", conf_dn_leaf(dn),
                         NULL);

@@ -35,6 +35,11 @@ int output_width(void);
  * form, "G=Ann; S=Smith; P=ACME; A= ; C=GB"; a script gets the API's. Tables, print_line() and
  * print_wrapped() do this themselves. The result may be in space, which the caller frees. */
 const char *text_for_reader(const char *text, struct buf *space);
+/* For a message that begins with the DN of its subject. People get the objects of that site by
+ * their names alone; a script gets the text as it is. space is as above. */
+const char *text_with_names(const char *text, struct buf *space);
+/* How many octets of a DN name its site, as "/o=ACME/ou=London" does. */
+size_t site_length(const char *dn);
 /* "Ann Smith", where only the person matters. address may be NULL. Returns text. */
 enum { PERSON_MAX = 512 };
 const char *person_text(const char *address, char text[PERSON_MAX]);
@@ -70,6 +75,10 @@ void table_add_time(struct table *table, const json_t *object, const char *name)
 void table_add_mts_id(struct table *table, const json_t *object, const char *name);
 /* Adds a cell with the last value of a DN. */
 void table_add_leaf(struct table *table, const json_t *object, const char *name);
+/* The same, but a script gets the whole DN. */
+void table_add_name(struct table *table, const json_t *object, const char *name);
+/* Adds a cell with an O/R address, of which people get only the person. */
+void table_add_person(struct table *table, const json_t *object, const char *name);
 /* A column of show_list(), which prints a table with one row for each object of a list. */
 struct column {
     const char *name;  /* of the member; NULL ends the columns */

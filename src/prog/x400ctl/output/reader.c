@@ -7,6 +7,7 @@
 #include "oraddr/readable.h"
 
 #include <stdlib.h>
+#include <string.h>
 #include <sys/ioctl.h>
 #include <unistd.h>
 
@@ -47,6 +48,45 @@ const char *text_for_reader(const char *text, struct buf *space)
     if (!text || !output_is_for_people() || !strchr(text, '/'))
         return text;
     or_text_for_people(slice_str(text), space);
+    return buf_cstr(space) ? buf_cstr(space) : text;
+}
+
+size_t site_length(const char *dn)
+{
+    const char *below = strstr(dn, "/cn=");
+
+    return below ? (size_t)(below - dn) : strlen(dn);
+}
+
+/* Returns where the last value of a DN begins, given its first "/cn=". No value has a slash, and in
+ * a message a colon or a comma ends the DN. */
+static const char *last_value(const char *step)
+{
+    const char *value;
+
+    do {
+        value = step + strlen("/cn=");
+        step = value + strcspn(value, "/:,");
+    } while (strncmp(step, "/cn=", strlen("/cn=")) == 0);
+    return value;
+}
+
+const char *text_with_names(const char *text, struct buf *space)
+{
+    const char *rest = text, *dn;
+    size_t len;
+
+    buf_init(space, MIB);
+    if (!text || !output_is_for_people() || strncmp(text, "/o=", strlen("/o=")) != 0)
+        return text;
+    len = site_length(text);
+    if (!text[len] || memchr(text, ':', len))
+        return text;
+    while ((dn = memmem(rest, strlen(rest), text, len + strlen("/cn="))) != NULL) {
+        buf_append(space, rest, (size_t)(dn - rest));
+        rest = last_value(dn + len);
+    }
+    buf_text(space, rest);
     return buf_cstr(space) ? buf_cstr(space) : text;
 }
 

@@ -164,6 +164,19 @@ void table_add_leaf(struct table *table, const json_t *object, const char *name)
     table_add(table, dn ? conf_dn_leaf(dn) : NULL);
 }
 
+void table_add_name(struct table *table, const json_t *object, const char *name)
+{
+    (output_is_for_people() ? table_add_leaf : table_add_member)(table, object, name);
+}
+
+void table_add_person(struct table *table, const json_t *object, const char *name)
+{
+    const char *address = x4_json_text(object, name);
+    char person[PERSON_MAX];
+
+    table_add(table, address && output_is_for_people() ? person_text(address, person) : address);
+}
+
 /* Returns the width on the screen of the first len octets. It counts code points, which is right
  * for all but wide scripts. */
 static int width_of_head(const char *text, size_t len)

@@ -23,9 +23,9 @@ void print_answer(const struct ctl *ctl, const json_t *answer, const struct answ
     }
     if (form->list_first)
         form->list_first(answer);
-    if (!for_people && form->value_column)
+    if (!for_people && form->value_column > 0)
         print_line(stdout, "%-*s%s", form->value_column, "verdict", v.text);
-    else if (!for_people)
+    else if (!for_people && form->value_column != NO_VERDICT)
         terminal_error("%s", v.text);
     form->list(answer);
 }

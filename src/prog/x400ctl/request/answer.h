@@ -16,9 +16,11 @@ struct answer_form {
     show_fn *list;
     show_fn *list_first; /* lines of the listing that must stay before the verdict; may be NULL */
     /* In a listing of names and values the verdict is one more, with its value in this column. In a
-     * table a script would take it for a row, so with 0 here it goes to standard error. */
+     * table a script would take it for a row, so with 0 here it goes to standard error. With
+     * NO_VERDICT the listing says it already. */
     int value_column;
 };
+enum { NO_VERDICT = -1 };
 
 void print_answer(const struct ctl *ctl, const json_t *answer, const struct answer_form *form);
 /* Sends the request and prints its answer. Returns false if it has failed. */

@@ -81,6 +81,20 @@ int request_end(struct request *r)
 /* ---- sending --------------------------------------------------------------------------------- */
 
 /* The errors of a site file, one a line, as the daemon found them. */
+/* A script gets a mistake in the configuration as a compiler would tell it, with its place first.
+ */
+static void show_reason(const char *text, bool is_mistake)
+{
+    struct buf space;
+
+    text = text_with_names(text, &space);
+    if (is_mistake && !output_is_for_people())
+        print_line(stderr, "%s", text);
+    else
+        complain(0, "%s", text);
+    buf_free(&space);
+}
+
 static int show_refusal(const struct ctl *ctl, unsigned http, const json_t *answer)
 {
     const char *message = x4_json_text(answer, "message");
@@ -97,10 +111,10 @@ static int show_refusal(const struct ctl *ctl, unsigned http, const json_t *answ
         return status;
     }
     if (json_array_size(errors) == 0)
-        return complain(status, "%s",
-                        message ? message : "the MTA refused the request without giving a reason");
+        show_reason(message ? message : "the MTA refused the request without giving a reason",
+                    false);
     for (size_t i = 0; i < json_array_size(errors); i++)
-        print_line(stderr, "%s", x4_json_text_or(json_array_get(errors, i), "text", "?"));
+        show_reason(x4_json_text_or(json_array_get(errors, i), "text", "?"), true);
     if (more > 0)
         fprintf(stderr, "... and %lld more\n", (long long)more);
     return status;

@@ -2,6 +2,7 @@
 /* Which object a short name means, and which O/R address a name or an Internet address means. */
 #include "prog/x400ctl/request/request.h"
 
+#include "base/words.h"
 #include "conf/directory/search.h"
 #include "conf/directory/typed_address.h"
 #include "terminal/terminal.h"
@@ -52,8 +53,7 @@ static void list_candidates(const json_t *objects, const char *const dns[SHOWN],
  * {class}}, the caller's in any case. */
 static int look_up(struct ctl *ctl, const char *kind, const char *name, json_t **objects)
 {
-    struct request r =
-        request_begin(ctl, "GET", "/v1/directory?limit=%d", name ? CANDIDATES : SHOWN + 1);
+    struct request r = request_begin(ctl, "GET", "/v1/directory?limit=%d", CANDIDATES);
     json_t *item;
     size_t i;
 
@@ -66,23 +66,61 @@ static int look_up(struct ctl *ctl, const char *kind, const char *name, json_t *
     return request_end(&r);
 }
 
+/* Returns the name in which at most a third of the typed letters are wrong, or NULL. */
+static const char *nearest_name(json_t *objects, const char *name)
+{
+    unsigned least = (unsigned)strlen(name) / 3 + 1;
+    const char *dn, *nearest = NULL;
+    json_t *object;
+
+    json_object_foreach(objects, dn, object)
+    {
+        const unsigned distance = words_distance(slice_str(name), slice_str(conf_dn_leaf(dn)));
+
+        if (distance < least && distance < WORDS_FAR) {
+            nearest = conf_dn_leaf(dn);
+            least = distance;
+        }
+    }
+    return nearest;
+}
+
+/* The first objects of the classes that people name most. */
+static json_t *usual_objects(struct ctl *ctl)
+{
+    static const char *const kinds[] = {"connector", "mailbox", "list", "contact", "gateway"};
+    json_t *all = json_object(), *some;
+    int status = EXIT_DONE;
+
+    for (size_t i = 0; i < sizeof(kinds) / sizeof(kinds[0]) && status == EXIT_DONE; i++) {
+        status = look_up(ctl, kinds[i], NULL, &some);
+        json_object_update_new(all, some);
+    }
+    return all;
+}
+
 static int not_found(struct ctl *ctl, const char *kind, const char *name)
 {
     json_t *objects = NULL;
     struct buf list;
-    const char *key;
+    const char *key, *near;
     json_t *object;
     size_t n = 0;
 
     if (kind)
         look_up(ctl, kind, NULL, &objects);
+    else if (output_is_for_people())
+        objects = usual_objects(ctl);
+    near = output_is_for_people() ? nearest_name(objects, name) : NULL;
     buf_init(&list, SHOWN_MAX);
     json_object_foreach(objects, key, object)
     {
         if (n++ < SHOWN)
             buf_printf(&list, "%s%s", list.len ? ", " : "", conf_dn_leaf(key));
     }
-    if (!kind)
+    if (near)
+        complain(0, "there is no %s %s; did you mean %s?", kind ? kind : "object", name, near);
+    else if (!kind)
         complain(0, "there is no object %s; x400ctl show lists all, x400ctl add makes one", name);
     else
         complain(0, "there is no %s %s%s%s%s", kind, name, list.len ? "; there is " : "",

@@ -1,0 +1,225 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* "x400ctl add gateway" sets up Internet mail. x400d makes the gateway, its mapping and a connector
+ * to it in one revision. This file writes the other end of that connector, which is the node file
+ * of x400gw. The file comes first, because it is the one that can be taken back without a trace. */
+#include "prog/x400ctl/config/config.h"
+
+#include "conf/schema/dn.h"
+#include "prog/x400ctl/config/new_file.h"
+#include "prog/x400ctl/output/answer.h"
+
+#include <stdlib.h>
+#include <string.h>
+#include <sys/stat.h>
+#include <unistd.h>
+
+#define LOOPBACK "127.0.0.1"
+
+enum { USUAL_PORT = 10102, OPEN_INTERVAL_S = 30, HOST_SIZE = 128 };
+
+struct gateway_plan {
+    struct ctl *ctl;
+    struct place place;
+    char file[PLACE_PATH_SIZE];
+    json_t *status, *stack; /* of the MTA */
+    const char *stack_dn;
+    char mta_host[HOST_SIZE]; /* at which x400gw calls it */
+    int mta_port, port;
+    /* The connector has a password of its own, so x400gw never learns the one that partners get. */
+    json_t *mta_password, *password;
+};
+
+/* ---- the two ends ---------------------------------------------------------------------------- */
+
+/* local is "192.0.2.1:102" or "[::]:102". */
+static void take_listener(struct gateway_plan *p, const char *local)
+{
+    const char *colon = strrchr(local, ':');
+    const int bracket = *local == '[';
+
+    p->mta_port = colon ? (int)strtol(colon + 1, NULL, 10) : 0;
+    snprintf(p->mta_host, HOST_SIZE, "%.*s", colon ? (int)(colon - local) - 2 * bracket : 0,
+             local + bracket);
+    if (!p->mta_host[strspn(p->mta_host, "0.:")])
+        snprintf(p->mta_host, HOST_SIZE, LOOPBACK);
+    p->port = (int)args_int(&p->ctl->args, "port", USUAL_PORT + (p->mta_port == USUAL_PORT));
+}
+
+static int find_mta(struct gateway_plan *p)
+{
+    struct request r = request_begin(p->ctl, "GET", "/v1/status");
+    const json_t *listener;
+
+    p->status = request_send(&r) ? json_incref(r.json) : NULL;
+    if (request_end(&r) != EXIT_DONE)
+        return r.status;
+    listener = json_array_get(json_object_get(p->status, "listeners"), 0);
+    p->stack_dn = x4_json_text(listener, "stack");
+    if (!p->stack_dn)
+        return complain(EXIT_REFUSED, "this MTA listens nowhere, so a gateway could not call it; "
+                                      "see x400ctl status");
+    take_listener(p, x4_json_text_or(listener, "local", ""));
+    r = request_begin(p->ctl, "GET", "/v1/objects");
+    request_append_dn(&r, NULL, p->stack_dn);
+    p->stack = request_send(&r) ? json_incref(json_object_get(r.json, "object")) : NULL;
+    return request_end(&r);
+}
+
+/* A call to an address of this machine comes from that address, unless it is one of loopback. */
+static json_t *connector_attributes(const struct gateway_plan *p)
+{
+    const bool is_loopback = strncmp(p->mta_host, "127.", strlen("127.")) == 0;
+
+    return json_pack("{s:s, s:s, s:O, s:O, s:[s, s*], s:i, s:i}", "stack", p->stack_dn,
+                     "remote-mta-name", "X400GW", "remote-mta-password", p->password,
+                     "local-mta-password", p->mta_password, "remote-hosts", LOOPBACK,
+                     is_loopback ? NULL : p->mta_host, "remote-port", p->port, "open-interval",
+                     OPEN_INTERVAL_S);
+}
+
+/* What is left out has a default that fits the places of the system. */
+static json_t *node_attributes(const struct gateway_plan *p)
+{
+    const char *directory = p->place.directory;
+    char *socket = realpath(p->ctl->socket, NULL);
+    json_t *node = json_pack(
+        "{s:o, s:s*, s:s, s:O, s:o, s:O}", "mta",
+        json_sprintf(strchr(p->mta_host, ':') ? "[%s]:%d" : "%s:%d", p->mta_host, p->mta_port),
+        "mta-t-selector", x4_json_text(p->stack, "t-selector"), "remote-mta-name",
+        x4_json_text(p->status, "mta-name"), "remote-password", p->mta_password, "p1-listen",
+        json_sprintf(LOOPBACK ":%d", p->port), "password", p->password);
+    json_t *rest = place_is_private(&p->place)
+                       ? json_pack("{s:s, s:s+, s:s+}", "control", socket, "state", directory,
+                                   "/gateway", "lmtp", directory, "/lmtp")
+                       : json_pack("{s:[{s:s, s:s}]}", "log", "to", "system", "level", "info");
+
+    free(socket);
+    if (json_object_update_new(node, rest) == 0)
+        return node;
+    json_decref(node);
+    return NULL;
+}
+
+static int write_node_file(const struct gateway_plan *p)
+{
+    char *text = yaml_of_new(node_attributes(p));
+    const bool is_written =
+        text ? place_write(&p->place, p->file,
+                           "# Node file of x400gw: where its neighbours are (x400gw.conf(5)).\n",
+                           text)
+             : complain(false, "--directory is not in UTF-8");
+
+    free(text);
+    return is_written ? EXIT_DONE : EXIT_REFUSED;
+}
+
+/* ---- the answer ------------------------------------------------------------------------------ */
+
+static const json_t *added_of(const json_t *json, const char *class_name)
+{
+    json_t *change;
+    size_t i;
+
+    json_array_foreach(json_object_get(json, "changes"), i, change)
+    {
+        if (x4_json_text_is(change, "class", class_name))
+            return change;
+    }
+    return NULL;
+}
+
+static const char *added_text(const json_t *json, const char *class_name, const char *attribute)
+{
+    const char *text = json_string_value(new_value(added_of(json, class_name), attribute));
+
+    return text ? text : "";
+}
+
+static void show_gateway(const json_t *json)
+{
+    print_change_verdict(json, "Added", "add", "the gateway %s",
+                         changed_name(added_of(json, "gateway")));
+    print_fact("Domain", "%s", added_text(json, "gateway", "domain"));
+    print_fact("Stands for", "%s", added_text(json, "mapping", "or-prefix"));
+    print_fact("Address", "%s", added_text(json, "gateway", "or-address"));
+    print_fact("Connector", "%s", changed_name(added_of(json, "connector")));
+    show_consequences(json);
+}
+
+static void tell_next_steps(const struct gateway_plan *p, const json_t *json)
+{
+    print_fact("File", "%s", p->file);
+    if (place_is_private(&p->place)) {
+        print_advice("Name your mail server in that file, as in smtp: 127.0.0.1:25. Then:");
+        suggest_shell("x400gw -c ", p->file, " &");
+    } else {
+        suggest_shell("x400gw-postfix ", added_text(json, "gateway", "domain"), "");
+        suggest_shell("usermod -aG x400gw ", "postfix", "");
+        suggest_shell("usermod -aG postdrop ", "x400gw", "");
+        suggest_shell("systemctl enable ", "x400gw", "");
+        suggest_shell("systemctl restart x400gw ", "postfix", "");
+    }
+    suggest_command("test it", "ping", changed_name(added_of(json, "connector")), NULL);
+}
+
+/* ---- the command ----------------------------------------------------------------------------- */
+
+static int send_order(const struct gateway_plan *p, json_t *attributes)
+{
+    const struct args *args = &p->ctl->args;
+    const char *name = args_option(args, "name");
+    const bool is_real = !args_option(args, "dry-run");
+    struct request r = request_begin(p->ctl, "POST", "/v1/objects");
+    json_t *order = json_pack("{s:s, s:s, s:s, s:O, s:o}", "class", "gateway", "name",
+                              name ? name : "Internet", "site", p->stack_dn, "attributes",
+                              attributes, "connector", connector_attributes(p));
+    bool has_file;
+
+    if (!order || json_object_set_new(attributes, "domain", json_string(args->word[0])) != 0)
+        r.status = complain(EXIT_USAGE, "an argument is not in UTF-8");
+    else if (is_real)
+        r.status = write_node_file(p);
+    has_file = is_real && r.status == EXIT_DONE;
+    request_set_json(&r, order);
+    if (!request_change(&r, show_gateway) && has_file)
+        unlink(p->file);
+    else if (has_file && !p->ctl->json)
+        tell_next_steps(p, r.json);
+    return request_end(&r);
+}
+
+static int find_file(struct gateway_plan *p)
+{
+    const int status = place_find(&p->place, args_option(&p->ctl->args, "directory"), "x400gw");
+    struct stat there;
+
+    snprintf(p->file, sizeof(p->file), "%s/gateway.yaml", p->place.directory);
+    if (status != EXIT_DONE || lstat(p->file, &there) != 0)
+        return status;
+    return complain(EXIT_REFUSED,
+                    "%s exists, so a gateway has been set up here; nothing was changed. See "
+                    "x400ctl gateway show",
+                    p->file);
+}
+
+int cmd_add_gateway(struct ctl *ctl)
+{
+    struct gateway_plan p = {ctl, .mta_password = new_password(), .password = new_password()};
+    int status;
+    json_t *attributes = read_assignments(ctl, 1, &status);
+
+    if (status == EXIT_DONE && (!p.mta_password || !p.password))
+        status = complain(EXIT_TEMPORARY, "no password could be made");
+    if (status == EXIT_DONE)
+        status = find_file(&p);
+    if (status == EXIT_DONE)
+        status = find_mta(&p);
+    if (status == EXIT_DONE)
+        status = send_order(&p, attributes);
+    json_decref(attributes);
+    json_decref(p.status);
+    json_decref(p.stack);
+    json_decref(p.mta_password);
+    json_decref(p.password);
+    return status;
+}

@@ -1,0 +1,295 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* Prints the answer to a change of the configuration: what differs, and what follows from it. A
+ * script gets the difference with DNs. People get a verdict first, and names. */
+#include "prog/x400ctl/config/config.h"
+
+#include "conf/directory/directory.h"
+#include "prog/x400ctl/output/answer.h"
+
+#include <stdarg.h>
+#include <string.h>
+
+enum { SHORT_LIST = 3, VALUES_SHOWN = 20, READABLE_OBJECTS = 200 };
+
+static const struct kind {
+    const char *change, *mark, *done, *verb;
+} kinds[] = {{"added", "+", "Added", "add"},
+             {"removed", "-", "Removed", "remove"},
+             {"changed", "*", "Changed", "change"}};
+
+static const struct kind *kind_of(const json_t *change)
+{
+    size_t i = 0;
+
+    while (i + 1 < sizeof(kinds) / sizeof(kinds[0]) &&
+           !x4_json_text_is(change, "change", kinds[i].change))
+        i++;
+    return &kinds[i];
+}
+
+const char *changed_name(const json_t *change)
+{
+    return conf_dn_leaf(x4_json_text_or(change, "object", ""));
+}
+
+json_t *new_value(const json_t *change, const char *attribute)
+{
+    return json_object_get(json_object_get(json_object_get(change, "attributes"), attribute), "to");
+}
+
+/* ---- the difference -------------------------------------------------------------------------- */
+
+static const char *item_text(const json_t *item, struct buf *text)
+{
+    buf_reset(text);
+    value_text(item, text);
+    return buf_cstr(text) ? buf_cstr(text) : "...";
+}
+
+/* Prints the items of a list that another one lacks, and returns how many they are. */
+static size_t show_missing(const json_t *list, const json_t *other, const char *indent, char sign)
+{
+    json_t *there = json_object(), *item;
+    size_t i, count = 0;
+    struct buf text;
+
+    buf_init(&text, PATH_MAX_LEN);
+    json_array_foreach(other, i, item) json_object_set(there, item_text(item, &text), item);
+    json_array_foreach(list, i, item)
+    {
+        if (!json_object_get(there, item_text(item, &text)) && count++ < VALUES_SHOWN)
+            print_line(stdout, "%s%c %s", indent, sign, item_text(item, &text));
+    }
+    if (count > VALUES_SHOWN)
+        printf("%s%c ... and %zu more\n", indent, sign, count - VALUES_SHOWN);
+    buf_free(&text);
+    json_decref(there);
+    return count;
+}
+
+void show_list_difference(const json_t *change, const char *indent)
+{
+    const json_t *from = json_object_get(change, "from"), *to = json_object_get(change, "to");
+    const size_t added = show_missing(to, from, indent, '+');
+
+    if (show_missing(from, to, indent, '-') + added == 0)
+        printf("%s(in another order)\n", indent);
+}
+
+/* Nobody finds the one new member by comparing two long lists. A script gets them all the same. */
+static bool show_long_list(const char *name, const json_t *change)
+{
+    const size_t from = json_array_size(json_object_get(change, "from"));
+    const size_t to = json_array_size(json_object_get(change, "to"));
+
+    if (!output_is_for_people() || (from <= SHORT_LIST && to <= SHORT_LIST) ||
+        json_array_size(json_object_get(change, "default")) > 0)
+        return false;
+    printf("    %s: %zu -> %zu\n", name, from, to);
+    show_list_difference(change, "        ");
+    return true;
+}
+
+/* What stands for an attribute that is not set. A list without items has no default to speak of. */
+static const char *unset_text(const json_t *change, const char *other_side)
+{
+    const bool is_list = json_is_array(json_object_get(change, other_side));
+
+    return output_is_for_people() && is_list && !json_array_size(json_object_get(change, "default"))
+               ? "(none)"
+               : "(default)";
+}
+
+static void show_attributes(const json_t *attributes)
+{
+    const char *name;
+    json_t *change;
+
+    json_object_foreach((json_t *)(uintptr_t)attributes, name, change)
+    {
+        struct buf from, to;
+
+        if (show_long_list(name, change))
+            continue;
+        buf_init(&from, PATH_MAX_LEN);
+        buf_init(&to, PATH_MAX_LEN);
+        value_text(json_object_get(change, "from"), &from);
+        value_text(json_object_get(change, "to"), &to);
+        print_line(stdout, "    %s: %s -> %s%s", name,
+                   from.len && buf_cstr(&from) ? buf_cstr(&from) : unset_text(change, "to"),
+                   to.len && buf_cstr(&to) ? buf_cstr(&to) : unset_text(change, "from"),
+                   x4_json_text_is(change, "reload", "restart") ? "   (after a restart)" : "");
+        buf_free(&from);
+        buf_free(&to);
+    }
+}
+
+/* Names are enough for people, unless the changes are in several sites. */
+static bool wants_names(const json_t *changes)
+{
+    const char *first = x4_json_text_or(json_array_get(changes, 0), "object", "");
+    const size_t len = site_length(first);
+    json_t *item;
+    size_t i;
+
+    json_array_foreach(changes, i, item)
+    {
+        const char *dn = x4_json_text_or(item, "object", "");
+
+        if (site_length(dn) != len || strncmp(dn, first, len) != 0)
+            return false;
+    }
+    return output_is_for_people();
+}
+
+static void show_object(const json_t *item, bool by_name)
+{
+    const char *new_dn = x4_json_text(item, "renamed-to");
+    const char *mark = new_dn ? ">" : kind_of(item)->mark;
+    const char *class_name = x4_json_text_or(item, "class", "");
+
+    if (by_name)
+        printf("  %s %s %s", mark, class_name, changed_name(item));
+    else
+        printf("%s %s (%s)", mark, x4_json_text_or(item, "object", ""), class_name);
+    printf("%s%s\n", new_dn ? " is renamed to " : "", new_dn ? conf_dn_leaf(new_dn) : "");
+    if (*mark == '*')
+        show_attributes(json_object_get(item, "attributes"));
+}
+
+void show_difference(const json_t *json, size_t most)
+{
+    const json_t *changes = json_object_get(json, "changes");
+    const json_t *sheet = json_object_get(json, "sheet"); /* then x400d may have left some out */
+    const size_t count = sheet ? (size_t)x4_json_int(sheet, "changes") : json_array_size(changes);
+    const bool by_name = wants_names(changes);
+    size_t i;
+
+    for (i = 0; i < json_array_size(changes) && i < most; i++) {
+        if (!x4_json_text(json_array_get(changes, i), "renamed-from"))
+            show_object(json_array_get(changes, i), by_name);
+    }
+    if (i < count)
+        printf("%s... and %zu more\n", by_name ? "  " : "", count - i);
+}
+
+/* ---- the consequences ------------------------------------------------------------------------ */
+
+static void show_warning(const char *text)
+{
+    struct buf space;
+
+    if (output_is_for_people())
+        print_fact("Warning", "%s", text_with_names(text, &space));
+    else
+        print_line(stdout, "warning: %s", text_with_names(text, &space));
+    buf_free(&space);
+}
+
+static void show_changed_route(const json_t *route)
+{
+    const char *from = x4_json_text(route, "from"), *to = x4_json_text(route, "to");
+    size_t i;
+    json_t *item;
+
+    printf("another route for %lld queued: ", x4_json_int(route, "count"));
+    print_safe(stdout, from ? conf_dn_leaf(from) : "?");
+    printf(" -> ");
+    print_safe(stdout, to ? conf_dn_leaf(to) : "(no route)");
+    json_array_foreach(json_object_get(route, "sample"), i, item)
+    {
+        print_labelled("\n    ", item, "id");
+        print_labelled("  ", item, "recipient");
+    }
+    printf("%s\n", x4_json_int(route, "count") > (int64_t)i ? "\n    ..." : "");
+}
+
+void show_consequences(const json_t *json)
+{
+    const json_t *queued = json_object_get(json, "queued");
+    size_t i;
+    json_t *item;
+
+    json_array_foreach(json_object_get(json, "warnings"), i, item)
+        show_warning(json_string_value(item));
+    json_array_foreach(json_object_get(json, "not-reverted"), i, item)
+    {
+        print_labelled("not reverted: ", item, "object");
+        print_labelled(": ", item, "attribute");
+        print_labelled(": ", item, "why");
+        printf("\n");
+    }
+    json_array_foreach(json_object_get(queued, "routes"), i, item) show_changed_route(item);
+    if (x4_json_int(queued, "not-examined"))
+        printf("%lld queued messages were not examined\n", x4_json_int(queued, "not-examined"));
+}
+
+/* ---- whole answers --------------------------------------------------------------------------- */
+
+void print_change_verdict(const json_t *json, const char *done, const char *verb,
+                          const char *format, ...)
+{
+    const bool is_planned = x4_json_flag(json, "dry-run");
+    struct verdict v;
+    char subject[sizeof(v.text)];
+    va_list args;
+
+    va_start(args, format);
+    vsnprintf(subject, sizeof(subject), format, args);
+    va_end(args);
+    verdict_set(&v, is_planned ? "idle" : "ok", "%s%s %s", is_planned ? "This would " : "",
+                is_planned ? verb : done, subject);
+    print_verdict(&v);
+}
+
+void print_no_change(const char *why)
+{
+    struct verdict v;
+
+    verdict_set(&v, "idle", "Nothing to change%s%s", *why ? ": " : "", why);
+    print_verdict(&v);
+}
+
+void suggest_revert(const json_t *json)
+{
+    char revision[24];
+
+    snprintf(revision, sizeof(revision), "%lld", x4_json_int(json, "revision"));
+    if (!x4_json_flag(json, "dry-run") && json_array_size(json_object_get(json, "changes")))
+        suggest_command("if you want to take it back", "revision", "revert", revision, NULL);
+}
+
+/* Whoever has set an attribute sees its old value, and needs no advice on how to get it back. */
+static void tell_changes(const json_t *json)
+{
+    const json_t *changes = json_object_get(json, "changes"), *first = json_array_get(changes, 0);
+    const bool is_one = json_array_size(changes) == 1;
+    const bool is_edit = is_one && x4_json_text_is(first, "change", "changed");
+
+    if (!first)
+        print_no_change("");
+    else if (is_one)
+        print_change_verdict(json, kind_of(first)->done, kind_of(first)->verb, "the %s %s",
+                             x4_json_text_or(first, "class", "object"), changed_name(first));
+    else
+        print_change_verdict(json, "Changed", "change", "%zu objects", json_array_size(changes));
+    if (is_edit)
+        show_attributes(json_object_get(first, "attributes"));
+    else if (!is_one)
+        show_difference(json, READABLE_OBJECTS);
+    show_consequences(json);
+    if (!is_edit)
+        suggest_revert(json);
+}
+
+void show_changes(const json_t *json)
+{
+    if (output_is_for_people()) {
+        tell_changes(json);
+        return;
+    }
+    show_difference(json, SIZE_MAX);
+    if (json_array_size(json_object_get(json, "changes")) == 0)
+        printf("nothing to change\n");
+    show_consequences(json);
+}

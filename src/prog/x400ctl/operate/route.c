@@ -1,0 +1,125 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* "x400ctl route": says where a message to an address would go, and why. */
+#include "prog/x400ctl/operate/operate.h"
+
+#include "conf/schema/dn.h"
+
+#include <string.h>
+
+/* ---- the listing ----------------------------------------------------------------------------- */
+
+static void show_fact(const char *label, const char *text, const char *remark)
+{
+    if (text)
+        print_line(stdout, "%-12s %s%s%s", label, text, remark ? ": " : "", remark ? remark : "");
+}
+
+static void show_route(const json_t *json)
+{
+    const char *chosen = x4_json_text(json, "chosen");
+    struct table table;
+    size_t i;
+    json_t *c;
+
+    show_fact("address", x4_json_text(json, "normal-form"), NULL);
+    json_array_foreach(json_object_get(json, "redirections"), i, c)
+        show_fact("to deputy", x4_json_text(c, "to"), x4_json_text(c, "why"));
+    if (x4_json_text(json, "copy-to"))
+        show_fact("copy to", x4_json_text(json, "copy-to"), "the mailbox delivers to both");
+    printf("\n");
+    table_begin(&table, "=|CONNECTOR|ADDRESS SPACE|>COST|=USABLE|+WHY");
+    json_array_foreach(json_object_get(json, "candidates"), i, c)
+    {
+        const char *name = x4_json_text(c, "connector");
+        const bool usable = x4_json_flag(c, "usable");
+
+        table_add(&table, usable && name && chosen && strcmp(name, chosen) == 0 ? "=>" : " ");
+        table_add_leaf(&table, c, name ? "connector" : "mailbox");
+        table_add_member(&table, c, "space");
+        table_add_member(&table, c, "cost");
+        table_add_member(&table, c, "usable");
+        table_add_member(&table, c, "why");
+    }
+    table_end(&table, "no connector is a candidate");
+    printf("\n");
+    show_fact("goes to", chosen ? chosen : "nowhere: a non-delivery report would be generated",
+              NULL);
+    show_fact("because", x4_json_text(json, "no-route"), NULL);
+    show_fact("or to", x4_json_text(json, "default-recipient"),
+              "the default recipient, if the originator allows it");
+}
+
+/* ---- the answer ------------------------------------------------------------------------------ */
+
+static void judge(const json_t *route, struct verdict *v)
+{
+    const char *chosen = x4_json_text(route, "chosen");
+    const char *kind = x4_json_text(route, "list")      ? "to the list"
+                       : x4_json_text(route, "mailbox") ? "into the mailbox"
+                                                        : "over the connector";
+
+    if (chosen)
+        verdict_set(v, "ok", "It would go %s %s", kind, conf_dn_leaf(chosen));
+    else
+        verdict_set(v, "bad", "It would be returned: %s",
+                    x4_json_text_or(route, "no-route", "there is no route"));
+}
+
+/* Why a connector does not fit matters only where none does. */
+static void tell_candidates(const json_t *route)
+{
+    const char *chosen = x4_json_text_or(route, "chosen", "");
+    json_t *c;
+    size_t i;
+
+    json_array_foreach(json_object_get(route, "candidates"), i, c)
+    {
+        const char *dn = x4_json_text_or(c, "connector", "");
+        const bool is_usable = x4_json_flag(c, "usable");
+
+        if (*chosen && !x4_json_flag(c, "matched"))
+            continue;
+        print_fact(!is_usable                ? "Not over"
+                   : strcmp(dn, chosen) == 0 ? "Over"
+                                             : "Also fits",
+                   "%s, for %s at cost %lld", conf_dn_leaf(dn), x4_json_text_or(c, "space", ""),
+                   x4_json_int(c, "cost"));
+        print_fact("", "%s", x4_json_text_or(c, is_usable ? "passed-over" : "why", ""));
+    }
+}
+
+static void tell(const json_t *route)
+{
+    json_t *redirection;
+    size_t i;
+
+    print_member_fact("Address", route, "normal-form");
+    json_array_foreach(json_object_get(route, "redirections"), i, redirection)
+        print_fact("Passed to", "%s: %s", x4_json_text_or(redirection, "to", ""),
+                   x4_json_text_or(redirection, "why", ""));
+    print_member_fact("Copy to", route, "copy-to");
+    if (x4_json_text(route, "default-recipient"))
+        print_fact("Or to", "%s, the default recipient, if the originator allows it",
+                   x4_json_text(route, "default-recipient"));
+    tell_candidates(route);
+    if (x4_json_text(route, "list"))
+        suggest_command("see whom it reaches", "list", conf_dn_leaf(x4_json_text(route, "list")),
+                        NULL);
+}
+
+int cmd_route(struct ctl *ctl)
+{
+    static const struct answer_form form = {judge, tell, show_route, .value_column = NO_VERDICT};
+    const struct args *args = &ctl->args;
+    struct request r = request_begin(ctl, "GET", "/v1/route");
+
+    if (!value_check("route", "ADDRESS", args->word[0]))
+        r.status = EXIT_USAGE;
+    request_add(&r, "address", resolve_address(ctl, args->word[0], false, &r.status));
+    request_add(&r, "originator", args_option(args, "from"));
+    request_add_option(&r, "size");
+    request_add(&r, "source", resolve(ctl, "connector", args_option(args, "source"), &r.status));
+    if (request_answer(&r, &form) && !x4_json_text(r.json, "chosen"))
+        r.status = EXIT_REFUSED;
+    return request_end(&r);
+}
