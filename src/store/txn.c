@@ -300,6 +300,64 @@ void store_delete_note(struct store_txn *txn, struct slice topic, struct slice k
         add_record(txn, OP_DELETE_NOTE, &record_note, &note);
 }
 
+static bool is_on_note(const struct op *op)
+{
+    return op->kind == OP_PUT_NOTE || op->kind == OP_DELETE_NOTE;
+}
+
+struct placed_op {
+    struct op *op;
+    size_t place;
+};
+
+static int compare_keys(struct slice a, struct slice b)
+{
+    const int order = a.len && b.len ? memcmp(a.p, b.p, a.len < b.len ? a.len : b.len) : 0;
+
+    return order ? order : (a.len > b.len) - (a.len < b.len);
+}
+
+static int by_note(const void *x, const void *y)
+{
+    const struct placed_op *a = x, *b = y;
+    int order = compare_keys(a->op->u.note.topic, b->op->u.note.topic);
+
+    if (!order)
+        order = compare_keys(a->op->u.note.key, b->op->u.note.key);
+    return order ? order : (a->place > b->place) - (a->place < b->place);
+}
+
+void store_sort_notes(struct store_txn *txn)
+{
+    struct placed_op *notes;
+    size_t count = 0;
+
+    for (const struct op *op = txn->first; op; op = op->next)
+        count += is_on_note(op);
+    notes = count ? calloc(count, sizeof(*notes)) : NULL;
+    if (!notes) /* Without memory the commit is only slower. */
+        return;
+    count = 0;
+    for (txn->last = &txn->first; *txn->last;) {
+        struct op *op = *txn->last;
+
+        if (is_on_note(op)) {
+            notes[count] = (struct placed_op){op, count};
+            count++;
+            *txn->last = op->next;
+        } else {
+            txn->last = &op->next;
+        }
+    }
+    qsort(notes, count, sizeof(*notes), by_note);
+    for (size_t i = 0; i < count; i++) {
+        *txn->last = notes[i].op;
+        txn->last = &notes[i].op->next;
+    }
+    *txn->last = NULL;
+    free(notes);
+}
+
 void store_expire(struct store_txn *txn, int64_t track_before_ms, int64_t events_before_ms,
                   int64_t now_ms)
 {

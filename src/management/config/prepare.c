@@ -15,6 +15,7 @@
 #include "mta/config/settings.h"
 #include "mta/routing/former_holder.h"
 #include "store/shared.h"
+#include "store/txn.h"
 
 #include <stdlib.h>
 
@@ -92,6 +93,8 @@ int control_prepare(void *ctx, struct admin_change *change, char *text, size_t s
         p->revision_part = c->revision_part;
         if (!error)
             error = revision_put(p->txn, change, p->count, &p->revision_part);
+        if (!error)
+            store_sort_notes(p->txn);
     }
     if (error && p)
         control_prepared_free(p);

@@ -5,6 +5,7 @@
 #include "base/limits.h"
 #include "store/batch.h"
 #include "store/inspect.h"
+#include "store/txn.h"
 
 #include <stdio.h>
 
@@ -203,6 +204,29 @@ static void notes_come_from_either_end_of_each_range(void **state)
     assert_string_equal(told.text, "0:d 0:c 2:b 2:c ");
 }
 
+static void change_notes_and_sort(struct store_txn *txn)
+{
+    store_delete_note(txn, SLICE_LIT("t"), SLICE_LIT("d"));
+    put_notes(txn);
+    store_delete_entry(txn, SLICE_LIT("/o=none"));
+    store_delete_note(txn, SLICE_LIT("t"), SLICE_LIT("a"));
+    store_sort_notes(txn);
+    store_delete_note(txn, SLICE_LIT("t"), SLICE_LIT("c"));
+}
+
+static void sorting_keeps_the_order_of_what_is_done_to_one_note(void **state)
+{
+    const struct store_note_range all = {SLICE_LIT("t"), SLICE_LIT("a"), SLICE_LIT("z")};
+    struct fixture *f = *state;
+    struct told told = {.count = 0};
+
+    COMMIT_OK(f, change_notes_and_sort(txn));
+    assert_int_equal(
+        store_scan_note_ranges(f->store, &(struct store_notes_wanted){&all, 1, 9}, say_note, &told),
+        X4_OK);
+    assert_string_equal(told.text, "0:b 0:d ");
+}
+
 int main(void)
 {
     static const struct CMUnitTest tests[] = {
@@ -211,6 +235,7 @@ int main(void)
         CASE(mailboxes_are_counted_in_steps_of_any_size),
         CASE(all_deliveries_come_over_several_pages_of_names),
         CASE(notes_come_from_either_end_of_each_range),
+        CASE(sorting_keeps_the_order_of_what_is_done_to_one_note),
     };
 
     return RUN_EVERYWHERE(tests);
