@@ -187,6 +187,14 @@ def test_history_is_bounded(here):
     assert count == 3 and 399 < (until / 1000 - time.time()) / 86400 <= 400
 
 
+def test_a_difference_that_an_older_release_has_dropped(here):
+    revision = here.set(here.to_paris, {'note': 'long ago'})
+    here.stored("DELETE FROM notes WHERE topic = 'revision-part'")
+    here.mta.start()
+    for shown in (here.api.get('/v1/revisions')['items'][0], here.api.get(f'/v1/revisions/{revision}')):
+        assert (shown['revision'], shown['kept'], shown['changes']) == (revision, False, [])
+
+
 def test_a_revision_of_many_parts(here):
     revision = here.add_mailboxes(2100)
     assert len(here.mta.ctl('revision', 'show', revision)['changes']) == 2100

@@ -106,14 +106,25 @@ static json_t *first_changes(const json_t *part, const char *dn)
     return changes;
 }
 
+/* Release 0.2 keeps fewer parts than we do, so one that should be there may have been deleted. */
+static int read_part_if_kept(struct reader *r)
+{
+    const int error = revision_read_part(&r->revisions, &r->difference);
+
+    if (error != X4_ENOTFOUND)
+        return error;
+    r->difference.next = r->difference.end;
+    return json_object_set_new(r->record, "kept", json_false()) ? X4_ENOMEM : X4_OK;
+}
+
 /* Prints the revision, unless the request is about an object that the revision has not changed.
  * Returns false if the next part has to be read to decide that. */
 static bool list_revision(struct reader *r, struct buf *out)
 {
     const char *dn = admin_query_text(&r->query, "object");
-    const int error = revision_read_part(&r->revisions, &r->difference);
+    const int error = read_part_if_kept(r);
 
-    if (error && error != X4_ENOTFOUND)
+    if (error)
         out->error = error;
     if (json_object_set_new(r->record, "changes", first_changes(r->difference.changes, dn)))
         out->error = X4_ENOMEM;
@@ -160,7 +171,7 @@ void control_revisions(void *ctx, const struct admin_query *query, struct admin_
 
 static bool show_more(struct reader *r, struct buf *out)
 {
-    const int error = revision_read_part(&r->revisions, &r->difference);
+    const int error = read_part_if_kept(r);
     const json_t *part = r->difference.changes;
 
     if (error)
