@@ -9,6 +9,7 @@ import pytest
 from harness.api import Api
 from harness.mta import BUILD, HANGS, X400CTL, Mta, wait_for
 from harness.site import Place
+from test_saved_files import RTF, SAVED
 
 USAGE, CONFIG = 2, 5
 REJECTED, PASSWORD_SHOWN = 20001, 20066
@@ -52,6 +53,23 @@ def say(mta, *arguments, text=''):
 
 def wait_subject(mta, mailbox, subject):
     wait_for(lambda: subject in mta.run('mailbox', 'read', mailbox, 'last')[1], f'{mailbox} has {subject}')
+
+
+def test_a_partners_sheet_however_it_was_saved(sites, tmp_path):
+    london, paris = sites
+    sheet, saved = say(paris, 'partner'), tmp_path / 'sheet.txt'
+
+    def tried(octets):
+        saved.write_bytes(octets)
+        return london.run('add', 'connector', 'trial', '--dry-run', '--from', saved, 'remote-mta-password=x')
+
+    plain = tried(sheet.encode())
+    assert plain[0] == 0, plain
+    for name, save in SAVED.items():
+        assert tried(save(sheet)) == plain, name
+    for octets, cause in ((RTF, 'RTF'), (f'```\n{sheet}```\n'.encode(), 'Markdown fence')):
+        status, _, said = tried(octets)
+        assert status and cause in said, said
 
 
 def test_two_sites_get_from_init_to_mail_both_ways(sites, tmp_path):
