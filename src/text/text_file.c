@@ -93,9 +93,9 @@ static size_t utf8_prefix(struct slice text)
     return text.len - rest.len;
 }
 
-/* A file has no label, so the decoder's evidence must tell Windows-1252 from other alphabets and
+/* Without a label, the decoder's evidence must tell Windows-1252 from other alphabets and
  * from UTF-8 that another program has damaged. A guess would give people wrong names. */
-static struct text_file_fault decode_octets(struct slice in, struct buf *out)
+static struct text_file_fault decode_octets(struct slice in, const char *label, struct buf *out)
 {
     const bool is_marked = slice_has_prefix(in, MARK);
     const size_t valid = utf8_prefix(in);
@@ -105,15 +105,17 @@ static struct text_file_fault decode_octets(struct slice in, struct buf *out)
         buf_slice(out, slice_from(in, is_marked ? strlen(MARK) : 0));
         return (struct text_file_fault){.why = NULL};
     }
-    report = text_decoder_run(text_decoder_for_label(NULL, NULL), in, out);
+    report = text_decoder_run(text_decoder_for_label(label, NULL), in, out);
     if (is_marked || report.basis == TEXT_EVIDENT)
         return fault_at(in, valid, "this line is not UTF-8, though others are" AS_UTF8);
+    if (label && (report.lost || report.basis != TEXT_AS_LABELLED))
+        return fault_at(in, valid, "the text is not in the encoding that was named" AS_UTF8);
     if (text_is_doubtful(&report))
         return fault_at(in, valid, "the text is neither UTF-8 nor Windows-1252" AS_UTF8);
     return (struct text_file_fault){.why = NULL};
 }
 
-struct text_file_fault text_file_decode(struct slice saved, struct buf *out)
+static struct text_file_fault decode(struct slice saved, const char *label, struct buf *out)
 {
     struct text_file_fault fault = {.why = text_file_other_format(saved)};
     const char *utf16 = utf16_label(saved);
@@ -129,8 +131,18 @@ struct text_file_fault text_file_decode(struct slice saved, struct buf *out)
     else if (!utf16 && saved.len && memchr(saved.p, 0, saved.len) && !utf8_valid(saved))
         fault.why = "it is binary data, not UTF-8 text";
     else if (!utf16)
-        fault = decode_octets(saved, out);
+        fault = decode_octets(saved, label, out);
     return out->error ? (struct text_file_fault){.why = x4_strerror(out->error)} : fault;
+}
+
+struct text_file_fault text_file_decode(struct slice saved, struct buf *out)
+{
+    return decode(saved, NULL, out);
+}
+
+bool text_file_needs_label(struct slice saved)
+{
+    return !utf16_label(saved) && utf8_prefix(saved) < saved.len;
 }
 
 /* ---- lines and accents ----------------------------------------------------------------------- */
@@ -176,15 +188,29 @@ static void compose_accents(struct buf *text)
     *text = composed;
 }
 
-struct text_file_fault text_file_read(struct slice saved, struct buf *out)
+struct text_file_fault text_file_read_literally(struct slice saved, struct buf *out)
 {
-    const struct text_file_fault fault = text_file_decode(saved, out);
+    const struct text_file_fault fault = decode(saved, NULL, out);
+
+    if (!fault.why)
+        tidy_lines(out);
+    return fault;
+}
+
+struct text_file_fault text_file_read_as(struct slice saved, const char *label, struct buf *out)
+{
+    const struct text_file_fault fault = decode(saved, label, out);
 
     if (fault.why)
         return fault;
     tidy_lines(out);
     compose_accents(out);
     return (struct text_file_fault){.why = out->error ? x4_strerror(out->error) : NULL};
+}
+
+struct text_file_fault text_file_read(struct slice saved, struct buf *out)
+{
+    return text_file_read_as(saved, NULL, out);
 }
 
 struct slice text_file_first_line(struct slice text)

@@ -22,6 +22,14 @@ struct text_file_fault {
  * as is a document of a word processor or spreadsheet, or a buffer that is too small. No copy of
  * the text stays in memory. */
 struct text_file_fault text_file_read(struct slice saved, struct buf *out);
+/* The same, with the label of the encoding that a file has unless it is in UTF-8 or UTF-16. */
+struct text_file_fault text_file_read_as(struct slice saved, const char *label, struct buf *out);
+/* Does a file not show its encoding? Windows-1252 is then an assumption, which is wrong for a file
+ * from Prague without any sign of that. */
+bool text_file_needs_label(struct slice saved);
+/* As text_file_read(), but accents stay as they are. This is for files with paths and passwords,
+ * which are compared octet by octet. */
+struct text_file_fault text_file_read_literally(struct slice saved, struct buf *out);
 /* Only the first step of that, for data whose line ends and accents must stay as they are. */
 struct text_file_fault text_file_decode(struct slice saved, struct buf *out);
 /* If the file is such a document, says so and how to save it as text. Otherwise NULL. */

@@ -18,8 +18,9 @@ SAVED = {
     'PowerShell': lambda text: text.replace('\n', '\r\n').encode('utf-16'),
     'UTF-16 without a mark': lambda text: text.rstrip('\n').encode('utf-16-be'),
     'DOS': lambda text: text.replace('\n', '\r\n').encode('cp1252') + b'\x1a',
-    'Mac': lambda text: unicodedata.normalize('NFD', text).replace('\n', '\r').encode(),
+    'Mac': lambda text: text.replace('\n', '\r').encode(),
 }
+SPLIT = unicodedata.normalize('NFD', 'Köln')  # The accent is a character of its own.
 RTF = b'{\\rtf1\\ansi some text\\par}'
 
 
@@ -47,6 +48,9 @@ def test_files_of_x400ctl(world, tmp_path):
         for octets, cause in ((RTF, 'RTF'), (f'```\n{text}```\n'.encode(), 'Markdown fence')):
             status, _, said = mta.run(*command, put(file, octets))
             assert status and cause in said, (command, said)
+    assert mta.ctl('import', put(file, b'name\nZoe\xcc\x88\n'))['changes'] == []
+    mta.ctl('apply', put(file, files['apply', ].replace('Jürgen', SPLIT).replace('S=j', 'S=k').encode()))
+    assert here.mailbox(SPLIT) in mta.run('export')[1]
     for count, save in enumerate(SAVED.values(), 1):
         mta.ctl('send', '--from', ann, '--to', ann, '--text-file', put(file, save('Grüße\naus Köln\n')))
         mta.wait_messages('ann', count)
@@ -82,6 +86,7 @@ def test_files_of_the_daemons(consoles, world, tmp_path):
         for name, save in SAVED.items():
             said = said_by(save(yaml_of(keys)))
             assert f'{missing}: No such file' in said, (name, said)
+        assert f'/{SPLIT}: No such file' in said_by(yaml_of(keys).replace('Köln', SPLIT).encode())
         assert 'RTF' in said_by(RTF)
 
 
@@ -90,7 +95,7 @@ def test_passwords_of_the_console(consoles, tmp_path):
     console = consoles(proxy={'from': '127.0.0.3', 'header': 'X-Remote-User',
                               'secret-file': put(tmp_path / 'secret', SAVED['PowerShell'](f'{secret}\n'))})
     for name in ('PowerShell', 'DOS', 'Mac'):
-        password = f'Grüße from {name}'
+        password = f'Grüße from {SPLIT if name == "Mac" else name}'
         console.account(name)
         subprocess.run([X400ADMIN, '-c', console.config, '--password', name], capture_output=True,
                        input=SAVED[name](f'{password}\n'), timeout=HANGS, check=True)

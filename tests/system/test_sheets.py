@@ -3,6 +3,7 @@
 what the rows mean."""
 import csv
 import io
+import json
 import zipfile
 
 REFUSED, CONFIG = 1, 5
@@ -53,6 +54,28 @@ def test_mistakes_are_told_and_change_nothing(world, tmp_path):
         status, _, said = london.run(*command)
         assert status == CONFIG and all(text in said for text in wanted), said
     assert london.run('export')[1] == before
+
+
+def test_an_encoding_is_named_or_told(world):
+    london = world.single()
+
+    def answer(text, encoding, *options):
+        status, shown, said = london.run('import', '--dry-run', *options, '-',
+                                         text_input=f'login,display name\ncy,{text}\n'.encode(encoding))
+        return said if status else shown
+
+    czech, russian = 'Müller Dvořák Bühl', 'Иван Петров'
+    assert 'Windows-1252 is assumed' in answer(czech, 'cp1250')
+    assert 'looks wrong: Müller, Dvoøák.\n' in answer(czech, 'cp1250')
+    assert 'neither UTF-8 nor Windows-1252' in answer(russian, 'cp1251')
+    assert 'assumed' not in answer(czech, 'utf-8') + answer(czech, 'utf-16')
+    for text, encoding, named in ((czech, 'cp1250', 'windows-1250'), (russian, 'cp1251', 'windows-1251'),
+                                  (czech, 'utf-8', 'windows-1250')):
+        shown = answer(text, encoding, '--all', '--encoding', named, '--json')
+        assert json.loads(shown)['changes'][0]['attributes']['display-name']['to'] == text
+        assert 'assumed' not in shown
+    assert 'not in the encoding that was named' in answer(czech, 'cp1250', '--encoding', 'utf-8')
+    assert "'czech' is unknown" in answer(czech, 'cp1250', '--encoding', 'czech')
 
 
 def test_an_export_is_csv_without_formulas(world):

@@ -119,8 +119,8 @@ struct proposal {
     struct admin_difference reverted; /* of a revert: the revision, as far as it is read */
     enum directory_mode mode;
     bool is_json;
-    bool is_sheet;    /* the body is a spreadsheet */
-    const char *site; /* for that */
+    bool is_sheet;               /* the body is a spreadsheet */
+    const char *site, *encoding; /* for that */
     struct admin_change change;
     struct conf_errors errors;
     json_error_t not_json; /* without a text: it is */
@@ -141,7 +141,8 @@ static int read_document(struct proposal *p, struct conf_document *document)
 
 static int import_sheet(struct proposal *p)
 {
-    struct sheet_import import = {.saved = buf_view(&p->request->body), .site = p->site};
+    struct sheet_import import = {
+        .saved = buf_view(&p->request->body), .encoding = p->encoding, .site = p->site};
     const int result = sheet_import(p->change.before, &import, &p->errors);
 
     p->change.after = import.after;
@@ -339,6 +340,7 @@ void admin_import_sheet(struct request *request)
         return;
     p->is_sheet = true;
     p->site = request_param(request, "site");
+    p->encoding = request_param(request, "encoding");
     p->change.shown = (size_t)limit;
     background_run(request->reply.admin->background, work_out_change, hand_over, p);
 }

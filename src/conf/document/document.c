@@ -206,6 +206,14 @@ static void restore_stars(yaml_event_t *event)
     event->data.scalar.length = len;
 }
 
+/* In these attributes quotation marks may well be meant, and nothing depends on them. */
+static bool is_prose_next(const struct reader *r)
+{
+    const char *key = r->depth ? r->level[r->depth - 1].key : NULL;
+
+    return key && (strcmp(key, "note") == 0 || strcmp(key, "display-name") == 0);
+}
+
 static void take_scalar(struct reader *r, const yaml_event_t *event)
 {
     const char *text = (const char *)event->data.scalar.value;
@@ -217,7 +225,7 @@ static void take_scalar(struct reader *r, const yaml_event_t *event)
         FAIL(r, event->start_mark, X4_ESYNTAX, "a NUL character is not allowed");
         return;
     }
-    if (event->data.scalar.style == YAML_PLAIN_SCALAR_STYLE &&
+    if (event->data.scalar.style == YAML_PLAIN_SCALAR_STYLE && !is_prose_next(r) &&
         text_has_curly_quotes(slice_make(text, len))) {
         FAIL(r, event->start_mark, X4_ESYNTAX, TEXT_CURLY_QUOTES);
         return;
@@ -464,7 +472,7 @@ int conf_document_parse(struct slice text, struct conf_document *out, struct con
         return X4_ELIMIT;
     }
     buf_init(&held, TEXT_FILE_ROOM(text.len));
-    fault = text_file_read(text, &held);
+    fault = text_file_read_literally(text, &held);
     if (fault.why) {
         conf_error_at(errors, fault.line, 0, "%s", fault.why);
         buf_free(&held);

@@ -5,7 +5,6 @@
 #include "base/buf.h"
 #include "conf/document/document.h"
 #include "text/control.h"
-#include "text/spelling.h"
 #include "text/utf8.h"
 
 #include <inttypes.h>
@@ -49,43 +48,24 @@ static bool is_character(uint32_t code)
            code != 0xFFFF;
 }
 
-/* Reading a file composes accents, so those that stand alone survive only as escapes. */
-static bool is_composed(struct slice text)
-{
-    struct buf normal;
-    bool same;
-
-    buf_init(&normal, text.len);
-    spelling_normalize(text, &normal);
-    same = !normal.error && slice_eq(text, buf_view(&normal));
-    buf_free(&normal);
-    return same;
-}
-
 static void put_text(struct buf *out, const char *text)
 {
     struct slice rest = slice_str(text);
-    bool only_ascii;
 
     if (is_plain(text)) {
         buf_text(out, text);
         return;
     }
-    only_ascii = !is_composed(rest);
     buf_u8(out, '"');
     while (rest.len) {
         uint32_t code = utf8_next(&rest);
 
         if (code == '"' || code == '\\')
             buf_u8(out, '\\');
-        if (is_character(code) && (code < 0x80 || !only_ascii))
+        if (is_character(code))
             utf8_put(code, out);
         else
-            buf_printf(out,
-                       code < 0x100     ? "\\x%02X"
-                       : code < 0x10000 ? "\\u%04X"
-                                        : "\\U%08X",
-                       code);
+            buf_printf(out, code < 0x100 ? "\\x%02X" : "\\u%04X", code);
     }
     buf_u8(out, '"');
 }

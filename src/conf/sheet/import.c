@@ -4,9 +4,11 @@
  * place of a difference that nobody could read. */
 #include "conf/sheet/import.h"
 
+#include "base/ascii.h"
 #include "base/error.h"
 #include "base/json.h"
 #include "text/control.h"
+#include "text/decoder.h"
 #include "text/text_file.h"
 #include "text/utf8.h"
 
@@ -18,6 +20,7 @@ enum {
     LISTED = 30,        /* things in one sentence of the report */
     LISTED_OCTETS = 80, /* of one of them */
     SENTENCE_MAX = 8192,
+    WINDOWS_1252_END = 0x2123, /* Its last character is the trade mark sign. */
 };
 
 /* ---- errors ---------------------------------------------------------------------------------- */
@@ -128,6 +131,44 @@ static json_t *report_of(struct import *im)
     }
     return json_pack("{s:s, s:I, s:o}", "site", im->naming.site->dn, "rows", (json_int_t)im->count,
                      "not-taken", sentences);
+}
+
+static struct slice take_word(struct slice *text)
+{
+    size_t len = 0;
+    struct slice word;
+
+    while (len < text->len && (text->p[len] >= 0x80 || ascii_is_alpha(text->p[len])))
+        len++;
+    word = slice_sub(*text, 0, len);
+    *text = slice_from(*text, len + 1);
+    return word;
+}
+
+/* Only a person can tell whether Windows-1252 was right. Müller reads the same in Windows-1250 and
+ * Dvořák does not, so there is a word for each character outside ASCII. */
+static json_t *assumption_of(struct slice text)
+{
+    json_t *words = json_object(), *sentence;
+    bool is_shown[WINDOWS_1252_END] = {false};
+
+    while (text.len) {
+        const struct slice word = take_word(&text);
+
+        for (struct slice rest = word; rest.len;) {
+            const uint32_t code = utf8_next(&rest);
+
+            if (code < 0x80 || code >= WINDOWS_1252_END || is_shown[code])
+                continue;
+            is_shown[code] = true;
+            json_object_setn_new(words, (const char *)word.p, word.len, json_true());
+        }
+    }
+    sentence = sentence_of("The file does not show its encoding, so Windows-1252 is assumed. Name "
+                           "another, such as windows-1250, if any of these looks wrong",
+                           words);
+    json_decref(words);
+    return sentence;
 }
 
 void sheet_summary(const json_t *diff, struct buf *out)
@@ -300,14 +341,22 @@ int sheet_import(const struct directory *from, struct sheet_import *import,
     buf_init(&text, TEXT_FILE_ROOM(import->saved.len));
     buf_init(&im.value, text.max);
     arena_init(&im.arena, ROWS_ARENA);
-    fault = text_file_read(import->saved, &text);
-    if (fault.why) {
+    fault = text_file_read_as(import->saved, import->encoding, &text);
+    if (import->encoding && !text_label_name(import->encoding)) {
+        conf_error_at(errors, 0, 0,
+                      "the encoding '%.40s' is unknown; usual ones are windows-1250 (Central "
+                      "Europe), windows-1251 (Cyrillic) and windows-1252 (Western Europe)",
+                      import->encoding);
+    } else if (fault.why) {
         conf_error_at(errors, fault.line, 0, "%s", fault.why);
     } else if (conf_naming_init(&im.naming, from, import->site,
                                 &(struct conf_spot){.errors = errors})) {
         error = import_text(&im, buf_view(&text), import);
         name_places(&im);
     }
+    if (!error && !import->encoding && text_file_needs_label(import->saved) &&
+        json_object_set_new(import->report, "assumed", assumption_of(buf_view(&text))))
+        error = X4_ENOMEM;
     import_free(&im);
     buf_free(&text);
     return error;

@@ -13,12 +13,13 @@
 #include "conf/directory/directory.h"
 
 struct sheet_import {
-    struct slice saved; /* the file, in any encoding of text/text_file.h */
-    const char *site;   /* as for conf_naming_init() */
+    struct slice saved;   /* the file, in any encoding of text/text_file.h */
+    const char *encoding; /* for text_file_read_as(), or NULL */
+    const char *site;     /* as for conf_naming_init() */
 
     /* The results: */
     struct directory *after;
-    json_t *report; /* {site, rows, not-taken: [sentence]} */
+    json_t *report; /* {site, rows, not-taken: [sentence], assumed?: sentence} */
 };
 
 /* X4_OK; X4_ECONFIG: the errors name rows and columns; X4_ENOMEM. The caller frees the results. */

@@ -55,7 +55,7 @@ static const char *read_first_line(char line[LINE_MAX_OCTETS])
     if (len % 2 && memchr(saved, 0, len)) /* the second octet of an LF in UTF-16 */
         saved[len++] = 0;
     buf_init(&text, TEXT_FILE_ROOM(len));
-    why = text_file_read(slice_make(saved, len), &text).why;
+    why = text_file_read_literally(slice_make(saved, len), &text).why;
     snprintf(line, LINE_MAX_OCTETS, "%.*s", SLICE_ARG(text_file_first_line(buf_view(&text))));
     buf_wipe(&text);
     return why;

@@ -142,6 +142,7 @@ const struct command commands[] = {
      {DRY_RUN,
       REVISION_COMMENT,
       {"site", "NAME", "of several sites, this one"},
+      {"encoding", "NAME", "of a file that is not Unicode, such as windows-1250"},
       {"all", NULL, "list every changed object, not only the first"},
       FORCE("also delete mailboxes with entries")}},
     {"backup", "FILE", cmd_backup, "Back up the running MTA to a file (- is standard output)",

@@ -145,6 +145,7 @@ static void slips_are_told_in_plain_words(void **state)
     check_refused("a: “Madrid: ACC”\n", X4_ESYNTAX, "f:1: " CURLY);
     check_tree("a: “Bob” Smith\nb: ’t Hooft\nc: \"“x”\"\n",
                "{\"a\":\"“Bob” Smith\",\"b\":\"’t Hooft\",\"c\":\"“x”\"}");
+    check_tree("note: „x“\n", "{\"note\":\"„x“\"}");
 #undef CURLY
 #undef FENCE
 #undef NO_KEY

@@ -47,6 +47,7 @@ ROUTE(POST, "/v1/sheet", CONFIGURE, SHEET, JSON, admin_import_sheet, HERE(STORE)
       "Import mailboxes, lists and contacts from a spreadsheet, all of them or none",
       PARAMS(CHANGE_PARAMS,
              {"site", "string", "name or DN of the site; default: the only one with a server"},
+             {"encoding", "string", "of a file that is not in UTF-8 or UTF-16; default windows-1252"},
              {"limit", "integer", "return at most so many of the changes; default all", 1},
              {"file", "string", "name of the file, for error messages"}))
 ROUTE(GET, "/v1/sheet", VIEW, NONE, OCTETS, admin_export_sheet, HERE(ALWAYS),

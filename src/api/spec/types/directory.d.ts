@@ -187,6 +187,8 @@ declare namespace Api {
     changes: Integer;
     /** Sentences that name the columns, addresses and rows which were passed over. */
     'not-taken': string[];
+    /** If the encoding had to be assumed: says so, with words by which a person can check it. */
+    assumed?: string;
   }
 
   interface ChangeResult {

@@ -23,6 +23,8 @@ void show_sheet_report(const json_t *json)
     verdict_set(&v, "idle", "%lld row%s: %s%s", rows, plural_s(rows),
                 x4_json_text_or(sheet, "summary", ""), output_is_for_people() ? "" : ".");
     print_verdict(&v);
+    if (x4_json_text(sheet, "assumed"))
+        print_wrapped(x4_json_text(sheet, "assumed"), 0);
     json_array_foreach(json_object_get(sheet, "not-taken"), i, sentence)
         print_wrapped(json_string_value(sentence), 0);
 }
@@ -46,6 +48,7 @@ int cmd_import(struct ctl *ctl)
     r = request_begin(ctl, "POST", "/v1/sheet");
     request_add(&r, "file", strcmp(file, "-") == 0 ? "(standard input)" : file);
     request_add_option(&r, "site");
+    request_add_option(&r, "encoding");
     if (!ctl->json && !args_option(&ctl->args, "all"))
         request_add_int(&r, "limit", SHOWN_OBJECTS);
     r.upload = (struct upload){.content_type = "text/csv", .body = buf_view(&saved)};

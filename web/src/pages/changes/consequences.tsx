@@ -76,7 +76,6 @@ export function Harms({ plan }: { plan: Api.ChangeResult }) {
   );
 }
 
-/** The remarks, which follow the texts of the harms. */
 /** What an import comes to, and what it passes over. */
 export function SheetReport({ sheet }: { sheet: Api.SheetReport }) {
   return (
@@ -85,6 +84,11 @@ export function SheetReport({ sheet }: { sheet: Api.SheetReport }) {
         <p>
           <b>{`${plural(sheet.rows, 'row')}: ${sheet.summary}.`}</b>
         </p>
+      )}
+      {sheet.assumed && (
+        <Notice tone="idle">
+          <Text>{sheet.assumed}</Text>
+        </Notice>
       )}
       {sheet['not-taken'].length > 0 && (
         <Notice tone="idle">
@@ -99,6 +103,7 @@ export function SheetReport({ sheet }: { sheet: Api.SheetReport }) {
   );
 }
 
+/** The remarks, which follow the texts of the harms. */
 export function Warnings({ plan }: { plan: Api.ChangeResult }) {
   const all = [...notReverted(plan), ...plan.warnings.slice(plan.harms?.length).map(nameOf)];
   if (losesPassword(plan))

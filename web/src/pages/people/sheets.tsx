@@ -12,6 +12,15 @@ const LARGEST_MIB = 64;
 /** The review counts all changes, and shows so many. */
 const REVIEWED = 200;
 const EXAMPLE = 'name\te-mail\tmember of\nAnn Smith\tann@example.com\tSales';
+/** Of files that are not Unicode. x400ctl takes any other. */
+const ENCODINGS = [
+  ['', 'Unicode, or Western European'],
+  ['windows-1250', 'Central European (Windows-1250)'],
+  ['windows-1251', 'Cyrillic (Windows-1251)'],
+  ['windows-1253', 'Greek (Windows-1253)'],
+  ['windows-1254', 'Turkish (Windows-1254)'],
+  ['windows-1257', 'Baltic (Windows-1257)'],
+] as const;
 
 /** Read once, so that what is imported is what was shown, even if the file is edited meanwhile. */
 interface Sheet {
@@ -25,9 +34,16 @@ function useSites(): Api.DirectoryNode[] {
   return sites.data?.items ?? [];
 }
 
-function ImportReview(props: { sheet: Sheet; site: string; back: () => void; done: () => void }) {
+function ImportReview(props: {
+  sheet: Sheet;
+  site: string;
+  encoding: string;
+  back: () => void;
+  done: () => void;
+}) {
   const { name, raw } = props.sheet;
   const site = props.site || undefined;
+  const encoding = props.encoding || undefined;
   return (
     <Review
       title={`Import ${name ?? 'the pasted cells'}`}
@@ -36,13 +52,14 @@ function ImportReview(props: { sheet: Sheet; site: string; back: () => void; don
       command={shellCommand([
         ...['x400ctl', 'import'],
         ...(site ? ['--site', site] : []),
+        ...(encoding ? ['--encoding', encoding] : []),
         name ? `./${name}` : '-',
       ])}
       onClose={props.back}
       onApplied={props.done}
       change={(query, seen) =>
         call('POST /v1/sheet', {
-          query: { ...query, site, file: name, limit: REVIEWED },
+          query: { ...query, site, encoding, file: name, limit: REVIEWED },
           raw,
           headers: { 'Content-Type': 'text/csv', ...ifMatch(seen) },
         })
@@ -55,6 +72,7 @@ function ImportReview(props: { sheet: Sheet; site: string; back: () => void; don
 function ImportDialog({ onClose }: { onClose: () => void }) {
   const sites = useSites();
   const [site, setSite] = useState('');
+  const [encoding, setEncoding] = useState('');
   const [cells, setCells] = useState('');
   const [sheet, setSheet] = useState<Sheet>();
   const chooser = useRef<HTMLInputElement>(null);
@@ -71,7 +89,13 @@ function ImportDialog({ onClose }: { onClose: () => void }) {
     if (event.type === 'drop') void take(event.dataTransfer.files[0]);
   }
   if (sheet)
-    return <ImportReview {...{ sheet, site }} done={onClose} back={() => setSheet(undefined)} />;
+    return (
+      <ImportReview
+        {...{ sheet, site, encoding }}
+        done={onClose}
+        back={() => setSheet(undefined)}
+      />
+    );
   return (
     <Dialog
       wide
@@ -110,6 +134,12 @@ function ImportDialog({ onClose }: { onClose: () => void }) {
           />
         )}
       </Field>
+      <SelectField
+        label="Encoding of a file"
+        value={encoding}
+        onChange={setEncoding}
+        options={[...ENCODINGS]}
+      />
       {sites.length > 1 && (
         <SelectField
           label="Site"
