@@ -179,6 +179,8 @@ def test_who_cannot_release_is_told_what_to_do(world):
         wait_for(lambda count=count: len(mta.queue()) == count, 'it is in quarantine')
     good, bad = (item['item'] for item in mta.queue())
     assert [item['expires-ms'] for item in mta.queue()] == [0, 0]  # never
+    for item, order in (good, 'return'), (bad, 'delete'):
+        assert f'queue {order} {item}' in mta.run('--brief', 'queue', 'show', item)[1]
     for item in (good, bad):
         code, _, told = mta.run('queue', 'release', item)
         assert code == REFUSED and 'return it to its originator, or delete it' in told

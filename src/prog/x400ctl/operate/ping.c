@@ -117,11 +117,11 @@ static bool has_field(const json_t *refusal, const char *name)
     return false;
 }
 
-/* The member "connector" is not the daemon's; cmd_ping() adds it. */
+/* The members "connector" and "gateway" are not the daemon's; add_subjects() adds them. */
 static void tell(const json_t *ping)
 {
     const json_t *refusal = json_object_get(ping, "refused");
-    const char *dn = x4_json_text(ping, "connector");
+    const char *dn = x4_json_text(ping, "connector"), *gateway = x4_json_text(ping, "gateway");
     json_t *step;
     size_t i;
 
@@ -129,6 +129,11 @@ static void tell(const json_t *ping)
     if (!refusal)
         return;
     begin_paragraph();
+    if (gateway && has_field(refusal, "max-associations")) {
+        print_fact("Why", "a gateway says that it is busy while it cannot reach its mail server");
+        suggest_command("see how it is doing", "gateway", "show", conf_dn_leaf(gateway), NULL);
+        return;
+    }
     tell_refusal(refusal);
     if (x4_json_text_is(refusal, "side", "there") && has_field(refusal, "remote-mta-password"))
         print_advice("A peer says the same if it has no connector to us yet, or expects our calls "
@@ -199,6 +204,21 @@ static json_t *ping_target(struct ctl *ctl, int *status)
     return target;
 }
 
+/* What to do after a refusal depends on whether a gateway is behind the connector. */
+static void add_subjects(struct ctl *ctl, json_t *ping, const char *dn)
+{
+    struct request r;
+
+    json_object_set_new(ping, "connector", json_string(dn));
+    if (!dn || !output_is_for_people() || !json_object_get(ping, "refused"))
+        return;
+    r = request_begin(ctl, "GET", "/v1/connectors");
+    request_append_dn(&r, NULL, dn);
+    if (request_send(&r))
+        json_object_set(ping, "gateway", json_object_get(r.json, "gateway"));
+    request_end(&r);
+}
+
 int cmd_ping(struct ctl *ctl)
 {
     static const struct answer_form form = {judge, tell, show_ping, .value_column = LAYER_WIDTH};
@@ -218,7 +238,7 @@ int cmd_ping(struct ctl *ctl)
     request_set_json(&r, json_incref(target));
     if (request_send(&r)) {
         if (!ctl->json)
-            json_object_set(r.json, "connector", json_object_get(target, "connector"));
+            add_subjects(ctl, r.json, x4_json_text(target, "connector"));
         print_answer(ctl, r.json, &form);
         r.status = x4_json_flag(r.json, "ok") ? EXIT_DONE : EXIT_REFUSED;
     }

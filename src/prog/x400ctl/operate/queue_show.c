@@ -51,7 +51,7 @@ static void tell_envelope(const json_t *item)
     }
     if (!x4_json_text_is(item, "rank", "normal") && x4_json_text_is(item, "kind", "message"))
         buf_printf(&text, ", %s", x4_json_text_or(item, "rank", ""));
-    print_fact("Identifier", "%.*s", SLICE_ARG(buf_view(&text)));
+    print_fact(id.len ? "Identifier" : "Size", "%.*s", SLICE_ARG(buf_view(&text)));
     buf_free(&text);
 }
 
@@ -63,7 +63,10 @@ static void advise(const json_t *item)
     snprintf(number, sizeof(number), "%lld", x4_json_int(item, "item"));
     if (is_in(item, "(quarantine)")) {
         suggest_command("read it again", "queue", "release", number, NULL);
-        suggest_command("or give it up, with a report", "queue", "return", number, NULL);
+        if (x4_json_text(item, "originator"))
+            suggest_command("or give it up, with a report", "queue", "return", number, NULL);
+        else
+            suggest_command("or give it up; nobody can be told", "queue", "delete", number, NULL);
     } else if (x4_json_text_is(item, "state", "held")) {
         suggest_command("let it go on", "queue", "release", number, NULL);
     } else if (is_in(item, "(deferred)")) {
