@@ -36,6 +36,7 @@ BELOW_PREFIX = {
     'lib/sysusers.d/x400d.conf': DATA,
     'lib/tmpfiles.d/x400d.conf': DATA,
     'share/bash-completion/completions/x400ctl': DATA,
+    'share/x400d/prometheus/x400d.rules.yml': DATA,
     'share/x400d/demo/run': PROGRAM,
     'share/x400d/demo/web': PROGRAM,
     'share/x400d/demo/cluster': PROGRAM,

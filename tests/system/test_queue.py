@@ -178,7 +178,9 @@ def test_a_table_fits_the_terminal(full):
     items = mta.ctl('queue', 'list')['items']
     assert len(lines) == 2 * (1 + len(items)) and len(items) == 9
     assert max(map(len, lines)) <= 100
-    assert '...' in lines[2]
+    assert lines[2].split()[4:6] == ['ann', 'bob']
+    cut = on_terminal(mta, 60, 'people')
+    assert max(map(len, cut)) <= 60 and cut[1].endswith('...')
     for item, line, below in zip(items, lines[2::2], lines[3::2]):  # what commands want is whole
         assert line.startswith(str(item['item']))
         assert item['mts-id'].split(';')[1].rstrip(']') in below
