@@ -291,7 +291,8 @@ static int read_question(struct expansion *w, const struct admin_query *query, s
         buf_text(why, "address: missing");
         return X4_ESYNTAX;
     }
-    error = read_name(w, "", (struct conf_typed){address, ADDRESS_HEADING}, &name, why);
+    error = read_name(w, conf_typed_kind(address) == CONF_TYPED_NAME ? "" : "address: ",
+                      (struct conf_typed){address, ADDRESS_HEADING}, &name, why);
     w->has_originator = originator != NULL;
     if (!error && originator)
         error = read_name(w, "originator: ", (struct conf_typed){originator, ADDRESS_ORIGINATOR},
