@@ -21,7 +21,6 @@ import {
   Time,
   type Tone,
 } from '../../ui';
-import '../connectors/connectors.css';
 import { eventFilter, queueHref } from '../connectors/links';
 import { TryAddress } from '../directory/gateway';
 import { objectHref } from '../directory/names';

@@ -11,7 +11,6 @@ import { objectHref } from '../directory/names';
 import { RenameDialog } from '../directory/rename';
 import { mailboxHref } from '../mailboxes/names';
 import { Members } from '../route/members';
-import '../route/route.css';
 import { Away } from './away';
 import { LeaveDialog } from './leave';
 import { AddMember, MemberOf } from './memberships';

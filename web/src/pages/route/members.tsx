@@ -8,6 +8,7 @@ import { useApi } from '../../resource';
 import { param } from '../../router';
 import { Button, Loaded, Section, State, Text, type Tone } from '../../ui';
 import { objectHref } from '../connectors/links';
+import './route.css';
 
 const SHOWN = 200;
 const OUTCOMES: Record<Api.Reached['outcome'], [Tone, string]> = {

@@ -10,7 +10,6 @@ import { visible } from '../../text';
 import { Button, Loaded, PageHead, SelectField, TextField } from '../../ui';
 import { Answer } from './answer';
 import { Members } from './members';
-import './route.css';
 import { RoutingTable } from './table';
 
 const asked = () => ({
