@@ -15,7 +15,7 @@ ROOT = pathlib.Path(__file__).resolve().parents[2]
 GUIDE = ROOT / 'docs/guide'
 FRESH = os.environ.get('X400D_FRESH')
 PAGES = ('install', 'first-mailbox', 'first-partner', 'routing', 'lists', 'missing', 'monitoring', 'backup',
-         'exchange')
+         'tls', 'exchange')
 NOT_OUTPUT = ('Obj-Class',)
 # Steps for which a script would be too quick, with what they print in the end.
 TAKES_A_MOMENT = {'x400ctl mailbox read ann-smith last': 'Delivered', 'x400ctl health': 'X400 OK',
@@ -36,15 +36,22 @@ systemctl daemon-reload
 systemctl start systemd-journald
 echo matterhorn > /run/reader/berne.password
 """
+TLS_IN_PARIS = """
+x400ctl --socket paris/control set TCP tls=optional trust-anchors=$PWD/ca.pem \\
+    certificate=$PWD/PARIS.pem private-key=$PWD/PARIS.key
+"""
 EXCHANGE_ROWS = ('Mailbox,dora,Dora Lind,X400:c=GB;a= ;p=ACME;o=London;s=Lind;g=Dora;,,,,,\r\n'
                  'dl,staff,Staff,X400:c=GB;a= ;p=ACME;o=London;s=Staff;,,Recipients/cn=dora,,,\r\n')
 
 
 def blocks(page):
-    """(language, text) of each block. The partner to practise with is started when the sheets are due."""
+    """(language, text) of each block. The partner to practise with is started when the sheets are due.
+    Of the page on TLS only the setting up is followed."""
     found = re.findall(r'^```(\w*)\n(.*?)^```', (GUIDE / f'{page}.md').read_text(), re.S | re.M)
     if page == 'first-partner':
         found.insert(1, found.pop())
+    if page == 'tls':
+        return [*found[:2], ('sh', TLS_IN_PARIS), found[2], ('sh', 'x400ctl ping Paris | grep TLS')]
     return found
 
 
@@ -91,7 +98,7 @@ def test_guide_can_be_followed(tmp_path):
 def test_every_page_is_listed_and_followed():
     pages = {page.stem for page in GUIDE.glob('*.md')} - {'README'}
     assert set(re.findall(r'\]\(([\w-]+)\.md', (GUIDE / 'README.md').read_text())) == pages
-    assert pages - set(PAGES) == {'ideas', 'tls', 'cluster', 'gateway'}
+    assert pages - set(PAGES) == {'ideas', 'cluster', 'gateway'}
 
 
 def test_the_page_on_exchange_names_what_exists():
