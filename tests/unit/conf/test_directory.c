@@ -712,7 +712,7 @@ static void a_directory_does_not_grow_beyond_its_limit(void **state)
     assert_int_equal(directory_delete(loaded, "/o=000000", &full, &errors), X4_OK);
     assert_int_equal(directory_put(full, "/o=More", organization, &more, &errors), X4_ECONFIG);
     assert_null(more);
-    check_errors(&errors, "objects: more than 200000 objects");
+    check_errors(&errors, "objects: more than 250000 objects");
     json_decref(organization);
     directory_unref(&full);
     directory_unref(&loaded);
