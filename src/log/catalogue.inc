@@ -19,7 +19,7 @@ EVENT(UNKNOWN_MTA, 51, WARNING, SECURITY,
       "If this MTA may connect, set remote-mta-name of its connector to this name.")
 EVENT(WRONG_DIALOGUE_MODE, 55, WARNING, SECURITY,
       "{peer} requested a {offered} association on connector {connector}, which allows only {allowed}",
-      "It does not go on in monologue. Set two-way-alternate to the same value at both ends.")
+      "Set two-way-alternate to the same value at both ends.")
 EVENT(ASSOCIATION_LIMIT, 57, WARNING, X400,
       "limit of {limit} associations with {connector} reached ({direction})",
       "Raise max-associations if the peer and the line can handle more.")
@@ -416,8 +416,6 @@ EVENT(TLS_IN_USE, 20365, INFO, SECURITY,
 EVENT(TLS_FILE_DOUBTFUL, 20366, WARNING, SECURITY,
       "{attribute} {file} of {object} is in use, but {detail}",
       "Test the connectors, and replace the file if they fail.")
-EVENT(MONOLOGUE_ONLY, 20370, INFO, X400,
-      "{side} declined two-way alternate on connector {connector} ({peer}); the caller can go on in monologue", "")
 EVENT(COLLECTED, 20380, INFO, X400,
       "collection over {connector} is complete (messages, reports and probes: {count})", "")
 EVENT(NOT_COLLECTED, 20381, WARNING, X400,

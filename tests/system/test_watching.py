@@ -161,6 +161,20 @@ def test_host_names_are_resolved(line):
     assert line.api.ask('GET', '/v1/connectors/o=Test/names').status == 404
 
 
+def test_a_caller_that_goes_on_in_monologue_is_not_refused(line):
+    paris = line.paris
+    to_london = paris.place.connector(line.london.place)
+    Api(paris).post('/v1/ping', {'connector': to_london, 'draft': {'two-way-alternate': True}})
+    assert matter(line.api, 'refused', 'refused')['event']['number'] == 55
+
+    paris.ctl('set', to_london, 'two-way-alternate=true')
+    paris.send(paris.place.user('bob'), [line.london.place.user('ann')])
+    line.london.wait_messages('ann', 1)
+    levels = [m['level'] for m in line.api.get('/v1/attention') if m.get('event', {}).get('number') == 55]
+    assert levels == ['look']
+    wait_for(lambda: line.london.answers()['verdict']['level'] == 'ok', 'all is well')
+
+
 def test_only_the_missing_address_of_a_known_name_is_offered(line):
     def offered(action, value):
         offer = {'action': action, 'with': value}

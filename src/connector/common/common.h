@@ -78,6 +78,8 @@ int connectors_close(struct connectors *all, const char *dn);
 int connectors_collect(struct connectors *all, const char *dn);
 /* The host names that the connector uses, each a HostName of the API. */
 json_t *connectors_host_names(const struct connectors *all, const char *dn);
+/* Has the peer been refused for its dialogue mode, without having called in another one since? */
+bool connectors_has_refused_mode(const struct connectors *all, const char *dn);
 /* Is the connector for the MTA of this name, but refuses calls from this address? */
 bool connectors_lacks_address(const struct connectors *all, const char *dn,
                               const struct io_addr *caller, struct slice mta_name);

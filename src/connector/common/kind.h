@@ -38,6 +38,8 @@ struct connector {
     bool enabled;
     bool removed; /* it has left the directory, and is freed as soon as it is not busy */
     bool stale;   /* it has not been found yet in the directory that is being followed */
+    /* The kind has refused a call for its dialogue mode, and has accepted none since. */
+    bool has_refused_mode;
     /* The kind counts the objects that it has sent and received, and the binds that it has
      * refused. */
     uint64_t sent, received, refused;

@@ -169,9 +169,21 @@ static const char *missing_host(const struct subject *s, const char *connector)
     return TEXT("%s/%s", text, strchr(text, ':') ? "128" : "32");
 }
 
+/* Like control_alert_refusal(). But a peer that is refused two-way alternate usually calls again in
+ * monologue, and then its mail flows, and the event is an ordinary warning. */
+static const char *lasting_refusal(const struct subject *s)
+{
+    const struct control_alert *a = s->incident->alerts;
+
+    if (a->entry->number == EVENT_WRONG_DIALOGUE_MODE && a->connector &&
+        !connectors_has_refused_mode(s->c->p.connectors, a->connector))
+        return NULL;
+    return control_alert_refusal(a);
+}
+
 bool peer_refused(const struct subject *s, struct finding *f)
 {
-    const char *field = control_alert_refusal(s->incident->alerts);
+    const char *field = lasting_refusal(s);
     const char *host;
 
     if (!field)
@@ -197,8 +209,7 @@ bool commits_lost(const struct subject *s, struct finding *f)
 
 bool not_acknowledged(const struct subject *s, struct finding *f)
 {
-    if (control_alert_refusal(s->incident->alerts) ||
-        s->incident->alerts->entry->number == EVENT_DATABASE_FORGETFUL)
+    if (lasting_refusal(s) || s->incident->alerts->entry->number == EVENT_DATABASE_FORGETFUL)
         return false;
     describe_alert(s, f);
     f->headline = "Events are not acknowledged";

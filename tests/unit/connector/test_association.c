@@ -327,8 +327,7 @@ static void test_dialogue_mode(void **state)
     (void)state;
     site_send(&p->a, &quiet);
     pair_advance(p, SECOND);
-    assert_int_equal(site_events(&p->a, 20370) + site_events(&p->b, 20370), 2);
-    assert_int_equal(site_events(&p->a, 1290) + site_events(&p->b, 55), 0);
+    assert_int_equal(site_events(&p->b, 55), 1);
     assert_int_equal(site_messages(&p->b), 1);
     assert_int_equal(sim_calls(p->net), 2);
     pair_free(&p);

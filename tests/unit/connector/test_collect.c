@@ -151,10 +151,7 @@ static void test_peer_in_monologue(void **state)
     pair_advance(p, 20 * MINUTE);
     assert_int_equal(site_messages(&p->b), 1);
     assert_true(site_event_says(&p->a, EVENT_NOT_COLLECTED, "refuses the dialogue mode"));
-    assert_int_equal(site_events(&p->b, EVENT_MONOLOGUE_ONLY), 2);
-    assert_int_equal(site_events(&p->b, EVENT_WRONG_DIALOGUE_MODE), 0);
-    pair_advance(p, 15 * MINUTE); /* It asks again, and has sent nothing in monologue. */
-    assert_int_equal(site_events(&p->b, EVENT_WRONG_DIALOGUE_MODE), 1);
+    assert_int_equal(site_events(&p->b, EVENT_WRONG_DIALOGUE_MODE), 2);
     site_change(&p->b, "{\"two-way-alternate\": true, \"schedule\": \"remote-initiated\"}");
     check_next(p, 10 * MINUTE);
     pair_free(&p);

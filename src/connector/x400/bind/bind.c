@@ -194,25 +194,6 @@ static void refuse_bind(struct x400_assoc *a, int bind_error)
     stack_refuse(a->stack, bind_error, x400_now(a->x));
 }
 
-/* A peer that is refused two-way alternate usually calls again in monologue at once, and its mail
- * flows. The operator is warned only of one that asks again instead. Calls that come together are
- * one attempt. */
-static void decline_two_way(const struct x400_assoc *a, struct x400_connector *c)
-{
-    enum { ONE_ATTEMPT_MS = 1000 };
-
-    if (!c->declined_two_way)
-        c->declined_at = x400_now(a->x);
-    c->declined_two_way = true;
-    if (x400_now(a->x) - c->declined_at < ONE_ATTEMPT_MS)
-        LOG_EVENT(a->x->log, x400_wall(a->x), EVENT_MONOLOGUE_ONLY, EV_STR("side", "we"),
-                  EV_STR("connector", c->base.dn), EV_STR("peer", a->peer_text));
-    else
-        LOG_EVENT(a->x->log, x400_wall(a->x), EVENT_WRONG_DIALOGUE_MODE,
-                  EV_STR("peer", a->peer_text), EV_STR("connector", c->base.dn),
-                  EV_STR("offered", "two-way alternate"), EV_STR("allowed", "monologue"));
-}
-
 static void tell_limit(const struct x400_connector *c)
 {
     LOG_EVENT(c->x->log, x400_wall(c->x), EVENT_ASSOCIATION_LIMIT,
@@ -233,7 +214,10 @@ static int admission(struct x400_assoc *a, struct x400_connector *c, const struc
         return P1_BIND_BUSY;
     }
     if (open->two_way_alternate && !p->two_way) {
-        decline_two_way(a, c);
+        LOG_EVENT(a->x->log, x400_wall(a->x), EVENT_WRONG_DIALOGUE_MODE,
+                  EV_STR("peer", a->peer_text), EV_STR("connector", c->base.dn),
+                  EV_STR("offered", "two-way alternate"), EV_STR("allowed", "monologue"));
+        c->base.has_refused_mode = true;
         return P1_BIND_UNACCEPTABLE_DIALOGUE_MODE;
     }
     if (x400_is_full(a->x) && !x400_end_idle_incoming(a->x, NULL)) {

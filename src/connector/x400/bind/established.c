@@ -12,7 +12,7 @@ void x400_bound(struct x400_assoc *a, const struct stack_open *open)
     a->state = X400_OPEN;
     if (!a->initiator) {
         calls_bound(a->x->all, &a->ticket);
-        a->connector->declined_two_way = false;
+        a->connector->base.has_refused_mode = false;
     }
     a->mode = open->mode;
     a->two_way = open->two_way_alternate;

@@ -83,8 +83,6 @@ struct x400_connector {
     struct list lookups;    /* names being looked up: remote_hosts.c */
     int64_t names_at;       /* when the next one is to be looked up */
     bool monologue_only;    /* the peer refused two-way alternate */
-    bool declined_two_way;  /* we did, and the peer has not called in monologue since */
-    int64_t declined_at;    /* when we first did */
     bool hinted;            /* an early attempt was made because the peer connected to us */
     bool limited;           /* waits for the server to be below max-associations (event 20019) */
     char last_error[CONNECTOR_TEXT];
