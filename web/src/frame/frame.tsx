@@ -6,6 +6,7 @@ import { useKeys, type Keys } from '../keys';
 import { live, paused, stale } from '../live';
 import { PAGES } from '../pages';
 import { prefer, preferences } from '../preferences';
+import { useLoad } from '../resource';
 import { back, navigate, segments, wall } from '../router';
 import { session } from '../session';
 import { visible } from '../text';
@@ -16,7 +17,6 @@ import { KeyList, OwnPassword, PreferencesDialog } from './dialogs';
 import { Navigation, unsolved } from './navigation';
 import { Outlet } from './outlet';
 import { Palette } from './palette';
-import { OwnSecondFactor } from './second-factor';
 import { signOut } from './sign-in';
 
 const layer = signal<'palette' | 'keys' | 'preferences' | 'password' | 'factor' | null>(null);
@@ -44,6 +44,12 @@ const KEYS: Keys = {
     PAGES.map(({ key, title, path }) => [`g ${key}`, [title, () => navigate(`/${path}`)]]),
   ),
 };
+
+/** Few people open it, so it is fetched only then. */
+function OwnSecondFactor({ onClose }: { onClose: () => void }) {
+  const module = useLoad('second factor', () => import('./second-factor')).data;
+  return module ? <module.OwnSecondFactor onClose={onClose} /> : null;
+}
 
 function Clock() {
   const { localTime: local, dayTimeGroup } = preferences.value;

@@ -16,11 +16,15 @@ export function Palette({ commands, onClose }: { commands: MenuItem[]; onClose: 
   const text = typed.trim();
   const asked = useLoad(text || null, (signal) => findInMta(text, signal));
   // Late answers only add lines below, so Enter takes what the operator saw.
-  const found = [...findAtOnce(text, commands), ...((asked.view === text && asked.data) || [])]
-    .filter(
-      ({ href }, index, all) => !href || all.findIndex((other) => other.href === href) === index,
-    )
-    .slice(0, LINES);
+  const candidates = [
+    ...findAtOnce(text, commands),
+    ...((asked.view === text && asked.data) || []),
+  ].filter(
+    ({ href }, index, all) => !href || all.findIndex((other) => other.href === href) === index,
+  );
+  // However much else fits, the first offer to search stays.
+  const search = candidates.find(({ kind }) => kind === 'search');
+  const found = candidates.filter((line, index) => index < LINES || line === search);
   function take({ href, run }: Found) {
     onClose();
     if (href) navigate(href);

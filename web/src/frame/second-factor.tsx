@@ -1,19 +1,15 @@
 // SPDX-License-Identifier: Apache-2.0
 // One-time codes: a person adds them, an administrator removes them.
-import type { ComponentProps } from 'preact';
 import { useState } from 'preact/hooks';
 import { asApiError, call } from '../api';
 import { nameOf } from '../format';
 import { QR_OCTETS, qrCode } from '../qr';
 import { may, session } from '../session';
-import { Command, Dialog, Text, TextField, toast } from '../ui';
+import { Command, Dialog, Text, toast } from '../ui';
+import { CodeField } from './code-field';
 
 interface Closable {
   onClose: () => void;
-}
-
-export function CodeField(props: Omit<ComponentProps<typeof TextField>, 'label'>) {
-  return <TextField label="Code" autocomplete="one-time-code" inputMode="numeric" {...props} />;
 }
 
 /** The label only names the entry in the app, so a long one can be cut. */

@@ -5,7 +5,7 @@ import { preferences, setBrowserTheme } from '../preferences';
 import { adoptSession, passwordQuestion, session } from '../session';
 import { refreshSession, tellTabs } from '../stream';
 import { Button, Command, Dialog, Menu, Modal, State, Text, TextField } from '../ui';
-import { CodeField } from './second-factor';
+import { CodeField } from './code-field';
 
 export const THEMES = [
   ['system', 'System'],
