@@ -153,7 +153,7 @@ def test_nothing_is_replaced(sites):
     again = init(london.directory, 'P=OTHER; C=GB')
     assert again.returncode == 1 and 'node.yaml exists' in again.stderr and london.seed.read_text() == seed
     code, _, err = london.run('add', 'mailbox', 'Postmaster', 'quota=1')
-    assert code == CONFIG and 'it exists already' in err
+    assert code == CONFIG and ' exists already' in err
     assert 'x400ctl add' in london.run('set', 'nobody', 'quota=1')[2]
 
 

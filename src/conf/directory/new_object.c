@@ -216,7 +216,7 @@ static void complete(struct addition *a, const char *dn)
     json_object_set_new(a->attributes, "class", json_string(a->class_->name));
     conf_spell_out_names(a->from, dn, a->class_, a->attributes);
     if (directory_find(a->from, dn))
-        conf_error_add(&a->spot, "it exists already");
+        conf_error_add(&a->spot, "%s exists already", conf_dn_leaf(a->spot.dn));
     else if (connector && (id != CONF_GATEWAY || !a->naming.site))
         conf_error_add(&a->spot, "only a gateway of a site that exists is made with a connector");
     else if (connector)
