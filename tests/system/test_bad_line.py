@@ -81,6 +81,7 @@ def assert_arrives_once(sender, receiver, body):
     assert not sender.events(SENT_ANEW)
 
 
+@pytest.mark.needs('minutes')
 def test_256_mib_arrive_with_less_than_three_tenths_more_sent(world):
     london, paris = Place('london'), Place('paris', country='FR')
     receiver = world.mta(paris, site(paris, [london], **dict.fromkeys(QUICK))).start()

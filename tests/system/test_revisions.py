@@ -232,6 +232,7 @@ def test_dry_run_names_messages_that_would_go_elsewhere(here):
     assert [item['connector'] for item in here.mta.queue()] == [here.to_paris] * 22
 
 
+@pytest.mark.needs('minutes')
 def test_export_of_100000_mailboxes_applies_again(here):
     here.add_mailboxes(100_000)
     assert here.mta.ctl('show', 'u99999')['class'] == 'mailbox'

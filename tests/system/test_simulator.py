@@ -19,8 +19,8 @@ def run(*args, timeout=500):
 
 @pytest.mark.needs('minutes')
 def test_two_thousand_networks():
-    """The first 350 run in the tests of meson."""
-    done = run('--from', 351, '--runs', 1650, '--jobs', 2, timeout=3600)
+    """The first 250 run in the tests of meson."""
+    done = run('--from', 251, '--runs', 1750, '--jobs', 2, timeout=3600)
     print(done.stdout.splitlines()[-1])
     assert done.returncode == 0, done.stdout + done.stderr
     assert int(re.search(r'(\d+) resumed', done.stdout)[1]) > 300
