@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: Apache-2.0
-"""The commands of docs/guide/cluster.md as they stand, on one machine without a network that is both db1 and ex1.
-It has systemd, the installed programs, and Debian's PostgreSQL and keepalived. tools/prove-fresh gives it
-the files of a fresh Debian with our packages instead."""
+"""The commands of docs/guide/cluster.md as they stand, on one machine without a network that is both db1
+and ex1. It has systemd, the installed programs, and Debian's PostgreSQL and keepalived. tools/prove-fresh
+gives it the files of a fresh Debian with our packages instead."""
 import os
 import pathlib
 import re

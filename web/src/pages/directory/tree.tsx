@@ -32,7 +32,8 @@ function Node({
   const { dn } = node;
   const { level, current, onMenu } = branch;
   const people =
-    !node.class && /^(Recipients|Distribution Lists|Contacts|Administrators|Aliases)$/i.test(node.name);
+    !node.class &&
+    /^(Recipients|Distribution Lists|Contacts|Administrators|Aliases)$/i.test(node.name);
   const parent = node['has-children'] && !people;
   const open = parent && (opened.value[dn] ?? (of <= FEW || isWithin(current, dn)));
   const toggle = () => (opened.value = { ...opened.value, [dn]: !open });
