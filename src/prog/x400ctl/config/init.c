@@ -136,10 +136,12 @@ static void make_objects(struct plan *p, struct conf_errors *errors)
     step(p, errors,
          json_pack("{s:s, s:s, s:{s:o}}", "class", "site", "name", site, "attributes", "gdi", gdi));
     step(p, errors, json_pack("{s:s, s:s}", "class", "mailbox", "name", "postmaster"));
+    /* Whatever lies in this one raises an alarm, so it cannot be the postmaster's. */
+    step(p, errors, json_pack("{s:s, s:s}", "class", "mailbox", "name", "dead-letters"));
     step(p, errors,
          json_pack("{s:s, s:s, s:{s:s, s:o, s:s+}}", "class", "server", "name", server,
                    "attributes", "mta-name", p->mta_name, "mta-password", new_password(),
-                   "dead-letter-mailbox", site, "/cn=Recipients/cn=postmaster"));
+                   "dead-letter-mailbox", site, "/cn=Recipients/cn=dead-letters"));
     step(p, errors,
          json_pack("{s:s, s:s+, s:o}", "class", "stack", "name", server, "/cn=TCP", "attributes",
                    stack_attributes(p)));

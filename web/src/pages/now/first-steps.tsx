@@ -46,16 +46,16 @@ function serverSteps(status: Api.Status): Step[] {
   ];
 }
 
-/** The postmaster, whom x400ctl init makes, does not count as somebody's mailbox. */
+/** The mailboxes that x400ctl init makes do not count as somebody's. */
 function useMailSteps(): Step[] {
   const mailboxes = useApi(
     'GET /v1/directory',
-    { query: { class: 'mailbox', limit: 2 } },
+    { query: { class: 'mailbox', limit: 3 } },
     { on: [live.revision.value] },
   ).data?.items;
   const sent = useApi('GET /v1/track/search', { query: { limit: 1 } }).data?.items.length;
-  const person = mailboxes?.find(({ name }) => name.toLowerCase() !== 'postmaster');
-  const first = person ?? mailboxes?.[0];
+  const person = mailboxes?.find(({ name }) => !/^(postmaster|dead-letters)$/i.test(name));
+  const first = person ?? mailboxes?.at(-1);
   return [
     {
       title: 'Make a mailbox',
