@@ -88,14 +88,19 @@ def test_two_sites_get_from_init_to_mail_both_ways(sites, tmp_path):
     say(london, 'add', 'contact', 'Luc', LUC)
     say(london, 'add', 'list', 'Lunch Club', '--member', 'Luc', 'owner=Ann Smith')
 
-    say(london, 'set', 'paris', 'two-way-alternate=true')  # Paris declines that, which is no matter
+    say(london, 'set', 'paris', 'two-way-alternate=true')  # Paris declines that, and mail flows
     say(london, 'send', '--from', 'Ann Smith', '--to', 'Lunch Club', '--subject', 'Noon?', '--text', 'x')
     wait_subject(paris, 'Luc Dupont', 'Noon?')
     say(paris, 'mailbox', 'reply', 'Luc Dupont', 'last', '--text', 'Oui')
     wait_subject(london, 'Ann Smith', 'Re: Noon?')
-    for mta in sites:
+    say(london, 'send', '--from', 'Ann Smith', '--to', 'postmaster', '--subject', 'Help', '--text', 'x')
+    wait_subject(london, 'postmaster', 'Help')
+    for mta, declined in (london, 1290), (paris, 55):
         mta.wait_logged()
-        assert {e['number'] for e in mta.ctl('events', '--severity', 'warning')} == {REJECTED}
+        assert {e['number'] for e in mta.ctl('events', '--severity', 'warning')} == {REJECTED, declined}
+        matters = Api(mta).get('/v1/attention')
+        assert [m['event']['number'] for m in matters if m['level'] != 'solved'] == [declined]
+        assert mta.ctl('status')['verdict']['level'] == 'ok'
         assert mta.ctl('events', '--filter', f'number:{PASSWORD_SHOWN}')
     assert 'two-way-alternate: true' in Api(london).get(
         '/v1/partner', connector='/o=ACME/ou=London/cn=Configuration/cn=Connections/cn=paris')['sheet']

@@ -24,6 +24,18 @@ struct collection {
     size_t count, room;
 };
 
+static bool is_failed_call(const struct control_alert *a)
+{
+    switch (a->entry->number) {
+    case EVENT_OPEN_FAILED:
+    case EVENT_CONNECT_FAILED:
+    case EVENT_NAME_FAILED:
+    case EVENT_TLS_CALL_FAILED:
+    case EVENT_LOCAL_OPEN_REFUSED: return a->connector != NULL;
+    default: return false;
+    }
+}
+
 static const char *about(const struct subject *s, const struct control_alert *a)
 {
     if (control_alert_refusal(a) || a->entry->number == EVENT_DATABASE_FORGETFUL)
@@ -35,14 +47,7 @@ static const char *about(const struct subject *s, const struct control_alert *a)
         return TEXT("association %lld %s", (long long)a->association, a->connector);
     if (a->mts_id && *a->mts_id == '[')
         return a->mts_id;
-    switch (a->entry->number) {
-    case EVENT_OPEN_FAILED:
-    case EVENT_CONNECT_FAILED:
-    case EVENT_NAME_FAILED:
-    case EVENT_TLS_CALL_FAILED:
-    case EVENT_LOCAL_OPEN_REFUSED: return a->connector;
-    default: return "";
-    }
+    return is_failed_call(a) ? a->connector : "";
 }
 
 static void count_alert(void *ctx, const struct control_alert *alert)
@@ -207,9 +212,15 @@ bool commits_lost(const struct subject *s, struct finding *f)
     return true;
 }
 
+/* Failed calls have the matter of their stopped connector, and come up only when that has ended. A
+ * rejected change has done nothing, and its author has been told why. */
 bool not_acknowledged(const struct subject *s, struct finding *f)
 {
-    if (lasting_refusal(s) || s->incident->alerts->entry->number == EVENT_DATABASE_FORGETFUL)
+    const struct control_alert *a = s->incident->alerts;
+
+    if (lasting_refusal(s) || a->entry->number == EVENT_DATABASE_FORGETFUL ||
+        a->entry->number == EVENT_CONFIG_REJECTED ||
+        (is_failed_call(a) && connector_is_stopped(s, a->connector)))
         return false;
     describe_alert(s, f);
     f->headline = "Events are not acknowledged";

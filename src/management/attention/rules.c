@@ -234,6 +234,15 @@ static const char *mail_is(const struct subject *s, const char *mail, const char
     return TEXT("%s %s%s %s", mail, strncmp(s->name, "to ", 3) == 0 ? "" : "for ", s->name, state);
 }
 
+bool connector_is_stopped(const struct subject *s, const char *dn)
+{
+    struct subject of = *s;
+
+    of.queue = mta_find_queue(s->c->p.mta, dn);
+    return of.queue && of.queue->count && mta_is_home(of.queue) &&
+           connector_figures(of.queue, &of.connector) && is_stopped(&of);
+}
+
 static bool cannot_open(const struct subject *s, struct finding *f)
 {
     const json_t *failure = s->connector.failure;

@@ -61,6 +61,9 @@ const struct incident *incidents_of_alerts(const struct subject *s);
 /* Whether the queue is that of a gateway about which a rule says why it takes no mail. */
 bool gateway_explains_queue(const struct subject *s);
 
+/* Whether the rule cannot-open has a matter for this connector. */
+bool connector_is_stopped(const struct subject *s, const char *dn);
+
 /* Fills in the finding, and returns whether the rule holds. */
 typedef bool rule_fn(const struct subject *s, struct finding *f);
 rule_fn peer_refused, commits_lost, not_acknowledged;

@@ -21,6 +21,9 @@ static const char *wording_of(const struct event_entry *entry)
         return "member {to} of {list} was not reached: {diagnostic|reason}";
     case EVENT_OPEN_FAILED: return "connection to {connector} could not be opened: {detail}";
     case EVENT_CONNECT_FAILED: return "connect to {peer} for {connector} failed: {detail}";
+    case EVENT_LOCAL_OPEN_REFUSED: return "call over {connector} was refused: {detail}";
+    case EVENT_NO_CONNECTOR:
+        return "no connector accepts {mta-name} calling from {peer}; {candidates}";
     case EVENT_UNKNOWN_MTA: return "unknown MTA {mta-name} attempted to bind from {peer}";
     default: return entry->text;
     }

@@ -172,21 +172,28 @@ test('job: a night with the peer down', async (world) => {
   await otto.sees(otto.role('heading', 'Mail to Paris is stopped'));
   await otto.sees(/^2 messages wait, the oldest for/);
   await otto.click('Try now');
-  await otto.sees(otto.row(/could not be opened.*2 times, event 289 and 1 more/));
+  const failures = async () =>
+    (await london.ctl<unknown[]>('events', '--filter', 'number:289')).length;
+  await until('it has tried again', async () => (await failures()) === 2);
+  const calls = otto.row(/could not be opened.*2 times, event 289 and 1 more/);
+  await otto.seesNo(calls);
   await otto.check('now-stopped');
   await paris.start();
   await otto.click('Test now');
   await otto.sees('PARIS accepts us, and 2 waiting messages go now');
   await otto.press('Escape');
   await otto.sees(otto.role('heading', 'Mail flows'));
+  await otto.sees(calls);
   const arrived = () => paris.ctl<unknown[]>('mailbox', 'list', paris.mailbox('bob'));
   await until('both have arrived', async () => (await arrived()).length === 2);
 });
 
 test('job: read an alarm on a phone', async (world) => {
-  const otto = await world.signIn((await troubled()).admin, 'otto');
+  const { london, admin } = await troubled();
+  await london.send('G=Somebody; S=Far Away; P=NOWHERE; A= ; C=NZ');
+  const otto = await world.signIn(admin, 'otto');
   await otto.resize({ width: 360, height: 740 });
-  for (const text of ['PARIS refuses our name or password', /^Locally initiated association/]) {
+  for (const text of ['PARIS refuses our name or password', /^No route to Somebody/]) {
     const cell = otto
       .role('cell')
       .filter({ has: otto.page.getByText(text) })
