@@ -128,9 +128,12 @@ static int64_t tell(struct observer *o)
     enum { DENIED_MS = HOUR_MS, HTTP_FORBIDDEN = 403 };
     unsigned status;
 
+    o->is_heard &= observations_are_heard(o->gateway->observations);
     if (!o->is_heard && !find_audience(o))
         return RETRY_MS;
     status = post(o);
+    if (!status)
+        observations_set_audience(o->gateway->observations, MTA_IS_AWAY);
     o->is_heard = status == HTTP_OK;
     /* x400d logs each denial, and rights change only when one of the two is restarted. */
     if (status == HTTP_FORBIDDEN && find_audience(o))

@@ -18,7 +18,7 @@ from harness.mta import wait_for
 from harness.site import Place, connector
 from harness.steps import MailServer
 
-REFUSED, FOLDED, DENIED = 20511, 20499, 20061
+REFUSED, FOLDED, DENIED, NOT_CONFIGURED = 20511, 20499, 20061, 20503
 
 
 @pytest.fixture
@@ -67,6 +67,9 @@ def test_refused_mail_is_found_in_tracking_and_events(x):
     assert [e['fields']['mts-id'] for e in events] == [m['mts-id'] for m in reversed(rows)]
     assert events[0]['fields']['client'] == '192.0.2.7' and 'no such X.400 recipient' in events[0]['text']
     assert 'too.long' not in str(events) + str(x.api.get('/v1/track', **{'mts-id': rows[0]['mts-id']}))
+    # Events reach the store later than tracking and the log.
+    wait_for(lambda: len(x.api.get('/v1/events/search', filter=f'number:{REFUSED}')['items']) == 3,
+             'the events are stored')
     shown = x.mta.run('--brief', 'gateway', 'show')[1]
     assert shown.startswith('The gateway Internet runs') and '0 passed, 3 refused' in shown
     assert '<mallory@example.org> to' in shown
@@ -98,6 +101,11 @@ def test_two_gateways_are_told_apart(x, world):
         return [r for r in x.api.get('/v1/track', **{'mts-id': x.mta.queue()[0]['mts-id']})
                 if r['action'] == 'gateway-deferred']
 
+    def retry_until(condition, what):
+        """An item that is still on its way cannot be released, so the order is repeated."""
+        items = [item['id'] for item in x.mta.queue()]
+        wait_for(lambda: x.mta.run('queue', 'release', *items) and condition(), what, every=0.1)
+
     with contextlib.closing(MailServer(place.address)) as server:
         second = Gateway(place, world.directory / 'second', x.mta, {'smtp': str(server), 'gateway': 'Second'})
         world.mtas.insert(0, second.start())
@@ -110,11 +118,9 @@ def test_two_gateways_are_told_apart(x, world):
                  ['450', '452'], 'each item has the words of its own gateway')
 
         # Only other words are tracked again.
-        x.mta.ctl('queue', 'release', *[item['id'] for item in x.mta.queue()])
-        wait_for(lambda: [g['counts']['deferred'] for g in x.api.get('/v1/gateways')] == [2, 2], 'both retry')
+        retry_until(lambda: all(g['counts']['deferred'] > 1 for g in x.api.get('/v1/gateways')), 'both retry')
         server.deferral = '452 4.2.2 still full'
-        x.mta.ctl('queue', 'release', *[item['id'] for item in x.mta.queue()])
-        wait_for(lambda: any('still full' in r['text'] for r in deferrals()), 'the new words are tracked')
+        retry_until(lambda: any('still full' in r['text'] for r in deferrals()), 'the new words are tracked')
         assert len(deferrals()) == 3
         second.stop()
     x.mta.ctl('rename', 'to second', 'out')
@@ -148,7 +154,8 @@ def test_the_words_of_the_mail_server_are_in_queue_tracking_and_connector(x):
 
     def replies():
         return [(r['outcome'], r.get('reply')) for r in found(x, 'to:grey')[0]['recipients']]
-    wait_for(lambda: all(reply for _, reply in replies()), 'all replies are tracked')
+    wait_for(lambda: all(reply for _, reply in replies()) and
+             [outcome for outcome, _ in replies()].count('on-its-way') == 1, 'all replies are tracked')
     assert replies() == [('sent', 'the mail server says 250 ok'),
                          ('not-delivered', 'the mail server says 550 5.1.1 nobody of that name'),
                          ('on-its-way', waits)]
@@ -181,9 +188,11 @@ def test_a_gateway_that_is_blocked_or_stopped_is_one_matter(x):
     assert x.api.get('/v1/status')['verdict']['connectors']['passing'] == 0
     listed = x.mta.run('--brief', 'gateway', 'list')[1]
     assert 'does not run: it was stopped' in listed and 'systemctl start x400gw' in listed
-    x.gateway.start()
-    until(x, 'running')
-    assert 'gateway-stopped' not in matters(x)
+    with contextlib.closing(MailServer(x.gate.address)) as server:  # or it would be blocked again at once
+        x.gateway.configure({'smtp': str(server)})
+        x.gateway.start()
+        until(x, 'running')
+        assert 'gateway-stopped' not in matters(x)
 
 
 def observations(x, serial, events=(), **more):
@@ -253,10 +262,12 @@ def test_an_mta_of_release_0_2_0_gets_no_observations(x, world):
 
 
 def test_refusals_outlast_a_restart_of_the_mta(x):
+    """That the gateway has missed x400d is not told to x400d, however soon it is back."""
     x.mta.stop()
+    x.gateway.wait_event(NOT_CONFIGURED)
     with contextlib.closing(x.lmtp()) as client:
         client.mail(SENDER)
         assert client.rcpt('stranger@example.net')[0] == 550
     x.mta.start()
     assert found(x, 'to:stranger@example.net')[0]['recipients'][0]['outcome'] == 'refused'
-    assert not x.mta.events(DENIED) and not x.mta.events(20503)
+    assert not x.mta.events(DENIED) and not x.mta.events(NOT_CONFIGURED)

@@ -90,7 +90,8 @@ static void on_event(void *ctx, const struct event_record *record)
     pthread_mutex_lock(&o->lock);
     if (t.count != UNCOUNTED)
         o->counts[t.count]++;
-    if (t.telling != NOT_TOLD && o->audience != MTA_IS_DEAF)
+    if (t.telling == TOLD ? o->audience != MTA_IS_DEAF
+                          : t.telling == TOLD_UNLESS_AWAY && o->audience == MTA_LISTENS)
         keep_event(o, record);
     pthread_mutex_unlock(&o->lock);
 }
@@ -225,12 +226,12 @@ json_t *observations_take(struct observations *o)
 void observations_set_audience(struct observations *o, enum mta_audience audience)
 {
     pthread_mutex_lock(&o->lock);
-    /* Events that arose just before x400d's return are also due to its absence. */
+    /* Events that arose just before x400d's absence was noticed are also due to it. */
     for (size_t i = json_array_size(o->events); i-- > 0;) {
         const json_int_t number = x4_json_int(json_array_get(o->events, i), "number");
 
-        if (audience == MTA_IS_DEAF || ((audience == MTA_IS_AWAY || o->audience == MTA_IS_AWAY) &&
-                                        treatment_of(number).telling == TOLD_UNLESS_AWAY))
+        if (audience == MTA_IS_DEAF ||
+            (audience == MTA_IS_AWAY && treatment_of(number).telling == TOLD_UNLESS_AWAY))
             remove_event(o, i);
     }
     if (audience == MTA_IS_DEAF) {
@@ -239,6 +240,11 @@ void observations_set_audience(struct observations *o, enum mta_audience audienc
     }
     o->audience = audience;
     pthread_mutex_unlock(&o->lock);
+}
+
+bool observations_are_heard(const struct observations *o)
+{
+    return o->audience == MTA_LISTENS;
 }
 
 /* ---- life ------------------------------------------------------------------------------------ */

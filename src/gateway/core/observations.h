@@ -45,4 +45,7 @@ enum mta_audience {
     MTA_IS_AWAY, /* All is kept for its return, except events that only say that it was away. */
     MTA_IS_DEAF, /* It is of a release that takes no observations, so nothing is kept. */
 };
+/* Whichever thread gets no answer from x400d sets MTA_IS_AWAY, before it logs that. Only the
+ * observer sets the others. */
 void observations_set_audience(struct observations *o, enum mta_audience audience);
+bool observations_are_heard(const struct observations *o);

@@ -5,6 +5,7 @@
 #include "gateway/settings/in_force.h"
 
 #include "base/json.h"
+#include "gateway/core/observations.h"
 #include "gateway/settings/api.h"
 #include "gateway/state/state.h"
 
@@ -114,6 +115,8 @@ void in_force_renew(const struct gateway *g, bool reload)
     bool changed = false;
     int error = g->api ? poll_for_change(g, &changed, &why) : X4_OK;
 
+    if (error == X4_ENET && observations_are_wanted(g))
+        observations_set_audience(g->observations, MTA_IS_AWAY);
     if (!error && !changed && !reload)
         return;
     if (!error)
