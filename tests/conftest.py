@@ -12,6 +12,7 @@ import pytest
 sys.path[:0] = [str(pathlib.Path(__file__).parent / 'system'), str(pathlib.Path(__file__).parent)]
 os.environ['X400_STRICT_BER'] = '1'  # all programs refuse to encode a value outside its constraints
 os.environ['X400_STRICT_READS'] = '1'  # x400d aborts if its event loop reads the store
+os.environ.pop('COLUMNS', None)  # x400ctl would break its sentences there
 
 from differential.asn1ct import oracle  # noqa: E402,F401
 from harness import capture, needs, sanitizers  # noqa: E402

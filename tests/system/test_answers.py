@@ -31,10 +31,11 @@ def test_the_way_of_a_message_and_of_its_report(world):
     london, paris = world.pair()
     good = london.send(ANN, [BOB], 'Grüße', 'x', '--report', 'delivery')
     london.wait_reports('ann', 1)
+    london.wait_idle()
     told = on_terminal(london, 100, 'track', good)
     assert told[:4] == ['Delivered to bob', '', f'  From        {ANN}', f'  To          {BOB}']
     steps = [line[14:] for line in told[5:]]
-    assert re.fullmatch(r'Submitted by \w+, \d+ B, asking for a delivery report', steps[0])
+    assert re.fullmatch(r'Submitted by [^,]+, \d+ B, asking for a delivery report', steps[0])
     assert {'Report: delivered to bob', 'Report put into mailbox “ann”'} < set(steps)
 
     _, listing, verdict = london.run('track', good)
@@ -75,8 +76,10 @@ def test_a_failure_says_why_and_what_to_do(world):
         assert [m['mts-id'] for m in mta.ctl('track', *search)['messages']] == [both]
     assert brief(mta, 'mailbox', 'list', 'ann')[1].endswith(f'(report) {told[0]}')
     assert 'Why: The address is unknown' in brief(mta, 'mailbox', 'read', 'ann', 'first')
-    assert any(bad.split(';')[1][:-1] + ": no route to o'neil" in line for line in brief(mta, 'events'))
+    logged = bad.split(';')[1][:-1] + ": no route to o'neil"
+    wait_for(lambda: any(logged in line for line in brief(mta, 'events')), 'the event is stored')
     probe = mta.ctl('probe', '--from', ANN, '--to', mta.place.user('bob'))['mts-id']
+    mta.wait_reports('ann', 3)
     assert brief(mta, 'track', probe)[0] == 'A message could be delivered to bob'
     assert brief(mta, 'track', 'nothing')[0] == 'Nothing is known about this message'
     assert brief(mta, 'track', '--from', 'nobody')[0] == 'No such message was found'

@@ -218,7 +218,7 @@ def test_a_file_that_undoes_later_changes(mta):
     file[FEW]['members'].append('ed')
     told = undone(file)
     assert set(told) == {ANN, FEW, HERE.mailbox('gone')}  # The quota of cy was set by a file.
-    assert re.search(r'change of quota that \S+ made in revision 2 on \d{4}-\d\d-\d\d \d\d:\d\d', told[ANN])
+    assert re.search(r'change of quota that .+ made in revision 2 on \d{4}-\d\d-\d\d \d\d:\d\d', told[ANN])
     assert 'brings it back' in told[HERE.mailbox('gone')]
     assert 'that ada made in revision 3' in undone({ANN: {**file[ANN], 'quota': 5}})[ANN]
     assert undone({ANN: {**file[ANN], 'quota': 100}, NEW: None}) == {}
@@ -232,7 +232,8 @@ class Terminal:
     def __init__(self, mta, *arguments):
         self.master, slave = pty.openpty()
         self.process = subprocess.Popen([X400CTL, '--socket', mta.socket, *arguments],
-                                        stdin=slave, stdout=slave, stderr=slave)
+                                        stdin=slave, stdout=slave, stderr=slave,
+                                        env={**os.environ, 'NO_COLOR': '1'})
         os.close(slave)
 
     def read(self, typed=None):

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // A gateway to Internet mail: its own page, its property pages, and its words on the others.
 import assert from 'node:assert/strict';
-import { test } from '../harness';
+import { test, until } from '../harness';
 
 test('job: try an address at the gateway', async (world) => {
   const london = await world.mta('London');
@@ -69,6 +69,6 @@ test('job: find out why an Internet server has refused our mail', async (world) 
   if (process.env.SHOTS) await otto.check('gateway-replies');
   await otto.click('Show it in the queue');
   await otto.sees(/450 greylisted/);
-  const [report] = await london.ctl<{ kind: string }[]>('mailbox', 'list', 'ann');
-  assert.equal(report?.kind, 'report');
+  const entries = () => london.ctl<{ kind: string }[]>('mailbox', 'list', 'ann');
+  await until('ann has the report', async () => (await entries())[0]?.kind === 'report');
 });
