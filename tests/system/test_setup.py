@@ -96,7 +96,8 @@ def test_two_sites_get_from_init_to_mail_both_ways(sites, tmp_path):
     say(london, 'send', '--from', 'Ann Smith', '--to', 'postmaster', '--subject', 'Help', '--text', 'x')
     wait_subject(london, 'postmaster', 'Help')
     for mta, declined in (london, 1290), (paris, 55):
-        mta.wait_logged()
+        wait_for(lambda: any('event' in m for m in Api(mta).get('/v1/attention')),
+                 'the events are stored and counted')
         assert {e['number'] for e in mta.ctl('events', '--severity', 'warning')} == {REJECTED, declined}
         matters = Api(mta).get('/v1/attention')
         assert [m['event']['number'] for m in matters if m['level'] != 'solved'] == [declined]
