@@ -205,6 +205,7 @@ static void delivered(struct mta_work *w, uint32_t i, const struct mta_verdict *
         return;
     }
     mta_dedup_note_copy(w, i, dn, false);
+    mta_dedup_note_other_name(w, i, dn);
     w->deliveries++;
     w->root->counters->delivered++;
     mta_track_delivered(w, i, dn);
@@ -214,16 +215,26 @@ static void delivered(struct mta_work *w, uint32_t i, const struct mta_verdict *
                    EV_STR("to", mta_work_recipient(w, i)));
 }
 
-/* Lists may lead to one mailbox in several ways. */
-static bool is_served(struct mta_work *w, uint32_t i, const char *dn)
+/* Lists and deputies may lead to one mailbox in several ways. */
+static bool has_message(struct mta_work *w, uint32_t i, const char *dn)
 {
-    if (!mta_dedup_has_copy(w, i, dn))
-        return false;
+    return mta_dedup_has_copy(w, i, dn) || mta_dedup_has_under_other_name(w, i, dn);
+}
+
+/* Ends a recipient whose mailbox has the message. If it has it under another name, this recipient
+ * has had no result yet, so it is claimed and reported like a delivery. */
+static void spare(struct mta_work *w, uint32_t i, const char *dn)
+{
+    const bool is_new_name = !mta_dedup_has_copy(w, i, dn);
+
     mta_dedup_note_delivered(w, i);
     mta_redirect_note_end(w, i);
-    if (mta_dedup_spare_copy(w, i, dn))
+    if (is_new_name) {
+        mta_dedup_note_deputy_copy(w, i);
+        mta_dedup_note_copy(w, i, dn, false);
+    }
+    if (mta_dedup_spare_copy(w, i, dn) || is_new_name)
         mta_report_add_delivery(w, i, MTS_USER_PRIVATE);
-    return true;
 }
 
 /* Has the originator requested an explicit conversion that is still due? A relay may leave it to
@@ -239,6 +250,7 @@ static bool lacks_conversion(const struct mta_work *w, uint32_t i)
 static bool try_delivery(struct mta_work *w, uint32_t i, const void *mailbox, struct mta_verdict *v)
 {
     const struct mta_local *local = &w->mta->local;
+    const char *dn = local->dn(local->ctx, mailbox);
     const struct mta_delivery d = mta_work_delivery(w, i);
 
     if (demands_too_much(w, &mta_work_abridged(w)->extensions, MTS_ROLE_DELIVERY) ||
@@ -254,11 +266,15 @@ static bool try_delivery(struct mta_work *w, uint32_t i, const void *mailbox, st
                                   .text = "a conversion was asked for, and this MTA makes none"};
         return false;
     }
-    if (!mta_dedup_may_deliver(w, i) || is_served(w, i, local->dn(local->ctx, mailbox)))
+    if (!mta_dedup_may_deliver(w, i))
         return false;
+    if (has_message(w, i, dn)) {
+        spare(w, i, dn);
+        return false;
+    }
     local->deliver(local->ctx, mailbox, &d, v);
     if (v->delivered)
-        delivered(w, i, v, local->dn(local->ctx, mailbox));
+        delivered(w, i, v, dn);
     return v->delivered;
 }
 
@@ -291,10 +307,10 @@ static void to_mailbox(struct mta_work *w, uint32_t i, const void *mailbox)
         w->error = error;
     else if (v.delivered)
         deliver(w, i, mailbox, &v);
-    else if (!mta_dedup_has_copy(w, i, dn))
+    else if (!has_message(w, i, dn))
         mta_redirect_or_fail(w, i, &v);
     else if (mta_dedup_may_deliver(w, i)) /* the first copy may have filled it */
-        is_served(w, i, dn);
+        spare(w, i, dn);
 }
 
 static void no_way(struct mta_work *w, uint32_t i, enum mta_no_route why)

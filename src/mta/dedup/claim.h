@@ -34,6 +34,9 @@ enum mta_fact {
     MTA_FACT_TAKEN,    /* one of its members ends here */
     /* This one is about any list. */
     MTA_FACT_BEGUN, /* the list is expanding the object whose id is in `number` */
+    /* These are about a mailbox that has the message in the place of another recipient, whom: */
+    MTA_FACT_FOR_NAMED,   /* the originator has named, and who has not got it */
+    MTA_FACT_FOR_UNNAMED, /* a list has added, or who has kept the message too */
 };
 
 /* Everything that goes into the digest of a claim. The recipient number alone would be ambiguous,

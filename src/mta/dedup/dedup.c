@@ -134,6 +134,44 @@ void mta_dedup_note_kept(struct mta_work *w, uint32_t recipient, const char *dn)
     mta_claim_add(w, copy_claim(w, recipient, dn, MTA_FACT_SERVED));
 }
 
+/* X.411 owes a delivery to each recipient that the originator has named, also after a redirection.
+ * It owes none to a courtesy copy, and lets us spare the members of lists a second one. */
+static bool is_unnamed(struct mta_work *w)
+{
+    return w->next_history.is_courtesy_copy || mta_work_is_expanded(w);
+}
+
+static bool is_redirected(const struct mta_work *w, uint32_t recipient)
+{
+    return mts_extension_find(&mta_work_fields(w, recipient)->extensions,
+                              MTS_EXT_REDIRECTION_HISTORY) != NULL;
+}
+
+/* Without the recipient's history, MTA_FACT_SERVED is about the mailbox in its own right. */
+static bool holds(struct mta_work *w, const char *dn, enum mta_fact fact)
+{
+    return mta_claim_exists(w, (struct mta_claim){.fact = fact, .party = dn});
+}
+
+/* A member keeps its own entry beside one for a named recipient. Otherwise the number of entries
+ * would depend on which of the two is decided upon first. */
+bool mta_dedup_has_under_other_name(struct mta_work *w, uint32_t recipient, const char *dn)
+{
+    if (w->kind != STORE_MESSAGE || !is_unnamed(w))
+        return false;
+    return holds(w, dn, MTA_FACT_FOR_UNNAMED) ||
+           (is_redirected(w, recipient) &&
+            (holds(w, dn, MTA_FACT_SERVED) || holds(w, dn, MTA_FACT_FOR_NAMED)));
+}
+
+void mta_dedup_note_other_name(struct mta_work *w, uint32_t recipient, const char *dn)
+{
+    const enum mta_fact fact = is_unnamed(w) ? MTA_FACT_FOR_UNNAMED : MTA_FACT_FOR_NAMED;
+
+    if (is_redirected(w, recipient))
+        mta_claim_add(w, (struct mta_claim){.fact = fact, .party = dn});
+}
+
 bool mta_dedup_spare_copy(struct mta_work *w, uint32_t recipient, const char *dn)
 {
     MTA_WORK_EVENT(w, EVENT_ALREADY_SERVED, EV_STR("mts-id", w->mts_id),

@@ -34,7 +34,13 @@ void mta_dedup_note_deputy_copy(struct mta_work *work, uint32_t recipient);
 /* Has the mailbox or list with this DN got the message already, under any recipient number? */
 bool mta_dedup_has_copy(struct mta_work *work, uint32_t recipient, const char *dn);
 void mta_dedup_note_copy(struct mta_work *work, uint32_t recipient, const char *dn, bool is_list);
-/* Follows that for a mailbox whose deputy gets a copy too, which a list may lead back to it. */
+/* Is an entry for this recipient needless, because the mailbox has the message under another name?
+ * Never for a recipient that the originator has named. The second function is called at each
+ * delivery, and records one that has followed a redirection. */
+bool mta_dedup_has_under_other_name(struct mta_work *work, uint32_t recipient, const char *dn);
+void mta_dedup_note_other_name(struct mta_work *work, uint32_t recipient, const char *dn);
+/* Follows mta_dedup_note_copy() for a mailbox whose deputy gets a copy too, which a list may lead
+ * back to it. */
 void mta_dedup_note_kept(struct mta_work *work, uint32_t recipient, const char *dn);
 /* Logs and tracks that the mailbox or list gets no second copy. Returns true if the originator has
  * named it directly, and so is still owed a result for it. */

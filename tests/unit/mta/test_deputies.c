@@ -336,6 +336,124 @@ static void a_deferred_message_reaches_both_at_its_time(void **state)
     assert_entries(b, 1, 1);
 }
 
+/* ---- several ways to one deputy -------------------------------------------------------------- */
+
+#define BOX_KIM "/o=Acme/ou=London/cn=Recipients/cn=kim"
+#define KIM     "/S=Kim/O=London/PRMD=ACME/ADMD= /C=GB/"
+#define BOTH(d) "{\"deputy\": \"" d "\", \"deliver-to-both\": true}"
+#define ONLY(d) "{\"deputy\": \"" d "\"}"
+
+struct ways {
+    const char *ann, *kim; /* their attributes */
+    const char *members;   /* of the team; Jim alone is on the list ALL */
+    const char *to[2];
+    size_t entries;      /* of Jim */
+    bool is_his_own;     /* his first entry shows no other intended recipient */
+    size_t reported_for; /* deliveries that are reported under his name */
+};
+
+static size_t deliveries_reported_for_jim(struct bench *b)
+{
+    const struct or_name jim = bench_name(b, JIM);
+    size_t count = 0;
+
+    while (bench_queued(b, TO_PARIS)) {
+        const struct mts_apdu *apdu = bench_decode(b, bench_send(b, TO_PARIS));
+        const struct ber_list results = apdu->report.content.recipients;
+
+        for (size_t i = 0; i < results.count; i++) {
+            const struct mts_reported_recipient *r =
+                BER_ITEM(results, struct mts_reported_recipient, i);
+
+            assert_int_equal(r->last_trace.report_type.which, MTS_REPORT_DELIVERY);
+            count += or_address_equal(&r->actual.address, &jim.address);
+        }
+    }
+    return count;
+}
+
+static void try_ways(const struct ways *ways, bool reversed)
+{
+    const bool swap = reversed && ways->to[1];
+    const struct letter letter = {.originator = BOB,
+                                  .recipients = {ways->to[swap], ways->to[!swap]},
+                                  .report = MTS_REPORT_BOTH};
+    struct bench *b = bench_new("");
+    struct slice apdu;
+
+    bench_change(b, BOX_KIM, "{\"addresses\": [\"" KIM "\"]}");
+    bench_change(b, CONTACT, "{\"target\": \"" JIM "\", \"addresses\": [\"" OTHER "\"]}");
+    list(b, LIST_TEAM, TEAM, ways->members);
+    list(b, LIST_ALL, ALL, "\"jim\"");
+    bench_change(b, LIST_TEAM, "{\"report-delivery-of\": \"members\"}");
+    bench_change(b, LIST_ALL, "{\"report-delivery-of\": \"members\"}");
+    bench_change(b, BOX_ANN, ways->ann);
+    bench_change(b, BOX_KIM, ways->kim);
+    apdu = bench_foreign(b, &letter, CONTENT);
+    assert_int_equal(bench_receive(b, TO_PARIS, apdu), X4_OK);
+    assert_int_equal(bench_entries(b, BOX_JIM), ways->entries);
+    assert_int_equal(deliveries_reported_for_jim(b), ways->reported_for);
+    if (ways->is_his_own)
+        assert_null(mts_extension_find(&first_recipient(bench_entry(b, BOX_JIM, 0))->extensions,
+                                       MTS_EXT_REDIRECTION_HISTORY));
+    assert_int_equal(bench_receive(b, TO_BERLIN, apdu), X4_OK); /* by another route */
+    assert_int_equal(bench_entries(b, BOX_JIM), ways->entries);
+    bench_free(&b);
+}
+
+static void a_deputy_gets_one_copy_or_one_for_each_named_recipient(void **state)
+{
+    static const struct ways all[] = {
+        {BOTH("jim"), "{}", "\"ann\"", {ANN, JIM}, 1, true, 1},
+        {BOTH("jim"), "{}", "\"ann\"", {ANN, ALL}, 1, true, 1},
+        {BOTH("jim"), "{}", "\"ann\", \"jim\"", {TEAM}, 1, true, 1},
+        {BOTH("jim"), "{}", "\"jim\", \"ann\"", {TEAM}, 1, true, 1},
+        {BOTH("all"), "{}", "\"ann\"", {ANN, JIM}, 1, true, 1},
+        {BOTH(OTHER), "{}", "\"ann\"", {ANN, JIM}, 1, true, 1},
+        {BOTH("jim"), BOTH("jim"), "\"ann\"", {ANN, KIM}, 1, false, 0},
+        {BOTH("kim"), BOTH("jim"), "\"ann\"", {ANN, KIM}, 1, false, 0},
+        {BOTH("kim"), ONLY("jim"), "\"ann\"", {ANN, KIM}, 1, false, 1},
+        {BOTH("jim"), ONLY("jim"), "\"ann\"", {ANN, KIM}, 1, false, 1},
+        {ONLY("jim"), "{}", "\"ann\", \"jim\"", {TEAM}, 1, true, 2},
+        {ONLY("jim"), "{}", "\"ann\"", {TEAM, JIM}, 1, true, 2},
+        {ONLY("jim"), "{}", "\"ann\"", {TEAM, ALL}, 1, false, 2},
+        {ONLY("jim"), ONLY("jim"), "\"ann\", \"kim\"", {TEAM}, 1, false, 2},
+        /* The originator has named the recipients for which Jim stands in. */
+        {ONLY("jim"), "{}", "\"ann\"", {ANN, JIM}, 2, true, 2},
+        {ONLY("jim"), "{}", "\"ann\"", {ANN, ALL}, 2, false, 2},
+        {ONLY("jim"), ONLY("jim"), "\"ann\"", {ANN, KIM}, 2, false, 2},
+        {"{}", "{}", "\"ann\"", {OTHER, JIM}, 2, true, 2},
+    };
+
+    (void)state;
+    for (size_t i = 0; i < sizeof(all) / sizeof(all[0]); i++) {
+        try_ways(&all[i], false);
+        try_ways(&all[i], true);
+    }
+}
+
+static void a_deputy_whom_the_list_refuses_still_gets_the_copy(void **state)
+{
+    struct bench *b = *state;
+
+    list(b, LIST_TEAM, TEAM, "\"jim\"");
+    bench_change(b, LIST_TEAM, "{\"reject-from\": [\"C=FR\"]}");
+    both(b, BOX_ANN, "jim");
+    receive(b, &(struct letter){.originator = BOB, .recipients = {TEAM, ANN}});
+    assert_entries(b, 1, 1);
+}
+
+static void the_last_place_in_a_mailbox_is_enough_for_a_named_deputy(void **state)
+{
+    struct bench *b = *state;
+
+    both(b, BOX_ANN, "jim");
+    bench_change(b, BOX_JIM, "{\"quota\": 1}");
+    bench_submit(b, &(struct letter){.originator = ANN, .recipients = {ANN, JIM}}, CONTENT);
+    assert_entries(b, 1, 1);
+    assert_false(bench_has_event(b, EVENT_DELIVERY_FAILED));
+}
+
 /* ---- contacts -------------------------------------------------------------------------------- */
 
 static void a_contact_is_a_member_and_claims_nothing(void **state)
@@ -406,6 +524,9 @@ int main(void)
         TEST(a_member_is_reported_although_a_copy_leads_to_him_too),
         TEST(a_barred_mailbox_sends_no_copy_out),
         TEST(a_deferred_message_reaches_both_at_its_time),
+        cmocka_unit_test(a_deputy_gets_one_copy_or_one_for_each_named_recipient),
+        TEST(a_deputy_whom_the_list_refuses_still_gets_the_copy),
+        TEST(the_last_place_in_a_mailbox_is_enough_for_a_named_deputy),
         TEST(a_contact_is_a_member_and_claims_nothing),
         TEST(restrictions_know_a_contact_also_in_a_list),
         TEST(mail_for_a_local_address_of_a_contact_goes_on),
