@@ -179,7 +179,7 @@ static bool may_attempt(struct x400_connector *c)
         return false;
     if (c->retry_at) {
         c->retry_at = 0;
-        c->hinted = false;
+        c->hinted = c->hinted && c->planned_at; /* an attempt out of turn earns no other */
     }
     return true;
 }

@@ -441,7 +441,8 @@ static void test_open_retries_are_limited(void **state)
     pair_free(&p);
 }
 
-/* That the peer can call says that it is up: one attempt at once, and not one for each call. */
+/* That the peer can call says that it is up: one attempt at once, and not one for each call, but
+ * after 15 and 30 s more. */
 static void test_a_call_from_the_peer(void **state)
 {
     struct pair *p = pair_of("open-interval: 3000, remote-port: 103, remote-hosts: [10.0.0.2]",
@@ -457,7 +458,7 @@ static void test_a_call_from_the_peer(void **state)
         pair_advance(p, 10 * SECOND);
     }
     assert_int_equal(site_messages(&p->a), 10);
-    assert_string_equal(site_connector(&p->a, "open-attempts", text), "2");
+    assert_string_equal(site_connector(&p->a, "open-attempts", text), "4");
     assert_int_equal(site_queued(&p->a), 1);
     pair_free(&p);
 }

@@ -251,6 +251,76 @@ static void early_calls_grow_and_do_not_count(void **state)
     pair_free(&p);
 }
 
+/* ---- a peer that calls us, but refuses our calls --------------------------------------------- */
+
+static struct pair *with_paris_refusing(void)
+{
+    struct pair *p = pair_of("", "association-lifetime: 1");
+
+    site_change(&p->b,
+                "{\"incoming-t-selector\": \"OTHER\", \"identify-by\": [\"calling-selectors\"]}");
+    site_send(&p->a, &short_one);
+    return p;
+}
+
+static void correct_paris(struct pair *p)
+{
+    site_change(&p->b, "{\"incoming-t-selector\": null, \"identify-by\": null}");
+}
+
+static void paris_calls(struct pair *p, int times, int64_t every_ms)
+{
+    for (int i = 0; i < times; i++) {
+        site_send(&p->b, &short_one);
+        pair_advance(p, every_ms);
+    }
+}
+
+static void a_call_after_the_correction_ends_the_wait(void **state)
+{
+    (void)state;
+    for (int is_soon = 0; is_soon < 2; is_soon++) {
+        struct pair *p = with_paris_refusing();
+
+        pair_advance(p, 2 * MINUTE);
+        paris_calls(p, 1, is_soon ? 5 * SECOND : MINUTE);
+        assert_int_equal(site_messages(&p->b), 0);
+        correct_paris(p);
+        paris_calls(p, 1, is_soon ? 11 * SECOND : SECOND);
+        assert_int_equal(site_messages(&p->a), 2);
+        assert_int_equal(site_messages(&p->b), 1);
+        pair_free(&p);
+    }
+}
+
+static void its_calls_do_not_put_off_the_planned_attempt(void **state)
+{
+    struct pair *p = with_paris_refusing();
+
+    (void)state;
+    pair_advance(p, 2 * MINUTE); /* the next attempt is planned for 400 s */
+    paris_calls(p, 1, MINUTE);
+    correct_paris(p);
+    pair_advance(p, 4 * MINUTE);
+    assert_int_equal(site_messages(&p->b), 1);
+    pair_free(&p);
+}
+
+static void its_calls_cause_no_storm(void **state)
+{
+    struct pair *p = with_paris_refusing();
+
+    (void)state;
+    paris_calls(p, 360, 10 * SECOND);
+    assert_int_equal(site_messages(&p->a), 360);
+    assert_in_range(site_events(&p->a, EVENT_OPEN_FAILED), 30, 48);
+    assert_int_equal(site_queued(&p->a), 1);
+    correct_paris(p);
+    paris_calls(p, 13, 10 * SECOND);
+    assert_int_equal(site_messages(&p->b), 1);
+    pair_free(&p);
+}
+
 /* ---- a receiver without room ----------------------------------------------------------------- */
 
 static int64_t free_space = INT64_MAX;
@@ -294,6 +364,9 @@ int main(void)
         cmocka_unit_test(a_refused_message_is_retried_soon_and_returned_no_sooner),
         cmocka_unit_test(a_short_outage_costs_seconds_unless_an_interval_is_set),
         cmocka_unit_test(early_calls_grow_and_do_not_count),
+        cmocka_unit_test(a_call_after_the_correction_ends_the_wait),
+        cmocka_unit_test(its_calls_do_not_put_off_the_planned_attempt),
+        cmocka_unit_test(its_calls_cause_no_storm),
         cmocka_unit_test(what_does_not_fit_is_refused_at_the_start),
     };
 

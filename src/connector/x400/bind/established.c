@@ -47,16 +47,21 @@ static bool give_up_calls(struct x400_connector *c)
     return any;
 }
 
-/* The peer has called us, so it is up, and we may be able to call it. We make one early attempt,
- * and another only after the retry timer has fired or a transfer has succeeded. So a peer that
- * calls often does not use up the attempts. */
+/* The peer has called us, so it is up, and we may be able to call it. Its first call ends every
+ * wait, and another does so only after the retry timer has fired or a transfer has succeeded. The
+ * calls in between only shorten the wait after a failed open, so they cannot cause a storm of
+ * calls. */
 void x400_peer_has_called(struct x400_connector *c)
 {
     const bool waits = x400_next_attempt(c) > x400_now(c->x);
 
+    x400_connector_call_back(c);
     if (!c->hinted && (waits || give_up_calls(c))) {
+        const int64_t planned_at = c->planned_at;
+
         c->hinted = true;
         x400_connector_may_call(c);
+        c->planned_at = planned_at;
     }
     connector_kick(&c->base);
 }
@@ -75,6 +80,9 @@ void x400_connector_opened(struct x400_connector *c, struct x400_assoc *a)
     c->avoided_until = 0;
     c->host_tried = 0;
     c->retry_at = 0;
+    c->planned_at = 0;
+    c->calls_back = 0;
+    c->call_back_at = 0;
     c->hinted = c->hinted && c->breaks;
     *c->last_error = '\0';
     json_decref(c->failure);

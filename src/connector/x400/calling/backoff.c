@@ -7,8 +7,10 @@
 
 enum {
     PERMANENT_FACTOR = 2,
-    BREAKS_MAX = 20,          /* doublings of the delay after a lost association */
-    BRIEF_MS = 4 * SECOND_MS, /* the longest delay for messages that have caused no break */
+    BREAKS_MAX = 20,               /* doublings of the delay after a lost association */
+    BRIEF_MS = 4 * SECOND_MS,      /* the longest delay for messages that have caused no break */
+    CALL_BACK_MS = 15 * SECOND_MS, /* between the first two attempts that the peer's calls cause */
+    CALL_BACK_DOUBLINGS = 3,
 };
 
 /* ---- after a failed open --------------------------------------------------------------------- */
@@ -21,17 +23,40 @@ int64_t x400_open_interval(const struct x400_connector *c, bool permanent)
 /* The first retries come sooner than open-interval. The delays in each row add up to the default
  * interval, so the attempts that count towards max-open-retries come at the same times as without
  * early retries. The second row is for a permanent refusal. Such a peer is called less often,
- * because it may block a caller that keeps trying. */
+ * because it may block a caller that keeps trying. An attempt that the peer's call has caused is
+ * an extra one, and does not put off the one that was planned. */
 int64_t x400_retry_delay(struct x400_connector *c, bool permanent)
 {
     static const int early_s[][X400_EARLY_OPENS] = {{2, 4, 8, 16, 30, 60, 120, 360},
                                                     {5, 20, 75, 300, 800}};
     const int early = c->early_opens < X400_EARLY_OPENS ? early_s[permanent][c->early_opens] : 0;
+    const int64_t left = c->planned_at ? c->planned_at - x400_now(c->x) : 0;
 
+    c->planned_at = 0;
+    if (left >= SECOND_MS)
+        return left;
     if (!c->profile.opens_early || !early)
         return x400_open_interval(c, permanent);
     c->early_opens++;
     return (int64_t)early * SECOND_MS;
+}
+
+/* What makes the peer refuse us may be corrected there at any time, so each of its calls is worth
+ * an attempt. But it may also call all day and refuse us all day, so these attempts keep a growing
+ * distance. A call that comes too soon is not forgotten, since it may be the last one. */
+void x400_connector_call_back(struct x400_connector *c)
+{
+    const int64_t now = x400_now(c->x);
+    const int64_t at = c->call_back_at > now ? c->call_back_at : now;
+    const unsigned doublings =
+        c->calls_back < CALL_BACK_DOUBLINGS ? c->calls_back : CALL_BACK_DOUBLINGS;
+
+    if (c->retry_at <= at)
+        return;
+    c->planned_at = c->retry_at;
+    c->retry_at = at;
+    c->call_back_at = at + ((int64_t)CALL_BACK_MS << doublings);
+    c->calls_back++;
 }
 
 /* ---- after a break --------------------------------------------------------------------------- */
@@ -80,6 +105,7 @@ int64_t x400_next_attempt(const struct x400_connector *c)
 void x400_connector_may_call(struct x400_connector *c)
 {
     c->retry_at = 0;
+    c->planned_at = 0;
     c->avoided_until = 0;
     c->backoff_until = 0;
     c->brief_until = 0;

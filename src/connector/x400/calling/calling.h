@@ -50,6 +50,9 @@ void x400_connector_got_through(struct x400_connector *c);
 int64_t x400_next_attempt(const struct x400_connector *c);
 /* Allows the next attempt at once. */
 void x400_connector_may_call(struct x400_connector *c);
+/* The peer has called us. Brings the retry after a failed open forward, as far as the limit on such
+ * attempts allows. */
+void x400_connector_call_back(struct x400_connector *c);
 
 /* ---- remote_hosts.c -------------------------------------------------------------------------- */
 

@@ -84,6 +84,9 @@ struct x400_connector {
     int64_t names_at;       /* when the next one is to be looked up */
     bool monologue_only;    /* the peer refused two-way alternate */
     bool hinted;            /* an early attempt was made because the peer connected to us */
+    unsigned calls_back;    /* such attempts since the last success */
+    int64_t call_back_at;   /* the earliest time for the next of them */
+    int64_t planned_at;     /* what retry_at was before such an attempt came in between, or 0 */
     bool limited;           /* waits for the server to be below max-associations (event 20019) */
     char last_error[CONNECTOR_TEXT];
     json_t *failure;       /* of the last attempt; NULL: one has succeeded since */
