@@ -30,6 +30,16 @@ def mapped(mta, address, role='heading', way='there'):
     return step.get('address') or step['refused']
 
 
+def test_a_name_is_mapped_as_its_address(mta):
+    assert mapped(mta, 'ann') == mapped(mta, mta.place.user('ann'))
+
+
+def test_an_import_names_the_domains_that_are_not_the_gateways(mta):
+    sheet = b'name,e-mail\nann,a@X400.example.com%a@sub.x400.example.com\nbob,b@ax400.example.com\n'
+    [remark] = mta.ctl('import', '-', text_input=sheet)['sheet']['remarks']
+    assert 'the mail server must be told' in remark and remark.endswith(': ax400.example.com.')
+
+
 def test_tables_are_imported_and_kept(mta, tmp_path):
     smith = f'S=Smith; O=works; {ACME}'
     assert mapped(mta, smith) == '/S=Smith/O=works/PRMD=Acme/ADMD=NetOne/C=XA/@x400.example.com'
@@ -74,7 +84,7 @@ def test_mistakes_are_named_and_change_nothing(mta):
             (['set', 'Internet', 'relay-from=X=1'], 'relay-from: unknown label'),
             (['delete', 'Internet'], 'would be removed'),
             (['gateway', 'import', '-'], 'line 2: C is missing'),
-            (['gateway', 'map', 'ann'], 'neither an Internet address'),
+            (['gateway', 'map', 'anm'], 'did you mean ann'),
             (['gateway', 'map', 'S=x'], 'C is missing')]:
         with pytest.raises(CtlError, match=text):
             mta.ctl(*command, text_input=b'a.org#C$XA#\nb.org#O$b#\n')

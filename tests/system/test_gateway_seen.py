@@ -236,6 +236,11 @@ def test_a_gateway_cannot_forge_events_or_fill_the_store(x):
     assert (listed['file'], listed['state']) == ('/etc/gate.pem', 'ends-soon')
     assert 'it requires TLS, and its connector has tls: off' in texts['gateway-blocked']
 
+    denied = {'since-ms': 1, 'problem': 'the mail server is not available: /in: Permission denied'}
+    assert post(observations(x, 5, **{'other-side': denied})) == 200
+    advice = until(x, 'blocked')['advice']
+    assert 'postdrop' in advice and 'Start that server' not in advice
+
 
 def test_an_mta_of_release_0_2_0_gets_no_observations(x, world):
     """It would log each as a denied request. Like this server, it has no /v1/gateways."""

@@ -174,10 +174,10 @@ def test_a_claim_is_applied_for_a_script_named_as_the_reason_and_not_repeated(mt
         return mta.ctl('apply', '-', text_input=json.dumps({'objects': objects}).encode())
 
     assert apply({NEW: at(f'S=Ola; {THEIRS}')})['harms'][0]['object'] == NEW
-    assert 'the mailbox new claims' in Api(mta).get('/v1/route', address=f'S=x; {THEIRS}')['no-route']
+    assert 'mailbox new has another' in Api(mta).get('/v1/route', address=f'S=x; {THEIRS}')['no-route']
     mta.send('ann', [f'S=x; {THEIRS}'])
     mta.wait_event(142)
-    assert 'the mailbox new claims' in str(mta.events(142))
+    assert 'mailbox new has another' in str(mta.events(142))
     assert 'harms' not in apply({HERE.mailbox('second'): at(f'S=Per; {THEIRS}')})
 
     # The same harm arises in the opposite order, and when the space is no longer shared.

@@ -81,6 +81,9 @@ def test_who_there_is(mta):
     assert ('now until 2999-01-06\n  Deputy      bob gets a copy, and the mailbox keeps the mail'
             in mta.run('people', 'Ann Smith')[1])
     assert 'did you mean carol?' in mta.run('people', 'karol')[2]
+    mta.ctl('add', 'mailbox', 'duty', 'deputy=bob', 'deliver-to-both=true')
+    said = mta.run('people', 'duty')[1]
+    assert 'bob gets a copy' in said and 'Away' not in said
 
 
 def test_a_contact_follows_the_gateway(mta):

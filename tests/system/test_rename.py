@@ -39,6 +39,27 @@ def archived(mta, name):
     return [row['mailbox'] for row in Api(mta).get('/v1/archive', filter=f'mailbox:{name}')['items']]
 
 
+def test_a_new_name_can_give_the_main_address(london):
+    rest = 'OU1=Sales; P=LONDON; A= ; C=GB'
+    old, new = f'G=Petra; S=Lang; {rest}', f'G=Petra; S=Kurz; {rest}'
+    london.ctl('add', 'mailbox', 'Petra Lang', '--address', old)
+    done = london.ctl('rename', 'Petra Lang', 'Petra Kurz', '--new-address')
+    assert london.ctl('show', 'Petra Kurz')['addresses'] == [new, old]
+    london.ctl('revision', 'revert', '--force', done['revision'])
+    assert london.ctl('show', 'Petra Lang')['addresses'] == [old]
+
+    offered = "rename 'Petra Kurz' 'Petra Kurz' --new-address"
+    assert offered in london.run('--brief', 'rename', 'Petra Lang', 'Petra Kurz')[1]
+    assert new in london.run('rename', 'Petra Kurz', 'Petra Kurz', '--new-address')[1]
+    assert 'already' in london.run('rename', 'Petra Kurz', 'Petra Kurz', '--new-address')[1]
+    done = london.ctl('rename', 'Petra Kurz', 'Petra Lang', '--new-address')
+    assert london.ctl('show', 'Petra Lang')['addresses'] == [old, new]
+    london.ctl('set', 'Petra Lang', f'addresses+=S=PL; {rest}')
+    london.ctl('revision', 'revert', done['revision'])
+    assert london.ctl('show', 'Petra Kurz')['addresses'] == [old, new, f'S=PL; {rest}']
+    assert 'only a mailbox or a list' in london.run('rename', 'to paris', 'x', '--new-address')[2]
+
+
 def test_a_mailbox_keeps_its_mail_and_its_references(london):
     here, before = london.place, london.ctl('export')
     write(london, here.user('bob'), 2)

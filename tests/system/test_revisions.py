@@ -9,6 +9,7 @@ import time
 import pytest
 
 from harness.api import Api
+from harness.console import trust
 from harness.site import Place, connector, site
 
 pytestmark = pytest.mark.unrecorded
@@ -240,3 +241,14 @@ def test_export_of_100000_mailboxes_applies_again(here):
     here.mta.ctl('delete', 'u99999')
     changes = here.mta.ctl('apply', '--replace', '--force', '-', text_input=exported)['changes']
     assert [(c['change'], c['object']) for c in changes] == [('added', here.place.mailbox('u99999'))]
+
+
+def test_a_user_of_the_socket_is_shown_by_name(world):
+    here = Place('london')
+    mta = world.mta(here, site(here, []))
+    trust(mta).start()
+    for quota, user in enumerate(('uid%200', 'uid%20x'), 1):
+        Api(mta, f'name={user}; role=administrator').call('PATCH', f'/v1/objects{here.mailbox("ann")}',
+                                                          {'quota': quota})
+    listed = mta.run('revisions')[1]
+    assert 'root (uid 0)' in listed and '(uid x)' not in listed

@@ -19,7 +19,8 @@ def test_an_import_is_one_change_that_takes_effect(world, tmp_path):
     lines = shown.splitlines()
     assert status == 0 and london.run('export')[1] == before
     assert lines[:2] == ['31 rows: 30 mailboxes and 1 list added.', 'These columns are not taken: room.']
-    assert lines[22:] == ['... and 11 more', '(dry run: nothing was changed)']
+    assert lines[2] == 'Addresses are made from the names, such as S=staff; O=Test; P=LONDON; A= ; C=GB.'
+    assert lines[23:] == ['... and 11 more', '(dry run: nothing was changed)']
 
     answer = london.ctl('import', '--comment', 'newcomers', sheet)
     assert len(answer['changes']) == answer['sheet']['changes'] == 31
@@ -34,6 +35,18 @@ def test_an_import_is_one_change_that_takes_effect(world, tmp_path):
     assert status == REFUSED and '1 entry will be left behind' in said
     london.ctl('revision', 'revert', '--force', answer['revision'])
     assert london.run('export')[1] == before
+
+
+def test_a_name_with_accents_is_reached_with_and_without(world):
+    london, rest = world.single(), 'O=Test; P=LONDON; A= ; C=GB'
+    shown = london.run('import', '-', text_input='Nachname;Vorname\nBraun;Ute\nMüller;Jürgen\n'.encode())[1]
+    assert f'such as G=Jurgen; S=Muller; {rest}.' in shown and 'have no accents' in shown
+    assert 'the main address has none' in london.run('add', 'mailbox', 'Jörg Meyer')[1]
+    for name, spellings in (('Jürgen Müller', ['G=Jurgen; S=Muller', 'G=JÜRGEN; S=müller']),
+                            ('Jörg Meyer', ['G=Jorg; S=Meyer', 'G=Jörg; S=Meyer'])):
+        for spelling in spellings:
+            london.send(london.place.user('ann'), [f'{spelling}; {rest}'])
+        london.wait_messages(name, 2)
 
 
 def test_mistakes_are_told_and_change_nothing(world, tmp_path):

@@ -360,13 +360,40 @@ static int rename_one(const struct directory *from, const char *dn, const json_t
                       struct directory **out, struct conf_errors *errors)
 {
     const char *object = x4_json_text(json, "object"), *name = x4_json_text(json, "name");
+    const json_t *flag = json_object_get(json, "new-address");
+    json_t *addresses;
+    int error;
 
     (void)dn;
-    if (object && name && json_object_size(json) == 2)
+    if (!object || !name || json_object_size(json) != (json_is_boolean(flag) ? 3 : 2)) {
+        conf_error_add(&(struct conf_spot){.errors = errors},
+                       "the body must have the texts object and name, and nothing else but the "
+                       "boolean new-address");
+        return X4_ECONFIG;
+    }
+    if (!json_is_true(flag))
         return directory_rename(from, object, name, out, errors);
-    conf_error_add(&(struct conf_spot){.errors = errors},
-                   "the body must have the texts object and name, and nothing else");
-    return X4_ECONFIG;
+    addresses = directory_addresses_for_name(from, object, name, errors);
+    if (!addresses)
+        return errors->count ? X4_ECONFIG : X4_ENOMEM;
+    error = directory_rename_and_address(from, object, name, addresses, out, errors);
+    json_decref(addresses);
+    return error;
+}
+
+static int rename_back(const struct directory *from, const char *dn, const json_t *json,
+                       struct directory **out, struct conf_errors *errors)
+{
+    (void)dn;
+    return directory_rename_and_address(from, x4_json_text_or(json, "object", ""),
+                                        x4_json_text_or(json, "name", ""),
+                                        json_object_get(json, "addresses"), out, errors);
+}
+
+static json_t *addresses_in(const json_t *change, const char *side)
+{
+    return json_object_get(json_object_get(json_object_get(change, "attributes"), "addresses"),
+                           side);
 }
 
 /* A rename is taken back by another, so that mail, passwords and later changes stay with the
@@ -377,10 +404,28 @@ static void revert_rename(struct proposal *p, const json_t *removal)
                                            p->change.reverts);
 
     json_decref(p->json);
-    p->fn = rename_one;
-    p->json = json_pack("{s:s, s:s}", "object", now, "name",
-                        conf_dn_leaf(x4_json_text_or(removal, "object", "")));
+    p->fn = rename_back;
+    p->json = json_pack("{s:s, s:s, s:O*}", "object", now, "name",
+                        conf_dn_leaf(x4_json_text_or(removal, "object", "")), "former-addresses",
+                        addresses_in(removal, "from"));
     p->result = p->json ? X4_OK : X4_ENOMEM;
+}
+
+/* Addresses that the rename has made go too, unless somebody has changed them since. */
+static void revert_new_addresses(struct proposal *p)
+{
+    const struct conf_object *o =
+        directory_find(p->change.before, x4_json_text_or(p->json, "object", ""));
+    json_t *former = json_object_get(p->json, "former-addresses"), *item;
+    size_t i;
+
+    json_array_foreach(p->reverted.changes, i, item)
+    {
+        if (o && former && x4_json_text(item, "renamed-from") &&
+            json_equal(addresses_in(item, "to"), json_object_get(o->json, "addresses")) &&
+            json_object_set(p->json, "addresses", former))
+            p->result = X4_ENOMEM;
+    }
 }
 
 static void revert_part(void *ctx)
@@ -389,8 +434,10 @@ static void revert_part(void *ctx)
 
     if (x4_json_text(json_array_get(p->reverted.changes, 0), "renamed-to"))
         revert_rename(p, json_array_get(p->reverted.changes, 0));
+    if (p->fn == rename_back)
+        revert_new_addresses(p);
     for (size_t i = 0;
-         !p->result && p->fn != rename_one && i < json_array_size(p->reverted.changes); i++)
+         !p->result && p->fn != rename_back && i < json_array_size(p->reverted.changes); i++)
         p->result = conf_change_revert(p->change.before, json_array_get(p->reverted.changes, i),
                                        json_object_get(p->json, "objects"), p->change.not_reverted);
 }

@@ -17,6 +17,7 @@ const struct address_map *conf_gateway_map(const struct directory *directory,
 
 /* Describes what becomes of an Internet or O/R address as originator, in a heading and as
  * recipient, and what mapping the result back gives. *out is a GatewayMap of the API. X4_ESYNTAX:
- * the text is neither kind of address, and `why` has the reason. X4_ENOMEM. */
+ * the text is neither kind of address, nor the name of a recipient, and `why` has the reason.
+ * X4_ENOMEM. */
 int conf_gateway_explain(const struct directory *directory, const struct conf_object *gateway,
                          const char *address, json_t **out, struct buf *why);

@@ -3,6 +3,7 @@
  * sending any mail. It serves "x400ctl gateway map" and the web interface. */
 #include "base/limits.h"
 #include "conf/directory/gateway.h"
+#include "conf/directory/typed_address.h"
 
 /* The table of short addresses is in the state of x400gw, which is not at hand here. key and value
  * stand in for it with a single row, so that a short address that was just made can be mapped back.
@@ -121,7 +122,10 @@ int conf_gateway_explain(const struct directory *directory, const struct conf_ob
 
     t.mapper.memory = &memory;
     arena_init(&t.arena, LIMIT_ENVELOPE_ARENA);
-    error = read_address(&t, slice_str(address), why);
+    error = conf_typed_kind(address) == CONF_TYPED_NAME && *address && strcmp(address, "<>") != 0
+                ? conf_meant_name(directory, (struct conf_typed){address, ADDRESS_HEADING},
+                                  &t.arena, &t.given.x400, why)
+                : read_address(&t, slice_str(address), why);
     *out = error ? NULL
                  : json_pack("{s:s, s:s, s:[o, o, o]}", "gateway", gateway->dn, "direction",
                              t.to_x400 ? "to-x400" : "to-internet", "roles",

@@ -11,6 +11,7 @@
 #include "oraddr/charset.h"
 #include "text/ascii_text.h"
 #include "text/spelling.h"
+#include "text/utf8.h"
 
 #include <stdio.h>
 #include <stdlib.h>
@@ -108,16 +109,24 @@ static struct slice text_of(const struct or_attributes *a, enum or_attr attr)
     return SLICE_LIT("");
 }
 
-/* Reads C, A, P, O and the OUs of a mailbox. False: it is not in this domain. */
-static bool read_space(const struct conf_object *mailbox, const struct conf_gdi *gdi,
-                       struct arena *arena, struct or_attributes *out)
+/* Reads C, A, P, O and the OUs of a mailbox's main address. */
+static bool read_upper_attributes(const struct conf_object *mailbox, struct arena *arena,
+                                  struct or_attributes *out)
 {
     if (or_attributes_parse(slice_str(conf_item(mailbox, "addresses", 0)), OR_PARSE_ADDRESS, arena,
                             out, NULL))
         return false;
     while (out->count && out->items[out->count - 1].attr > OR_OU)
         out->count--;
-    return is_same(text_of(out, OR_C), slice_str(gdi->country)) &&
+    return true;
+}
+
+/* The same, but false if the mailbox is not in this domain. */
+static bool read_space(const struct conf_object *mailbox, const struct conf_gdi *gdi,
+                       struct arena *arena, struct or_attributes *out)
+{
+    return read_upper_attributes(mailbox, arena, out) &&
+           is_same(text_of(out, OR_C), slice_str(gdi->country)) &&
            is_same(text_of(out, OR_PRMD), slice_str(gdi->prmd ? gdi->prmd : ""));
 }
 
@@ -180,6 +189,39 @@ static struct slice spelled(struct slice text, struct arena *arena)
     return slice_trim(result, " ");
 }
 
+static bool is_accented_latin(uint32_t code)
+{
+    return (code >= 0xc0 && code <= 0x24f && code != 0xd7 && code != 0xf7) ||
+           (code >= 0x1e00 && code <= 0x1eff);
+}
+
+/* Like spelled(), but Latin letters keep their accents. */
+static struct slice spelled_with_accents(struct slice text, struct arena *arena)
+{
+    struct slice result = spelled(text, arena);
+    struct buf composed, out;
+
+    if (text_is_ascii(text) || !text_is_ascii(result))
+        return result;
+    buf_init(&composed, SPELLED_MAX);
+    buf_init(&out, SPELLED_MAX);
+    spelling_normalize(text, &composed);
+    for (struct slice rest = buf_view(&composed); rest.len;) {
+        const struct slice from = rest;
+        const uint32_t code = utf8_next(&rest);
+
+        if (is_accented_latin(code))
+            utf8_put(code, &out);
+        else
+            spelling_write_printable(slice_sub(from, 0, from.len - rest.len), &out);
+    }
+    if (!composed.error && !out.error && out.len && !memchr(out.p, '?', out.len))
+        result = slice_trim(arena_dup(arena, buf_view(&out)), " ");
+    buf_free(&composed);
+    buf_free(&out);
+    return result;
+}
+
 static void print_space(const struct directory *directory, const struct conf_object *site,
                         struct arena *arena, struct buf *out)
 {
@@ -225,6 +267,23 @@ bool conf_naming_init(struct conf_naming *naming, const struct directory *direct
     buf_free(&space);
     arena_free(&arena);
     return true;
+}
+
+void conf_naming_init_like(struct conf_naming *naming, const struct directory *directory,
+                           const struct conf_object *recipient)
+{
+    struct or_attributes a;
+    struct arena arena;
+    struct buf space;
+
+    *naming = (struct conf_naming){.site = directory_above(directory, recipient, CONF_SITE)};
+    arena_init(&arena, NAMING_ARENA);
+    buf_init(&space, sizeof(naming->space) - 1);
+    if (read_upper_attributes(recipient, &arena, &a) &&
+        or_attributes_print(&a, OR_TEXT_A, &space) == X4_OK)
+        snprintf(naming->space, sizeof(naming->space), "%.*s", SLICE_ARG(buf_view(&space)));
+    buf_free(&space);
+    arena_free(&arena);
 }
 
 /* ---- the DN ---------------------------------------------------------------------------------- */
@@ -325,21 +384,23 @@ static void take_apart(struct slice name, struct personal_name *out)
     }
 }
 
+typedef struct slice spell_fn(struct slice text, struct arena *arena);
+
 static void print_personal_name(const struct conf_class *class_, const struct conf_person *person,
-                                struct arena *arena, struct buf *out)
+                                spell_fn *spell, struct arena *arena, struct buf *out)
 {
     struct or_attribute items[4];
     struct or_attributes attributes = {items, 0};
     struct personal_name n = {.given = SLICE_NONE};
 
     if (person->surname && *person->surname) {
-        n.surname = spelled(slice_str(person->surname), arena);
-        n.given = spelled(slice_str(person->given ? person->given : ""), arena);
+        n.surname = spell(slice_str(person->surname), arena);
+        n.given = spell(slice_str(person->given ? person->given : ""), arena);
         snprintf(n.initials, sizeof(n.initials), "%s", person->initials ? person->initials : "");
     } else if (class_->id == CONF_LIST) {
-        n.surname = spelled(slice_str(person->name), arena);
+        n.surname = spell(slice_str(person->name), arena);
     } else {
-        take_apart(spelled(slice_str(person->name), arena), &n);
+        take_apart(spell(slice_str(person->name), arena), &n);
     }
     add(&attributes, OR_S, n.surname);
     add(&attributes, OR_G, n.given);
@@ -349,27 +410,46 @@ static void print_personal_name(const struct conf_class *class_, const struct co
         or_attributes_print(&attributes, OR_TEXT_A, out);
 }
 
-char *conf_naming_address(const struct conf_naming *naming, const struct conf_class *class_,
-                          const struct conf_person *person, const struct conf_spot *spot)
+/* NULL: why has the reason. */
+static char *make_address(const struct conf_naming *naming, const struct conf_class *class_,
+                          const struct conf_person *person, spell_fn *spell, char why[CONF_WHY])
 {
-    char why[CONF_WHY] = "it is too long", *address = NULL;
+    char *address = NULL;
     struct arena arena;
     struct buf text;
 
     arena_init(&arena, NAMING_ARENA);
     buf_init(&text, LIMIT_ORADDR_TEXT);
-    print_personal_name(class_, person, &arena, &text);
+    snprintf(why, CONF_WHY, "it is too long");
+    print_personal_name(class_, person, spell, &arena, &text);
     buf_printf(&text, "; %s", naming->space);
     if (!*naming->space)
-        snprintf(why, sizeof(why), "the site has no gdi");
+        snprintf(why, CONF_WHY, "the site has no gdi");
     else if (text.len && text.p[0] == ';')
-        snprintf(why, sizeof(why), "it has no surname");
+        snprintf(why, CONF_WHY, "it has no surname");
     else if (buf_cstr(&text) && conf_is_oraddr(buf_cstr(&text), why))
         address = strdup(buf_cstr(&text));
-    if (!address)
-        conf_error_add(spot, "no address can be made from the name '%.100s': %s; give one",
-                       person->name ? person->name : person->surname, why);
     buf_free(&text);
     arena_free(&arena);
     return address;
+}
+
+json_t *conf_naming_addresses(const struct conf_naming *naming, const struct conf_class *class_,
+                              const struct conf_person *person, const struct conf_spot *spot)
+{
+    char why[CONF_WHY];
+    char *plain = make_address(naming, class_, person, spelled, why), *accented;
+    json_t *addresses;
+
+    if (!plain) {
+        conf_error_add(spot, "no address can be made from the name '%.100s': %s; give one",
+                       person->name ? person->name : person->surname, why);
+        return NULL;
+    }
+    accented = make_address(naming, class_, person, spelled_with_accents, why);
+    addresses =
+        json_pack("[s, s*]", plain, accented && strcmp(accented, plain) != 0 ? accented : NULL);
+    free(plain);
+    free(accented);
+    return addresses;
 }

@@ -25,6 +25,10 @@ struct conf_naming {
 bool conf_naming_init(struct conf_naming *naming, const struct directory *directory,
                       const char *site, const struct conf_spot *spot);
 
+/* For addresses that end like the main address of this mailbox or list. */
+void conf_naming_init_like(struct conf_naming *naming, const struct directory *directory,
+                           const struct conf_object *recipient);
+
 /* The stack that a new connector of the site takes; NULL if it has none, or several. */
 const struct conf_object *conf_only_stack(const struct directory *directory,
                                           const struct conf_object *site);
@@ -40,8 +44,9 @@ struct conf_person {
     const char *name;
     const char *given, *initials, *surname; /* NULL or "": not known */
 };
-/* The O/R address for a new mailbox or list, as text. Letters with accents are spelt without, so
- * that every MTA can carry the address and everybody can type it. The caller free()s it. NULL after
- * an error was added. */
-char *conf_naming_address(const struct conf_naming *naming, const struct conf_class *class_,
-                          const struct conf_person *person, const struct conf_spot *spot);
+/* The O/R addresses for a new mailbox or list, as an array of texts. In the first, letters with
+ * accents are spelt without, so that every MTA can carry it and everybody can type it. A name that
+ * has such letters gets a second address with them, for those who write the name as it is. NULL
+ * after an error was added, or without memory. */
+json_t *conf_naming_addresses(const struct conf_naming *naming, const struct conf_class *class_,
+                              const struct conf_person *person, const struct conf_spot *spot);

@@ -103,16 +103,15 @@ static bool is_given(const struct addition *a, const char *name)
 static void complete_recipient(struct addition *a, const char *name)
 {
     struct conf_spot spot = a->spot;
-    char *address;
 
     if (strchr(name, ' ') && !json_object_get(a->attributes, "display-name"))
         json_object_set_new(a->attributes, "display-name", json_string(name));
     if (a->class_->id == CONF_CONTACT || is_given(a, "addresses"))
         return;
     spot.attribute = "addresses";
-    address = conf_naming_address(&a->naming, a->class_, &(struct conf_person){name}, &spot);
-    json_object_set_new(a->attributes, "addresses", json_pack("[s*]", address));
-    free(address);
+    json_object_set_new(
+        a->attributes, "addresses",
+        conf_naming_addresses(&a->naming, a->class_, &(struct conf_person){name}, &spot));
 }
 
 /* Returns the stack that is given, or else the only one of the site. */

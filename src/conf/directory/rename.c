@@ -10,7 +10,9 @@
 #include "base/error.h"
 #include "base/json.h"
 #include "conf/directory/conf_internal.h"
+#include "conf/directory/naming.h"
 #include "conf/directory/parties.h"
+#include "conf/schema/values.h"
 
 #include <stdio.h>
 #include <stdlib.h>
@@ -267,8 +269,8 @@ static void put_renamed(struct renaming *r)
     r->failed |= json_object_set_new(r->objects, r->object->dn, json_null()) != 0;
 }
 
-int directory_rename(const struct directory *from, const char *dn, const char *name,
-                     struct directory **out, struct conf_errors *errors)
+static int rename_object(const struct directory *from, const char *dn, const char *name,
+                         json_t *addresses, struct directory **out, struct conf_errors *errors)
 {
     struct renaming r = {.from = from, .object = directory_find_as_written(from, dn)};
     const struct conf_spot spot = {errors, NULL, dn, NULL};
@@ -285,6 +287,8 @@ int directory_rename(const struct directory *from, const char *dn, const char *n
     r.to = to;
     r.objects = json_object_get(document.root, "objects");
     put_renamed(&r);
+    if (addresses)
+        r.failed |= json_object_set(attributes_of(&r, r.object), "addresses", addresses) != 0;
     for (struct sorted_at at = sorted_first(&from->objects, ~0u); sorted_get(&from->objects, at);
          sorted_step(&from->objects, &at))
         rewrite_references(&r, &((const struct slot *)sorted_get(&from->objects, at))->object);
@@ -294,4 +298,77 @@ int directory_rename(const struct directory *from, const char *dn, const char *n
     conf_document_free(&document);
     free(to);
     return error;
+}
+
+int directory_rename(const struct directory *from, const char *dn, const char *name,
+                     struct directory **out, struct conf_errors *errors)
+{
+    return rename_object(from, dn, name, NULL, out, errors);
+}
+
+/* ---- an address from the new name ------------------------------------------------------------ */
+
+int directory_rename_and_address(const struct directory *from, const char *dn, const char *name,
+                                 json_t *addresses, struct directory **out,
+                                 struct conf_errors *errors)
+{
+    const struct conf_object *o = directory_find_as_written(from, dn);
+    struct conf_document document = {.root = NULL};
+    int error = X4_ENOMEM;
+    json_t *attributes;
+
+    if (!addresses || !o || strcmp(name, conf_dn_leaf(o->dn)) != 0)
+        return rename_object(from, dn, name, addresses, out, errors);
+    *out = NULL;
+    attributes = json_deep_copy(o->json);
+    document.root = json_pack("{s:{s:o}}", "objects", o->dn, attributes);
+    if (document.root && json_object_set(attributes, "addresses", addresses) == 0)
+        error = directory_apply(from, &document, DIRECTORY_MERGE, out, errors);
+    conf_document_free(&document);
+    return error;
+}
+
+/* Is the address among the first so many of the array, however it is written there? */
+static bool is_among(const json_t *addresses, size_t count, const char *address)
+{
+    char *key = conf_oraddr_key(address);
+    bool is_found = false;
+
+    for (size_t i = 0; key && !is_found && i < count; i++) {
+        char *other = conf_oraddr_key(json_string_value(json_array_get(addresses, i)));
+
+        is_found = other && strcmp(key, other) == 0;
+        free(other);
+    }
+    free(key);
+    return is_found;
+}
+
+json_t *directory_addresses_for_name(const struct directory *from, const char *dn, const char *name,
+                                     struct conf_errors *errors)
+{
+    const struct conf_object *o = directory_find_as_written(from, dn);
+    const struct conf_spot spot = {errors, NULL, dn, NULL};
+    struct conf_naming naming;
+    json_t *addresses, *old;
+    size_t made, i;
+
+    if (!o || (o->class_->id != CONF_MAILBOX && o->class_->id != CONF_LIST)) {
+        conf_error_add(&spot, "%s",
+                       o ? "only a mailbox or a list gets an address from its name"
+                         : "there is no such object");
+        return NULL;
+    }
+    conf_naming_init_like(&naming, from, o);
+    addresses = conf_naming_addresses(&naming, o->class_, &(struct conf_person){name}, &spot);
+    made = json_array_size(addresses);
+    json_array_foreach(json_object_get(o->json, "addresses"), i, old)
+    {
+        if (!is_among(addresses, made, json_string_value(old)) &&
+            json_array_append(addresses, old)) {
+            json_decref(addresses);
+            return NULL;
+        }
+    }
+    return addresses;
 }

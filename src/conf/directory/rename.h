@@ -15,6 +15,16 @@
 int directory_rename(const struct directory *from, const char *dn, const char *name,
                      struct directory **out, struct conf_errors *errors);
 
+/* The same, and the object gets these addresses, unless that is NULL. With addresses, the name may
+ * be the one that it has. */
+int directory_rename_and_address(const struct directory *from, const char *dn, const char *name,
+                                 json_t *addresses, struct directory **out,
+                                 struct conf_errors *errors);
+/* The addresses that follow from a new name for a mailbox or list, and then those that it has. NULL
+ * after an error was added, or without memory. */
+json_t *directory_addresses_for_name(const struct directory *from, const char *dn, const char *name,
+                                     struct conf_errors *errors);
+
 /* The DN that this revision has given to the object of that name; NULL if it did not rename it. */
 const char *directory_renamed_in(const struct directory *directory, const char *dn,
                                  int64_t revision);

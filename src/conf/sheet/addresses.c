@@ -285,13 +285,22 @@ static void make_address(struct import *im, struct row *row, json_t *list)
     const struct conf_person person = {name ? name : row->name, row_text(im, row, SHEET_GIVEN_NAME),
                                        row_text(im, row, SHEET_INITIALS), surname};
     const size_t errors = im->errors->count;
-    char *address = conf_naming_address(&im->naming, row->class_, &person, &spot);
+    json_t *made = conf_naming_addresses(&im->naming, row->class_, &person, &spot);
 
-    if (address)
-        im->failed |= json_array_insert_new(list, 0, json_string(address)) != 0;
+    im->failed |= !made && im->errors->count == errors;
+    for (size_t i = json_array_size(made); i-- > 0;) {
+        json_t *address = json_array_get(made, i);
+
+        json_array_remove(list, index_in(im, list, json_string_value(address), X400));
+        im->failed |= json_array_insert(list, 0, address) != 0;
+    }
     import_blame(im, errors, row,
                  sheet_column(&im->header, surname ? SHEET_SURNAME : SHEET_NAME, NULL));
-    free(address);
+    if (json_array_size(made) > json_array_size(im->sample)) {
+        json_decref(im->sample);
+        im->sample = json_incref(made);
+    }
+    json_decref(made);
 }
 
 /* Puts what the recipient has in front of what is added. Takes the reference of old. */

@@ -16,6 +16,8 @@ enum {
 
 const enum conf_class_id sheet_classes[SHEET_CLASSES] = {CONF_MAILBOX, CONF_LIST, CONF_CONTACT};
 
+#define GIVEN_NAME_ABROAD "Vorname|Prénom|PRÉNOM|Prenom"
+
 enum forms { PLAIN = 1, EXCHANGE = 2, BOTH = PLAIN | EXCHANGE };
 
 /* Exchange has two titles for each attribute: the one that its Administrator shows, and the name in
@@ -58,6 +60,16 @@ static const struct meaning {
     {SHEET_MORE_SENDERS, BOTH, "Accept messages from DL|DL-Mem-Submit-Perms", "accept-from"},
     {SHEET_MORE_SENDERS, BOTH, "Reject messages from DL|DL-Mem-Reject-Perms", "reject-from"},
     {SHEET_ATTRIBUTE, BOTH, "notes|comment", "note"},
+    /* German and French. "Adresse" is not among them, because it is usually the street. */
+    {SHEET_NAME, PLAIN, "Nom|Nom complet"},
+    {SHEET_LOGIN, PLAIN, "Benutzername|Nom d'utilisateur"},
+    {SHEET_SURNAME, PLAIN, "Nachname|Familienname|Nom de famille"},
+    {SHEET_GIVEN_NAME, PLAIN, GIVEN_NAME_ABROAD},
+    {SHEET_INITIALS, PLAIN, "Initialen|Initiales"},
+    {SHEET_DISPLAY_NAME, PLAIN, "Anzeigename|Nom d'affichage", "display-name"},
+    {SHEET_EMAIL, PLAIN, "E-Mail-Adresse|Courriel|Adresse e-mail"},
+    {SHEET_MEMBER_OF, PLAIN, "Mitglied von|Membre de"},
+    {SHEET_ATTRIBUTE, PLAIN, "Mitglieder|Membres", "members"},
 };
 
 /* ---- one title ------------------------------------------------------------------------------- */
@@ -228,6 +240,19 @@ static void add_column(const struct sheet_reader *r, const struct meaning *meani
         header->columns[header->count++] = column;
 }
 
+/* Beside "Vorname" or "Prénom", the title "Name" or "Nom" means the surname. */
+static void find_surname(struct sheet_header *header)
+{
+    const struct sheet_column *given = sheet_column(header, SHEET_GIVEN_NAME, NULL);
+    const struct sheet_column *name = sheet_column(header, SHEET_NAME, NULL);
+
+    if (given && name && !sheet_column(header, SHEET_SURNAME, NULL) &&
+        slice_eq(slice_str(match_title(slice_str(given->title), PLAIN, 0).meaning.titles),
+                 SLICE_LIT(GIVEN_NAME_ABROAD)) &&
+        words_find("Name|Nom", match_title(slice_str(name->title), PLAIN, 0).title) >= 0)
+        header->columns[name - header->columns].role = SHEET_SURNAME;
+}
+
 void sheet_read_titles(struct sheet_reader *r, struct sheet_header *header, json_t *others,
                        struct conf_errors *errors)
 {
@@ -248,6 +273,7 @@ void sheet_read_titles(struct sheet_reader *r, struct sheet_header *header, json
             pass_over(r, header->is_exchange, others, errors);
         header->width = r->text.len ? r->column : header->width;
         if (!r->has_more)
-            return;
+            break;
     }
+    find_surname(header);
 }

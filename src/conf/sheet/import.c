@@ -23,6 +23,8 @@ enum {
     WINDOWS_1252_END = 0x2123, /* Its last character is the trade mark sign. */
 };
 
+#define UNKNOWN_COLUMNS "These columns are not taken"
+
 /* ---- errors ---------------------------------------------------------------------------------- */
 
 /* The row that has made an object, or NULL. */
@@ -119,6 +121,45 @@ static json_t *sentence_of(const char *beginning, json_t *things)
     return value;
 }
 
+void import_refuse_nameless(struct import *im, const struct row *row)
+{
+    json_t *unknown = json_object_get(im->not_taken, UNKNOWN_COLUMNS), *sentence;
+
+    if (im->lacks_names)
+        return;
+    im->lacks_names = true;
+    sentence =
+        json_object_size(unknown) ? sentence_of(". These titles are not known", unknown) : NULL;
+    import_refuse(im, row, NULL,
+                  "no column gives a name; title one name, surname (with given name), display name "
+                  "or login%s",
+                  sentence ? json_string_value(sentence) : "");
+    json_decref(sentence);
+}
+
+static json_t *remarks_of(struct import *im)
+{
+    const char *plain = json_string_value(json_array_get(im->sample, 0));
+    const char *accented = json_string_value(json_array_get(im->sample, 1));
+    json_t *remarks = json_array();
+
+    if (plain)
+        import_append(im, remarks,
+                      json_sprintf("Addresses are made from the names, such as %s.", plain));
+    if (accented)
+        import_append(
+            im, remarks,
+            json_sprintf("Main addresses have no accents, so that every MTA can carry them. A name "
+                         "with accents also gets an address with them, such as %s.",
+                         accented));
+    if (json_object_size(im->other_domains))
+        import_append(im, remarks,
+                      sentence_of("These domains are not the gateway's, so the mail server must be "
+                                  "told to pass mail for the new Internet addresses on to it",
+                                  im->other_domains));
+    return remarks;
+}
+
 static json_t *report_of(struct import *im)
 {
     json_t *sentences = json_array(), *things;
@@ -129,8 +170,8 @@ static json_t *report_of(struct import *im)
         if (json_object_size(things))
             import_append(im, sentences, sentence_of(beginning, things));
     }
-    return json_pack("{s:s, s:I, s:o}", "site", im->naming.site->dn, "rows", (json_int_t)im->count,
-                     "not-taken", sentences);
+    return json_pack("{s:s, s:I, s:o, s:o}", "site", im->naming.site->dn, "rows",
+                     (json_int_t)im->count, "not-taken", sentences, "remarks", remarks_of(im));
 }
 
 static struct slice take_word(struct slice *text)
@@ -241,15 +282,14 @@ static bool refuse_fence(struct conf_errors *errors, struct slice text)
 
 static void read_sheet(struct import *im, struct slice text)
 {
-    static const char unknown[] = "These columns are not taken";
     struct sheet_reader reader = {.rest = text};
 
     buf_init(&reader.room, text.len + BUF_MIN);
-    import_set(im, im->not_taken, unknown, json_object());
+    import_set(im, im->not_taken, UNKNOWN_COLUMNS, json_object());
     if (is_site_file(text) || !sheet_find_titles(&reader, &im->header.is_exchange))
         refuse_untitled(im->errors, text);
     else if (!refuse_fence(im->errors, text))
-        sheet_read_titles(&reader, &im->header, json_object_get(im->not_taken, unknown),
+        sheet_read_titles(&reader, &im->header, json_object_get(im->not_taken, UNKNOWN_COLUMNS),
                           im->errors);
     if (!im->errors->count)
         import_read_rows(im, &reader);
@@ -296,7 +336,8 @@ static int apply_objects(struct import *im, struct sheet_import *import)
 static int import_text(struct import *im, struct slice text, struct sheet_import *import)
 {
     im->failed = sheet_aliases_init(&im->aliases, im->from, im->naming.site) || !im->by_name ||
-                 !im->by_internet || !im->keys || !im->objects || !im->not_taken;
+                 !im->by_internet || !im->keys || !im->objects || !im->not_taken ||
+                 !im->other_domains;
     if (!im->failed)
         read_sheet(im, text);
     make_objects(im);
@@ -317,6 +358,8 @@ static void import_free(struct import *im)
     json_decref(im->keys);
     json_decref(im->objects);
     json_decref(im->not_taken);
+    json_decref(im->sample);
+    json_decref(im->other_domains);
     sheet_aliases_free(&im->aliases);
     arena_free(&im->arena);
     buf_free(&im->value);
@@ -331,6 +374,7 @@ int sheet_import(const struct directory *from, struct sheet_import *import,
                         .keys = json_object(),
                         .objects = json_object(),
                         .not_taken = json_object(),
+                        .other_domains = json_object(),
                         .errors = errors};
     struct text_file_fault fault;
     int error = X4_ECONFIG;

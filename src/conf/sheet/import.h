@@ -43,6 +43,9 @@ struct import {
     json_t *keys;      /* {O/R address: its key}, of those compared lately */
     json_t *objects;   /* what is to be applied, as in a site file */
     json_t *not_taken; /* {beginning of a sentence: {what it lists: true}} */
+    json_t *sample; /* the addresses that were made from one name, if possible one with accents */
+    json_t *other_domains; /* {domain of a new alias that is not the gateway's: true} */
+    bool lacks_names;      /* it has been said that no column gives names */
     struct conf_errors *errors;
     bool failed; /* out of memory */
 };
@@ -63,6 +66,9 @@ void import_put_aliases(struct import *im, const struct row *row);
  * and takes those who are deleted out of their lists. */
 void import_parties(struct import *im, struct row *row);
 void import_memberships(struct import *im);
+
+/* import.c: says, once for all rows, that no column gives the name that this row lacks. */
+void import_refuse_nameless(struct import *im, const struct row *row);
 
 /* ---- what they share (rows.c) ---------------------------------------------------------------- */
 

@@ -70,6 +70,21 @@ static void name_alias(const struct import *im, const char *internet, char *dn, 
                  hash_caseless(HASH_START, slice_str(internet)));
 }
 
+/* The mail server passes on the gateway's domain with its subdomains, but knows of no alias. */
+static void note_domain(struct import *im, const char *internet)
+{
+    const struct slice own = slice_str(conf_str(im->aliases.gateway, "domain"));
+    const char *at = strrchr(internet, '@');
+    const struct slice domain = slice_str(at ? at + 1 : internet);
+    const size_t above = domain.len > own.len ? domain.len - own.len : 0;
+    char key[CONF_DN_MAX + 1];
+
+    if (slice_eq_nocase(slice_from(domain, above), own) && (!above || domain.p[above - 1] == '.'))
+        return;
+    conf_dn_key(domain, key);
+    import_set(im, im->other_domains, key, json_true());
+}
+
 /* Only one alias can map a person's mail towards the Internet. old may be NULL. */
 static void put_alias(struct import *im, const struct row *row, const char *internet,
                       const struct sheet_alias *old, bool is_main)
@@ -84,8 +99,10 @@ static void put_alias(struct import *im, const struct row *row, const char *inte
         import_set(im, json, "direction", json_string("to-x400"));
     else if (old && !old->is_main)
         json_object_del(json, "direction");
-    if (!old)
+    if (!old) {
         name_alias(im, internet, dn, sizeof(dn));
+        note_domain(im, internet);
+    }
     import_set(im, im->objects, old ? old->object->dn : dn, json);
 }
 

@@ -206,6 +206,15 @@ static const struct sheet_column *find_name(struct import *im, struct row *row)
     return sheet_column(&im->header, role, NULL);
 }
 
+static bool has_column_of_names(const struct import *im)
+{
+    for (enum sheet_role role = SHEET_NAME; role <= SHEET_DISPLAY_NAME; role++) {
+        if (sheet_column(&im->header, role, NULL))
+            return true;
+    }
+    return false;
+}
+
 /* The names of Exchange's organization and site need not be ours, so they count only if they are
  * those of another site here. */
 static bool is_of_this_site(struct import *im, const struct row *row, enum sheet_role role)
@@ -346,7 +355,10 @@ static enum row_action identify(struct import *im, struct row *row)
     if (of_class != ROW_PUT)
         return of_class;
     if (!row->name) {
-        import_refuse(im, row, named, "the name is missing");
+        if (has_column_of_names(im))
+            import_refuse(im, row, named, "the name is missing");
+        else
+            import_refuse_nameless(im, row);
         return ROW_UNUSED;
     }
     if (twin && twin->action != ROW_LEFT_OUT) {

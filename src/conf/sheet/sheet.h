@@ -19,7 +19,8 @@ struct sheet_import {
 
     /* The results: */
     struct directory *after;
-    json_t *report; /* {site, rows, not-taken: [sentence], assumed?: sentence} */
+    json_t
+        *report; /* {site, rows, not-taken: [sentence], remarks: [sentence], assumed?: sentence} */
 };
 
 /* X4_OK; X4_ECONFIG: the errors name rows and columns; X4_ENOMEM. The caller frees the results. */

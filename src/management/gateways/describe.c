@@ -7,6 +7,9 @@
 #include "base/units.h"
 #include "management/common/handlers.h"
 
+#include <errno.h>
+#include <string.h>
+
 static bool is_listed(const struct known_gateway *k)
 {
     return !k->is_elsewhere || k->best;
@@ -28,6 +31,7 @@ static void add_words(json_t *row, const char *program, bool is_about_tls)
 {
     const char *name = x4_json_text(row, "name"), *why = x4_json_text_or(row, "why", "");
     const bool is_told = x4_json_text_is(row, "source", "told");
+    const bool is_denied = is_told && strstr(why, strerror(EACCES));
     json_t *summary, *command = NULL;
     const char *advice = NULL;
 
@@ -36,9 +40,15 @@ static void add_words(json_t *row, const char *program, bool is_about_tls)
     } else if (x4_json_text_is(row, "state", "blocked")) {
         summary = json_sprintf("The gateway %s runs, but %s", name, why);
         advice = is_about_tls ? "Switch TLS on or off at both ends"
-                 : is_told    ? "Start that server, or correct the gateway's node file"
-                              : "Its log says why";
-        command = is_about_tls ? NULL : json_sprintf("journalctl -u %s -n 20", program);
+                 : is_denied
+                     ? "Add the gateway's user to the group that may open that socket (with "
+                       "Postfix: usermod -aG postdrop x400gw), and restart the gateway"
+                 : is_told ? "Start that server, or correct the gateway's node file"
+                           : "Its log says why";
+        command = is_about_tls
+                      ? NULL
+                      : json_sprintf(is_denied ? "systemctl restart %s" : "journalctl -u %s -n 20",
+                                     program);
     } else if (x4_json_text_is(row, "state", "stopped")) {
         summary = json_sprintf("The gateway %s does not run: %s", name, why);
         advice =

@@ -29,8 +29,10 @@ const char *mta_explain_unassigned(struct mta *mta, const struct or_address *to,
     const char *text = NULL;
 
     if (mta->local.find_near(mta->local.ctx, to, &near) == X4_OK && near)
-        text = arena_printf(arena, "%s: the %s %s claims this address space", reason,
-                            near->class_->name, conf_dn_leaf(near->dn));
+        text = arena_printf(arena,
+                            "%s: nobody has exactly this address, and its address space is ours "
+                            "because the %s %s has another address in it",
+                            reason, near->class_->name, conf_dn_leaf(near->dn));
     return text ? text : reason;
 }
 

@@ -68,7 +68,8 @@ struct mta_route mta_route_over(struct mta_work *work, uint32_t recipient, const
 
 /* ---- routing, explained ---------------------------------------------------------------------- */
 
-/* Adds to a reason for MTA_ROUTE_NOT_SHARED the name of a recipient that claims the address space.
+/* Adds to a reason for MTA_ROUTE_NOT_SHARED the name of a recipient that makes the address space
+ * ours.
  */
 const char *mta_explain_unassigned(struct mta *mta, const struct or_address *to, const char *reason,
                                    struct arena *arena);

@@ -125,6 +125,7 @@ const struct command commands[] = {
     {"rename", "NAME NEW", cmd_rename, "Rename an object; it keeps its mail, and references follow",
      "x400ctl rename 'Ann Smith' 'Ann Jones'",
      {CLASS("class of the object, if others have the same name"),
+      {"new-address", NULL, "make the main address from NEW, and keep the old ones"},
       DRY_RUN,
       REVISION_COMMENT}},
     {"partner", "[CONNECTOR]", cmd_partner, "Print what a partner needs to know of this MTA",

@@ -17,7 +17,7 @@ static void names_become_addresses(void **state)
     static const struct {
         enum conf_class_id id;
         struct conf_person person;
-        const char *address;
+        const char *address, *with_accents;
     } rows[] = {
         {CONF_MAILBOX, {.name = "Ann Smith"}, "G=Ann; S=Smith" LONDON},
         {CONF_MAILBOX, {.name = " Smith,  Ann M."}, "G=Ann; I=M; S=Smith" LONDON},
@@ -26,7 +26,13 @@ static void names_become_addresses(void **state)
         {CONF_MAILBOX, {.name = "Jan van der Berg"}, "G=Jan; S=van der Berg" LONDON},
         {CONF_MAILBOX, {.name = "J. R. Hall, Jr."}, "I=JR; S=Hall; Q=Jr" LONDON},
         {CONF_MAILBOX, {.name = "Alexandra Wilhelmina Roe"}, "G=Alexandra; S=Roe" LONDON},
-        {CONF_MAILBOX, {.name = "Zoé O’Neil"}, "G=Zoe; S=O'Neil" LONDON},
+        {CONF_MAILBOX, {.name = "Zoé O’Neil"}, "G=Zoe; S=O'Neil" LONDON, "G=Zoé; S=O'Neil" LONDON},
+        {CONF_MAILBOX,
+         {.name = "Ute Mu\xcc\x88ller"},
+         "G=Ute; S=Muller" LONDON,
+         "G=Ute; S=Müller" LONDON},
+        {CONF_MAILBOX, {.name = "Ann O’Neil"}, "G=Ann; S=O'Neil" LONDON},
+        {CONF_LIST, {.name = "Büro Süd"}, "S=Buro Sud" LONDON, "S=Büro Süd" LONDON},
         {CONF_MAILBOX, {.name = "Иван Петров"}, "G=Иван; S=Петров" LONDON},
         {CONF_MAILBOX, {.name = "x; O=y"}, "G=x-; S=O=y" LONDON},
         {CONF_MAILBOX, {"ann", "Ann", "M", "Da Silva"}, "G=Ann; I=M; S=Da Silva" LONDON},
@@ -41,13 +47,17 @@ static void names_become_addresses(void **state)
     conf_errors_init(&errors, NULL);
     assert_true(conf_naming_init(&naming, directory, NULL, &spot));
     for (size_t i = 0; i < sizeof(rows) / sizeof(rows[0]); i++) {
-        char *made = conf_naming_address(&naming, conf_class(rows[i].id), &rows[i].person, &spot);
+        json_t *made =
+            conf_naming_addresses(&naming, conf_class(rows[i].id), &rows[i].person, &spot);
 
-        assert_string_equal(made ? made : errors.item[0].message, rows[i].address);
-        free(made);
+        assert_int_equal(json_array_size(made), rows[i].with_accents ? 2 : 1);
+        assert_string_equal(json_string_value(json_array_get(made, 0)), rows[i].address);
+        if (rows[i].with_accents)
+            assert_string_equal(json_string_value(json_array_get(made, 1)), rows[i].with_accents);
+        json_decref(made);
     }
-    assert_null(conf_naming_address(&naming, conf_class(CONF_MAILBOX),
-                                    &(struct conf_person){.name = ", Ann"}, &spot));
+    assert_null(conf_naming_addresses(&naming, conf_class(CONF_MAILBOX),
+                                      &(struct conf_person){.name = ", Ann"}, &spot));
     check_errors(&errors,
                  "no address can be made from the name ', Ann': it has no surname; give one");
     directory_unref(&directory);

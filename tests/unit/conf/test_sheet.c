@@ -180,8 +180,13 @@ static void plain_sheets(void **state)
 {
     static const struct example examples[] = {
         {"First Name,Last Name,Room\nJürgen,Müller,12\n",
-         "added mailbox Jürgen Müller, addresses: G=Jurgen; S=Muller" SPACE "\n"
+         "added mailbox Jürgen Müller, addresses: G=Jurgen; S=Muller" SPACE
+         " | G=Jürgen; S=Müller" SPACE "\n"
          "These columns are not taken: Room.\n"},
+        {"Nachname;Vorname\nYoung;Cy\n",
+         "added mailbox Cy Young, addresses: G=Cy; S=Young" SPACE "\n"},
+        {"Name;Vorname\nYoung;Cy\n", "added mailbox Cy Young, addresses: G=Cy; S=Young" SPACE "\n"},
+        {"NOM;PRÉNOM\nYoung;Cy\n", "added mailbox Cy Young, addresses: G=Cy; S=Young" SPACE "\n"},
         {"name,login\nCy Young,cy\n",
          "added mailbox cy, display-name: Cy Young, addresses: G=Cy; S=Young" SPACE "\n"},
         {"address\nG=Cy; S=Young" SPACE "\n",
@@ -335,6 +340,9 @@ static void mistakes_have_their_place(void **state)
          "row 3, column C (deputy): a mailbox cannot be its own deputy\n"},
         {"name,quota\ncy,5\nTotal,5\n", "row 3, column A (name): 'Total' looks like a row of sums; "
                                         "remove it, or give it a class\n"},
+        {"Cognome;Reparto;E-Mail\nRossi;a;\nBruno;b;\n",
+         "row 2: no column gives a name; title one name, surname (with given name), display name "
+         "or login. These titles are not known: Cognome, Reparto.\n"},
         {"name,members\nann,bob\n",
          "row 2, column B (members): ann is a mailbox, and only a list has members\n"},
         {"name,adress\ncy,x\n",

@@ -78,6 +78,7 @@ test('job: rename a mailbox and keep its mail', async (world) => {
   await ada.type('ann');
   await ada.press('Enter');
   await ada.sees('there is a mailbox ann already');
+  await ada.click(ada.field('Make its main address from the new name'));
   await ada.type('Robert', ada.field('New name'));
   await ada.press('Enter');
   await ada.sees('renamed to Robert');
@@ -86,4 +87,9 @@ test('job: rename a mailbox and keep its mail', async (world) => {
   await ada.sees(ada.role('heading', 'Robert'));
   assert.equal((await london.ctl<unknown[]>('mailbox', 'list', 'Robert')).length, 1);
   assert.equal((await london.ctl<Api.Attributes>('show', 'ann')).deputy, 'Robert');
+  const { addresses } = await london.ctl<{ addresses: string[] }>('show', 'Robert');
+  assert.deepEqual(
+    addresses.map((address) => /S=(\w+)/.exec(address)?.[1]),
+    ['Robert', 'bob'],
+  );
 });

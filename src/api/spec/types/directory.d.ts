@@ -187,8 +187,17 @@ declare namespace Api {
     changes: Integer;
     /** Sentences that name the columns, addresses and rows which were passed over. */
     'not-taken': string[];
+    /** Sentences on the addresses that were made, and on what the mail server must be told. */
+    remarks: string[];
     /** If the encoding had to be assumed: says so, with words by which a person can check it. */
     assumed?: string;
+  }
+
+  interface Renaming {
+    object: Dn;
+    name: string;
+    /** A mailbox or list gets its main address from the name, which may be its present one. */
+    'new-address'?: boolean;
   }
 
   interface ChangeResult {
@@ -272,7 +281,7 @@ declare namespace Api {
     'PATCH /v1/objects{dn}': { body: Attributes; answer: ChangeResult };
     'DELETE /v1/objects{dn}': { answer: ChangeResult };
     'POST /v1/objects': { body: NewObject; answer: ChangeResult };
-    'POST /v1/rename': { body: { object: Dn; name: string }; answer: ChangeResult };
+    'POST /v1/rename': { body: Renaming; answer: ChangeResult };
     'GET /v1/partner': { answer: PartnerSheet };
     'POST /v1/apply': { body: string; answer: ChangeResult };
     'POST /v1/sheet': { body: string; answer: ChangeResult };

@@ -6,6 +6,7 @@
 
 #include "conf/schema/dn.h"
 #include "prog/x400ctl/output/answer.h"
+#include "text/ascii_text.h"
 
 #include <string.h>
 #include <unistd.h>
@@ -85,13 +86,25 @@ static void print_partner(const json_t *added)
     print_values("Mail for", new_value(added, "address-spaces"));
 }
 
+static void print_addresses(const json_t *addresses)
+{
+    const char *first = json_string_value(json_array_get(addresses, 0));
+    const char *second = json_string_value(json_array_get(addresses, 1));
+
+    print_values("Address", addresses);
+    if (text_is_ascii(slice_str(first)) && !text_is_ascii(slice_str(second)))
+        print_fact(
+            "Accents",
+            "the main address has none, so that every MTA can carry it; mail to either arrives");
+}
+
 static void show_object(const json_t *json)
 {
     const json_t *added = added_object(json);
 
     print_change_verdict(json, "Added", "add", "the %s %s",
                          x4_json_text_or(added, "class", "object"), changed_name(added));
-    print_values("Address", new_value(added, "addresses"));
+    print_addresses(new_value(added, "addresses"));
     print_values("Members", new_value(added, "members"));
     if (new_value(added, "target"))
         print_fact("Stands for", "%s", json_string_value(new_value(added, "target")));
@@ -219,12 +232,51 @@ int cmd_add_connector(struct ctl *ctl)
 
 /* ---- renaming -------------------------------------------------------------------------------- */
 
+/* Shows the addresses if the rename has changed them, and otherwise how to do that. */
+static void show_renamed_addresses(const json_t *json)
+{
+    const json_t *changes = json_object_get(json, "changes"), *old = json_array_get(changes, 0);
+    const json_t *had = json_object_get(json_object_get(old, "attributes"), "addresses");
+    json_t *item;
+    size_t i;
+
+    json_array_foreach(changes, i, item)
+    {
+        if (!x4_json_text(item, "renamed-from"))
+            continue;
+        if (had && !json_equal(json_object_get(had, "from"), new_value(item, "addresses")))
+            print_addresses(new_value(item, "addresses"));
+        else if (x4_json_text_is(item, "class", "mailbox"))
+            suggest_command("if it is to send from an address with the new name", "rename",
+                            changed_name(x4_json_flag(json, "dry-run") ? old : item),
+                            changed_name(item), "--new-address", NULL);
+    }
+}
+
+/* The name was the one that it has. change is NULL if the address was too. */
+static void show_readdressed(const json_t *json, const json_t *change)
+{
+    if (!change) {
+        puts("It has that name and address already");
+        return;
+    }
+    print_change_verdict(json, "Changed", "change", "the main address of %s", changed_name(change));
+    print_addresses(new_value(change, "addresses"));
+    show_consequences(json);
+    suggest_revert(json);
+}
+
 static void show_renamed(const json_t *json)
 {
     const json_t *changes = json_object_get(json, "changes"), *old = json_array_get(changes, 0);
-    json_t *holders = json_array(), *item;
+    json_t *holders, *item;
     size_t i;
 
+    if (!x4_json_text(old, "renamed-to")) {
+        show_readdressed(json, old);
+        return;
+    }
+    holders = json_array();
     print_change_verdict(json, "Renamed", "rename", "the %s %s to %s",
                          x4_json_text_or(old, "class", "object"), changed_name(old),
                          conf_dn_leaf(x4_json_text_or(old, "renamed-to", "")));
@@ -241,6 +293,7 @@ static void show_renamed(const json_t *json)
     }
     print_values("Changed in", holders);
     json_decref(holders);
+    show_renamed_addresses(json);
     show_consequences(json);
     suggest_revert(json);
 }
@@ -254,6 +307,8 @@ int cmd_rename(struct ctl *ctl)
 
     if (dn && !order)
         r.status = complain(EXIT_USAGE, "the name is not in UTF-8");
+    if (args_option(args, "new-address"))
+        json_object_set_new(order, "new-address", json_true());
     request_set_json(&r, order);
     request_change(&r, show_renamed);
     return request_end(&r);

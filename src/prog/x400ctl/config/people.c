@@ -168,10 +168,14 @@ static void put_occasions(const json_t *deputy, struct buf *s)
 static void say_absence(const json_t *person, struct buf *s)
 {
     const json_t *deputy = json_object_get(person, "deputy");
+    /* A copy without dates is how a duty mailbox is set up, and nobody's absence. */
+    const bool is_standing_copy = x4_json_flag(deputy, "deliver-to-both") &&
+                                  !x4_json_text(deputy, "away-from") &&
+                                  !x4_json_text(deputy, "away-until");
 
     if (!deputy)
         return;
-    if (!x4_json_text_is(person, "away", "no")) {
+    if (!x4_json_text_is(person, "away", "no") && !is_standing_copy) {
         buf_text(s, x4_json_text_is(person, "away", "now") ? "now" : "not yet, but");
         put_period(person, s);
         say("Away", s);

@@ -2,12 +2,52 @@
 /* The commands that list, show, compare and revert revisions of the configuration. */
 #include "prog/x400ctl/config/config.h"
 
+#include <pwd.h>
+#include <stdlib.h>
+#include <string.h>
+
+enum { USER_TEXT = 128 };
+
+/* x400d records a user of its socket as "uid 1000", because a name service could hold up its event
+ * loop. Returns "ann (uid 1000)", or NULL for other users. The number stays, since on another node
+ * of a cluster it may be somebody else's. */
+static const char *named_user(const json_t *revision, char text[USER_TEXT])
+{
+    static const char prefix[] = "uid ";
+    const char *user = x4_json_text_or(revision, "user", ""), *number;
+    const struct passwd *entry;
+
+    if (strncmp(user, prefix, strlen(prefix)) != 0)
+        return NULL;
+    number = user + strlen(prefix);
+    if (!*number || number[strspn(number, "0123456789")])
+        return NULL;
+    entry = getpwuid((uid_t)strtoul(number, NULL, 10));
+    if (!entry)
+        return NULL;
+    snprintf(text, USER_TEXT, "%.64s (%.32s)", entry->pw_name, user);
+    return text;
+}
+
+static void add_user(struct table *table, const json_t *revision, const char *member)
+{
+    char text[USER_TEXT];
+
+    if (named_user(revision, text))
+        table_add(table, text);
+    else
+        table_add_member(table, revision, member);
+}
+
 static void show_revisions(const json_t *json)
 {
     static const struct column columns[] = {
-        {"revision", ">REVISION", table_add_member}, {"time-ms", "=TIME", table_add_time},
-        {"user", "USER", table_add_member},          {"summary", "~CHANGE", table_add_member},
-        {"comment", "~COMMENT", table_add_member},   {NULL, NULL, NULL},
+        {"revision", ">REVISION", table_add_member},
+        {"time-ms", "=TIME", table_add_time},
+        {"user", "USER", add_user},
+        {"summary", "~CHANGE", table_add_member},
+        {"comment", "~COMMENT", table_add_member},
+        {NULL, NULL, NULL},
     };
 
     show_list(json_object_get(json, "items"), columns, "no revisions");
@@ -37,11 +77,14 @@ static struct request revision_request(struct ctl *ctl, const char *method, cons
 
 static void show_revision(const json_t *json)
 {
-    char time[32];
+    char time[32], user[USER_TEXT];
 
     zoned_time_text(x4_json_int(json, "time-ms"), time);
     printf("revision %lld, %s", x4_json_int(json, "revision"), time);
-    print_labelled(", by ", json, "user");
+    if (named_user(json, user))
+        printf(", by %s", user);
+    else
+        print_labelled(", by ", json, "user");
     if (x4_json_int(json, "reverts"))
         printf(", takes back %lld", x4_json_int(json, "reverts"));
     print_labelled("\ncomment: ", json, "comment");

@@ -27,6 +27,8 @@ void show_sheet_report(const json_t *json)
         print_wrapped(x4_json_text(sheet, "assumed"), 0);
     json_array_foreach(json_object_get(sheet, "not-taken"), i, sentence)
         print_wrapped(json_string_value(sentence), 0);
+    json_array_foreach(json_object_get(sheet, "remarks"), i, sentence)
+        print_wrapped(json_string_value(sentence), 0);
 }
 
 static void show_import(const json_t *json)

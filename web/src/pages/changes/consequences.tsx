@@ -78,6 +78,7 @@ export function Harms({ plan }: { plan: Api.ChangeResult }) {
 
 /** What an import comes to, and what it passes over. */
 export function SheetReport({ sheet }: { sheet: Api.SheetReport }) {
+  const remarks = [...sheet['not-taken'], ...sheet.remarks];
   return (
     <>
       {sheet.changes > 0 && (
@@ -90,9 +91,9 @@ export function SheetReport({ sheet }: { sheet: Api.SheetReport }) {
           <Text>{sheet.assumed}</Text>
         </Notice>
       )}
-      {sheet['not-taken'].length > 0 && (
+      {remarks.length > 0 && (
         <Notice tone="idle">
-          {sheet['not-taken'].map((text) => (
+          {remarks.map((text) => (
             <p key={text}>
               <Text>{text}</Text>
             </p>

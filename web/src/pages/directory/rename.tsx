@@ -4,7 +4,7 @@ import { useState } from 'preact/hooks';
 import { call } from '../../api';
 import { nameOf } from '../../format';
 import { shellCommand } from '../../text';
-import { Dialog, TextField } from '../../ui';
+import { Checkbox, Dialog, TextField } from '../../ui';
 import { ifMatch, Review } from '../changes/review';
 import { errorsOf } from './draft';
 
@@ -22,6 +22,8 @@ export function RenameDialog({ dn, onRenamed, onClose }: RenameProps) {
   const [typed, setTyped] = useState(nameOf(dn));
   const [error, setError] = useState<string>();
   const [reviewing, setReviewing] = useState(false);
+  const [newAddress, setNewAddress] = useState(false);
+  const isRecipient = /\/cn=(Recipients|Distribution Lists)\/[^/]*$/i.test(dn);
   const name = typed.trim();
   const title = `Rename “${nameOf(dn)}”`;
   if (reviewing)
@@ -29,9 +31,19 @@ export function RenameDialog({ dn, onRenamed, onClose }: RenameProps) {
       <Review
         title={title}
         label="Rename"
-        command={shellCommand(['x400ctl', 'rename', dn, name])}
+        command={shellCommand([
+          'x400ctl',
+          'rename',
+          dn,
+          name,
+          ...(newAddress ? ['--new-address'] : []),
+        ])}
         change={(query, seen) =>
-          call('POST /v1/rename', { query, body: { object: dn, name }, headers: ifMatch(seen) })
+          call('POST /v1/rename', {
+            query,
+            body: { object: dn, name, 'new-address': newAddress },
+            headers: ifMatch(seen),
+          })
         }
         onRefused={(refusal) => {
           setError(errorsOf(refusal)[0]?.message ?? refusal.message);
@@ -63,6 +75,13 @@ export function RenameDialog({ dn, onRenamed, onClose }: RenameProps) {
           setError(undefined);
         }}
       />
+      {isRecipient && (
+        <Checkbox
+          label="Make its main address from the new name"
+          value={newAddress}
+          onChange={setNewAddress}
+        />
+      )}
     </Dialog>
   );
 }
