@@ -55,6 +55,18 @@ def test_an_internet_address_finds_what_the_gateway_maps_it_to(mta):
     assert mta.ctl('mailbox', 'list', '--filter', 'bob@example.com') == []
 
 
+def test_a_name_with_accents_finds_the_address_without(mta):
+    ann, address = mta.place.user('ann'), f'/G=Jurgen{mta.place.user("Muller")}'
+    mta.ctl('add', 'mailbox', 'jm', f'addresses={address}')
+    sent = [mta.send(ann, [to]) for to in (address, ann)]
+    for typed in ('Müller', 'MÜLL*R', '"Jürgen Müller"', '"Müller, Jürgen"', '"S=Müller; G=Jürgen"',
+                  'Ёж,Müller'):
+        assert tracked(mta, '--filter', f'to:{typed}') == sent[:1], typed
+    assert tracked(mta, '--filter', 'to:Möller,Ёж') == []
+    assert tracked(mta, '--filter', 'from:ann -to:Müller') == sent[1:]
+    assert len(mta.ctl('archive', 'list', '--filter', 'direction:sent to:Müller')) == 1
+
+
 def test_orders_select_by_subject_and_identifier(mta):
     ann, bob = mta.place.user('ann'), mta.place.user('bob')
     for subject in ('one', 'two', 'three'):

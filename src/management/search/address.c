@@ -2,7 +2,8 @@
 /* Decides whether a value that a user has typed in a search filter matches an O/R address. All
  * searches use this file, so they agree. A value matches if it is a substring of one of the
  * address's spellings, or if it denotes that address in another way: by some of its attributes, as
- * an Internet address, or as the name of a mailbox. These readings of a value are worked out once
+ * an Internet address, or as the name of a mailbox. A value with accents is also tried without
+ * them. These readings of a value are worked out once
  * for each search. */
 #include "base/ascii.h"
 #include "base/error.h"
@@ -15,6 +16,7 @@
 #include "oraddr/readable.h"
 #include "text/ascii_text.h"
 #include "text/caseless.h"
+#include "text/spelling.h"
 
 #include <assert.h>
 
@@ -34,7 +36,8 @@ struct address_pattern {
 /* An address that is being tested. */
 struct candidate {
     struct search *s;
-    const char *text; /* in slash form */
+    const char *text;                  /* in slash form */
+    struct address_pattern **patterns; /* the search's, by the index of a value */
     struct arena arena;
     bool is_parsed;
     struct or_address address;
@@ -234,9 +237,11 @@ static void add_mailboxes(struct search *s, struct address_pattern **list,
     }
 }
 
-static const struct address_pattern *patterns_of(struct search *s, const struct filter_value *value)
+static const struct address_pattern *patterns_of(const struct candidate *a,
+                                                 const struct filter_value *value)
 {
-    struct address_pattern **list = &s->addresses[value->index];
+    struct search *s = a->s;
+    struct address_pattern **list = &a->patterns[value->index];
 
     assert(value->index < FILTER_VALUES_MAX);
     if (*list)
@@ -282,7 +287,7 @@ static bool has_clue(const struct candidate *a, const struct address_pattern *p)
 static bool is_meant(struct candidate *a, const struct filter_term *term)
 {
     for (const struct filter_value *v = term->values; v; v = v->next) {
-        for (const struct address_pattern *p = patterns_of(a->s, v); p && p->next; p = p->next) {
+        for (const struct address_pattern *p = patterns_of(a, v); p && p->next; p = p->next) {
             if (has_clue(a, p) && parse(a) && has_all(&a->attributes, &p->attributes) &&
                 (!(p->is_whole || (term->whole && slice_find(v->text, SLICE_LIT("=")))) ||
                  has_all(&p->attributes, &a->attributes)))
@@ -395,9 +400,10 @@ static void turn_into_slash_form(struct candidate *a)
     a->text = slashed ? slashed : a->text;
 }
 
-bool search_address_fits(struct search *s, const struct filter_term *term, const char *address)
+static bool term_fits(struct search *s, const struct filter_term *term,
+                      struct address_pattern **patterns, const char *address)
 {
-    struct candidate a = {.s = s, .text = address};
+    struct candidate a = {.s = s, .text = address, .patterns = patterns};
     bool fits;
 
     s->work++;
@@ -410,4 +416,67 @@ bool search_address_fits(struct search *s, const struct filter_term *term, const
            is_meant(&a, term);
     arena_free(&a.arena);
     return fits;
+}
+
+/* ---- accents --------------------------------------------------------------------------------- */
+
+/* Returns NULL if the value has no accents, or has letters that ASCII cannot spell. */
+static struct filter_value *unaccented_value(struct search *s, const struct filter_value *value)
+{
+    struct arena *arena = &s->task.arena;
+    struct filter_value *plain = NULL;
+    struct buf text;
+
+    if (text_is_ascii(value->text))
+        return NULL;
+    buf_init(&text, LIMIT_ORADDR_TEXT);
+    spelling_write(value->text, CHARSET_ASCII, LIMIT_ORADDR_TEXT, &text);
+    if (!text.error && text.len && !memchr(text.p, '?', text.len)) {
+        const struct filter_value spelled = {.text = slice_str(arena_str(arena, buf_view(&text))),
+                                             .caseless = caseless_copy(buf_view(&text), arena),
+                                             .index = value->index};
+
+        plain =
+            spelled.text.len && spelled.caseless.len ? arena_alloc(arena, sizeof(*plain)) : NULL;
+        if (plain)
+            *plain = spelled;
+        search_check(s, plain ? X4_OK : X4_ENOMEM);
+    }
+    buf_free(&text);
+    return plain;
+}
+
+/* The address that is made for "Müller" has S=Muller (conf/directory/naming.h). This returns a term
+ * with those values that have accents, spelt in the same way. */
+static const struct filter_term *unaccented_term(struct search *s, const struct filter_term *term)
+{
+    const struct filter_term **known = &s->unaccented[term->values->index];
+    struct filter_term *plain;
+
+    if (*known)
+        return *known;
+    plain = arena_alloc(&s->task.arena, sizeof(*plain));
+    if (!search_check(s, plain ? X4_OK : X4_ENOMEM) || !plain)
+        return NULL;
+    *plain = (struct filter_term){.field = term->field, .whole = term->whole};
+    for (const struct filter_value *v = term->values; v; v = v->next) {
+        struct filter_value *value = unaccented_value(s, v);
+
+        if (value) {
+            value->next = plain->values;
+            plain->values = value;
+        }
+    }
+    *known = plain;
+    return plain;
+}
+
+bool search_address_fits(struct search *s, const struct filter_term *term, const char *address)
+{
+    const struct filter_term *plain;
+
+    if (term_fits(s, term, s->addresses, address))
+        return true;
+    plain = term->values ? unaccented_term(s, term) : NULL;
+    return plain && plain->values && term_fits(s, plain, s->unaccented_addresses, address);
 }

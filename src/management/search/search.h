@@ -101,6 +101,8 @@ struct search {
 
     /* What the matchers make of the filter's values, when they first need it. */
     struct address_pattern *addresses[FILTER_VALUES_MAX];
+    const struct filter_term *unaccented[FILTER_VALUES_MAX]; /* at a term's first value */
+    struct address_pattern *unaccented_addresses[FILTER_VALUES_MAX];
     struct id_pattern *ids[FILTER_VALUES_MAX];
 
     struct search_progress *progress; /* the driver's own */
