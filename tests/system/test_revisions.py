@@ -121,6 +121,24 @@ def test_no_update_is_lost(here):
     assert here.api.post('/v1/apply', {'objects': {}}, headers={'If-Match': '"6"'})['revision'] == 6
 
 
+def test_a_refused_revert_names_the_revision_in_its_way(here):
+    def refusal():
+        return here.api.ask('POST', f'/v1/revisions/{added}/revert').body['message']
+
+    u0, u1, sales = (here.place.mailbox(name) for name in ('u0', 'u1', 'sales'))
+    sales = sales.replace('Recipients', 'Distribution Lists')
+    added = here.mta.ctl('apply', '-', text_input=json.dumps({'objects': {
+        u0: {'addresses': [here.place.user('u0')]}, u1: {'addresses': [here.place.user('u1')]},
+        sales: {'class': 'list', 'addresses': [here.place.user('sales')], 'members': [u0]},
+    }}).encode())['revision']
+    later = [here.set(sales, {'note': 'x'}), here.set(sales, {'members': [u0, u1]})]
+    here.set(here.to_paris, {'note': 'unrelated'})
+    for revision in reversed(later):
+        assert refusal().endswith(f'which would be removed; revert revision {revision} first')
+        here.revert(revision)
+    assert len(here.revert(added)['changes']) == 3
+
+
 def test_revert_leaves_later_changes(here):
     here.mta.ctl('set', 'to-paris', 'window-size=8', 'threshold=9', 'open-interval=',
                  '--comment', 'slow line')

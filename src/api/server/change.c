@@ -19,6 +19,7 @@ enum {
     COMMENT_MAX = 500, /* characters */
     OUTDATED_WAIT_MS = 5000,
     OUTDATED_POLL_MS = 100,
+    REVISIONS_SEARCHED = 200, /* for what stands in the way of a revert */
 };
 
 typedef int change_fn(const struct directory *from, const char *dn, const json_t *json,
@@ -117,6 +118,7 @@ struct proposal {
     change_fn *fn;                    /* NULL: the body is a document */
     json_t *json;                     /* for fn */
     struct admin_difference reverted; /* of a revert: the revision, as far as it is read */
+    struct conf_obstacle obstacle;    /* of a revert that is refused */
     enum directory_mode mode;
     bool is_json;
     bool is_sheet;               /* the body is a spreadsheet */
@@ -222,6 +224,7 @@ static void proposal_free(void *ctx)
     json_decref(p->change.not_reverted);
     json_decref(p->change.sheet);
     json_decref(p->reverted.changes);
+    json_decref(p->obstacle.sum);
     json_decref(p->json);
     free(p);
 }
@@ -442,6 +445,42 @@ static void revert_part(void *ctx)
                                        json_object_get(p->json, "objects"), p->change.not_reverted);
 }
 
+/* Reads the later revisions backward. The refusal stands even if they cannot be read. */
+static void later_part_read(void *ctx, int error, const char *why)
+{
+    struct proposal *p = ctx;
+    const struct admin *admin = p->request->reply.admin;
+    struct admin_difference *d = &p->reverted;
+
+    (void)why;
+    conf_obstacle_consider(&p->obstacle, d->revision, d->changes);
+    if (!error && !d->changes)
+        *d = (struct admin_difference){.revision = d->revision - 1};
+    if (!error && !admin->stopping && d->revision > p->change.reverts &&
+        d->revision > directory_revision(p->change.before) - REVISIONS_SEARCHED) {
+        admin->params.backend->difference(admin->params.backend_ctx, d, later_part_read, p);
+        return;
+    }
+    if (p->obstacle.revision)
+        conf_error_append(&p->errors, 0, "; revert revision %lld first",
+                          (long long)p->obstacle.revision);
+    hand_over(p);
+}
+
+static void revert_worked_out(void *ctx)
+{
+    struct proposal *p = ctx;
+    const struct conf_error *first = &p->errors.item[0];
+
+    if (!p->result || !p->errors.count || !first->where || !first->attribute) {
+        hand_over(p);
+        return;
+    }
+    conf_obstacle_begin(&p->obstacle, first->where, first->attribute, p->change.not_reverted);
+    p->reverted = (struct admin_difference){.revision = directory_revision(p->change.before) + 1};
+    later_part_read(p, X4_OK, "");
+}
+
 static void read_part(void *ctx);
 
 static void part_read(void *ctx, int error, const char *why)
@@ -456,7 +495,7 @@ static void part_read(void *ctx, int error, const char *why)
     else if (p->reverted.changes)
         background_run(admin->background, revert_part, read_part, p);
     else
-        background_run(admin->background, work_out_change, hand_over, p);
+        background_run(admin->background, work_out_change, revert_worked_out, p);
 }
 
 static void read_part(void *ctx)

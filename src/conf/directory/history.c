@@ -3,6 +3,7 @@
 #include "conf/directory/history.h"
 
 #include "base/json.h"
+#include "conf/schema/dn.h"
 
 static bool was(const json_t *change, const char *what)
 {
@@ -171,4 +172,70 @@ bool conf_change_is_void(const json_t *change)
 {
     return was(change, "void") ||
            (was(change, "changed") && json_object_size(json_object_get(change, "attributes")) == 0);
+}
+
+/* ---- what stands in the way of a revert ------------------------------------------------------ */
+
+/* An object that the revert should have removed stays because of a change of any attribute. */
+void conf_obstacle_begin(struct conf_obstacle *o, const char *dn, const char *attribute,
+                         const json_t *left)
+{
+    *o = (struct conf_obstacle){.dn = dn, .attribute = attribute, .sum = json_object()};
+    for (size_t i = 0; i < json_array_size(left); i++) {
+        const json_t *item = json_array_get(left, i);
+
+        if (!x4_json_text(item, "attribute") &&
+            conf_dn_equal(x4_json_text_or(item, "object", ""), dn))
+            o->attribute = "";
+    }
+}
+
+/* Puts an earlier change in front of a sum, which is {attribute: [from, to]}. Returns whether it
+ * concerns the attribute that is looked for. */
+static bool prepend(struct conf_obstacle *o, const json_t *change)
+{
+    bool is_concerned = false;
+    const char *name;
+    json_t *sides;
+
+    json_object_foreach(json_object_get(change, "attributes"), name, sides)
+    {
+        const json_t *later = json_object_get(o->sum, name);
+
+        if (*o->attribute && strcmp(name, o->attribute) != 0)
+            continue;
+        is_concerned = true;
+        json_object_set_new(
+            o->sum, name,
+            json_pack("[O?, O?]", json_object_get(sides, "from"),
+                      later ? json_array_get(later, 1) : json_object_get(sides, "to")));
+    }
+    return is_concerned;
+}
+
+static bool cancels_out(json_t *sum)
+{
+    const char *name;
+    json_t *sides;
+
+    json_object_foreach(sum, name, sides)
+    {
+        if (!json_equal(json_array_get(sides, 0), json_array_get(sides, 1)))
+            return false;
+    }
+    return true;
+}
+
+void conf_obstacle_consider(struct conf_obstacle *o, int64_t revision, const json_t *changes)
+{
+    for (size_t i = 0; i < json_array_size(changes); i++) {
+        const json_t *change = json_array_get(changes, i);
+
+        if (!conf_dn_equal(x4_json_text_or(change, "object", ""), o->dn) || !prepend(o, change))
+            continue;
+        if (cancels_out(o->sum))
+            o->revision = 0;
+        else if (!o->revision)
+            o->revision = revision;
+    }
 }

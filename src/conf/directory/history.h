@@ -21,3 +21,19 @@ int conf_change_revert(const struct directory *present, const json_t *change, js
 int conf_change_add(json_t *sum, json_t *change, size_t most);
 /* Have the changes in this member of a sum cancelled each other? */
 bool conf_change_is_void(const json_t *change);
+
+/* Looks for the revision that keeps an earlier one from being reverted: the last change of an
+ * object that has not itself been taken back. */
+struct conf_obstacle {
+    const char *dn;
+    const char *attribute; /* "": any */
+    int64_t revision;      /* the result so far; 0: none */
+    json_t *sum;           /* of the changes that were seen; the caller frees it */
+};
+/* dn and attribute are where the revert is refused, and are borrowed. left is the list that
+ * conf_change_revert() has filled. */
+void conf_obstacle_begin(struct conf_obstacle *obstacle, const char *dn, const char *attribute,
+                         const json_t *left);
+/* Takes a part of a revision's difference. Begin with the newest revision, and go backward. */
+void conf_obstacle_consider(struct conf_obstacle *obstacle, int64_t revision,
+                            const json_t *changes);

@@ -27,6 +27,9 @@ struct conf_errors {
 
 void conf_errors_init(struct conf_errors *errors, const char *file);
 void conf_errors_free(struct conf_errors *errors);
+/* Adds words to the message of error n. */
+void conf_error_append(struct conf_errors *errors, size_t n, const char *format, ...)
+    __attribute__((format(printf, 3, 4)));
 /* Error n as one line: "site.yaml:14: /o=Acme/.../cn=to Paris: window-size: 0 is not allowed" */
 void conf_error_print(const struct conf_errors *errors, size_t n, char text[CONF_ERROR_TEXT]);
 /* All of them, on standard error. */
