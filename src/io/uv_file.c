@@ -6,10 +6,12 @@
 
 #include <errno.h>
 #include <fcntl.h>
+#include <pwd.h>
+#include <stdio.h>
 #include <sys/stat.h>
 #include <unistd.h>
 
-enum { SECOND_NS = 1000 * 1000 * 1000, MIXER = 1000003 };
+enum { SECOND_NS = 1000 * 1000 * 1000, MIXER = 1000003, PASSWD_LINE = 1024, DENIAL_TEXT = 128 };
 
 /* The stamp uses the inode's ctime, which changes with the contents and also with owner and
  * mode. */
@@ -43,11 +45,32 @@ static const char *read_whole(int fd, struct buf *out)
     return len == st.st_size ? NULL : "it is being written";
 }
 
+/* Operators try a file as root, so they are told whose rights count. The name is not asked of the
+ * name service, whose modules may make system calls that the daemon has given up. */
+static const char *denial(void)
+{
+    static _Thread_local char text[DENIAL_TEXT];
+    const uid_t uid = geteuid();
+    FILE *users = fopen("/etc/passwd", "re");
+    struct passwd entry, *user = NULL;
+    char line[PASSWD_LINE], number[sizeof("4294967295")];
+
+    while (users && fgetpwent_r(users, &entry, line, sizeof(line), &user) == 0 &&
+           user->pw_uid != uid)
+        user = NULL;
+    snprintf(number, sizeof(number), "%u", (unsigned)uid);
+    snprintf(text, sizeof(text), "%s (the user %.32s must be able to read it)", strerror(EACCES),
+             user ? user->pw_name : number);
+    if (users)
+        fclose(users);
+    return text;
+}
+
 const char *io_file_read(const char *path, struct buf *out)
 {
     /* a FIFO must not block */
     const int fd = open(path, O_RDONLY | O_CLOEXEC | O_NOCTTY | O_NONBLOCK);
-    const char *why = fd < 0 ? strerror(errno) : read_whole(fd, out);
+    const char *why = fd >= 0 ? read_whole(fd, out) : errno == EACCES ? denial() : strerror(errno);
 
     if (fd >= 0)
         close(fd);

@@ -164,7 +164,8 @@ def test_root_tries_everything_as_the_user(mta):
         both_fail(mta, CONFIG, 'Permission denied')
         seed.chmod(0o644)
         status, said = run(mta, '-t')
-        assert status == IMPAIRED and 'its private-key: Permission denied' in said
+        assert status == IMPAIRED
+        assert f'its private-key {key}: Permission denied (the user nobody must be able to read it)' in said
         os.chown(key, nobody.pw_uid, -1)
         assert run(mta, '-t')[0] == 0
         change(mta, **{'socket-group': 'root'})

@@ -152,7 +152,7 @@ def test_a_change_warns_of_files_that_it_names(link):
 
     wrong = link.own.path.with_name('mistyped.pem')
     [warning] = warnings(link.stack, f'private-key={link.theirs.key}', '--dry-run')
-    assert 'not that of the first certificate' in warning
+    assert 'not that of the first certificate' in warning and 'in use stays' in warning
     link.passes()
     assert warnings(link.connector, f'trust-anchors={wrong}') == [
         f'{link.connector}: trust-anchors {wrong}: not read: No such file or directory; '
@@ -193,14 +193,17 @@ def test_start_without_a_usable_certificate(unstarted):
     assert check_start(mta) == (0, '')
     kept = shutil.move(link.own.key, link.own.home / 'kept')
     os.mkfifo(link.own.key)
+    problem = f'its private-key {link.own.key}: it is not a regular file'
     assert check_start(mta) == (
-        3, f'{link.own.path}: certificate of TCP: its private-key: it is not a regular file\n')
+        3, f'{link.own.path}: certificate of TCP: {problem}\n')
     mta.start()
     assert [file['in-use'] for file in Api(mta).get('/v1/status')['certificates']] == [False, True]
     assert link.attention() == [('stopped', 'A certificate cannot be used')]
     assert mta.run('status')[1].startswith(
         f'WARNING: connector {link.connector}: has no usable certificate, so its TLS fails: '
-        f'certificate {link.own.path} cannot be used: its private-key: it is not a regular file\n')
+        f'certificate {link.own.path} cannot be used: {problem}\n')
+    [warning] = mta.ctl('set', link.stack, f'private-key={kept}.gone', '--dry-run')['warnings']
+    assert warning.endswith(f'{kept}.gone: No such file or directory; associations that need it will fail')
     assert 'to paris has no usable certificate for TLS' in mta.run('top')[1]
     assert mta.run('status', '--check')[:2] == (0, '')  # a failover would not help
     assign(mta, link.connector, open_interval=3600)

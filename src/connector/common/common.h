@@ -145,11 +145,13 @@ json_t *trust_files(const struct connectors *all);
 json_t *trust_describe_files(const struct connectors *all);
 /* Reads and checks the files that directory names and before does not, without putting them into
  * use. before may be NULL, and any thread may call this. The result is like that of trust_files(),
- * but each file also has the "effect" that a problem would have, and may have a "remark". Unless
+ * but a file may have a "remark", and our own may name the one that it "replaces". Unless
  * ahead is NULL, *ahead gets the large files in parsed form. */
 json_t *trust_try_files(struct io *io, const struct directory *before,
                         const struct directory *directory, const struct conf_object *server,
                         struct trust_read_ahead **ahead);
+/* What follows if one of those files has a problem, and is configured all the same. */
+const char *trust_effect_of_tried(const struct connectors *all, const json_t *tried);
 /* Takes the large files that trust_try_files() has parsed. Call it just before
  * connectors_configure(), so that mail does not wait while they are parsed again. ahead may be
  * NULL, and still has to be freed. */

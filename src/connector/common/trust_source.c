@@ -4,6 +4,7 @@
  * change of the configuration and `x400d -t` can warn of a bad one. */
 #include "connector/common/trust_source.h"
 
+#include "base/json.h"
 #include "connector/common/common.h"
 #include "connector/common/kind.h"
 #include "tls/description.h"
@@ -66,8 +67,10 @@ bool trust_source_read(struct io *io, const struct trust_source *s, struct tls_t
     const char *failed = NULL, *why = tls_texts_read(&source, out, &failed);
     const char *further = failed == s->key ? "its private-key" : "its passphrase-file";
 
-    if (why)
-        snprintf(problem, TRUST_TEXT, "%s: %s", failed == s->path ? "not read" : further, why);
+    if (why && failed == s->path)
+        snprintf(problem, TRUST_TEXT, "not read: %s", why);
+    else if (why)
+        snprintf(problem, TRUST_TEXT, "%s %s: %s", further, failed ? failed : "", why);
     return !why;
 }
 
@@ -232,10 +235,6 @@ static json_t *try_source(struct file_check *v, const struct conf_object *o,
     file = trust_source_json(o, s, taken, outcome.finding >= TLS_UNFIT ? outcome.text : problem);
     if (outcome.finding == TLS_REMARKABLE)
         json_object_set_new(file, "remark", json_string(outcome.text));
-    json_object_set_new(file, "effect",
-                        json_string(is_identity ? "a better one that is in use stays until the "
-                                                  "next start"
-                                                : "associations that need it will fail"));
     tls_bundle_free(&offered);
     tls_bundle_free(&taken);
     tls_bundle_free(&anchors);
@@ -252,9 +251,15 @@ static void try_object(void *ctx, enum directory_change change, const struct con
         return;
     for (enum trust_kind kind = 0; kind < TRUST_KINDS; kind++) {
         const struct trust_source s = trust_source_of(o, kind);
+        const struct trust_source former = trust_source_of(before, kind);
+        json_t *file;
 
-        if (s.path && !trust_source_is_same(s, trust_source_of(before, kind)))
-            json_array_append_new(v->files, try_source(v, o, &s));
+        if (!s.path || trust_source_is_same(s, former))
+            continue;
+        file = try_source(v, o, &s);
+        if (trust_kinds[kind].content == TLS_IDENTITY && former.path)
+            json_object_set_new(file, "replaces", json_string(former.path));
+        json_array_append_new(v->files, file);
     }
 }
 
@@ -280,4 +285,21 @@ json_t *trust_try_files(struct io *io, const struct directory *before, const str
     else
         trust_read_ahead_free(&v.large);
     return v.files;
+}
+
+const char *trust_effect_of_tried(const struct connectors *all, const json_t *tried)
+{
+    const char *former = x4_json_text(tried, "replaces");
+    json_t *files = former ? trust_files(all) : NULL;
+    bool stays = false;
+
+    for (size_t i = 0; i < json_array_size(files); i++) {
+        const json_t *file = json_array_get(files, i);
+
+        stays |= x4_json_text_is(file, "file", former) && x4_json_flag(file, "in-use") &&
+                 x4_json_text_is(file, "attribute", x4_json_text_or(tried, "attribute", ""));
+    }
+    json_decref(files);
+    return stays ? "a better one that is in use stays until the next start"
+                 : "associations that need it will fail";
 }

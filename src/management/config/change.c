@@ -326,15 +326,15 @@ static void warn_of_files(struct change *ch)
 
     json_array_foreach(ch->prepared->files, i, file)
     {
-        const char *object, *attribute, *path, *effect, *problem = NULL, *remark = NULL;
+        const char *object, *attribute, *path, *problem = NULL, *remark = NULL;
 
-        if (json_unpack(file, "{s:s, s:s, s:s, s:s, s?s, s?s}", "object", &object, "attribute",
-                        &attribute, "file", &path, "effect", &effect, "problem", &problem, "remark",
-                        &remark) != 0)
+        if (json_unpack(file, "{s:s, s:s, s:s, s?s, s?s}", "object", &object, "attribute",
+                        &attribute, "file", &path, "problem", &problem, "remark", &remark) != 0)
             continue;
         if (problem)
-            json_array_append_new(ch->warnings, json_sprintf("%s: %s %s: %s; %s", object, attribute,
-                                                             path, problem, effect));
+            json_array_append_new(
+                ch->warnings, json_sprintf("%s: %s %s: %s; %s", object, attribute, path, problem,
+                                           trust_effect_of_tried(ch->task.c->p.connectors, file)));
         else if (remark)
             json_array_append_new(ch->warnings,
                                   json_sprintf("%s: %s %s: %s", object, attribute, path, remark));
