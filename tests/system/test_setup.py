@@ -115,8 +115,13 @@ def test_a_gateway_is_added_with_its_file_or_not_at_all(sites, tmp_path, which, 
     assert 'This would add' in say(mta, *add, 'x400.example.com', '--dry-run')
     assert not file.exists() and 'gateway' not in say(mta, 'show')
 
+    if which == 0:  # The port of an absent partner is not given away.
+        Api(mta).call('PUT', '/v1/objects/o=ACME/ou=London/cn=Configuration/cn=Connections/cn=absent', {
+            'class': 'connector', 'stack': mta.ctl('status')['listeners'][0]['stack'], 'enabled': False,
+            'remote-mta-name': 'ABSENT', 'remote-hosts': ['127.0.0.1'], 'remote-port': 10120})
     say(mta, *add, 'x400.example.com')
     written = file.read_text()
+    assert f'127.0.0.1:{10121 if which == 0 else 10120}' in written
     assert stat.S_IMODE(file.stat().st_mode) == 0o600
     assert say(mta, 'partner', 'to Internet', '--password').strip() in written
     assert say(mta, 'partner', '--password').strip() not in written

@@ -119,7 +119,7 @@ const struct command commands[] = {
      "x400ctl add gateway x400.example.com",
      {{"name", "TEXT", "of the gateway (Internet)"},
       {"directory", "PATH", "keep its files there, as any user; default: the places of the system"},
-      {"port", "N", "on which x400gw takes our calls (10102, or 10103 if that is ours)"},
+      {"port", "N", "on which x400gw takes our calls (the first unused one from 10120)"},
       DRY_RUN,
       REVISION_COMMENT}},
     {"rename", "NAME NEW", cmd_rename, "Rename an object; it keeps its mail, and references follow",

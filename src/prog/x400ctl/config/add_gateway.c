@@ -15,7 +15,8 @@
 
 #define LOOPBACK "127.0.0.1"
 
-enum { USUAL_PORT = 10102, OPEN_INTERVAL_S = 30, HOST_SIZE = 128 };
+/* The first port leaves room for MTAs on this machine, which "init --directory" puts at 10102. */
+enum { FIRST_PORT = 10120, OPEN_INTERVAL_S = 30, HOST_SIZE = 128 };
 
 struct gateway_plan {
     struct ctl *ctl;
@@ -42,7 +43,44 @@ static void take_listener(struct gateway_plan *p, const char *local)
              local + bracket);
     if (!p->mta_host[strspn(p->mta_host, "0.:")])
         snprintf(p->mta_host, HOST_SIZE, LOOPBACK);
-    p->port = (int)args_int(&p->ctl->args, "port", USUAL_PORT + (p->mta_port == USUAL_PORT));
+}
+
+/* Adds the ports that the objects of a class have in this attribute. */
+static int add_ports(struct ctl *ctl, const char *class_name, const char *attribute, json_t *ports)
+{
+    struct request r = request_begin(ctl, "GET", "/v1/objects");
+    json_t *objects, *object;
+    const char *dn;
+
+    request_add(&r, "class", class_name);
+    objects = request_send(&r) ? json_object_get(r.json, "objects") : NULL;
+    json_object_foreach(objects, dn, object)
+        json_array_append(ports, json_object_get(object, attribute));
+    return request_end(&r);
+}
+
+static bool has_port(const json_t *ports, int port)
+{
+    for (size_t i = 0; i < json_array_size(ports); i++) {
+        if (json_integer_value(json_array_get(ports, i)) == port)
+            return true;
+    }
+    return false;
+}
+
+/* A port that the configuration names belongs to somebody, even if nothing listens there now. */
+static int choose_port(struct gateway_plan *p)
+{
+    json_t *named = json_pack("[i]", p->mta_port);
+    int status = add_ports(p->ctl, "stack", "port", named), port = FIRST_PORT;
+
+    if (status == EXIT_DONE)
+        status = add_ports(p->ctl, "connector", "remote-port", named);
+    while (has_port(named, port))
+        port++;
+    p->port = (int)args_int(&p->ctl->args, "port", port);
+    json_decref(named);
+    return status;
 }
 
 static int find_mta(struct gateway_plan *p)
@@ -214,6 +252,8 @@ int cmd_add_gateway(struct ctl *ctl)
         status = find_file(&p);
     if (status == EXIT_DONE)
         status = find_mta(&p);
+    if (status == EXIT_DONE)
+        status = choose_port(&p);
     if (status == EXIT_DONE)
         status = send_order(&p, attributes);
     json_decref(attributes);
