@@ -10,6 +10,7 @@
 #include "api/client/client.h"
 #include "base/json.h"
 #include "gateway/core/connection.h"
+#include "gateway/core/node.h"
 #include "gateway/core/observations.h"
 #include "gateway/p1/credentials.h"
 #include "gateway/p1/p1.h"
@@ -80,6 +81,7 @@ static json_t *describe(const struct observer *o)
                   (json_int_t)o->started_ms, "stopping", o->is_stopping);
 
     settings_unref(&s);
+    json_object_set_new(state, "port", json_integer(node_address(g, "p1-listen").port));
     if (g->credentials)
         json_object_set_new(state, "certificate",
                             json_pack("{s:s, s:I}", "file", conf_str(&g->node, "certificate"),

@@ -65,3 +65,12 @@ def test_a_killed_gateway_is_found_and_a_silent_one_is_not_blamed(office):
     office.gateway.start()
     assert 'version' not in until(office, 'running', 'tested')
     assert not stopped_by(office) and not office.mta.events(20062)
+
+
+def test_another_mta_at_the_address_is_not_taken_for_the_gateway(office):
+    office.gateway.stop()
+    itself = office.mta.place
+    office.mta.ctl('set', 'to gate', f'remote-hosts={itself.address}', f'remote-port={itself.port}')
+    gateway = until(office, 'stopped', 'tested')
+    assert gateway['other-answers']
+    assert f'does not answer: what answers on port {itself.port} is another program' in gateway['summary']

@@ -178,6 +178,7 @@ def test_a_gateway_that_is_blocked_or_stopped_is_one_matter(x):
     x.server.close()
     x.send(['eve'])
     assert 'the mail server is not available' in until(x, 'blocked')['summary']
+    assert until(x, 'blocked')['command'] == 'systemctl start postfix'
     assert list(matters(x)) == ['gateway-blocked']
     wait_for(lambda: 'mail server is not available' in x.mta.queue()[0]['reason'], 'the queue says it too')
     x.gateway.stop()
@@ -193,6 +194,16 @@ def test_a_gateway_that_is_blocked_or_stopped_is_one_matter(x):
         x.gateway.start()
         until(x, 'running')
         assert 'gateway-stopped' not in matters(x)
+
+
+def test_a_connector_that_calls_another_port(x):
+    wrong = x.here.port + 1  # at the gateway's own address, where nothing else listens
+    x.mta.ctl('set', 'to gate', f'remote-port={wrong}')
+    assert until(x, 'blocked')['why'] == (
+        f'it listens on port {x.gate.port}, and its connector calls port {wrong}')
+    assert list(matters(x)) == ['gateway-blocked']
+    x.mta.ctl('set', 'to gate', f'remote-port={x.gate.port}')
+    until(x, 'running')
 
 
 def observations(x, serial, events=(), **more):

@@ -58,7 +58,10 @@ bool gateway_is_stopped(const struct subject *s, struct finding *f)
     if (!is_in_trouble(s, s->gateway, "stopped") ||
         (for_ms >= 0 && for_ms < RESTART_MS && !x4_json_int(s->gateway, "queued")))
         return false;
-    describe(s, f, "does not run", "does not run:");
+    if (x4_json_flag(s->gateway, "other-answers"))
+        describe(s, f, "does not answer", "does not answer:");
+    else
+        describe(s, f, "does not run", "does not run:");
     return true;
 }
 

@@ -27,7 +27,8 @@ static const char *tls_mismatch(const struct conf_object *connector, const json_
                         : "its connector calls with TLS, and its node file has tls: off";
 }
 
-static void add_words(json_t *row, const char *program, bool is_about_tls)
+/* remedy is the advice if the gateway and its connector do not fit each other, and else NULL. */
+static void add_words(json_t *row, const char *program, const char *remedy)
 {
     const char *name = x4_json_text(row, "name"), *why = x4_json_text_or(row, "why", "");
     const bool is_told = x4_json_text_is(row, "source", "told");
@@ -39,16 +40,26 @@ static void add_words(json_t *row, const char *program, bool is_about_tls)
         summary = json_sprintf("The gateway %s runs", name);
     } else if (x4_json_text_is(row, "state", "blocked")) {
         summary = json_sprintf("The gateway %s runs, but %s", name, why);
-        advice = is_about_tls ? "Switch TLS on or off at both ends"
-                 : is_denied
-                     ? "Add the gateway's user to the group that may open that socket (with "
-                       "Postfix: usermod -aG postdrop x400gw), and restart the gateway"
-                 : is_told ? "Start that server, or correct the gateway's node file"
-                           : "Its log says why";
-        command = is_about_tls
-                      ? NULL
-                      : json_sprintf(is_denied ? "systemctl restart %s" : "journalctl -u %s -n 20",
-                                     program);
+        if (remedy) {
+            advice = remedy;
+        } else if (is_denied) {
+            advice = "Add the gateway's user to the group that may open that socket (with "
+                     "Postfix: usermod -aG postdrop x400gw), and restart the gateway";
+            command = json_sprintf("systemctl restart %s", program);
+        } else if (is_told && strstr(why, "the mail server is not available")) {
+            advice =
+                "Check smtp in the gateway's node file, and start the mail server, such as Postfix";
+            command = json_string("systemctl start postfix");
+        } else {
+            advice = "Its log says why";
+            command = json_sprintf("journalctl -u %s -n 20", program);
+        }
+    } else if (x4_json_flag(row, "other-answers")) {
+        summary = json_sprintf("The gateway %s does not answer: %s", name, why);
+        advice =
+            "Give it a port of its own, in p1-listen of its node file and in remote-port of its "
+            "connector. If it has one, its log says why it refuses the connector";
+        command = json_sprintf("journalctl -u %s -n 20", program);
     } else if (x4_json_text_is(row, "state", "stopped")) {
         summary = json_sprintf("The gateway %s does not run: %s", name, why);
         advice =
@@ -71,12 +82,13 @@ static const char *program_of(const json_t *told)
 
 static json_t *row_of(struct control *c, const struct known_gateway *k)
 {
-    static const char *const of_sighting[] = {"state", "why", "since-ms", "source", "node"};
+    static const char *const of_sighting[] = {"state",  "why",  "since-ms",
+                                              "source", "node", "other-answers"};
     static const char *const of_told[] = {"program",     "version",    "started-ms",
                                           "certificate", "other-side", "counts"};
     const struct directory *directory = mta_directory(c->p.mta);
     const struct conf_object *object = directory_find(directory, k->dn);
-    const char *dn = gateway_connector(c, k), *mismatch = NULL;
+    const char *dn = gateway_connector(c, k), *mismatch = NULL, *remedy = NULL;
     const struct conf_object *connector = dn ? directory_find(directory, dn) : NULL;
     const struct mta_queue *queue = connector ? mta_find_queue(c->p.mta, connector->dn) : NULL;
     const json_t *told = json_object_get(k->best, "told");
@@ -89,13 +101,19 @@ static json_t *row_of(struct control *c, const struct known_gateway *k)
         json_object_set(row, of_sighting[i], json_object_get(k->best, of_sighting[i]));
     for (size_t i = 0; i < sizeof(of_told) / sizeof(*of_told); i++)
         json_object_set(row, of_told[i], json_object_get(told, of_told[i]));
-    if (told && x4_json_text_is(row, "state", "running") &&
-        (mismatch = tls_mismatch(connector, told)) != NULL) {
+    if (told && x4_json_text_is(row, "state", "running")) {
+        if ((mismatch = tls_mismatch(connector, told)) != NULL)
+            remedy = "Switch TLS on or off at both ends";
+        else if ((mismatch = json_string_value(k->unreached)) != NULL)
+            remedy = "Make its node file and its connector agree: p1-listen with remote-hosts and "
+                     "remote-port, and the names and passwords";
+    }
+    if (mismatch) {
         json_object_update_new(row, json_pack("{s:s, s:s}", "state", "blocked", "why", mismatch));
         json_object_del(row, "since-ms");
     }
     if (row)
-        add_words(row, program_of(told), mismatch != NULL);
+        add_words(row, program_of(told), remedy);
     return row;
 }
 

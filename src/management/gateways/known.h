@@ -12,6 +12,7 @@ enum { GATEWAYS_MOST = 64, RECENT_SENDERS = 32 };
  *   source     "told" while the gateway's heartbeats come, and after it has said that it stops;
  *              "tested" after a call; absent when it has fallen silent and is still to be called
  *   state      as in the API's type Gateway, and so are why and since-ms
+ *   other-answers  as in that type too
  *   as-of-ms   when this was learned; it does not move with each heartbeat
  *   told       what the gateway has last said of itself (ObservedGateway), unless another runs now
  *   node       in a cluster
@@ -35,6 +36,9 @@ struct known_gateway {
     int64_t heard_at;             /* monotonic: its last observation came to this node */
     int64_t test_at;              /* monotonic: when it is called unless it speaks before */
     bool is_being_tested;
+    /* Why calls do not reach it although it speaks, or NULL: as this node has found, and as any. */
+    json_t *own_unreached, *unreached;
+    int64_t doubt_at;           /* monotonic: when a doubt about that may lead to a call again */
     int64_t started_ms, serial; /* of the last observations that were recorded */
     json_t *last_deferral;      /* the words, or NULL */
     struct allowance allowance;

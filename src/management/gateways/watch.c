@@ -2,7 +2,8 @@
 /* Follows whether each gateway of the configuration runs. A gateway says so every two seconds, and
  * says when it stops. Silence proves nothing, because a gateway of release 0.2.0 or on another
  * machine never speaks, and in a cluster its node may be down. So a silent gateway is called over
- * its connector, as by "x400ctl ping", and only that call can find it stopped. */
+ * its connector, as by "x400ctl ping", and only that call can find it stopped. A gateway that
+ * speaks is called only if there is a doubt that the connector reaches it. */
 #include "management/gateways/known.h"
 
 #include "base/limits.h"
@@ -64,6 +65,8 @@ static void free_known(struct known_gateway *k)
     json_decref(k->own);
     json_decref(k->best);
     json_decref(k->last_deferral);
+    json_decref(k->own_unreached);
+    json_decref(k->unreached);
     free(k);
 }
 
@@ -124,8 +127,10 @@ struct gateways *gateways_in_force(struct control *c)
         struct known_gateway *k =
             conf_dn_is_below(o->dn, site->dn) ? find_or_add(all, o->dn) : NULL;
 
-        if (k)
+        if (k) {
             find_connector(c->p.mta, o, k);
+            k->doubt_at = 0;
+        }
     }
     return all;
 }
@@ -176,16 +181,27 @@ static void sight(struct gateways *all, struct known_gateway *k, json_t *sightin
     k->best = json_incref(sighting);
 }
 
+/* Takes the reference to the text, which may be NULL. */
+static void set_text(json_t **place, json_t *text)
+{
+    json_decref(*place);
+    *place = text;
+}
+
 json_t *gateways_published(const struct control *c)
 {
     const struct gateways *all = c->gateways;
-    json_t *sightings = all && all->count ? json_object() : NULL;
+    json_t *sightings = all && all->count ? json_object() : NULL, *unreached;
 
     if (!sightings)
         return NULL;
-    for (size_t i = 0; i < all->count; i++)
+    unreached = json_object();
+    for (size_t i = 0; i < all->count; i++) {
         json_object_set(sightings, all->known[i]->dn, all->known[i]->own);
-    return json_pack("{s:o, s:o}", "sightings", sightings, "deferrals", json_copy(all->latest));
+        json_object_set(unreached, all->known[i]->dn, all->known[i]->own_unreached);
+    }
+    return json_pack("{s:o, s:o, s:o}", "sightings", sightings, "unreached", unreached, "deferrals",
+                     json_copy(all->latest));
 }
 
 static void learn_from(struct gateways *all, const struct cluster_node *node)
@@ -195,9 +211,14 @@ static void learn_from(struct gateways *all, const struct cluster_node *node)
     char dn[CONF_DN_MAX + 1];
     const char *key;
 
-    for (size_t i = 0; i < all->count; i++)
-        consider(all->known[i],
-                 json_object_get(json_object_get(published, "sightings"), all->known[i]->dn));
+    for (size_t i = 0; i < all->count; i++) {
+        struct known_gateway *k = all->known[i];
+        json_t *unreached = json_object_get(json_object_get(published, "unreached"), k->dn);
+
+        consider(k, json_object_get(json_object_get(published, "sightings"), k->dn));
+        if (json_is_string(unreached))
+            set_text(&k->unreached, json_incref(unreached));
+    }
     json_object_foreach(json_object_get(published, "deferrals"), key, words)
     {
         struct known_gateway *k;
@@ -213,15 +234,51 @@ static void learn_from(struct gateways *all, const struct cluster_node *node)
     json_decref(row);
 }
 
-/* ---- calling a silent gateway ---------------------------------------------------------------- */
+/* ---- calling a gateway ----------------------------------------------------------------------- */
 
 struct test {
     struct gateways *all;
     char dn[]; /* The gateway may be removed meanwhile. */
 };
 
-/* Makes a sighting of the API's type Ping. Whoever refuses a call is there. */
-static json_t *sighting_of_test(const struct known_gateway *k, const json_t *ping)
+static const struct conf_object *connector_object(const struct control *c,
+                                                  const struct known_gateway *k)
+{
+    const char *dn = gateway_connector(c, k);
+
+    return dn ? directory_find(mta_directory(c->p.mta), dn) : NULL;
+}
+
+/* Only for that refusal is max-associations the first attribute to check. */
+static bool is_busy(const json_t *refused)
+{
+    const char *first = json_string_value(json_array_get(json_object_get(refused, "fields"), 0));
+
+    return first && strcmp(first, "max-associations") == 0;
+}
+
+/* A gateway says "busy" only after it has accepted the connector's name and password. Any other
+ * refusal may as well come from another program. refused is an OpenRefusal, or NULL. */
+static bool leaves_doubt(const json_t *refused)
+{
+    return refused && !x4_json_text_is(refused, "layer", "this MTA") && !is_busy(refused);
+}
+
+static json_t *words_for_other(const struct conf_object *connector, const json_t *refused)
+{
+    const long long port = connector ? conf_int(connector, "remote-port") : 0;
+
+    if (x4_json_text(refused, "got"))
+        return json_sprintf("the MTA %s answers on port %lld in its place",
+                            x4_json_text(refused, "got"), port);
+    return json_sprintf(
+        "what answers on port %lld is another program, or does not fit the connector (%s)", port,
+        x4_json_text_or(refused, "summary", ""));
+}
+
+/* Makes a sighting of the API's type Ping. */
+static json_t *sighting_of_test(const struct control *c, const struct known_gateway *k,
+                                const json_t *ping)
 {
     const json_t *refused = json_object_get(ping, "refused");
     const bool is_there = !x4_json_text_is(refused, "side", "network") &&
@@ -231,6 +288,10 @@ static json_t *sighting_of_test(const struct known_gateway *k, const json_t *pin
 
     if (x4_json_text_is(refused, "layer", "this MTA"))
         return NULL;
+    if (is_there && leaves_doubt(refused))
+        return json_pack("{s:s, s:s, s:b, s:o}", "source", "tested", "state", "stopped",
+                         "other-answers", true, "why",
+                         words_for_other(connector_object(c, k), refused));
     if (!is_there && x4_json_text_is(k->best, "state", "stopped") &&
         x4_json_flag(json_object_get(k->best, "told"), "stopping"))
         return json_copy(k->best); /* Its own last words say more. */
@@ -244,6 +305,29 @@ static json_t *sighting_of_test(const struct known_gateway *k, const json_t *pin
                      "why", why, "told", is_there ? NULL : json_object_get(k->best, "told"));
 }
 
+/* Returns the port on which the gateway says it listens, if the connector calls another; else 0. */
+static long long other_port(const struct control *c, const struct known_gateway *k)
+{
+    const struct conf_object *connector = connector_object(c, k);
+    const long long port = x4_json_int(json_object_get(k->best, "told"), "port");
+
+    return connector && port != conf_int(connector, "remote-port") ? port : 0;
+}
+
+static json_t *why_unreached(const struct control *c, const struct known_gateway *k,
+                             const json_t *refused)
+{
+    const struct conf_object *connector = connector_object(c, k);
+
+    if (!connector || !leaves_doubt(refused))
+        return NULL;
+    if (other_port(c, k))
+        return json_sprintf("it listens on port %lld, and its connector calls port %lld",
+                            other_port(c, k), (long long)conf_int(connector, "remote-port"));
+    return json_sprintf("the calls of its connector fail: %s",
+                        x4_json_text_or(refused, "summary", ""));
+}
+
 static void tested(void *ctx, json_t *ping)
 {
     struct test *t = ctx;
@@ -253,15 +337,19 @@ static void tested(void *ctx, json_t *ping)
         k->is_being_tested = false;
         k->test_at = control_now(t->all->task.c) +
                      (x4_json_flag(ping, "ok") ? TEST_WORKING_MS : TEST_AGAIN_MS);
-        if (!is_speaking(k->best))
-            sight(t->all, k, sighting_of_test(k, ping));
+        k->doubt_at = k->test_at;
+        if (is_speaking(k->best))
+            set_text(&k->own_unreached,
+                     why_unreached(t->all->task.c, k, json_object_get(ping, "refused")));
+        else
+            sight(t->all, k, sighting_of_test(t->all->task.c, k, ping));
     }
     json_decref(ping);
     free(t);
 }
 
 /* Only the connector's home calls, because that node has the calling address. */
-static void test_if_due(struct gateways *all, struct known_gateway *k)
+static void call(struct gateways *all, struct known_gateway *k)
 {
     const struct control *c = all->task.c;
     const char *connector = gateway_connector(c, k);
@@ -270,13 +358,6 @@ static void test_if_due(struct gateways *all, struct known_gateway *k)
     json_t *params;
     struct test *t;
 
-    if (control_now(c) < k->test_at || k->is_being_tested || k->is_elsewhere)
-        return;
-    k->test_at = control_now(c) + TEST_AGAIN_MS;
-    if (!connector)
-        sight(all, k,
-              json_pack("{s:s, s:s}", "state", "stopped", "why",
-                        "it has not been heard from, and no connector leads to its O/R address"));
     if (!queue || !mta_is_home(queue) || !connector_figures(queue, &figures) || !figures.enabled ||
         mta_is_inquiry(c->p.mta) || !(t = malloc(sizeof(*t) + strlen(k->dn) + 1)))
         return;
@@ -291,6 +372,43 @@ static void test_if_due(struct gateways *all, struct known_gateway *k)
         free(t);
     }
     json_decref(params);
+}
+
+static void test_if_due(struct gateways *all, struct known_gateway *k)
+{
+    const struct control *c = all->task.c;
+
+    set_text(&k->own_unreached, NULL);
+    k->doubt_at = 0;
+    if (control_now(c) < k->test_at || k->is_being_tested || k->is_elsewhere)
+        return;
+    k->test_at = control_now(c) + TEST_AGAIN_MS;
+    if (!gateway_connector(c, k))
+        sight(all, k,
+              json_pack("{s:s, s:s}", "state", "stopped", "why",
+                        "it has not been heard from, and no connector leads to its O/R address"));
+    call(all, k);
+}
+
+/* Neither sign is proof: a port may be forwarded, and the connector's last failure may date from
+ * before the gateway started. */
+static void test_if_in_doubt(struct gateways *all, struct known_gateway *k)
+{
+    const struct control *c = all->task.c;
+    const char *connector = gateway_connector(c, k);
+    const struct mta_queue *queue = connector ? mta_find_queue(c->p.mta, connector) : NULL;
+    const int64_t age_ms =
+        mta_wall(c->p.mta) - x4_json_int(json_object_get(k->best, "told"), "started-ms");
+    struct connector_figures figures;
+
+    if (!queue || !mta_is_home(queue) || !connector_figures(queue, &figures) || !figures.enabled ||
+        !(other_port(c, k) || (leaves_doubt(figures.failure) && age_ms >= SILENCE_MS))) {
+        set_text(&k->own_unreached, NULL);
+        k->doubt_at = 0;
+    } else if (control_now(c) >= k->doubt_at && !k->is_being_tested) {
+        k->doubt_at = control_now(c) + TEST_AGAIN_MS;
+        call(all, k);
+    }
 }
 
 static void tick(void *ctx)
@@ -309,13 +427,16 @@ static void tick(void *ctx)
                             json_object_get(k->own, "told")));
         json_decref(k->best);
         k->best = json_incref(k->own);
+        set_text(&k->unreached, json_incref(k->own_unreached));
     }
     for (const struct cluster_node *n = view->nodes; n && n < view->nodes + view->node_count; n++) {
         if (!n->dead && !cluster_node_is_silent(c, n) && n->epoch != store_epoch(control_store(c)))
             learn_from(all, n);
     }
     for (size_t i = 0; i < all->count; i++) {
-        if (!is_speaking(all->known[i]->best))
+        if (is_speaking(all->known[i]->best))
+            test_if_in_doubt(all, all->known[i]);
+        else
             test_if_due(all, all->known[i]);
         records_mention_folded(all, all->known[i]);
     }
@@ -328,19 +449,19 @@ static void tick(void *ctx)
 /* Returns the members of an ObservedGateway that this release knows, or NULL if one is wrong. */
 static json_t *read_description(json_t *given)
 {
-    static const char *const names[] = {"program",   "version",     "mta-name",
-                                        "connector", "started-ms",  "stopping",
-                                        "counts",    "certificate", "other-side"};
+    static const char *const names[] = {"program",    "version",  "mta-name", "connector",
+                                        "started-ms", "stopping", "counts",   "certificate",
+                                        "other-side", "port"};
     json_t *told;
 
     if (json_dumpb(given, NULL, 0, JSON_COMPACT) > DESCRIPTION_MAX ||
         json_unpack_ex(given, NULL, JSON_VALIDATE_ONLY,
                        "{s:s, s:s, s:s, s?s, s?s, s:I, s:b, s:{s:I, s:I, s:I, s:I, s:I}, "
-                       "s?{s:s, s:I}, s?{s:I, s?s}}",
+                       "s?{s:s, s:I}, s?{s:I, s?s}, s?I}",
                        "program", "version", "mta-name", "object", "connector", "started-ms",
                        "stopping", "counts", "to-x400", "from-x400", "refused", "returned",
                        "deferred", "certificate", "file", "ends-ms", "other-side", "since-ms",
-                       "problem"))
+                       "problem", "port"))
         return NULL;
     told = json_object();
     for (size_t i = 0; i < sizeof(names) / sizeof(*names); i++)

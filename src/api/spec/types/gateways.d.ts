@@ -29,6 +29,8 @@ declare namespace Api {
     connector?: Dn;
     'started-ms': Instant;
     stopping: boolean;
+    /** On which it takes the MTA's calls. */
+    port?: Integer;
     /** Absent: P1 is in the clear. */
     certificate?: GatewayCertificate;
     /** Absent: it has not been tried yet. Without a problem it can be reached. */
@@ -67,6 +69,8 @@ declare namespace Api {
     /** The state and its reason as a sentence. */
     summary: string;
     why?: string;
+    /** With stopped: something answers at the connector's address, but not as this gateway. */
+    'other-answers'?: boolean;
     'since-ms'?: Instant;
     /** What to do about it: in words, and as a command for a shell. */
     advice?: string;
