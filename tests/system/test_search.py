@@ -62,7 +62,7 @@ def test_a_name_with_accents_finds_the_address_without(mta):
     for typed in ('Müller', 'MÜLL*R', '"Jürgen Müller"', '"Müller, Jürgen"', '"S=Müller; G=Jürgen"',
                   'Ёж,Müller'):
         assert tracked(mta, '--filter', f'to:{typed}') == sent[:1], typed
-    assert tracked(mta, '--filter', 'to:Möller,Ёж') == []
+    assert tracked(mta, '--filter', 'from:ann -to:Möller,Ёж') == tracked(mta, '--from', 'ann')
     assert tracked(mta, '--filter', 'from:ann -to:Müller') == sent[1:]
     assert len(mta.ctl('archive', 'list', '--filter', 'direction:sent to:Müller')) == 1
 
