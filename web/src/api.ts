@@ -52,6 +52,10 @@ export function asApiError(error: unknown): ApiError {
   return new ApiError(0, { error: 'page', message }, location.pathname);
 }
 
+/** The person has closed the question for the password, and so knows why nothing was done. */
+export const isCancelled = (error: unknown): boolean =>
+  asApiError(error).body.error === 'cancelled';
+
 /** Also for <a download>. */
 export function apiUrl(route: string, { path = {}, query, peer }: Request = {}): string {
   const filled = route
@@ -91,7 +95,10 @@ export async function send(route: string, request: Request = {}): Promise<Respon
     : { error: 'no-answer', message: 'x400-admin does not answer.' };
   if (!request.peer) {
     if (refusal.error === 'signed-out') signedIn.value = false;
-    if (refusal.error === 'password-again' && (await askPassword())) return send(route, request);
+    if (refusal.error === 'password-again') {
+      if (await askPassword()) return send(route, request);
+      refusal.error = 'cancelled';
+    }
   }
   throw new ApiError(response?.status ?? 0, refusal, `${method} ${target}`);
 }

@@ -72,9 +72,10 @@ static void refuse_unknown(struct import *im, const struct row *row,
 
     import_refuse(im, row, column, "there is no %s '%.100s', in the sheet or in the site%s%s%s",
                   class_ ? class_->name : "mailbox, list or contact", name,
-                  near     ? "; did you mean "
-                  : class_ ? "; a row with the class list makes one"
-                           : "",
+                  near ? "; did you mean "
+                  : class_
+                      ? "; to make it, add a row with this name that has list in a column class"
+                      : "",
                   near ? near : "", near ? "?" : "");
 }
 

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 import type { ComponentChildren } from 'preact';
 import { useLayoutEffect, useRef, useState } from 'preact/hooks';
-import { asApiError, type ApiError } from '../api';
+import { asApiError, isCancelled, type ApiError } from '../api';
 import { Button, type ButtonProps } from './button';
 import { ErrorNotice } from './loaded';
 import { Text } from './values';
@@ -50,13 +50,15 @@ export function Modal({ title, onClose, children, light, class: name }: ModalPro
 interface DialogProps extends Omit<ModalProps, 'class' | 'light'> {
   onClose: () => void;
   wide?: boolean;
+  /** The label of the button that closes it. */
+  cancel?: string;
   /** The main button, also Enter. If `run` fails the dialog shows why; closing is up to `run`. */
   submit?: Pick<ButtonProps, 'kind' | 'need' | 'disabled'> & { label: string; run: () => unknown };
   /** At the left of the buttons. */
   footer?: ComponentChildren;
 }
 
-export function Dialog({ title, onClose, wide, submit, footer, children }: DialogProps) {
+export function Dialog({ title, onClose, wide, cancel, submit, footer, children }: DialogProps) {
   const [busy, setBusy] = useState(false);
   const [error, setError] = useState<ApiError>();
   async function run(event: Event) {
@@ -67,7 +69,7 @@ export function Dialog({ title, onClose, wide, submit, footer, children }: Dialo
     try {
       await submit?.run();
     } catch (thrown) {
-      setError(asApiError(thrown));
+      if (!isCancelled(thrown)) setError(asApiError(thrown));
     }
     setBusy(false);
   }
@@ -84,7 +86,7 @@ export function Dialog({ title, onClose, wide, submit, footer, children }: Dialo
         <div class="dialog-foot row">
           {footer}
           <div class="actions">
-            <Button onClick={onClose}>{submit ? 'Cancel' : 'Close'}</Button>
+            <Button onClick={onClose}>{cancel ?? (submit ? 'Cancel' : 'Close')}</Button>
             {submit && (
               <Button
                 type="submit"

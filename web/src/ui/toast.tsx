@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 import { signal } from '@preact/signals';
 import { useEffect, useRef } from 'preact/hooks';
-import { asApiError } from '../api';
+import { asApiError, isCancelled } from '../api';
 import { useKeys } from '../keys';
 import { url } from '../router';
 import { Shape, type Tone } from './state';
@@ -51,7 +51,7 @@ export async function attempt(act: () => unknown): Promise<void> {
   try {
     await act();
   } catch (error) {
-    toast(asApiError(error).message, { tone: 'bad', seconds: 30 });
+    if (!isCancelled(error)) toast(asApiError(error).message, { tone: 'bad', seconds: 30 });
   }
 }
 

@@ -36,4 +36,18 @@ test('job: add 200 mailboxes from a spreadsheet', async (world) => {
   await ada.click('Import…');
   await ada.page.locator('dialog input[type=file]').setInputFiles(await saved.path());
   await ada.sees('The people are already as in this sheet');
+
+  await ada.click('Back');
+  await ada.type((await ada.field('Cells').getAttribute('placeholder')) ?? '', ada.field('Cells'));
+  await ada.click('Review');
+  await ada.sees('2 rows: 1 mailbox and 1 list added.');
+  await ada.click('Back');
+  const buffer = Buffer.from('name\r\nRafa\xb3 Wa\xb3\xeasa\r\n', 'latin1');
+  await ada.page
+    .locator('dialog input[type=file]')
+    .setInputFiles({ name: 'pl.csv', mimeType: 'text/csv', buffer });
+  await ada.sees(ada.page.locator('dialog .notice:is([data-tone=warn], [data-tone=bad])'));
+  await ada.check('import-encoding');
+  await ada.act('choose', () => ada.field('Encoding of the file').selectOption('windows-1250'));
+  await ada.sees(/Rafał Wałęsa/);
 });

@@ -87,12 +87,12 @@ export function SheetReport({ sheet }: { sheet: Api.SheetReport }) {
         </p>
       )}
       {sheet.assumed && (
-        <Notice tone="idle">
+        <Notice tone="warn">
           <Text>{sheet.assumed}</Text>
         </Notice>
       )}
       {remarks.length > 0 && (
-        <Notice tone="idle">
+        <Notice tone="warn">
           {remarks.map((text) => (
             <p key={text}>
               <Text>{text}</Text>

@@ -40,6 +40,8 @@ interface ReviewProps {
   /** The same for the shell. */
   command: string;
   label?: string;
+  /** The label of the button that closes it. */
+  cancel?: string;
   danger?: boolean;
   /** Why it cannot be applied yet. */
   blocked?: string | false;
@@ -130,6 +132,7 @@ export function Review(props: ReviewProps) {
     <Dialog
       wide
       title={title}
+      cancel={props.cancel}
       onClose={onClose}
       footer={<Copy label="Copy as x400ctl" text={props.command} />}
       submit={{

@@ -11,7 +11,7 @@ import './sheets.css';
 const LARGEST_MIB = 64;
 /** The review counts all changes, and shows so many. */
 const REVIEWED = 200;
-const EXAMPLE = 'name\te-mail\tmember of\nAnn Smith\tann@example.com\tSales';
+const EXAMPLE = 'name\tmember of\tclass\nSales\t\tlist\nBen Jones\tSales';
 /** Of files that are not Unicode. x400ctl takes any other. */
 const ENCODINGS = [
   ['', 'Unicode, or Western European'],
@@ -34,20 +34,18 @@ function useSites(): Api.DirectoryNode[] {
   return sites.data?.items ?? [];
 }
 
-function ImportReview(props: {
-  sheet: Sheet;
-  site: string;
-  encoding: string;
-  back: () => void;
-  done: () => void;
-}) {
+/** Encoding and site are chosen here, where their effect is seen. */
+function ImportReview(props: { sheet: Sheet; back: () => void; done: () => void }) {
   const { name, raw } = props.sheet;
-  const site = props.site || undefined;
-  const encoding = props.encoding || undefined;
+  const sites = useSites();
+  const [site, setSite] = useState<string>();
+  const [encoding, setEncoding] = useState<string>();
   return (
     <Review
       title={`Import ${name ?? 'the pasted cells'}`}
       label="Import"
+      cancel="Back"
+      question={`${site} ${encoding}`}
       nothing="The people are already as in this sheet"
       command={shellCommand([
         ...['x400ctl', 'import'],
@@ -64,15 +62,30 @@ function ImportReview(props: {
           headers: { 'Content-Type': 'text/csv', ...ifMatch(seen) },
         })
       }
-    />
+    >
+      {name && (
+        <SelectField
+          label="Encoding of the file"
+          hint="Choose another if the text is refused, or if names look wrong."
+          value={encoding ?? ''}
+          onChange={(chosen) => setEncoding(chosen || undefined)}
+          options={[...ENCODINGS]}
+        />
+      )}
+      {sites.length > 1 && (
+        <SelectField
+          label="Site"
+          value={site ?? ''}
+          onChange={(chosen) => setSite(chosen || undefined)}
+          options={[['', 'That of the MTA'], ...sites.map(({ dn, name }) => [dn, name] as const)]}
+        />
+      )}
+    </Review>
   );
 }
 
 /** Closing the review leads back here, so that pasted cells can be corrected. */
 function ImportDialog({ onClose }: { onClose: () => void }) {
-  const sites = useSites();
-  const [site, setSite] = useState('');
-  const [encoding, setEncoding] = useState('');
   const [cells, setCells] = useState('');
   const [sheet, setSheet] = useState<Sheet>();
   const chooser = useRef<HTMLInputElement>(null);
@@ -88,14 +101,7 @@ function ImportDialog({ onClose }: { onClose: () => void }) {
     event.preventDefault();
     if (event.type === 'drop') void take(event.dataTransfer.files[0]);
   }
-  if (sheet)
-    return (
-      <ImportReview
-        {...{ sheet, site, encoding }}
-        done={onClose}
-        back={() => setSheet(undefined)}
-      />
-    );
+  if (sheet) return <ImportReview sheet={sheet} done={onClose} back={() => setSheet(undefined)} />;
   return (
     <Dialog
       wide
@@ -116,7 +122,7 @@ function ImportDialog({ onClose }: { onClose: () => void }) {
       </p>
       <Field
         label="Cells"
-        hint="The first row has the titles, such as name, given name, surname, address, e-mail, member of."
+        hint="The first row has the titles, such as name, given name, surname, address, e-mail, member of. A new list needs a row of its own, with “list” in the column class."
       >
         {(control) => (
           <textarea
@@ -134,20 +140,6 @@ function ImportDialog({ onClose }: { onClose: () => void }) {
           />
         )}
       </Field>
-      <SelectField
-        label="Encoding of a file"
-        value={encoding}
-        onChange={setEncoding}
-        options={[...ENCODINGS]}
-      />
-      {sites.length > 1 && (
-        <SelectField
-          label="Site"
-          value={site}
-          onChange={setSite}
-          options={[['', 'That of the MTA'], ...sites.map(({ dn, name }) => [dn, name] as const)]}
-        />
-      )}
       <input
         ref={chooser}
         type="file"
