@@ -10,6 +10,7 @@
 #include "management/tracking/tracking.h"
 
 #include "api/spec/columns.h"
+#include "api/spec/rights.h"
 #include "base/error.h"
 #include "base/json.h"
 #include "base/limits.h"
@@ -249,7 +250,7 @@ static void add_record(struct tracking_search *t, struct tracked_row *row,
     tracked_message_add(&t->message, record);
     search_charge(s, record->detail.len);
     if (track_is_arrival(record) && !row->heading.local && !row->heading.subject &&
-        search_uses_contents(s))
+        t->shows_subjects)
         row->heading = heading_tracked(s, record, &s->batch);
 }
 
@@ -410,8 +411,17 @@ static bool asks_for_reports(const struct filter *filter)
     return false;
 }
 
-/* Rows show their subjects only if the filter searches subjects or message identifiers. Such a
- * search is logged for the audit trail. */
+/* Rows show their subjects only if the filter searches subjects or message identifiers, or if the
+ * request asks for them. Such a search is logged for the audit trail. */
+static void reveal_subjects(struct tracking_search *t, struct control *c, struct admin_reply *reply)
+{
+    if (t->shows_subjects)
+        return;
+    t->shows_subjects = true;
+    LOG_EVENT(mta_log(control_mta(c)), t->search.now_ms, EVENT_SUBJECTS_SEARCHED,
+              EV_STR("user", admin_reply_user(reply)));
+}
+
 struct tracking_search *tracking_begin(struct control *c, const char *filter,
                                        struct admin_reply *reply)
 {
@@ -425,8 +435,7 @@ struct tracking_search *tracking_begin(struct control *c, const char *filter,
     t->search.pass = &pass;
     t->lists_reports = asks_for_reports(t->search.filter);
     if (search_uses_contents(&t->search))
-        LOG_EVENT(mta_log(control_mta(c)), t->search.now_ms, EVENT_SUBJECTS_SEARCHED,
-                  EV_STR("user", admin_reply_user(reply)));
+        reveal_subjects(t, c, reply);
     return t;
 }
 
@@ -444,6 +453,8 @@ void control_track_messages(void *ctx, const struct admin_query *query, struct a
 
     if (!t)
         return;
+    if (admin_query_flag(query, "subjects") && (admin_reply_rights(reply) & API_CONTENTS))
+        reveal_subjects(t, ctx, reply);
     search_read_page(&t->search, query);
     t->search.rest = end_page;
     t->recipients_most = RECIPIENTS_MOST;

@@ -36,6 +36,7 @@ struct tracking_search {
     const char *key;              /* its text; NULL: there is none */
     size_t recipients_most;       /* in a row of the answer */
     bool lists_reports;           /* the filter asks for them, by kind:report */
+    bool shows_subjects;          /* rows have subject and ipm; see reveal_subjects() */
     bool is_at_report;            /* the records that are being listed are those of a report */
 
     /* The message that is being read, which may take several portions. */

@@ -198,3 +198,22 @@ test('Now leads to what is in quarantine, and to rerouting', async (world) => {
   await otto.sees('because it cannot be decoded');
   await otto.check('quarantine');
 });
+
+test('summary and dialog name the message, and its subject to those who may read it', async (world) => {
+  const { london, paris, admin } = await world.pair(STILL);
+  await london.send(paris.user('Bob'), 'Salaries');
+  const path = `/queue/${(await list(london)).items[0]?.id}`;
+  const otto = await world.signIn(admin, 'otto', path);
+  await otto.sees('Salaries');
+  await otto.click('Delete…');
+  await otto.sees('From ann to Bob: Salaries');
+  await otto.check('queue-delete');
+  const alan = await world.signIn(admin, 'alan', path);
+  await alan.click('Delete…');
+  await alan.sees(/^From ann to Bob$/);
+  const asked = await alan.page.request.get('/api/v1/track/search?subjects=true');
+  assert.match(await asked.text(), /^(?!.*Salaries).*S=Bob/s);
+  await until('the audit', async () =>
+    JSON.stringify(await london.api('GET /v1/events/search?filter=number:20212')).includes('otto'),
+  );
+});

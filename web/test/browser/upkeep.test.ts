@@ -53,6 +53,7 @@ test('job: find a message by its subject or Message-ID', async (world) => {
   await london.send(london.user('bob'), 'Crates');
   await london.send(london.user('bob'), subject);
   const otto = await world.signIn(admin, 'otto', '/track');
+  await otto.sees(otto.row('Crates'));
   await otto.type(subject, otto.field('Filter'));
   await otto.sees(otto.row(subject));
   await otto.sees(/^1 message$/);
@@ -100,6 +101,11 @@ test('job: make a backup that can be restored', async (world) => {
   const { london, admin } = await site();
   const ada = await world.signIn(admin, 'ada', '/backup');
   await ada.sees('No backup of this store is on record');
+  await ada.click('Download a backup');
+  await ada.sees(ada.role('dialog', 'Confirm that it is you'));
+  await ada.press('Escape');
+  await ada.seesNo(ada.page.locator('dialog, [aria-busy=true]'));
+  assert.equal(await ada.page.getByText('give your password again').count(), 0);
   const tar = await downloaded(ada, async () => {
     await ada.click('Download a backup');
     await ada.confirmPassword();

@@ -33,7 +33,9 @@ CALL(GET, "/v1/track/search", VIEW, NONE, JSON, track_messages, HERE(STORE),
      "Messages by filter with the outcome for each recipient, newest first",
      PARAMS(SEARCH_FILTER, SEARCH_CURSOR, SEARCH_LIMIT,
             {"mts-id", "string",
-             "only this MTS-identifier, in any usual spelling, or its local part"}))
+             "only this MTS-identifier, in any usual spelling, or its local part"},
+            {"subjects", "boolean",
+             "also give subjects, if the user may read contents; that is event 20212"}))
 CALL(GET, "/v1/track/fields", VIEW, NONE, JSON, track_fields, HERE(ALWAYS),
      "Fields of tracking filters")
 CALL(GET, "/v1/events/search", VIEW, NONE, JSON, event_search, HERE(STORE),

@@ -169,8 +169,8 @@ declare namespace Api {
     /** Who submitted it. */
     user?: string;
     /**
-     * subject and ipm are present only if the filter looks at them, which takes the right to read
-     * contents.
+     * subject and ipm are present only if the filter looks at them or the parameter subjects asks
+     * for them. Both take the right to read contents.
      */
     subject?: string;
     /** The local part of this-IPM. */

@@ -13,7 +13,8 @@ export const trackLink = (id: string) => (
   </a>
 );
 
-export function EnvelopeFacts({ envelope, to }: { envelope: Api.Envelope; to?: string }) {
+export function EnvelopeFacts(props: { envelope: Api.Envelope; to?: string; subject?: string }) {
+  const { envelope, to } = props;
   const {
     'mts-id': id,
     'subject-mts-id': subject,
@@ -22,6 +23,7 @@ export function EnvelopeFacts({ envelope, to }: { envelope: Api.Envelope; to?: s
   } = envelope;
   const content = [size(envelope['content-length'] ?? 0), envelope['content-type']];
   const facts = {
+    Subject: props.subject,
     From: shortAddress(envelope.originator),
     To: shortAddress(to || envelope.destination),
     ...listFacts(envelope),

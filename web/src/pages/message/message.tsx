@@ -7,6 +7,7 @@ import { param, setParams, withParams } from '../../router';
 import { Button, Empty, Loaded, PageHead, Section, Tabs } from '../../ui';
 import { queueChanges } from '../queue/jobs';
 import { OrderButtons } from '../queue/orders';
+import { useSubject } from '../track/subject';
 import { TimeLine } from '../track/timeline';
 import { EnvelopeFacts, hasContent, Trace } from './envelope';
 import './message.css';
@@ -29,11 +30,13 @@ function History({ item: { 'mts-id': id } }: Shown) {
 
 function Overview({ item }: Shown) {
   const others = (item.recipients?.length ?? 1) - 1;
+  const subject = useSubject(item['mts-id']);
   return (
     <>
       <Summary item={item} />
       <EnvelopeFacts
         envelope={item}
+        subject={subject}
         to={
           item.to[0] && shortAddress(item.to[0]) + (others > 0 ? ` and ${count(others)} more` : '')
         }
@@ -128,7 +131,9 @@ export function Message({ id }: { id: Api.Id }) {
   return (
     <>
       <PageHead title={titleOf(item)} up={{ href: list, label: 'Queues' }}>
-        {item && !gone && <OrderButtons target={{ ids: [id] }} count={1} />}
+        {item && !gone && (
+          <OrderButtons target={{ ids: [id] }} count={1} held={item.state === 'held'} />
+        )}
       </PageHead>
       {gone ? (
         <>

@@ -53,7 +53,7 @@ function Recipients({ to, recipients }: Api.QueueItem) {
 
 export const COLUMNS: Column<Api.QueueItem>[] = [
   { title: 'State', width: 92, cell: (item) => <ItemState item={item} /> },
-  { title: 'Priority', width: 90, sort: 'priority', descends: true, cell: Rank },
+  { title: 'Priority', width: 90, sort: 'priority', descends: true, optional: true, cell: Rank },
   {
     title: 'From',
     width: 104,

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // Shows what an order would touch, and asks for what it needs.
 import { useState } from 'preact/hooks';
+import { personOf } from '../../address';
 import { count, nameOf, plural } from '../../format';
 import { live } from '../../live';
 import { useApi, useLoad } from '../../resource';
@@ -13,22 +14,25 @@ import {
   Loaded,
   Notice,
   SelectField,
+  Text,
   TextField,
 } from '../../ui';
+import { useSubject } from '../track/subject';
 import { begin, preview, reasons, WORDS } from './jobs';
 
 export type Target = Pick<Api.Order, 'ids' | 'filter' | 'state' | 'connector'>;
 
 const UNDO_SECONDS = 20;
 const TYPED_ABOVE = 100;
+const NAMED_MOST = 5;
 
 const EFFECTS: Record<Api.OrderAction, string> = {
-  hold: 'They stay in the queue until they are released or expire.',
+  hold: 'Held mail stays in the queue until it is released or expires.',
   release: 'Held messages go on, and those whose transfer has failed are ready again.',
   reroute: 'Recipients that no other connector can take stay where they are.',
-  priority: 'This changes their place in this queue. The envelopes keep their priority.',
-  return: 'The originators get non-delivery reports. This cannot be undone.',
-  delete: `Nobody is told. They are held for ${UNDO_SECONDS} seconds first, in which you can undo it.`,
+  priority: 'This changes only the order in this queue, not the priority on the envelope.',
+  return: 'Each originator gets a non-delivery report. This cannot be undone.',
+  delete: `Nobody is told. The mail is held for ${UNDO_SECONDS} seconds first, in which you can undo it.`,
 };
 
 const PRESETS: Partial<Record<Api.OrderAction, Partial<Api.Order>>> = {
@@ -111,6 +115,29 @@ function OrderFields({ order, change }: Editing) {
   }
 }
 
+/** Names a chosen item, so that the operator sees whether it is the one that was meant. */
+function Chosen({ id }: { id: Api.Id }) {
+  const item = useApi('GET /v1/queue/{id}', { path: { id } }).data;
+  const subject = useSubject(item?.['mts-id']);
+  if (!item?.to[0]) return null;
+  const others = (item.recipients?.length ?? 1) - 1;
+  const from = item.originator ? `From ${personOf(item.originator)}` : 'Report';
+  return (
+    <p class="card">
+      <Text>{`${from} to ${personOf(item.to[0])}`}</Text>
+      {others > 0 && ` and ${count(others)} more`}
+      {subject && (
+        <>
+          :{' '}
+          <b>
+            <Text>{subject}</Text>
+          </b>
+        </>
+      )}
+    </p>
+  );
+}
+
 function Summary({ shown }: { shown: Api.OrderPreview }) {
   const list = (counts: Record<string, number>) =>
     Object.entries(counts)
@@ -190,6 +217,9 @@ export function OrderDialog({ action, target, onClose, onBegun, onDone }: OrderD
       footer={<CopyAsCtl args={ctlWords({ ...order, ...target })} />}
     >
       <p class="dim">{EFFECTS[action]}</p>
+      {target.ids &&
+        target.ids.length <= NAMED_MOST &&
+        target.ids.map((id) => <Chosen key={id} id={id} />)}
       <Loaded resource={previewed}>{(data) => <Summary shown={data} />}</Loaded>
       <OrderFields {...{ order, change }} />
       <TextField

@@ -27,11 +27,13 @@ interface OrderButtonsProps {
   count: number;
   /** The item that keys act on while the count is 0. */
   cursor?: Api.Id;
+  /** All of them are known to be held. */
+  held?: boolean;
   onBegun?: () => void;
   onDone?: () => void;
 }
 
-export function OrderButtons({ target, count, cursor, onBegun, onDone }: OrderButtonsProps) {
+export function OrderButtons({ target, count, cursor, held, onBegun, onDone }: OrderButtonsProps) {
   const [asked, setAsked] = useState<{ action: Api.OrderAction; target: Target }>();
   async function give(action: Api.OrderAction) {
     const items = count ? target : cursor && { ids: [cursor] };
@@ -50,7 +52,9 @@ export function OrderButtons({ target, count, cursor, onBegun, onDone }: OrderBu
         <Button
           key={action}
           need="operate"
-          disabled={!count && 'Select messages first'}
+          disabled={
+            count ? held && action === 'hold' && 'It is held already' : 'Select messages first'
+          }
           title={`Key: ${key}`}
           onClick={() => give(action)}
         >

@@ -2,7 +2,7 @@
 import { useRef } from 'preact/hooks';
 import { personOf, shortAddress } from '../../address';
 import { call, type Answer } from '../../api';
-import { count, localId, plural, size } from '../../format';
+import { count, localId, plural, size, type Query } from '../../format';
 import { useApi, useLoad } from '../../resource';
 import { param, withParams } from '../../router';
 import { may, session } from '../../session';
@@ -72,7 +72,9 @@ function recipients(message: Message) {
 }
 
 function worstOutcome(message: Message) {
-  const all = message.recipients.map(outcomeOf);
+  // What became of a list is told by its members.
+  const people = message.recipients.filter(({ outcome }) => outcome !== 'expanded');
+  const all = (people.length ? people : message.recipients).map(outcomeOf);
   const [worst] = all.sort(([a], [b]) => WORST_FIRST.indexOf(a) - WORST_FIRST.indexOf(b));
   if (!worst) return null;
   const same = all.filter(([, word]) => word === worst[1]).length;
@@ -82,8 +84,8 @@ function worstOutcome(message: Message) {
 }
 
 const COLUMNS: Column<Message>[] = [
-  { title: 'Arrived', width: 142, cell: (m) => <Time ms={m['time-ms']} /> },
-  { title: 'From', width: 100, grow: 1, cell: (m) => personOf(m.originator ?? '') },
+  { title: 'Arrived', width: 142, optional: true, cell: (m) => <Time ms={m['time-ms']} /> },
+  { title: 'From', width: 100, grow: 1, optional: true, cell: (m) => personOf(m.originator ?? '') },
   { title: 'To', width: 160, grow: 2, cell: recipients },
   { title: 'Outcome', width: 144, cell: worstOutcome },
   {
@@ -92,7 +94,6 @@ const COLUMNS: Column<Message>[] = [
     optional: true,
     cell: (m) => (m.kind === 'probe' ? 'probe' : m.priority),
   },
-  { title: 'Content identifier', width: 140, optional: true, cell: (m) => m['content-id'] },
   {
     title: 'Size',
     width: 80,
@@ -103,26 +104,33 @@ const COLUMNS: Column<Message>[] = [
   { title: 'MTS identifier', width: 220, optional: true, cell: (m) => localId(m['mts-id']) },
 ];
 
-/** The MTA gives subjects only to a search that looks at them, because it logs who has seen them. */
-const WITH_SUBJECTS: Column<Message>[] = [
-  ...COLUMNS.slice(0, 3),
-  { title: 'Subject', width: 160, grow: 3, cell: (m) => m.subject },
-  ...COLUMNS.slice(3),
-];
+/** The subject if there is any to show; the content identifier only stands in for it. */
+function columnsFor(messages: readonly Message[]): Column<Message>[] {
+  const hasSubjects = messages.some((m) => m.subject);
+  if (!hasSubjects && !messages.some((m) => m['content-id'])) return COLUMNS;
+  const about: Column<Message> = {
+    title: hasSubjects ? 'Subject' : 'Content identifier',
+    width: 160,
+    grow: 3,
+    optional: true,
+    cell: (m) => m.subject ?? m['content-id'],
+  };
+  return [...COLUMNS.slice(0, 3), about, ...COLUMNS.slice(3)];
+}
 
 /** A pasted MTS identifier is no filter, but it is clear what it means. */
 const isIdentifier = (text: string) => /^\s*(\[.*;.*\]|c=.*;l=\S+)\s*$/i.test(text);
 
-function asker(q: string, peer: string, limit: number, signal?: AbortSignal) {
+function asker(q: string, peer: string, more: Query, signal?: AbortSignal) {
   const wanted = isIdentifier(q) ? { 'mts-id': q.trim() } : { filter: asFilter(q) };
   return (cursor?: number) =>
-    call('GET /v1/track/search', { query: { ...wanted, limit, cursor }, peer, signal });
+    call('GET /v1/track/search', { query: { ...wanted, ...more, cursor }, peer, signal });
 }
 
 async function exportMessages(q: string, peer: string): Promise<void> {
   const head =
     'arrived mts-id content-id priority content-type octets last-trace originator recipient outcome at detail';
-  const found = await collect(asker(q, peer, 1000), EXPORTED_MOST);
+  const found = await collect(asker(q, peer, { limit: 1000 }), EXPORTED_MOST);
   exportFound('tracking.csv', found, head.split(' '), (m) => {
     const about = [
       iso(m['time-ms']),
@@ -153,7 +161,13 @@ function useMessages(q: string, peer: string) {
   const list = useLoad(question, (signal) => {
     const begun = goOn.current?.question === question ? goOn.current.found : undefined;
     goOn.current = undefined;
-    return collect(asker(q, peer, PAGE, signal), (begun?.items.length ?? 0) + 1, begun);
+    // A peer may be of a release that does not know the parameter.
+    const subjects = (!peer && may('contents')) || undefined;
+    return collect(
+      asker(q, peer, { limit: PAGE, subjects }, signal),
+      (begun?.items.length ?? 0) + 1,
+      begun,
+    );
   });
   function loadMore() {
     if (!list.data?.next) return;
@@ -229,7 +243,7 @@ export default function Track() {
             <Grid
               main
               label="Messages"
-              columns={found.items.some((m) => m.subject) ? WITH_SUBJECTS : COLUMNS}
+              columns={columnsFor(found.items)}
               rows={found.items}
               id={(m) => m['mts-id']}
               href={(m) => withParams({ id: m['mts-id'] })}
