@@ -100,3 +100,21 @@ test('job: delete a leaver, and hand his mail over', async (world) => {
   await ada.sees('1 entry deleted for good.');
   assert.deepEqual(await london.ctl('remains', 'list'), []);
 });
+
+test('mail that is kept aside is found on Mailboxes, and handed over later', async (world) => {
+  const { london, ada, person } = await office(world);
+  await london.send(london.user('bob'));
+  await ada.click(ada.row(/^bob/));
+  await ada.click('Leave…');
+  await ada.sees('or Mailboxes in the console');
+  await ada.click('Remove this mailbox');
+  await ada.seesNo(ada.role('dialog'));
+  await ada.press('g m');
+  await ada.sees('Mail of removed mailboxes');
+  await ada.check('remains');
+  await ada.click('Give…');
+  await ada.type('cay', ada.field('Give it to'));
+  await ada.click('Give');
+  await ada.seesNo('Mail of removed mailboxes');
+  assert.equal((await person('cay')).entries, 1);
+});

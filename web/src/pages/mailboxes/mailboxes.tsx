@@ -27,6 +27,7 @@ import { Entry } from './entry';
 import './mailboxes.css';
 import { findMailboxes, loadMailbox, mailboxHref } from './names';
 import { usePaging } from './paging';
+import { Remains } from './remains';
 
 const COLUMNS: Column<Api.Mailbox>[] = [
   {
@@ -35,9 +36,7 @@ const COLUMNS: Column<Api.Mailbox>[] = [
     cell: (box) => (
       <>
         <Text>{box.name}</Text>{' '}
-        <small>
-          <Text>{box['display-name']}</Text>
-        </small>
+        <small>{box['display-name'] !== box.name && <Text>{box['display-name']}</Text>}</small>
       </>
     ),
   },
@@ -122,6 +121,7 @@ function AllMailboxes() {
         )}
       </Loaded>
       {pager}
+      <Remains />
     </>
   );
 }

@@ -7,10 +7,11 @@ import { nameOf, plural, type Query } from '../../format';
 import { useApi } from '../../resource';
 import { may } from '../../session';
 import { shellCommand } from '../../text';
-import { attempt, Field, SelectField, toast } from '../../ui';
+import { attempt, Field, SelectField } from '../../ui';
 import { ifMatch, Review } from '../changes/review';
 import { RecipientInput } from '../directory/widgets/recipient';
 import { loadMailbox } from '../mailboxes/names';
+import { deleteRemains } from '../mailboxes/remains';
 import './people.css';
 
 const TYPING_MS = 400;
@@ -34,17 +35,10 @@ function useSettled(text: string): string {
   return settled;
 }
 
-/** The entries are the remains that this revision has made. x400d deletes some at a time. */
+/** The entries are the remains that this revision has made. */
 async function deleteMail(dn: Api.Dn, revision: number): Promise<void> {
   const all = await call('GET /v1/remains');
-  let id = all.find((remains) => remains.revision === revision && remains.mailbox === dn)?.id;
-  let deleted = 0;
-  while (id) {
-    const { removed, next } = await call('DELETE /v1/remains/{id}', { path: { id } });
-    deleted += removed;
-    id = next ?? undefined;
-  }
-  toast(`${plural(deleted, 'entry', 'entries')} deleted for good.`);
+  await deleteRemains(all.find((one) => one.revision === revision && one.mailbox === dn)?.id);
 }
 
 interface Choices {

@@ -1,0 +1,112 @@
+// SPDX-License-Identifier: Apache-2.0
+// The mail that removed mailboxes have left behind. It can be given to a mailbox, or deleted.
+import { useState } from 'preact/hooks';
+import { call } from '../../api';
+import { count, nameOf, plural } from '../../format';
+import { live } from '../../live';
+import { useApi } from '../../resource';
+import { Button, Dialog, Field, Grid, Section, toast, type Column } from '../../ui';
+import { RecipientInput } from '../directory/widgets/recipient';
+import { mailboxChanges } from './draft';
+import { loadMailbox } from './names';
+
+const ALL_RIGHTS = ['configure', 'contents'] as const;
+
+const entries = (n: number) => plural(n, 'entry', 'entries');
+
+/** x400d deletes some entries at a time. */
+export async function deleteRemains(first?: Api.Id): Promise<void> {
+  let deleted = 0;
+  for (let id = first; id;) {
+    const { removed, next } = await call('DELETE /v1/remains/{id}', { path: { id } });
+    deleted += removed;
+    id = next ?? undefined;
+  }
+  toast(`${entries(deleted)} deleted for good.`);
+}
+
+interface Asking {
+  remains: Api.Remains;
+  onClose: () => void;
+}
+
+function GiveDialog({ remains, onClose }: Asking) {
+  const [heir, setHeir] = useState('');
+  async function run() {
+    const { mailbox } = await loadMailbox(heir.trim());
+    await call('POST /v1/remains/{id}/give', { path: { id: remains.id }, query: { to: mailbox } });
+    toast(`${entries(remains.entries)} given to ${nameOf(mailbox)}.`);
+    onClose();
+  }
+  return (
+    <Dialog
+      title={`Hand over the mail of “${nameOf(remains.mailbox)}”`}
+      onClose={onClose}
+      submit={{ label: 'Give', run, disabled: !heir.trim() && 'Name a mailbox' }}
+    >
+      <Field label="Give it to">
+        {(control) => (
+          <RecipientInput
+            label="Give it to"
+            kinds={['mailbox']}
+            control={control}
+            dn={remains.mailbox}
+            text={heir}
+            onChange={setHeir}
+          />
+        )}
+      </Field>
+    </Dialog>
+  );
+}
+
+function DeleteDialog({ remains, onClose }: Asking) {
+  const run = () => deleteRemains(remains.id).then(onClose);
+  return (
+    <Dialog
+      title={`Delete the mail of “${nameOf(remains.mailbox)}”`}
+      onClose={onClose}
+      submit={{ label: `Delete ${entries(remains.entries)}`, kind: 'danger', run }}
+    >
+      <p>This cannot be undone.</p>
+    </Dialog>
+  );
+}
+
+export function Remains() {
+  const on = [mailboxChanges.value, live.revision.value];
+  const all = useApi('GET /v1/remains', {}, { on }).data ?? [];
+  const [asked, ask] = useState<{ Ask: typeof GiveDialog; remains: Api.Remains }>();
+  const action = (title: string, Ask: typeof GiveDialog): Column<Api.Remains> => ({
+    title,
+    width: 96,
+    cell: (remains) => (
+      <Button small need={ALL_RIGHTS} onClick={() => ask({ Ask, remains })}>
+        {title}…
+      </Button>
+    ),
+  });
+  const columns: Column<Api.Remains>[] = [
+    { title: 'Mailbox', cell: ({ mailbox }) => nameOf(mailbox) },
+    {
+      title: 'Removed by',
+      width: 130,
+      optional: true,
+      cell: ({ revision }) => revision && `change #${revision}`,
+    },
+    { title: 'Entries', width: 84, numeric: true, cell: (remains) => count(remains.entries) },
+    action('Give', GiveDialog),
+    action('Delete', DeleteDialog),
+  ];
+  function close() {
+    ask(undefined);
+    mailboxChanges.value++;
+  }
+  if (!all.length) return null;
+  return (
+    <Section title="Mail of removed mailboxes">
+      <Grid label="Mail of removed mailboxes" columns={columns} rows={all} id={({ id }) => id} />
+      {asked && <asked.Ask remains={asked.remains} onClose={close} />}
+    </Section>
+  );
+}
