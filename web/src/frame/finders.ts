@@ -100,5 +100,8 @@ export async function findInMta(text: string, signal: AbortSignal): Promise<Foun
     ...PAGES.map(async (page) => (await page.load()).find?.(text, signal) ?? []),
     offerSearches(text, signal),
   ]);
-  return results.flatMap((result) => (result.status === 'fulfilled' ? result.value : []));
+  // The guide has most words somewhere, so it must not take Enter away from a search.
+  return results
+    .flatMap((result) => (result.status === 'fulfilled' ? result.value : []))
+    .sort((a, b) => Number(a.kind === 'guide') - Number(b.kind === 'guide'));
 }

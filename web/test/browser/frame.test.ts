@@ -33,6 +33,10 @@ test('the palette finds pages, objects, messages, commands and the manual', asyn
   await ada.sees('pcap');
   await ada.check('help');
   await ada.press('Control+k');
+  await ada.type('renew certificate');
+  await ada.click(ada.role('option', /^Renewal/));
+  await ada.sees(ada.page.locator('.manual-entry', { hasText: 'Renewal' }));
+  await ada.press('Control+k');
   await ada.type('p');
   await ada.sees('Search in Track');
   await ada.check('palette');

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // The guide and the manual pages, which have been turned into HTML at build time.
 import { useLayoutEffect, useRef } from 'preact/hooks';
-import type { Finder, PageProps } from '../../pages';
+import type { Finder, Found, PageProps } from '../../pages';
 import { useLoad } from '../../resource';
 import { fragment } from '../../router';
 import { Command, Empty, Loaded, PageHead } from '../../ui';
@@ -11,6 +11,7 @@ import './help.css';
 declare const HELP_PAGES: { name: string; title: string; part: string }[];
 
 const ATTRIBUTES = 'x400-site.5';
+const SHEETS = 'x400-sheet.5';
 
 /** XMLHttpRequest parses the file itself; the CSP allows no way from a string to markup. */
 function loadManual(name: string): Promise<Element | null> {
@@ -89,6 +90,50 @@ export default function Help({ path: [name = HELP_PAGES[0]?.name ?? ''] }: PageP
   );
 }
 
+interface Passage {
+  title: string;
+  page: string;
+  href: string;
+  /** In small letters, with its heading. */
+  text: string;
+}
+
+/** The parts of a page, each from a heading to the next. */
+async function passagesOf({ name, title: page }: (typeof HELP_PAGES)[number]): Promise<Passage[]> {
+  const passages: Passage[] = [];
+  const manual = await loadManual(name);
+  for (const part of manual?.querySelectorAll('h2, h3, h4, p, li, td, dd') ?? []) {
+    const text = part.textContent ?? '';
+    if (part instanceof HTMLHeadingElement)
+      passages.push({ title: text, page, href: `/help/${name}#${part.id}`, text: '' });
+    const last = passages.at(-1);
+    if (last) last.text += ` ${text.toLowerCase().replace(/\s+/g, ' ')}`;
+  }
+  return passages;
+}
+
+let guide: Passage[] | undefined;
+
+/** Passages that have all the words. A word counts most in a heading, and then by how often it is there. */
+async function findInGuide(text: string): Promise<Found[]> {
+  if (text.length < 3) return [];
+  const pages = HELP_PAGES.filter(({ name, part }) => part === 'Guide' || name === SHEETS);
+  guide ??= (await Promise.all(pages.map(passagesOf))).flat();
+  const words = text.toLowerCase().split(/\s+/);
+  const times = (where: string, word: string) => where.split(` ${word}`).length - 1;
+  const weight = ({ title, text }: Passage) =>
+    words.reduce(
+      (sum, word) =>
+        sum + 10 * times(` ${title.toLowerCase()}`, word) + Math.min(4, times(text, word)),
+      0,
+    );
+  return guide
+    .filter((passage) => words.every((word) => times(passage.text, word)))
+    .sort((a, b) => weight(b) - weight(a))
+    .slice(0, 3)
+    .map(({ title, page, href }) => ({ kind: 'guide', title, detail: page, href }));
+}
+
 let attributes: Element | null = null;
 
 export const find: Finder = async (text) => {
@@ -105,5 +150,5 @@ export const find: Finder = async (text) => {
       detail: explanation?.textContent?.replace(/\s+/g, ' '),
       href: `/help/${ATTRIBUTES}#${id}`,
     }));
-  return [...entries, ...pages];
+  return [...entries, ...pages, ...(await findInGuide(text))];
 };
