@@ -223,6 +223,6 @@ bool not_acknowledged(const struct subject *s, struct finding *f)
         (is_failed_call(a) && connector_is_stopped(s, a->connector)))
         return false;
     describe_alert(s, f);
-    f->headline = "Events are not acknowledged";
+    f->headline = "Some events are not acknowledged";
     return true;
 }

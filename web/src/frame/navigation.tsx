@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 import { computed } from '@preact/signals';
 import { Fragment } from 'preact';
+import { useEffect } from 'preact/hooks';
 import { count } from '../format';
 import { live } from '../live';
 import { PAGES } from '../pages';
@@ -55,6 +56,11 @@ const HEADINGS: Record<string, string> = {
 };
 
 export function Navigation() {
+  // On a narrow screen it is one line that scrolls.
+  useEffect(() => {
+    const link = document.querySelector<HTMLElement>('.frame-pages [aria-current]');
+    link?.parentElement?.scrollTo({ left: link.offsetLeft - 120 });
+  }, [segments.value[0]]);
   return (
     <nav class="frame-pages" aria-label="Pages">
       {PAGES.map(({ path, title }) => (

@@ -26,6 +26,12 @@ export function stairs(values: Values, top: number, filled = false): string {
     .join('');
 }
 
+/** For a level that is not sampled while nothing happens: it stays as it was last known. */
+export function withoutGaps(values: Values, present: number): Values {
+  let last = values.find((value) => value !== null) ?? present;
+  return values.map((value) => (last = value ?? last));
+}
+
 /** The first step at which any of the lines is above zero; undefined if none ever is. */
 export function firstActivity(lines: readonly Values[]): number | undefined {
   const firsts = lines.map((values) => values.findIndex(Boolean)).filter((step) => step >= 0);

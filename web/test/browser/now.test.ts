@@ -34,7 +34,7 @@ task(2, async (world) => {
   await says('Mail to Paris is stopped');
   await paris.start();
   await says('Mail flows');
-  await vera.sees(vera.row(/solved.*cannot be reached/));
+  await vera.sees(vera.role('table', 'Just solved').getByText(/cannot be reached/));
   await vera.check('now-flows');
   await london.ctl('set', london.server, `minimum-free-disk=${64 * 1024 * 1024}`);
   await says('The store takes no mail');
@@ -206,6 +206,8 @@ test('job: read an alarm on a phone', async (world) => {
     assert.ok(Number(width) > 280 && !isCut, `${String(text)} has ${width} px`);
   }
   assert.equal(await otto.page.evaluate(() => document.documentElement.scrollWidth), 360);
+  assert.ok(Number((await otto.role('navigation').boundingBox())?.height) < 60);
+  assert.ok(Number((await otto.link('LONDON').boundingBox())?.width) > 50);
   if (process.env.SHOTS) await otto.page.screenshot({ path: `${process.env.SHOTS}/now-phone.png` });
 });
 
@@ -232,6 +234,12 @@ test('one row for an incident, errors first, and the tile agrees with Track', as
   const incident = otto.row(/Member nobody of “all” was not reached.*event 20303 and 3 more/);
   await otto.sees(incident);
   await otto.sees(otto.link(/^Not delivered 2 in 10 min/));
+  await otto.sees(
+    otto
+      .link(/^Not delivered/)
+      .locator('.plot-line-0:is([d*=V0H], [d*=V50H])')
+      .locator('..'),
+  );
   await otto.check('now-incident');
   await otto.click(incident.getByRole('button', { name: 'Acknowledge' }));
   await otto.click('Acknowledge');

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { firstActivity, roundTop, stairs } from '../../src/ui/plot-scale';
+import { firstActivity, roundTop, stairs, withoutGaps } from '../../src/ui/plot-scale';
 import { timeTicks } from '../../src/ui/plot-ticks';
 
 void test('the axis ends at a round number that no value exceeds', () => {
@@ -14,6 +14,11 @@ void test('the axis ends at a round number that no value exceeds', () => {
 void test('an unknown value leaves a gap', () => {
   assert.equal(stairs([0, 2, null, 1], 2), 'M0 100V100H25V0H50M75 50V50H100');
   assert.equal(stairs([1, null], 2, true), 'M0 100V50H50V100Z');
+});
+
+void test('a level stays as it was while it is not sampled', () => {
+  assert.deepEqual(withoutGaps([null, 5, null, 3, null], 9), [5, 5, 5, 3, 3]);
+  assert.deepEqual(withoutGaps([null, null], 9), [9, 9]);
 });
 
 void test('the time axis has a few round labels, in the zone of the reader', () => {

@@ -3,6 +3,7 @@
 import { useRef, useState } from 'preact/hooks';
 import { withAddresses } from '../../address';
 import { call } from '../../api';
+import { now } from '../../clock';
 import { count, nameOf } from '../../format';
 import { paused } from '../../live';
 import { session } from '../../session';
@@ -12,6 +13,9 @@ import { keepOrder, type Line } from '../../ui/grid-order';
 import type { Tone } from '../../ui/state';
 import { objectHref } from '../connectors/links';
 import { Offer, type ShowDialog } from './offers';
+
+/** A pointer that has not moved for so long was left there, and is not about to click. */
+const RESTING_MS = 5000;
 
 const LEVEL_TONES: Record<Api.AttentionLevel, Tone> = {
   stopped: 'bad',
@@ -153,7 +157,7 @@ function Row({ matter, show, gone }: RowProps & { gone?: boolean }) {
   );
 }
 
-/** Under the pointer rows keep their places. New ones are never held back, but go last. */
+/** Under a moving pointer rows keep their places. New ones are never held back, but go last. */
 function useSteadyOrder(matters: readonly Api.Attention[], steady: boolean) {
   const shown = useRef<Line<Api.Attention>[]>([]);
   const fresh = matters.map((row) => ({ id: row.id, row }));
@@ -168,10 +172,10 @@ export function Matters(props: {
   foldAt: number;
   show: ShowDialog;
 }) {
-  const table = useRef<HTMLTableElement>(null);
+  const movedMs = useRef(0);
   const lines = useSteadyOrder(
     props.matters,
-    paused.value || Boolean(table.current?.matches(':hover')),
+    paused.value || now.value - movedMs.current < RESTING_MS,
   );
   const [unfolded, setUnfolded] = useState(false);
   if (!props.matters.length) return null;
@@ -183,7 +187,11 @@ export function Matters(props: {
   );
   return (
     <Section title={props.title} actions={fold}>
-      <table ref={table} class="matters" aria-label={props.title}>
+      <table
+        onPointerMove={() => (movedMs.current = now.peek())}
+        class="matters"
+        aria-label={props.title}
+      >
         <thead>
           <tr>
             <th>State</th>

@@ -78,9 +78,15 @@ export default function Now() {
       {status && (
         <div class="stack">
           <Matters
-            title={present[0]?.level === 'solved' ? 'Just solved' : 'Needs you'}
-            matters={present}
+            title="Needs you"
+            matters={present.filter(({ level }) => level !== 'solved')}
             foldAt={8}
+            show={show}
+          />
+          <Matters
+            title="Just solved"
+            matters={present.filter(({ level }) => level === 'solved')}
+            foldAt={3}
             show={show}
           />
           {!live.connectors.value.length && <FirstSteps status={status} />}
