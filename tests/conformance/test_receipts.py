@@ -172,7 +172,11 @@ def test_non_receipt(bed):
     [expired] = deleted(asking(ann, NRN, utc(time.time() - 60, 0x89)))
     assert [(member.tag, member.number()) for member in expired.members] == [(0x80, 0), (0x81, 0)]
     long = ipm(tlv(0xa0, tlv(0x31), ia5('x' * 70000)), heading=[field(TO, (ann, NRN_AND_RETURN))])
-    [returned] = deleted(long)
+    one.send([ann], content=long)
+    bed.iut.ctl('mailbox', 'delete', 'ann', 'last')
+    # It is stored in several steps, so the receipt that notifications() waits for can overtake it.
+    wait_for(lambda: one.received, 'the notification with the message')
+    [returned] = [got.non_receipt for got in notifications(bed)]
     assert returned.child(0x81).number() == 3 and returned.child(0xa3).value == decode(long)[0].value
 
 
