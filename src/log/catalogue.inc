@@ -584,4 +584,28 @@ EVENT(DATABASE_UNFIT, 20681, ERROR, RESOURCE,
 EVENT(QUEUE_UNREADABLE, 20695, ERROR, X400,
       "the home of {queue} cannot read all its items: {detail}",
       "See the log of the database. The node keeps trying; the other queues go on.")
+EVENT(USER_BOUND, 20700, INFO, X400,
+      "association {association}: the user of {mailbox} has bound with {protocol} ({peer} - {local}, TLS {tls})", "")
+EVENT(USER_UNBOUND, 20701, INFO, X400,
+      "association {association} with the user of {mailbox} has ended after {operations} operations: {detail}", "")
+EVENT(USER_REFUSED, 20702, WARNING, SECURITY,
+      "the {protocol} bind of {name} from {peer} is refused ({cause}; mailbox {mailbox}): {detail}",
+      "The user agent is not told this reason. x400ctl user password sets the password and the access of a mailbox.")
+EVENT(USER_BUSY, 20703, WARNING, RESOURCE,
+      "the {protocol} bind of {name} from {peer} is refused as busy ({cause}; mailbox {mailbox}): {detail}",
+      "The user agent can try again. x400ctl user list shows who is bound.")
+EVENT(USER_CALL_FAILED, 20704, WARNING, FIELD,
+      "the call from {peer} to the users' stack at {local} has ended without a bind: {detail}",
+      "Compare TLS, selectors and application context of the user agent with the stack. MTAs must call a stack that has serves: mtas.")
+EVENT(USER_PASSWORD_CHANGED, 20705, INFO, SECURITY,
+      "the user of {mailbox} at {peer} has changed the password", "")
+EVENT(USER_PASSWORD_KEPT, 20706, WARNING, SECURITY,
+      "the user of {mailbox} at {peer} has failed to change the password: {detail}",
+      "The former password still holds. x400ctl user password sets another.")
+EVENT(USER_CONNECTION_LIMIT, 20707, WARNING, RESOURCE,
+      "closing connection from {peer} to {local}: limit of {limit} connections of users reached (logged once)",
+      "See who is bound (x400ctl user list), or raise max-user-connections.")
+EVENT(USER_PDU_REJECTED, 20708, WARNING, FIELD,
+      "association {association} with the user of {mailbox}: a PDU is rejected: {detail} (logged once)",
+      "Record the traffic, and read it with x400dump.")
 /* clang-format on */

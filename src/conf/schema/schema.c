@@ -20,6 +20,8 @@ static const char *const schedule_values[] = {"always", "never", "remote-initiat
 static const char *const evidence_values[] = {
     "address",           "mta-name",         "password",    "called-tsel",
     "calling-selectors", "called-selectors", "certificate", NULL};
+static const char *const access_values[] = {"none", "submit", "p3", "p7", "both", NULL};
+static const char *const serves_values[] = {"mtas", "users", NULL};
 static const char *const stack_tls_values[] = {"off", "optional", "required", NULL};
 static const char *const connector_tls_values[] = {"off", "outgoing", "required", NULL};
 static const char *const failure_values[] = {"nobody", "originator", "owner", "both", NULL};
@@ -137,6 +139,9 @@ static const struct conf_attribute server_attributes[] = {
       "Name of this MTA in binds and trace information", .example = "LONDON"),
     A("mta-password", IA5, 0, PASSWORD_MAX, NULL, "", NEXT, CONF_SECRET,
       "Password that this MTA sends in binds; absent = none"),
+    A("access-password", IA5, 0, PASSWORD_MAX, NULL, "", NEXT, CONF_SECRET,
+      "Password that this MTA shows to user agents when it accepts their binds; absent = an empty "
+      "one"),
     A("gdi", GDI, 0, 0, NULL, "", NEXT, 0,
       "Global domain identifier in trace information and MTS identifiers; absent = the site's",
       .label = "Global domain identifier"),
@@ -191,7 +196,9 @@ static const struct conf_attribute server_attributes[] = {
       "Maximum number of associations of all connectors together", .page = "Limits",
       .group = "Connections"),
     A("max-connections", INT, 1, 100000, "2000", "", LIVE, 0,
-      "Maximum number of TCP connections to all stacks together, from known and unknown hosts"),
+      "Maximum number of TCP connections to all stacks for MTAs, from known and unknown hosts"),
+    A("max-user-connections", INT, 1, 100000, "2000", "", LIVE, 0,
+      "Maximum number of TCP connections to all stacks for users"),
     A("max-unbound", INT, 1, 100000, "256", "", LIVE, 0,
       "Maximum number of connections without a bind from hosts that no connector lists; a new one "
       "closes the oldest",
@@ -232,6 +239,9 @@ static const struct conf_attribute server_attributes[] = {
 };
 
 static const struct conf_attribute stack_attributes[] = {
+    CHOICE("serves", ENUM, serves_values, "\"mtas\"", LIVE, 0,
+           "Who calls here: other MTAs (P1), or the user agents of mailboxes (P3 and P7), whose "
+           "stack needs a port of its own, and a value for tls unless it is on loopback"),
     A("local-addresses", ADDRESSES, 0, 32, "[]", "", REOPEN, 0,
       "Addresses to listen on and to connect from; none = all", .example = "192.0.2.10"),
     A("public-hosts", HOSTS, 0, 32, "[]", "", LIVE, 0,

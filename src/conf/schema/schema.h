@@ -206,6 +206,14 @@ enum conf_evidence { /* identify-by; bit numbers */
 };
 /* Of stacks and connectors. MIXED is "optional" and "outgoing": callers may come in the clear. */
 enum conf_tls { CONF_TLS_OFF = 0, CONF_TLS_MIXED = 1, CONF_TLS_REQUIRED = 2 };
+enum conf_serves { CONF_SERVES_MTAS = 0, CONF_SERVES_USERS = 1 };
+enum conf_access {
+    CONF_ACCESS_NONE = 0,
+    CONF_ACCESS_SUBMIT = 1,
+    CONF_ACCESS_P3 = 2,
+    CONF_ACCESS_P7 = 3,
+    CONF_ACCESS_BOTH = 4,
+};
 enum conf_deputy_when { CONF_WHEN_AWAY = 0, CONF_WHEN_FULL = 1, CONF_WHEN_DISABLED = 2 };
 enum conf_switch { CONF_ON = 0, CONF_OFF = 1 };
 enum conf_downgrade {
@@ -220,3 +228,9 @@ enum conf_extensions {
     CONF_EXTENSIONS_CRITICAL = 3,
 };
 enum conf_internal_trace { CONF_TRACE_AUTO = 0, CONF_TRACE_SEND = 1, CONF_TRACE_STRIP = 2 };
+
+/* Is the object a stack at which user agents call, and not other MTAs? */
+static inline bool conf_serves_users(const struct conf_object *object)
+{
+    return object->class_->id == CONF_STACK && conf_enum(object, "serves") == CONF_SERVES_USERS;
+}

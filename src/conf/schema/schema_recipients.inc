@@ -19,7 +19,17 @@ static const struct conf_attribute mailbox_attributes[] = {
       "With so many messages and reports the mailbox is full, and takes only reports; 0 = no "
       "limit"),
     A("enabled", BOOL, 0, 0, "true", "", LIVE, 0,
-      "false = messages are returned, or go to the deputy; reports are still delivered"),
+      "false = messages are returned, or go to the deputy, and user agents cannot bind; reports "
+      "are still delivered"),
+    CHOICE("access", ENUM, access_values, "\"none\"", LIVE, 0,
+           "How user agents may use the mailbox; submit = they only send, over P3; p3 = they also "
+           "take its mail away; p7 = they send, and read its mail here",
+           .page = "Access"),
+    A("password-hash", IA5, 13, 255, NULL, "", LIVE, CONF_SECRET,
+      "Hash of the password of user agents, as crypt(3) writes it; a new one also replaces a "
+      "password that the user has chosen"),
+    A("max-associations", INT, 1, 100000, "5", "", NEXT, 0,
+      "Maximum number of user agents that are bound to the mailbox at one node"),
     A("deputy", RECIPIENT, 0, 0, NULL, "", LIVE, 0,
       "Mailbox, list, contact or O/R address that gets messages in place of this mailbox",
       .page = "Redirection", .example = "bob"),
