@@ -2,7 +2,8 @@
 /* A link is a TCP connection with the OSI stack above it, and perhaps TLS in between, driven by the
  * event loop. Its user (the code that owns it) handles the stack's events and makes requests to the
  * stack. The link makes or accepts the connection, starts TLS on request, moves octets, runs timers
- * and stops reading when necessary.
+ * and stops reading when necessary. The stack is that of P1 (osi/stack) or that of remote
+ * operations (osi/rose), depending on the function that opens or accepts the link.
  *
  * All work happens in callbacks of the event loop. After a request to the stack from outside the
  * link's callbacks, the user calls link_wake(). So a request has no effects before it returns, and
@@ -10,6 +11,7 @@
 #pragma once
 
 #include "io/io.h"
+#include "osi/rose/rose.h"
 #include "osi/stack/stack.h"
 #include "tls/session.h"
 
@@ -24,7 +26,12 @@ struct link_user {
     /* When we are the TLS server, checks the caller's certificate. If this is NULL, the user judges
      * tls_peer() once it knows who is calling. */
     bool (*check_caller)(void *ctx, const struct tls_bundle *shown, struct tls_verdict *verdict);
+    /* When we are the TLS server, callers are not asked for a certificate. When we are the client,
+     * link_secure() needs no identity. */
+    bool anonymous_caller;
+    /* Only the one for the link's kind of stack is needed. */
     void (*event)(void *ctx, const struct stack_event *event);
+    void (*rose_event)(void *ctx, const struct rose_event *event);
     /* Is called when all events have been handled, so that the user can make requests that depend
      * on the state or the clock. Returns the monotonic time by which it must be called again. May
      * be NULL. */
@@ -36,13 +43,16 @@ struct link_user {
     void (*ended)(void *ctx);
 };
 
-/* Users read stack, tls, received, unheard and unread_since only. */
+/* Users read stack, rose, tls, received, unheard and unread_since only. */
 struct link {
     struct io *io;
     const struct link_user *user;
     void *ctx;
-    struct io_conn *conn;    /* NULL: not yet, or no longer */
-    struct stack *stack;     /* NULL: neither opened nor accepted */
+    struct io_conn *conn; /* NULL: not yet, or no longer */
+    /* Once the link is opened or accepted, it has a driver and one of the two stacks. */
+    const struct link_driver *driver;
+    struct stack *stack;
+    struct rose *rose;
     struct tls_session *tls; /* NULL: in the clear */
     struct io_timer *timer;
     uint64_t received; /* octets */
@@ -73,6 +83,9 @@ int link_open(struct link *l, const struct stack_params *params, struct slice bi
  * opened the connection by other means may call it too, and then calls stack_open() itself.
  * X4_ENOMEM. */
 int link_accept(struct link *l, struct io_conn *conn, const struct stack_params *params);
+/* The same two for remote operations. bind is the encoded argument of the context's bind. */
+int link_open_rose(struct link *l, const struct rose_params *params, struct slice bind);
+int link_accept_rose(struct link *l, struct io_conn *conn, const struct rose_params *params);
 /* Starts TLS; call it from connected() or greeted(). The handshake counts toward the stack's time
  * to open; if TLS fails, the stack sees the end of the connection. X4_ENOMEM. */
 int link_secure(struct link *l, const struct tls_bundle *identity, enum tls_role role,

@@ -6,6 +6,7 @@
 #pragma once
 
 #include "base/slice.h"
+#include "osi/carrier/terms.h"
 #include "osi/rtse/reference.h"
 
 #include <stdbool.h>
@@ -28,11 +29,6 @@ enum rt_abort_reason {
     RT_ABORT_PERMANENT_PROBLEM = 5,  /* only in normal mode */
     RT_ABORT_USER_ERROR = 6,         /* only in normal mode */
     RT_ABORT_TRANSFER_COMPLETED = 7, /* not in X.410-1984 itself */
-};
-
-/* The peer's selectors or ours. An absent one was not sent, or stands for any. */
-struct stack_selectors {
-    struct slice tsel, ssel, psel;
 };
 
 enum stack_event_type {
@@ -83,16 +79,6 @@ struct stack_open {
 };
 
 /* Why an open was refused. Check bind_error first, then layer. */
-enum stack_layer {
-    STACK_LAYER_TRANSPORT,
-    STACK_LAYER_SESSION,
-    STACK_LAYER_PRESENTATION,
-    STACK_LAYER_ACSE,
-    STACK_LAYER_RTSE,
-    STACK_LAYER_MTA, /* MTABindError, RTORJ refuseReason */
-    STACK_LAYER_LOCAL,
-};
-
 struct stack_refusal {
     enum stack_layer layer;
     int code; /* the layer's own reason value as received, -1: none */

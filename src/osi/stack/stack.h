@@ -25,9 +25,6 @@
 
 #include "osi/rtse/event.h"
 
-/* No SEND event while so many octets of output wait for TCP. */
-enum { STACK_OUTPUT_HIGH = 256 * 1024 };
-
 struct stack_params {
     bool initiator;
     enum stack_mode mode;           /* initiator; a responder detects it from the CN */
