@@ -19,6 +19,7 @@ from harness import capture, needs, sanitizers  # noqa: E402
 from harness.console import Console, trust  # noqa: E402
 from harness.crossing import crossing  # noqa: E402,F401
 from harness.mta import Mta, X400CTL, X400D, X400LOAD  # noqa: E402
+from harness.office import office  # noqa: E402,F401
 from harness.p1client import P1Client  # noqa: E402
 from harness.site import NETWORK, Place, site  # noqa: E402
 

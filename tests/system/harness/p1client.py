@@ -131,7 +131,7 @@ class Transport:
             self.packet(b'\x02\xf0' + (b'\x80' if last else b'\0') + part)
 
     def receive(self):
-        tsdu = b''
+        tsdu = bytearray()
         while True:
             tpdu = self.read_packet()
             if tpdu[1] & 0xf0 == 0x80:
@@ -140,7 +140,7 @@ class Transport:
                 raise P1Error(f'unexpected TPDU {tpdu.hex()}')
             tsdu += tpdu[1 + tpdu[0]:]
             if tpdu[2] & 0x80:
-                return tsdu
+                return bytes(tsdu)
 
     def close(self, reset=False):
         if reset:
