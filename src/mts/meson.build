@@ -1,5 +1,5 @@
 lib_mts = static_library('mts',
-  ['amend.c', 'codes.c', 'common.c', 'content_type.c',
+  ['amend.c', 'codes.c', 'common.c', 'content_type.c', 'credentials.c',
    'envelope.c', 'expiry.c', 'extension.c', 'extension_info.c',
    'identifier.c', 'loop.c', 'report.c', 'report_build.c', 'salvage.c', 'submit.c', 'time.c',
    'trace.c'],

@@ -5,24 +5,18 @@
 #include "base/limits.h"
 #include "ber/define.h"
 #include "mts/common.h"
+#include "mts/credentials.h"
 
 /* ---- tables (X.411 MTAAbstractService, MTSAbstractService) ----------------------------------- */
 
-enum credentials_kind { SIMPLE_IA5 = 1, SIMPLE_OCTETS, STRONG, PROTECTED };
 struct opaque { /* a SET that is recognised, not looked into: all its members are unknown */
     struct slice raw;
-};
-struct credentials {
-    struct slice raw;
-    int which; /* enum credentials_kind */
-    struct slice password;
-    struct opaque other;
 };
 
 struct authenticated {
     struct slice raw;
     struct slice name;
-    struct credentials credentials;
+    struct mts_credentials credentials;
     struct opaque *security_context;
 };
 
@@ -36,42 +30,14 @@ struct bind {
 
 static const struct ber_field no_fields[] = {BER_END};
 
-static BER_STRUCT_TYPE(strong_credentials, "StrongCredentials", BER_SET, BER_T_SET, struct opaque,
-                       no_fields);
-static BER_STRUCT_TYPE(protected_password, "ProtectedPassword", BER_SET, BER_T_SET, struct opaque,
-                       no_fields);
 static BER_STRUCT_TYPE(security_context, "SecurityContext", BER_SET, BER_T_SET, struct opaque,
                        no_fields);
-
-static BER_STRING_TYPE(password_ia5, "IA5String", BER_T_IA5, 0, P1_UB_PASSWORD);
-static const struct ber_type password_octets = {
-    .name = "OCTET STRING",
-    .kind = BER_OCTET_STRING,
-    .tag = BER_T_OCTET_STRING,
-    .size = sizeof(struct slice),
-    .max = P1_UB_PASSWORD,
-};
-
-/* Password is an untagged CHOICE inside Credentials: its alternatives stand here. */
-static const struct ber_field credentials_fields[] = {
-    BER_FIELD("simple", struct credentials, password, &password_ia5, BER_TAG_NONE, BER_MANDATORY,
-              0),
-    BER_FIELD("simple", struct credentials, password, &password_octets, BER_TAG_NONE, BER_MANDATORY,
-              0),
-    BER_FIELD("strong", struct credentials, other, &strong_credentials, BER_CONTEXT(0),
-              BER_MANDATORY, 0),
-    BER_FIELD("protected", struct credentials, other, &protected_password, BER_CONTEXT(1),
-              BER_MANDATORY, 0),
-    BER_END,
-};
-static BER_STRUCT_TYPE(credentials, "Credentials", BER_CHOICE, BER_TAG_NONE, struct credentials,
-                       credentials_fields);
 
 static const struct ber_field authenticated_fields[] = {
     BER_FIELD("name", struct authenticated, name, &ber_type_mta_name, BER_CONTEXT(0), BER_MANDATORY,
               0),
-    BER_FIELD("credentials", struct authenticated, credentials, &credentials, BER_CONTEXT(1),
-              BER_MANDATORY, 0),
+    BER_FIELD("credentials", struct authenticated, credentials, &ber_type_credentials,
+              BER_CONTEXT(1), BER_MANDATORY, 0),
     BER_FIELD("security-context", struct authenticated, security_context, &security_context,
               BER_CONTEXT(2), BER_OPTIONAL, 0),
     BER_END,
@@ -93,10 +59,10 @@ BER_STRUCT_TYPE(ber_type_mta_bind, "MTABindArgument", BER_CHOICE, BER_TAG_NONE, 
 int p1_bind_parse(struct slice in, struct arena *arena, struct p1_bind *out)
 {
     static const enum p1_credentials kinds[] = {
-        [SIMPLE_IA5] = P1_CREDENTIALS_IA5,
-        [SIMPLE_OCTETS] = P1_CREDENTIALS_OCTETS,
-        [STRONG] = P1_CREDENTIALS_STRONG,
-        [PROTECTED] = P1_CREDENTIALS_PROTECTED,
+        [MTS_PASSWORD_IA5] = P1_CREDENTIALS_IA5,
+        [MTS_PASSWORD_OCTETS] = P1_CREDENTIALS_OCTETS,
+        [MTS_CREDENTIALS_STRONG] = P1_CREDENTIALS_STRONG,
+        [MTS_CREDENTIALS_PROTECTED] = P1_CREDENTIALS_PROTECTED,
     };
     struct bind bind;
     int error = ber_decode(&ber_type_mta_bind, in, arena, &bind, NULL, NULL);
@@ -133,10 +99,10 @@ int p1_bind_build(const struct p1_bind *bind, struct buf *out)
         bind->password.len > LIMIT_PASSWORD)
         return X4_EINVAL;
     value.authenticated.name = bind->mta_name;
-    value.authenticated.credentials.which = strong ? STRONG
+    value.authenticated.credentials.which = strong ? MTS_CREDENTIALS_STRONG
                                             : bind->credentials == P1_CREDENTIALS_IA5
-                                                ? SIMPLE_IA5
-                                                : SIMPLE_OCTETS;
+                                                ? MTS_PASSWORD_IA5
+                                                : MTS_PASSWORD_OCTETS;
     value.authenticated.credentials.other.raw = bind->strong;
     value.authenticated.credentials.password =
         slice_present(bind->password) ? bind->password : SLICE_LIT("");

@@ -14,6 +14,7 @@ enum role {
     ROLE_PROBE,          /* MTS-APDU [2] SET */
     ROLE_ENVELOPE,       /* of message or report: gathered */
     ROLE_REPORT_CONTENT, /* SET: its members are gathered, but for returned-content */
+    ROLE_ARGUMENT,       /* of an operation: its members are gathered, but for the content */
     ROLE_MEMBER,         /* anything in a gathered value: gathered */
     ROLE_CONTENT,        /* content or returned-content, and its segments: handed on */
     ROLE_SUPERFLUOUS,    /* dropped */
@@ -24,6 +25,14 @@ void p1_in_init(struct p1_in *in, p1_sink sink, void *ctx)
     *in = (struct p1_in){.sink = sink, .ctx = ctx, .kind = -1};
     buf_init(&in->head, LIMIT_ENVELOPE);
     buf_init(&in->stored, LIMIT_ENVELOPE + 64);
+}
+
+void p1_in_init_argument(struct p1_in *in, uint32_t argument_tag, uint32_t content_tag,
+                         p1_sink sink, void *ctx)
+{
+    p1_in_init(in, sink, ctx);
+    in->argument_tag = argument_tag;
+    in->content_tag = content_tag;
 }
 
 void p1_in_free(struct p1_in *in)
@@ -116,6 +125,7 @@ static void close_level(struct p1_in *in, size_t before)
     switch (level->role) {
     case ROLE_ENVELOPE: in->envelope.to = in->head.len; break;
     case ROLE_PROBE: in->envelope.to = before; break;
+    case ROLE_ARGUMENT:
     case ROLE_REPORT_CONTENT: in->members.to = before; break;
     case ROLE_MESSAGE:
     case ROLE_REPORT:
@@ -142,6 +152,11 @@ static int apdu_role(struct p1_in *in, const struct ber_header *h, int *role)
     static const int roles[] = {
         [MTS_MESSAGE] = ROLE_MESSAGE, [MTS_REPORT] = ROLE_REPORT, [MTS_PROBE] = ROLE_PROBE};
 
+    if (in->argument_tag) {
+        in->kind = MTS_MESSAGE;
+        *role = ROLE_ARGUMENT;
+        return h->constructed && h->tag == in->argument_tag ? X4_OK : X4_ESYNTAX;
+    }
     if (!h->constructed || h->tag < BER_CONTEXT(MTS_MESSAGE) || h->tag > BER_CONTEXT(MTS_PROBE))
         return X4_ESYNTAX;
     in->kind = (int)(h->tag - BER_CONTEXT(0));
@@ -176,8 +191,10 @@ static int child_role(struct p1_in *in, const struct ber_header *h, int *role)
     switch (parent->role) {
     case ROLE_MESSAGE:
     case ROLE_REPORT: return sequence_role(parent, h, role);
+    case ROLE_ARGUMENT:
     case ROLE_REPORT_CONTENT:
-        *role = h->tag == BER_CONTEXT(1) ? ROLE_CONTENT : ROLE_MEMBER;
+        *role = h->tag == (in->argument_tag ? in->content_tag : BER_CONTEXT(1)) ? ROLE_CONTENT
+                                                                                : ROLE_MEMBER;
         return *role == ROLE_CONTENT && in->has_content ? X4_EDUP : X4_OK;
     case ROLE_CONTENT: /* a segment of a constructed content (X.690 8.7.3) */
         *role = ROLE_CONTENT;
@@ -205,6 +222,7 @@ static void note_begin(struct p1_in *in, int role, size_t before)
     switch (role) {
     case ROLE_ENVELOPE: in->envelope.from = before; break;
     case ROLE_PROBE: in->envelope.from = in->head.len; break;
+    case ROLE_ARGUMENT:
     case ROLE_REPORT_CONTENT: in->members.from = in->head.len; break;
     default: break;
     }
@@ -369,20 +387,30 @@ static struct slice part(const struct p1_in *in, size_t from, size_t to)
     return slice_sub(buf_view(&in->head), from, to - from);
 }
 
-static void store_report(struct p1_in *in, struct slice envelope)
+static size_t members_len(const struct p1_in *in)
+{
+    return in->members.to - in->members.from - (in->content.to - in->content.from);
+}
+
+/* Stores the members that came before and after the content as one value. */
+static void store_members(struct p1_in *in, uint32_t tag)
 {
     size_t cut = in->has_content ? in->content.from : in->members.to;
     size_t resume = in->has_content ? in->content.to : in->members.to;
-    struct slice first = part(in, in->members.from, cut);
-    struct slice second = part(in, resume, in->members.to);
-    size_t len = first.len + second.len;
+
+    ber_put_header(&in->stored, tag, true, members_len(in));
+    buf_slice(&in->stored, part(in, in->members.from, cut));
+    buf_slice(&in->stored, part(in, resume, in->members.to));
+}
+
+static void store_report(struct p1_in *in, struct slice envelope)
+{
+    const size_t len = members_len(in);
 
     ber_put_header(&in->stored, BER_CONTEXT(MTS_REPORT), true,
                    envelope.len + ber_header_size(BER_T_SET, len) + len);
     buf_slice(&in->stored, envelope);
-    ber_put_header(&in->stored, BER_T_SET, true, len);
-    buf_slice(&in->stored, first);
-    buf_slice(&in->stored, second);
+    store_members(in, BER_T_SET);
 }
 
 static int store_gathered(struct p1_in *in)
@@ -390,7 +418,9 @@ static int store_gathered(struct p1_in *in)
     const struct slice envelope = part(in, in->envelope.from, in->envelope.to);
 
     buf_reset(&in->stored);
-    if (in->kind == MTS_REPORT)
+    if (in->argument_tag)
+        store_members(in, in->argument_tag);
+    else if (in->kind == MTS_REPORT)
         store_report(in, envelope);
     else
         ber_put_tlv(&in->stored, BER_CONTEXT((unsigned)in->kind), true, envelope);

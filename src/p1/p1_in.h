@@ -51,8 +51,9 @@ struct p1_in {
     uint64_t position; /* octets taken */
     uint64_t content_len;
     uint64_t ignored;
-    uint64_t trailing; /* octets after the APDU */
-    int kind;          /* enum mts_kind; -1: not known yet */
+    uint64_t trailing;                  /* octets after the APDU */
+    int kind;                           /* enum mts_kind; -1: not known yet */
+    uint32_t argument_tag, content_tag; /* see p1_in_init_argument(); else 0 */
     bool has_content;
     int error;
     uint64_t error_at;
@@ -70,6 +71,10 @@ struct p1_in_result {
 
 /* sink may be NULL: the content is only counted. */
 void p1_in_init(struct p1_in *in, p1_sink sink, void *ctx);
+/* Splits the argument of an operation of P3 instead: a SEQUENCE or SET, as argument_tag says, whose
+ * member with content_tag is the content. Its stored form is the argument without that member. */
+void p1_in_init_argument(struct p1_in *in, uint32_t argument_tag, uint32_t content_tag,
+                         p1_sink sink, void *ctx);
 void p1_in_put(struct p1_in *in, struct slice octets);
 /* How many of the next octets, from 1 to most, are known to be all content or all something else.
  */
