@@ -146,13 +146,12 @@ static void put_extensions(struct writer *w)
     close_into(w, LIST, ENVELOPE, BER_CONTEXT(3));
 }
 
-/* The report bits that an originating MTA writes without a policy of its own (R1.4b). */
-static unsigned recipient_bits(const struct mts_submit_recipient *r)
+uint8_t mts_submitted_indicators(enum mts_originator_report_request report, bool audited)
 {
     static const uint8_t request[] = {
         [MTS_NO_REPORT] = 0x20, [MTS_NON_DELIVERY_REPORT] = 0x28, [MTS_REPORT_BOTH] = 0x50};
 
-    return 0x80u | request[r->report] | (r->audited ? 0x60u : 0u);
+    return (uint8_t)(0x80u | request[report] | (audited ? 0x60u : 0u));
 }
 
 static void put_alternate(struct writer *w, const struct or_name *name)
@@ -165,7 +164,8 @@ static void put_alternate(struct writer *w, const struct or_name *name)
 static void put_recipient(struct writer *w, size_t index)
 {
     const struct mts_submit_recipient *r = &w->s->recipients[index];
-    uint8_t bits[] = {0, (uint8_t)recipient_bits(r)}; /* no unused bits: 81 02 00 xx */
+    /* no unused bits: 81 02 00 xx */
+    uint8_t bits[] = {0, mts_submitted_indicators(r->report, r->audited)};
 
     encode(w, RECIPIENT, &ber_type_or_name, r->name);
     ber_put_integer(&w->buf[RECIPIENT], BER_CONTEXT(0), (int64_t)index + 1);

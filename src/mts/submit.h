@@ -38,3 +38,6 @@ struct mts_submission {
  * delivery, no recipients, the identifier's domain is not ours, a value that its type does not
  * allow), X4_EMISSING (a name without an O/R address), X4_ENOMEM, X4_ELIMIT. */
 int mts_submit(const struct mts_submission *s, struct buf *out);
+
+/* The per-recipient-indicators of an originating MTA without a policy of its own (R1.4b). */
+uint8_t mts_submitted_indicators(enum mts_originator_report_request report, bool audited);

@@ -4,7 +4,7 @@
 
 #include "base/buf.h"
 #include "base/slice.h"
-#include "ber/ber.h"
+#include "mts/credentials.h"
 
 /* mta-bind-error; busy, authentication-error and unacceptable-dialogue-mode are the refuse reasons
  * of X.410 too */
@@ -18,7 +18,7 @@ enum p1_bind_error {
 /* The Recommendation's name, or "unknown bind error". */
 const char *p1_bind_error_text(int error);
 
-enum { P1_UB_PASSWORD = 62 }; /* ub-password-length; up to LIMIT_PASSWORD are read */
+enum { P1_UB_PASSWORD = MTS_UB_PASSWORD }; /* up to LIMIT_PASSWORD are read */
 
 enum p1_credentials {
     P1_CREDENTIALS_NONE,      /* NULL argument: no name, no credentials */

@@ -12,7 +12,7 @@
  * the content completes, and read by the splitter of p1/p1_in.h. */
 #pragma once
 
-#include "ber/ber.h"
+#include "osi/rose/protocol.h"
 
 /* The last arc of an application context, 2.6.0.1.n (X.419 Annex A). */
 enum p3_context {
@@ -97,23 +97,15 @@ enum p3_error_code {
 extern const struct ber_type ber_type_security_problem;
 enum { P3_SECURITY_CONTEXT_PROBLEM = 20 };
 
-/* Who may invoke an operation: mask */
-enum p3_invoker { P3_BY_USER = 1 << 0, P3_BY_MTA = 1 << 1 };
+/* mts-access-88, which also serves a caller that names mts-access-94 and offers these syntaxes. */
+extern const struct rose_context p3_mts_access;
+extern const struct rose_syntax p3_msse, p3_mdse, p3_mase;
 
-struct p3_operation {
-    enum p3_syntax syntax;
-    int code;
-    const char *name;
-    unsigned invokers; /* enum p3_invoker */
-    const struct ber_type *argument, *result;
-};
+/* The arguments of message-submission and of both deliveries are streamed. */
+extern const struct rose_operation p3_message_submission, p3_probe_submission,
+    p3_cancel_deferred_delivery, p3_submission_control, p3_message_delivery, p3_report_delivery,
+    p3_delivery_control, p3_register, p3_change_credentials;
 
-struct p3_error {
-    int code;
-    const char *name;
-    const struct ber_type *parameter;
-};
-
-/* These know the syntaxes msse, mdse-88 and mase-88. They return NULL for an unknown code. */
-const struct p3_operation *p3_operation_find(enum p3_syntax syntax, int64_t code);
-const struct p3_error *p3_error_find(enum p3_syntax syntax, int64_t code);
+/* The errors that the operations of a message store have too. */
+extern const struct rose_error p3_security_error, p3_old_credentials_incorrectly_specified,
+    p3_new_credentials_unacceptable;

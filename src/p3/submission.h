@@ -42,6 +42,10 @@ int p3_probe_argument(const struct mts_envelope *envelope, struct buf *out);
 /* Prepares a splitter for the argument of message-submission. */
 void p3_submission_split(struct p1_in *in, p1_sink sink, void *ctx);
 
+/* Does the argument of a submission have the options of 1994, by which a message store is asked to
+ * keep a copy, or to keep a draft and not to send it? */
+bool p3_has_submission_options(struct slice argument);
+
 struct p3_refusal {
     enum p3_error_code code; /* P3_NO_ERROR: the submission is in order */
     struct slice parameter;  /* the TLV that goes with the error */
