@@ -55,8 +55,10 @@ class Secured:
         self.x.wait_mails(mails + 1)
 
     def failures(self, count):
-        events = self.gateway.wait_event(TLS_FAILED, count)
-        return [(event['fields']['direction'], event['fields']['check']) for event in events]
+        """The first so many. x400d calls again by itself after a failure, but no call has two events."""
+        failed = [event['fields'] for event in self.gateway.wait_event(TLS_FAILED, count)]
+        assert len({fields['peer'] for fields in failed}) == len(failed), failed
+        return [(fields['direction'], fields['check']) for fields in failed[:count]]
 
     def fails(self, check):
         """In both directions, with one event for each. The mail waits."""

@@ -30,11 +30,15 @@ class Crossing:
         self.site = site(here)
         self.site['objects'].update(gateway_objects(here, gate))
         node = {'smtp': str(self.server), **node}
+        self.listener = gate
         if tapped:
             self.to_mta = stack.enter_context(contextlib.closing(Tap(gate, here)))
-            self.to_gateway = stack.enter_context(contextlib.closing(Tap(here, gate)))
-            self.site['objects'][here.connector(gate)]['remote-port'] = self.to_gateway.address[1]
-            node['mta'] = str(self.to_mta)
+            # The tap has the gateway's port. With another, x400d would make calls of its own to see
+            # whether its connector reaches the gateway at all.
+            self.listener = Place(gate.name, port=gate.port)
+            self.to_gateway = stack.enter_context(contextlib.closing(
+                Tap(here, self.listener, (gate.address, gate.port))))
+            node.update({'mta': str(self.to_mta), 'p1-listen': f'{self.listener.address}:{gate.port}'})
         self.mta = world.mta(here, self.site).start()
         self.gateway = Gateway(gate, world.directory / 'gate', self.mta, node)
         world.mtas.insert(0, self.gateway)
@@ -78,7 +82,7 @@ class Crossing:
         return self.mta.ctl('mailbox', 'read', 'ann', 'last')['results']
 
     def call(self, **options):
-        return P1Client(self.gate.address, self.gate.port, **options)
+        return P1Client(self.listener.address, self.listener.port, **options)
 
 
 @pytest.fixture

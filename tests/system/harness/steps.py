@@ -129,9 +129,9 @@ class Tap(Stepped):
     "end" and "acknowledgement"."""
     STEPS = {bytes([1, 0, AS]): 'start', bytes([1, 0, AE]): 'end', bytes([2, 0, AEA]): 'acknowledgement'}
 
-    def __init__(self, caller, called):
+    def __init__(self, caller, called, listen=None):
         self.caller, self.called = caller, called
-        super().__init__((called.address, 0))
+        super().__init__(listen or (called.address, 0))
 
     def serve(self, connection):
         self.reach('call')
