@@ -30,7 +30,7 @@ test('job: a stack, a mailbox and the first message from First steps', async (wo
   await ada.click('Apply');
   await ada.sees('Applied');
   const made = await london.ctl<Api.Attributes>('show', 'Zoë van Dyke');
-  assert.deepEqual(made.addresses, [address]);
+  assert.deepEqual(made.addresses, [address, address.replace('Zoe', 'Zoë')]);
 
   await ada.open('/now');
   await ada.sees('Zoë van Dyke has one.');
