@@ -9,6 +9,15 @@ import { findAtOnce, findInMta } from './finders';
 
 const LINES = 14;
 
+/** Each target is shown once. However much else fits, the first offer to search stays. */
+function linesOf(all: Found[]): Found[] {
+  const distinct = all.filter(
+    ({ href }, index) => !href || all.findIndex((other) => other.href === href) === index,
+  );
+  const search = distinct.find(({ kind }) => kind === 'search');
+  return distinct.filter((line, index) => index < LINES || line === search);
+}
+
 export function Palette({ commands, onClose }: { commands: MenuItem[]; onClose: () => void }) {
   const [typed, setTyped] = useState('');
   const [active, setActive] = useState(0);
@@ -16,15 +25,10 @@ export function Palette({ commands, onClose }: { commands: MenuItem[]; onClose: 
   const text = typed.trim();
   const asked = useLoad(text || null, (signal) => findInMta(text, signal));
   // Late answers only add lines below, so Enter takes what the operator saw.
-  const candidates = [
+  const found = linesOf([
     ...findAtOnce(text, commands),
     ...((asked.view === text && asked.data) || []),
-  ].filter(
-    ({ href }, index, all) => !href || all.findIndex((other) => other.href === href) === index,
-  );
-  // However much else fits, the first offer to search stays.
-  const search = candidates.find(({ kind }) => kind === 'search');
-  const found = candidates.filter((line, index) => index < LINES || line === search);
+  ]);
   function take({ href, run }: Found) {
     onClose();
     if (href) navigate(href);
