@@ -18,7 +18,8 @@ void store_attach(struct store_txn *txn, const struct store_delivery *delivery);
  * other to commit them in order. */
 void store_deliver_unordered(struct store_txn *txn, const struct store_delivery *delivery);
 
-/* Gives all deliveries of a mailbox to another. They keep their ids, and no quota applies. */
+/* Gives all deliveries of a mailbox to another. They keep their ids, and no quota applies. They
+ * lose their sequence numbers (numbered.h). */
 void store_move_deliveries(struct store_txn *txn, struct slice from, struct slice to);
 
 /* In an entry of a user's mailbox, the member `envelope` says which recipient of the object the

@@ -10,6 +10,7 @@
 #include "store/batch.h"
 #include "store/database.h"
 #include "store/inspect.h"
+#include "store/numbered.h"
 #include "store/shared.h"
 #include "store/txn.h"
 
@@ -44,6 +45,12 @@ enum op_kind {
     OP_DELETE_NOTE,
     OP_EXPIRE,
     OP_BACKUP,
+    /* Those of numbered.h, and their members of op.u: */
+    OP_SET_COUNTER,     /* counter: fails unless its version is above the stored one */
+    OP_PUT_NUMBERED,    /* numbered */
+    OP_RAISE_STATUS,    /* numbered: mailbox, number, status */
+    OP_RENAME_NUMBERED, /* move; OP_MOVE_DELIVERIES follows */
+    OP_SKIP_NUMBERS,    /* number: the time */
     /* Those for a copy, see txn.h: */
     OP_COPY_TRACK,    /* track */
     OP_COPY_EVENT,    /* event */
@@ -95,6 +102,7 @@ struct op_addition {
 
 struct op_move {
     struct slice from, to;
+    int64_t revision; /* of OP_RENAME_NUMBERED */
 };
 
 struct op_read {
@@ -135,6 +143,8 @@ struct op {
         struct op_addition addition;
         struct op_read flag;
         struct op_move move;
+        struct store_counter counter;
+        struct store_numbered numbered;
         struct op_digest digest;
         struct store_digests digests;
         struct store_track track;
@@ -164,6 +174,7 @@ struct store_txn {
     struct op *first;
     struct op **last;
     struct op *first_addition;
+    struct announcement *announcements; /* see mailbox_watch.c; the last one first */
     struct content_buffer *content; /* has the octets of a chunk, see content_buffer.h; or NULL */
     uint64_t number;                /* in the order of store_commit(), within its lane */
     int64_t handed_ms;              /* shared: when, for the lease */
@@ -175,6 +186,13 @@ struct store_txn {
     void (*done)(void *ctx, int result);
     void *ctx;
 };
+
+/* Appends an operation whose octets, if any, the transaction has already. */
+void txn_add(struct store_txn *txn, const struct op *operation);
+/* Appends an operation whose argument is a record. */
+struct record_shape;
+void txn_add_record(struct store_txn *txn, enum op_kind kind, const struct record_shape *shape,
+                    const void *record);
 
 static inline bool txn_has_op(const struct store_txn *txn, enum op_kind kind)
 {
@@ -281,6 +299,29 @@ struct engine_shared_ops {
                       size_t size);
 };
 
+/* The reads of numbered.h. The results are zeros when they are called.
+ *
+ * The counter of the mailbox "" is a floor for the numbers of all mailboxes, also of those that
+ * have no counter. Only OP_SKIP_NUMBERS raises it. */
+struct engine_numbered_ops {
+    int (*find_unnumbered)(struct engine *engine, struct slice mailbox,
+                           struct store_unnumbered *out);
+    int (*scan)(struct engine *engine, const struct store_selection *selection,
+                store_numbered_fn *each, void *ctx);
+    int (*get)(struct engine *engine, const struct store_numbers *wanted, store_numbered_fn *each,
+               void *ctx);
+    int (*count)(struct engine *engine, const struct store_selection *selection,
+                 struct store_span *out);
+    /* NULL in an engine that cannot be copied. */
+    int (*scan_counters)(struct engine *engine, store_counter_fn *each, void *ctx);
+};
+
+/* For the SQL of both engines: how many numbers store_skip_numbers() leaves out at that time. */
+#define SQL_NUMBERS_SKIPPED(now_ms)                                                                \
+    "(1000000 + COALESCE((SELECT CASE WHEN age > 10000000000 THEN 100000000"                       \
+    " WHEN age > 0 THEN age / 100 END FROM (SELECT " now_ms " - time_ms AS age"                    \
+    " FROM events ORDER BY seq DESC LIMIT 1) AS newest), 0))"
+
 typedef bool store_digest_fn(void *ctx, struct slice digest, int64_t until_ms);
 
 struct engine_ops {
@@ -336,6 +377,7 @@ struct engine_ops {
     /* range->last is present. */
     int (*scan_notes)(struct engine *engine, const struct store_note_range *range,
                       store_note_fn *each, void *ctx);
+    const struct engine_numbered_ops *numbered;
     const struct engine_batch_ops *batch; /* see batch.h; NULL: the following two serve instead */
     int (*has_digest)(struct engine *engine, struct slice digest, bool *out);
     /* Adds up to STORE_TALLY_STEP of those after out->last. */

@@ -76,6 +76,12 @@ void store_raise_status(struct store_txn *txn, struct slice mailbox, int64_t num
 void store_rename_mailbox(struct store_txn *txn, struct slice from, struct slice to,
                           int64_t revision);
 
+/* For a store that has been set back to an earlier state, and so has forgotten numbers that users
+ * have seen. All mailboxes leave out a million numbers, and ten more for each second since the
+ * store's last event, up to 100 million. So a second restore of the same backup begins above the
+ * first. A database notices by itself that it has been set back, and has no such operation. */
+void store_skip_numbers(struct store_txn *txn, int64_t now_ms);
+
 /* ---- selecting ------------------------------------------------------------------------------- */
 
 /* All of this is found by indexes, so entries that are not selected cost nothing. Ranges include
@@ -118,7 +124,7 @@ struct store_span {
     int64_t count;
     int64_t lowest, highest; /* numbers; 0 if the count is 0 */
 };
-/* Counts the selected entries of each status. It reads only an index. */
+/* Counts the selected entries of each status. It reads no summaries. */
 int store_count_numbered(struct store *store, const struct store_selection *selection,
                          struct store_span out[STORE_STATUSES]);
 

@@ -47,6 +47,25 @@ static const struct record_field delivery_fields[] = {
     {.size = 0}};
 const struct record_shape record_delivery = {sizeof(struct store_delivery), delivery_fields, "delivery"};
 
+const struct record_shape record_numbered = {sizeof(struct store_numbered), FIELDS(
+    {KEY(store_numbered, mailbox)}, {KEY(store_numbered, delivery_id)},
+    {COLUMN(store_numbered, number)},
+    {COLUMN(store_numbered, object_id)},
+    {COLUMN(store_numbered, parent)},
+    {COLUMN(store_numbered, type)},
+    {COLUMN(store_numbered, status)},
+    {COLUMN(store_numbered, created_ms)},
+    {COLUMN(store_numbered, summary), .is_binary = true}
+), "numbered"};
+
+const struct record_shape record_counter = {sizeof(struct store_counter), FIELDS(
+    {KEY(store_counter, mailbox)},
+    {COLUMN(store_counter, last_number)},
+    {COLUMN(store_counter, last_delivery)},
+    {COLUMN(store_counter, version)},
+    {COLUMN(store_counter, renamed_in)}
+), "counter"};
+
 const struct record_shape record_track = {sizeof(struct store_track), FIELDS(
     {KEY(store_track, number)},
     {COLUMN(store_track, time_ms)},

@@ -49,6 +49,8 @@ extern const struct record_shape record_partial;
 extern const struct record_shape record_item;
 extern const struct record_shape record_delivery;
 extern const struct record_shape record_addition;
+extern const struct record_shape record_numbered;
+extern const struct record_shape record_counter;
 extern const struct record_shape record_digest; /* struct op_digest */
 extern const struct record_shape record_track;
 extern const struct record_shape record_event;

@@ -119,7 +119,7 @@ struct store_poll {
 enum store_notification_kind {
     STORE_NOTIFY_MISSED,    /* from the store: notifications may have been lost */
     STORE_NOTIFY_ITEM,      /* there is a new item */
-    STORE_NOTIFY_DELIVERY,  /* not used */
+    STORE_NOTIFY_MAILBOX,   /* see mailbox_watch.h */
     STORE_NOTIFY_HOMES,     /* nodes or homes have changed, so poll now */
     STORE_NOTIFY_DIRECTORY, /* the directory has a new version */
     STORE_NOTIFY_REQUEST,   /* there is a new request, or an answer */

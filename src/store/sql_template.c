@@ -9,9 +9,9 @@
 #include <assert.h>
 #include <stdlib.h>
 
-static const struct record_shape *const tables[] = {&record_object, &record_item,  &record_delivery,
-                                                    &record_track,  &record_event, &record_entry,
-                                                    &record_note,   NULL};
+static const struct record_shape *const tables[] = {
+    &record_object, &record_item, &record_delivery, &record_track,   &record_event,
+    &record_entry,  &record_note, &record_numbered, &record_counter, NULL};
 
 /* A brace before a digit belongs to a regular expression. */
 static const char *find_list(const char *sql)

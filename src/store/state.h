@@ -37,6 +37,17 @@ struct lane {
     size_t pending;       /* octets of those in between */
 };
 
+enum { WATCH_BUCKETS = 256 };
+
+/* See mailbox_watch.c. */
+struct watches {
+    struct list buckets[WATCH_BUCKETS]; /* struct store_watch */
+    struct store_listener listener;
+    unsigned polls;
+    size_t living; /* nodes, at the last poll */
+    int64_t highest_epoch;
+};
+
 struct store {
     struct engine *engine;
     struct lane main, bulk;
@@ -49,6 +60,7 @@ struct store {
     void *fault_ctx;
     struct writer_fault trouble; /* as last returned */
     struct sharing sharing;
+    struct watches watches;
     struct list streams;
     size_t stream_octets; /* of all their windows */
 };
@@ -61,3 +73,7 @@ void sharing_ended(struct store *store, const struct store_txn *txn);
 void sharing_deliver_results(struct store *store);
 /* Detaches all streams from a store that is being closed, because they may outlive it. */
 void streams_close(struct store *store);
+
+void watches_open(struct store *store);
+void watches_tell_committed(struct store *store, const struct store_txn *txn);
+void watches_close(struct store *store);

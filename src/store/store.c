@@ -50,6 +50,7 @@ int store_open(const struct store_params *params, struct store **out, char *text
     }
     list_init(&store->ended);
     list_init(&store->streams);
+    watches_open(store);
     store->last_id = store->engine->epoch << 32;
     store->read_only = params->read_only;
     store->fault = params->fault;
@@ -76,6 +77,7 @@ void store_close(struct store **store)
     }
     fetcher_close(s);
     streams_close(s);
+    watches_close(s);
     writer_stop(&s->main.writer);
     if (s->bulk.writer.engine)
         writer_stop(&s->bulk.writer);
@@ -170,6 +172,8 @@ static unsigned complete(struct store *store)
         lane_of(txn)->completed = txn->number;
         if (store->engine->ops->shared)
             sharing_ended(store, txn);
+        if (txn->announcements && !txn->result)
+            watches_tell_committed(store, txn);
         if (txn->done)
             txn->done(txn->ctx, txn->result);
         store_abandon(&txn);

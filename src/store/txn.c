@@ -5,6 +5,7 @@
 #include "store/content_buffer.h"
 #include "store/deliver.h"
 #include "store/engine.h"
+#include "store/mailbox_watch.h"
 #include "store/record.h"
 
 #include <assert.h>
@@ -44,8 +45,7 @@ void store_fail(struct store_txn *txn, int error)
         txn->result = error;
 }
 
-/* Appends an operation whose octets, if any, the transaction has already. */
-static void add(struct store_txn *txn, const struct op *operation)
+void txn_add(struct store_txn *txn, const struct op *operation)
 {
     struct op *op = txn->result ? NULL : arena_alloc(&txn->arena, sizeof(*op));
 
@@ -58,15 +58,14 @@ static void add(struct store_txn *txn, const struct op *operation)
     txn->last = &op->next;
 }
 
-/* Appends an operation whose argument is a record. */
-static void add_record(struct store_txn *txn, enum op_kind kind, const struct record_shape *shape,
-                       const void *record)
+void txn_add_record(struct store_txn *txn, enum op_kind kind, const struct record_shape *shape,
+                    const void *record)
 {
     struct op op = {.kind = kind};
 
     if (!txn->result)
         txn->result = record_copy(shape, &txn->arena, record, &op.u);
-    add(txn, &op);
+    txn_add(txn, &op);
 }
 
 /* Returns a copy of the octets for an operation. Without memory the transaction fails. */
@@ -105,7 +104,7 @@ void store_put_object(struct store_txn *txn, const struct store_object *object)
          (content.len > LIMIT_CHUNK || content.len != object->content_len)))
         store_fail(txn, X4_EINVAL);
     else
-        add_record(txn, OP_PUT_OBJECT, &record_object, object);
+        txn_add_record(txn, OP_PUT_OBJECT, &record_object, object);
 }
 
 /* False: the transaction has failed, now or before. */
@@ -121,7 +120,7 @@ static void add_chunk(struct store_txn *txn, int64_t object_id, uint32_t seq, st
 {
     if (!slice_present(data))
         store_fail(txn, X4_ENOMEM);
-    add(txn, &(struct op){.kind = OP_PUT_CHUNK, .u.chunk = {object_id, seq, data}});
+    txn_add(txn, &(struct op){.kind = OP_PUT_CHUNK, .u.chunk = {object_id, seq, data}});
 }
 
 void store_put_chunk(struct store_txn *txn, int64_t object_id, uint32_t seq, struct slice data)
@@ -152,7 +151,7 @@ void store_lend_chunk(struct store_txn *txn, int64_t object_id, uint32_t seq,
 void store_drop_chunks(struct store_txn *txn, int64_t object_id)
 {
     store_delete_partial(txn, object_id);
-    add(txn, &(struct op){.kind = OP_DROP_CHUNKS, .u.chunk.object_id = object_id});
+    txn_add(txn, &(struct op){.kind = OP_DROP_CHUNKS, .u.chunk.object_id = object_id});
 }
 
 void store_put_partial(struct store_txn *txn, const struct store_partial *partial)
@@ -160,12 +159,12 @@ void store_put_partial(struct store_txn *txn, const struct store_partial *partia
     if (partial->tail.len > LIMIT_CHUNK)
         store_fail(txn, X4_EINVAL);
     else if (check_id(txn, partial->object_id))
-        add_record(txn, OP_PUT_PARTIAL, &record_partial, partial);
+        txn_add_record(txn, OP_PUT_PARTIAL, &record_partial, partial);
 }
 
 void store_delete_partial(struct store_txn *txn, int64_t object_id)
 {
-    add(txn, &(struct op){.kind = OP_DELETE_PARTIAL, .u.chunk.object_id = object_id});
+    txn_add(txn, &(struct op){.kind = OP_DELETE_PARTIAL, .u.chunk.object_id = object_id});
 }
 
 void store_share_content(struct store_txn *txn, int64_t from, int64_t to)
@@ -173,19 +172,19 @@ void store_share_content(struct store_txn *txn, int64_t from, int64_t to)
     if (from == to)
         store_fail(txn, X4_EINVAL);
     else if (check_id(txn, to))
-        add(txn, &(struct op){.kind = OP_SHARE_CONTENT, .u.share = {from, to}});
+        txn_add(txn, &(struct op){.kind = OP_SHARE_CONTENT, .u.share = {from, to}});
 }
 
 void store_put_item(struct store_txn *txn, const struct store_item *item)
 {
     if (check_id(txn, item->id))
-        add_record(txn, OP_PUT_ITEM, &record_item, item);
+        txn_add_record(txn, OP_PUT_ITEM, &record_item, item);
 }
 
 void store_put_delivery(struct store_txn *txn, const struct store_delivery *delivery)
 {
     if (check_id(txn, delivery->id) && check_key(txn, delivery->mailbox))
-        add_record(txn, OP_PUT_DELIVERY, &record_delivery, delivery);
+        txn_add_record(txn, OP_PUT_DELIVERY, &record_delivery, delivery);
 }
 
 static void add_delivery(struct store_txn *txn, const struct op_addition *addition)
@@ -193,13 +192,14 @@ static void add_delivery(struct store_txn *txn, const struct op_addition *additi
     struct op **place = txn->last;
 
     if (check_key(txn, addition->row.mailbox))
-        add_record(txn, OP_ADD_DELIVERY, &record_addition, addition);
+        txn_add_record(txn, OP_ADD_DELIVERY, &record_addition, addition);
     if (!txn->first_addition)
         txn->first_addition = *place;
 }
 
 void store_deliver(struct store_txn *txn, const struct store_delivery *delivery, int64_t quota)
 {
+    store_announce(txn, delivery->mailbox, STORE_MAILBOX_DELIVERED);
     add_delivery(txn, &(struct op_addition){*delivery, ADD_DELIVERED, quota});
 }
 
@@ -215,7 +215,7 @@ void store_deliver_unordered(struct store_txn *txn, const struct store_delivery 
 
 static void add_delete(struct store_txn *txn, enum op_kind kind, int64_t id, int64_t object_id)
 {
-    add(txn, &(struct op){.kind = kind, .u.gone = {id, object_id}});
+    txn_add(txn, &(struct op){.kind = kind, .u.gone = {id, object_id}});
 }
 
 void store_delete_item(struct store_txn *txn, int64_t item_id, int64_t object_id)
@@ -230,20 +230,33 @@ void store_delete_delivery(struct store_txn *txn, int64_t id, int64_t object_id)
 
 void store_move_deliveries(struct store_txn *txn, struct slice from, struct slice to)
 {
+    if (slice_eq(from, to))
+        return;
     if (check_key(txn, from) && check_key(txn, to))
-        add(txn,
-            &(struct op){.kind = OP_MOVE_DELIVERIES, .u.move = {keep(txn, from), keep(txn, to)}});
+        txn_add(txn, &(struct op){.kind = OP_MOVE_DELIVERIES,
+                                  .u.move = {keep(txn, from), keep(txn, to)}});
+    store_announce(txn, from, STORE_MAILBOX_ANY);
+    store_announce(txn, to, STORE_MAILBOX_ANY);
+}
+
+void store_rename_mailbox(struct store_txn *txn, struct slice from, struct slice to,
+                          int64_t revision)
+{
+    if (!slice_eq(from, to))
+        txn_add(txn, &(struct op){.kind = OP_RENAME_NUMBERED,
+                                  .u.move = {keep(txn, from), keep(txn, to), revision}});
+    store_move_deliveries(txn, from, to);
 }
 
 void store_set_read(struct store_txn *txn, int64_t delivery_id, bool read)
 {
-    add(txn, &(struct op){.kind = OP_SET_READ, .u.flag = {delivery_id, read}});
+    txn_add(txn, &(struct op){.kind = OP_SET_READ, .u.flag = {delivery_id, read}});
 }
 
 static void add_digest(struct store_txn *txn, const struct op_digest *digest)
 {
     if (check_key(txn, digest->digest))
-        add_record(txn, OP_PUT_DIGEST, &record_digest, digest);
+        txn_add_record(txn, OP_PUT_DIGEST, &record_digest, digest);
 }
 
 void store_put_digest(struct store_txn *txn, struct slice digest, int64_t until_ms)
@@ -259,37 +272,37 @@ void store_claim_digest(struct store_txn *txn, struct slice digest, int64_t unti
 void store_expect_absent(struct store_txn *txn, struct store_digests digests)
 {
     if (digests.octets.len && check_key(txn, store_digests_at(digests, 0)))
-        add(txn, &(struct op){.kind = OP_EXPECT_ABSENT,
-                              .u.digests = {keep(txn, digests.octets), digests.size}});
+        txn_add(txn, &(struct op){.kind = OP_EXPECT_ABSENT,
+                                  .u.digests = {keep(txn, digests.octets), digests.size}});
 }
 
 void store_put_track(struct store_txn *txn, const struct store_track *track)
 {
     if (check_key(txn, track->mts_id))
-        add_record(txn, OP_PUT_TRACK, &record_track, track);
+        txn_add_record(txn, OP_PUT_TRACK, &record_track, track);
 }
 
 void store_put_event(struct store_txn *txn, const struct store_event *event)
 {
-    add_record(txn, OP_PUT_EVENT, &record_event, event);
+    txn_add_record(txn, OP_PUT_EVENT, &record_event, event);
 }
 
 void store_put_entry(struct store_txn *txn, const struct store_entry *entry)
 {
     if (check_key(txn, entry->dn))
-        add_record(txn, OP_PUT_ENTRY, &record_entry, entry);
+        txn_add_record(txn, OP_PUT_ENTRY, &record_entry, entry);
 }
 
 void store_delete_entry(struct store_txn *txn, struct slice dn)
 {
     if (check_key(txn, dn))
-        add(txn, &(struct op){.kind = OP_DELETE_ENTRY, .u.entry.dn = keep(txn, dn)});
+        txn_add(txn, &(struct op){.kind = OP_DELETE_ENTRY, .u.entry.dn = keep(txn, dn)});
 }
 
 void store_put_note(struct store_txn *txn, const struct store_note *note)
 {
     if (check_key(txn, note->topic) && check_key(txn, note->key))
-        add_record(txn, OP_PUT_NOTE, &record_note, note);
+        txn_add_record(txn, OP_PUT_NOTE, &record_note, note);
 }
 
 void store_delete_note(struct store_txn *txn, struct slice topic, struct slice key)
@@ -297,7 +310,7 @@ void store_delete_note(struct store_txn *txn, struct slice topic, struct slice k
     const struct store_note note = {.topic = topic, .key = key};
 
     if (check_key(txn, topic) && check_key(txn, key))
-        add_record(txn, OP_DELETE_NOTE, &record_note, &note);
+        txn_add_record(txn, OP_DELETE_NOTE, &record_note, &note);
 }
 
 static bool is_on_note(const struct op *op)
@@ -363,12 +376,12 @@ void store_expire(struct store_txn *txn, int64_t track_before_ms, int64_t events
 {
     const struct op_expire expire = {track_before_ms, events_before_ms, now_ms};
 
-    add(txn, &(struct op){.kind = OP_EXPIRE, .u.expire = expire});
+    txn_add(txn, &(struct op){.kind = OP_EXPIRE, .u.expire = expire});
 }
 
 void store_take_snapshot(struct store_txn *txn, struct store_snapshot *snapshot)
 {
-    add(txn, &(struct op){.kind = OP_BACKUP, .u.snapshot = snapshot});
+    txn_add(txn, &(struct op){.kind = OP_BACKUP, .u.snapshot = snapshot});
 }
 
 /* ---- shared stores --------------------------------------------------------------------------- */
@@ -383,21 +396,21 @@ static bool check_shared(struct store_txn *txn)
 static void add_number(struct store_txn *txn, enum op_kind kind, int64_t number)
 {
     if (check_shared(txn))
-        add(txn, &(struct op){.kind = kind, .u.number = number});
+        txn_add(txn, &(struct op){.kind = kind, .u.number = number});
 }
 
 void store_notify(struct store_txn *txn, enum store_notification_kind kind, int64_t id,
                   int64_t about)
 {
     if (store_is_shared(txn->store))
-        add(txn, &(struct op){.kind = OP_NOTIFY, .u.notification = {kind, id, about}});
+        txn_add(txn, &(struct op){.kind = OP_NOTIFY, .u.notification = {kind, id, about}});
 }
 
 void store_set_item(struct store_txn *txn, const struct store_item *item)
 {
     if (check_id(txn, item->id))
-        add_record(txn, store_is_shared(txn->store) ? OP_SET_ITEM : OP_PUT_ITEM, &record_item,
-                   item);
+        txn_add_record(txn, store_is_shared(txn->store) ? OP_SET_ITEM : OP_PUT_ITEM, &record_item,
+                       item);
 }
 
 void store_end_item(struct store_txn *txn, int64_t item_id, int64_t object_id)
@@ -414,7 +427,7 @@ void store_expect(struct store_txn *txn, int64_t directory)
 void store_set_node(struct store_txn *txn, const struct store_node_state *state)
 {
     if (check_shared(txn))
-        add_record(txn, OP_SET_NODE, &record_node, &(struct store_node){.state = *state});
+        txn_add_record(txn, OP_SET_NODE, &record_node, &(struct store_node){.state = *state});
 }
 
 void store_take_node(struct store_txn *txn, const struct store_node *seen)
@@ -425,7 +438,7 @@ void store_take_node(struct store_txn *txn, const struct store_node *seen)
     if (seen->epoch == store_epoch(txn->store))
         store_fail(txn, X4_EINVAL);
     if (check_shared(txn))
-        add_record(txn, OP_TAKE_NODE, &record_node, &node);
+        txn_add_record(txn, OP_TAKE_NODE, &record_node, &node);
 }
 
 void store_forget_node(struct store_txn *txn, int64_t epoch)
@@ -436,7 +449,7 @@ void store_forget_node(struct store_txn *txn, int64_t epoch)
 static void add_queue(struct store_txn *txn, enum op_kind kind, const struct store_queue *queue)
 {
     if (check_key(txn, queue->dn) && check_shared(txn))
-        add_record(txn, kind, &record_queue, queue);
+        txn_add_record(txn, kind, &record_queue, queue);
 }
 
 void store_add_queue(struct store_txn *txn, struct slice dn)
@@ -463,8 +476,8 @@ void store_drop_queue(struct store_txn *txn, struct slice dn)
 void store_take_call(struct store_txn *txn, const struct store_call *call, int limit)
 {
     if (check_id(txn, call->id) && check_key(txn, call->queue) && check_shared(txn))
-        add(txn, &(struct op){.kind = OP_TAKE_CALL,
-                              .u.call = {call->id, keep(txn, call->queue), limit}});
+        txn_add(txn, &(struct op){.kind = OP_TAKE_CALL,
+                                  .u.call = {call->id, keep(txn, call->queue), limit}});
 }
 
 void store_end_call(struct store_txn *txn, int64_t id)
@@ -475,7 +488,7 @@ void store_end_call(struct store_txn *txn, int64_t id)
 void store_put_request(struct store_txn *txn, const struct store_request *order)
 {
     if (check_id(txn, order->id) && check_shared(txn))
-        add_record(txn, OP_PUT_REQUEST, &record_request, order);
+        txn_add_record(txn, OP_PUT_REQUEST, &record_request, order);
     store_notify(txn, STORE_NOTIFY_REQUEST, order->id, order->to);
 }
 
@@ -484,8 +497,8 @@ void store_answer_request(struct store_txn *txn, int64_t id, struct slice answer
     if (!slice_present(answer))
         store_fail(txn, X4_EINVAL);
     if (check_shared(txn))
-        add_record(txn, OP_ANSWER_REQUEST, &record_request,
-                   &(struct store_request){id, .answer = answer});
+        txn_add_record(txn, OP_ANSWER_REQUEST, &record_request,
+                       &(struct store_request){id, .answer = answer});
     store_notify(txn, STORE_NOTIFY_REQUEST, id, store_epoch_of(id));
 }
 
@@ -498,12 +511,12 @@ void store_delete_request(struct store_txn *txn, int64_t id)
 
 void store_copy_track(struct store_txn *txn, const struct store_track *track)
 {
-    add_record(txn, OP_COPY_TRACK, &record_track, track);
+    txn_add_record(txn, OP_COPY_TRACK, &record_track, track);
 }
 
 void store_copy_event(struct store_txn *txn, const struct store_event *event)
 {
-    add_record(txn, OP_COPY_EVENT, &record_event, event);
+    txn_add_record(txn, OP_COPY_EVENT, &record_event, event);
 }
 
 void store_number_events(struct store_txn *txn)
@@ -513,7 +526,7 @@ void store_number_events(struct store_txn *txn)
 
 void store_raise_ids(struct store_txn *txn, int64_t epoch)
 {
-    add(txn, &(struct op){.kind = OP_RAISE_IDS, .u.number = epoch});
+    txn_add(txn, &(struct op){.kind = OP_RAISE_IDS, .u.number = epoch});
 }
 
 void store_visit_puts(const struct store_txn *txn, const struct store_put_visitor *visitor,

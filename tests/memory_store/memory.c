@@ -10,16 +10,6 @@
 
 /* ---- keys ------------------------------------------------------------------------------------ */
 
-static struct memory_key key_of_text(char table, struct slice text, int64_t id)
-{
-    struct memory_key key;
-
-    memory_key_table(&key, table);
-    memory_key_text(&key, text);
-    memory_key_int(&key, id);
-    return key;
-}
-
 static struct memory_key key_of_reference(int64_t object_id, char who, int64_t id)
 {
     struct memory_key key = memory_key_of('R', object_id);
@@ -153,7 +143,7 @@ static int remove_delivery(struct engine_memory *e, const struct store_delivery 
     int rc = memory_unset(e, key_of_reference(delivery->object_id, 'V', id));
 
     if (!rc)
-        rc = memory_unset(e, key_of_text('M', delivery->mailbox, id));
+        rc = memory_unset(e, memory_key_of_text('M', delivery->mailbox, id));
     return rc ? rc : memory_unset(e, memory_key_of('V', id));
 }
 
@@ -172,7 +162,8 @@ static int put_delivery(struct engine_memory *e, const struct op *op)
     if (!rc)
         rc = memory_set(e, &key, &record_delivery, delivery);
     if (!rc)
-        rc = memory_set_id(e, key_of_text('M', delivery->mailbox, delivery->id), delivery->id);
+        rc = memory_set_id(e, memory_key_of_text('M', delivery->mailbox, delivery->id),
+                           delivery->id);
     if (!rc)
         rc = memory_set_id(e, key_of_reference(delivery->object_id, 'V', delivery->id),
                            delivery->id);
@@ -198,8 +189,9 @@ static int add_delivery(struct engine_memory *e, const struct op *op)
 static int delete_delivery(struct engine_memory *e, const struct op *op)
 {
     const struct store_delivery *delivery = memory_get(e, 'V', op->u.gone.id);
+    const int rc = delivery ? memory_unnumber(e, delivery) : X4_OK;
 
-    return delivery ? remove_delivery(e, delivery) : X4_OK;
+    return delivery && !rc ? remove_delivery(e, delivery) : rc;
 }
 
 static int set_read(struct engine_memory *e, const struct op *op)
@@ -223,7 +215,9 @@ static int move_deliveries(struct engine_memory *e, const struct op *op)
 
     memory_key_table(&prefix, 'M');
     memory_key_text(&prefix, op->u.move.from);
-    while (!rc && !slice_eq(op->u.move.from, op->u.move.to)) {
+    if (memory_next(e, &prefix, &(struct kv_entry){.value = NULL}))
+        rc = memory_follow_move(e, &op->u.move);
+    while (!rc) {
         struct kv_entry at = {.value = NULL};
         struct store_delivery *copy;
         struct op put = {.kind = OP_PUT_DELIVERY};
@@ -279,7 +273,8 @@ static int put_track(struct engine_memory *e, const struct op *op)
     track.number = number;
     rc = memory_set(e, &key, &record_track, &track);
     return rc ? rc
-              : memory_set_id(e, key_of_text('W', store_local_id(track.mts_id), number), number);
+              : memory_set_id(e, memory_key_of_text('W', store_local_id(track.mts_id), number),
+                              number);
 }
 
 static int put_event(struct engine_memory *e, const struct op *op)
@@ -340,7 +335,7 @@ static int expire_tracks(struct engine_memory *e, int64_t before_ms)
 
         if (track->time_ms >= before_ms || number == e->last_track)
             continue;
-        rc = memory_unset(e, key_of_text('W', store_local_id(track->mts_id), number));
+        rc = memory_unset(e, memory_key_of_text('W', store_local_id(track->mts_id), number));
         if (!rc)
             rc = kv_set(e->kv, at.key, NULL);
         at.key = SLICE_NONE;
@@ -433,6 +428,10 @@ static operation *const operations[OP_COUNT] = {
     [OP_DELETE_NOTE] = delete_note,
     [OP_EXPIRE] = expire,
     [OP_BACKUP] = backup,
+    [OP_SET_COUNTER] = memory_set_counter,
+    [OP_PUT_NUMBERED] = memory_put_numbered,
+    [OP_RAISE_STATUS] = memory_raise_status,
+    [OP_RENAME_NUMBERED] = memory_rename_numbered,
     [OP_ADD_DELIVERY] = add_delivery,
 };
 
@@ -570,6 +569,7 @@ const struct engine_ops engine_memory = {
     .scan_events = memory_scan_events,
     .scan_notes = memory_scan_notes,
     .scan_entries = memory_scan_entries,
+    .numbered = &memory_numbered_ops,
     .check = memory_check,
     .free_space = memory_free_space,
 };

@@ -13,6 +13,9 @@
  * - R object, I or V, id: int64_t, the id; who refers to an object
  * - V delivery: struct store_delivery
  * - M mailbox, id: int64_t, the delivery's id
+ * - U mailbox, number: struct store_numbered
+ * - X delivery, number: int64_t, the number
+ * - Z mailbox, 0: struct store_counter
  * - D digest: struct op_digest
  * - T number: struct store_track
  * - W local part of mts_id, number: int64_t, the track's number
@@ -66,6 +69,7 @@ void memory_key_text(struct memory_key *key, struct slice value); /* with its le
 /* The key of what has one number, or two. */
 struct memory_key memory_key_of(char table, int64_t id);
 struct memory_key memory_key_of2(char table, int64_t id, int64_t second);
+struct memory_key memory_key_of_text(char table, struct slice text, int64_t id);
 struct memory_key memory_key_of_note(struct slice topic, struct slice name);
 
 /* The number at the end of a key. */
@@ -106,6 +110,15 @@ int memory_get_partial(struct engine *engine, int64_t object_id, struct arena *a
 int memory_read_partial(struct engine *engine, int64_t object_id, uint32_t seq, void *to,
                         size_t *got);
 int memory_scan_partials(struct engine *engine, store_partial_fn *each, void *ctx);
+
+/* ---- memory_numbered.c: as in sqlite/numbered.c ---------------------------------------------- */
+int memory_set_counter(struct engine_memory *e, const struct op *op);
+int memory_put_numbered(struct engine_memory *e, const struct op *op);
+int memory_raise_status(struct engine_memory *e, const struct op *op);
+int memory_rename_numbered(struct engine_memory *e, const struct op *op);
+int memory_unnumber(struct engine_memory *e, const struct store_delivery *delivery);
+int memory_follow_move(struct engine_memory *e, const struct op_move *move);
+extern const struct engine_numbered_ops memory_numbered_ops;
 
 /* ---- memory_read.c: as in store.h ------------------------------------------------------------ */
 int memory_get_object(struct engine *engine, int64_t id, struct arena *arena,

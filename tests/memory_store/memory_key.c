@@ -50,6 +50,16 @@ struct memory_key memory_key_of2(char table, int64_t id, int64_t second)
     return key;
 }
 
+struct memory_key memory_key_of_text(char table, struct slice text, int64_t id)
+{
+    struct memory_key key;
+
+    memory_key_table(&key, table);
+    memory_key_text(&key, text);
+    memory_key_int(&key, id);
+    return key;
+}
+
 struct memory_key memory_key_of_note(struct slice topic, struct slice name)
 {
     struct memory_key key;

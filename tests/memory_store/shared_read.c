@@ -134,6 +134,33 @@ static int scan_entries(struct engine *engine, store_entry_fn *each, void *ctx)
     PASS_ON(memory_scan_entries, each, ctx);
 }
 
+static int find_unnumbered(struct engine *engine, struct slice mailbox,
+                           struct store_unnumbered *out)
+{
+    PASS_ON(memory_numbered_ops.find_unnumbered, mailbox, out);
+}
+
+static int scan_numbered(struct engine *engine, const struct store_selection *selection,
+                         store_numbered_fn *each, void *ctx)
+{
+    PASS_ON(memory_numbered_ops.scan, selection, each, ctx);
+}
+
+static int get_numbered(struct engine *engine, const struct store_numbers *wanted,
+                        store_numbered_fn *each, void *ctx)
+{
+    PASS_ON(memory_numbered_ops.get, wanted, each, ctx);
+}
+
+static int count_numbered(struct engine *engine, const struct store_selection *selection,
+                          struct store_span *out)
+{
+    PASS_ON(memory_numbered_ops.count, selection, out);
+}
+
+static const struct engine_numbered_ops numbered_ops = {find_unnumbered, scan_numbered,
+                                                        get_numbered, count_numbered};
+
 static int check(struct engine *engine, char *text, size_t size)
 {
     PASS_ON(memory_check, text, size);
@@ -350,6 +377,7 @@ void member_add_reads(struct engine_ops *ops, struct engine_shared_ops *shared)
     ops->scan_events = scan_events;
     ops->scan_notes = scan_notes;
     ops->scan_entries = scan_entries;
+    ops->numbered = &numbered_ops;
     ops->check = check;
     shared->poll_now = poll_now;
     shared->scan_queue = scan_queue;

@@ -9,7 +9,7 @@
 #include "management/common/notes.h"
 #include "mta/core/notes.h"
 #include "mta/routing/former_holder.h"
-#include "store/deliver.h"
+#include "store/numbered.h"
 
 static const char TOPIC[] = "name";
 
@@ -40,7 +40,8 @@ void control_put_rename(struct store_txn *txn, const struct admin_change *change
     if (before->class_->id == CONF_MAILBOX || before->class_->id == CONF_LIST)
         mta_former_holder_note_rename(txn, before->dn, to, change->time_ms);
     if (before->class_->id == CONF_MAILBOX)
-        store_move_deliveries(txn, slice_str(before->dn), slice_str(to));
+        store_rename_mailbox(txn, slice_str(before->dn), slice_str(to),
+                             directory_revision(change->after));
 }
 
 /* A new connector would take over the queue, and send the rest of that mail to another MTA. */

@@ -11,6 +11,7 @@
 #include "mta/receipt/receipt.h"
 #include "mta/spool/damage.h"
 #include "store/deliver.h"
+#include "store/mailbox_watch.h"
 
 #include <stdio.h>
 
@@ -111,6 +112,7 @@ static void put_change(const struct lookup *q, struct store_txn *txn)
                                  q->entry.read ? MTA_ENTRY_DELETED : MTA_ENTRY_DELETED_UNREAD);
         mta_receipt_forget(mta, txn, &q->receipt);
         store_delete_delivery(txn, q->id, q->object_id);
+        store_announce(txn, slice_str(q->dn), STORE_MAILBOX_DELETED);
     } else {
         if (q->change == LOOKUP_MARK_READ && !q->entry.read)
             error = mta_receipt_note(mta, txn, &entry, MTA_ENTRY_READ);

@@ -16,6 +16,7 @@
 #include "management/storage/prune.h"
 #include "store/deliver.h"
 #include "store/inspect.h"
+#include "store/numbered.h"
 #include "store/shared.h"
 
 #include <stdio.h>
@@ -37,16 +38,19 @@ static struct slice stored_name_of(const char *when, int64_t revision, const cha
     return slice_str(out);
 }
 
+/* Entries that are set aside keep their sequence numbers and statuses. After a revert a terminal
+ * would otherwise take all that it has processed for new. */
 void remains_set_aside(struct store_txn *txn, const struct admin_change *change, const char *dn)
 {
+    const int64_t revision = directory_revision(change->after);
     char stored_name[STORED_NAME_MAX];
 
     if (change->heir) {
         store_move_deliveries(txn, slice_str(dn), slice_str(change->heir->dn));
         return;
     }
-    store_move_deliveries(txn, slice_str(dn),
-                          stored_name_of("in", directory_revision(change->after), dn, stored_name));
+    store_rename_mailbox(txn, slice_str(dn), stored_name_of("in", revision, dn, stored_name),
+                         revision);
 }
 
 /* A revert brings a mailbox's own entries back. Any other new mailbox must start empty, although
@@ -58,8 +62,8 @@ void remains_settle_for_new_mailbox(struct store_txn *txn, const struct admin_ch
     char stored_name[STORED_NAME_MAX];
 
     if (change->reverts)
-        store_move_deliveries(txn, stored_name_of("in", change->reverts, dn, stored_name),
-                              slice_str(dn));
+        store_rename_mailbox(txn, stored_name_of("in", change->reverts, dn, stored_name),
+                             slice_str(dn), directory_revision(change->after));
     else
         store_move_deliveries(
             txn, slice_str(dn),

@@ -5,6 +5,7 @@
 #include "prog/x400d/recovery.h"
 
 #include "base/error.h"
+#include "clock/clock.h"
 #include "confine/confine.h"
 #include "confine/privileges.h"
 #include "management/storage/storage.h"
@@ -12,6 +13,7 @@
 #include "store/backup/restore.h"
 #include "store/batch.h"
 #include "store/inspect.h"
+#include "store/numbered.h"
 #include "store/sqlite/wal_audit.h"
 
 #include <errno.h>
@@ -89,6 +91,7 @@ struct findings {
     const char *name;
     bool advises; /* on how to get rid of what is damaged */
     bool opened;
+    bool is_restored;
     bool unsound; /* there is other damage than that of single messages */
     size_t objects;
     size_t contents, envelopes, items; /* that are damaged */
@@ -220,6 +223,25 @@ static int check(struct store **store, struct findings *found)
     return damaged ? X4_EDAMAGED : X4_OK;
 }
 
+static void note_result(void *ctx, int result)
+{
+    *(int *)ctx = result;
+}
+
+/* Users of P7 may have seen sequence numbers that were given after the backup was made. */
+static int skip_sequence_numbers(struct store *store)
+{
+    struct store_txn *txn = store_begin(store);
+    int result = X4_ENOMEM;
+
+    if (txn) {
+        store_skip_numbers(txn, clock_wall_ms());
+        store_commit(&txn, note_result, &result);
+        store_flush(store);
+    }
+    return result;
+}
+
 static int open_and_check(struct daemon *d, const struct store_params *params,
                           struct findings *found)
 {
@@ -227,6 +249,10 @@ static int open_and_check(struct daemon *d, const struct store_params *params,
     const int error = store_open(params, &store, d->why, sizeof(d->why));
 
     found->opened = !error;
+    if (!error && found->is_restored && skip_sequence_numbers(store) != X4_OK) {
+        printf("%s: the counters of sequence numbers cannot be raised\n", found->name);
+        found->unsound = true;
+    }
     return error ? recovery_fail(error == X4_EIO ? X4_EDAMAGED : error, found->name, d->why)
                  : check(&store, found);
 }
@@ -298,7 +324,7 @@ static int unpack_and_check(struct daemon *d, struct store_restore *r, FILE *bac
     const struct store_params params = {
         .engine = &engine_sqlite, .directory = r->unpacked, .owner = d->name};
     int error = store_restore_unpack(r, backup);
-    struct findings found = {.name = path, .unsound = r->is_altered};
+    struct findings found = {.name = path, .is_restored = true, .unsound = r->is_altered};
     bool usable = error == X4_EDAMAGED;
 
     if (error)

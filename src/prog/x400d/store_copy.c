@@ -79,6 +79,7 @@ static void show_progress(void *ctx, enum store_table table, int64_t rows, bool 
         [STORE_TABLE_OBJECTS] = "messages, reports and probes",
         [STORE_TABLE_ITEMS] = "items in queues",
         [STORE_TABLE_DELIVERIES] = "entries of mailboxes and archive",
+        [STORE_TABLE_NUMBERED] = "sequence numbers and their counters",
         [STORE_TABLE_PARTIALS] = "unfinished receptions",
         [STORE_TABLE_DIGESTS] = "digests against duplicates",
         [STORE_TABLE_TRACK] = "tracking records",

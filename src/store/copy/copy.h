@@ -15,6 +15,7 @@ enum store_table {
     STORE_TABLE_OBJECTS, /* with their contents */
     STORE_TABLE_ITEMS,
     STORE_TABLE_DELIVERIES,
+    STORE_TABLE_NUMBERED, /* counters and entries */
     STORE_TABLE_PARTIALS,
     STORE_TABLE_DIGESTS,
     STORE_TABLE_TRACK,

@@ -12,7 +12,7 @@
 #include <openssl/evp.h>
 #include <stdlib.h>
 
-enum { COMMIT_OCTETS = 4 * 1024 * 1024, OBJECTS_AT_ONCE = 500 };
+enum { COMMIT_OCTETS = 4 * 1024 * 1024, OBJECTS_AT_ONCE = 500, NUMBERED_AT_ONCE = 500 };
 
 struct walker {
     struct copy_walk *walk;
@@ -21,6 +21,7 @@ struct walker {
     uint8_t chunk[LIMIT_CHUNK];
     int64_t ids[OBJECTS_AT_ONCE];
     size_t id_count;
+    int64_t last_number; /* of the mailbox whose entries are being read */
     int error;
 };
 
@@ -228,6 +229,34 @@ static bool take_delivery(void *ctx, const struct store_delivery *d)
     return !w->error;
 }
 
+static bool take_numbered(void *ctx, const struct store_numbered *entry)
+{
+    struct walker *w = ctx;
+
+    w->last_number = entry->number;
+    if (take_row(w, &record_numbered, entry))
+        store_copy_numbered(w->txn, entry);
+    return !w->error;
+}
+
+/* Every mailbox that has numbered entries has a counter, so they are found from there. */
+static bool take_counter(void *ctx, const struct store_counter *counter)
+{
+    struct walker *w = ctx;
+    struct store_selection page = store_select_all(counter->mailbox);
+
+    if (take_row(w, &record_counter, counter))
+        store_copy_counter(w->txn, counter);
+    page.with_children = true;
+    page.limit = NUMBERED_AT_ONCE;
+    w->last_number = 0;
+    while (!w->error && page.first <= w->last_number && w->last_number < counter->last_number) {
+        page.first = w->last_number + 1;
+        goes_on(w, store_scan_numbered(w->walk->from, &page, take_numbered, w));
+    }
+    return !w->error;
+}
+
 static bool take_digest(void *ctx, struct slice digest, int64_t until_ms)
 {
     struct walker *w = ctx;
@@ -285,6 +314,7 @@ static int read_table(struct walker *w, enum store_table table)
     case STORE_TABLE_OBJECTS: return walk_objects(w);
     case STORE_TABLE_ITEMS: return store_scan_items(from, take_item, w);
     case STORE_TABLE_DELIVERIES: return store_scan_all_deliveries(from, take_delivery, w);
+    case STORE_TABLE_NUMBERED: return store_scan_counters(from, take_counter, w);
     case STORE_TABLE_PARTIALS: return store_scan_partials(from, take_partial, w);
     case STORE_TABLE_DIGESTS: return ops->scan_digests(from->engine, take_digest, w);
     case STORE_TABLE_TRACK: return store_scan_track_before(from, INT64_MAX, take_track, w);

@@ -319,6 +319,7 @@ static const struct engine_ops ops = {
     .scan_deliveries = pg_scan_deliveries,
     .get_delivery = pg_get_delivery,
     .batch = &pg_batch_ops,
+    .numbered = &pg_numbered_ops,
     .scan_track = pg_scan_track,
     .scan_track_before = pg_scan_track_before,
     .scan_events = pg_scan_events,

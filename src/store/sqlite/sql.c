@@ -2,6 +2,7 @@
 #include "store/sqlite/sql.h"
 
 #include "store/checksum.h"
+#include "store/engine.h"
 
 #include <stddef.h>
 
@@ -34,6 +35,18 @@
 #define FRAMES                                                                                     \
     ("CREATE TABLE frames (object_id BIGINT NOT NULL, start BIGINT NOT NULL,"                      \
      " octets BYTEA NOT NULL, PRIMARY KEY (object_id, start))")
+#define COUNTER_COLUMN " BIGINT NOT NULL DEFAULT 0"
+#define MESSAGE_STORE                                                                              \
+    ("CREATE TABLE ms_counters (mailbox TEXT NOT NULL PRIMARY KEY, last_number" COUNTER_COLUMN     \
+     ", last_delivery" COUNTER_COLUMN ", version BIGINT NOT NULL DEFAULT 1,"                       \
+     " renamed_in" COUNTER_COLUMN ") WITHOUT ROWID;"                                               \
+     "CREATE TABLE ms_entries (mailbox TEXT NOT NULL, delivery_id BIGINT NOT NULL,"                \
+     " number BIGINT NOT NULL, object_id BIGINT NOT NULL, parent BIGINT NOT NULL,"                 \
+     " type INTEGER NOT NULL, status INTEGER NOT NULL, created_ms BIGINT NOT NULL,"                \
+     " summary BYTEA NOT NULL, PRIMARY KEY (mailbox, number));"                                    \
+     "CREATE INDEX ms_entries_by_delivery ON ms_entries (delivery_id);"                            \
+     "CREATE INDEX ms_entries_by_status ON ms_entries (mailbox, status, number, parent);"          \
+     "CREATE INDEX ms_entries_by_time ON ms_entries (mailbox, created_ms, number)")
 
 /* objects: one row per APDU; content is there when it fits one chunk, and comes last, so that
  *     reading the other columns does not touch it.
@@ -43,6 +56,7 @@
  * partials, frames: see struct store_partial. A frame is in pieces, so that each is written once.
  * items: repeats what a queue scan needs of the object, so that 100,000 are read from compact pages
  *     without touching envelopes. rank is the order of service: 0 urgent, 1 normal, 2 non-urgent.
+ * ms_counters, ms_entries: see store/numbered.h.
  * track, events: numbered in the order in which they were put. */
 const char *const sql_schema[] = {
     "CREATE TABLE meta (name TEXT NOT NULL PRIMARY KEY, value BIGINT NOT NULL)",
@@ -79,6 +93,7 @@ const char *const sql_schema[] = {
     NOTES_BY_TIME,
     PARTIALS,
     FRAMES,
+    MESSAGE_STORE,
     /* epoch: see store_new_id(); fence: counts recoveries after I/O errors */
     "INSERT INTO meta (name, value) VALUES ('epoch', 0), ('fence', 0)",
     NULL,
@@ -99,8 +114,10 @@ static const char *const from_2[] = {
 
 static const char *const from_3[] = {NOTES, NOTES_BY_TIME, NULL};
 static const char *const from_4[] = {PARTIALS, FRAMES, NULL};
+static const char *const from_5[] = {MESSAGE_STORE, NULL};
 
-const char *const *const sql_steps[SQL_SCHEMA_VERSION] = {[2] = from_2, [3] = from_3, [4] = from_4};
+const char *const *const sql_steps[SQL_SCHEMA_VERSION] = {
+    [2] = from_2, [3] = from_3, [4] = from_4, [5] = from_5};
 
 /* ---- statements, and their fragments ----------------------------------------------------------
  */
@@ -131,6 +148,13 @@ const char *const *const sql_steps[SQL_SCHEMA_VERSION] = {[2] = from_2, [3] = fr
     " INTO items (id, object_id, rank, {item}, {object})"                                          \
     " SELECT $1, $2, " RANK ", {item:$#}, {object} FROM objects WHERE id = $2"
 #define EVENTS "SELECT seq, {event} FROM events"
+
+/* The parameters are the mailbox, the first and the last number, and whether children count. */
+#define WITH_STATUS(status)                                                                        \
+    " FROM ms_entries INDEXED BY ms_entries_by_status WHERE mailbox = $1"                          \
+    " AND number BETWEEN $2 AND $3 AND ($4 OR parent = 0) AND status = " status
+#define NUMBERED          "SELECT mailbox, delivery_id, {numbered}"
+#define OR_CHANGE_COUNTER " ON CONFLICT (mailbox) DO UPDATE SET version = version + 1, "
 
 /* A list of sums begins with the 8 octets of the envelope's, see store/checksum.h. */
 #define SUMS_NAMED " WHERE topic = '" SQL_OBJECT_SUMS "' AND name = "
@@ -186,4 +210,8 @@ const struct sql_check sql_checks[SQL_CHECKS] = {
      " AND CAST(name AS INTEGER) NOT IN (SELECT id FROM objects)"
      " UNION ALL SELECT name FROM notes WHERE topic = '" SQL_PARTIAL_SUMS "'"
      " AND CAST(name AS INTEGER) NOT IN (SELECT object_id FROM partials) LIMIT 1"},
+    {"sequence number without its delivery",
+     "SELECT delivery_id FROM ms_entries AS e WHERE NOT EXISTS"
+     " (SELECT 1 FROM deliveries WHERE id = e.delivery_id AND mailbox = e.mailbox) LIMIT 1",
+     .since = 6},
 };

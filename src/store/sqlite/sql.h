@@ -4,7 +4,12 @@
  * braces are explained in store/sql_template.h. */
 #pragma once
 
-enum { SQL_SCHEMA_VERSION = 5, SQL_OLDEST_VERSION = 2, SQL_PARTIALS_VERSION = 5 };
+enum {
+    SQL_SCHEMA_VERSION = 6,
+    SQL_OLDEST_VERSION = 2,
+    SQL_PARTIALS_VERSION = 5,
+    SQL_READABLE_VERSION = 5, /* from this one on, tools can check a store without upgrading it */
+};
 
 /* Lists of statements, ending with NULL: sql_schema creates a new store, each step upgrades a store
  * by one version. */
@@ -25,6 +30,7 @@ extern const char sql_rebuild_indexes[];
 struct sql_check {
     const char *what;
     const char *statement;
+    int since; /* the version of the schema that has its tables */
 };
-enum { SQL_CHECKS = 10 };
+enum { SQL_CHECKS = 11 };
 extern const struct sql_check sql_checks[SQL_CHECKS];

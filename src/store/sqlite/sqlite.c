@@ -258,8 +258,9 @@ static int open_reader(struct engine_sqlite *e, char *text)
         rc = schema_version(&e->reader, &version);
     if (rc)
         snprintf(text, ENGINE_TEXT, "%s", e->reader.text);
-    else if (version != SQL_SCHEMA_VERSION)
+    else if (version < SQL_READABLE_VERSION || version > SQL_SCHEMA_VERSION)
         rc = refuse_version(version, e->path, text);
+    e->schema = version;
     return rc;
 }
 
@@ -532,6 +533,7 @@ const struct engine_ops engine_sqlite = {
     .scan_events = sqlite_scan_events,
     .scan_notes = sqlite_scan_notes,
     .scan_entries = sqlite_scan_entries,
+    .numbered = &sqlite_numbered_ops,
     .check = sqlite_check,
     .scan_digests = sqlite_scan_digests,
     .scan_all_notes = sqlite_scan_all_notes,

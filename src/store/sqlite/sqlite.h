@@ -24,6 +24,7 @@ struct quotas {
 
 struct engine_sqlite {
     struct engine base;     /* first */
+    int64_t schema;         /* its version */
     struct conn reader;     /* on the caller's thread */
     struct readers readers; /* it, and those of the reading threads */
     char *path, *log_path;
@@ -174,6 +175,12 @@ int sums_open(struct engine_sqlite *e);
 int sums_of_partial(struct engine_sqlite *e, int64_t object_id, uint32_t seq, uint64_t *sum);
 /* As contents_read(), but X4_EDAMAGED also if the chunk does not fit its sum. */
 int sums_read(struct engine_sqlite *e, struct place place, size_t offset, void *to, size_t len);
+
+/* ---- numbered.c */
+int numbered_apply(struct conn *c, const struct op *op);
+/* Called when deliveries have been moved. */
+int numbered_follow_move(struct conn *c, const struct op_move *move);
+extern const struct engine_numbered_ops sqlite_numbered_ops;
 
 /* ---- partials.c */
 int partial_put(struct engine_sqlite *e, const struct store_partial *partial);

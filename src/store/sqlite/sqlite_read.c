@@ -379,6 +379,8 @@ int sqlite_check(struct engine *engine, char *text, size_t size)
         return X4_EIO;
     }
     for (int i = 0; i < SQL_CHECKS && !rc; i++) {
+        if (sql_checks[i].since > sqlite_of(engine)->schema)
+            continue;
         rc = run_check(c, sql_checks[i].statement, value, sizeof(value), &found);
         if (rc || !found)
             continue;

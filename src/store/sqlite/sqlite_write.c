@@ -70,6 +70,22 @@ static int add_delivery(struct engine_sqlite *e, const struct op_addition *addit
     return rc ? rc : put_delivery(e, &addition->row);
 }
 
+static int delete_delivery(struct conn *c, int64_t id)
+{
+    const int rc = query_run(QUERY(c, SQL_DELETE_DELIVERY, AS_INT(id)));
+
+    return rc ? rc : query_run(QUERY(c, SQL_UNNUMBER_DELIVERY, AS_INT(id)));
+}
+
+static int move_deliveries(struct engine_sqlite *e, const struct op_move *move)
+{
+    struct conn *c = &e->writer;
+    const int rc = query_run(QUERY(c, SQL_MOVE_DELIVERIES, AS_TEXT(move->to), AS_TEXT(move->from)));
+
+    quota_forget(&e->quotas);
+    return rc || conn_changes(c) == 0 ? rc : numbered_follow_move(c, move);
+}
+
 /* ---- digests, tracking, events --------------------------------------------------------------- */
 
 static int put_digest(struct engine_sqlite *e, const struct op_digest *digest)
@@ -166,13 +182,10 @@ static int apply(struct engine_sqlite *e, const struct op *op)
     case OP_DELETE_ITEM: return query_run(QUERY(c, SQL_DELETE_ITEM, AS_INT(op->u.gone.id)));
     case OP_PUT_DELIVERY: return put_delivery(e, &op->u.delivery);
     case OP_ADD_DELIVERY: return add_delivery(e, &op->u.addition);
-    case OP_DELETE_DELIVERY: return query_run(QUERY(c, SQL_DELETE_DELIVERY, AS_INT(op->u.gone.id)));
+    case OP_DELETE_DELIVERY: return delete_delivery(c, op->u.gone.id);
     case OP_SET_READ:
         return query_run(QUERY(c, SQL_SET_READ, AS_INT(op->u.flag.read), AS_INT(op->u.flag.id)));
-    case OP_MOVE_DELIVERIES:
-        quota_forget(&e->quotas);
-        return query_run(
-            QUERY(c, SQL_MOVE_DELIVERIES, AS_TEXT(op->u.move.to), AS_TEXT(op->u.move.from)));
+    case OP_MOVE_DELIVERIES: return move_deliveries(e, &op->u.move);
     case OP_PUT_DIGEST: return put_digest(e, &op->u.digest);
     case OP_EXPECT_ABSENT: return expect_absent(e, op);
     case OP_PUT_TRACK: return put_track(c, ++e->last_track, &op->u.track);
@@ -191,7 +204,7 @@ static int apply(struct engine_sqlite *e, const struct op *op)
     case OP_EXPIRE: e->expire = op->u.expire; return sqlite_expire_portion(e);
     case OP_BACKUP: return begin_backup(e, op->u.snapshot);
     case OP_RAISE_IDS: return query_run(QUERY(c, SQL_RAISE_EPOCH, AS_INT(op->u.number)));
-    default: return X4_EUNSUPP; /* txn.c gives the others only to a shared store */
+    default: return numbered_apply(c, op);
     }
 }
 

@@ -115,6 +115,45 @@ STATEMENT(SQL_NEXT_ORPHAN, "SELECT id FROM objects WHERE id > $1"
     " AND id NOT IN (SELECT +object_id FROM deliveries NOT INDEXED)"
     " AND kind <> 3 ORDER BY id LIMIT 1")
 
+/* ---- numbered entries ---- */
+STATEMENT(SQL_SET_COUNTER, "INSERT INTO ms_counters (mailbox, {counter}) VALUES ($1, {counter:$#})"
+    " ON CONFLICT (mailbox) DO UPDATE SET {counter:# = $#} WHERE version < excluded.version")
+STATEMENT(SQL_REWIND_COUNTER,
+    "INSERT INTO ms_counters (mailbox) VALUES ($1)" OR_CHANGE_COUNTER "last_delivery = 0")
+STATEMENT(SQL_LEAVE_COUNTER,
+    "INSERT INTO ms_counters (mailbox, renamed_in) VALUES ($1, $2)" OR_CHANGE_COUNTER "renamed_in = $2")
+STATEMENT(SQL_INHERIT_COUNTER, "INSERT INTO ms_counters (mailbox, last_number)"
+    " SELECT $1, last_number FROM ms_counters WHERE mailbox = $2"
+    OR_CHANGE_COUNTER "last_number = MAX(last_number, excluded.last_number), last_delivery = 0")
+STATEMENT(SQL_SKIP_NUMBERS, "UPDATE ms_counters SET version = version + 1,"
+    " last_number = MIN(last_number + " SQL_NUMBERS_SKIPPED("$1") ", 2147483647)")
+STATEMENT(SQL_PUT_NUMBERED, "INSERT INTO ms_entries (mailbox, delivery_id, {numbered})"
+    " SELECT $1, $2, {numbered:$#} FROM deliveries WHERE id = $2 AND mailbox = $1")
+STATEMENT(SQL_RAISE_STATUS,
+    "UPDATE ms_entries SET status = $1 WHERE mailbox = $2 AND number = $3 AND +status < $1")
+STATEMENT(SQL_RENAME_NUMBERED, "UPDATE ms_entries SET mailbox = $1 WHERE mailbox = $2")
+STATEMENT(SQL_UNNUMBER_DELIVERY, "DELETE FROM ms_entries WHERE delivery_id = $1")
+STATEMENT(SQL_UNNUMBER_MAILBOX, "DELETE FROM ms_entries WHERE mailbox = $1")
+STATEMENT(SQL_GET_COUNTER, "SELECT $1, {counter},"
+    " (SELECT MAX(last_number) FROM ms_counters WHERE mailbox IN ('', $1)),"
+    " (SELECT MAX(created_ms) FROM ms_entries WHERE mailbox = $1),"
+    " (SELECT MAX(id) FROM deliveries WHERE mailbox = $1)"
+    " FROM (SELECT 1) LEFT JOIN ms_counters ON mailbox = $1")
+STATEMENT(SQL_SCAN_COUNTERS, "SELECT mailbox, {counter} FROM ms_counters")
+STATEMENT(SQL_SCAN_UNNUMBERED, "SELECT id FROM deliveries WHERE mailbox = $1 AND id > $2"
+    " AND NOT EXISTS (SELECT 1 FROM ms_entries WHERE delivery_id = id) ORDER BY id")
+STATEMENT(SQL_NUMBERS_OF_TIMES, "SELECT (SELECT number FROM ms_entries"
+    "  WHERE mailbox = $1 AND created_ms >= $2 ORDER BY created_ms, number LIMIT 1),"
+    " (SELECT number FROM ms_entries"
+    "  WHERE mailbox = $1 AND created_ms <= $3 ORDER BY created_ms DESC, number DESC LIMIT 1)")
+/* SQLite merges the three ranges of the index as it goes. $5 has the bits of the statuses. */
+STATEMENT(SQL_SCAN_NUMBERED, NUMBERED WITH_STATUS("0 AND $5 & 1")
+    " UNION ALL " NUMBERED WITH_STATUS("1 AND $5 & 2")
+    " UNION ALL " NUMBERED WITH_STATUS("2 AND $5 & 4") " ORDER BY number LIMIT $6")
+STATEMENT(SQL_COUNT_NUMBERED, "SELECT (SELECT COUNT(*)" WITH_STATUS("$5") "),"
+    " (SELECT MIN(number)" WITH_STATUS("$5") "), (SELECT MAX(number)" WITH_STATUS("$5") ")")
+STATEMENT(SQL_GET_NUMBERED, NUMBERED " FROM ms_entries WHERE mailbox = $1 AND number = $2")
+
 /* ---- digests, tracking, events, directory, notes ---- */
 STATEMENT(SQL_PUT_DIGEST, "INSERT INTO digests (digest, until_ms) VALUES ($1, $2)"
     " ON CONFLICT (digest) DO UPDATE SET until_ms = excluded.until_ms")

@@ -11,7 +11,8 @@ threaded_tests = []
 foreach name : ['kv', 'commit_delay', 'store_columns', 'store_content', 'store_queue', 'store_tables',
                 'store_txn', 'store_sqlite',
                 'store_faults', 'store_kill', 'log_vfs', 'store_model', 'store_threads', 'store_writer',
-                'store_fetch', 'store_shared', 'store_sums', 'store_lookup', 'store_batch']
+                'store_fetch', 'store_shared', 'store_sums', 'store_lookup', 'store_batch',
+                'store_numbered', 'store_watch']
   store_tests += {name: executable('test_' + name, 'test_' + name + '.c',
     dependencies: [dep_store_test], c_args: '-DRELEASED_STORE="' + released_store + '"')}
   has_threads = name in ['store_threads', 'store_writer', 'store_fetch']
@@ -29,7 +30,8 @@ on_server += executable('test_store_connections', 'test_store_connections.c',
 foreach name : ['test_store_numbers', 'test_store_cost']
   on_server += executable(name, name + '.c', dependencies: [dep_store_test])
 endforeach
-foreach name : ['columns', 'content', 'sums', 'queue', 'tables', 'lookup', 'batch', 'txn', 'model', 'kill']
+foreach name : ['columns', 'content', 'sums', 'queue', 'tables', 'lookup', 'batch', 'txn', 'model', 'kill',
+                'numbered']
   on_server += store_tests['store_' + name]
 endforeach
 test('store-postgresql', find_program('with-postgresql'), args: on_server, suite: 'postgresql',

@@ -403,8 +403,9 @@ static void store_without_partials_becomes_like_a_new_one(void **state)
 
     put_large(f, 1, 2, (uint64_t)3 * LIMIT_CHUNK);
     store_close(&f->store);
-    tamper(f, "DROP TABLE partials; DROP TABLE frames;"
-              "UPDATE meta SET value = 4 WHERE name = 'schema'");
+    tamper(f,
+           "DROP TABLE partials; DROP TABLE frames; DROP TABLE ms_entries; DROP TABLE ms_counters;"
+           "UPDATE meta SET value = 4 WHERE name = 'schema'");
     assert_int_equal(open_again(f, &f->store), X4_OK);
     assert_sound(f);
     assert_int_equal(count_items(f), 1);

@@ -17,7 +17,7 @@
 
 enum {
     PG_VALUES_MAX = 32,
-    PG_PREPARED_MAX = 96,
+    PG_PREPARED_MAX = 112,
     PG_TIMEOUT_MS = 10 * 1000,
     PG_POLL_MS = 100,
     PG_OID_BYTEA = 17,

@@ -175,8 +175,12 @@ static int leave_note(struct pg_connection *conn, int64_t epoch, const char *tex
     static const struct pg_statement put = {"ib", "INSERT INTO notes VALUES (" TOPIC
                                                   ", $1::TEXT::BYTEA, " UNTOLD ", $2)"
                                                   " ON CONFLICT DO NOTHING"};
+    static const struct pg_statement is_news = {
+        "i",
+        "SELECT NOT EXISTS (SELECT FROM notes WHERE topic = " TOPIC " AND name = $1::TEXT::BYTEA)"};
+    const int rc = pg_skip_numbers_if(conn, &is_news, PG_VALUES({epoch}));
 
-    return pg_run(conn, &put, PG_VALUES({epoch}, {.b = slice_str(text)}), NULL);
+    return rc ? rc : pg_run(conn, &put, PG_VALUES({epoch}, {.b = slice_str(text)}), NULL);
 }
 
 int pg_fence_node(struct engine_pg *e, struct pg_connection *conn, bool is_certain)

@@ -66,7 +66,8 @@ extern const struct pg_statement pg_poll_cluster; /* takes the epoch */
 int pg_poll_of(const PGresult *rows, struct arena *arena, struct store_poll *out);
 int pg_poll_now(struct engine *engine, struct arena *arena, struct store_poll *out);
 
-extern const struct engine_batch_ops pg_batch_ops; /* batch.c */
+extern const struct engine_batch_ops pg_batch_ops;       /* batch.c */
+extern const struct engine_numbered_ops pg_numbered_ops; /* numbered.c */
 
 /* ---- the engine's functions: records.c, content.c, batch.c ----------------------------------- */
 int pg_get_object(struct engine *engine, int64_t id, struct arena *arena, struct store_object *out);

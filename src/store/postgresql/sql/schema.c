@@ -82,7 +82,23 @@ static const char *const version_1[] = {
     NULL,
 };
 
-static const char *const *const steps[] = {version_1};
+/* The tables of store/numbered.h. Entries go with their delivery by a foreign key, so that this
+ * holds also for a node that has not yet noticed the step. */
+static const char *const version_2[] = {
+    "CREATE TABLE ms_counters (mailbox BYTEA PRIMARY KEY, last_number" ZERO ", last_delivery" ZERO
+    ", version" INT " DEFAULT 1, renamed_in" ZERO ") WITH (fillfactor = 50)",
+    "CREATE TABLE ms_entries (mailbox" OCTETS ", delivery_id" INT
+    " REFERENCES deliveries ON DELETE CASCADE, number" INT ", object_id" INT ", parent" INT
+    ", type" INT ", status" INT ", created_ms" INT ", summary" OCTETS
+    ", PRIMARY KEY (mailbox, number))",
+    "CREATE INDEX ms_entries_by_delivery ON ms_entries (delivery_id)",
+    "CREATE INDEX ms_entries_by_status ON ms_entries (" PG_MAILBOX_AGAIN ", status, (number + 0))",
+    "CREATE INDEX ms_entries_by_time ON ms_entries (" PG_MAILBOX_AGAIN
+    ", created_ms, (number + 0))",
+    NULL,
+};
+
+static const char *const *const steps[] = {version_1, version_2};
 const struct pg_schema pg_schema = {sizeof(steps) / sizeof(steps[0]), steps};
 
 #define VERSION      "(SELECT value FROM meta WHERE name = 'schema')"
@@ -205,6 +221,16 @@ int pg_check_schema(struct pg_connection *conn, const struct pg_schema *schema, 
     return pg_fail(conn, X4_ENOTFOUND, "no MTA has used this database yet");
 }
 
+/* A copy may be older than what users have seen. Tables that were never marked are new, or of
+ * release 0.2. */
+static int skip_numbers_in_copy(struct pg_connection *conn)
+{
+    static const struct pg_statement ask = {
+        "", "SELECT " PG_IS_COPIED " AND EXISTS (SELECT FROM meta WHERE name = 'original')"};
+
+    return pg_skip_numbers_if(conn, &ask, NULL);
+}
+
 int pg_adopt_copy(struct pg_connection *conn, const struct pg_schema *schema)
 {
     static const struct pg_statement ask = {"", "SELECT " PG_IS_COPIED};
@@ -214,6 +240,8 @@ int pg_adopt_copy(struct pg_connection *conn, const struct pg_schema *schema)
     if (rc || !is_copied)
         return rc;
     rc = pg_check_schema(conn, schema, &version);
+    if (!rc)
+        rc = skip_numbers_in_copy(conn);
     return rc ? rc : pg_run(conn, &pg_mark_original, NULL, NULL);
 }
 
@@ -309,6 +337,8 @@ int pg_join(struct pg_connection *conn, const struct pg_schema *schema, const ch
 
     if (rc == X4_ENOTFOUND)
         rc = create(conn, schema, true);
+    else if (!rc)
+        rc = skip_numbers_in_copy(conn);
     if (rc)
         return rc;
     lock_schema(conn);

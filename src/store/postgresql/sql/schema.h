@@ -35,3 +35,7 @@ int pg_repair_sequences(struct pg_connection *conn, int64_t *counter_floor);
 /* Was the connection's last X4_EEXIST caused by a sequence that gave a number in use, and not by a
  * real duplicate? */
 bool pg_drew_used_number(const struct pg_connection *conn);
+/* Asks whether the database may have been set back. If so, it begins a transaction that does what
+ * store_skip_numbers() describes. The caller ends that with what makes the answer "no". */
+int pg_skip_numbers_if(struct pg_connection *conn, const struct pg_statement *question,
+                       const union pg_value *values);

@@ -1,7 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Raises PostgreSQL sequences that are behind the numbers in use. No sequence can be trusted,
  * because logical replication does not copy them and operators set them by hand. It also finds the
- * value above which the counters for the ids of mailbox entries must go on. */
+ * value above which the counters for the ids of mailbox entries must go on, and raises
+ * those for their sequence numbers when the database has been set back. */
 #include "store/postgresql/sql/schema.h"
 
 /* clang-format off */
@@ -53,4 +54,28 @@ bool pg_drew_used_number(const struct pg_connection *conn)
 {
     return strstr(conn->text, "track_pkey") || strstr(conn->text, "events_new_pkey") ||
            strstr(conn->text, "doomed_pkey");
+}
+
+/* All mailboxes are searched from their beginning, because a copy may lack entries. Nodes that
+ * start together wait for each other at the floor (store/engine.h). */
+int pg_skip_numbers_if(struct pg_connection *conn, const struct pg_statement *question,
+                       const union pg_value *values)
+{
+    static const struct pg_statement has_table = {"",
+                                                  "SELECT to_regclass('ms_counters') IS NOT NULL"};
+    int64_t is_needed;
+    int rc = pg_run_int(conn, question, values, &is_needed);
+
+    if (!rc && is_needed)
+        rc = pg_run_int(conn, &has_table, NULL, &is_needed);
+    if (rc || !is_needed)
+        return rc;
+    /* clang-format off */
+    pg_send_once(conn, "SELECT set_config('lock_timeout', '8s', TRUE)");
+    pg_send_once(conn, "INSERT INTO ms_counters VALUES ('') ON CONFLICT (mailbox) DO UPDATE SET last_delivery = 0");
+    pg_send_once(conn, "UPDATE ms_counters SET version = version + 1, last_delivery = 0,"
+        " last_number = LEAST(2147483647, last_number + "
+        SQL_NUMBERS_SKIPPED("EXTRACT(EPOCH FROM now())::BIGINT * 1000") ")");
+    /* clang-format on */
+    return X4_OK;
 }

@@ -47,6 +47,10 @@
     " datname = current_database() AND pid <> pg_backend_pid() AND state = 'active'"               \
     " AND wait_event_type IS DISTINCT FROM 'Client'"
 
+enum { PG_NUMBERED_SCHEMA = 2 }; /* the version that has the tables of store/numbered.h */
+/* The mailbox in the further indexes of ms_entries, which a search by number must not choose. */
+#define PG_MAILBOX_AGAIN "(mailbox || ''::BYTEA)"
+
 /* See store_local_id(). */
 #define PG_LOCAL_ID "substr(mts_id, position(';'::BYTEA IN mts_id) + 1)"
 /* See store_scan_requests(); $1 is the epoch. */

@@ -49,6 +49,7 @@ enum { CHUNKS_AT_ONCE = 4 };
 #define NEW_SUMS(id, envelope, content)                                                            \
     "INSERT INTO notes SELECT " PG_SUMS_TOPIC ", " PG_SUMS_NAME(id) ", 9223372036854775807,"       \
     " int8send(" envelope ") || COALESCE(int8send(NULLIF(" content ", 0)), '')"
+#define OR_CHANGE_COUNTER " ON CONFLICT (mailbox) DO UPDATE SET version = ms_counters.version + 1, "
 #define CONTENT_OF(object_id) "(SELECT content FROM l WHERE l.object_id = " object_id ")"
 #define IS_UNUSED(items)                                                                           \
     " AND NOT EXISTS (SELECT FROM items WHERE object_id = o.id" items " OFFSET 0)"                 \

@@ -28,9 +28,9 @@ enum { PG_NEW_ITEM_AT = 5 };
 
 struct pg_write_statement {
     /* A letter for each of the first values, which says what it names: o an object, i an item, d a
-     * delivery, g a digest, e an entry, n a note, s the seq of a chunk. Rows that name the same
-     * thing keep their order; with a capital letter they also get separate statements. NULL: the
-     * row keeps its order with all others. */
+     * delivery, g a digest, e an entry, m a mailbox, n a note, s the seq of a chunk. Rows that name
+     * the same thing keep their order; with a capital letter they also get separate statements.
+     * NULL: the row keeps its order with all others. */
     const char *keys;
     struct pg_statement statement; /* if it takes arrays, it serves many rows at once */
     size_t rows_max;               /* for one statement; 0: any number */

@@ -133,7 +133,49 @@ STATEMENT(STMT_ADD_DELIVERIES, "o", {"IIIIIR",
 STATEMENT(STMT_DELETE_ITEMS, "io", {"I", "DELETE FROM items WHERE id = ANY ($1)"})
 STATEMENT(STMT_SET_READ, "d", {"ii", "UPDATE deliveries SET seen = $2 WHERE id = $1"})
 STATEMENT(STMT_DELETE_DELIVERIES, "do", {"I", "DELETE FROM deliveries WHERE id = ANY ($1)"})
-STATEMENT(STMT_MOVE_DELIVERIES, "", {"bb", "UPDATE deliveries SET mailbox = $2 WHERE mailbox = $1"})
+STATEMENT(STMT_MOVE_IN_SCHEMA_1, "", {"bb", "UPDATE deliveries SET mailbox = $2 WHERE mailbox = $1"})
+
+/* ---- numbered entries, and moves between mailboxes ---- */
+STATEMENT(STMT_SET_COUNTERS, "M", {"BR",
+    "WITH hit AS (INSERT INTO ms_counters (mailbox, {counter}) SELECT * FROM unnest($1, {counter:$#}) ORDER BY 1"
+    "  ON CONFLICT (mailbox) DO UPDATE SET {counter:# = excluded.#}"
+    "  WHERE ms_counters.version < excluded.version RETURNING 1)"
+    " SELECT" PG_UNLESS("COUNT(*) < cardinality($1)", PG_ESTALE, "changed meanwhile: counter of a mailbox", "NULL")
+    "FROM hit", {&record_counter}})
+/* The lock waits for another node that is deleting or moving the delivery, or makes that wait. */
+STATEMENT(STMT_PUT_NUMBERED, "md", {"BIR",
+    "INSERT INTO ms_entries (mailbox, delivery_id, {numbered})"
+    " SELECT * FROM unnest($1, $2, {numbered:$#}) n (mailbox, delivery_id)"
+    " WHERE mailbox = (SELECT mailbox FROM deliveries WHERE id = delivery_id FOR SHARE)", {&record_numbered}})
+/* Each entry is looked up by itself. A concurrent change would hide its row from an update by ctid,
+ * so the update is written as an insertion that always meets the locked row. */
+STATEMENT(STMT_RAISE_STATUS, "m", {"BII",
+    "INSERT INTO ms_entries (mailbox, delivery_id, number, status, object_id, parent, type, created_ms, summary)"
+    " SELECT box, delivery_id, wanted, raised, 0, 0, 0, 0, '' FROM (SELECT box, wanted, MAX(status) AS raised"
+    "  FROM unnest($1, $2, $3) u (box, wanted, status) GROUP BY 1, 2 ORDER BY 1, 2) n,"
+    " LATERAL (SELECT delivery_id FROM ms_entries WHERE mailbox = box AND number = wanted"
+    "  AND status + 0 < raised FOR NO KEY UPDATE) e"
+    " ON CONFLICT (mailbox, number) DO UPDATE SET status = excluded.status"})
+/* These four are separate, so that each sees the entries that were committed while the one before
+ * waited for its locks. */
+STATEMENT(STMT_RENAME_COUNTER, "mm", {"bbi",
+    "WITH former AS (INSERT INTO ms_counters (mailbox, renamed_in) VALUES ($1, $3)"
+    OR_CHANGE_COUNTER "renamed_in = $3 RETURNING last_number)"
+    " INSERT INTO ms_counters (mailbox, last_number) SELECT $2, last_number FROM former" OR_CHANGE_COUNTER
+    "last_number = GREATEST(ms_counters.last_number, excluded.last_number), last_delivery = 0"})
+STATEMENT(STMT_RENAME_NUMBERED, "mm", {"bb",
+    "WITH d AS (DELETE FROM ms_entries WHERE mailbox = $2 RETURNING 1)"
+    " UPDATE ms_entries SET mailbox = $2 WHERE mailbox = $1"
+    " AND (SELECT COUNT(*) FROM d) >= 0"}) /* so that the deletion comes first */
+/* The moved ids are from another counter of deliveries than $3, that of their new mailbox. It is
+ * raised above them, or a reader that goes on after one of them could miss the next delivery. */
+STATEMENT(STMT_MOVE_DELIVERIES, "mm", {"bbi",
+    "WITH moved AS (UPDATE deliveries SET mailbox = $2 WHERE mailbox = $1 RETURNING id),"
+    " c AS (INSERT INTO meta SELECT 'counter ' || $3, MAX(id) >> 12 FROM moved"
+    "  WHERE id < 9000000000000000000 HAVING COUNT(*) > 0"
+    "  ON CONFLICT (name) DO UPDATE SET value = GREATEST(meta.value, excluded.value))"
+    " INSERT INTO ms_counters SELECT $2 WHERE EXISTS (TABLE moved)" OR_CHANGE_COUNTER "last_delivery = 0"})
+STATEMENT(STMT_UNNUMBER_MAILBOXES, "m", {"B", "DELETE FROM ms_entries WHERE mailbox = ANY ($1)"})
 
 /* ---- contents of objects, and objects that are no longer used ---- */
 /* Gives an object the chunks that were received for it, and checks them as

@@ -5,7 +5,7 @@
 #include "clock/clock.h"
 #include "store/postgresql/write/write.h"
 
-enum { NUMBERING_MS = 100 };
+enum { NUMBERING_MS = 100, COUNTERS = 1024 };
 
 #define ADD_TO(group, id, ...)         pg_group_add(group, id, PG_VALUES(__VA_ARGS__), NULL)
 #define ADD(w, id, ...)                ADD_TO(&(w)->group, id, __VA_ARGS__)
@@ -135,22 +135,62 @@ static void put_delivery(struct pg_writer *w, const struct store_delivery *d)
     ADD_RECORD(w, STMT_PUT_DELIVERIES, d, {d->id}, {d->object_id});
 }
 
+static int64_t counter_of(struct slice mailbox)
+{
+    return (int64_t)(pg_hash(1, mailbox) % COUNTERS);
+}
+
 /* A delivery gets its id from a counter, which stays locked until the commit. Mailboxes are spread
  * over the counters below COUNTERS. For unordered deliveries each node uses one of the next
  * COUNTERS counters, so that nodes do not wait for each other. */
 static void add_delivery(struct pg_writer *w, int64_t epoch, const struct op_addition *a)
 {
-    enum { COUNTERS = 1024 };
     const struct store_delivery *d = &a->row;
 
     if (a->how == ADD_DELIVERED)
-        w->counter = (int64_t)(pg_hash(1, d->mailbox) % COUNTERS);
+        w->counter = counter_of(d->mailbox);
     else if (a->how == ADD_UNORDERED)
         w->counter = COUNTERS + epoch % COUNTERS;
     lock_object(w, d->object_id);
     ADD(w, STMT_LOCK_COUNTERS, {w->counter});
     ADD_RECORD(w, STMT_ADD_DELIVERIES, d, {d->object_id}, {w->counter}, {a->how == ADD_ATTACHED},
                {a->quota}, {w->counter_floor});
+}
+
+static void move_deliveries(struct engine_pg *e, const struct op_move *move)
+{
+    struct pg_writer *w = &e->writer;
+
+    if (e->schema_version < PG_NUMBERED_SCHEMA) {
+        ADD(w, STMT_MOVE_IN_SCHEMA_1, {.b = move->from}, {.b = move->to});
+        return;
+    }
+    ADD(w, STMT_MOVE_DELIVERIES, {.b = move->from}, {.b = move->to}, {counter_of(move->to)});
+    ADD(w, STMT_UNNUMBER_MAILBOXES, {.b = move->from});
+}
+
+static void rename_entries(struct engine_pg *e, const struct op_move *move)
+{
+    if (e->schema_version < PG_NUMBERED_SCHEMA)
+        return;
+    ADD(&e->writer, STMT_RENAME_COUNTER, {.b = move->from}, {.b = move->to}, {move->revision});
+    ADD(&e->writer, STMT_RENAME_NUMBERED, {.b = move->from}, {.b = move->to});
+}
+
+static int apply_numbered(struct engine_pg *e, const struct op *op)
+{
+    const struct store_numbered *entry = &op->u.numbered;
+    struct pg_writer *w = &e->writer;
+
+    if (e->schema_version < PG_NUMBERED_SCHEMA)
+        return pg_fail(&w->conn, X4_EUNSUPP, "the tables are still those of release 0.2");
+    if (op->kind == OP_SET_COUNTER)
+        ADD_RECORD(w, STMT_SET_COUNTERS, &op->u.counter, {.b = op->u.counter.mailbox});
+    else if (op->kind == OP_PUT_NUMBERED)
+        ADD_RECORD(w, STMT_PUT_NUMBERED, entry, {.b = entry->mailbox}, {entry->delivery_id});
+    else
+        ADD(w, STMT_RAISE_STATUS, {.b = entry->mailbox}, {entry->number}, {entry->status});
+    return X4_OK;
 }
 
 static void end_reference(struct pg_writer *w, enum pg_statement_id statement,
@@ -313,9 +353,11 @@ int pg_apply(struct engine *engine, const struct op *op)
     case OP_PUT_DELIVERY: put_delivery(w, &op->u.delivery); break;
     case OP_DELETE_DELIVERY: end_reference(w, STMT_DELETE_DELIVERIES, &op->u.gone); break;
     case OP_SET_READ: ADD(w, STMT_SET_READ, {op->u.flag.id}, {op->u.flag.read}); break;
-    case OP_MOVE_DELIVERIES:
-        ADD(w, STMT_MOVE_DELIVERIES, {.b = op->u.move.from}, {.b = op->u.move.to});
-        break;
+    case OP_MOVE_DELIVERIES: move_deliveries(pg_of(engine), &op->u.move); break;
+    case OP_RENAME_NUMBERED: rename_entries(pg_of(engine), &op->u.move); break;
+    case OP_SET_COUNTER:
+    case OP_PUT_NUMBERED:
+    case OP_RAISE_STATUS: return apply_numbered(pg_of(engine), op);
     case OP_PUT_DIGEST:
         ADD(w, op->u.digest.claim ? STMT_CLAIM_DIGESTS : STMT_PUT_DIGESTS,
             {.b = op->u.digest.digest}, {op->u.digest.until_ms});
