@@ -75,8 +75,18 @@ class Oracle:
         self.selector = selectors.DefaultSelector()
         self.selector.register(self.process.stdout, selectors.EVENT_READ)
         self.input = self.heard = b''
+        self.wait_compiled()
+
+    def wait_compiled(self):
         while self.line(COMPILE_SECONDS) != 'ready':
             pass
+
+    def add(self, name, source):
+        """Compiles a further module, whose types are then asked for as NAME:TYPE."""
+        (self.scratch / f'{name}.asn1').write_text(source, encoding='utf-8')
+        self.process.stdin.write(f'compile {name}\n'.encode())
+        self.process.stdin.flush()
+        self.wait_compiled()
 
     def place(self, source):
         name = source.stem.rpartition('_')[2]

@@ -3,6 +3,8 @@
 %%
 %% The modules' sources are in SCRATCH, where the compiled ones go. After "ready" each line of
 %% standard input "TYPE HEX" is answered with one line of JSON: {"ok": VALUE} or {"error": TEXT}.
+%% A TYPE is one of the module Oracle, or MODULE:TYPE. "compile MODULE" adds a module, and is
+%% answered with "ready".
 %% VALUE, canonical so that other decoders can be held against it:
 %%
 %%   SEQUENCE, SET       object by member names; CHOICE the same with one member
@@ -23,7 +25,7 @@ main([Scratch | Modules]) ->
     [compile(Scratch, Module) || Module <- Modules],
     ok = io:setopts([binary]),
     io:put_chars("ready\n"),
-    answer().
+    answer(Scratch).
 
 compile(Scratch, Module) ->
     Source = filename:join(Scratch, Module),
@@ -32,17 +34,23 @@ compile(Scratch, Module) ->
         Error -> io:format("~s: ~p~n", [Module, Error]), halt(1)
     end.
 
-answer() ->
+answer(Scratch) ->
     case io:get_line("") of
         eof -> ok;
+        <<"compile ", Module/binary>> ->
+            compile(Scratch, binary_to_list(string:trim(Module))),
+            io:put_chars("ready\n"),
+            answer(Scratch);
         Line ->
             [Type, Hex] = binary:split(string:trim(Line, trailing, "\n"), <<" ">>),
-            io:put_chars([decode(binary_to_atom(Type), unhex(Hex)), $\n]),
-            answer()
+            Names = [binary_to_atom(Name) || Name <- binary:split(Type, <<":">>)],
+            io:put_chars([decode(Names, unhex(Hex)), $\n]),
+            answer(Scratch)
     end.
 
-decode(Type, Octets) ->
-    try 'Oracle':decode(Type, Octets) of
+decode([Type], Octets) -> decode(['Oracle', Type], Octets);
+decode([Module, Type], Octets) ->
+    try Module:decode(Type, Octets) of
         {ok, Value} -> ["{\"ok\": ", json(Value), "}"];
         {error, Reason} -> refusal(Reason)
     catch

@@ -20,6 +20,21 @@ TELLING = rf'any _ws.expert.message matches r"(?-i)^(?!\Q{UNIDENTIFIED}\E$|.*TCP
 # sharkd reads a file twice, and the second time it looks for a transfer in the CONNECT and ACCEPT of an
 # X.410 mode.
 NOT_BY_REREADING = 'not ses.type in {13, 14} or any _ws.expert.message != "Internal error, zero-byte P1 PDU"'
+# The PDUs of P3 and P7 that tshark 4.0 cannot read, and all that it may say of each.
+BEYOND_TSHARK = {
+    # Of the submission port it knows neither the errors nor cancel-deferred-delivery.
+    'ros.errcode in {1..4, 7, 8, 11..13} or ros.opcode == 7':
+        'ROS: Dissector for OID 2.6.0.2.1 not implemented',
+    # It takes the implicit tags of a probe, and of its result, for explicit ones.
+    'p7.MSProbeSubmissionArgument_element': 'Malformed Packet|BER Error',
+    'p7.MSProbeSubmissionResult_element': 'BER Error: UTCTime expected',
+    # It reads the argument of register as that of 1994.
+    'p1.RegisterArgument_element': 'BER Error: (Unknown|Wrong) field',
+    # It does not know the parameters of auto-actions.
+    'p7.AutoActionRegistration_element': 'BER: Dissector for OID not|BER Error: This field lies beyond',
+}
+WITHIN_TSHARK = ' and '.join(f'not (({pdu}) and all _ws.expert.message matches "^({words})|TCP")'
+                             for pdu, words in BEYOND_TSHARK.items())
 CONNECT = b'\x0d'
 X410_MODE = bytes.fromhex('a0 03 80 01 00')  # the Mode-selector of X.226
 USER_DATA = b'\x61'  # Fully-encoded-data: presentation in normal mode
@@ -65,7 +80,8 @@ class Recording:
         path = self.path.with_suffix('.shown')
         pcap.write(path, self.contents[0], shown)
         last_followed = sum(len(one.packets) for one in followed)
-        suspect = f'({SUSPECT}) and {TELLING} and (frame.number <= {last_followed} or not ses.type == {DATA})'
+        suspect = (f'({SUSPECT}) and {TELLING} and {WITHIN_TSHARK} and '
+                   f'(frame.number <= {last_followed} or not ses.type == {DATA})')
         if not sharkd.shared().frames(path, f'{suspect} and ({NOT_BY_REREADING})'):
             return []
         rows = dissect(path, shown, suspect,

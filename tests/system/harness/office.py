@@ -6,19 +6,31 @@
         sent = office.p3('ann').submit([office.user('bob')])
         assert office.p3('bob').take().identifier == sent.identifier
 """
+import contextlib
+import sqlite3
+import subprocess
+
 import pytest
 
-from .mta import WAIT, spared
+from .api import Api
+from .ber import ia5, tlv
+from .mta import HANGS, WAIT, X400LOAD, spared, wait_for
 from .p1client import Transport
 from .p3client import P3Client
 from .p7client import P7Client
 from .rose import Failed, Refused
 from .site import Place, free_port, site
-from .tester import Tester
+from .tester import Tester, ipm
 
 PASSWORD = 'secret'
 HASH = '$y$j75$abcdefgh$uMUXG79B2cFpoAYyDccUnsaH/aGTyBYMlnQidzyag01'  # of it, at the least cost
 ADMITTED = {'password-hash': HASH, 'access': 'both'}  # attributes of a mailbox
+BOUND, REFUSED = 20700, 20702  # events
+
+
+def text_of(size):
+    """An IPM with a text of so many octets."""
+    return ipm(tlv(0xa0, tlv(0x31), ia5(''.join(f'{n:8}\r\n' for n in range(size // 10)))))
 
 
 def failure(operation, *arguments, **options):
@@ -35,19 +47,26 @@ def refusal(bind, *arguments, **options):
 
 
 class Terminals:
-    """Binds the users of a Place at one address. Keyword arguments go to the client, or else to its
-    transport."""
+    """Binds the users of a Place at one address. Keyword arguments are those of connect()."""
 
     def __init__(self, place, address, port):
         self.user, self.address, self.port = place.user, address, port
-        self.transports = []
+        self.clients = []
 
-    def connect(self, **options):
-        self.transports.append(Transport(self.address, self.port, timeout=WAIT / spared(), **options))
-        return self.transports[-1]
+    def __enter__(self):
+        return self
 
-    def bind(self, client, user, *more, password=PASSWORD, source=None, tls=None, **options):
-        return client(self.connect(source=source, tls=tls), **options).bind(self.user(user), password, *more)
+    def __exit__(self, *_):
+        self.close()
+
+    def connect(self, client, source=None, tls=None, **options):
+        """A client of that class that has not yet bound."""
+        transport = Transport(self.address, self.port, source, timeout=WAIT / spared(), tls=tls)
+        self.clients.append(client(transport, **options))
+        return self.clients[-1]
+
+    def bind(self, client, user, *more, password=PASSWORD, **options):
+        return self.connect(client, **options).bind(self.user(user), password, *more)
 
     def p3(self, user, *more, **options):
         return self.bind(P3Client, user, *more, **options)
@@ -56,8 +75,8 @@ class Terminals:
         return self.bind(P7Client, user, *more, **options)
 
     def close(self):
-        while self.transports:
-            self.transports.pop().close()
+        for client in self.clients:
+            client.close()
 
 
 class Office(Terminals):
@@ -86,6 +105,26 @@ class Office(Terminals):
 
     def fill(self, user, count):
         self.peer.transfer(*(self.peer.message([self.user(user)]) for _ in range(count)))
+
+    def flood(self, user, count):
+        """As fill(), but fast enough for thousands."""
+        there = self.peer.place
+        subprocess.run([X400LOAD, '--to', f'{self.address}:{self.here.port}', '--from', there.address,
+                        '-n', there.name, '-w', there.password, '-c', '8', '-m', str(count),
+                        '-O', there.user('tess'), '-R', self.user(user)], check=True, timeout=HANGS)
+
+    def wait_entries(self, user, count):
+        wait_for(lambda: len(self.mta.entries(user)) == count, f'{user} has exactly {count} entries')
+
+    def change(self, dn, attributes):
+        Api(self.mta).call('PATCH', f'/v1/objects{dn}', attributes)
+
+    @contextlib.contextmanager
+    def stopped_store(self):
+        """Stops x400d, and gives a transaction in its database."""
+        self.mta.stop()
+        with contextlib.closing(sqlite3.connect(self.mta.store / 'store.db')) as store, store:
+            yield store
 
     def transferred(self):
         """Waits until x400d has sent everything; gives what the neighbour has got since the last call."""

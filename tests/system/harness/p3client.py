@@ -2,7 +2,7 @@
 """A user agent that speaks P3, written from X.411's module MTSAbstractService, whose tags are implicit."""
 from . import received
 from .apdu import P22, To, orname
-from .ber import bits, ia5, integer, tlv
+from .ber import bits, ia5, integer, oid, printable, tlv
 from .rose import NULL, Association
 from .tester import ipm
 
@@ -27,6 +27,12 @@ NOTHING, ONLY_REPORTS, EVERYTHING = (bits(string, 0x81) for string in ('00', '10
 def name(address):
     """An address as Place.user() writes it, or an ORName that is encoded already."""
     return address if isinstance(address, bytes) else orname(address)
+
+
+def directory_name(common_name):
+    """An ORName without an address."""
+    return tlv(0x60, tlv(0x30),
+               tlv(0xa0, tlv(0x30, tlv(0x31, tlv(0x30, oid('2.5.4.3'), printable(common_name))))))
 
 
 def recipients(tag, addresses, request):
@@ -92,7 +98,8 @@ class UserAgent(Association):
                    recipients(0xa1, to, report), *more)
 
     def submission(self, to, *more, content=None, **options):
-        return tlv(0x30, self.envelope(to, *more, **options), tlv(0x04, ipm() if content is None else content))
+        return tlv(0x30, self.envelope(to, *more, **options),
+                   tlv(0x04, ipm() if content is None else content))
 
     def submit(self, to, *more, **options):
         return Submitted(self.call(SUBMISSION, MESSAGE_SUBMISSION, self.submission(to, *more, **options)))

@@ -35,7 +35,7 @@ CONTENT_TYPE, CREATION_TIME, STATUS, ENTRY_TYPE, INTENDED = map(general, (8, 11,
 ENVELOPE, IDENTIFIER, DELIVERY_TIME, SUBMISSION_TIME, ORIGINATOR = map(general, (18, 19, 20, 23, 27))
 OTHER_RECIPIENTS, PARENT, REPORT_LINES, PRIORITY, REPORT_ENVELOPE = map(general, (28, 29, 30, 31, 34))
 SEQUENCE_NUMBER, SUBJECT_IDENTIFIER, THIS_RECIPIENT = map(general, (39, 40, 41))
-THIS_IPM, SUBJECT = heading(1), heading(4)
+IPM_ENTRY_TYPE, THIS_IPM, SUBJECT = oid('2.6.1.6.0'), heading(1), heading(4)
 
 
 def tagged(number, *value):
@@ -113,7 +113,14 @@ def fetching(number, *attributes):
 
 def auto_action(kind, identifier, *parameter):
     """A member of register-MS."""
-    return tagged(0, tlv(0x31, tlv(0x30, kind, tagged(0, integer(identifier)), tagged(1, tlv(0x31, *parameter)))))
+    return tagged(0, tlv(0x31,
+                         tlv(0x30, kind, tagged(0, integer(identifier)), tagged(1, tlv(0x31, *parameter)))))
+
+
+def problems(error):
+    """Of a rose.Failed: its code, and each problem with the encoded type or number that has it."""
+    listed = list_in(error.parameter, 1 if error.code == SEQUENCE_NUMBER_ERROR else 0)
+    return error.code, [(number_in(one, 0), member(one, 1).encoded()) for one in listed]
 
 
 class Entry:
@@ -140,6 +147,10 @@ class P7Client(UserAgent):
 
     def __init__(self, transport, context=MS_ACCESS, syntaxes=SYNTAXES_88, **session):
         super().__init__(transport, context, syntaxes, **session)
+
+    def available(self):
+        """The attribute types of the store, after a bind with ASK_CONFIGURATION."""
+        return [one.encoded() for one in member(self.bound, 4).members]
 
     def summarize(self, *attributes, **which):
         requests = tagged(2, tlv(0x30, *attributes)) if attributes else b''

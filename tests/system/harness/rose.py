@@ -26,7 +26,7 @@ UNEXPECTED_RESULT, MISTYPED_RESULT, UNEXPECTED_ERROR = (2, 0), (2, 2), (3, 0)
 Pdu = collections.namedtuple('Pdu', 'kind context id code value')
 
 
-class Refused(Exception):
+class Refused(P1Error):
     """The bind was refused. error is the bind error, if the refusal has come that far."""
 
     def __init__(self, tsdu):
@@ -42,7 +42,7 @@ class Aborted(P1Error):
     """x400d has sent an ABORT."""
 
 
-class Failed(Exception):
+class Failed(P1Error):
     """An operation was answered with an error, whose code is a number, or a reject, whose code is a pair."""
 
     def __init__(self, pdu):
@@ -78,6 +78,7 @@ class Association:
         self.transport, self.context, self.versions, self.units = transport, context, versions, units
         self.contexts = dict(zip(syntaxes, itertools.count(3, 2)))
         self.identifiers = itertools.count(1)
+        self.heard = []  # every TSDU of x400d
         self.unread = []  # PDUs that came while a test waited for another
         self.segment_size = None  # if it is set, what is sent is cut into SPDUs of that size
         self.accept = self.aare = self.accepted = self.bound = None
@@ -92,6 +93,10 @@ class Association:
         """Without a word, as a terminal that is switched off."""
         self.transport.close()
 
+    def read(self):
+        self.heard.append(self.transport.receive())
+        return self.heard[-1]
+
     def connect(self, argument):
         external = tlv(0x28, BER_SYNTAX, integer(3), tlv(0xa0, tlv(0xb0, argument)))
         aarq = tlv(0x60, tlv(0xa1, oid(f'2.6.0.1.{self.context}')), tlv(0xbe, external))
@@ -104,7 +109,7 @@ class Association:
     def open(self, connect):
         """Afterwards accept has the session's parameters, accepted the syntaxes, and bound the result."""
         self.transport.send(connect)
-        answer = self.transport.receive()
+        answer = self.read()
         [(kind, body)] = items(answer)
         if kind != AC:
             self.close()
@@ -124,12 +129,13 @@ class Association:
             return
         for start in range(0, len(data), size):
             enclosure = (start == 0) | (start + size >= len(data)) << 1
-            self.transport.send(GT + item(1, item(PI_ENCLOSURE, bytes([enclosure]))) + data[start:start + size])
+            header = GT + item(1, item(PI_ENCLOSURE, bytes([enclosure])))
+            self.transport.send(header + data[start:start + size])
 
     def receive(self, is_wanted=lambda pdu: pdu.kind != INVOKE):
         """The next PDU that is wanted: unless told otherwise, the next answer."""
         while not (pdu := next(filter(is_wanted, self.unread), None)):
-            self.unread.append(read_pdu(self.transport.receive()))
+            self.unread.append(read_pdu(self.read()))
         self.unread.remove(pdu)
         return pdu
 
@@ -169,6 +175,6 @@ class Association:
     def release(self):
         """What x400d still sends before its DISCONNECT is kept in unread."""
         self.transport.send(item(FN, item(PI_USER_DATA, pdv(1, tlv(0x62, integer(0, 0x80))))))
-        while (tsdu := self.transport.receive())[0] != DN:
+        while (tsdu := self.read())[0] != DN:
             self.unread.append(read_pdu(tsdu))
         self.close()
