@@ -1,6 +1,6 @@
 lib_conf = static_library('conf',
   ['directory/address_index.c', 'directory/apply.c', 'directory/builder.c', 'directory/check.c',
-   'directory/check_accounts.c', 'directory/check_changes.c', 'directory/check_parties.c',
+   'directory/check_accounts.c', 'directory/check_changes.c', 'directory/check_parties.c', 'directory/check_users.c',
    'directory/contacts.c', 'directory/leaver.c', 'directory/diff.c', 'directory/diff_text.c', 'directory/directory.c',
    'directory/gateway.c', 'directory/gateway_explain.c', 'directory/history.c',
    'directory/internet_parties.c', 'directory/list_edit.c',

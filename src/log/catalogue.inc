@@ -605,7 +605,4 @@ EVENT(USER_PASSWORD_KEPT, 20706, WARNING, SECURITY,
 EVENT(USER_CONNECTION_LIMIT, 20707, WARNING, RESOURCE,
       "closing connection from {peer} to {local}: limit of {limit} connections of users reached (logged once)",
       "See who is bound (x400ctl user list), or raise max-user-connections.")
-EVENT(USER_PDU_REJECTED, 20708, WARNING, FIELD,
-      "association {association} with the user of {mailbox}: a PDU is rejected: {detail} (logged once)",
-      "Record the traffic, and read it with x400dump.")
 /* clang-format on */

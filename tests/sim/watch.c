@@ -311,7 +311,7 @@ static void remember_connectors(struct sim_world *world, const struct sim_node *
             break;
     }
     w->server.joined = joined(n->x400);
-    w->server.known = n->x400->last_number;
+    w->server.known = n->x400->all->last_association;
 }
 
 void sim_watch_reset(struct sim_watch *w)

@@ -107,6 +107,8 @@ static bool has_callable_host(const struct conf_object *connector)
 
 static void check_stack(const struct check *c, const struct slot *slot)
 {
+    if (conf_serves_users(&slot->object))
+        conf_check_users_stack(c->directory, slot, c->errors);
     if (conf_value(&slot->object, "client-private-key") &&
         !conf_value(&slot->object, "client-certificate"))
         WRONG(c, slot, "client-certificate", "missing, but there is a client-private-key");
@@ -188,10 +190,13 @@ static void check_collect(const struct check *c, const struct slot *slot)
 static void check_connector(const struct check *c, const struct slot *slot)
 {
     const struct conf_object *object = &slot->object;
+    const struct conf_object *stack = directory_follow(c->directory, object, "stack");
     unsigned evidence = conf_flags(object, "identify-by");
     struct conf_week week;
     enum conf_schedule schedule = conf_schedule(object, "schedule", &week);
 
+    if (stack && conf_serves_users(stack))
+        WRONG(c, slot, "stack", "%s serves users, not MTAs", conf_dn_leaf(stack->dn));
     check_authentication(c, slot);
     check_collect(c, slot);
     check_selectors(c, slot);
@@ -240,6 +245,7 @@ static void check_mailbox(const struct check *c, const struct slot *slot)
     const char *deputy = conf_str(o, "deputy");
     int64_t from, until;
 
+    conf_check_password_hash(slot, c->errors);
     if (deputy && conf_party_object(c->directory, o, deputy) == o)
         WRONG(c, slot, "deputy", "a mailbox cannot be its own deputy");
     if (conf_time(o, "away-from", false, &from) && conf_time(o, "away-until", true, &until) &&

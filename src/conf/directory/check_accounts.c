@@ -28,16 +28,23 @@ static bool has_role(const struct conf_object *account, const char *role)
     return strcmp(conf_enum_name(account, "role"), role) == 0;
 }
 
+void conf_check_password_hash(const struct slot *slot, struct conf_errors *errors)
+{
+    const char *hash = conf_str(&slot->object, "password-hash");
+
+    if (hash && *hash != '$')
+        refuse(slot, "password-hash", "must be a hash such as $y$..., not the password", errors);
+}
+
 void conf_check_account(const struct slot *slot, struct conf_errors *errors)
 {
     const struct conf_object *account = &slot->object;
-    const char *expires = conf_str(account, "expires"), *hash = conf_str(account, "password-hash");
+    const char *expires = conf_str(account, "expires");
     const char *key = conf_str(account, "totp-secret");
 
     if (expires && !is_day(expires))
         refuse(slot, "expires", "must be a day such as 2030-12-31", errors);
-    if (hash && *hash != '$')
-        refuse(slot, "password-hash", "must be a hash such as $y$..., not the password", errors);
+    conf_check_password_hash(slot, errors);
     if (key && key[strspn(key, "ABCDEFGHIJKLMNOPQRSTUVWXYZ234567")])
         refuse(slot, "totp-secret", "must be base 32: A to Z and 2 to 7, without padding", errors);
     if (conf_count(account, "wall-screens") > 0 &&

@@ -189,3 +189,7 @@ int conf_resolve_contact(const struct directory *directory, struct entry *entry,
 int conf_remap_contacts(const struct directory *directory, struct builder *copies,
                         struct conf_errors *errors);
 void conf_check_contact(const struct slot *slot, struct conf_errors *errors);
+void conf_check_users_stack(const struct directory *directory, const struct slot *slot,
+                            struct conf_errors *errors);
+/* Of an account or a mailbox. */
+void conf_check_password_hash(const struct slot *slot, struct conf_errors *errors);

@@ -42,6 +42,8 @@ const struct conf_object *conf_only_stack(const struct directory *directory,
 
     while ((server = directory_next_within(directory, site, CONF_SERVER, server))) {
         for (const struct conf_object *o = NULL; (o = next_below(directory, server->dn, o));) {
+            if (conf_serves_users(o))
+                continue;
             if (only)
                 return NULL;
             only = o;

@@ -29,6 +29,8 @@ bool conf_naming_init(struct conf_naming *naming, const struct directory *direct
 void conf_naming_init_like(struct conf_naming *naming, const struct directory *directory,
                            const struct conf_object *recipient);
 
+/* Does the stack listen only where no other machine can call? */
+bool conf_stack_is_on_loopback(const struct conf_object *stack);
 /* The stack that a new connector of the site takes; NULL if it has none, or several. */
 const struct conf_object *conf_only_stack(const struct directory *directory,
                                           const struct conf_object *site);

@@ -42,8 +42,8 @@ void directory_each_former_name(const struct directory *directory,
                                 void (*each)(void *ctx, const char *dn,
                                              const struct conf_object *successor),
                                 void *ctx);
-/* A text that stands for a connector whatever it is called, for digests that must outlast a rename.
- * Unless a rename has concerned the name, it is the DN itself. */
+/* A text that stands for a connector or mailbox whatever it is called, for digests and notes that
+ * must outlast a rename. Unless a rename has concerned the name, it is the DN itself. */
 const char *directory_lasting_name(const struct directory *directory, const char *dn);
 
 /* ---- for the store --------------------------------------------------------------------------- */

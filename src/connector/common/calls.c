@@ -17,10 +17,11 @@ int calls_init(struct connectors *all)
     return all->guard ? X4_OK : X4_ENOMEM;
 }
 
-void calls_configure(struct connectors *all, bool at_start)
+static struct guard_limits configured_limits(const struct connectors *all)
 {
     const struct conf_object *server = mta_server(all->mta);
-    const struct guard_limits limits = {
+
+    return (struct guard_limits){
         .connections = (unsigned)conf_int(server, "max-connections"),
         .unbound = (unsigned)conf_int(server, "max-unbound"),
         .source_unbound = (unsigned)conf_int(server, "max-unbound-per-source"),
@@ -28,8 +29,29 @@ void calls_configure(struct connectors *all, bool at_start)
         .block_ms = conf_int(server, "bind-block") * SECOND_MS,
         .block_max_ms = conf_int(server, "bind-block-max") * SECOND_MS,
     };
+}
 
-    guard_set_limits(all->guard, &limits);
+/* After a start all user agents call at once, often through one address, and each has to wait for
+ * its password to be checked. But one source never gets more than half of the connections. */
+void calls_expect_users(struct connectors *all, int64_t count)
+{
+    struct guard_limits limits = configured_limits(all);
+
+    limits.connections = (unsigned)conf_int(mta_server(all->mta), "max-user-connections");
+    if (count > limits.connections / 2)
+        count = limits.connections / 2;
+    if (count > limits.source_unbound)
+        limits.source_unbound = (unsigned)count;
+    limits.unbound += (unsigned)count;
+    guard_set_limits(all->guard, GUARD_USERS, &limits);
+}
+
+void calls_configure(struct connectors *all, bool at_start)
+{
+    const struct guard_limits limits = configured_limits(all);
+
+    guard_set_limits(all->guard, GUARD_MTAS, &limits);
+    calls_expect_users(all, 0);
     if (at_start)
         guard_blocks_load(all);
     else
@@ -37,14 +59,17 @@ void calls_configure(struct connectors *all, bool at_start)
 }
 
 static void tell_limit(struct connectors *all, const struct guard_verdict *v,
-                       const struct io_addr *remote, const struct io_addr *local)
+                       const struct guard_call *call, const struct io_addr *local)
 {
     char peer[IO_ADDR_TEXT];
     char own[IO_ADDR_TEXT];
 
-    io_addr_print(remote, true, peer);
+    io_addr_print(call->remote, true, peer);
     io_addr_print(local, true, own);
-    if (v->limit == GUARD_CONNECTIONS)
+    if (v->limit == GUARD_CONNECTIONS && call->callers == GUARD_USERS)
+        LOG_EVENT(all->log, connectors_wall(all), EVENT_USER_CONNECTION_LIMIT, EV_STR("peer", peer),
+                  EV_STR("local", own), EV_INT("limit", v->value));
+    else if (v->limit == GUARD_CONNECTIONS)
         LOG_EVENT(all->log, connectors_wall(all), EVENT_CONNECTION_LIMIT, EV_STR("peer", peer),
                   EV_STR("local", own), EV_INT("limit", v->value));
     else if (v->limit == GUARD_UNBOUND)
@@ -62,7 +87,7 @@ bool calls_admit(struct connectors *all, const struct guard_call *call, const st
         return false;
     guard_call(all->guard, call, verdict);
     if (verdict->acts && verdict->tell)
-        tell_limit(all, verdict, call->remote, local);
+        tell_limit(all, verdict, call, local);
     if (verdict->evict)
         verdict->evict->evict(verdict->evict);
     return verdict->take;

@@ -15,6 +15,8 @@ int calls_init(struct connectors *all); /* X4_ENOMEM */
 /* Gives the guard the server's limits. At the start this also restores the stored blocks; after a
  * change of the configuration it ends all blocks. */
 void calls_configure(struct connectors *all, bool at_start);
+/* Widens the limits for users, after calls_configure(), so that so many can bind at once. */
+void calls_expect_users(struct connectors *all, int64_t count);
 /* Returns true if the connection may be accepted, and the caller must then call guard_take().
  * Another connection may be closed to make way for it. */
 bool calls_admit(struct connectors *all, const struct guard_call *call, const struct io_addr *local,

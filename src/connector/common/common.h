@@ -64,9 +64,24 @@ struct connector_figures {
 bool connector_figures(const struct mta_queue *queue, struct connector_figures *out);
 /* Returns the state of a connector as the API's type Connector. */
 json_t *connectors_show(const struct connectors *all, const char *dn);
-/* This includes connections that have not bound yet. */
+/* Those with other MTAs. This includes connections that have not bound yet. */
 unsigned connectors_association_count(const struct connectors *all);
 json_t *connectors_associations(const struct connectors *all);
+
+/* The user agents at this node. */
+struct connector_users {
+    unsigned connections; /* with or without a bind */
+    unsigned bound;
+    unsigned mailboxes; /* that allow some access */
+};
+struct connector_users connectors_count_users(const struct connectors *all);
+/* Those who are bound, each a BoundUser of the API. mailbox is a DN, or NULL for all. */
+json_t *connectors_users(const struct connectors *all, const char *mailbox);
+/* The kinds' own metrics, as [{name, help, label, values: {value of the label: number}}]. The name
+ * of a counter ends in _total. */
+json_t *connectors_metrics(const struct connectors *all);
+/* The connections of MTAs and users together. */
+unsigned connectors_connection_count(const struct connectors *all);
 
 /* Makes the connector try now, whatever its retry timer says. X4_ESTATE: it is disabled, or its
  * schedule forbids it. X4_EBUSY: it may have no more associations. */
@@ -115,7 +130,7 @@ int connectors_load_pauses(struct connectors *all);
 
 /* ---- listeners and their guard (listen.c, calls.c) ------------------------------------------- */
 
-/* [{stack, local}] of the listeners that are open. */
+/* [{stack, local, serves}] of the listeners that are open. */
 json_t *connectors_listeners(const struct connectors *all);
 /* The member "addresses" of a Cluster of the API. */
 json_t *connectors_addresses(const struct connectors *all);

@@ -260,13 +260,13 @@ static void drain_step(void *ctx)
     struct connectors *all = ctx;
 
     drain_kinds(all, false);
-    if (connectors_association_count(all) && connectors_now(all) >= all->drain_until) {
+    if (connectors_connection_count(all) && connectors_now(all) >= all->drain_until) {
         LOG_EVENT(all->log, connectors_wall(all), EVENT_STOP_OVERDUE,
-                  EV_INT("count", connectors_association_count(all)),
+                  EV_INT("count", connectors_connection_count(all)),
                   EV_INT("seconds", connectors_stop_timeout_ms(all) / SECOND_MS));
         drain_kinds(all, true);
     }
-    if (connectors_association_count(all) || has_queues_to_give(all))
+    if (connectors_connection_count(all) || has_queues_to_give(all))
         all->io->ops->timer_set(all->drain_timer, DRAIN_MS);
     else if (all->drained)
         all->drained(all->drained_ctx);

@@ -31,6 +31,7 @@ struct connectors {
     struct io_timer *files_timer;
     struct list host_lookups;
     unsigned host_lookup_count;
+    uint32_t last_association; /* the number that any kind has last given to one */
     bool starting; /* in the first connectors_configure(), which may wait for the store */
 
     /* Other nodes change pauses, blocks and revocation lists in the store: see other_nodes.c. */

@@ -18,6 +18,7 @@ struct guard_source {
     struct list in_bucket;
     struct list in_age; /* in guard.unused, the longest unused first */
     struct io_addr network;
+    enum guard_callers callers;
     unsigned connections;
     unsigned unbound[2]; /* connections of unknown and of known callers */
     unsigned failures;
@@ -27,16 +28,21 @@ struct guard_source {
     int64_t acted_at[GUARD_LIMITS]; /* 0: never */
 };
 
-struct guard {
+/* What is kept for MTAs and for users separately. */
+struct group {
     struct guard_limits limits;
-    uint64_t secret;
-    struct list bucket[BUCKETS];
-    struct list unused;  /* sources without connections */
     struct list unbound; /* tickets of unknown callers */
     unsigned strangers;  /* length of unbound */
+    int64_t acted_at[GUARD_LIMITS];
+};
+
+struct guard {
+    struct group of[GUARD_CALLERS];
+    uint64_t secret;
+    struct list bucket[BUCKETS];
+    struct list unused; /* sources without connections */
     unsigned source_count;
     struct guard_source *admitted; /* between guard_call() and guard_take() */
-    int64_t acted_at[GUARD_LIMITS];
     int64_t tell_from; /* each event adds TELL_EACH_MS, up to TELL_BURST events ahead of now */
     struct guard_counters counters;
 };
@@ -61,13 +67,15 @@ struct guard *guard_new(uint64_t secret)
     for (size_t i = 0; i < BUCKETS; i++)
         list_init(&g->bucket[i]);
     list_init(&g->unused);
-    list_init(&g->unbound);
+    for (size_t i = 0; i < GUARD_CALLERS; i++)
+        list_init(&g->of[i].unbound);
     return g;
 }
 
-void guard_set_limits(struct guard *g, const struct guard_limits *limits)
+void guard_set_limits(struct guard *g, enum guard_callers callers,
+                      const struct guard_limits *limits)
 {
-    g->limits = *limits;
+    g->of[callers].limits = *limits;
 }
 
 /* ---- sources --------------------------------------------------------------------------------- */
@@ -125,7 +133,7 @@ static struct guard_source *source_of(struct guard *g, const struct guard_call *
     io_addr_network(call->remote, &network);
     bucket = bucket_of(g, &network);
     LIST_FOR(struct guard_source, known, bucket, in_bucket) {
-        if (!io_addr_same_host(&known->network, &network))
+        if (known->callers != call->callers || !io_addr_same_host(&known->network, &network))
             continue;
         if (call->now >= known->forget_at)
             clear(known);
@@ -137,6 +145,7 @@ static struct guard_source *source_of(struct guard *g, const struct guard_call *
     if (!s)
         return NULL;
     s->network = network;
+    s->callers = call->callers;
     list_push_back(bucket, &s->in_bucket);
     list_init(&s->in_age);
     list_push_back(&g->unused, &s->in_age);
@@ -151,6 +160,8 @@ void guard_source_print(const struct guard_ticket *ticket, char text[IO_ADDR_TEX
     io_addr_print(network, false, text);
     if (network->u.any.sa_family == AF_INET6)
         snprintf(text + strlen(text), IO_ADDR_TEXT - strlen(text), "/64");
+    if (ticket->callers == GUARD_USERS)
+        snprintf(text + strlen(text), IO_ADDR_TEXT - strlen(text), " (users)");
 }
 
 /* ---- calls ----------------------------------------------------------------------------------- */
@@ -168,7 +179,7 @@ static void act(struct guard *g, enum guard_limit limit, int64_t *acted_at,
 static void refuse_call(struct guard *g, enum guard_limit limit, struct guard_source *s,
                         const struct guard_call *call, struct guard_verdict *out)
 {
-    act(g, limit, s ? &s->acted_at[limit] : &g->acted_at[limit], call, out);
+    act(g, limit, s ? &s->acted_at[limit] : &g->of[call->callers].acted_at[limit], call, out);
     out->take = false;
 }
 
@@ -177,7 +188,8 @@ void guard_take(struct guard *g, const struct guard_call *call, const struct gua
 {
     struct guard_source *s = verdict->source;
 
-    *ticket = (struct guard_ticket){.source = s, .known = call->expected > 0, .unbound = true};
+    *ticket = (struct guard_ticket){
+        .source = s, .callers = call->callers, .known = call->expected > 0, .unbound = true};
     g->admitted = NULL;
     list_init(&ticket->link);
     list_remove(&s->in_age);
@@ -186,24 +198,26 @@ void guard_take(struct guard *g, const struct guard_call *call, const struct gua
     g->counters.unbound++;
     if (ticket->known)
         return;
-    list_push_back(&g->unbound, &ticket->link);
-    g->strangers++;
+    list_push_back(&g->of[call->callers].unbound, &ticket->link);
+    g->of[call->callers].strangers++;
 }
 
 /* Evicts the unknown caller that has been connected longest without a bind: a genuine MTA would
  * have sent one by then. */
 static void make_room(struct guard *g, const struct guard_call *call, struct guard_verdict *out)
 {
-    if (call->expected || g->strangers < g->limits.unbound)
+    if (call->expected || g->of[call->callers].strangers < g->of[call->callers].limits.unbound)
         return;
-    act(g, GUARD_UNBOUND, &g->acted_at[GUARD_UNBOUND], call, out);
-    out->value = g->limits.unbound;
-    out->evict = LIST_ITEM(g->unbound.next, struct guard_ticket, link);
+    act(g, GUARD_UNBOUND, &g->of[call->callers].acted_at[GUARD_UNBOUND], call, out);
+    out->value = g->of[call->callers].limits.unbound;
+    out->evict = LIST_ITEM(g->of[call->callers].unbound.next, struct guard_ticket, link);
 }
 
 static unsigned source_limit(const struct guard *g, const struct guard_call *call)
 {
-    return call->expected > g->limits.source_unbound ? call->expected : g->limits.source_unbound;
+    const unsigned usual = g->of[call->callers].limits.source_unbound;
+
+    return call->expected > usual ? call->expected : usual;
 }
 
 void guard_call(struct guard *g, const struct guard_call *call, struct guard_verdict *out)
@@ -211,9 +225,9 @@ void guard_call(struct guard *g, const struct guard_call *call, struct guard_ver
     struct guard_source *s;
 
     *out = (struct guard_verdict){.take = true};
-    if (call->connections >= g->limits.connections) {
+    if (call->connections >= g->of[call->callers].limits.connections) {
         refuse_call(g, GUARD_CONNECTIONS, NULL, call, out);
-        out->value = g->limits.connections;
+        out->value = g->of[call->callers].limits.connections;
         return;
     }
     s = source_of(g, call);
@@ -242,7 +256,7 @@ static void no_longer_unbound(struct guard *g, struct guard_ticket *ticket)
         return;
     ticket->unbound = false;
     list_remove(&ticket->link);
-    g->strangers -= !ticket->known;
+    g->of[ticket->callers].strangers -= !ticket->known;
     ticket->source->unbound[ticket->known]--;
     g->counters.unbound--;
 }
@@ -259,7 +273,7 @@ bool guard_bound(struct guard *g, struct guard_ticket *ticket)
 int64_t guard_failed(struct guard *g, struct guard_ticket *ticket, int64_t now)
 {
     struct guard_source *s = ticket->source;
-    const struct guard_limits *l = &g->limits;
+    const struct guard_limits *l = &g->of[ticket->callers].limits;
 
     g->counters.failed_binds++;
     s->failures++;
@@ -277,15 +291,15 @@ int64_t guard_failed(struct guard *g, struct guard_ticket *ticket, int64_t now)
 void guard_restore(struct guard *g, const struct guard_call *call, int64_t block_ms,
                    int64_t left_ms)
 {
-    const int64_t length = block_ms < g->limits.block_max_ms ? block_ms : g->limits.block_max_ms;
+    const struct guard_limits *l = &g->of[call->callers].limits;
+    const int64_t length = block_ms < l->block_max_ms ? block_ms : l->block_max_ms;
     const int64_t until = call->now + (left_ms < length ? left_ms : length);
     const int64_t forget_at = until + GUARD_FORGET_FACTOR * length;
-    struct guard_source *s =
-        g->limits.failures && call->now < forget_at ? source_of(g, call) : NULL;
+    struct guard_source *s = l->failures && call->now < forget_at ? source_of(g, call) : NULL;
 
     if (!s || (s->block_ms && s->blocked_until >= until))
         return;
-    s->failures = g->limits.failures + 1;
+    s->failures = l->failures + 1;
     s->block_ms = length;
     s->blocked_until = until;
     s->forget_at = forget_at;

@@ -3,12 +3,17 @@
  * blocked for a while because their binds failed. No single stranger can keep out others, and
  * strangers together cannot keep out configured peers.
  *
+ * User agents are counted apart from MTAs, with limits of their own, so that neither can keep the
+ * others out, even from the same address.
+ *
  * A source is an IPv4 address, or the /64 of an IPv6 address. Each limit is reported when it begins
  * to act, then only counted. Sans-I/O: now is monotonic milliseconds. */
 #pragma once
 
 #include "base/list.h"
 #include "io/io.h"
+
+enum guard_callers { GUARD_MTAS, GUARD_USERS, GUARD_CALLERS };
 
 enum guard_limit {
     GUARD_CONNECTIONS,    /* all connections */
@@ -39,6 +44,7 @@ struct guard;
 struct guard_ticket {
     struct list link; /* among the unbound, oldest first */
     struct guard_source *source;
+    enum guard_callers callers;
     bool known;
     bool unbound;
     void (*evict)(struct guard_ticket *ticket); /* closes it; set by its owner, for calls.c */
@@ -49,8 +55,9 @@ struct guard_call {
     /* How many associations the connectors that list an address of this source may have together.
      * 0: none lists it, the caller is a stranger. */
     unsigned expected;
-    unsigned connections; /* present number of connections */
+    unsigned connections; /* present number of connections of such callers */
     int64_t now;
+    enum guard_callers callers;
 };
 
 struct guard_verdict {
@@ -67,7 +74,8 @@ struct guard_verdict {
 struct guard *guard_new(uint64_t secret);
 /* All tickets must have been ended. */
 void guard_free(struct guard **g);
-void guard_set_limits(struct guard *g, const struct guard_limits *limits);
+void guard_set_limits(struct guard *g, enum guard_callers callers,
+                      const struct guard_limits *limits);
 /* Forgets all failures, because a new configuration may have removed their cause. */
 void guard_forgive(struct guard *g);
 
@@ -87,7 +95,7 @@ int64_t guard_failed(struct guard *g, struct guard_ticket *ticket, int64_t now);
 void guard_restore(struct guard *g, const struct guard_call *call, int64_t block_ms,
                    int64_t left_ms);
 void guard_end(struct guard *g, struct guard_ticket *ticket);
-/* The source of a ticket: "192.0.2.1", "2001:db8:1:2::/64". */
+/* The source of a ticket: "192.0.2.1", "2001:db8:1:2::/64", "192.0.2.1 (users)". */
 void guard_source_print(const struct guard_ticket *ticket, char text[IO_ADDR_TEXT]);
 
 /* May one more event about strangers be logged? So a flood cannot fill the log. */

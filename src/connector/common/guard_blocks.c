@@ -16,6 +16,10 @@
 
 enum { KEYS_MAX = 64 * 1024 };
 
+/* Release 0.2.0 passes over a note without the member "address", and so never blocks an MTA for
+ * what users have done. */
+static const char *const address_members[GUARD_CALLERS] = {"address", "users-address"};
+
 /* If there are too many keys, the oldest is forgotten, and its note is left to expire. */
 static void remember_key(struct guard_blocks *b, struct slice key)
 {
@@ -42,8 +46,8 @@ void guard_blocks_save(struct connectors *all, const struct guard_ticket *ticket
     io_addr_print(peer, false, address);
     guard_source_print(ticket, key);
     mta_note_put(txn, TOPIC, slice_str(key), until_ms + GUARD_FORGET_FACTOR * block_ms,
-                 json_pack(FORMAT, "address", address, "until", (json_int_t)until_ms, "length",
-                           (json_int_t)block_ms));
+                 json_pack(FORMAT, address_members[ticket->callers], address, "until",
+                           (json_int_t)until_ms, "length", (json_int_t)block_ms));
     remember_key(&all->blocks, slice_str(key));
     store_commit(&txn, NULL, NULL);
 }
@@ -84,13 +88,17 @@ static bool restore(void *ctx, const struct store_note *note)
     struct connectors *all = ctx;
     json_t *json = x4_json_parse(note->json);
     struct io_addr remote;
-    const struct guard_call call = {.remote = &remote, .now = connectors_now(all)};
+    const struct guard_call call = {.remote = &remote,
+                                    .now = connectors_now(all),
+                                    .callers = json_object_get(json, "address") ? GUARD_MTAS
+                                                                                : GUARD_USERS};
     json_int_t until_ms, block_ms;
     const char *address;
 
     remember_key(&all->blocks, note->key);
     if (json &&
-        !json_unpack(json, FORMAT, "address", &address, "until", &until_ms, "length", &block_ms) &&
+        !json_unpack(json, FORMAT, address_members[call.callers], &address, "until", &until_ms,
+                     "length", &block_ms) &&
         until_ms > 0 && block_ms > 0 && io_addr_parse(address, 0, &remote) == X4_OK)
         guard_restore(all->guard, &call, block_ms, until_ms - connectors_wall(all));
     json_decref(json);

@@ -376,8 +376,9 @@ json_t *connectors_listeners(const struct connectors *all)
     LIST_FOR(const struct connector_stack, s, &all->stacks, link) {
         LIST_FOR(const struct listener, l, &s->listeners, link) {
             if (l->io || l->shares)
-                json_array_append_new(list,
-                                      json_pack("{s:s, s:s}", "stack", s->dn, "local", l->text));
+                json_array_append_new(
+                    list, json_pack("{s:s, s:s, s:s*}", "stack", s->dn, "local", l->text, "serves",
+                                    conf_serves_users(s->object) ? "users" : NULL));
         }
     }
     return list;

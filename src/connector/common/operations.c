@@ -74,6 +74,44 @@ json_t *connectors_associations(const struct connectors *all)
     return list;
 }
 
+struct connector_users connectors_count_users(const struct connectors *all)
+{
+    struct connector_users count = {.connections = 0};
+
+    CONNECTORS_EACH_KIND(k, all) {
+        if (k->kind->count_users)
+            k->kind->count_users(k->state, &count);
+    }
+    return count;
+}
+
+json_t *connectors_users(const struct connectors *all, const char *mailbox)
+{
+    json_t *list = json_array();
+
+    CONNECTORS_EACH_KIND(k, all) {
+        if (k->kind->list_users)
+            k->kind->list_users(k->state, mailbox, list);
+    }
+    return list;
+}
+
+json_t *connectors_metrics(const struct connectors *all)
+{
+    json_t *list = json_array();
+
+    CONNECTORS_EACH_KIND(k, all) {
+        if (k->kind->list_metrics)
+            k->kind->list_metrics(k->state, list);
+    }
+    return list;
+}
+
+unsigned connectors_connection_count(const struct connectors *all)
+{
+    return connectors_association_count(all) + connectors_count_users(all).connections;
+}
+
 int connectors_open(struct connectors *all, const char *dn)
 {
     struct connector *c = connector_find(all, dn);

@@ -18,7 +18,7 @@ static struct x400_assoc *assoc_new(struct x400 *x)
         return NULL;
     a->x = x;
     list_init(&a->in_connector);
-    a->number = ++x->last_number;
+    a->number = ++x->all->last_association;
     a->idle_since = x400_now(x);
     if (link_init(&a->tcp_link, x->io, &link_user, a)) {
         free(a);
@@ -102,7 +102,7 @@ bool x400_assoc_incoming(void *state, struct connector_stack *s, struct io_conn 
         .window = LIMIT_WINDOW,
         .open_timeout_ms = (uint32_t)conf_int(server, "open-timeout") * 1000,
         .answer_timeout_ms = (uint32_t)conf_int(server, "answer-timeout") * 1000,
-        .connection_number = x->last_number + 1,
+        .connection_number = x->all->last_association + 1,
         .user_reference = conf_str(server, "mta-name"),
         .others = others,
         .resumes = true,

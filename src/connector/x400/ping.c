@@ -258,7 +258,7 @@ static int64_t look(void *ctx)
 static void connected(void *ctx)
 {
     struct x400_ping *p = ctx;
-    const struct x400_opening opening = {.number = ++p->x->last_number,
+    const struct x400_opening opening = {.number = ++p->x->all->last_association,
                                          .two_way = p->profile.two_way};
     struct io_addr local;
     int error;

@@ -11,7 +11,7 @@
 #include <stdlib.h>
 #include <sys/utsname.h>
 
-/* Without a connector this is the first stack of our server. False after an error reply. */
+/* Without a connector this is the first stack for MTAs. False after an error reply. */
 static bool find_subject(const struct mta *mta, const char *dn, struct conf_own_facts *out,
                          struct admin_reply *reply)
 {
@@ -24,11 +24,12 @@ static bool find_subject(const struct mta *mta, const char *dn, struct conf_own_
     }
     if (dn)
         out->stack = directory_follow(directory, out->connector, "stack");
-    while (!dn && (out->stack = directory_next(directory, CONF_STACK, out->stack)) &&
-           !conf_dn_is_below(out->stack->dn, mta_server(mta)->dn))
+    while (
+        !dn && (out->stack = directory_next(directory, CONF_STACK, out->stack)) &&
+        (!conf_dn_is_below(out->stack->dn, mta_server(mta)->dn) || conf_serves_users(out->stack)))
         ;
     if (!out->stack)
-        admin_reply_error(reply, X4_ESTATE, "this MTA has no stack, so nobody can call it");
+        admin_reply_error(reply, X4_ESTATE, "this MTA has no stack for MTAs, so none can call it");
     return out->stack != NULL;
 }
 

@@ -13,6 +13,7 @@
 #include "management/storage/removed_mailboxes.h"
 #include "mta/config/identifiers.h"
 #include "mta/config/settings.h"
+#include "mta/config/user_settings.h"
 #include "mta/routing/former_holder.h"
 #include "store/shared.h"
 #include "store/txn.h"
@@ -49,6 +50,8 @@ static void put_change(void *ctx, enum directory_change change, const struct con
         control_put_name(p->txn, p->request, (before ? before : after)->dn);
     if (before && before != p->renamed)
         mta_former_holder_note(p->txn, p->request->before, before, after, p->request->time_ms);
+    if (before && before != p->renamed && before->class_->id == CONF_MAILBOX)
+        user_settings_follow(p->txn, p->request->before, before, after);
     if (change == DIRECTORY_REMOVED && before->class_->id == CONF_CONNECTOR)
         mta_former_peer_note(p->mta, p->txn, before, p->request->time_ms);
     if (change == DIRECTORY_REMOVED && before->class_->id == CONF_ACCOUNT)

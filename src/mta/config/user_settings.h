@@ -25,7 +25,7 @@ enum { USER_SETTING_KEY = CONF_DN_MAX + 64 };
 struct slice user_setting_key(const struct directory *directory, const char *mailbox,
                               enum user_setting setting, char key[USER_SETTING_KEY]);
 /* Adds to the transaction of a change the deletion of what it makes void: all settings if the
- * mailbox is removed (after is NULL), and the user's password if the operator sets another.
- * directory is the one that has before. */
+ * mailbox is removed (after is NULL) or loses its password, and the user's password if the operator
+ * sets another. directory is the one that has before. */
 void user_settings_follow(struct store_txn *txn, const struct directory *directory,
                           const struct conf_object *before, const struct conf_object *after);

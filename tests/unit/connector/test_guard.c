@@ -36,7 +36,7 @@ static struct gate *gate_new(void)
     memset(&gate, 0, sizeof(gate));
     gate.guard = guard_new(1);
     gate.now = MINUTE;
-    guard_set_limits(gate.guard, &usual);
+    guard_set_limits(gate.guard, GUARD_MTAS, &usual);
     return &gate;
 }
 
@@ -312,7 +312,7 @@ static void zero_blocks_nobody(void **state)
 
     (void)state;
     limits.failures = 0;
-    guard_set_limits(g->guard, &limits);
+    guard_set_limits(g->guard, GUARD_MTAS, &limits);
     for (int i = 0; i < 100; i++)
         assert_int_equal(bind_badly(g, "192.0.2.1"), 0);
     gate_free(g);

@@ -194,7 +194,7 @@ declare namespace Api {
     warnings?: Problem[];
     /** Absent: stacks and connectors name no such file. */
     certificates?: CertificateFile[];
-    listeners: { stack: Dn; local: string }[];
+    listeners: { stack: Dn; local: string; serves?: 'users' }[];
     calls: {
       unbound: Integer;
       sources: Integer;

@@ -54,13 +54,13 @@ struct user_assoc {
 
 struct ms_bind_argument;
 struct ms_bind_result;
-struct p3_bind_result;
+struct p3_bind;
 
 /* A bind that has been authenticated. Ports may add to its result, with memory from the arena. The
  * members of the other protocol are NULL. */
 struct user_bind {
     struct arena *arena;
-    struct p3_bind_result *p3_result;
+    struct p3_bind *p3_result;
     const struct ms_bind_argument *ms_argument;
     struct ms_bind_result *ms_result;
 };
@@ -84,6 +84,8 @@ struct user_port {
      * user_wake(), and when a setting or the state of the node has changed. Returns the monotonic
      * time by which it must be called again, or INT64_MAX. */
     int64_t (*look)(struct user_assoc *a, void *state);
+    /* The octets that it holds of an argument that is still arriving, for receive-memory. */
+    size_t (*memory)(const void *state);
     /* The association has ended, and has left the list of its mailbox. The MTA is still there. */
     void (*close)(struct user_assoc *a, void *state);
     /* These free what a state holds, when nothing is retained any more. The MTA may be gone, and

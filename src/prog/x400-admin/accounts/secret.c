@@ -1,12 +1,10 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* The cryptography of signing in to the web console: makes random session tokens and SHA-256
- * digests with GnuTLS, checks the length of new passwords, and hashes and verifies passwords with
- * libcrypt. */
+ * digests with GnuTLS, and checks the length of new passwords. */
 #include "prog/x400-admin/accounts/secret.h"
 
 #include "text/utf8.h"
 
-#include <crypt.h>
 #include <gnutls/crypto.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -60,32 +58,4 @@ const char *password_objection(const char *password)
     if (rest.len > 0)
         return "the password is not UTF-8";
     return characters < 8 || characters > 120 ? "a password must have 8 to 120 characters" : NULL;
-}
-
-static bool hash_like(const char *password, const char *setting, char hash[PASSWORD_HASH_TEXT])
-{
-    struct crypt_data *data = calloc(1, sizeof(*data));
-    const char *result = data ? crypt_rn(password, setting, data, sizeof(*data)) : NULL;
-
-    snprintf(hash, PASSWORD_HASH_TEXT, "%s", result ? result : "");
-    free(data);
-    return *hash != '\0';
-}
-
-bool password_hash(const char *password, char hash[PASSWORD_HASH_TEXT])
-{
-    char setting[CRYPT_GENSALT_OUTPUT_SIZE];
-
-    return crypt_gensalt_rn("$y$", 0, NULL, 0, setting, sizeof(setting)) &&
-           hash_like(password, setting, hash);
-}
-
-bool password_fits(const char *password, const char *hash)
-{
-    char result[PASSWORD_HASH_TEXT];
-
-    if (*hash == '$' && hash_like(password, hash, result))
-        return secret_equal(result, hash);
-    password_hash(password, result);
-    return false;
 }

@@ -1,0 +1,8 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* The ports that serve the operations of P3 and P7. They are opened in this order. */
+#include "connector/user/user.h"
+
+const struct user_port *const user_ports[] = {
+    &user_password_port,
+    NULL,
+};

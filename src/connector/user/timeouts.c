@@ -1,0 +1,91 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* The reasons for which the node ends the association of a bound user, as one table. Silence is not
+ * among them, because terminals wait for days; TCP's keepalive finds those that are dead. ROSE has
+ * the timeouts for half a PDU and for the answers to our invocations. */
+#include "base/units.h"
+#include "connector/user/user.h"
+
+enum { FROZEN_MS = 40 * SECOND_MS }; /* more than a failover of the database takes */
+
+#define AT_ONCE INT64_MIN
+#define NEVER   INT64_MAX
+
+static int64_t reader_until(const struct user_connection *c)
+{
+    const int64_t since = c->base.link.unread_since;
+
+    return since == NEVER ? NEVER
+                          : since + conf_int(mta_server(c->base.mta), "answer-timeout") * SECOND_MS;
+}
+
+/* Only the initiator can release, and users never leave by themselves. */
+static int64_t leaving_until(const struct user_connection *c)
+{
+    const struct link *link = &c->base.link;
+
+    if (!c->leave_by)
+        return NEVER;
+    return rose_is_idle(link->rose) && !rose_output(link->rose).len ? AT_ONCE : c->leave_by;
+}
+
+static int64_t frozen_until(const struct user_connection *c)
+{
+    return c->users->node_state == MTA_NODE_FROZEN ? c->users->node_state_since + FROZEN_MS : NEVER;
+}
+
+static int64_t fenced_until(const struct user_connection *c)
+{
+    return c->users->node_state == MTA_NODE_FENCED ? AT_ONCE : NEVER;
+}
+
+/* Users have a receive-memory of their own. Beyond it, those go who have more than their share. */
+static int64_t memory_until(const struct user_connection *c)
+{
+    const struct users *users = c->users;
+    uint64_t limit;
+
+    if (!c->receiving)
+        return NEVER;
+    limit = (uint64_t)conf_int(mta_server(c->base.mta), "receive-memory") * MIB;
+    return users->receiving > limit && c->receiving > limit / users->connection_count ? AT_ONCE
+                                                                                      : NEVER;
+}
+
+static const struct {
+    int64_t (*until)(const struct user_connection *c);
+    const char *why;
+} timeouts[] = {
+    {fenced_until, "this node was taken for dead"},
+    {frozen_until, "the database does not answer"},
+    {leaving_until, "this node drains or stops"},
+    {reader_until, "the user agent does not read"},
+    {memory_until, "the unfinished PDUs of all users exceed receive-memory"},
+};
+
+static void measure_memory(struct user_connection *c)
+{
+    struct users *users = c->users;
+
+    users->receiving -= c->receiving;
+    c->receiving = rose_is_unfinished(c->base.link.rose) ? rose_memory(c->base.link.rose) : 0;
+    for (size_t i = 0; c->receiving && users->ports[i]; i++) {
+        if (c->open_ports & 1u << i && users->ports[i]->memory)
+            c->receiving += users->ports[i]->memory(c->port_states[i]);
+    }
+    users->receiving += c->receiving;
+}
+
+const char *user_must_go(struct user_connection *c, int64_t *ask_at)
+{
+    const int64_t now = connectors_now(c->base.all);
+
+    measure_memory(c);
+    for (size_t i = 0; i < sizeof(timeouts) / sizeof(timeouts[0]); i++) {
+        const int64_t until = timeouts[i].until(c);
+
+        if (until <= now)
+            return timeouts[i].why;
+        *ask_at = until < *ask_at ? until : *ask_at;
+    }
+    return NULL;
+}

@@ -1,0 +1,18 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* Hashes and verifies the passwords of the console's accounts and of mailboxes, with libcrypt. One
+ * hash takes 16 MiB and tens of milliseconds, so callers limit how many run at once, and keep them
+ * away from an event loop. Any thread may call these functions. */
+#pragma once
+
+#include "base/slice.h"
+
+enum { PASSWORD_HASH_TEXT = 384 };
+
+/* Hashes with yescrypt and a new salt. Returns false if there is no memory. */
+bool password_hash(const char *password, char hash[PASSWORD_HASH_TEXT]);
+/* Checks a password against its hash. That takes as long without a usable hash as with one, so that
+ * the duration does not show whether an account exists. */
+bool password_fits(const char *password, const char *hash);
+
+/* Returns why this cannot be the new password of a mailbox, or NULL if it can. */
+const char *mailbox_password_objection(struct slice password);
