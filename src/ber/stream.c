@@ -46,7 +46,7 @@ static int end(struct ber_stream *s, struct ber_token *out)
 /* ---- headers --------------------------------------------------------------------------------- */
 
 /* Takes a header, of which a part may have come before. */
-static int take_header(struct ber_stream *s, struct slice *in, struct ber_header *h)
+static inline int take_header(struct ber_stream *s, struct slice *in, struct ber_header *h)
 {
     size_t before = s->header_len;
     struct slice more = slice_sub(*in, 0, sizeof(s->header) - before);
@@ -63,6 +63,7 @@ static int take_header(struct ber_stream *s, struct slice *in, struct ber_header
     }
     *in = slice_from(*in, h->header_len - before);
     s->header_len = 0;
+    s->last_header_len = (uint8_t)h->header_len;
     return X4_OK;
 }
 
@@ -97,6 +98,65 @@ static int on_header(struct ber_stream *s, struct slice *in, struct ber_token *o
     return end(s, out);
 }
 
+/* ---- a TLV as it is -------------------------------------------------------------------------- */
+
+uint64_t ber_stream_pass_raw(struct ber_stream *s)
+{
+    s->is_raw = true;
+    s->raw_header_due = true;
+    s->raw_open = top(s)->indefinite;
+    s->raw_left = top(s)->left;
+    if (s->raw_open || s->raw_left > UINT64_MAX - BER_STREAM_HEADER)
+        return UINT64_MAX;
+    return s->last_header_len + s->raw_left;
+}
+
+/* Follows the headers within an indefinite length, to find its end. */
+static int take_raw_header(struct ber_stream *s, struct slice *in)
+{
+    struct ber_header h;
+    int error = take_header(s, in, &h);
+
+    if (error)
+        return error;
+    if (h.header_len > room(s) || h.len > room(s) - h.header_len)
+        return X4_ESYNTAX;
+    if (h.tag == 0 && (h.constructed || h.len != 0))
+        return X4_ESYNTAX;
+    advance(s, h.header_len);
+    s->raw_left = h.len;
+    if (h.tag == 0)
+        s->raw_open--;
+    if (h.indefinite)
+        s->raw_open++;
+    return s->raw_open > LIMIT_BER_DEPTH ? X4_ELIMIT : X4_OK;
+}
+
+static int next_raw(struct ber_stream *s, struct slice *in, struct ber_token *out)
+{
+    int error = X4_OK;
+
+    make_token(s, BER_TOKEN_CONTENTS, out);
+    if (s->raw_header_due) {
+        s->raw_header_due = false;
+        out->octets = slice_make(s->header, s->last_header_len);
+    } else if (s->raw_left == 0 && s->raw_open == 0) {
+        s->is_raw = false;
+        error = end(s, out);
+    } else if (in->len == 0) {
+        error = X4_EAGAIN;
+    } else if (s->raw_left == 0) {
+        error = take_raw_header(s, in);
+        out->octets = slice_make(s->header, s->last_header_len);
+    } else {
+        out->octets = s->raw_left < in->len ? slice_sub(*in, 0, (size_t)s->raw_left) : *in;
+        s->raw_left -= out->octets.len;
+        advance(s, out->octets.len);
+        *in = slice_from(*in, out->octets.len);
+    }
+    return error;
+}
+
 /* ---- tokens ---------------------------------------------------------------------------------- */
 
 static int contents(struct ber_stream *s, struct slice *in, struct ber_token *out)
@@ -112,6 +172,8 @@ static int contents(struct ber_stream *s, struct slice *in, struct ber_token *ou
 
 int ber_stream_next(struct ber_stream *s, struct slice *in, struct ber_token *out)
 {
+    if (s->is_raw)
+        return next_raw(s, in, out);
     if (s->depth > 0 && !top(s)->indefinite && top(s)->left == 0)
         return end(s, out);
     if (in->len == 0)
@@ -124,4 +186,11 @@ int ber_stream_next(struct ber_stream *s, struct slice *in, struct ber_token *ou
 bool ber_stream_is_idle(const struct ber_stream *s)
 {
     return s->depth == 0 && s->header_len == 0;
+}
+
+void ber_put_indefinite(struct buf *out, uint32_t tag)
+{
+    ber_put_header(out, tag, true, 0);
+    if (!out->error)
+        out->p[out->len - 1] = 0x80; /* X.690 8.1.3.6.1 */
 }

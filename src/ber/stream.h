@@ -33,10 +33,23 @@ struct ber_stream {
     unsigned depth;
     uint8_t header[BER_STREAM_HEADER]; /* the beginning of one that is not complete */
     size_t header_len;
+    uint8_t last_header_len; /* of the complete one that is still in header */
+    /* The innermost TLV, if ber_stream_pass_raw() was called for it. */
+    bool is_raw;
+    bool raw_header_due;
+    unsigned raw_open; /* indefinite lengths that have not ended, with its own */
+    uint64_t raw_left; /* octets before the next header */
 };
 
 /* Takes what the next token needs off the front of *in. X4_EAGAIN: *in is used up, and there is no
  * whole token yet. X4_ESYNTAX, X4_ELIMIT (depth, header): the stream is of no use any more. */
 int ber_stream_next(struct ber_stream *s, struct slice *in, struct ber_token *out);
+/* Call this after a BEGIN token. That TLV is not taken apart: all of its octets, with its header,
+ * come as CONTENTS tokens before its END. They are valid until the next call. Only indefinite
+ * lengths are looked into. Returns the number of these octets, or UINT64_MAX if it is not known. */
+uint64_t ber_stream_pass_raw(struct ber_stream *s);
 /* Is nothing begun that has not ended? */
 bool ber_stream_is_idle(const struct ber_stream *s);
+
+/* For writing as octets come: appends the header of a constructed TLV of indefinite length. */
+void ber_put_indefinite(struct buf *out, uint32_t tag);

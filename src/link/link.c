@@ -6,6 +6,7 @@
 #include "link/link.h"
 
 #include "base/error.h"
+#include "link/driver.h"
 
 enum {
     KIB = 1024,
@@ -34,7 +35,7 @@ static void receive_octets(struct link *l, struct slice octets, struct buf *plai
     l->received += octets.len;
     if (l->tls)
         tls_input(l->tls, octets, plain);
-    stack_input(l->stack, l->tls ? buf_view(plain) : octets, now(l));
+    l->driver->input(l, l->tls ? buf_view(plain) : octets, now(l));
 }
 
 static bool write_tcp(struct link *l, struct slice octets)
@@ -49,7 +50,7 @@ static bool write_tcp(struct link *l, struct slice octets)
 /* Passes output of the stack and of TLS to TCP. False: there is none, or TCP accepts no more. */
 static bool send_octets(struct link *l)
 {
-    struct slice octets = l->stack ? stack_output(l->stack) : SLICE_NONE;
+    struct slice octets = l->driver ? l->driver->output(l) : SLICE_NONE;
     bool written;
 
     if (!l->conn || l->blocked)
@@ -62,7 +63,7 @@ static bool send_octets(struct link *l)
         written = write_tcp(l, octets);
     }
     if (octets.len)
-        stack_sent(l->stack, octets.len);
+        l->driver->sent(l, octets.len);
     return written;
 }
 
@@ -80,10 +81,10 @@ static void close_connection(struct link *l)
  * that. */
 static bool end_with_tls(struct link *l)
 {
-    if (!l->tls || !l->conn || !l->stack || !has_tls_ended(l))
+    if (!l->tls || !l->conn || !l->driver || !has_tls_ended(l))
         return false;
     close_connection(l);
-    stack_closed(l->stack, now(l));
+    l->driver->closed(l, now(l));
     return true;
 }
 
@@ -91,11 +92,15 @@ static bool end_with_tls(struct link *l)
 
 static void pause_or_read(struct link *l)
 {
-    const bool paused = l->held || l->unheard || l->deferring;
+    const bool paused = l->held || l->unheard || l->deferring || l->behind;
 
-    if (paused != l->paused && l->conn)
-        l->io->ops->pause(l->conn, paused);
+    if (paused == l->paused)
+        return;
     l->paused = paused;
+    if (l->conn)
+        l->io->ops->pause(l->conn, paused);
+    if (l->driver && l->driver->pause_changed)
+        l->driver->pause_changed(l, now(l));
 }
 
 void link_hold(struct link *l, bool held)
@@ -118,7 +123,7 @@ static void check_reader(struct link *l)
     const size_t waiting = l->conn ? l->io->ops->write(l->conn, SLICE_NONE) : 0;
     const uint64_t taken = l->sent - waiting;
 
-    l->unheard = l->blocked && stack_output(l->stack).len > UNREAD_MAX;
+    l->unheard = l->blocked && !l->driver->is_duplex && l->driver->output(l).len > UNREAD_MAX;
     pause_or_read(l);
     if (waiting == 0)
         l->unread_since = INT64_MAX;
@@ -131,21 +136,20 @@ static void check_reader(struct link *l)
 
 /* ---- work ------------------------------------------------------------------------------------ */
 
-static bool next_event(struct link *l, struct stack_event *event)
+static bool deliver_event(struct link *l)
 {
-    if (!l->stack || l->over || l->deferring)
+    if (!l->driver || l->over || l->deferring)
         return false;
     /* Sending the output may make room for the next segment. */
-    return stack_next(l->stack, event) || (send_octets(l) && stack_next(l->stack, event));
+    return l->driver->deliver(l) || (send_octets(l) && l->driver->deliver(l));
 }
 
 static int64_t look(struct link *l)
 {
-    int64_t at = l->user->look ? l->user->look(l->ctx) : INT64_MAX;
+    const int64_t user_at = l->user->look ? l->user->look(l->ctx) : INT64_MAX;
+    const int64_t stack_at = l->driver ? l->driver->deadline(l) : INT64_MAX;
 
-    if (l->stack && stack_deadline(l->stack) < at)
-        at = stack_deadline(l->stack);
-    return at;
+    return stack_at < user_at ? stack_at : user_at;
 }
 
 static void set_timer(struct link *l, int64_t at)
@@ -158,23 +162,23 @@ static void set_timer(struct link *l, int64_t at)
 /* Handles events and sends output until there is nothing more to do. */
 static void work(struct link *l)
 {
-    struct stack_event event;
     int64_t at = INT64_MAX;
 
     do {
         l->due = false;
-        while (next_event(l, &event)) {
-            l->over = stack_event_is_last(event.type);
-            l->user->event(l->ctx, &event);
-        }
+        while (deliver_event(l))
+            continue;
+        l->behind = l->deferring;
         /* The deferred events will outlive the input buffer. Giving the stack empty input makes it
          * copy what it has borrowed from there. */
-        if (l->deferring)
-            stack_input(l->stack, SLICE_LIT(""), now(l));
-        if (l->stack)
+        if (l->deferring && l->driver)
+            l->driver->input(l, SLICE_LIT(""), now(l));
+        if (l->driver)
             check_reader(l);
         if (!l->over)
             at = look(l);
+        else if (l->driver && l->driver->is_duplex)
+            l->blocked = false;
     } while (send_octets(l) || l->due || end_with_tls(l));
     if (l->over)
         l->user->ended(l->ctx);
@@ -200,8 +204,8 @@ static void on_timer(void *ctx)
 {
     struct link *l = ctx;
 
-    if (l->stack)
-        stack_timeout(l->stack, now(l));
+    if (l->driver && l->driver->timeout)
+        l->driver->timeout(l, now(l));
     work(l);
 }
 
@@ -248,8 +252,8 @@ static void on_closed(void *ctx, int error, const char *text)
     l->conn = NULL; /* already closed */
     if (l->user->closed)
         l->user->closed(l->ctx, error, text ? text : x4_strerror(error));
-    if (l->stack)
-        stack_closed(l->stack, now(l));
+    if (l->driver)
+        l->driver->closed(l, now(l));
     else
         l->over = true;
     work(l);
@@ -280,19 +284,41 @@ int link_connect(struct link *l, const struct io_connect_params *params)
 int link_open(struct link *l, const struct stack_params *params, struct slice bind)
 {
     l->stack = stack_new(params);
-    return l->stack ? stack_open(l->stack, bind, now(l)) : X4_ENOMEM;
-}
-
-int link_accept(struct link *l, struct io_conn *conn, const struct stack_params *params)
-{
-    l->stack = stack_new(params);
     if (!l->stack)
         return X4_ENOMEM;
+    l->driver = &link_rtse_driver;
+    return stack_open(l->stack, bind, now(l));
+}
+
+int link_open_rose(struct link *l, const struct rose_params *params, struct slice bind)
+{
+    l->rose = rose_new(params);
+    if (!l->rose)
+        return X4_ENOMEM;
+    l->driver = &link_rose_driver;
+    return rose_bind(l->rose, bind);
+}
+
+static int take_connection(struct link *l, struct io_conn *conn, const struct link_driver *driver)
+{
+    l->driver = driver;
     l->conn = conn;
     l->ungreeted = l->user->greeted != NULL;
     l->io->ops->accept(conn, &callbacks, l);
     link_wake(l); /* starts the timeout for the caller's first PDU */
     return X4_OK;
+}
+
+int link_accept(struct link *l, struct io_conn *conn, const struct stack_params *params)
+{
+    l->stack = stack_new(params);
+    return l->stack ? take_connection(l, conn, &link_rtse_driver) : X4_ENOMEM;
+}
+
+int link_accept_rose(struct link *l, struct io_conn *conn, const struct rose_params *params)
+{
+    l->rose = rose_new(params);
+    return l->rose ? take_connection(l, conn, &link_rose_driver) : X4_ENOMEM;
 }
 
 void link_reset(struct link *l)
@@ -309,6 +335,8 @@ void link_free(struct link *l)
     if (l->timer)
         l->io->ops->timer_free(&l->timer);
     stack_free(&l->stack);
+    rose_free(&l->rose);
+    l->driver = NULL;
 }
 
 /* ---- the connection -------------------------------------------------------------------------- */
@@ -342,6 +370,7 @@ int link_secure(struct link *l, const struct tls_bundle *identity, enum tls_role
     const struct tls_params params = {.identity = identity,
                                       .role = role,
                                       .only_1_3 = only_1_3,
+                                      .anonymous_client = l->user->anonymous_caller,
                                       .check = role == TLS_CLIENT ? l->user->check
                                                                   : l->user->check_caller,
                                       .ctx = l->ctx};
@@ -352,7 +381,7 @@ int link_secure(struct link *l, const struct tls_bundle *identity, enum tls_role
 
 bool link_is_shaking(const struct link *l)
 {
-    return l->tls && !tls_peer(l->tls);
+    return l->tls && !tls_has_shaken(l->tls);
 }
 
 bool link_tls_failed(const struct link *l, struct tls_verdict *verdict)

@@ -66,6 +66,7 @@ struct link {
     bool unheard;   /* the peer does not read, so we do not read from it */
     bool held;      /* the user has stopped reading */
     bool deferring; /* the user takes no events for now */
+    bool behind;    /* events were deferred; new input would pile up until they are handled */
     bool ungreeted; /* accepted, and nothing has come yet */
     bool paused;
     bool due; /* work must be done once more */

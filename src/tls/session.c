@@ -88,10 +88,19 @@ static int on_certificates(X509_STORE_CTX *shown, void *unused)
 
 /* ---- life ------------------------------------------------------------------------------------ */
 
+static bool use_identity(SSL_CTX *c, const struct tls_bundle *identity)
+{
+    bool ok = SSL_CTX_use_certificate(c, tls_bundle_certificate(identity, 0)) &&
+              SSL_CTX_use_PrivateKey(c, identity->key);
+
+    for (int i = 1; ok && tls_bundle_certificate(identity, i); i++)
+        ok = SSL_CTX_add1_chain_cert(c, tls_bundle_certificate(identity, i));
+    return ok;
+}
+
 SSL_CTX *tls_context_new(const struct tls_bundle *identity)
 {
     SSL_CTX *c = SSL_CTX_new(TLS_method());
-    bool ok;
 
     if (!c)
         return NULL;
@@ -102,12 +111,8 @@ SSL_CTX *tls_context_new(const struct tls_bundle *identity)
     SSL_CTX_set_max_cert_list(c, CHAIN_MAX);
     SSL_CTX_set_verify(c, SSL_VERIFY_PEER | SSL_VERIFY_FAIL_IF_NO_PEER_CERT, NULL);
     SSL_CTX_set_cert_verify_callback(c, on_certificates, NULL);
-    ok = tls_policy_apply(c) && SSL_CTX_set_num_tickets(c, 0) &&
-         SSL_CTX_use_certificate(c, tls_bundle_certificate(identity, 0)) &&
-         SSL_CTX_use_PrivateKey(c, identity->key);
-    for (int i = 1; ok && tls_bundle_certificate(identity, i); i++)
-        ok = SSL_CTX_add1_chain_cert(c, tls_bundle_certificate(identity, i));
-    if (ok)
+    if (tls_policy_apply(c) && SSL_CTX_set_num_tickets(c, 0) &&
+        (!identity || use_identity(c, identity)))
         return c;
     SSL_CTX_free(c);
     return NULL;
@@ -166,11 +171,20 @@ static void shake(struct tls_session *s)
     s->proven = true;
 }
 
+static SSL *new_anonymous_client(void)
+{
+    SSL_CTX *context = tls_context_new(NULL);
+    SSL *ssl = context ? SSL_new(context) : NULL;
+
+    SSL_CTX_free(context); /* The connection has its own reference. */
+    return ssl;
+}
+
 static bool begin(struct tls_session *s, const struct tls_params *params)
 {
     BIO *wire;
 
-    s->ssl = SSL_new(params->identity->context);
+    s->ssl = params->identity ? SSL_new(params->identity->context) : new_anonymous_client();
     s->wire = BIO_meth_new(BIO_TYPE_SOURCE_SINK, "wire");
     if (!s->ssl || !s->wire ||
         (params->only_1_3 && !SSL_set_min_proto_version(s->ssl, TLS1_3_VERSION)))
@@ -183,6 +197,8 @@ static bool begin(struct tls_session *s, const struct tls_params *params)
         return false;
     BIO_set_data(wire, s);
     SSL_set_bio(s->ssl, wire, wire);
+    if (params->role == TLS_SERVER && params->anonymous_client)
+        SSL_set_verify(s->ssl, SSL_VERIFY_NONE, NULL);
     if (params->role == TLS_CLIENT)
         SSL_set_connect_state(s->ssl);
     else
@@ -199,7 +215,7 @@ struct tls_session *tls_new(const struct tls_params *params)
         return NULL;
     s->params = *params;
     buf_init(&s->output, OUTPUT_MAX);
-    if (!params->identity) {
+    if (!params->identity && !(params->role == TLS_CLIENT && params->anonymous_client)) {
         s->state = TLS_FAILED;
         tls_fail(&s->failure, TLS_CHECK_OWN, "we have no usable certificate");
     } else if (!begin(s, params)) {
@@ -291,6 +307,11 @@ enum tls_state tls_state(const struct tls_session *s)
 const struct tls_verdict *tls_failure(const struct tls_session *s)
 {
     return &s->failure;
+}
+
+bool tls_has_shaken(const struct tls_session *s)
+{
+    return s->proven;
 }
 
 const struct tls_bundle *tls_peer(const struct tls_session *s)

@@ -1,9 +1,9 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* TLS on one connection, where both sides always show a certificate. This code does no I/O: octets
- * from TCP go into tls_input(), and those for TCP come from tls_output(). There is no resumption
- * and no renegotiation, so each connection shows its certificates exactly once. The functions also
- * give the state of the session, why it has failed, and the peer's certificates, version and
- * cipher. */
+/* TLS on one connection, where the server always shows a certificate, and so does a client unless
+ * it is anonymous. This code does no I/O: octets from TCP go into tls_input(), and those for TCP
+ * come from tls_output(). There is no resumption and no renegotiation, so each connection shows its
+ * certificates exactly once. The functions also give the state of the session, why it has failed,
+ * and the peer's certificates, version and cipher. */
 #pragma once
 
 #include "base/buf.h"
@@ -19,6 +19,8 @@ struct tls_params {
     const struct tls_bundle *identity; /* borrowed for the call; NULL: the session fails at once */
     enum tls_role role;                /* ours */
     bool only_1_3;
+    /* A server does not ask for the client's certificate, and a client needs no identity. */
+    bool anonymous_client;
     /* Judges the peer within the handshake. NULL: the handshake only proves that the peer has the
      * key of tls_peer(), and the user judges that later. */
     bool (*check)(void *ctx, const struct tls_bundle *shown, struct tls_verdict *verdict);
@@ -42,7 +44,9 @@ void tls_sent(struct tls_session *s);
 enum tls_state tls_state(const struct tls_session *s);
 /* Why it is TLS_FAILED. */
 const struct tls_verdict *tls_failure(const struct tls_session *s);
-/* NULL until the handshake is complete. */
+/* Has the handshake succeeded? That stays true when the session ends. */
+bool tls_has_shaken(const struct tls_session *s);
+/* NULL until the handshake is complete, and for an anonymous client. */
 const struct tls_bundle *tls_peer(const struct tls_session *s);
 bool tls_is_1_3(const struct tls_session *s);
 const char *tls_cipher(const struct tls_session *s);

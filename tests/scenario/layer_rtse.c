@@ -76,7 +76,7 @@ static void tell_refused(struct machine *m, const struct stack_refusal *refusal)
 {
     struct buf *told = trace_tell(m->end);
 
-    buf_printf(told, "RT-OPEN refused by %s", rt_layer_name(refusal->layer));
+    buf_printf(told, "RT-OPEN refused by %s", stack_layer_name(refusal->layer));
     if (refusal->code >= 0)
         buf_printf(told, " %s=%d", refusal->aborted ? "abort" : "code", refusal->code);
     buf_text(told, refusal->transient ? " transient" : "");
@@ -90,7 +90,7 @@ static void tell_aborted(struct machine *m, const struct stack_abort *abort)
     struct buf *told = trace_tell(m->end);
 
     if (abort->by_peer)
-        buf_printf(told, "aborted by the peer's %s", rt_layer_name(abort->layer));
+        buf_printf(told, "aborted by the peer's %s", stack_layer_name(abort->layer));
     else
         buf_text(told, "aborted here");
     if (abort->reason >= 0)

@@ -263,3 +263,24 @@ int acse_user_information(const struct ber_list *list, struct acse_value *value)
     }
     return ber_single(value->tlv, &one);
 }
+
+struct slice acse_wrap_bind(enum acse_bind_tag tag, struct slice tlv, struct buf *out)
+{
+    if (!slice_present(tlv))
+        return tlv;
+    ber_put_tlv(out, BER_CONTEXT(tag), true, tlv);
+    return buf_view(out);
+}
+
+struct slice acse_unwrap_bind(enum acse_bind_tag tag, struct slice tlv)
+{
+    struct ber_tlv outer;
+    struct ber_tlv inner;
+
+    if (!slice_present(tlv))
+        return tlv;
+    if (ber_single(tlv, &outer) != X4_OK || outer.tag != BER_CONTEXT(tag) || !outer.constructed ||
+        ber_single(outer.value, &inner) != X4_OK)
+        return SLICE_NONE;
+    return inner.raw;
+}

@@ -82,3 +82,12 @@ int acse_take_abrt(struct slice apdu, struct arena *arena, struct acse_abort *ou
 /* The first value of user information; absent when there is none. Accepts EXTERNALs with or without
  * either reference, single-ASN1-type or octet-aligned. */
 int acse_user_information(const struct ber_list *list, struct acse_value *value);
+
+/* The tags that the notation of remote operations puts around the argument, result and error of a
+ * bind (X.880), with RTSE and without. */
+enum acse_bind_tag { BIND_INVOKE = 16, BIND_RESULT = 17, BIND_ERROR = 18 };
+
+/* Returns the tagged TLV, which is put together in out. An absent one stays absent. */
+struct slice acse_wrap_bind(enum acse_bind_tag tag, struct slice tlv, struct buf *out);
+/* The reverse. The result is absent if the wrapping is not what it must be. */
+struct slice acse_unwrap_bind(enum acse_bind_tag tag, struct slice tlv);

@@ -23,3 +23,24 @@ enum stack_layer {
     STACK_LAYER_MTA, /* a bind error, or the refuseReason of an RTORJ */
     STACK_LAYER_LOCAL,
 };
+
+/* "session", "RTSE", "MTA", "this side". */
+const char *stack_layer_name(enum stack_layer layer);
+/* What goes before a text of the transport or the session to make a sentence of it, else "". */
+const char *stack_layer_lead(enum stack_layer layer);
+
+/* A code that a peer gives as a reason, in words. A table of these ends with a NULL text. */
+struct stack_reason {
+    int code;
+    const char *text;
+};
+
+const char *stack_reason_text(const struct stack_reason *table, int code);
+/* Why the peer's session, presentation or ACSE has refused. The code is -1 if it gave none. */
+const char *stack_refusal_text(enum stack_layer layer, int code);
+
+/* Does a caller reach us with this S- or P-selector? It may also name none. */
+static inline bool stack_selector_matches(struct slice own, struct slice called)
+{
+    return !slice_present(own) || called.len == 0 || slice_eq(own, called);
+}

@@ -16,7 +16,7 @@ enum { TOKEN_OF_VALUE = 1 }; /* a result of frame() besides X4_OK and errors */
 
 void pdv_stream_init(struct pdv_stream *s, int64_t context)
 {
-    *s = (struct pdv_stream){.context = context};
+    *s = (struct pdv_stream){.expected = context};
 }
 
 /* ---- the frame around the values ------------------------------------------------------------- */
@@ -72,7 +72,6 @@ static int in_name(struct pdv_stream *s, const struct ber_token *t)
 
 static int in_identifier(struct pdv_stream *s, const struct ber_token *t)
 {
-    int64_t id;
     int error;
 
     if (t->kind == BER_TOKEN_CONTENTS) {
@@ -82,8 +81,8 @@ static int in_identifier(struct pdv_stream *s, const struct ber_token *t)
         s->identifier_len += t->octets.len;
         return X4_OK;
     }
-    error = ber_integer_value(slice_make(s->identifier, s->identifier_len), &id);
-    if (!error && id != s->context)
+    error = ber_integer_value(slice_make(s->identifier, s->identifier_len), &s->context);
+    if (!error && s->context != s->expected && s->expected != PDV_ANY_CONTEXT)
         error = X4_EPROTO;
     s->has_identifier = true;
     return error ? error : enter(s, PDV_MEMBERS);
@@ -156,6 +155,16 @@ int pdv_stream_next(struct pdv_stream *s, struct slice *in, struct ber_token *ou
         if (error)
             return error == TOKEN_OF_VALUE ? X4_OK : error;
     }
+}
+
+void pdv_stream_pass_raw(struct pdv_stream *s)
+{
+    ber_stream_pass_raw(s->place == PDV_OCTETS ? &s->value : &s->data);
+}
+
+bool pdv_stream_is_in_values(const struct pdv_stream *s)
+{
+    return s->place == PDV_SINGLE || s->place == PDV_OCTETS;
 }
 
 bool pdv_stream_is_whole(const struct pdv_stream *s)

@@ -10,7 +10,7 @@
 #include "base/slice.h"
 #include "ber/stream.h"
 
-enum { PDV_ID_OCTETS = 8 };
+enum { PDV_ID_OCTETS = 8, PDV_ANY_CONTEXT = 0 };
 
 enum pdv_place {
     PDV_START,         /* before fully-encoded-data */
@@ -25,7 +25,8 @@ enum pdv_place {
 };
 
 struct pdv_stream {
-    int64_t context; /* the identifier expected */
+    int64_t expected; /* the identifier of the context, or PDV_ANY_CONTEXT */
+    int64_t context;  /* that of the values that are being read */
     enum pdv_place place;
     struct ber_stream data;                   /* the user data */
     struct ber_stream value;                  /* values within an octet-aligned one ... */
@@ -35,10 +36,14 @@ struct pdv_stream {
     size_t identifier_len;
 };
 
-/* context: of the values; not 0. */
+/* context: of the values, or PDV_ANY_CONTEXT. */
 void pdv_stream_init(struct pdv_stream *s, int64_t context);
 /* The next token of a value; depth 0 is the value itself. Takes what it needs off the front of *in.
  * X4_EAGAIN: *in is used up. X4_EPROTO, X4_EUNSUPP, X4_ESYNTAX, X4_ELIMIT: this cannot be taken. */
 int pdv_stream_next(struct pdv_stream *s, struct slice *in, struct ber_token *out);
+/* As ber_stream_pass_raw(), after a BEGIN token of a value. */
+void pdv_stream_pass_raw(struct pdv_stream *s);
+/* Has the reader got to the values of a PDV-list? After an error: is the fault in them? */
+bool pdv_stream_is_in_values(const struct pdv_stream *s);
 /* Has all of the user data come? */
 bool pdv_stream_is_whole(const struct pdv_stream *s);

@@ -2,6 +2,7 @@
 #include "osi/presentation/presentation.h"
 
 #include "base/error.h"
+#include "ber/stream.h"
 
 #include <assert.h>
 
@@ -148,6 +149,13 @@ static const struct p_context *accepted_context(const struct presentation *p, in
     return NULL;
 }
 
+int presentation_syntax(const struct presentation *p, int64_t id)
+{
+    const struct p_context *context = accepted_context(p, id);
+
+    return context ? context->syntax : -1;
+}
+
 static int read_values(const struct p_values *values, struct slice *tlv)
 {
     struct ber_tlv one;
@@ -207,6 +215,20 @@ int presentation_put_data_header(const struct presentation *p, unsigned syntax, 
     ber_put_header(out, BER_T_SEQUENCE, true, list_len);
     ber_put_integer(out, BER_T_INTEGER, id);
     ber_put_header(out, BER_CONTEXT(0), true, len);
+    return out->error;
+}
+
+int presentation_put_indefinite_header(const struct presentation *p, unsigned syntax,
+                                       struct buf *out)
+{
+    int64_t id = presentation_context_id(p, syntax);
+
+    if (id == 0)
+        return X4_ESTATE;
+    ber_put_indefinite(out, TAG_FULLY_ENCODED);
+    ber_put_indefinite(out, BER_T_SEQUENCE);
+    ber_put_integer(out, BER_T_INTEGER, id);
+    ber_put_indefinite(out, BER_CONTEXT(0));
     return out->error;
 }
 

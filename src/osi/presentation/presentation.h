@@ -52,6 +52,8 @@ struct p_connect_info {
 void presentation_init(struct presentation *p, const struct slice *syntaxes, unsigned count);
 /* The identifier of the accepted context of a syntax, or 0. */
 int64_t presentation_context_id(const struct presentation *p, unsigned syntax);
+/* The reverse: the syntax of the accepted context with this identifier, or -1. */
+int presentation_syntax(const struct presentation *p, int64_t id);
 
 /* Initiator: proposes one context for each syntax, with identifiers 1, 3, 5 ... (odd on this side).
  * Until the answer is there they count as accepted, so that the CP can carry a value. */
@@ -77,6 +79,10 @@ int presentation_put_data(const struct presentation *p, const struct p_value *va
 /* Only what stands in front of a value of len octets, for data that is not copied. */
 int presentation_put_data_header(const struct presentation *p, unsigned syntax, size_t len,
                                  struct buf *out);
+/* Likewise, for a value whose length is not known. P_DATA_LEVELS end-of-contents must follow it. */
+enum { P_DATA_LEVELS = 3 };
+int presentation_put_indefinite_header(const struct presentation *p, unsigned syntax,
+                                       struct buf *out);
 /* Exactly one value. X4_EPROTO: its context is not one of the accepted ones. For data that may be
  * large or several values: see pdv.h. */
 int presentation_take_data(const struct presentation *p, struct slice data, struct arena *arena,

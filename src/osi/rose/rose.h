@@ -197,13 +197,13 @@ void rose_describe(const struct rose *r, char *text, size_t size);
  * has returned false, or until the next rose_input() has returned. */
 void rose_input(struct rose *r, struct slice octets, int64_t now);
 void rose_closed(struct rose *r); /* TCP has ended. */
-/* Says whether we have stopped reading from TCP. That time is not counted against the peer. */
-void rose_pause(struct rose *r, bool paused);
+/* Says whether we have stopped reading from TCP. All timers stand still meanwhile. */
+void rose_pause(struct rose *r, bool paused, int64_t now);
 bool rose_next(struct rose *r, struct rose_event *event, int64_t now);
 /* The time by which rose_next() must be called again, or INT64_MAX. */
 int64_t rose_deadline(const struct rose *r);
 /* Octets for TCP; rose_sent() takes n of them off. */
 struct slice rose_output(const struct rose *r);
 void rose_sent(struct rose *r, size_t n);
-/* The octets of output that grow without a bound if the peer sends but does not read. */
+/* About how many octets wait to be sent, with the PDUs that are not in the output yet. */
 size_t rose_backlog(const struct rose *r);

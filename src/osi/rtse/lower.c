@@ -10,21 +10,6 @@ enum {
     ADDITIONAL_BASE = 36,
 };
 
-const char *rt_layer_name(enum stack_layer layer)
-{
-    static const char *const names[] = {
-        [STACK_LAYER_TRANSPORT] = "transport",
-        [STACK_LAYER_SESSION] = "session",
-        [STACK_LAYER_PRESENTATION] = "presentation",
-        [STACK_LAYER_ACSE] = "ACSE",
-        [STACK_LAYER_RTSE] = "RTSE",
-        [STACK_LAYER_MTA] = "MTA",
-        [STACK_LAYER_LOCAL] = "this side",
-    };
-
-    return names[layer];
-}
-
 void rt_lower_init(struct rt_lower *l, const struct rt_provider *provider,
                    const struct rt_lower_params *params, struct arena *arena)
 {

@@ -14,9 +14,6 @@
 #include "osi/rtse/event.h"
 #include "osi/session/session.h"
 
-/* "session", "RTSE", "MTA", "this side"; static. */
-const char *rt_layer_name(enum stack_layer layer);
-
 struct rl_connect {
     bool turn_here;  /* where this primitive is seen */
     bool turn_free;  /* ind: the caller leaves that to the response */

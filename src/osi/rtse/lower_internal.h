@@ -32,8 +32,6 @@ void lower_refused(struct rl_prim *out, enum stack_layer layer, int code, const 
 /* *out becomes an abort by our own side. */
 void lower_aborted(struct rl_prim *out, enum stack_layer layer, const char *text);
 
-/* May a caller that names this selector go on to a stack that has that one? */
-bool lower_is_called(struct slice own, struct slice called);
 /* *out says that the caller named a selector of layer that is not ours. */
 void lower_refused_selector(struct rl_prim *out, enum stack_layer layer, struct slice own,
                             struct slice called);

@@ -270,7 +270,7 @@ static int take_connect_ind(struct rt_lower *l, struct slice data, struct rl_pri
     if (presentation_take_cp(p, data, l->arena, &info, &reason))
         return refuse_cp(l, reason, out, reply);
     keep_psels(l, &info, &out->u.connect);
-    if (!lower_is_called(l->params.called_psel, info.called_psel))
+    if (!stack_selector_matches(l->params.called_psel, info.called_psel))
         return refuse_psel(l, info.called_psel, out, reply);
     if (info.value.syntax != RL_ACSE || acse_take_aarq(info.value.tlv, l->arena, &aarq))
         return refuse_cp(l, P_REFUSED_DATA_NOT_READABLE, out, reply);

@@ -29,18 +29,13 @@ static void keep_connect(struct rt_lower *l, const struct s_connect *connect)
         memcpy(l->called_ssel, ssel.p, ssel.len);
 }
 
-bool lower_is_called(struct slice own, struct slice called)
-{
-    return !slice_present(own) || called.len == 0 || slice_eq(own, called);
-}
-
 bool lower_take_ssel(struct rt_lower *l, const struct s_prim *prim, struct rl_prim *out,
                      struct s_prim *reply)
 {
     const struct s_connect *from = &prim->u.connect;
     const struct rl_prim refuse = {.service = S_CONNECT, .op = PRIM_RESPONSE};
 
-    if (lower_is_called(l->params.called_ssel, from->called_ssel))
+    if (stack_selector_matches(l->params.called_ssel, from->called_ssel))
         return true;
     keep_connect(l, from);
     lower_refused_selector(out, STACK_LAYER_SESSION, l->params.called_ssel, from->called_ssel);

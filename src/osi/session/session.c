@@ -51,6 +51,7 @@ struct session *session_new(const struct session_params *params, const struct se
         return NULL;
     s->sink = sink;
     s->initiator = params->initiator;
+    s->duplex = params->duplex;
     s->timeout_ms[TIMER_TIM] = params->abort_timeout_ms;
     s->timeout_ms[TIMER_ANSWER] = params->answer_timeout_ms;
     s->has_local_ssel = slice_present(params->local_ssel);
@@ -242,6 +243,8 @@ static void on_valid_spdu(struct session *s, const struct spdu *spdu)
         abort_session(s, S_ABORT_PROTOCOL_ERROR, "segmented SPDU in version 1");
         return;
     }
+    if (s->duplex && spdu->type == SPDU_DT)
+        whole = true; /* spm_take_segment() passes each segment on by itself. */
     if (whole && (!s->ssdu.active || may_interrupt(s, spdu->type))) {
         on_whole_spdu(s, spdu);
         return;
@@ -284,12 +287,13 @@ static void on_spdu(struct session *s, const struct spdu *spdu)
 
 /* Only S-DATA can be as long as that, and for a reliable-transfer user it is never segmented as
  * well. */
-static bool may_be_first_part(const struct spdu_tsdu *tsdu)
+static bool may_be_first_part(const struct session *s, const struct spdu_tsdu *tsdu)
 {
     const struct spdu *dt = &tsdu->spdu[1];
 
     return tsdu->count == 2 && dt->type == SPDU_DT &&
-           spdu_number(dt, SP_ENCLOSURE, SPDU_ENCLOSURE_WHOLE) == SPDU_ENCLOSURE_WHOLE;
+           (s->duplex ||
+            spdu_number(dt, SP_ENCLOSURE, SPDU_ENCLOSURE_WHOLE) == SPDU_ENCLOSURE_WHOLE);
 }
 
 /* A GT or PT with tokens counts; without, it is nothing or a prefix. Behind a prefix with tokens,
@@ -304,7 +308,7 @@ static void on_tsdu(struct session *s, struct slice octets)
         judge(s, EV_BAD_SPDU, NULL, tsdu.wrong);
         return;
     }
-    if (s->part_in == PART_FIRST && !may_be_first_part(&tsdu)) {
+    if (s->part_in == PART_FIRST && !may_be_first_part(s, &tsdu)) {
         judge(s, EV_BAD_SPDU, NULL, "the TSDU is too large");
         return;
     }
@@ -324,6 +328,8 @@ static void on_rest(struct session *s, const struct t_prim *prim)
     if (!s->rest_comes)
         return;
     up.borrowed = true;
+    if (s->segments_come)
+        up.part = PART_MIDDLE;
     s->rest_comes = prim->part != PART_LAST && spm_verdict(s->state, SPDU_DT) == VERDICT_VALID;
     if (spm_verdict(s->state, SPDU_DT) == VERDICT_VALID)
         spm_up(s, &up);

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The session service (X.215) and its protocol machine (X.225) for a reliable-transfer user:
- * functional units kernel, half-duplex, minor synchronize, activity management, exceptions.
+/* The session service (X.215) and its protocol machine (X.225). A reliable-transfer user has the
+ * functional units kernel, half-duplex, minor synchronize, activity management and exceptions. A
+ * user of remote operations has kernel and duplex, and so no tokens.
  *
  * Sans-I/O: session_request() takes a primitive from the user, session_input() a transport
  * primitive from below, session_timeout() an expired timer. Results go to the sink. */
@@ -135,6 +136,14 @@ struct s_prim {
     } u;
 };
 
+/* The part that begins an SSDU, ends it, does both or does neither. */
+static inline enum data_part data_part_of(bool begins, bool ends)
+{
+    if (begins)
+        return ends ? PART_WHOLE : PART_FIRST;
+    return ends ? PART_LAST : PART_MIDDLE;
+}
+
 const char *s_service_name(enum s_service service); /* "S-ACTIVITY-START" */
 
 /* Output of the session, in order. Callbacks copy what they keep, and must not call the session. */
@@ -153,6 +162,10 @@ struct session;
 struct session_params {
     struct slice local_ssel; /* as responder: called SSEL we answer to; absent = any */
     bool initiator;
+    /* The units are SESSION_DUPLEX instead of SESSION_RTS_UNITS. A CN that lacks them is indicated
+     * all the same, so that the user can refuse it with the reason of a higher layer. The segments
+     * of an S-DATA are not joined, but indicated as its parts. */
+    bool duplex;
     uint32_t abort_timeout_ms;  /* TIM of X.225, waiting for the peer to disconnect */
     uint32_t answer_timeout_ms; /* local: CN, FN, AE, AI, AD, GTC without an answer */
 };
@@ -162,7 +175,7 @@ struct session *session_new(const struct session_params *params, const struct se
 void session_free(struct session **s);
 
 /* A primitive from the user. On an error nothing was sent and no state changed. X4_ESTATE: not
- * allowed now. X4_EUNSUPP: functional units other than SESSION_RTS_UNITS. X4_ELIMIT: more user data
+ * allowed now. X4_EUNSUPP: functional units other than the session's own. X4_ELIMIT: more user data
  * than the version in force allows (an S-U-ABORT then leaves it out), or no serial number left.
  * X4_EINVAL, X4_EMISSING, X4_EBOUNDS: a parameter is wrong, missing or too long. */
 int session_request(struct session *s, const struct s_prim *prim);

@@ -12,7 +12,7 @@
 #include "osi/session/spdu.h"
 #include "osi/session/ssdu.h"
 
-/* Table A-2 of X.225, those that the functional units of a reliable-transfer user need. */
+/* Table A-2 of X.225, those that the functional units of our users need. */
 enum spm_state {
     STA_01,  /* idle, no transport connection */
     STA_01B, /* T-CONNECT requested, waiting for the confirm */
@@ -32,6 +32,11 @@ enum spm_state {
     STA_19,  /* ED sent, waiting for the peer's recovery */
     STA_20,  /* ED or ER received, waiting for our user's recovery */
     STA_713, /* data transfer */
+    /* STA 03, 09 and 713 of a duplex session. X.225 tells them apart by predicates; as states of
+     * their own they keep tokens and activities out without a guard on each row. */
+    STA_03_DUPLEX,
+    STA_09_DUPLEX,
+    STA_713_DUPLEX,
     SPM_STATES,
     STA_SAME, /* in a transition: stay */
 };
@@ -85,6 +90,7 @@ enum spm_timer {
 struct session {
     const struct session_sink *sink;
     bool initiator;
+    bool duplex;
     uint32_t timeout_ms[TIMER_ANSWER + 1]; /* by enum spm_timer; 0 = never */
     bool has_local_ssel;
     uint8_t local_ssel[LIMIT_SSEL];
@@ -110,6 +116,7 @@ struct session {
     enum data_part part_out; /* of the S-DATA request being carried out */
     bool rest_comes;         /* further parts of the SSDU of the last DT received */
     bool rest_goes;          /* likewise, sent */
+    bool segments_come;      /* duplex: further DTs of the SSDU of the last one received */
     struct buf connect;      /* CN with its user data, until the transport is there */
     struct buf head;         /* the last SPDU sent, up to its user data */
 };
@@ -158,6 +165,8 @@ void spm_provider_abort(struct session *s, enum s_abort_cause cause, const char 
 
 /* ---- spm_guards.c ---- "own": the token is assigned to us; "peer": it is not */
 bool spm_responder(const struct session *s, const struct spm_input *in);
+bool spm_duplex(const struct session *s, const struct spm_input *in);
+bool spm_between_ssdus(const struct session *s, const struct spm_input *in);
 bool spm_turn_idle(const struct session *s, const struct spm_input *in);
 bool spm_no_turn_idle(const struct session *s, const struct spm_input *in);
 bool spm_turn_active(const struct session *s, const struct spm_input *in);
@@ -209,6 +218,7 @@ int spm_answer_timeout(struct session *s, const struct spm_input *in);
 /* ---- spm_activity.c ---- */
 int spm_send_dt(struct session *s, const struct spm_input *in);
 int spm_take_dt(struct session *s, const struct spm_input *in);
+int spm_take_segment(struct session *s, const struct spm_input *in);
 int spm_send_pt(struct session *s, const struct spm_input *in);
 int spm_take_pt(struct session *s, const struct spm_input *in);
 int spm_send_gt(struct session *s, const struct spm_input *in);

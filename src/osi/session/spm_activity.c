@@ -31,6 +31,29 @@ int spm_take_dt(struct session *s, const struct spm_input *in)
     return X4_OK;
 }
 
+/* An SSDU of a duplex session may be of any size, so each segment goes up as it comes. Some user
+ * agents segment although that was not agreed. */
+int spm_take_segment(struct session *s, const struct spm_input *in)
+{
+    const uint32_t enclosure = spdu_number(in->spdu, SP_ENCLOSURE, SPDU_ENCLOSURE_WHOLE);
+    const bool begins = enclosure & SPDU_ENCLOSURE_FIRST;
+    struct s_prim prim = {.service = S_DATA,
+                          .op = PRIM_INDICATION,
+                          .data = gather_one(in->spdu->data),
+                          .borrowed = true};
+
+    if (begins == s->segments_come) {
+        s->wrong = "SPDU out of order in a segmented SSDU";
+        return X4_EPROTO;
+    }
+    s->segments_come = !(enclosure & SPDU_ENCLOSURE_LAST);
+    s->rest_comes = s->part_in == PART_FIRST;
+    prim.part = data_part_of(begins, !s->segments_come && !s->rest_comes);
+    if (prim.data.len > 0 || prim.part != PART_WHOLE)
+        spm_up(s, &prim);
+    return X4_OK;
+}
+
 static int send_tokens(struct session *s, enum spdu_type type, const struct s_prim *prim)
 {
     struct spdu spdu = {.type = type};

@@ -15,6 +15,16 @@ enum {
 
 static const struct gather no_data;
 
+static uint16_t own_units(const struct session *s)
+{
+    return s->duplex ? SESSION_DUPLEX : SESSION_RTS_UNITS;
+}
+
+static uint8_t existing_tokens(const struct session *s)
+{
+    return s->duplex ? 0 : SESSION_TOKENS_ALL;
+}
+
 /* ---- transport ------------------------------------------------------------------------------ */
 
 int spm_disconnect(struct session *s, const struct spm_input *in)
@@ -47,7 +57,7 @@ int spm_connect_transport(struct session *s, const struct spm_input *in)
     struct spdu cn = {.type = SPDU_CN};
     int err;
 
-    if (connect->requirements != SESSION_RTS_UNITS)
+    if (connect->requirements != own_units(s))
         return X4_EUNSUPP;
     s->offered = data->len > V1_USER_DATA ? VERSION_2 : VERSION_1 | VERSION_2;
     s->setting = connect->turn_here ? SETTING_INITIATOR : SETTING_RESPONDER;
@@ -57,8 +67,9 @@ int spm_connect_transport(struct session *s, const struct spm_input *in)
     spdu_set_octets(&cn, SP_ADDITIONAL_REF, connect->id.additional_ref);
     spdu_set_number(&cn, SP_PROTOCOL_OPTIONS, 0);
     spdu_set_number(&cn, SP_VERSION, s->offered);
-    spdu_set_number(&cn, SP_TOKEN_SETTING, s->setting);
-    spdu_set_number(&cn, SP_REQUIREMENTS, SESSION_RTS_UNITS);
+    if (!s->duplex)
+        spdu_set_number(&cn, SP_TOKEN_SETTING, s->setting);
+    spdu_set_number(&cn, SP_REQUIREMENTS, own_units(s));
     spdu_set_octets(&cn, SP_CALLING_SSEL, connect->calling_ssel);
     spdu_set_octets(&cn, SP_CALLED_SSEL, connect->called_ssel);
     buf_reset(&s->connect);
@@ -89,15 +100,16 @@ static const char *ac_fault(const struct session *s, const struct spdu *ac)
     uint32_t version = spdu_number(ac, SP_VERSION, VERSION_1);
     uint32_t setting = spdu_number(ac, SP_TOKEN_SETTING, s->setting) & SETTING_MASK;
 
-    if (spdu_number(ac, SP_REQUIREMENTS, SESSION_RTS_UNITS) != SESSION_RTS_UNITS)
-        return "ACCEPT SPDU with other functional units than 0249";
+    if (spdu_number(ac, SP_REQUIREMENTS, own_units(s)) != own_units(s))
+        return s->duplex ? "ACCEPT SPDU with other functional units than duplex"
+                         : "ACCEPT SPDU with other functional units than 0249";
     if ((version != VERSION_1 && version != VERSION_2) || !(version & s->offered))
         return "ACCEPT SPDU with a protocol version that was not offered";
-    if (setting != s->setting)
+    if (!s->duplex && setting != s->setting)
         return "ACCEPT SPDU with other token settings than proposed";
     if (spdu_number(ac, SP_TSDU_SIZE, 0) >> 16 != 0)
         return "ACCEPT SPDU that limits TSDUs, which was not proposed";
-    if (spdu_number(ac, SP_TOKENS, 0) & ~(uint32_t)SESSION_TOKENS_ALL)
+    if (spdu_number(ac, SP_TOKENS, 0) & ~(uint32_t)existing_tokens(s))
         return "ACCEPT SPDU that asks for a token that does not exist";
     return NULL;
 }
@@ -105,7 +117,7 @@ static const char *ac_fault(const struct session *s, const struct spdu *ac)
 static void begin_data_transfer(struct session *s, uint32_t version, bool turn)
 {
     s->version = version == VERSION_2 ? 2 : 1;
-    s->owned = turn ? SESSION_TOKENS_ALL : 0;
+    s->owned = turn ? existing_tokens(s) : 0;
     s->vact = false;
     s->vsc = false;
     s->va = 0;
@@ -127,7 +139,7 @@ static void confirm_connect(struct session *s, const struct spdu *spdu, enum s_r
         .id = id_of(spdu, SP_CALLED_REF),
         .calling_ssel = spdu_octets(spdu, SP_CALLING_SSEL),
         .called_ssel = spdu_octets(spdu, SP_CALLED_SSEL),
-        .requirements = SESSION_RTS_UNITS,
+        .requirements = own_units(s),
         .turn_here = s->setting == SETTING_INITIATOR,
         .result = result,
     };
@@ -183,6 +195,8 @@ static struct verdict judge_cn(const struct session *s, const struct spdu *cn)
     if (spdu_has(cn, SP_DATA_OVERFLOW))
         return (struct verdict){S_REFUSED_IMPLEMENTATION,
                                 "the caller's connect data do not fit into one SPDU"};
+    if (s->duplex)
+        return (struct verdict){.reason = S_ACCEPTED};
     if ((units & SESSION_RTS_UNITS) != SESSION_RTS_UNITS)
         return (struct verdict){
             S_REFUSED_IMPLEMENTATION,
@@ -265,7 +279,7 @@ int spm_send_ac(struct session *s, const struct spm_input *in)
     struct spdu ac = {.type = SPDU_AC};
     int err;
 
-    if (connect->requirements != SESSION_RTS_UNITS)
+    if (connect->requirements != own_units(s))
         return X4_EUNSUPP;
     if (version == VERSION_1 && in->prim->data.len > V1_USER_DATA)
         return X4_ELIMIT;
@@ -274,8 +288,9 @@ int spm_send_ac(struct session *s, const struct spm_input *in)
     set_id(&ac, &connect->id);
     spdu_set_number(&ac, SP_PROTOCOL_OPTIONS, 0);
     spdu_set_number(&ac, SP_VERSION, version);
-    spdu_set_number(&ac, SP_TOKEN_SETTING, s->setting);
-    spdu_set_number(&ac, SP_REQUIREMENTS, SESSION_RTS_UNITS);
+    if (!s->duplex)
+        spdu_set_number(&ac, SP_TOKEN_SETTING, s->setting);
+    spdu_set_number(&ac, SP_REQUIREMENTS, own_units(s));
     spdu_set_octets(&ac, SP_CALLING_SSEL, connect->calling_ssel);
     spdu_set_octets(&ac, SP_CALLED_SSEL, connect->called_ssel);
     err = spm_send(s, &ac, &in->prim->data);
@@ -297,7 +312,7 @@ int spm_send_rf(struct session *s, const struct spm_input *in)
     set_id(&rf, &connect->id);
     spdu_set_number(&rf, SP_TRANSPORT_DISCONNECT, SPDU_TD_RELEASE);
     if (by_user)
-        spdu_set_number(&rf, SP_REQUIREMENTS, SESSION_RTS_UNITS);
+        spdu_set_number(&rf, SP_REQUIREMENTS, own_units(s));
     spdu_set_number(&rf, SP_REFUSAL, connect->result & UINT8_MAX);
     return spm_send(s, &rf, &in->prim->data);
 }

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* The predicates of X.225 Annex A. I(t) "may initiate" and A(t) "may accept" become own and peer,
- * because all three tokens exist in every session of ours. */
+ * because all three tokens exist in every session that asks about them. */
 #include "osi/session/spm.h"
 
 static bool owns(const struct session *s, uint8_t tokens)
@@ -35,6 +35,18 @@ bool spm_responder(const struct session *s, const struct spm_input *in)
 {
     (void)in;
     return !s->initiator;
+}
+
+bool spm_duplex(const struct session *s, const struct spm_input *in)
+{
+    (void)in;
+    return s->duplex;
+}
+
+bool spm_between_ssdus(const struct session *s, const struct spm_input *in)
+{
+    (void)in;
+    return !s->segments_come;
 }
 
 bool spm_turn_idle(const struct session *s, const struct spm_input *in)

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* The tables of the session protocol machine (X.225 Annex A), reduced to the functional units
- * kernel, half-duplex, minor synchronize, activity management and exceptions.
+ * kernel, half-duplex, duplex, minor synchronize, activity management and exceptions.
  *
  * An incoming SPDU is first judged by the table of states and SPDUs; when it is valid, and for all
  * other events, the transitions of the state are tried in order until a guard holds. */
@@ -17,35 +17,39 @@ enum {
 /* Columns are in the order of enum spm_state. In 01 and 01B there is no transport connection.
  *
  * DT, MIP and GT in 05B and 05C, and DT, MIP and AE in 20: a peer that sends them there has not the
- * token for it, so X.225 calls them invalid. They can only be in flight, and are dropped. */
+ * token for it, so X.225 calls them invalid. They can only be in flight, and are dropped.
+ *
+ * The last three columns are those of a duplex session. X.225 calls a DT behind the peer's own FN
+ * invalid. It is passed on, so that ROSE can reject it, and the results that are due still leave.
+ */
 /* clang-format off */
 static const uint8_t verdicts[EV_BAD_SPDU + 1][SPM_STATES] = {
-    /*            01 01B 01C 02A 03 04B 05B 05C 08 09 10B 11B 11C 16 18 19 20 713 */
-    [SPDU_CN]   = {d,  d,  v,  x, x,  x,  x,  x, x, x,  x,  x,  x, T, x, x, x,  x},
-    [SPDU_AC]   = {d,  d,  T,  v, x,  x,  x,  x, x, x,  x,  x,  x, d, x, x, x,  x},
-    [SPDU_RF]   = {d,  d,  T,  v, x,  x,  x,  x, x, x,  x,  x,  x, d, x, x, x,  x},
-    [SPDU_DT]   = {d,  d,  T,  x, x,  x,  d,  d, x, x,  x,  x,  x, d, x, d, d,  v},
-    [SPDU_MIP]  = {d,  d,  T,  x, x,  x,  d,  d, x, x,  x,  x,  x, d, x, u, d,  v},
-    [SPDU_MIA]  = {d,  d,  T,  x, x,  v,  d,  d, x, x,  x,  x,  x, d, x, u, d,  v},
-    [SPDU_AS]   = {d,  d,  T,  x, x,  x,  x,  x, x, x,  x,  x,  x, d, x, x, x,  v},
-    [SPDU_AR]   = {d,  d,  T,  x, x,  x,  x,  x, x, x,  x,  x,  x, d, x, x, x,  v},
-    [SPDU_AE]   = {d,  d,  T,  x, x,  x,  x,  x, x, x,  x,  x,  x, d, x, u, d,  v},
-    [SPDU_AEA]  = {d,  d,  T,  x, x,  v,  d,  d, x, x,  x,  x,  x, d, x, x, d,  x},
-    [SPDU_AI]   = {d,  d,  T,  x, x,  x,  x,  x, x, x,  v,  x,  x, d, x, v, x,  v},
-    [SPDU_AD]   = {d,  d,  T,  x, x,  x,  x,  x, x, x,  v,  x,  x, d, x, v, x,  v},
-    [SPDU_AIA]  = {d,  d,  T,  x, x,  x,  v,  x, x, x,  x,  x,  x, d, x, x, x,  x},
-    [SPDU_ADA]  = {d,  d,  T,  x, x,  x,  x,  v, x, x,  x,  x,  x, d, x, x, x,  x},
-    [SPDU_ED]   = {d,  d,  T,  x, x,  v,  d,  d, x, x,  x,  x,  x, d, x, v, x,  v},
-    [SPDU_ER]   = {d,  d,  T,  x, x,  v,  d,  d, x, x,  x,  x,  x, d, x, v, x,  v},
-    [SPDU_GT]   = {d,  d,  T,  x, x,  x,  d,  d, x, x,  v,  x,  x, d, x, v, x,  v},
-    [SPDU_PT]   = {d,  d,  T,  x, v,  v,  d,  d, x, x,  x,  x,  x, d, v, d, d,  v},
-    [SPDU_GTC]  = {d,  d,  T,  x, x,  x,  x,  x, x, x,  x,  x,  x, d, x, x, x,  v},
-    [SPDU_GTA]  = {d,  d,  T,  x, x,  x,  x,  x, x, x,  x,  x,  x, d, v, x, x,  x},
-    [SPDU_FN]   = {d,  d,  T,  x, x,  x,  x,  x, x, x,  x,  x,  x, d, x, x, x,  v},
-    [SPDU_DN]   = {d,  d,  T,  x, v,  x,  x,  x, x, x,  x,  x,  x, d, x, x, x,  x},
-    [SPDU_AA]   = {d,  d,  T,  x, x,  x,  x,  x, x, x,  x,  x,  x, T, x, x, x,  x},
-    [SPDU_AB]   = {d,  d,  T,  v, v,  v,  v,  v, v, v,  v,  v,  v, T, v, v, v,  v},
-    [EV_BAD_SPDU] = {d, d, T,  x, x,  x,  x,  x, x, x,  x,  x,  x, d, x, x, x,  x},
+    /*            01 01B 01C 02A 03 04B 05B 05C 08 09 10B 11B 11C 16 18 19 20 713 03 09 713 */
+    [SPDU_CN]   = {d,  d,  v,  x, x,  x,  x,  x, x, x,  x,  x,  x, T, x, x, x,  x, x, x,  x},
+    [SPDU_AC]   = {d,  d,  T,  v, x,  x,  x,  x, x, x,  x,  x,  x, d, x, x, x,  x, x, x,  x},
+    [SPDU_RF]   = {d,  d,  T,  v, x,  x,  x,  x, x, x,  x,  x,  x, d, x, x, x,  x, x, x,  x},
+    [SPDU_DT]   = {d,  d,  T,  x, x,  x,  d,  d, x, x,  x,  x,  x, d, x, d, d,  v, v, v,  v},
+    [SPDU_MIP]  = {d,  d,  T,  x, x,  x,  d,  d, x, x,  x,  x,  x, d, x, u, d,  v, x, x,  x},
+    [SPDU_MIA]  = {d,  d,  T,  x, x,  v,  d,  d, x, x,  x,  x,  x, d, x, u, d,  v, x, x,  x},
+    [SPDU_AS]   = {d,  d,  T,  x, x,  x,  x,  x, x, x,  x,  x,  x, d, x, x, x,  v, x, x,  x},
+    [SPDU_AR]   = {d,  d,  T,  x, x,  x,  x,  x, x, x,  x,  x,  x, d, x, x, x,  v, x, x,  x},
+    [SPDU_AE]   = {d,  d,  T,  x, x,  x,  x,  x, x, x,  x,  x,  x, d, x, u, d,  v, x, x,  x},
+    [SPDU_AEA]  = {d,  d,  T,  x, x,  v,  d,  d, x, x,  x,  x,  x, d, x, x, d,  x, x, x,  x},
+    [SPDU_AI]   = {d,  d,  T,  x, x,  x,  x,  x, x, x,  v,  x,  x, d, x, v, x,  v, x, x,  x},
+    [SPDU_AD]   = {d,  d,  T,  x, x,  x,  x,  x, x, x,  v,  x,  x, d, x, v, x,  v, x, x,  x},
+    [SPDU_AIA]  = {d,  d,  T,  x, x,  x,  v,  x, x, x,  x,  x,  x, d, x, x, x,  x, x, x,  x},
+    [SPDU_ADA]  = {d,  d,  T,  x, x,  x,  x,  v, x, x,  x,  x,  x, d, x, x, x,  x, x, x,  x},
+    [SPDU_ED]   = {d,  d,  T,  x, x,  v,  d,  d, x, x,  x,  x,  x, d, x, v, x,  v, x, x,  x},
+    [SPDU_ER]   = {d,  d,  T,  x, x,  v,  d,  d, x, x,  x,  x,  x, d, x, v, x,  v, x, x,  x},
+    [SPDU_GT]   = {d,  d,  T,  x, x,  x,  d,  d, x, x,  v,  x,  x, d, x, v, x,  v, x, x,  x},
+    [SPDU_PT]   = {d,  d,  T,  x, v,  v,  d,  d, x, x,  x,  x,  x, d, v, d, d,  v, x, x,  x},
+    [SPDU_GTC]  = {d,  d,  T,  x, x,  x,  x,  x, x, x,  x,  x,  x, d, x, x, x,  v, x, x,  x},
+    [SPDU_GTA]  = {d,  d,  T,  x, x,  x,  x,  x, x, x,  x,  x,  x, d, v, x, x,  x, x, x,  x},
+    [SPDU_FN]   = {d,  d,  T,  x, x,  x,  x,  x, x, x,  x,  x,  x, d, x, x, x,  v, x, x,  v},
+    [SPDU_DN]   = {d,  d,  T,  x, v,  x,  x,  x, x, x,  x,  x,  x, d, x, x, x,  x, v, x,  x},
+    [SPDU_AA]   = {d,  d,  T,  x, x,  x,  x,  x, x, x,  x,  x,  x, T, x, x, x,  x, x, x,  x},
+    [SPDU_AB]   = {d,  d,  T,  v, v,  v,  v,  v, v, v,  v,  v,  v, T, v, v, v,  v, v, v,  v},
+    [EV_BAD_SPDU] = {d, d, T,  x, x,  x,  x,  x, x, x,  x,  x,  x, d, x, x, x,  x, x, x,  x},
 };
 /* clang-format on */
 
@@ -77,6 +81,7 @@ static const struct spm_transition sta_01c[] = {
 };
 
 static const struct spm_transition sta_02a[] = {
+    {SPDU_AC, spm_duplex, spm_take_ac, STA_713_DUPLEX},
     {SPDU_AC, NULL, spm_take_ac, STA_713},
     {SPDU_RF, NULL, spm_take_rf, STA_01},
 };
@@ -107,6 +112,7 @@ static const struct spm_transition sta_05c[] = {
 };
 
 static const struct spm_transition sta_08[] = {
+    {EV_S_CONNECT_ACCEPT, spm_duplex, spm_send_ac, STA_713_DUPLEX},
     {EV_S_CONNECT_ACCEPT, NULL, spm_send_ac, STA_713},
     {EV_S_CONNECT_REFUSE, NULL, spm_send_rf, STA_16},
 };
@@ -198,6 +204,24 @@ static const struct spm_transition sta_713[] = {
     {SPDU_FN, spm_no_turn_idle, spm_take_fn, STA_09},
 };
 
+static const struct spm_transition sta_03_duplex[] = {
+    {SPDU_DT, NULL, spm_take_segment, STA_SAME},
+    {SPDU_DN, spm_between_ssdus, spm_take_dn, STA_01},
+};
+
+static const struct spm_transition sta_09_duplex[] = {
+    {SPDU_DT, NULL, spm_take_segment, STA_SAME},
+    {EV_S_DATA_REQ, NULL, spm_send_dt, STA_SAME},
+    {EV_S_RELEASE_RSP, NULL, spm_send_dn, STA_16},
+};
+
+static const struct spm_transition sta_713_duplex[] = {
+    {SPDU_DT, NULL, spm_take_segment, STA_SAME},
+    {EV_S_DATA_REQ, NULL, spm_send_dt, STA_SAME},
+    {EV_S_RELEASE_REQ, NULL, spm_send_fn, STA_03_DUPLEX},
+    {SPDU_FN, spm_between_ssdus, spm_take_fn, STA_09_DUPLEX},
+};
+
 #define ROWS(table) table, sizeof(table) / sizeof((table)[0])
 
 static const struct {
@@ -225,6 +249,9 @@ static const struct {
     [STA_19] = {"STA 19 exception reported", true, TIMER_ANSWER, ROWS(sta_19)},
     [STA_20] = {"STA 20 exception indicated", true, TIMER_NONE, ROWS(sta_20)},
     [STA_713] = {"STA 713 data transfer", true, TIMER_NONE, ROWS(sta_713)},
+    [STA_03_DUPLEX] = {"STA 03 releasing", true, TIMER_ANSWER, ROWS(sta_03_duplex)},
+    [STA_09_DUPLEX] = {"STA 09 release indicated", true, TIMER_NONE, ROWS(sta_09_duplex)},
+    [STA_713_DUPLEX] = {"STA 713 data transfer", true, TIMER_NONE, ROWS(sta_713_duplex)},
 };
 
 const char *spm_state_name(enum spm_state state)

@@ -45,26 +45,16 @@ const struct slice stack_syntaxes[RL_SYNTAXES] = {
 /* mts-transfer 2.6.0.1.6 */
 const struct slice stack_mts_transfer = {.p = (const uint8_t *)"\x56\x00\x01\x06", .len = 4};
 
-struct slice stack_bind_wrap(const struct stack_dialect *d, enum bind_tag tag, struct slice tlv,
-                             struct buf *out)
+struct slice stack_bind_wrap(const struct stack_dialect *d, enum acse_bind_tag tag,
+                             struct slice tlv, struct buf *out)
 {
-    if (!d->tagged_bind || !slice_present(tlv))
-        return tlv;
-    ber_put_tlv(out, BER_CONTEXT(tag), true, tlv);
-    return buf_view(out);
+    return d->tagged_bind ? acse_wrap_bind(tag, tlv, out) : tlv;
 }
 
-struct slice stack_bind_unwrap(const struct stack_dialect *d, enum bind_tag tag, struct slice tlv)
+struct slice stack_bind_unwrap(const struct stack_dialect *d, enum acse_bind_tag tag,
+                               struct slice tlv)
 {
-    struct ber_tlv outer;
-    struct ber_tlv inner;
-
-    if (!d->tagged_bind || !slice_present(tlv))
-        return tlv;
-    if (ber_single(tlv, &outer) != X4_OK || outer.tag != BER_CONTEXT(tag) || !outer.constructed ||
-        ber_single(outer.value, &inner) != X4_OK)
-        return SLICE_NONE;
-    return inner.raw;
+    return d->tagged_bind ? acse_unwrap_bind(tag, tlv) : tlv;
 }
 
 int stack_bind_error(struct slice user_data)

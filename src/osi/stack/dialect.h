@@ -3,6 +3,7 @@
  * normal mode's notation puts around bind arguments, results and errors. */
 #pragma once
 
+#include "osi/acse/acse.h"
 #include "osi/rtse/lower.h"
 #include "osi/stack/stack.h"
 
@@ -26,13 +27,12 @@ enum stack_mode stack_x410_mode(const struct ber_optint *application_protocol);
 extern const struct slice stack_syntaxes[RL_SYNTAXES];
 extern const struct slice stack_mts_transfer;
 
-enum bind_tag { BIND_INVOKE = 16, BIND_RESULT = 17, BIND_ERROR = 18 };
-
 /* tlv as this dialect sends it; put together in out when it has to be wrapped. */
-struct slice stack_bind_wrap(const struct stack_dialect *d, enum bind_tag tag, struct slice tlv,
-                             struct buf *out);
+struct slice stack_bind_wrap(const struct stack_dialect *d, enum acse_bind_tag tag,
+                             struct slice tlv, struct buf *out);
 /* The reverse; absent when the wrapping is not what it must be. */
-struct slice stack_bind_unwrap(const struct stack_dialect *d, enum bind_tag tag, struct slice tlv);
+struct slice stack_bind_unwrap(const struct stack_dialect *d, enum acse_bind_tag tag,
+                               struct slice tlv);
 /* MTABindError of a userDataRJ, or -1. */
 int stack_bind_error(struct slice user_data);
 /* The reverse: appends the TLV of a bind error for userDataRJ. */

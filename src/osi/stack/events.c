@@ -12,11 +12,11 @@
 void stack_tell(struct stack *st, const struct stack_event *event)
 {
     struct stack_queued_event *q =
-        stack_event_is_last(event->type) ? &st->last : arena_alloc(&st->inbox, sizeof(*q));
+        stack_event_is_last(event->type) ? &st->last : arena_alloc(&st->carrier.inbox, sizeof(*q));
 
     assert(event->type != STACK_EV_RECEIVE_DATA || list_empty(&st->events));
     if (!q) {
-        stack_fail(st, X4_ENOMEM);
+        carrier_fail(&st->carrier, X4_ENOMEM);
         return;
     }
     q->event = *event;
@@ -39,10 +39,10 @@ bool stack_next(struct stack *st, struct stack_event *event)
 
 void stack_keep_caller(struct stack *st, const struct rl_connect *c)
 {
-    st->calling.ssel = stack_keep(st, c->calling_ssel);
-    st->called.ssel = stack_keep(st, c->called_ssel);
-    st->calling.psel = stack_keep(st, c->calling_psel);
-    st->called.psel = stack_keep(st, c->called_psel);
+    st->carrier.calling.ssel = carrier_keep(&st->carrier, c->calling_ssel);
+    st->carrier.called.ssel = carrier_keep(&st->carrier, c->called_ssel);
+    st->carrier.calling.psel = carrier_keep(&st->carrier, c->calling_psel);
+    st->carrier.called.psel = carrier_keep(&st->carrier, c->called_psel);
     if (!st->dialect->tagged_bind)
         st->mode = stack_x410_mode(&c->rq.application_protocol);
     st->dialect = stack_dialect(st->mode);
@@ -54,11 +54,11 @@ static void on_open(struct stack *st, struct stack_event *event)
     struct stack_open *open = &event->u.open;
 
     open->mode = st->mode;
-    open->calling = indication ? st->calling : st->params.calling;
-    open->called = indication ? st->called : st->params.called;
-    open->session_version = session_version(st->session);
-    open->offers_version_2 = session_offers_version_2(st->session);
-    open->tpdu_size = transport_tpdu_size(st->transport);
+    open->calling = indication ? st->carrier.calling : st->carrier.params.calling;
+    open->called = indication ? st->carrier.called : st->carrier.params.called;
+    open->session_version = session_version(st->carrier.session);
+    open->offers_version_2 = session_offers_version_2(st->carrier.session);
+    open->tpdu_size = transport_tpdu_size(st->carrier.transport);
     open->bind = stack_bind_unwrap(st->dialect, indication ? BIND_INVOKE : BIND_RESULT, open->bind);
     stack_tell(st, event);
 }
@@ -73,7 +73,7 @@ static int strip(struct stack *st, struct slice data, struct slice *apdu)
     int error;
 
     while ((error = external_strip(&st->strip, &data, &piece)) == X4_OK) {
-        error = arena_run_add(&st->inbox, &run, piece);
+        error = arena_run_add(&st->carrier.inbox, &run, piece);
         if (error)
             return error;
     }
@@ -86,7 +86,7 @@ static void on_data(struct stack *st, struct stack_event *event)
     int error = st->dialect->external ? strip(st, event->u.data, &event->u.data) : X4_OK;
 
     if (error)
-        stack_fail(st, error == X4_ENOMEM ? error : X4_EPROTO);
+        carrier_fail(&st->carrier, error == X4_ENOMEM ? error : X4_EPROTO);
     else if (event->u.data.len)
         stack_tell(st, event);
 }
@@ -94,7 +94,7 @@ static void on_data(struct stack *st, struct stack_event *event)
 static void on_end(struct stack *st, const struct stack_event *event)
 {
     if (st->dialect->external && !st->strip.done)
-        stack_fail(st, X4_EPROTO);
+        carrier_fail(&st->carrier, X4_EPROTO);
     else
         stack_tell(st, event);
 }
@@ -109,7 +109,7 @@ static void on_result(struct stack *st, struct stack_event *event)
     else if (event->type == STACK_EV_ABORTED)
         stack_explain_abort(&event->u.abort, st->text);
     else if (event->type == STACK_EV_NOT_SENT)
-        stack_explain_failure(&event->u.failure, &st->inbox);
+        stack_explain_failure(&event->u.failure, &st->carrier.inbox);
     stack_tell(st, event);
 }
 

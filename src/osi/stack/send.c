@@ -32,7 +32,7 @@ void stack_send_end(struct stack *st)
 /* Octets of a part that fill whole TPDUs. */
 static size_t part_size(const struct stack *st)
 {
-    size_t room = transport_tpdu_size(st->transport) - TPDU_DT_HEADER;
+    size_t room = transport_tpdu_size(st->carrier.transport) - TPDU_DT_HEADER;
 
     return PIECE_MAX - PIECE_MAX % room;
 }
@@ -73,7 +73,7 @@ bool stack_send_offer(struct stack *st, struct stack_event *event)
     size_t want;
 
     if (!s->active || s->asked || s->left == 0 || !rtpm_may_send(&st->rtpm) ||
-        st->output.len - st->written >= STACK_OUTPUT_HIGH)
+        st->carrier.output.len - st->carrier.written >= STACK_OUTPUT_HIGH)
         return false;
     want = segment_target(st) - s->segment.len;
     *event = (struct stack_event){.type = STACK_EV_SEND};
@@ -86,7 +86,7 @@ size_t stack_send_ahead(const struct stack *st)
 {
     const struct stack_sending *s = &st->sending;
     const size_t size = rtpm_segment_size(&st->rtpm);
-    const size_t waiting = st->output.len - st->written;
+    const size_t waiting = st->carrier.output.len - st->carrier.written;
     size_t room = PIECE_MAX;
 
     if (!s->active || !s->asked)
@@ -104,7 +104,7 @@ static int begin(struct stack *st, uint64_t len, const struct stack_mark *from, 
     struct stack_sending *s = &st->sending;
     int error;
 
-    st->now = now;
+    st->carrier.now = now;
     if (st->rtpm.state != RT_READY_TURN)
         return X4_ESTATE;
     if (len > SIZE_MAX / 2)
@@ -159,13 +159,13 @@ int stack_send_segment(struct stack *st, struct slice octets, int64_t now)
     struct stack_sending *s = &st->sending;
     size_t target = segment_target(st);
 
-    st->now = now;
+    st->carrier.now = now;
     if (!s->active || !s->asked)
         return X4_ESTATE;
     if (octets.len == 0 || octets.len > target - s->segment.len)
         return X4_EINVAL;
     if (!s->in_parts) /* what goes at once shall not make the output grow step by step */
-        buf_reserve(&st->output, stack_send_ahead(st) + OVERHEAD);
+        buf_reserve(&st->carrier.output, stack_send_ahead(st) + OVERHEAD);
     s->asked = false;
     s->left -= octets.len;
     if (s->segment.len + octets.len == target)
@@ -178,7 +178,7 @@ int stack_discard(struct stack *st, int64_t now)
 {
     int error;
 
-    st->now = now;
+    st->carrier.now = now;
     error = rtpm_discard(&st->rtpm);
     if (!error)
         stack_send_end(st);

@@ -7,65 +7,20 @@
 #include <stdio.h>
 #include <stdlib.h>
 
-enum {
-    KEEP_MAX = 16 * 1024,        /* selectors, references */
-    INBOX_MAX = 16 * LIMIT_TSDU, /* one input, its TSDUs, and what decoding makes of them */
-    OUTPUT_MAX = 4 * LIMIT_TSDU, /* STACK_OUTPUT_HIGH and a segment */
-    INBOX_KEEP = 4096,           /* larger ones are given back */
-    OUTPUT_KEEP = 4096,
-    TIM_MS = 10000, /* X.225 TIM: how long a peer may take to disconnect */
-};
-
 /* ---- life ------------------------------------------------------------------------------------ */
-
-struct slice stack_keep(struct stack *st, struct slice s)
-{
-    struct slice copy = arena_dup(&st->keep, s);
-
-    if (slice_present(s) && !slice_present(copy))
-        stack_fail(st, X4_ENOMEM);
-    return copy;
-}
-
-static void keep_selectors(struct stack *st, struct stack_selectors *s)
-{
-    s->tsel = stack_keep(st, s->tsel);
-    s->ssel = stack_keep(st, s->ssel);
-    s->psel = stack_keep(st, s->psel);
-}
 
 static void keep_string(struct stack *st, const char **s)
 {
-    const char *copy = arena_str(&st->keep, slice_str(*s));
+    const char *copy = arena_str(&st->carrier.keep, slice_str(*s));
 
     if (*s && !copy)
-        stack_fail(st, X4_ENOMEM);
+        carrier_fail(&st->carrier, X4_ENOMEM);
     *s = copy;
-}
-
-static void keep_others(struct stack *st, const struct stack_params *params)
-{
-    struct stack_selectors *others =
-        arena_array(&st->keep, params->other_count + 1, sizeof(*others));
-
-    st->params.others = others;
-    if (!others) {
-        stack_fail(st, X4_ENOMEM);
-        st->params.other_count = 0;
-    }
-    for (size_t i = 0; i < st->params.other_count; i++) {
-        others[i] = params->others[i];
-        keep_selectors(st, &others[i]);
-    }
 }
 
 static void keep_params(struct stack *st, const struct stack_params *params)
 {
     st->params = *params;
-    keep_selectors(st, &st->params.calling);
-    keep_selectors(st, &st->params.called);
-    if (params->other_count)
-        keep_others(st, params);
     keep_string(st, &st->params.user_reference);
     keep_string(st, &st->params.utctime);
     if (params->recover) {
@@ -74,14 +29,16 @@ static void keep_params(struct stack *st, const struct stack_params *params)
     }
 }
 
-static bool make_layers(struct stack *st)
+static int make_layers(struct stack *st, const struct stack_params *p)
 {
-    const struct stack_params *p = &st->params;
-    const struct transport_params transport = {.initiator = p->initiator, .max_tpdu = p->max_tpdu};
     /* RTSE's own timers come first; the session's is for what RTSE does not see (GTA). */
-    const struct session_params session = {
+    const struct carrier_params carrier = {
         .initiator = p->initiator,
-        .abort_timeout_ms = TIM_MS,
+        .calling = p->calling,
+        .called = p->called,
+        .others = p->others,
+        .other_count = p->other_count,
+        .max_tpdu = p->max_tpdu,
         .answer_timeout_ms =
             p->open_timeout_ms > p->answer_timeout_ms ? p->open_timeout_ms : p->answer_timeout_ms,
     };
@@ -96,10 +53,8 @@ static bool make_layers(struct stack *st)
     };
 
     stack_wire(st);
-    rtpm_init(&st->rtpm, &rtpm, &st->rtpm_sink, &st->inbox);
-    st->transport = transport_new(&transport, &st->transport_sink);
-    st->session = session_new(&session, &st->session_sink);
-    return st->transport && st->session;
+    rtpm_init(&st->rtpm, &rtpm, &st->rtpm_sink, &st->carrier.inbox);
+    return carrier_init(&st->carrier, &carrier);
 }
 
 struct stack *stack_new(const struct stack_params *params)
@@ -108,20 +63,14 @@ struct stack *stack_new(const struct stack_params *params)
 
     if (!st)
         return NULL;
-    arena_init(&st->keep, KEEP_MAX);
-    arena_init(&st->inbox, INBOX_MAX);
-    buf_init(&st->output, OUTPUT_MAX);
-    list_init(&st->from_transport);
-    list_init(&st->from_session);
     list_init(&st->events);
     stack_send_init(&st->sending);
-    keep_params(st, params);
-    st->session_deadline = STACK_NEVER;
-    st->rtpm_deadline = STACK_NEVER;
-    st->disconnect_reason = -1;
+    st->rtpm_deadline = CARRIER_NEVER;
     st->mode = params->mode;
     st->dialect = stack_dialect(params->mode);
-    if (st->failure || !make_layers(st))
+    if (make_layers(st, params) == X4_OK)
+        keep_params(st, params);
+    if (st->carrier.failure)
         stack_free(&st);
     return st;
 }
@@ -130,14 +79,10 @@ void stack_free(struct stack **st)
 {
     if (!*st)
         return;
-    session_free(&(*st)->session);
-    transport_free(&(*st)->transport);
     if ((*st)->has_lower)
         rt_lower_free(&(*st)->lower);
     stack_send_free(&(*st)->sending);
-    buf_free(&(*st)->output);
-    arena_free(&(*st)->inbox);
-    arena_free(&(*st)->keep);
+    carrier_free(&(*st)->carrier);
     free(*st);
     *st = NULL;
 }
@@ -147,19 +92,14 @@ void stack_free(struct stack **st)
 /* Gives the memory of the last input back, unless something of it still waits. */
 static void release_inbox(struct stack *st)
 {
-    if (!list_empty(&st->from_transport) || !list_empty(&st->from_session) ||
-        !list_empty(&st->events))
-        return;
-    if (st->inbox.used > INBOX_KEEP)
-        arena_free(&st->inbox);
-    else
-        arena_clear(&st->inbox);
+    if (list_empty(&st->events))
+        carrier_release_inbox(&st->carrier);
 }
 
 /* Time goes on, and with it a responder's wait for the CN begins. */
 static void begin_call(struct stack *st, int64_t now)
 {
-    st->now = now;
+    st->carrier.now = now;
     release_inbox(st);
     if (!st->params.initiator && !st->started)
         st->rtpm_deadline = now + st->params.open_timeout_ms;
@@ -169,73 +109,58 @@ static void begin_call(struct stack *st, int64_t now)
 void stack_input(struct stack *st, struct slice octets, int64_t now)
 {
     begin_call(st, now);
-    stack_keep_borrowed(st);
-    transport_input(st->transport, octets);
+    carrier_input(&st->carrier, octets);
 }
 
 void stack_closed(struct stack *st, int64_t now)
 {
     begin_call(st, now);
-    transport_closed(st->transport);
-    st->close = true;
+    carrier_closed(&st->carrier);
 }
 
 void stack_timeout(struct stack *st, int64_t now)
 {
     begin_call(st, now);
     if (now >= st->rtpm_deadline) {
-        st->rtpm_deadline = STACK_NEVER;
+        st->rtpm_deadline = CARRIER_NEVER;
         rtpm_timeout(&st->rtpm);
         if (!st->has_lower)
-            st->close = true;
+            st->carrier.close = true;
     }
-    if (now >= st->session_deadline) {
-        st->session_deadline = STACK_NEVER;
-        session_timeout(st->session);
-    }
+    carrier_timeout(&st->carrier);
 }
 
 int64_t stack_deadline(const struct stack *st)
 {
     if (!st->params.initiator && !st->started)
         return 0; /* the first stack_timeout() starts the responder's timer */
-    return st->rtpm_deadline < st->session_deadline ? st->rtpm_deadline : st->session_deadline;
+    return st->rtpm_deadline < st->carrier.session_deadline ? st->rtpm_deadline
+                                                            : st->carrier.session_deadline;
 }
 
 /* ---- output ---------------------------------------------------------------------------------- */
 
 struct slice stack_output(const struct stack *st)
 {
-    return slice_from(buf_view(&st->output), st->written);
+    return carrier_output(&st->carrier);
 }
 
 void stack_sent(struct stack *st, size_t n)
 {
-    size_t waiting = st->output.len - st->written;
-
-    st->written += n < waiting ? n : waiting;
-    if (st->written == st->output.len) {
-        if (st->output.cap > OUTPUT_KEEP)
-            buf_free(&st->output);
-        else
-            buf_clear(&st->output); /* it may have held a bind */
-        st->written = 0;
-    } else if (st->written > st->output.len / 2) {
-        buf_consume(&st->output, st->written);
-        st->written = 0;
-    }
+    carrier_sent(&st->carrier, n);
 }
 
 bool stack_wants_close(const struct stack *st)
 {
-    return st->close;
+    return st->carrier.close;
 }
 
 /* ---- opening --------------------------------------------------------------------------------- */
 
 typedef int (*open_request)(struct rtpm *r, struct slice user_data);
 
-static int open_with(struct stack *st, open_request request, enum bind_tag tag, struct slice bind)
+static int open_with(struct stack *st, open_request request, enum acse_bind_tag tag,
+                     struct slice bind)
 {
     struct buf wrapped;
     int error;
@@ -249,7 +174,7 @@ static int open_with(struct stack *st, open_request request, enum bind_tag tag, 
 
 int stack_open(struct stack *st, struct slice bind, int64_t now)
 {
-    st->now = now;
+    st->carrier.now = now;
     st->started = true;
     if (!st->params.initiator || st->has_lower)
         return X4_ESTATE;
@@ -271,8 +196,8 @@ void stack_choose_checkpoint(struct stack *st, unsigned checkpoint_kib)
 
 int stack_accept(struct stack *st, struct slice bind, int64_t now)
 {
-    st->now = now;
-    transport_trust(st->transport);
+    st->carrier.now = now;
+    transport_trust(st->carrier.transport);
     return open_with(st, rtpm_accept, BIND_RESULT, bind);
 }
 
@@ -282,7 +207,7 @@ int stack_refuse(struct stack *st, int bind_error, int64_t now)
     struct buf error_tlv;
     int error;
 
-    st->now = now;
+    st->carrier.now = now;
     if (st->rtpm.recovering) /* X.228 7.8.3.2.3: without user data */
         return rtpm_refuse(&st->rtpm, reason == RT_REFUSE_BUSY ? reason : RT_REFUSE_CANNOT_RECOVER,
                            SLICE_NONE, reason == RT_REFUSE_BUSY);
@@ -299,54 +224,54 @@ int stack_refuse(struct stack *st, int bind_error, int64_t now)
 
 int stack_checkpoint_secured(struct stack *st, uint32_t checkpoint, int64_t now)
 {
-    st->now = now;
+    st->carrier.now = now;
     return rtpm_confirm(&st->rtpm, checkpoint);
 }
 
 int stack_receive_secured(struct stack *st, int64_t now)
 {
-    st->now = now;
+    st->carrier.now = now;
     release_inbox(st);
     return rtpm_secured(&st->rtpm);
 }
 
 int stack_receive_failed(struct stack *st, bool temporary, int64_t now)
 {
-    st->now = now;
+    st->carrier.now = now;
     return rtpm_exception(&st->rtpm, temporary ? S_REASON_RECEIVING_ABILITY_JEOPARDIZED
                                                : S_REASON_NON_SPECIFIC);
 }
 
 int stack_refuse_resume(struct stack *st, bool completed, int64_t now)
 {
-    st->now = now;
+    st->carrier.now = now;
     return rtpm_exception(&st->rtpm, completed ? S_REASON_SEQUENCE_ERROR
                                                : S_REASON_UNRECOVERABLE_PROCEDURAL_ERROR);
 }
 
 int stack_turn_please(struct stack *st, int64_t priority, int64_t now)
 {
-    st->now = now;
+    st->carrier.now = now;
     return rtpm_turn_please(&st->rtpm, priority);
 }
 
 int stack_turn_give(struct stack *st, int64_t now)
 {
-    st->now = now;
+    st->carrier.now = now;
     return rtpm_turn_give(&st->rtpm);
 }
 
 int stack_close(struct stack *st, int64_t now)
 {
-    st->now = now;
+    st->carrier.now = now;
     return rtpm_close(&st->rtpm);
 }
 
 void stack_abort(struct stack *st, int rtab_reason, int64_t now)
 {
-    st->now = now;
+    st->carrier.now = now;
     if (rtpm_abort(&st->rtpm, (enum rt_abort_reason)rtab_reason) != X4_OK)
-        st->close = true; /* before there is an association */
+        st->carrier.close = true; /* before there is an association */
 }
 
 /* ---- state ----------------------------------------------------------------------------------- */
@@ -395,7 +320,7 @@ bool stack_has_turn(const struct stack *st)
 
 bool stack_has_transport(const struct stack *st)
 {
-    return transport_is_open(st->transport);
+    return transport_is_open(st->carrier.transport);
 }
 
 bool stack_is_open(const struct stack *st)
@@ -410,16 +335,16 @@ bool stack_is_idle(const struct stack *st)
 
 size_t stack_memory(const struct stack *st)
 {
-    return transport_memory(st->transport) + st->inbox.used + st->output.cap;
+    return carrier_memory(&st->carrier);
 }
 
 bool stack_is_unfinished(const struct stack *st)
 {
-    return transport_is_unfinished(st->transport);
+    return transport_is_unfinished(st->carrier.transport);
 }
 
 void stack_describe(const struct stack *st, char *text, size_t size)
 {
     snprintf(text, size, "RTSE %s, session %s, %s mode", rtpm_state_name(&st->rtpm),
-             session_state_name(st->session), st->dialect->name);
+             session_state_name(st->carrier.session), st->dialect->name);
 }

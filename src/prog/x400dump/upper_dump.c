@@ -17,9 +17,6 @@ enum {
     RTOAC = 17,
     RTORJ = 18,
     RTAB = 22,
-    BIND_INVOKE = 16,
-    BIND_RESULT = 17,
-    BIND_ERROR = 18,
     OID_TEXT = 256,
     PP_PROTOCOL_12 = 12 << 8,
 };

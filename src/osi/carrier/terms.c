@@ -1,0 +1,90 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* The names of the layers, and the reasons of their refusals in words for the operator. */
+#include "osi/carrier/terms.h"
+
+#include "osi/acse/acse.h"
+#include "osi/presentation/ppdu.h"
+#include "osi/session/session.h"
+
+static const struct stack_reason session_refusals[] = {
+    {0, "no reason given"},
+    {S_REFUSED_CONGESTION, "temporary congestion"},
+    {S_REFUSED_BY_USER, "by the session user"},
+    {S_REFUSED_SSEL_UNKNOWN, "the session selector is unknown there"},
+    {S_REFUSED_NOT_ATTACHED, "nobody is attached to the session selector"},
+    {S_REFUSED_SPM_CONGESTION, "the session layer is congested"},
+    {S_REFUSED_VERSION, "the session protocol version is not supported"},
+    {S_REFUSED_PROVIDER, "by the session provider, no reason given"},
+    {S_REFUSED_IMPLEMENTATION, "an implementation restriction"},
+    {-1, NULL},
+};
+
+static const struct stack_reason presentation_refusals[] = {
+    {P_REFUSED_NOT_SPECIFIED, "no reason given"},
+    {P_REFUSED_CONGESTION, "temporary congestion"},
+    {P_REFUSED_LOCAL_LIMIT, "a local limit is exceeded"},
+    {P_REFUSED_ADDRESS_UNKNOWN, "the presentation selector is unknown there"},
+    {P_REFUSED_VERSION, "the presentation protocol version is not supported"},
+    {P_REFUSED_DEFAULT_CONTEXT, "the default context is not supported"},
+    {P_REFUSED_DATA_NOT_READABLE, "our connect data is not readable there"},
+    {P_REFUSED_NO_PSAP, "no presentation user is attached"},
+    {-1, NULL},
+};
+
+static const struct stack_reason acse_refusals[] = {
+    {ACSE_DIAGNOSTIC_NULL, "no reason given"},
+    {ACSE_NO_REASON_GIVEN, "no reason given"},
+    {ACSE_CONTEXT_NAME_NOT_SUPPORTED, "the application context that we propose is not supported"},
+    {3, "the calling AP title is not recognized"},
+    {5, "the calling AE qualifier is not recognized"},
+    {7, "the called AP title is not recognized"},
+    {9, "the called AE qualifier is not recognized"},
+    {-1, NULL},
+};
+
+const char *stack_layer_name(enum stack_layer layer)
+{
+    static const char *const names[] = {
+        [STACK_LAYER_TRANSPORT] = "transport",
+        [STACK_LAYER_SESSION] = "session",
+        [STACK_LAYER_PRESENTATION] = "presentation",
+        [STACK_LAYER_ACSE] = "ACSE",
+        [STACK_LAYER_RTSE] = "RTSE",
+        [STACK_LAYER_MTA] = "MTA",
+        [STACK_LAYER_LOCAL] = "this side",
+    };
+
+    return names[layer];
+}
+
+const char *stack_layer_lead(enum stack_layer layer)
+{
+    static const char *const lead[] = {
+        [STACK_LAYER_TRANSPORT] = "the transport connection ended: ",
+        [STACK_LAYER_SESSION] = "the session ended: ",
+        [STACK_LAYER_LOCAL] = NULL,
+    };
+
+    return lead[layer] ? lead[layer] : "";
+}
+
+const char *stack_reason_text(const struct stack_reason *table, int code)
+{
+    for (; table->text; table++) {
+        if (table->code == code)
+            return table->text;
+    }
+    return "unknown reason";
+}
+
+const char *stack_refusal_text(enum stack_layer layer, int code)
+{
+    static const struct stack_reason *const tables[] = {
+        [STACK_LAYER_SESSION] = session_refusals,
+        [STACK_LAYER_PRESENTATION] = presentation_refusals,
+        [STACK_LAYER_ACSE] = acse_refusals,
+        [STACK_LAYER_LOCAL] = NULL,
+    };
+
+    return code >= 0 && tables[layer] ? stack_reason_text(tables[layer], code) : "no reason given";
+}
