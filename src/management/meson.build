@@ -5,7 +5,7 @@ lib_control = static_library('control',
    'attention/gateway_rules.c', 'attention/health.c', 'attention/metrics.c',
    'attention/node_rules.c', 'attention/notification.c', 'attention/notify.c',
    'attention/outbox.c', 'attention/rules.c', 'attention/verdict.c',
-   'common/cluster_view.c', 'common/common.c', 'common/failure_cause.c', 'common/notes.c',
+   'common/cluster_view.c', 'common/common.c', 'common/notes.c',
    'common/octet_stream.c', 'common/printing.c', 'common/sorted_table.c', 'common/task.c',
    'config/accounts.c', 'config/change.c', 'config/config.c', 'config/later_edits.c',
    'config/load.c', 'config/prepare.c', 'config/partner.c', 'config/reload.c', 'config/renaming.c',
@@ -37,6 +37,6 @@ lib_control = static_library('control',
    'tracking/tracked_message.c', 'tracking/tracking.c',
   ],
   include_directories: src_inc,
-  dependencies: [dep_lib_connector_common, dep_lib_admin, dep_lib_filter, dep_jansson])
+  dependencies: [dep_lib_connector_common, dep_lib_admin, dep_lib_filter, dep_lib_ua, dep_jansson])
 dep_lib_control = declare_dependency(link_with: lib_control, include_directories: src_inc,
-  dependencies: [dep_lib_connector_common, dep_lib_admin, dep_lib_filter, dep_jansson])
+  dependencies: [dep_lib_connector_common, dep_lib_admin, dep_lib_filter, dep_lib_ua, dep_jansson])

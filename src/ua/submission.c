@@ -18,8 +18,6 @@
 #include <time.h>
 #include <unistd.h>
 
-enum { ARENA_MAX = 2040 * 1024 * 1024 };
-
 void ua_new_identifier(char text[UA_IDENTIFIER_MAX + 1])
 {
     uint32_t chance[2] = {0, 0};
@@ -90,7 +88,7 @@ int ua_set_forwarded_kind(struct ipm_new_part *part)
     struct arena arena;
     int error;
 
-    arena_init(&arena, ARENA_MAX);
+    arena_init(&arena, UA_ARENA_MAX);
     error = ipm_open_slice(part->data, &arena, &content);
     part->kind = content.ipn ? IPM_PART_NOTIFICATION : IPM_PART_MESSAGE;
     arena_free(&arena);
@@ -103,13 +101,13 @@ json_t *ua_recipient(const char *address, const char *report)
 }
 
 /* MTAs on the way learn from the envelope whether the recipient can read the content. */
-static void set_information_types(json_t *envelope, struct slice content)
+static void set_information_types(json_t *envelope, const struct ipm_source *content)
 {
     struct ipm_information_types types = {.count = 0};
     json_t *list = json_array();
     struct arena arena;
 
-    arena_init(&arena, ARENA_MAX);
+    arena_init(&arena, UA_ARENA_MAX);
     if (ipm_information_types(content, &arena, &types) != X4_OK)
         types.count = 0;
     for (size_t i = 0; i < types.count; i++)
@@ -118,21 +116,38 @@ static void set_information_types(json_t *envelope, struct slice content)
     arena_free(&arena);
 }
 
-int ua_compose(const struct ipm_message *message, const struct ipm_person *blind, json_t *envelope,
-               struct buf *content)
+int ua_write(const struct ipm_message *message, const struct ipm_person *blind, json_t *envelope,
+             struct arena *arena, struct ipm_source *content)
 {
     struct ipm_message copy = *message;
+    struct ipm_written written;
     int error;
 
     copy.bcc = (struct ipm_people){.items = blind, .count = blind ? 1 : 0};
-    error = ipm_compose(&copy, content);
+    error = ipm_write(&copy, arena, &written);
     if (error)
         return error;
+    *content = written.content;
     json_object_set_new(envelope, "content-type",
                         json_string(ipm_content_type(&copy) == IPM_CONTENT_P22 ? "p22" : "p2"));
     json_object_set_new(envelope, "composed", json_true());
-    set_information_types(envelope, buf_view(content));
+    set_information_types(envelope, content);
     return X4_OK;
+}
+
+int ua_compose(const struct ipm_message *message, const struct ipm_person *blind, json_t *envelope,
+               struct buf *content)
+{
+    struct ipm_source source;
+    struct arena arena;
+    int error;
+
+    arena_init(&arena, UA_ARENA_MAX);
+    error = ua_write(message, blind, envelope, &arena, &source);
+    if (!error)
+        error = ipm_source_append(&source, content);
+    arena_free(&arena);
+    return error;
 }
 
 int ua_envelope_line(json_t *envelope, int64_t length, struct buf *out)

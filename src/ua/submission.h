@@ -5,6 +5,7 @@
 #pragma once
 
 #include "ipm/ipm.h"
+#include "ipm/source/source.h"
 
 #include <jansson.h>
 
@@ -14,6 +15,7 @@ enum {
     UA_IDENTIFIER_MAX = 64, /* ub-local-ipm-identifier */
     UA_SUBJECT_MAX = 256,   /* ub-extended-subject-length, in characters */
     UA_PARTS_MAX = 256,
+    UA_ARENA_MAX = 2040 * 1024 * 1024,
 };
 
 /* Makes a message identifier (this-IPM) from the time and random bits, so that it is unique for the
@@ -41,6 +43,9 @@ json_t *ua_recipient(const char *address, const char *report);
  * envelope or report reveals it to the others. Errors: those of ipm_compose(). */
 int ua_compose(const struct ipm_message *message, const struct ipm_person *blind, json_t *envelope,
                struct buf *content);
+/* The same for a content of any size, which is valid as long as the arena and the parts' data. */
+int ua_write(const struct ipm_message *message, const struct ipm_person *blind, json_t *envelope,
+             struct arena *arena, struct ipm_source *content);
 /* Appends the envelope as the line of JSON that precedes the content in a submission, with length
  * as its content-length. */
 int ua_envelope_line(json_t *envelope, int64_t length, struct buf *out);

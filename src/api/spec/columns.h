@@ -7,7 +7,7 @@
  *   value  makes its json_t; NULL: not known. Only the file that is named above the list
  *          expands this
  *   title  in x400ctl's table, behind the sign of its width (enum table_kind); NULL: JSON only
- *   cell   x400ctl's function that prints it (prog/x400ctl/output/output.h)
+ *   cell   x400ctl's function that prints it (cli/output/output.h)
  *
  * The order is that of the table, and of x400ctl's "show". */
 #pragma once
@@ -49,7 +49,7 @@
  * an option of x400ctl.
  *
  * X(name, placeholder, words, doc, index)
- *   placeholder  "N", "TIME"... (prog/x400ctl/options/values.c). For CONNECTOR x400ctl takes short
+ *   placeholder  "N", "TIME"... (cli/options/values.c). For CONNECTOR x400ctl takes short
  *                names.
  *   words        "a|b": the values there are; NULL: any.
  *   index        in admin_queue_filter.value.

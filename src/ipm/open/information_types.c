@@ -86,12 +86,11 @@ static int collect(const struct collector *c, const struct ipm_source *content, 
     return error;
 }
 
-int ipm_information_types(struct slice content, struct arena *arena,
+int ipm_information_types(const struct ipm_source *content, struct arena *arena,
                           struct ipm_information_types *out)
 {
     const struct collector c = {arena, out};
-    const struct ipm_source source = ipm_source_of(&content);
 
     out->count = 0;
-    return collect(&c, &source, 0);
+    return collect(&c, content, 0);
 }

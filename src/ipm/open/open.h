@@ -67,7 +67,7 @@ struct ipm_information_types {
     size_t count;
 };
 /* Errors: those of ipm_open(), and X4_ELIMIT if there are more types than fit. */
-int ipm_information_types(struct slice content, struct arena *arena,
+int ipm_information_types(const struct ipm_source *content, struct arena *arena,
                           struct ipm_information_types *out);
 
 /* Appends a well-formed content with those heading fields and body parts that are complete in the

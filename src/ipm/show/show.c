@@ -20,6 +20,7 @@ struct show {
     struct arena *arena;
     unsigned what; /* IPM_SHOW_* */
     int64_t now_ms;
+    size_t text_max; /* octets of out, beyond which texts are left out */
     unsigned indent;
     unsigned depth;
     const char *above;          /* what the numbers of its parts begin with: "", "2." */
@@ -413,7 +414,8 @@ static void show_part(struct show *s, const struct ipm_opened *content, size_t n
     if (view.has_text && s->what & IPM_SHOW_TEXT) {
         struct slice text;
 
-        if (ipm_readable_text(&view.part, SIZE_MAX, s->arena, &text))
+        if (s->out->len + view.part.data.len > s->text_max ||
+            ipm_readable_text(&view.part, SIZE_MAX, s->arena, &text))
             text = SLICE_LIT("(too long to be shown)");
         buf_printf(s->out, "%*s", (int)s->indent, "");
         utf8_put_safe(text, s->indent, s->out);
@@ -486,18 +488,32 @@ static void show_content(struct show *s, const struct ipm_opened *content)
     }
 }
 
-int ipm_show(struct slice content, unsigned what, int64_t now_ms, struct buf *out)
+int ipm_show_source(const struct ipm_source *content, unsigned what, size_t text_max,
+                    int64_t now_ms, struct buf *out)
 {
     struct ipm_opened opened;
     struct arena arena;
-    struct show s = {.arena = &arena, .what = what, .now_ms = now_ms, .above = "", .out = out};
+    struct show s = {.arena = &arena,
+                     .what = what,
+                     .now_ms = now_ms,
+                     .text_max = text_max,
+                     .above = "",
+                     .out = out};
     int error;
 
     /* texts may grow threefold */
-    arena_init(&arena, LIMIT_ENVELOPE_ARENA + content.len * 4);
-    error = ipm_open_slice(content, &arena, &opened);
+    arena_init(&arena, LIMIT_ENVELOPE_ARENA +
+                           (content->len < text_max ? (size_t)content->len : text_max) * 4);
+    error = ipm_open(content, &arena, &opened);
     if (!error)
         show_content(&s, &opened);
     arena_free(&arena);
     return error ? error : out->error;
+}
+
+int ipm_show(struct slice content, unsigned what, int64_t now_ms, struct buf *out)
+{
+    const struct ipm_source source = ipm_source_of(&content);
+
+    return ipm_show_source(&source, what, SIZE_MAX, now_ms, out);
 }

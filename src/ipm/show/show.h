@@ -14,6 +14,10 @@ enum { IPM_SHOW_HEADINGS = 1, IPM_SHOW_TEXT = 2, IPM_SHOW_ALL = 3 };
  * messages indented. now_ms decides the century of its times. Errors: those of ipm_open(),
  * X4_ENOMEM. */
 int ipm_show(struct slice content, unsigned what, int64_t now_ms, struct buf *out);
+/* The same for a content of any size. A text that would make out longer than text_max is only
+ * named. */
+int ipm_show_source(const struct ipm_source *content, unsigned what, size_t text_max,
+                    int64_t now_ms, struct buf *out);
 
 /* Appends every field with its ASN.1 name, extended body parts and extensions resolved, for
  * x400dump. Never fails on bad input: says what is wrong and where. now_ms as above. */

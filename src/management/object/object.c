@@ -6,18 +6,9 @@
 #include "base/limits.h"
 #include "ipm/convert/convert.h"
 #include "management/common/common.h"
-#include "management/common/failure_cause.h"
 #include "mta/spool/damage.h"
 #include "mts/content_type.h"
-
-static json_t *time_json(struct slice utctime, int64_t now)
-{
-    int64_t ms;
-
-    if (!slice_present(utctime) || mts_utctime_parse(utctime, now, &ms))
-        return json_null();
-    return json_integer((json_int_t)ms);
-}
+#include "ua/envelope_json.h"
 
 static json_t *gdi_json(const struct mts_gdi *gdi)
 {
@@ -68,9 +59,9 @@ static json_t *trace_json(const struct ber_list *trace, int64_t now)
         const struct mts_trace_element *e = BER_ITEM(*trace, struct mts_trace_element, i);
 
         json_t *element = json_pack("{s:o, s:o}", "domain", gdi_json(&e->gdi), "arrival-ms",
-                                    time_json(e->info.arrival_time, now));
+                                    ua_time(e->info.arrival_time, now));
 
-        put_actions(element, attempted_domain(&e->info), time_json(e->info.deferred_time, now),
+        put_actions(element, attempted_domain(&e->info), ua_time(e->info.deferred_time, now),
                     &e->info.other_actions);
         json_array_append_new(list, element);
     }
@@ -85,11 +76,11 @@ static json_t *internal_json(const struct ber_list *extensions, struct arena *ar
     for (size_t i = 0; i < trace.count; i++) {
         const struct mts_internal_element *e = BER_ITEM(trace, struct mts_internal_element, i);
 
-        json_t *element = json_pack("{s:o, s:o, s:o}", "domain", gdi_json(&e->gdi), "mta-name",
-                                    control_text(e->mta_name), "arrival-ms",
-                                    time_json(e->info.arrival_time, now));
+        json_t *element =
+            json_pack("{s:o, s:o, s:o}", "domain", gdi_json(&e->gdi), "mta-name",
+                      control_text(e->mta_name), "arrival-ms", ua_time(e->info.arrival_time, now));
 
-        put_actions(element, attempted_mta(&e->info), time_json(e->info.deferred_time, now),
+        put_actions(element, attempted_mta(&e->info), ua_time(e->info.deferred_time, now),
                     &e->info.other_actions);
         json_array_append_new(list, element);
     }
@@ -101,31 +92,6 @@ static const char *request_name(const struct ber_bits *bits)
     if (ber_bit(bits, MTS_ORIGINATOR_REPORT))
         return "delivery";
     return ber_bit(bits, MTS_ORIGINATOR_NON_DELIVERY_REPORT) ? "non-delivery" : "none";
-}
-
-/* NULL: there were none. */
-static json_t *redirections_json(const struct ber_list *extensions, int64_t now)
-{
-    static const char *const reasons[] = {"deputy", "alternate recipient", "default recipient",
-                                          "directory look-up", "alias"};
-    struct ber_list history;
-    struct arena arena;
-    json_t *list = NULL;
-
-    arena_init(&arena, CONTROL_ARENA);
-    if (mts_extension_get(extensions, MTS_EXT_REDIRECTION_HISTORY, &arena, &history) == X4_OK)
-        list = json_array();
-    for (size_t i = 0; list && i < history.count; i++) {
-        const struct mts_redirection *r = BER_ITEM(history, struct mts_redirection, i);
-        const bool known = r->reason >= 0 && r->reason <= MTS_REDIRECT_ALIAS;
-
-        json_array_append_new(list, json_pack("{s:o, s:o, s:s}", "intended",
-                                              control_address(&r->intended.name.address), "time-ms",
-                                              time_json(r->intended.time, now), "reason",
-                                              known ? reasons[r->reason] : "unknown"));
-    }
-    arena_free(&arena);
-    return list;
 }
 
 static json_t *recipients_json(const struct mts_envelope *env, int64_t now)
@@ -140,7 +106,7 @@ static json_t *recipients_json(const struct mts_envelope *env, int64_t now)
                             control_address(&r->name.address), "number", (json_int_t)r->number,
                             "responsible", mts_responsible(r), "report",
                             request_name(&r->indicators), "malformed", r->unread, "redirections",
-                            redirections_json(&r->extensions, now)));
+                            ua_redirections(&r->extensions, now)));
     }
     return list;
 }
@@ -230,7 +196,7 @@ static json_t *message_json(const struct mts_envelope *env, struct arena *arena,
                             information_types_json(env->original_eits));
     put_converted(out, mts_converted_eits(&env->trace));
     if (slice_present(env->deferred_delivery_time))
-        json_object_set_new(out, "deferred-until-ms", time_json(env->deferred_delivery_time, now));
+        json_object_set_new(out, "deferred-until-ms", ua_time(env->deferred_delivery_time, now));
     if (slice_present(env->content_identifier))
         json_object_set_new(out, "content-identifier", control_text(env->content_identifier));
     return out;
@@ -238,32 +204,9 @@ static json_t *message_json(const struct mts_envelope *env, struct arena *arena,
 
 static json_t *reported_json(const struct mts_reported_recipient *r, int64_t now)
 {
-    const struct mts_report_type *t = &r->last_trace.report_type;
-    json_t *out =
-        json_pack("{s:o, s:I, s:b}", "address", control_address(&r->actual.address), "number",
-                  (json_int_t)r->number, "delivered", t->which == MTS_REPORT_DELIVERY);
+    json_t *out = ua_reported(
+        r, slice_present(r->supplementary) ? control_text(r->supplementary) : NULL, now);
 
-    if (t->which == MTS_REPORT_DELIVERY) {
-        json_object_set_new(out, "delivery-ms", time_json(t->delivery.delivery_time, now));
-    } else {
-        const struct mts_non_delivery_report *n = &t->non_delivery;
-        const char *reason = mts_reason_text(n->reason);
-        const char *diagnostic =
-            n->diagnostic.present ? mts_diagnostic_text(n->diagnostic.value) : NULL;
-
-        json_object_set_new(out, "reason", json_integer((json_int_t)n->reason));
-        json_object_set_new(out, "reason-text", json_string(reason ? reason : "?"));
-        if (n->diagnostic.present)
-            json_object_set_new(out, "diagnostic", json_integer((json_int_t)n->diagnostic.value));
-        if (diagnostic)
-            json_object_set_new(out, "diagnostic-text", json_string(diagnostic));
-        json_object_set_new(out, "cause", control_failure_cause(reason, diagnostic));
-    }
-    if (slice_present(r->supplementary))
-        json_object_set_new(out, "supplementary", control_text(r->supplementary));
-    if (r->originally_intended)
-        json_object_set_new(out, "intended", control_address(&r->originally_intended->address));
-    json_object_set_new(out, "redirections", redirections_json(&r->extensions, now));
     json_object_set_new(out, "for-originator", json_boolean(mts_report_wanted_by_user(r)));
     return out;
 }
@@ -297,31 +240,6 @@ static json_t *report_json(const struct mts_report *report, int64_t now)
     return out;
 }
 
-static void put_lists(json_t *out, const struct mts_apdu *apdu, struct arena *arena, int64_t now)
-{
-    const struct mts_envelope *env = mts_apdu_envelope(apdu);
-    const struct ber_list *extensions = env ? &env->extensions : &apdu->report.envelope.extensions;
-    const int number =
-        env ? MTS_EXT_DL_EXPANSION_HISTORY : MTS_EXT_ORIGINATOR_AND_DL_EXPANSION_HISTORY;
-    struct ber_list history;
-    struct or_name reporting;
-    json_t *lists;
-
-    if (!env && !mts_extension_get(extensions, MTS_EXT_REPORTING_DL_NAME, arena, &reporting))
-        json_object_set_new(out, "reporting-list", control_address(&reporting.address));
-    if (mts_extension_get(extensions, number, arena, &history))
-        return;
-    lists = json_array();
-    for (size_t i = env ? 0 : 1; i < history.count; i++) { /* a report's has the originator first */
-        const struct mts_dl_expansion *e = BER_ITEM(history, struct mts_dl_expansion, i);
-
-        json_array_append_new(lists,
-                              json_pack("{s:o, s:o}", "address", control_address(&e->name.address),
-                                        "time-ms", time_json(e->time, now)));
-    }
-    json_object_set_new(out, "expansion-history", lists);
-}
-
 /* The readable part of an APDU that could not be decoded. */
 static json_t *quarantined_json(const struct store_object *object, struct arena *arena, int64_t now)
 {
@@ -348,7 +266,8 @@ int control_object_describe(const struct store_object *object, int64_t now_ms, j
         out = mts_apdu_envelope(&apdu) ? message_json(mts_apdu_envelope(&apdu), &arena, now_ms)
                                        : report_json(&apdu.report, now_ms);
     if (out && object->kind != STORE_QUARANTINE)
-        put_lists(out, &apdu, &arena, now_ms);
+        ua_put_lists(out, mts_apdu_extensions(&apdu), mts_apdu_kind(&apdu) == MTS_REPORT, &arena,
+                     now_ms);
     if (out) {
         json_object_set_new(out, "mts-id", control_text(object->mts_id));
         json_object_set_new(out, "kind", json_string(mta_kind_name(object->kind)));

@@ -1,338 +1,32 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Checks the JSON envelope of a submission, and encodes it as the envelope of X.411 that the MTA
- * accepts. Every error names the member that is wrong. */
+/* Runs ua/envelope_reader.h as a task, and adds what only the MTA knows. */
 #include "management/submission/envelope_from_json.h"
 
 #include "base/error.h"
 #include "base/limits.h"
-#include "ber/constraint.h"
 #include "management/common/task.h"
-#include "mts/amend.h"
+#include "ua/envelope_reader.h"
 
 #include <stdio.h>
-
-enum { INDICATOR = 0x80 };
 
 struct control_envelope {
     struct task task;
     struct arena scratch; /* for one address at a time */
     json_t *json;
-    struct mts_submission s;
-    struct mts_submit_recipient *recipients; /* those of s */
-    struct or_name originator;
+    struct ua_envelope_reader reader;
     bool begun;        /* Everything but the recipients has been read. */
     struct buf stored; /* the result */
-    char why[CONTROL_TEXT];
 };
 
-static int problem(struct control_envelope *r, const char *field, const char *value,
-                   const char *what)
+static int begin(struct control_envelope *r)
 {
-    snprintf(r->why, sizeof(r->why), "%s: \"%s\" %s", field, value, what);
-    return X4_EINVAL;
+    struct mta *mta = control_mta(r->task.c);
+    const int error = ua_envelope_begin(&r->reader);
+
+    r->reader.s.own = mta_identity(mta);
+    r->reader.s.now_ms = mta_wall(mta);
+    return error ? error : mta_new_identifier(mta, &r->task.arena, &r->reader.s.identifier);
 }
-
-static int beyond(struct control_envelope *r, const char *field, int bound, const char *unit)
-{
-    snprintf(r->why, sizeof(r->why), "%s: X.411 allows at most %d %s", field, bound, unit);
-    return X4_EINVAL;
-}
-
-/* A permitted member of a JSON object. */
-struct member {
-    const char *name;
-    json_type type; /* JSON_TRUE: true or false */
-};
-
-static const struct member envelope_members[] = {
-    {"originator", JSON_STRING},
-    {"recipients", JSON_ARRAY},
-    {"priority", JSON_STRING},
-    {"content-type", JSON_STRING},
-    {"content-identifier", JSON_STRING},
-    {"encoded-information-types", JSON_ARRAY},
-    {"content-length", JSON_INTEGER},
-    {"deferred-until-ms", JSON_INTEGER},
-    {"latest-delivery-ms", JSON_INTEGER},
-    {"disclose-recipients", JSON_TRUE},
-    {"conversion-prohibited", JSON_TRUE},
-    {"conversion-with-loss-prohibited", JSON_TRUE},
-    {"composed", JSON_TRUE},
-    {"expansion-prohibited", JSON_TRUE},
-    {"alternate-recipient-allowed", JSON_TRUE},
-    {"redirection-prohibited", JSON_TRUE},
-    {"return-content", JSON_TRUE},
-    {NULL, JSON_NULL},
-};
-static const struct member recipient_members[] = {{"address", JSON_STRING},
-                                                  {"report", JSON_STRING},
-                                                  {"audited", JSON_TRUE},
-                                                  {"alternate", JSON_STRING},
-                                                  {NULL, JSON_NULL}};
-
-/* Unknown members are errors. Otherwise a misspelt deferred-until-ms would send the message at
- * once. */
-static int check_members(struct control_envelope *r, const json_t *object,
-                         const struct member *members)
-{
-    static const char *const types[] = {[JSON_STRING] = "a string",
-                                        [JSON_ARRAY] = "an array",
-                                        [JSON_INTEGER] = "an integer",
-                                        [JSON_TRUE] = "true or false"};
-    const char *name;
-    json_t *value;
-
-    json_object_foreach((json_t *)(uintptr_t)object, name, value)
-    {
-        const json_type type = json_is_false(value) ? JSON_TRUE : json_typeof(value);
-        const struct member *m = members;
-
-        while (m->name && strcmp(m->name, name) != 0)
-            m++;
-        if (m->name && (type == m->type || type == JSON_NULL))
-            continue;
-        if (m->name)
-            snprintf(r->why, sizeof(r->why), "%s: must be %s", name, types[m->type]);
-        else
-            snprintf(r->why, sizeof(r->why), "%s: there is no such member", name);
-        return X4_EINVAL;
-    }
-    return X4_OK;
-}
-
-/* Keeps only the encoded name, because the decoded one needs many times as much memory. */
-static int encode_name(struct control_envelope *r, struct slice text, struct or_name *out,
-                       struct buf *why)
-{
-    struct or_name name;
-    int error = or_name_check(text, &r->scratch, &name, why);
-
-    if (error)
-        return error;
-    *out = (struct or_name){.raw = SLICE_NONE};
-    return mts_encode(&ber_type_or_name, &name, &r->task.arena, &out->raw);
-}
-
-static int read_name(struct control_envelope *r, const char *text, struct or_name *out)
-{
-    struct buf why;
-    int error;
-
-    if (!text)
-        return problem(r, "address", "", "is missing");
-    buf_init(&why, LIMIT_EVENT_TEXT);
-    error = encode_name(r, slice_str(text), out, &why);
-    arena_reset(&r->scratch);
-    if (error && !why.len)
-        buf_text(&why, x4_strerror(error));
-    if (error)
-        snprintf(r->why, sizeof(r->why), "%s: %.*s", text, SLICE_ARG(buf_view(&why)));
-    buf_free(&why);
-    return error ? X4_EINVAL : X4_OK;
-}
-
-static int read_alternate(struct control_envelope *r, const json_t *json,
-                          struct mts_submit_recipient *out)
-{
-    const char *text = x4_json_text(json, "alternate");
-    struct or_name *name;
-
-    if (!text)
-        return X4_OK;
-    out->alternate = name = arena_alloc(&r->task.arena, sizeof(*name));
-    return name ? read_name(r, text, name) : X4_ENOMEM;
-}
-
-static int read_recipient(struct control_envelope *r, const json_t *json,
-                          struct mts_submit_recipient *out)
-{
-    const char *report = x4_json_text(json, "report");
-    struct or_name *name = arena_alloc(&r->task.arena, sizeof(*name));
-    int error = name ? check_members(r, json, recipient_members) : X4_ENOMEM;
-
-    if (error)
-        return error;
-    out->name = name;
-    out->report = MTS_NON_DELIVERY_REPORT;
-    if (report && strcmp(report, "none") == 0)
-        out->report = MTS_NO_REPORT;
-    else if (report && strcmp(report, "delivery") == 0)
-        out->report = MTS_REPORT_BOTH;
-    else if (report && strcmp(report, "non-delivery") != 0)
-        return problem(r, "report", report, "is not none, non-delivery or delivery");
-    out->audited = x4_json_flag(json, "audited");
-    error = read_name(r, x4_json_text(json, "address"), name);
-    return error ? error : read_alternate(r, json, out);
-}
-
-static int begin_recipients(struct control_envelope *r)
-{
-    size_t count = json_array_size(json_object_get(r->json, "recipients"));
-
-    if (count == 0)
-        return problem(r, "recipients", "", "at least one is needed");
-    if (count > LIMIT_RECIPIENTS)
-        return problem(r, "recipients", "", "there are too many");
-    r->recipients = arena_array(&r->task.arena, count, sizeof(*r->recipients));
-    r->s.recipients = r->recipients;
-    return r->recipients ? X4_OK : X4_ENOMEM;
-}
-
-/* Reads some more recipients; s.recipient_count is the number read so far. */
-static int read_recipients(struct control_envelope *r)
-{
-    const json_t *list = json_object_get(r->json, "recipients");
-    int error = X4_OK;
-
-    for (int n = 0;
-         n < CONTROL_NAMES_AT_ONCE && !error && r->s.recipient_count < json_array_size(list); n++) {
-        const size_t i = r->s.recipient_count++;
-
-        error = read_recipient(r, json_array_get(list, i), &r->recipients[i]);
-    }
-    return error;
-}
-
-static int read_priority(struct control_envelope *r)
-{
-    const char *text = x4_json_text(r->json, "priority");
-
-    if (!text || strcmp(text, "normal") == 0)
-        r->s.priority = MTS_NORMAL;
-    else if (strcmp(text, "urgent") == 0)
-        r->s.priority = MTS_URGENT;
-    else if (strcmp(text, "non-urgent") == 0)
-        r->s.priority = MTS_NON_URGENT;
-    else
-        return problem(r, "priority", text, "is not urgent, normal or non-urgent");
-    return X4_OK;
-}
-
-static int read_content_type(struct control_envelope *r)
-{
-    static const struct {
-        const char *name;
-        int64_t value;
-    } built_in[] = {{"p22", MTS_CONTENT_P22},
-                    {"p2", MTS_CONTENT_P2},
-                    {"unidentified", MTS_CONTENT_UNIDENTIFIED},
-                    {"external", MTS_CONTENT_EXTERNAL},
-                    {"edi", MTS_CONTENT_EDI},
-                    {"voice", MTS_CONTENT_VOICE}};
-    const char *text = x4_json_text(r->json, "content-type");
-
-    r->s.content_type.which = MTS_CONTENT_BUILT_IN;
-    r->s.content_type.built_in = MTS_CONTENT_P22;
-    if (!text)
-        return X4_OK;
-    for (size_t i = 0; i < sizeof(built_in) / sizeof(built_in[0]); i++) {
-        if (strcmp(text, built_in[i].name) == 0) {
-            r->s.content_type.built_in = built_in[i].value;
-            return X4_OK;
-        }
-    }
-    r->s.content_type.which = MTS_CONTENT_EXTENDED;
-    if (ber_oid_parse(text, &r->task.arena, &r->s.content_type.extended))
-        return problem(r, "content-type", text, "is neither a known name nor an object identifier");
-    return X4_OK;
-}
-
-/* Names from X.411 become bits; object identifiers are kept. */
-static int read_information_types(struct control_envelope *r)
-{
-    const json_t *list = json_object_get(r->json, "encoded-information-types");
-    size_t count = json_array_size(list);
-    struct mts_eits *eits;
-    struct slice *extended;
-    uint32_t bits = 0;
-
-    if (count == 0)
-        return X4_OK;
-    eits = arena_alloc(&r->task.arena, sizeof(*eits));
-    extended = arena_array(&r->task.arena, count, sizeof(*extended));
-    if (!eits || !extended)
-        return X4_ENOMEM;
-    for (size_t i = 0; i < count; i++) {
-        const char *text = json_string_value(json_array_get(list, i));
-        int bit = text ? mts_eit_find(text) : -1;
-
-        if (bit >= 0)
-            bits |= 1u << bit;
-        else if (!text || ber_oid_parse(text, &r->task.arena, &extended[eits->extended.count++]))
-            return problem(r, "encoded-information-types", text ? text : "",
-                           "is neither a known name nor an object identifier");
-    }
-    if (eits->extended.count > MTS_UB_INFORMATION_TYPES)
-        return beyond(r, "encoded-information-types", MTS_UB_INFORMATION_TYPES,
-                      "object identifiers");
-    if (eits->extended.count > 0) /* SET SIZE (1..ub), so an empty set must be absent */
-        eits->extended.items = extended;
-    r->s.eits = eits;
-    return mts_eits_set_built_in(eits, bits, &r->task.arena);
-}
-
-static void read_indicators(struct control_envelope *r)
-{
-    static const struct {
-        const char *name;
-        unsigned bit;
-    } flags[] = {{"disclose-recipients", MTS_DISCLOSURE_OF_OTHER_RECIPIENTS},
-                 {"conversion-prohibited", MTS_IMPLICIT_CONVERSION_PROHIBITED},
-                 {"alternate-recipient-allowed", MTS_ALTERNATE_RECIPIENT_ALLOWED},
-                 {"return-content", MTS_CONTENT_RETURN_REQUEST}};
-
-    for (size_t i = 0; i < sizeof(flags) / sizeof(flags[0]); i++) {
-        if (x4_json_flag(r->json, flags[i].name))
-            r->s.indicators |= (uint8_t)(INDICATOR >> flags[i].bit);
-    }
-    r->s.dl_expansion_prohibited = x4_json_flag(r->json, "expansion-prohibited");
-}
-
-static int64_t read_time(const struct control_envelope *r, const char *name)
-{
-    const json_t *v = json_object_get(r->json, name);
-
-    return json_is_integer(v) ? json_integer_value(v) : MTS_NO_TIME;
-}
-
-static int read_request(struct control_envelope *r)
-{
-    const json_t *length = json_object_get(r->json, "content-length");
-    const char *id = x4_json_text(r->json, "content-identifier");
-    int error = check_members(r, r->json, envelope_members);
-
-    if (!error)
-        error = read_name(r, x4_json_text(r->json, "originator"), &r->originator);
-    r->s.originator = &r->originator;
-    r->s.own = mta_identity(control_mta(r->task.c));
-    r->s.now_ms = mta_wall(control_mta(r->task.c));
-    r->s.deferred_ms = read_time(r, "deferred-until-ms");
-    r->s.latest_ms = read_time(r, "latest-delivery-ms");
-    r->s.content_length = json_is_integer(length) ? json_integer_value(length) : -1;
-    r->s.recipient_reassignment_prohibited = x4_json_flag(r->json, "redirection-prohibited");
-    if (id)
-        r->s.content_identifier = slice_str(id);
-    r->s.conversion_with_loss_prohibited = x4_json_flag(r->json, "conversion-with-loss-prohibited");
-    read_indicators(r);
-    if (!error && r->s.kind == MTS_PROBE && r->s.content_length > MTS_UB_CONTENT_LENGTH)
-        error = beyond(r, "content-length", MTS_UB_CONTENT_LENGTH, "octets");
-    if (!error && id && !ber_is_within(&ber_type_content_identifier, &r->s.content_identifier))
-        error = problem(r, "content-identifier", id,
-                        "is not 1 to 16 letters, digits, blanks and '()+,-./:=?");
-    if (!error)
-        error = begin_recipients(r);
-    if (!error)
-        error = read_priority(r);
-    if (!error)
-        error = read_content_type(r);
-    if (!error)
-        error = read_information_types(r);
-    if (!error)
-        error = mta_new_identifier(control_mta(r->task.c), &r->task.arena, &r->s.identifier);
-    return error;
-}
-
-/* ---- in portions ----------------------------------------------------------------------------- */
 
 static void clear(void *ctx)
 {
@@ -351,7 +45,8 @@ struct control_envelope *control_envelope_new(struct control *c, enum mts_kind k
     if (!r)
         return NULL;
     r->json = json_incref((json_t *)(uintptr_t)json);
-    r->s.kind = kind;
+    r->reader = (struct ua_envelope_reader){
+        .json = json, .arena = &r->task.arena, .scratch = &r->scratch, .s.kind = kind};
     arena_init(&r->scratch, CONTROL_ARENA);
     buf_init(&r->stored, LIMIT_ENVELOPE);
     return r;
@@ -359,7 +54,7 @@ struct control_envelope *control_envelope_new(struct control *c, enum mts_kind k
 
 const char *control_envelope_why(const struct control_envelope *r)
 {
-    return r->why;
+    return r->reader.why;
 }
 
 int control_envelope_read(struct control_envelope *r, struct slice *stored)
@@ -369,15 +64,16 @@ int control_envelope_read(struct control_envelope *r, struct slice *stored)
     *stored = SLICE_NONE;
     if (!r->begun) {
         r->begun = true;
-        error = read_request(r);
+        error = begin(r);
     }
     if (error)
         return error;
-    if (r->s.recipient_count < json_array_size(json_object_get(r->json, "recipients")))
-        return read_recipients(r);
-    error = mts_submit(&r->s, &r->stored);
+    if (ua_envelope_has_more(&r->reader))
+        return ua_envelope_read_recipients(&r->reader, CONTROL_NAMES_AT_ONCE);
+    error = mts_submit(&r->reader.s, &r->stored);
     if (error)
-        snprintf(r->why, sizeof(r->why), "the request is inconsistent: %s", x4_strerror(error));
+        snprintf(r->reader.why, sizeof(r->reader.why), "the request is inconsistent: %s",
+                 x4_strerror(error));
     else
         *stored = buf_view(&r->stored);
     return error;

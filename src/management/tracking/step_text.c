@@ -4,9 +4,9 @@
 
 #include "base/size_text.h"
 #include "management/common/common.h"
-#include "management/common/failure_cause.h"
 #include "mts/identifier_text.h"
 #include "oraddr/readable.h"
+#include "ua/failure_cause.h"
 
 enum { PEOPLE_NAMED = 3 };
 
@@ -88,8 +88,7 @@ static void put_size(const json_t *detail, const json_t *octets, struct buf *out
 
 static void put_cause(const json_t *detail, const json_t *reason, struct buf *out)
 {
-    json_t *cause =
-        control_failure_cause(json_string_value(reason), x4_json_text(detail, "diagnostic"));
+    json_t *cause = ua_failure_cause(json_string_value(reason), x4_json_text(detail, "diagnostic"));
 
     buf_text(out, x4_json_text(cause, "text"));
     json_decref(cause);

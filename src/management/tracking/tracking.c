@@ -14,9 +14,9 @@
 #include "base/error.h"
 #include "base/json.h"
 #include "base/limits.h"
-#include "management/common/failure_cause.h"
 #include "management/common/handlers.h"
 #include "store/batch.h"
+#include "ua/failure_cause.h"
 
 enum { RECIPIENTS_MOST = 1000 };
 
@@ -340,7 +340,7 @@ static void add_causes(json_t *recipients)
         if (x4_json_text(r, "reason") && !json_object_get(r, "cause"))
             json_object_set_new(
                 r, "cause",
-                control_failure_cause(x4_json_text(r, "reason"), x4_json_text(r, "diagnostic")));
+                ua_failure_cause(x4_json_text(r, "reason"), x4_json_text(r, "diagnostic")));
     }
 }
 

@@ -3,6 +3,7 @@
 #include "prog/x400ctl/commands.h"
 
 #include "api/spec/columns.h"
+#include "cli/mail/option_rows.h"
 #include "conf/schema/schema.h"
 #include "prog/x400ctl/config/config.h"
 #include "prog/x400ctl/mail/mail.h"
@@ -30,19 +31,6 @@
     DRY_RUN, \
     {"comment", "TEXT", "why, for the event log"}, \
     {"all", NULL, "the whole queue"}
-#define ENVELOPE_OPTIONS \
-    {"from", "ADDRESS", "originator"}, \
-    {"to", "ADDRESS", "recipient; may be repeated"}, \
-    {"alternate", "ADDRESS", "gets it if the recipient before this option cannot"}, \
-    {"allow-default", NULL, "a domain's default recipient may get it for an unknown name"}, \
-    {"no-redirection", NULL, "return it rather than give it to a deputy"}, \
-    {"no-lists", NULL, "return it rather than expand a distribution list"}, \
-    {"priority", "PRIORITY", "urgent, normal (default) or non-urgent", API_PRIORITIES}, \
-    {"report", "KIND", \
-     "report to request: none, non-delivery (default) or delivery (default of a probe)", \
-     "none|non-delivery|delivery"}, \
-    {"content-type", "TYPE", "p2, p22, unidentified, or an object identifier"}, \
-    {"content-id", "TEXT", "content identifier, returned in reports"}
 
 static const char send_example[] =
     "x400ctl send --from 'G=Ann; S=Smith; P=ACME; A= ; C=GB' --to 'S=Dupont; P=BISTRO; A= ; C=FR' "
@@ -313,39 +301,13 @@ const struct command commands[] = {
     {"send", "", cmd_send, "Compose a message and submit it",
      send_example,
      {ENVELOPE_OPTIONS,
-      {"cc", "ADDRESS", "copy recipient; may be repeated"},
-      {"bcc", "ADDRESS", "blind copy recipient; may be repeated"},
-      {"subject", "TEXT", "subject"},
-      {"text", "TEXT", "text body; may be repeated"},
-      {"text-file", "FILE", "text body from a file (UTF-8); may be repeated"},
-      {"attach", "FILE", "file attachment; may be repeated"},
-      {"bilateral", "FILE", "bilaterally-defined body part; may be repeated"},
-      {"forward", "FILE", "message to forward, as written by mailbox export"},
-      {"forward-entry", "MAILBOX:ENTRY", "message to forward, from a local mailbox"},
-      {"in-reply-to", "ID", "message to reply to, by its identifier in mailbox read"},
-      {"obsoletes", "ID", "message that this one replaces; may be repeated"},
-      {"related", "ID", "related message; may be repeated"},
-      {"receipt", NULL, "ask every recipient for a receipt notification"},
-      {"non-receipt", NULL, "ask every recipient for non-receipt notification"},
-      {"reply-requested", NULL, "ask every recipient for a reply"},
-      {"importance", "LEVEL", "low, normal or high", "low|normal|high"},
-      {"sensitivity", "LEVEL", "personal, private or confidential",
-       "personal|private|confidential"},
-      {"deferred", "TIME", "deferred delivery time: 2026-11-22T19:30, ...Z, or +2h"},
-      {"latest", "TIME", "latest delivery time"},
-      {"disclose", NULL, "disclose the recipients to each other"},
-      {"no-conversion", NULL, "prohibit implicit conversion"},
-      {"no-loss", NULL, "prohibit conversion with loss"},
-      {"return-content", NULL, "return the content with a non-delivery report"},
-      {"content", "FILE", "submit this file unchanged as the content; needs --content-type"}},
+      MESSAGE_OPTIONS,
+      {"forward-entry", "MAILBOX:ENTRY", "message to forward, from a local mailbox"}},
      .group = GROUP_MAIL},
     {"probe", "", cmd_probe, "Submit a probe, which tests whether a message could be delivered",
      probe_example,
      {ENVELOPE_OPTIONS,
-      {"length", "N", "content length to test"},
-      {"information-type", "TEXT", "ia5-text, teletex, or an object identifier; may be repeated"},
-      {"no-conversion", NULL, "prohibit implicit conversion"},
-      {"no-loss", NULL, "prohibit conversion with loss"}}},
+      PROBE_OPTIONS}},
     {"mailbox list", "[MAILBOX]", cmd_mailbox_list, "Mailboxes, or entries of one",
      "x400ctl mailbox list ann --filter read:no",
      {{"filter", "FILTER", "only those that match; entries newest first"},

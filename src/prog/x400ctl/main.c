@@ -3,6 +3,7 @@
 #include "prog/x400ctl/commands.h"
 
 #include "base/units.h"
+#include "cli/output/answer.h"
 #include "prog/x400ctl/request/request.h"
 #include "terminal/terminal.h"
 
@@ -12,6 +13,35 @@
 
 enum { NAMES_MAX = 16 * MIB }; /* enough for a DN in each argument */
 
+const char program_name[] = "x400ctl";
+
+static const struct option_spec global_options[] = {
+    {"socket", "PATH", "control socket (X400_SOCKET, or /run/x400d/control)", NULL},
+    {"json", NULL, "print the answer as JSON", NULL},
+    {"brief", NULL, "answer as at a terminal, also in a pipe", NULL},
+    {"yes", NULL, "at a terminal, do not ask before doing harm", NULL},
+    {"help", NULL, "show this help, or that of the command", NULL},
+    {"version", NULL, "the version", NULL},
+    {NULL, NULL, NULL, NULL},
+};
+
+static const char *const headings[] = {
+    [GROUP_WATCH] = "Is all well, and where is a message",
+    [GROUP_SETUP] = "Setting up and changing",
+    [GROUP_PEOPLE] = "People",
+    [GROUP_MAIL] = "Writing and reading mail",
+    [GROUP_FLOW] = "Steering the flow",
+    [GROUP_MAINTENANCE] = "Maintenance",
+    NULL,
+};
+
+static const char examples[] = "  $ x400ctl status\n"
+                               "  $ x400ctl send --from ann --to bob --subject Lunch --text Noon?\n"
+                               "  $ x400ctl track --from ann --since -1h\n"
+                               "  $ x400ctl ping to-paris\n";
+
+static const struct program x400ctl = {commands, global_options, headings, examples};
+
 int main(int argc, char **argv)
 {
     static struct ctl ctl; /* its table of arguments is large */
@@ -20,12 +50,16 @@ int main(int argc, char **argv)
     int status;
 
     terminal_guard();
-    ctl.args.commands = commands;
     ctl.socket = socket && *socket ? socket : DEFAULT_SOCKET;
-    if (!args_parse(&ctl, argc, argv))
+    if (!args_parse(&ctl.args, &x400ctl, argc, argv))
         return EXIT_USAGE;
     if (!ctl.args.command) /* help or version was asked for, and given */
         return EXIT_DONE;
+    if (args_option(&ctl.args, "socket")) {
+        ctl.socket = args_option(&ctl.args, "socket");
+        suggest_with_socket(ctl.socket);
+    }
+    ctl.json = args_option(&ctl.args, "json") != NULL;
     if (ctl.json)
         terminal_expect_json();
     problem = api_client_start();

@@ -321,6 +321,7 @@ static void information_types(void **state)
     struct fixture *f = *state;
     const struct ipm_new_part inner = {.kind = IPM_PART_TEXT, .data = SLICE_LIT("forwarded")};
     struct ipm_message m = {.this_ipm = {.local = "1"}, .parts = &inner, .part_count = 1};
+    struct ipm_source content;
     struct ipm_information_types types;
 
     compose(f, &m);
@@ -337,7 +338,8 @@ static void information_types(void **state)
         m.part_count = sizeof(parts) / sizeof(parts[0]);
         compose(f, &m);
     }
-    assert_int_equal(ipm_information_types(buf_view(&f->out), &f->arena, &types), X4_OK);
+    assert_int_equal(ipm_source_borrow(buf_view(&f->out), &f->arena, &content), X4_OK);
+    assert_int_equal(ipm_information_types(&content, &f->arena, &types), X4_OK);
     assert_int_equal(types.count, sizeof(expected) / sizeof(expected[0]));
     for (size_t i = 0; i < types.count; i++)
         assert_string_equal(types.names[i], expected[i]);

@@ -4,8 +4,8 @@
  * attributes, and say what has been made and what to do next. */
 #include "prog/x400ctl/config/config.h"
 
+#include "cli/output/answer.h"
 #include "conf/schema/dn.h"
-#include "prog/x400ctl/output/answer.h"
 #include "text/ascii_text.h"
 
 #include <string.h>

@@ -4,9 +4,9 @@
  * of x400gw. The file comes first, because it is the one that can be taken back without a trace. */
 #include "prog/x400ctl/config/config.h"
 
+#include "cli/output/answer.h"
 #include "conf/schema/dn.h"
 #include "prog/x400ctl/config/new_file.h"
-#include "prog/x400ctl/output/answer.h"
 
 #include <stdlib.h>
 #include <string.h>

@@ -4,7 +4,7 @@
  * warn if the backup contains damaged messages. */
 #include "prog/x400ctl/config/config.h"
 
-#include "prog/x400ctl/output/answer.h"
+#include "cli/output/answer.h"
 #include "prog/x400ctl/request/paging.h"
 #include "terminal/terminal.h"
 

@@ -3,8 +3,8 @@
  * script gets the difference with DNs. People get a verdict first, and names. */
 #include "prog/x400ctl/config/config.h"
 
+#include "cli/output/answer.h"
 #include "conf/directory/directory.h"
-#include "prog/x400ctl/output/answer.h"
 
 #include <stdarg.h>
 #include <string.h>

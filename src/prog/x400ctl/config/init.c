@@ -5,11 +5,11 @@
 #include "prog/x400ctl/config/config.h"
 
 #include "base/error.h"
+#include "cli/output/answer.h"
 #include "conf/directory/new_object.h"
 #include "conf/node/node.h"
 #include "conf/schema/values.h"
 #include "prog/x400ctl/config/new_file.h"
-#include "prog/x400ctl/output/answer.h"
 
 #include <dirent.h>
 #include <stdlib.h>

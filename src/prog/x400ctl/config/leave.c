@@ -4,10 +4,10 @@
  * operator has said what is to become of them. */
 #include "prog/x400ctl/config/config.h"
 
+#include "cli/output/answer.h"
 #include "conf/directory/typed_address.h"
 #include "conf/schema/dn.h"
 #include "prog/x400ctl/mail/mail.h"
-#include "prog/x400ctl/output/answer.h"
 
 #include <string.h>
 

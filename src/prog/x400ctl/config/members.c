@@ -3,7 +3,7 @@
  * moment, so two people who do so at once both succeed. */
 #include "prog/x400ctl/config/config.h"
 
-#include "prog/x400ctl/output/answer.h"
+#include "cli/output/answer.h"
 
 static void show_members_changed(const json_t *json)
 {

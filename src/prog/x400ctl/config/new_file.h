@@ -2,7 +2,7 @@
 /* What the commands share that write a daemon's first files: "init" and "add gateway". */
 #pragma once
 
-#include "prog/x400ctl/output/output.h"
+#include "cli/output/output.h"
 
 #include <limits.h>
 #include <sys/types.h>

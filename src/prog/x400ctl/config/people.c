@@ -3,9 +3,9 @@
 #include "prog/x400ctl/config/config.h"
 
 #include "base/limits.h"
+#include "cli/output/answer.h"
 #include "conf/schema/dn.h"
 #include "oraddr/readable.h"
-#include "prog/x400ctl/output/answer.h"
 #include "prog/x400ctl/request/paging.h"
 
 #include <string.h>

@@ -3,7 +3,7 @@
  * x400d reads and writes the file, so only its octets pass through here. */
 #include "prog/x400ctl/config/config.h"
 
-#include "prog/x400ctl/output/answer.h"
+#include "cli/output/answer.h"
 #include "terminal/terminal.h"
 
 #include <string.h>

@@ -42,18 +42,3 @@ void tell_mailbox_entries(struct ctl *ctl, const char *mailbox, const json_t *en
 bool is_short_entry_number(const char *text);
 /* Appends the whole number of the entry that has this short one to the path of a mailbox. */
 void append_entry_by_short_number(struct request *r, const char *mailbox, const char *number);
-
-/* ---- messages (compose.c) -------------------------------------------------------------------- */
-
-/* A draft is the message that the options of "send" describe. draft_new() returns NULL after
- * printing an error, and *status is then the exit status. */
-struct draft;
-struct draft *draft_new(struct ctl *ctl, int *status);
-void draft_free(struct draft *draft);
-/* Returns the identifier by which notifications will name the message, or NULL if it requests
- * none. */
-const char *draft_notified_as(const struct draft *draft);
-/* Writes the content into out, and its types into the envelope. If blind is NULL, this is the copy
- * for the recipients of --to and --cc. Otherwise it is the copy for that one blind recipient, who
- * is named in it beside them. Returns EXIT_DONE, or the exit status after printing an error. */
-int draft_write(struct draft *draft, const char *blind, json_t *envelope, struct buf *out);

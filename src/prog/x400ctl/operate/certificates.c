@@ -3,8 +3,8 @@
  * then describes each file. x400d judges them; this only prints its answer. */
 #include "prog/x400ctl/operate/operate.h"
 
+#include "cli/output/answer.h"
 #include "conf/directory/directory.h"
-#include "prog/x400ctl/output/answer.h"
 
 enum { CONTENTS_SHOWN = 3 };
 

@@ -4,7 +4,7 @@
 #include "prog/x400ctl/operate/operate.h"
 
 #include "base/units.h"
-#include "prog/x400ctl/output/full_screen.h"
+#include "cli/output/full_screen.h"
 
 #include <stdlib.h>
 

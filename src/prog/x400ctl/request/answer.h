@@ -7,7 +7,7 @@
  *   --json                   the answer as it came */
 #pragma once
 
-#include "prog/x400ctl/output/answer.h"
+#include "cli/output/answer.h"
 #include "prog/x400ctl/request/request.h"
 
 struct answer_form {

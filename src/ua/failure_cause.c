@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* The table of what each diagnostic of X.411 means to an operator, and how it is mended. */
-#include "management/common/failure_cause.h"
+#include "ua/failure_cause.h"
 
 #include <ctype.h>
 #include <stdio.h>
@@ -62,7 +62,7 @@ static json_t *cause_json(const struct cause *c)
     return json_pack("{s:s, s:s, s:s*}", "text", c->text, "advice", c->advice, "place", c->place);
 }
 
-json_t *control_failure_cause(const char *reason, const char *diagnostic)
+json_t *ua_failure_cause(const char *reason, const char *diagnostic)
 {
     const char *name = diagnostic ? diagnostic : reason ? reason : "no reason was given";
     char words[80];

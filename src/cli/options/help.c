@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The help of x400ctl, made from the table of commands, and the answer to a command that does not
+/* The help of a program, made from the table of commands, and the answer to a command that does not
  * exist. A family is the commands that have the same first word, such as "queue". */
-#include "prog/x400ctl/options/help.h"
+#include "cli/options/help.h"
 
 #include "base/limits.h"
 #include "base/words.h"
@@ -9,21 +9,6 @@
 #include <string.h>
 
 enum { NAME_WIDTH = 32, SHORT_NAME_WIDTH = 13, WORDS_MAX = 4096 };
-
-static const char *const headings[] = {
-    [GROUP_WATCH] = "Is all well, and where is a message",
-    [GROUP_SETUP] = "Setting up and changing",
-    [GROUP_PEOPLE] = "People",
-    [GROUP_MAIL] = "Writing and reading mail",
-    [GROUP_FLOW] = "Steering the flow",
-    [GROUP_MAINTENANCE] = "Maintenance",
-};
-
-static const char examples[] = "\nexamples:\n"
-                               "  $ x400ctl status\n"
-                               "  $ x400ctl send --from ann --to bob --subject Lunch --text Noon?\n"
-                               "  $ x400ctl track --from ann --since -1h\n"
-                               "  $ x400ctl ping to-paris\n";
 
 static void list_options(const struct option_spec *options, size_t most)
 {
@@ -36,10 +21,10 @@ static void list_options(const struct option_spec *options, size_t most)
     }
 }
 
-static void list_global_options(void)
+static void list_global_options(const struct args *args)
 {
     printf("\noptions of every command:\n");
-    list_options(global_options, SIZE_MAX);
+    list_options(args->program->global_options, SIZE_MAX);
 }
 
 /* ---- families and groups --------------------------------------------------------------------- */
@@ -59,7 +44,7 @@ static const char *second_word(const struct command *c, struct slice family)
 static void put_members(const struct args *args, struct slice family, const char *separator,
                         struct buf *out)
 {
-    for (const struct command *c = args->commands; c->name; c++) {
+    for (const struct command *c = args->program->commands; c->name; c++) {
         if (second_word(c, family))
             buf_printf(out, "%s%s", out->len ? separator : "", second_word(c, family));
     }
@@ -67,15 +52,15 @@ static void put_members(const struct args *args, struct slice family, const char
 
 static bool is_family(const struct args *args, const char *name)
 {
-    for (const struct command *c = args->commands; c->name; c++)
+    for (const struct command *c = args->program->commands; c->name; c++)
         if (second_word(c, slice_str(name)))
             return true;
     return false;
 }
 
-static enum command_group group_of(const struct args *args, const struct command *c)
+static unsigned group_of(const struct args *args, const struct command *c)
 {
-    while (c > args->commands && c->group == GROUP_AS_ABOVE)
+    while (c > args->program->commands && c->group == 0)
         c--;
     return c->group;
 }
@@ -97,7 +82,7 @@ static void list_in_short(const struct args *args, const struct command *c)
     const struct command *alone = NULL; /* the command that is called like the family */
     struct buf text;
 
-    for (const struct command *other = args->commands; other->name; other++) {
+    for (const struct command *other = args->program->commands; other->name; other++) {
         if (other < c && slice_eq(first_word(other), family))
             return;
         alone = slice_eq(slice_str(other->name), family) ? other : alone;
@@ -115,10 +100,10 @@ static void list_in_short(const struct args *args, const struct command *c)
 /* Completion and other programs read the whole list, so only people get the short one. */
 static void help_overview(const struct args *args, bool is_short)
 {
-    printf("usage: x400ctl [options] COMMAND ...\n%s", is_short ? "" : "\ncommands:\n");
-    for (size_t group = GROUP_WATCH; group < sizeof(headings) / sizeof(headings[0]); group++) {
-        printf("\n%s\n", headings[group]);
-        for (const struct command *c = args->commands; c->name; c++) {
+    printf("usage: %s [options] COMMAND ...\n%s", program_name, is_short ? "" : "\ncommands:\n");
+    for (unsigned group = 1; args->program->headings[group]; group++) {
+        printf("\n%s\n", args->program->headings[group]);
+        for (const struct command *c = args->program->commands; c->name; c++) {
             if (group_of(args, c) == group && is_short)
                 list_in_short(args, c);
             else if (group_of(args, c) == group)
@@ -126,42 +111,44 @@ static void help_overview(const struct args *args, bool is_short)
         }
     }
     if (!is_short)
-        list_global_options();
-    printf("%s\nSee x400ctl help COMMAND%s and x400ctl(1).\n", examples,
-           is_short ? ", x400ctl help all," : "");
+        list_global_options(args);
+    printf("\nexamples:\n%s\nSee %s help COMMAND", args->program->examples, program_name);
+    if (is_short)
+        printf(", %s help all,", program_name);
+    printf(" and %s(1).\n", program_name);
 }
 
 static void help_family(const struct args *args, const char *family)
 {
-    printf("usage: x400ctl [options] %s COMMAND ...\n\ncommands:\n", family);
-    for (const struct command *c = args->commands; c->name; c++) {
+    printf("usage: %s [options] %s COMMAND ...\n\ncommands:\n", program_name, family);
+    for (const struct command *c = args->program->commands; c->name; c++) {
         if (second_word(c, slice_str(family)))
             list_command(c);
     }
-    list_global_options();
+    list_global_options(args);
     printf("\nexamples:\n");
-    for (const struct command *c = args->commands; c->name; c++) {
+    for (const struct command *c = args->program->commands; c->name; c++) {
         if (second_word(c, slice_str(family)))
             printf("  $ %s\n", c->example);
     }
 }
 
-static void help_command(const struct command *command)
+static void help_command(const struct args *args, const struct command *command)
 {
-    printf("usage: x400ctl %s%s%s%s\n\n%s.\n", command->name, *command->words ? " " : "",
+    printf("usage: %s %s%s%s%s\n\n%s.\n", program_name, command->name, *command->words ? " " : "",
            command->words, command->option[0].name ? " [options]" : "", command->doc);
     printf("\nexample:\n  %s\n", command->example);
     if (command->option[0].name) {
         printf("\noptions:\n");
         list_options(command->option, COMMAND_OPTIONS);
     }
-    list_global_options();
+    list_global_options(args);
 }
 
 bool help_show(const struct args *args, const struct command *command)
 {
     if (command)
-        help_command(command);
+        help_command(args, command);
     else if (args->word_count == 0 || strcmp(args->word[0], "all") == 0)
         help_overview(args, args->word_count == 0 && output_is_for_people());
     else if (is_family(args, args->word[0]))
@@ -201,7 +188,7 @@ static void put_meant(const struct args *args, const char *typed, struct buf *ou
     struct buf words;
 
     buf_init(&words, WORDS_MAX);
-    for (const struct command *c = args->commands; c->name; c++) {
+    for (const struct command *c = args->program->commands; c->name; c++) {
         const char *second = second_word(c, first_word(c));
 
         if (second && strcmp(second, typed) == 0)
@@ -222,13 +209,13 @@ bool help_refuse_command(const struct args *args)
     if (typed)
         put_meant(args, typed, &meant);
     if (!typed)
-        complain(0, "no command; x400ctl --help lists them");
+        complain(0, "no command; %s --help lists them", program_name);
     else if (is_family(args, typed))
         refuse_member(args, typed, args->word_count > 1 ? args->word[1] : NULL);
     else if (meant.len)
         complain(0, "%s: no such command; did you mean %.*s?", typed, SLICE_ARG(buf_view(&meant)));
     else
-        complain(0, "%s: no such command; x400ctl --help lists them", typed);
+        complain(0, "%s: no such command; %s --help lists them", typed, program_name);
     buf_free(&meant);
     return false;
 }

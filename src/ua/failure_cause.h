@@ -8,4 +8,4 @@
 
 /* Returns a Cause of api/spec/types/mail.d.ts, or NULL if there is no memory. reason and diagnostic
  * are names of X.411, and either may be NULL. */
-json_t *control_failure_cause(const char *reason, const char *diagnostic);
+json_t *ua_failure_cause(const char *reason, const char *diagnostic);

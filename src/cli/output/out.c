@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Output for people. */
-#include "prog/x400ctl/output/output.h"
+#include "cli/output/output.h"
 
 #include "terminal/terminal.h"
 
@@ -23,7 +23,7 @@ int complain(int status, const char *format, ...)
     vsnprintf(text, sizeof(text), format, args);
     va_end(args);
     fflush(stdout); /* what was printed before stands before it, wherever both go */
-    terminal_error("x400ctl: %s", text_for_reader(text, &space));
+    terminal_error("%s: %s", program_name, text_for_reader(text, &space));
     buf_free(&space);
     return status;
 }

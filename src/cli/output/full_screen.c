@@ -1,9 +1,9 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Draws a view on the alternate screen of a terminal with ANSI sequences, and reads single keys,
  * for "x400ctl top". It restores the terminal at the end and on signals. */
-#include "prog/x400ctl/output/full_screen.h"
+#include "cli/output/full_screen.h"
 
-#include "prog/x400ctl/output/output.h"
+#include "cli/output/output.h"
 #include "terminal/terminal.h"
 #include "text/utf8.h"
 

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Values of options and arguments, judged before anything is asked of the MTA. What a value must be
  * is said by its placeholder: "ADDRESS", "N", "PART", "TIME", "TYPE", or a list of words. */
-#include "prog/x400ctl/options/options.h"
+#include "cli/options/options.h"
 
 #include "base/ascii.h"
 #include "base/error.h"
@@ -52,7 +52,7 @@ static bool check_by(read_address *read, const char *what, const char *value)
     return good;
 }
 
-/* Only the MTA knows names and Internet addresses; see resolve_address(). */
+/* Names and Internet addresses are left to the program, which may have to ask the MTA. */
 static bool check_address(const char *what, const char *value)
 {
     return conf_typed_kind(value) != CONF_TYPED_OR_ADDRESS ||

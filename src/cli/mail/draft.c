@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* The interpersonal message that the options of send describe. */
-#include "prog/x400ctl/mail/mail.h"
+#include "cli/mail/draft.h"
 
 #include "base/error.h"
 #include "ipm/open/interchange.h"
@@ -12,8 +12,9 @@
 
 #include <stdlib.h>
 #include <string.h>
+#include <sys/stat.h>
 
-enum { IDS_MAX = 64, ID_TEXT = 4096 };
+enum { IDS_MAX = 64, ID_TEXT = 4096, LARGE_FILE = 1024 * 1024 };
 
 /* An IPM identifier as "mailbox read" shows it. */
 struct id_text {
@@ -28,6 +29,9 @@ struct draft {
     struct ipm_person *people[2];
     struct ipm_new_part part[UA_PARTS_MAX];
     struct buf data[UA_PARTS_MAX];
+    FILE *file[UA_PARTS_MAX]; /* in place of data, for a large one */
+    struct ipm_source source[UA_PARTS_MAX];
+    struct arena written;
     char delivered[UA_PARTS_MAX][MTS_UTCTIME_LEN + 1];
     struct id_text reply, ids[IDS_MAX];
     struct ipm_id obsoletes[IDS_MAX], related[IDS_MAX];
@@ -238,15 +242,31 @@ static bool make_text(const char *path, struct buf *data)
     return !fault.why;
 }
 
+/* A large file is only read while it is sent. Any other is read to its end beforehand, because
+ * pipes and the files of /proc do not know their length. Returns NULL for those. */
+static const struct ipm_source *open_if_large(struct draft *draft, const char *path)
+{
+    const size_t n = draft->message.part_count - 1;
+    struct stat st;
+
+    if (strcmp(path, "-") == 0 || stat(path, &st) != 0 || st.st_size < LARGE_FILE)
+        return NULL;
+    draft->file[n] = fopen(path, "rbe");
+    return draft->file[n] && file_source(draft->file[n], &draft->source[n]) ? &draft->source[n]
+                                                                            : NULL;
+}
+
 static int add_file(struct draft *draft, enum ipm_part_kind kind, const char *path)
 {
     const char *slash = strrchr(path, '/');
     struct buf *data;
     struct ipm_new_part *part = new_part(draft, &data);
+    const bool is_opaque = kind == IPM_PART_FILE || kind == IPM_PART_BILATERAL;
+    const struct ipm_source *source = part && is_opaque ? open_if_large(draft, path) : NULL;
 
-    if (!part || !read_file(path, data))
+    if (!part || (!source && !read_file(path, data)))
         return EXIT_USAGE;
-    *part = (struct ipm_new_part){.kind = kind, .data = buf_view(data)};
+    *part = (struct ipm_new_part){.kind = kind, .data = buf_view(data), .source = source};
     if (kind == IPM_PART_FILE) {
         part->name = slash ? slash + 1 : path;
         if (!utf8_valid(slice_str(part->name)))
@@ -260,52 +280,23 @@ static int add_file(struct draft *draft, enum ipm_part_kind kind, const char *pa
     return kind == IPM_PART_MESSAGE ? check_forwarded(path, part) : EXIT_DONE;
 }
 
-/* "MAILBOX:ENTRY" */
-static bool split_entry(const char *value, char *mailbox, size_t size, const char **entry)
-{
-    const char *colon = strrchr(value, ':');
-
-    if (!colon || colon == value || (size_t)(colon - value) >= size) {
-        complain(0, "--forward-entry: '%s' is not MAILBOX:ENTRY, such as ann:last", value);
-        return false;
-    }
-    snprintf(mailbox, size, "%.*s", (int)(colon - value), value);
-    *entry = colon + 1;
-    return true;
-}
-
-/* The stored content, and when it was delivered. */
-static void fetch_entry(struct request *r, struct buf *content, char delivered[MTS_UTCTIME_LEN + 1])
-{
-    if (request_send(r) && !x4_json_text_is(r->json, "kind", "message"))
-        r->status = complain(EXIT_REFUSED, "--forward-entry: the entry is a %s, not a message",
-                             x4_json_text_or(r->json, "kind", "unknown object"));
-    mts_utctime_print(x4_json_int(r->json, "delivered-ms"), delivered);
-    buf_text(&r->target, "/content");
-    request_send(r);
-    buf_init(content, r->content.len + 1);
-    buf_slice(content, buf_view(&r->content));
-}
-
-static int add_entry(struct ctl *ctl, struct draft *draft, const char *value)
+static int add_entry(const struct submitter *submitter, struct draft *draft, const char *value)
 {
     struct buf *data;
     struct ipm_new_part *part = new_part(draft, &data);
-    char mailbox[ID_TEXT], *delivered;
-    const char *entry;
-    struct request r;
+    char *delivered;
+    int status;
 
-    if (!part || !split_entry(value, mailbox, sizeof(mailbox), &entry))
+    if (!part)
         return EXIT_USAGE;
     delivered = draft->delivered[draft->message.part_count - 1];
-    r = mailbox_request(ctl, "GET", mailbox, entry);
-    fetch_entry(&r, data, delivered);
+    status = submitter->get_entry(submitter->ctl, value, data, delivered);
     *part = (struct ipm_new_part){.data = buf_view(data), .delivered = delivered};
-    return request_end(&r) == EXIT_DONE ? check_forwarded(value, part) : r.status;
+    return status == EXIT_DONE ? check_forwarded(value, part) : status;
 }
 
 /* Body parts in the order of the command line. */
-static int add_parts(struct ctl *ctl, struct draft *draft)
+static int add_parts(const struct submitter *submitter, struct draft *draft)
 {
     static const struct {
         const char *option;
@@ -314,7 +305,7 @@ static int add_parts(struct ctl *ctl, struct draft *draft)
                  {"attach", IPM_PART_FILE},
                  {"bilateral", IPM_PART_BILATERAL},
                  {"forward", IPM_PART_MESSAGE}};
-    const struct args *args = &ctl->args;
+    const struct args *args = submitter->args;
     int status = EXIT_DONE;
 
     for (size_t i = 0; i < args->option_count && status == EXIT_DONE; i++) {
@@ -323,7 +314,7 @@ static int add_parts(struct ctl *ctl, struct draft *draft)
         if (strcmp(name, "text") == 0)
             status = add_text(draft, value);
         else if (strcmp(name, "forward-entry") == 0)
-            status = add_entry(ctl, draft, value);
+            status = add_entry(submitter, draft, value);
         for (size_t f = 0; f < sizeof(files) / sizeof(files[0]); f++)
             if (strcmp(name, files[f].option) == 0)
                 status = add_file(draft, files[f].kind, value);
@@ -339,12 +330,16 @@ void draft_free(struct draft *draft)
         return;
     for (size_t i = 0; i < sizeof(draft->people) / sizeof(draft->people[0]); i++)
         free(draft->people[i]);
-    for (size_t i = 0; i < UA_PARTS_MAX; i++)
+    for (size_t i = 0; i < UA_PARTS_MAX; i++) {
         buf_free(&draft->data[i]);
+        if (draft->file[i])
+            fclose(draft->file[i]);
+    }
+    arena_free(&draft->written);
     free(draft);
 }
 
-struct draft *draft_new(struct ctl *ctl, int *status)
+struct draft *draft_new(const struct submitter *submitter, int *status)
 {
     struct draft *draft = calloc(1, sizeof(*draft));
 
@@ -352,9 +347,10 @@ struct draft *draft_new(struct ctl *ctl, int *status)
         *status = complain(EXIT_TEMPORARY, "out of memory");
         return NULL;
     }
-    draft->args = &ctl->args;
-    draft->message.quoted_subject = ctl->quoted_subject;
-    *status = set_heading(draft, &ctl->args) ? add_parts(ctl, draft) : EXIT_USAGE;
+    arena_init(&draft->written, UA_ARENA_MAX);
+    draft->args = submitter->args;
+    draft->message.quoted_subject = submitter->quoted_subject;
+    *status = set_heading(draft, submitter->args) ? add_parts(submitter, draft) : EXIT_USAGE;
     if (*status == EXIT_DONE)
         return draft;
     draft_free(draft);
@@ -366,11 +362,13 @@ const char *draft_notified_as(const struct draft *draft)
     return requests_of(draft->args) ? draft->identifier : NULL;
 }
 
-int draft_write(struct draft *draft, const char *blind, json_t *envelope, struct buf *out)
+int draft_write(struct draft *draft, const char *blind, json_t *envelope, struct ipm_source *out)
 {
     const struct ipm_person person = person_of(draft->args, blind);
-    const int error = ua_compose(&draft->message, blind ? &person : NULL, envelope, out);
+    int error;
 
+    arena_reset(&draft->written);
+    error = ua_write(&draft->message, blind ? &person : NULL, envelope, &draft->written, out);
     if (!error)
         return EXIT_DONE;
     return complain(EXIT_USAGE, "the message cannot be composed: %s%s", x4_strerror(error),

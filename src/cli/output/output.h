@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The output of x400ctl: tables, objects, times and error messages, and also its exit statuses and
- * a helper that reads an input file. On a terminal the output is fitted to its width and times
- * carry their zone. A pipe gets every value whole, so that scripts can rely on it. Nothing here
- * knows the command line or asks the daemon. */
+/* The output of x400ctl and x400ua: tables, objects, times and error messages, and also their exit
+ * statuses and a helper that reads an input file. On a terminal the output is fitted to its width
+ * and times carry their zone. A pipe gets every value whole, so that scripts can rely on it.
+ * Nothing here knows the command line or asks the daemon. */
 #pragma once
 
 #include "base/json.h"
@@ -13,12 +13,14 @@
 #include <stdint.h>
 #include <stdio.h>
 
-/* Exit status, documented in x400ctl(1). */
+extern const char program_name[]; /* Each program defines it. */
+
+/* Exit status, documented in x400ctl(1) and x400ua(1). */
 enum ctl_exit {
     EXIT_DONE = 0,
     EXIT_REFUSED = 1,   /* the MTA said no, or there is no such thing */
     EXIT_USAGE = 2,     /* the command line is wrong */
-    EXIT_NO_DAEMON = 3, /* nobody answers on the control socket */
+    EXIT_NO_DAEMON = 3, /* nobody answers */
     EXIT_DENIED = 4,    /* the user may not */
     EXIT_CONFIG = 5,    /* the configuration given is wrong; nothing was changed */
     EXIT_TEMPORARY = 6, /* busy, full, too late: try again */
@@ -124,7 +126,7 @@ void print_labelled(const char *label, const json_t *object, const char *name);
 /* Returns the free space from an answer of /v1/status, or -1 if the store is a database without a
  * limit. */
 int64_t free_mib(const json_t *status);
-/* Prints "x400ctl: text" on standard error, and returns status. */
+/* Prints the program's name and the text on standard error, and returns status. */
 int complain(int status, const char *format, ...) __attribute__((format(printf, 2, 3)));
 /* Reads a file, or standard input for "-". Returns false after printing an error. */
 bool read_file(const char *path, struct buf *out);

@@ -1,23 +1,12 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Parses the command line by the table of commands. */
-#include "prog/x400ctl/options/help.h"
+#include "cli/options/help.h"
 
 #include "base/limits.h"
 #include "base/words.h"
-#include "prog/x400ctl/output/answer.h"
 
 #include <stdlib.h>
 #include <string.h>
-
-const struct option_spec global_options[] = {
-    {"socket", "PATH", "control socket (X400_SOCKET, or /run/x400d/control)", NULL},
-    {"json", NULL, "print the answer as JSON", NULL},
-    {"brief", NULL, "answer as at a terminal, also in a pipe", NULL},
-    {"yes", NULL, "at a terminal, do not ask before doing harm", NULL},
-    {"help", NULL, "show this help, or that of the command", NULL},
-    {"version", NULL, "the version", NULL},
-    {NULL, NULL, NULL, NULL},
-};
 
 static const struct option_spec *find_option(const struct option_spec *options, size_t most,
                                              const char *name, size_t len)
@@ -35,7 +24,7 @@ static const struct command *find_reversed_add(const struct args *args)
     if (args->word_count < 2 || strcmp(args->word[1], "add") != 0 ||
         (args->word_count == 2 && strcmp(args->word[0], "list") == 0))
         return NULL;
-    for (const struct command *c = args->commands; c->name; c++)
+    for (const struct command *c = args->program->commands; c->name; c++)
         if (strncmp(c->name, "add ", 4) == 0 && strcmp(c->name + 4, args->word[0]) == 0)
             return c;
     return NULL;
@@ -51,7 +40,7 @@ static const struct command *find_command(const struct args *args, size_t *used)
         return find_reversed_add(args);
     if (args->word_count >= 2)
         snprintf(two, sizeof(two), "%s %s", args->word[0], args->word[1]);
-    for (const struct command *c = args->commands; args->word_count > 0 && c->name; c++) {
+    for (const struct command *c = args->program->commands; args->word_count > 0 && c->name; c++) {
         *used = strcmp(c->name, args->word[0]) == 0 ? 1 : 2;
         if (*used == 1 || strcmp(c->name, two) == 0)
             return c;
@@ -64,7 +53,8 @@ static const struct option_spec *any_option(const struct args *args, const char 
 {
     size_t used;
     const struct command *command = find_command(args, &used);
-    const struct option_spec *spec = find_option(global_options, SIZE_MAX, name, len);
+    const struct option_spec *spec =
+        find_option(args->program->global_options, SIZE_MAX, name, len);
 
     if (!spec && command)
         spec = find_option(command->option, COMMAND_OPTIONS, name, len);
@@ -162,11 +152,11 @@ static bool check_words(struct args *args, const struct command *command, size_t
     if (args->word_count >= least && (args->word_count <= most || strstr(command->words, "...")))
         return true;
     if (most == 0)
-        complain(0, "%s takes no argument '%s'; see x400ctl %s --help", command->name,
-                 args->word[0], command->name);
+        complain(0, "%s takes no argument '%s'; see %s %s --help", command->name, args->word[0],
+                 program_name, command->name);
     else
-        complain(0, "usage: x400ctl %s %s; see x400ctl %s --help", command->name, command->words,
-                 command->name);
+        complain(0, "usage: %s %s %s; see %s %s --help", program_name, command->name,
+                 command->words, program_name, command->name);
     return false;
 }
 
@@ -209,26 +199,21 @@ static bool join_filter(struct args *args)
     return fits;
 }
 
-bool args_parse(struct ctl *ctl, int argc, char **argv)
+bool args_parse(struct args *args, const struct program *program, int argc, char **argv)
 {
-    struct args *args = &ctl->args;
     const struct command *command;
     size_t used = 0;
     bool helps;
 
+    args->program = program;
     if (!take_all(args, argc, argv))
         return false;
-    if (args_option(args, "socket")) {
-        ctl->socket = args_option(args, "socket");
-        suggest_with_socket(ctl->socket);
-    }
-    ctl->json = args_option(args, "json") != NULL;
     if (args_option(args, "brief"))
         output_expect_people();
     helps = wants_help(args);
     command = find_command(args, &used);
     if (args_option(args, "version")) {
-        printf("x400ctl %s\n", X400D_VERSION);
+        printf("%s %s\n", program_name, X400D_VERSION);
         return true;
     }
     if (helps)

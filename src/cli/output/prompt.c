@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Reads one line that a command needs from whoever runs it: the answer to a question at a terminal,
  * or a password, which must be neither on the command line nor on the screen. */
-#include "prog/x400ctl/output/output.h"
+#include "cli/output/output.h"
 
 #include <signal.h>
 #include <string.h>

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Knows who reads the output, a person or a script, and how wide a person's lines may be. People
  * get addresses in their one form, which is made here. */
-#include "prog/x400ctl/output/output.h"
+#include "cli/output/output.h"
 
 #include "base/units.h"
 #include "oraddr/readable.h"

@@ -3,7 +3,7 @@
  * to do, as commands that can be pasted. request/answer.h decides who gets such an answer. */
 #pragma once
 
-#include "prog/x400ctl/output/output.h"
+#include "cli/output/output.h"
 
 struct verdict {
     const char *tone; /* a Tone of api/spec/types/connectors.d.ts, such as "ok", "warn" or "bad" */
@@ -24,8 +24,8 @@ void print_time_fact(const char *label, int64_t ms);
 /* Lets the next fact begin a new paragraph. */
 void begin_paragraph(void);
 
-/* These print one thing to do, and the heading before the first. A suggested command is x400ctl
- * with these words, which end with NULL and are quoted for the shell. */
+/* These print one thing to do, and the heading before the first. A suggested command is this
+ * program with these words, which end with NULL and are quoted for the shell. */
 void print_advice(const char *text);
 void suggest_command(const char *why, ...) __attribute__((sentinel));
 /* Suggests a command of another program. word is quoted, and what is around it stays as it is. */

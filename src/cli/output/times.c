@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Formats times in the local zone. Only a terminal is shown the name of the zone, because
  * scripts that read the output rely on its form. */
-#include "prog/x400ctl/output/output.h"
+#include "cli/output/output.h"
 
 #include <string.h>
 #include <time.h>

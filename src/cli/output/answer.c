@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Lays out an answer in sentences: the verdict, a column of facts, and what to do. */
-#include "prog/x400ctl/output/answer.h"
+#include "cli/output/answer.h"
 
 #include "base/duration.h"
 #include "clock/clock.h"
@@ -166,7 +166,7 @@ void suggest_command(const char *why, ...)
     va_list words;
 
     buf_init(&line, TEXT_MAX);
-    buf_text(&line, "x400ctl");
+    buf_text(&line, program_name);
     if (suggested_socket) {
         buf_text(&line, " --socket");
         put_shell_word(suggested_socket, &line);

@@ -2,9 +2,7 @@
 /* What the parser of the command line (args.c) needs of the help (help.c), and the reverse. */
 #pragma once
 
-#include "prog/x400ctl/options/options.h"
-
-extern const struct option_spec global_options[]; /* ends with a name of NULL */
+#include "cli/options/options.h"
 
 /* Prints the help of a command. If that is NULL, the words of args say which help is wanted.
  * Returns false after a message if they name no command. */

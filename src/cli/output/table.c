@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Prints the tables of x400ctl. On a terminal, columns are cut, wrapped or moved to a second line
+/* Prints tables. On a terminal, columns are cut, wrapped or moved to a second line
  * until a row fits; a pipe or file gets every value whole. It also wraps running text to the width
  * of the terminal. */
-#include "prog/x400ctl/output/output.h"
+#include "cli/output/output.h"
 
 #include "clock/clock.h"
 #include "conf/directory/directory.h"

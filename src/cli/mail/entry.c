@@ -1,0 +1,265 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* Prints a message or report that has arrived: its date, sender and way from the envelope, what a
+ * report says of each recipient, and then the text of the content. */
+#include "cli/mail/mail.h"
+
+#include "cli/output/answer.h"
+#include "ipm/show/internet_mail.h"
+#include "mts/identifier_text.h"
+#include "oraddr/oraddr.h"
+
+#include <string.h>
+
+enum { ARENA_MAX = 256 * 1024 * 1024, LINE_MAX_LEN = 16 * 1024 };
+enum { SLOW_MS = 60 * 1000 }; /* if delivery took longer, its time is shown too */
+
+bool entry_is_report(const json_t *entry)
+{
+    return x4_json_text_is(entry, "kind", "report");
+}
+
+/* Prints what a report says of one recipient: "Not delivered to X: why". */
+static void show_result(const json_t *result)
+{
+    static const char *const why[] = {"reason-text", "diagnostic-text", "supplementary"};
+    const char *behind = ": ";
+    char when[32];
+    struct buf line;
+
+    buf_init(&line, LINE_MAX_LEN);
+    buf_text(&line, x4_json_flag(result, "delivered") ? "Delivered to " : "Not delivered to ");
+    buf_text(&line, x4_json_text_or(result, "address", "?"));
+    if (x4_json_text(result, "intended")) /* the address that the sender wrote */
+        buf_printf(&line, " in the place of %s", x4_json_text(result, "intended"));
+    if (x4_json_int(result, "delivery-ms")) {
+        zoned_time_text(x4_json_int(result, "delivery-ms"), when);
+        buf_printf(&line, ", %s", when);
+    }
+    for (size_t i = 0; i < sizeof(why) / sizeof(why[0]); i++) {
+        const char *text = x4_json_text(result, why[i]);
+
+        if (!text || !*text)
+            continue;
+        if (strcmp(text, "?") == 0) /* a code that is newer than this program */
+            buf_printf(&line, "%sreason %lld", behind, x4_json_int(result, "reason"));
+        else
+            buf_printf(&line, "%s%s", behind, text);
+        behind = ", ";
+    }
+    print_wrapped(buf_cstr(&line) ? buf_cstr(&line) : "(too long)", 0);
+    buf_free(&line);
+}
+
+static void show_line(const char *label, const char *text)
+{
+    if (!text || !*text)
+        return;
+    printf("%-*s", ENTRY_LABEL_WIDTH, label);
+    print_wrapped(text, ENTRY_LABEL_WIDTH);
+}
+
+/* The same for people: the cause in plain words, and below it the details and what to do. */
+static void tell_result(const json_t *result)
+{
+    const json_t *cause = json_object_get(result, "cause");
+    const char *address = x4_json_text_or(result, "address", "?");
+    char when[32];
+    struct verdict v;
+
+    zoned_time_text(x4_json_int(result, "delivery-ms"), when);
+    verdict_set(&v, cause ? "bad" : "ok", "%s to %s", cause ? "Not delivered" : "Delivered",
+                address);
+    print_verdict(&v);
+    show_line("Instead of:", x4_json_text(result, "intended"));
+    show_line("At:", x4_json_int(result, "delivery-ms") ? when : NULL);
+    show_line("Why:", x4_json_text(cause, "text"));
+    show_line("Detail:", x4_json_text(result, "supplementary"));
+    show_line("What to do:", x4_json_text(cause, "advice"));
+}
+
+static void show_redirections(const json_t *recipient)
+{
+    char text[LINE_MAX_LEN], when[32];
+    json_t *step;
+    size_t i;
+
+    json_array_foreach(json_object_get(recipient, "redirections"), i, step)
+    {
+        if (!x4_json_text(step, "intended") || !x4_json_text(step, "reason"))
+            continue;
+        zoned_time_text(x4_json_int(step, "time-ms"), when);
+        snprintf(text, sizeof(text), "from %s (%s), %s", x4_json_text(step, "intended"),
+                 x4_json_text(step, "reason"), when);
+        show_line("Redirected:", text);
+    }
+}
+
+/* A gateway passes on the Date field of Internet mail if the trace cannot express it. Shows that
+ * field; returns false if there is none. */
+static bool show_mail_date(const json_t *entry, struct slice content)
+{
+    enum { DATE_MAX = 80 };
+    struct slice date = SLICE_NONE;
+    struct ipm_opened read;
+    struct arena arena;
+    char when[32];
+
+    arena_init(&arena, ARENA_MAX);
+    if (!entry_is_report(entry) && ipm_open_beginning(content, &arena, &read) == X4_OK)
+        date = slice_sub(slice_str(ipm_mail_field(&read, "Date")), 0, DATE_MAX);
+    zoned_time_text(x4_json_int(entry, "delivered-ms"), when);
+    if (date.len)
+        show_line("Date:", arena_printf(&arena, "%.*s, delivered %s", SLICE_ARG(date), when));
+    arena_free(&arena);
+    return date.len > 0;
+}
+
+/* Shows when the message was sent. A heading has no date, so it is taken from the envelope. */
+static void show_date(const json_t *entry)
+{
+    const json_t *first = json_array_get(json_object_get(entry, "trace"), 0);
+    const int64_t delivered = x4_json_int(entry, "delivered-ms");
+    const int64_t stated =
+        first ? x4_json_int(first, "arrival-ms") : x4_json_int(entry, "submitted-ms");
+    const int64_t sent = first || stated ? stated : delivered;
+    char text[96], when[32];
+
+    if (!sent && !delivered) /* A user agent is told no time with a report. */
+        return;
+    zoned_time_text(sent, when);
+    snprintf(text, sizeof(text), "%s", when);
+    if (delivered - sent > SLOW_MS) {
+        zoned_time_text(delivered, when);
+        snprintf(text + strlen(text), sizeof(text) - strlen(text), ", delivered %s", when);
+    }
+    show_line("Date:", text);
+}
+
+/* A heading can claim any originator, so the one in the envelope is shown too if it differs.
+ * Returns the label for that line, or NULL if both name the same address. */
+static const char *sender_label(struct slice content, const char *sender)
+{
+    const struct ipm_or_descriptor *named = NULL;
+    struct or_address address;
+    struct ipm_opened read;
+    const char *label = "From:";
+    struct arena arena;
+
+    arena_init(&arena, ARENA_MAX);
+    if (ipm_open_beginning(content, &arena, &read) == X4_OK) {
+        named = read.heading ? read.heading->originator : read.ipn->originator;
+        if (named)
+            label = "Sent by:";
+        if (named && named->formal_name &&
+            or_address_parse(slice_str(sender), &arena, &address, NULL) == X4_OK &&
+            or_address_equal(&named->formal_name->address, &address))
+            label = NULL;
+    }
+    arena_free(&arena);
+    return label;
+}
+
+static void show_receipt(const json_t *receipt)
+{
+    const bool automatic = x4_json_flag(receipt, "automatic");
+    char text[96], when[32];
+
+    if (x4_json_int(receipt, "sent-ms")) {
+        zoned_time_text(x4_json_int(receipt, "sent-ms"), when);
+        snprintf(text, sizeof(text), "sent %s%s", when,
+                 automatic ? ", by a rule of the mailbox" : "");
+        show_line("Receipt:", text);
+    } else if (receipt) {
+        show_line("Receipt:", automatic ? "requested; the mailbox sends it when this is read"
+                                        : "requested; x400ctl mailbox confirm sends it");
+    }
+}
+
+static void show_lists(const json_t *entry)
+{
+    const json_t *list;
+    size_t i;
+
+    json_array_foreach(json_object_get(entry, "expansion-history"), i, list)
+        show_line("Via list:", x4_json_text(list, "address"));
+    show_line("Your list:", x4_json_text(entry, "reporting-list"));
+}
+
+/* A report does not carry the subject. People get the identifier as "x400ctl track" takes it. */
+static void show_reported(const json_t *entry)
+{
+    const char *id = x4_json_text(entry, "subject-mts-id");
+    char local[256];
+
+    if (id && output_is_for_people()) {
+        snprintf(local, sizeof(local), "%.*s", SLICE_ARG(mts_identifier_local_text(slice_str(id))));
+        show_line("Report on:", local);
+        show_line("Content:", x4_json_text(entry, "content-identifier"));
+    } else {
+        show_line("Report on:", id);
+    }
+}
+
+static void show_for_reader(const json_t *entry, struct slice content)
+{
+    const char *priority = x4_json_text(entry, "priority");
+    const char *sender = x4_json_text(entry, "originator");
+    const char *label = sender ? sender_label(content, sender) : NULL;
+
+    if (!show_mail_date(entry, content))
+        show_date(entry);
+    show_redirections(json_object_get(entry, "this-recipient"));
+    if (label)
+        show_line(label, sender);
+    show_lists(entry);
+    show_reported(entry);
+    if (priority && strcmp(priority, "normal") != 0)
+        show_line("Priority:", priority);
+    show_receipt(json_object_get(entry, "receipt"));
+    show_line("Converted to:", x4_json_text(entry, "converted"));
+}
+
+/* The cause of a result is told below the envelope. */
+static void show_envelope(const json_t *entry)
+{
+    json_t *rest = json_deep_copy(entry), *result;
+    size_t i;
+
+    json_array_foreach(json_object_get(rest, "results"), i, result)
+        json_object_del(result, "cause");
+    print_object(rest, 0);
+    json_decref(rest);
+}
+
+void show_entry(const json_t *entry, struct slice beginning, bool envelope)
+{
+    const char *text = x4_json_text(entry, "text");
+    json_t *rest = json_copy((json_t *)(uintptr_t)entry);
+    size_t i;
+    json_t *result;
+
+    json_object_del(rest, "text");
+    if (envelope)
+        show_envelope(rest);
+    else
+        show_for_reader(entry, beginning);
+    if (entry_is_report(entry))
+        printf("\n");
+    json_array_foreach(json_object_get(entry, "results"), i, result)
+    {
+        /* An MTA of release 0.2.0 gives no cause. */
+        if (output_is_for_people() &&
+            (x4_json_flag(result, "delivered") || json_object_get(result, "cause")))
+            tell_result(result);
+        else
+            show_result(result);
+        show_redirections(result);
+    }
+    if (text)
+        printf("%s%s",
+               entry_is_report(entry) ? "\nreturned message:\n"
+               : envelope             ? "\n"
+                                      : "",
+               text);
+    json_decref(rest);
+}

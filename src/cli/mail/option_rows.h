@@ -1,0 +1,51 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* The options that sending.c and draft.c read, as rows for a table of commands. */
+#pragma once
+
+#include "api/spec/columns.h"
+
+/* clang-format off */
+#define ENVELOPE_OPTIONS \
+    {"from", "ADDRESS", "originator"}, \
+    {"to", "ADDRESS", "recipient; may be repeated"}, \
+    {"alternate", "ADDRESS", "gets it if the recipient before this option cannot"}, \
+    {"allow-default", NULL, "a domain's default recipient may get it for an unknown name"}, \
+    {"no-redirection", NULL, "return it rather than give it to a deputy"}, \
+    {"no-lists", NULL, "return it rather than expand a distribution list"}, \
+    {"priority", "PRIORITY", "urgent, normal (default) or non-urgent", API_PRIORITIES}, \
+    {"report", "KIND", \
+     "report to request: none, non-delivery (default) or delivery (default of a probe)", \
+     "none|non-delivery|delivery"}, \
+    {"content-type", "TYPE", "p2, p22, unidentified, or an object identifier"}, \
+    {"content-id", "TEXT", "content identifier, returned in reports"}
+#define MESSAGE_OPTIONS \
+    {"cc", "ADDRESS", "copy recipient; may be repeated"}, \
+    {"bcc", "ADDRESS", "blind copy recipient; may be repeated"}, \
+    {"subject", "TEXT", "subject"}, \
+    {"text", "TEXT", "text body; may be repeated"}, \
+    {"text-file", "FILE", "text body from a file (UTF-8); may be repeated"}, \
+    {"attach", "FILE", "file attachment; may be repeated"}, \
+    {"bilateral", "FILE", "bilaterally-defined body part; may be repeated"}, \
+    {"forward", "FILE", "saved content of a message to forward"}, \
+    {"in-reply-to", "ID", "message to reply to, by what its line Message: shows"}, \
+    {"obsoletes", "ID", "message that this one replaces; may be repeated"}, \
+    {"related", "ID", "related message; may be repeated"}, \
+    {"receipt", NULL, "ask every recipient for a receipt notification"}, \
+    {"non-receipt", NULL, "ask every recipient for non-receipt notification"}, \
+    {"reply-requested", NULL, "ask every recipient for a reply"}, \
+    {"importance", "LEVEL", "low, normal or high", "low|normal|high"}, \
+    {"sensitivity", "LEVEL", "personal, private or confidential", \
+     "personal|private|confidential"}, \
+    {"deferred", "TIME", "deferred delivery time: 2026-11-22T19:30, ...Z, or +2h"}, \
+    {"latest", "TIME", "latest delivery time"}, \
+    {"disclose", NULL, "disclose the recipients to each other"}, \
+    {"no-conversion", NULL, "prohibit implicit conversion"}, \
+    {"no-loss", NULL, "prohibit conversion with loss"}, \
+    {"return-content", NULL, "return the content with a non-delivery report"}, \
+    {"content", "FILE", "submit this file unchanged as the content; needs --content-type"}
+#define PROBE_OPTIONS \
+    {"length", "N", "content length to test"}, \
+    {"information-type", "TEXT", "ia5-text, teletex, or an object identifier; may be repeated"}, \
+    {"no-conversion", NULL, "prohibit implicit conversion"}, \
+    {"no-loss", NULL, "prohibit conversion with loss"}
+/* clang-format on */

@@ -1,0 +1,82 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* The command line of a program with commands. The program's table says what each command takes;
+ * args.c parses by it, and help.c makes the help from it. Every value is checked before a command
+ * runs (values.c), so a command can read its options without looking for errors. */
+#pragma once
+
+#include "cli/output/output.h"
+#include "filter/filter.h"
+
+struct option_spec {
+    const char *name;     /* without "--"; NULL ends the list */
+    const char *argument; /* "FILE", NULL: a switch */
+    const char *doc;
+    const char *words; /* "low|normal|high": the values there are; NULL: as argument says */
+};
+
+struct command;
+
+struct program {
+    const struct command *commands;           /* the last has no name */
+    const struct option_spec *global_options; /* likewise */
+    const char *const *headings;              /* of the help, by group; NULL after the last */
+    const char *examples;                     /* lines for the help */
+};
+
+enum { ARGS_MAX = 4096 };
+struct args {
+    const struct program *program;
+    const struct command *command;
+    struct given_option {
+        const struct option_spec *spec;
+        const char *value; /* "" for a switch */
+    } option[ARGS_MAX];
+    size_t option_count;
+    char *word[ARGS_MAX]; /* what is not an option, as it stands in argv */
+    size_t word_count;
+    char filter[2 * FILTER_TEXT_MAX]; /* that options spell */
+};
+
+struct ctl; /* what a command works with; each program has its own */
+typedef int command_fn(struct ctl *ctl);
+enum { COMMAND_OPTIONS = 40 };
+struct command {
+    const char *name;  /* "queue list" */
+    const char *words; /* "MAILBOX [ENTRY...]": [ ] may be left out, ... may be repeated */
+    command_fn *run;
+    const char *doc;
+    const char *example; /* a command line */
+    struct option_spec option[COMMAND_OPTIONS];
+    unsigned group; /* its heading in the help, from 1; 0: that of the row before */
+};
+
+/* Sorts the arguments out; false after a message. Options and words may be mixed; "--" ends the
+ * options. Global options are taken everywhere. There is no command after help or the version has
+ * been printed. */
+bool args_parse(struct args *args, const struct program *program, int argc, char **argv);
+/* The last value given, NULL: not given. */
+const char *args_option(const struct args *args, const char *name);
+/* The same as the value of a parameter of the API, where a switch is "1". */
+const char *args_parameter(const struct args *args, const char *name);
+/* Calls with n = 0, 1, ... give all values of an option that may be repeated, then NULL. */
+const char *args_each(const struct args *args, const char *name, size_t n);
+/* An option "N"; otherwise when it was not given. */
+int64_t args_int(const struct args *args, const char *name, int64_t otherwise);
+/* Which of its words an option is, 0 the first; otherwise when it was not given. */
+int args_word(const struct args *args, const char *name, int otherwise);
+/* An option "TIME", milliseconds since 1970; 0: not given. */
+int64_t args_time(const struct args *args, const char *name);
+
+/* ---- values (values.c) ----------------------------------------------------------------------- */
+
+/* Is it what its placeholder says, such as "ADDRESS" or "N"? what: "--from", for the message after
+ * which this is false. Other placeholders take anything. */
+bool value_check(const char *what, const char *placeholder, const char *value);
+/* The same for all words of the command, which must be "N". */
+bool value_check_numbers(const char *what, const struct args *args);
+/* Can it be the number of an item or entry, which has 63 bits? text may be NULL. */
+bool value_is_id(const char *text);
+/* The same for an option; one of its words gets the case of the table. */
+bool value_check_option(const struct option_spec *spec, char *value);
+/* "+90s", "+30m", "+2h", "+1d", "2026-11-22T19:30" (local time) or "...Z"; false: none of them. */
+bool value_time(const char *text, int64_t *ms);
