@@ -64,9 +64,12 @@ struct agent_user {
     void (*answered)(void *ctx, const struct agent_answer *answer);
     /* The next octets of a content that is being delivered or fetched. May be NULL. */
     void (*content)(void *ctx, struct slice octets);
-    /* Returns true once the object is safe, for the MTA then deletes it. After false it stays
-     * there. If this is NULL, the delivery port is not proposed. */
+    /* Returns true once the object is safe, for the MTA then deletes it. False aborts the
+     * association, which is the one answer after which every MTA keeps it. If this is NULL, the
+     * delivery port is not proposed. */
     bool (*delivered)(void *ctx, const struct agent_object *object);
+    /* A delivery could not be read and was rejected, so its content is void. May be NULL. */
+    void (*discarded)(void *ctx);
     void (*alerted)(void *ctx); /* may be NULL */
     /* The last callback, and the only one in which the agent may be freed. */
     void (*ended)(void *ctx, enum agent_end end, const char *text);

@@ -1,0 +1,138 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* Says in plain words why a server has refused a bind or an operation. The name from the
+ * Recommendation follows, because that is what the server's operator will ask for. */
+#include "agent/internal.h"
+
+#include "p3/bind.h"
+
+/* Among the operations that a user agent invokes, no two errors have the same code. */
+static const char *const meanings[] = {
+    [P3_SUBMISSION_CONTROL_VIOLATED] =
+        "the server does not take such a message at present; it may be too large",
+    [P3_ORIGINATOR_INVALID] = "the sender's address is not one of this user",
+    [P3_RECIPIENT_IMPROPERLY_SPECIFIED] = "a recipient's address is not valid",
+    [P3_ELEMENT_OF_SERVICE_NOT_SUBSCRIBED] = "this user may not use one of the options",
+    [P3_OLD_CREDENTIALS_INCORRECTLY_SPECIFIED] = "the old password is wrong",
+    [P3_NEW_CREDENTIALS_UNACCEPTABLE] = "the new password is not accepted; it may be too short",
+    [P3_SUBMISSION_IDENTIFIER_INVALID] = "this user has no deferred message with that identifier",
+    [P3_CANCELLATION_REJECTED] = "the message is on its way already",
+    [P3_INCONSISTENT_REQUEST] = "the options contradict each other or the content",
+    [P3_SECURITY_ERROR] = "the server's security policy forbids it",
+    [P3_UNSUPPORTED_CRITICAL_FUNCTION] = "the server lacks a service that the message demands",
+    [P3_REMOTE_BIND_ERROR] = "the message store cannot reach its MTA",
+    [MS_ATTRIBUTE_ERROR] = "the message store lacks an attribute that was asked for",
+    [MS_AUTO_ACTION_REQUEST_ERROR] = "the message store gives this user no alerts",
+    [MS_DELETE_ERROR] = "the entry is part of another, or must be listed first",
+    [MS_SECURITY_ERROR] = "the server's security policy forbids it",
+    [MS_SERVICE_ERROR] = "the message store is busy or unwilling",
+    [MS_SEQUENCE_NUMBER_ERROR] = "there is no such entry",
+};
+
+static void put_recipients(struct slice parameter, struct arena *arena, struct buf *out)
+{
+    struct ber_list names;
+
+    if (ber_decode(&ber_type_improperly_specified_recipients, parameter, arena, &names, NULL, NULL))
+        return;
+    for (size_t i = 0; i < names.count; i++) {
+        buf_text(out, i ? ", " : ": ");
+        or_address_print(&BER_ITEM(names, struct or_name, i)->address, OR_TEXT_B, out);
+    }
+}
+
+static void put_error(const struct rose_event *event, struct arena *arena, struct buf *out)
+{
+    const uint64_t code = (uint64_t)event->error_code;
+    const bool is_known = code < sizeof(meanings) / sizeof(meanings[0]) && meanings[code];
+
+    buf_text(out, is_known ? meanings[code] : "the server has refused it");
+    if (event->error)
+        buf_printf(out, " (%s)", event->error->name);
+    else
+        buf_printf(out, " (error %lld)", (long long)event->error_code);
+    if (code == P3_RECIPIENT_IMPROPERLY_SPECIFIED)
+        put_recipients(event->value, arena, out);
+}
+
+static bool is_temporary(const struct rose_event *event, struct arena *arena)
+{
+    struct ms_plain_problem service;
+
+    if (event->type == ROSE_EV_REJECT)
+        return event->problem == ROSE_RESOURCE_LIMITATION ||
+               event->problem == ROSE_RELEASE_IN_PROGRESS;
+    if (event->error_code == MS_SERVICE_ERROR)
+        return ber_decode(&ms_type_service_error, event->value, arena, &service, NULL, NULL) ||
+               service.problem != MS_UNWILLING;
+    return event->error_code == P3_REMOTE_BIND_ERROR;
+}
+
+void agent_explain_failure(const struct rose_event *event, struct arena *arena,
+                           struct agent_answer *out)
+{
+    struct buf text;
+
+    buf_init(&text, LIMIT_EVENT_TEXT);
+    out->is_temporary = is_temporary(event, arena);
+    if (event->type == ROSE_EV_ERROR) {
+        out->error_code = event->error_code;
+        put_error(event, arena, &text);
+    } else {
+        buf_printf(&text, "the server %s (%s)",
+                   out->is_temporary ? "cannot do it now" : "has rejected the request",
+                   rose_problem_name(event->problem));
+    }
+    out->failure = arena_str(arena, buf_view(&text));
+    if (!out->failure)
+        out->failure = "the server has refused it";
+    buf_free(&text);
+}
+
+/* -1: it cannot be read. */
+static int64_t bind_problem(enum agent_protocol protocol, struct slice error, struct arena *arena)
+{
+    struct ms_bind_error of_store;
+    int64_t of_mta;
+
+    if (protocol == AGENT_P3)
+        return ber_decode(&ber_type_mts_bind_error, error, arena, &of_mta, NULL, NULL) ? -1
+                                                                                       : of_mta;
+    if (ber_decode(&ms_type_bind_error, error, arena, &of_store, NULL, NULL))
+        return -1;
+    return of_store.which == 1 ? of_store.problem : of_store.qualified.problem;
+}
+
+const char *agent_explain_refusal(enum agent_protocol protocol, struct slice error,
+                                  struct arena *arena, enum agent_end *end)
+{
+    static const struct {
+        int64_t problem[2]; /* by enum agent_protocol */
+        enum agent_end end;
+        const char *text;
+    } refusals[] = {
+        {{P3_BIND_AUTHENTICATION_ERROR, MS_BIND_AUTHENTICATION_ERROR},
+         AGENT_DENIED,
+         "the address or the password is wrong, or the user may not use this protocol "
+         "(authentication-error)"},
+        {{P3_BIND_BUSY, MS_BIND_UNABLE_TO_ESTABLISH},
+         AGENT_BUSY,
+         "the server is busy, or the user has too many associations"},
+        {{P3_BIND_UNACCEPTABLE_SECURITY_CONTEXT, MS_BIND_UNACCEPTABLE_SECURITY_CONTEXT},
+         AGENT_DENIED,
+         "the server demands security labels (unacceptable-security-context)"},
+        {{P3_BIND_INADEQUATE_CONFIDENTIALITY, MS_BIND_INADEQUATE_CONFIDENTIALITY},
+         AGENT_DENIED,
+         "the server demands TLS (inadequate-association-confidentiality)"},
+    };
+    const int64_t problem = bind_problem(protocol, error, arena);
+
+    for (size_t i = 0; i < sizeof(refusals) / sizeof(refusals[0]); i++) {
+        if (refusals[i].problem[protocol] == problem) {
+            *end = refusals[i].end;
+            return refusals[i].text;
+        }
+    }
+    *end = AGENT_DENIED;
+    return arena_printf(arena, "the server has refused the bind with error %lld",
+                        (long long)problem);
+}
