@@ -89,6 +89,11 @@ static inline bool ms_attribute_is_bulky(const struct ms_attribute_type *type)
     return type->place >= MS_IN_BODY;
 }
 
+static inline bool ms_attribute_is_of_body(const struct ms_attribute_type *type)
+{
+    return type->place == MS_IN_OUTLINE || type->place == MS_IN_BODY;
+}
+
 /* For user agents: the TLVs of an attribute's values, one after the other. They are absent if the
  * entry has come without that attribute. */
 struct slice ms_information_values(const struct ms_entry_information *entry,

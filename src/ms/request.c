@@ -1,0 +1,207 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* Decodes and checks the arguments of the operations that select entries. */
+#include "ms/request.h"
+
+#include <assert.h>
+#include <stdlib.h>
+
+/* What a fetch returns if the user has neither named nor registered any attributes. */
+static const enum ms_attribute_id fetched_by_default[] = {MS_ATTR_SEQUENCE_NUMBER,
+                                                          MS_ATTR_ENTRY_TYPE,
+                                                          MS_ATTR_RETRIEVAL_STATUS,
+                                                          MS_ATTR_CREATION_TIME,
+                                                          MS_ATTR_CHILD_SEQUENCE_NUMBERS,
+                                                          MS_ATTR_PARENT_SEQUENCE_NUMBER,
+                                                          MS_ATTR_MESSAGE_IDENTIFIER,
+                                                          MS_ATTR_SUBJECT_SUBMISSION_IDENTIFIER,
+                                                          MS_ATTR_MESSAGE_DELIVERY_TIME,
+                                                          MS_ATTR_MESSAGE_SUBMISSION_TIME,
+                                                          MS_ATTR_ORIGINATOR_NAME,
+                                                          MS_ATTR_PRIORITY,
+                                                          MS_ATTR_SUBJECT,
+                                                          MS_ATTR_MESSAGE_DELIVERY_ENVELOPE,
+                                                          MS_ATTR_REPORT_DELIVERY_ENVELOPE,
+                                                          MS_ATTR_CONTENT_TYPE,
+                                                          MS_ATTR_CONTENT_LENGTH,
+                                                          MS_ATTR_CONTENT};
+
+/* ---- attributes ------------------------------------------------------------------------------ */
+
+static struct ms_wanted room_for(struct ms_check *check, size_t count)
+{
+    struct ms_wanted wanted = {.count = 0};
+
+    if (count > MS_UB_PER_ENTRY)
+        ms_refuse(check, MS_INVALID_PARAMETERS_ERROR);
+    else
+        wanted.items = ms_check_array(check, count, sizeof(*wanted.items));
+    return wanted;
+}
+
+static void want(struct ms_check *check, const struct ms_attribute_selection *selection,
+                 bool allows_bulky, struct ms_wanted *wanted)
+{
+    const struct ms_attribute_type *type = ms_attribute_find(selection->type);
+    const int64_t from = selection->from.present ? selection->from.value : 1;
+    const int64_t most = selection->count.present ? selection->count.value : MS_UB_ATTRIBUTE_VALUES;
+
+    if (!type || ms_wants(wanted, type->id))
+        return;
+    check->reads_bodies |= ms_attribute_is_of_body(type);
+    if (ms_attribute_is_bulky(type) && !allows_bulky)
+        ms_refuse_attribute(check, MS_INAPPROPRIATE_FOR_OPERATION, selection->type);
+    else if (from < 1 || from > MS_UB_ATTRIBUTE_VALUES || most < 0 || most > MS_UB_ATTRIBUTE_VALUES)
+        ms_refuse(check, MS_INVALID_PARAMETERS_ERROR);
+    else if (type->form < MS_FORM_DERIVED_LIST) /* From and count are only for several values. */
+        wanted->items[wanted->count++] = (struct ms_wanted_attribute){type->id, 0, 1};
+    else
+        wanted->items[wanted->count++] =
+            (struct ms_wanted_attribute){type->id, (size_t)from - 1, (size_t)most};
+}
+
+struct ms_wanted ms_wanted_of(struct ms_check *check, const struct ber_list *selections,
+                              bool allows_bulky)
+{
+    struct ms_wanted wanted = room_for(check, selections->count);
+
+    for (size_t i = 0; wanted.items && i < selections->count; i++)
+        want(check, BER_ITEM(*selections, struct ms_attribute_selection, i), allows_bulky, &wanted);
+    return wanted;
+}
+
+struct ms_wanted ms_wanted_of_types(struct ms_check *check, const struct ber_list *types,
+                                    bool allows_bulky)
+{
+    struct ms_wanted wanted = room_for(check, types->count);
+
+    for (size_t i = 0; wanted.items && i < types->count; i++) {
+        const struct ms_attribute_selection whole = {.type = *BER_ITEM(*types, struct slice, i)};
+
+        want(check, &whole, allows_bulky, &wanted);
+    }
+    return wanted;
+}
+
+static struct ms_wanted defaults(struct ms_check *check, struct slice registered, bool is_fetch)
+{
+    const size_t count = sizeof(fetched_by_default) / sizeof(fetched_by_default[0]);
+    struct ms_register_argument own = {.raw = SLICE_NONE};
+    struct ms_wanted wanted = {.count = 0};
+
+    if (registered.len && !ms_check_decode(check, &ms_type_register_argument, registered, &own))
+        return wanted;
+    if (!is_fetch || own.fetch_defaults.count)
+        return ms_wanted_of_types(check, is_fetch ? &own.fetch_defaults : &own.list_defaults,
+                                  is_fetch);
+    for (wanted = room_for(check, count); wanted.items && wanted.count < count; wanted.count++)
+        wanted.items[wanted.count] = (struct ms_wanted_attribute){fetched_by_default[wanted.count],
+                                                                  0, MS_UB_ATTRIBUTE_VALUES};
+    return wanted;
+}
+
+/* A summary does not name its type, so none may be left out, not even a repeated one. */
+static struct ms_wanted summarized(struct ms_check *check, const struct ber_list *types)
+{
+    struct ms_wanted wanted = room_for(check, types->count);
+
+    if (types->count > MS_UB_SUMMARIES)
+        ms_refuse(check, MS_INVALID_PARAMETERS_ERROR);
+    for (size_t i = 0; wanted.items && i < types->count; i++) {
+        const struct slice oid = *BER_ITEM(*types, struct slice, i);
+        const struct ms_attribute_type *type = ms_attribute_find(oid);
+
+        check->reads_bodies |= type && ms_attribute_is_of_body(type);
+        if (!type)
+            ms_refuse_attribute(check, MS_UNAVAILABLE_TYPE, oid);
+        else if (type->rule == MS_RULE_NONE)
+            ms_refuse_attribute(check, MS_INAPPROPRIATE_FOR_OPERATION, oid);
+        else
+            wanted.items[wanted.count++].id = type->id;
+    }
+    return wanted;
+}
+
+/* ---- arguments ------------------------------------------------------------------------------- */
+
+/* The errors that 1994 has for these do not exist in the syntax of 1988. Delivered entries are all
+ * that the class stored-message has here. */
+static void check_class(struct ms_check *check, int64_t entry_class, struct slice extensions)
+{
+    if ((entry_class != MS_CLASS_DELIVERY && entry_class != MS_CLASS_STORED_MESSAGE) ||
+        slice_present(extensions))
+        ms_refuse(check, MS_INVALID_PARAMETERS_ERROR);
+}
+
+static int compare_numbers(const void *a, const void *b)
+{
+    const int64_t x = *(const int64_t *)a, y = *(const int64_t *)b;
+
+    return (x > y) - (x < y);
+}
+
+static void take_numbers(struct ms_check *check, struct ber_list given, struct ms_request *r)
+{
+    int64_t *numbers = ms_check_array(check, given.count, sizeof(*numbers));
+
+    if (!numbers)
+        return;
+    qsort(given.items, given.count, sizeof(*numbers), compare_numbers);
+    for (size_t i = 0; i < given.count; i++) {
+        if (i == 0 || *BER_ITEM(given, int64_t, i) != numbers[r->number_count - 1])
+            numbers[r->number_count++] = *BER_ITEM(given, int64_t, i);
+    }
+    r->numbers = numbers;
+    if (!given.count || numbers[0] < 0 || numbers[r->number_count - 1] > MS_UB_MESSAGES)
+        ms_refuse(check, MS_INVALID_PARAMETERS_ERROR);
+}
+
+static void read_items(struct ms_check *check, struct ms_items *items, struct ms_request *r)
+{
+    r->override = items->selector.override;
+    if (items->which == MS_BY_SELECTOR)
+        r->query = ms_query_of(check, &items->selector);
+    else
+        take_numbers(
+            check, items->numbers.items ? items->numbers : (struct ber_list){&items->number, 1}, r);
+}
+
+struct ms_request ms_request_of(struct ms_check *check, enum ms_operation_code operation,
+                                struct slice argument, struct slice registered)
+{
+    const struct ber_type *type = rose_find_operation(&ms_retrieval_syntax, operation)->argument;
+    struct ms_request r = {.query = ms_query_all()};
+    union {
+        struct ms_summarize_argument summarize;
+        struct ms_list_argument list;
+        struct ms_fetch_argument fetch;
+        struct ms_delete_argument deletion;
+    } a;
+
+    assert(operation <= MS_DELETE);
+    if (!ms_check_decode(check, type, argument, &a))
+        return r;
+    switch (operation) {
+    case MS_SUMMARIZE:
+        check_class(check, a.summarize.entry_class, a.summarize.extensions);
+        r.query = ms_query_of(check, &a.summarize.selector);
+        r.wanted = summarized(check, &a.summarize.requests);
+        break;
+    case MS_LIST:
+        check_class(check, a.list.entry_class, a.list.extensions);
+        r.query = ms_query_of(check, &a.list.selector);
+        r.wanted = a.list.requested.items ? ms_wanted_of(check, &a.list.requested, false)
+                                          : defaults(check, registered, false);
+        break;
+    case MS_FETCH:
+        check_class(check, a.fetch.entry_class, a.fetch.extensions);
+        read_items(check, &a.fetch.item, &r);
+        r.wanted = a.fetch.requested.items ? ms_wanted_of(check, &a.fetch.requested, true)
+                                           : defaults(check, registered, true);
+        break;
+    default:
+        check_class(check, a.deletion.entry_class, a.deletion.extensions);
+        read_items(check, &a.deletion.items, &r);
+        break;
+    }
+    return r;
+}

@@ -1,0 +1,77 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* Holds an entry against the fetch-restrictions of a bind. */
+#include "ms/request.h"
+
+static bool is_among(const struct ber_list *oids, struct slice oid)
+{
+    for (size_t i = 0; i < oids->count; i++) {
+        if (slice_eq(*BER_ITEM(*oids, struct slice, i), oid))
+            return true;
+    }
+    return false;
+}
+
+/* Lists the OIDs of an attribute that are not allowed. */
+static struct ber_list offending(struct ms_check *check, struct ms_values values,
+                                 const struct ber_list *allowed)
+{
+    const size_t count = values.count < MS_UB_PER_ENTRY ? values.count : MS_UB_PER_ENTRY;
+    struct ber_list found = {.items = ms_check_array(check, count, sizeof(struct slice))};
+
+    for (size_t i = 0; found.items && i < count; i++) {
+        struct ber_tlv oid;
+
+        if (!ber_single(values.items[i].octets, &oid) && !is_among(allowed, oid.value))
+            *BER_ITEM(found, struct slice, found.count++) = oid.value;
+    }
+    return found;
+}
+
+/* In 1988 the limit is on the content. So only the content and its parts count here, and the user
+ * can still learn from the envelope what it is that he cannot take. */
+static int64_t longest_attribute(struct ms_entry *entry, const struct ms_wanted *wanted)
+{
+    uint64_t longest = 0;
+
+    for (size_t i = 0; i < wanted->count; i++) {
+        const struct ms_values values = ms_entry_wanted_values(entry, &wanted->items[i]);
+        uint64_t len = 0;
+
+        for (size_t k = 0; k < values.count; k++)
+            len += values.items[k].len;
+        longest = len > longest ? len : longest;
+    }
+    return (int64_t)longest;
+}
+
+void ms_check_restrictions(struct ms_check *check, const struct ms_restrictions *restrictions,
+                           const struct ms_request *request, struct ms_entry *entry)
+{
+    struct ber_list types = {.count = 0}, eits = {.count = 0};
+    struct ms_problem problems[3];
+    int64_t length = 0;
+    size_t count = 0;
+
+    if (entry->type == MS_DELIVERED_REPORT)
+        return;
+    if (restrictions->content_types.count &&
+        !ber_bit(&request->override, MS_OVERRIDE_CONTENT_TYPES))
+        types = offending(check, ms_entry_values(entry, MS_ATTR_CONTENT_TYPE),
+                          &restrictions->content_types);
+    if (restrictions->eits.count && !ber_bit(&request->override, MS_OVERRIDE_EITS))
+        eits =
+            offending(check, ms_entry_values(entry, MS_ATTR_DELIVERED_EITS), &restrictions->eits);
+    if (restrictions->maximum_length.present && !ber_bit(&request->override, MS_OVERRIDE_LENGTH))
+        length = longest_attribute(entry, &request->wanted);
+
+    if (types.count)
+        problems[count++] = (struct ms_problem){.problem = MS_CONTENT_TYPE_PROBLEM,
+                                                .type = *BER_ITEM(types, struct slice, 0)};
+    if (eits.count)
+        problems[count++] = (struct ms_problem){.problem = MS_EIT_PROBLEM, .eits = eits};
+    if (length && length > restrictions->maximum_length.value)
+        problems[count++] =
+            (struct ms_problem){.problem = MS_LENGTH_PROBLEM, .length = {true, length}};
+    if (count)
+        ms_refuse_problems(check, MS_FETCH_RESTRICTION_ERROR, problems, count);
+}
