@@ -606,3 +606,13 @@ EVENT(USER_CONNECTION_LIMIT, 20707, WARNING, RESOURCE,
       "closing connection from {peer} to {local}: limit of {limit} connections of users reached (logged once)",
       "See who is bound (x400ctl user list), or raise max-user-connections.")
 /* clang-format on */
+EVENT(USER_ENTRIES_DELETED, 20750, INFO, X400,
+      "association {association}: the user of {mailbox} has deleted the entries {numbers}", "")
+EVENT(USER_STORE_REGISTERED, 20751, INFO, X400,
+      "association {association}: the user of {mailbox} has changed alerts or default attributes (alerts now: {alerts})", "")
+EVENT(USER_NUMBERS_USED_UP, 20752, ERROR, X400,
+      "{mailbox} has used up the sequence numbers of P7, so its user is not shown new mail",
+      "No mail is lost: P3 and x400ctl mailbox still reach it. Create a mailbox with another name, which begins at number 1, and move the addresses to it.")
+EVENT(USER_RETRIEVAL_FAILED, 20753, WARNING, X400,
+      "association {association}: the message store cannot serve the user of {mailbox}: {detail}",
+      "See x400ctl status for the state of the store. The user agent can try again.")

@@ -30,6 +30,7 @@ static void clean_up(struct mta *mta, int64_t now)
     if (grace_ms > 0)
         return;
     mta_sweep_start(mta->archive_expiry);
+    mta_sweep_start(mta->pin_expiry);
     txn = store_begin(mta->store);
     if (!txn)
         return;
