@@ -605,7 +605,24 @@ EVENT(USER_PASSWORD_KEPT, 20706, WARNING, SECURITY,
 EVENT(USER_CONNECTION_LIMIT, 20707, WARNING, RESOURCE,
       "closing connection from {peer} to {local}: limit of {limit} connections of users reached (logged once)",
       "See who is bound (x400ctl user list), or raise max-user-connections.")
-/* clang-format on */
+EVENT(USER_SUBMISSION_REFUSED, 20730, WARNING, X400,
+      "association {association}: a {kind} from the user of {mailbox} is refused with {error}: {detail}",
+      "The user agent is told only the error, so pass the reason on to its user.")
+EVENT(USER_SUBMISSION_REPEATED, 20731, INFO, X400,
+      "{mts-id}: the user of {mailbox} has submitted it again on association {association}; it gets the first result, and is not sent twice", "")
+EVENT(DEFERRED_CANCELLED, 20732, INFO, X400,
+      "{mts-id}: its deferred delivery is cancelled by the user of {mailbox} on association {association}", "")
+EVENT(USER_DELIVERY_TAKEN, 20733, INFO, X400,
+      "{mts-id}: the user agent of {mailbox} has taken the {kind} on association {association}, and entry {entry} is deleted", "")
+EVENT(USER_DELIVERY_PUT_OFF, 20734, INFO, X400,
+      "{mts-id}: the user agent of {mailbox} has answered {error} on association {association}; it is offered again {when}", "")
+EVENT(USER_DELIVERY_LEFT, 20735, WARNING, X400,
+      "{mts-id}: it stays in {mailbox} as entry {entry}, because P3 cannot hand it over: {detail}",
+      "Other mail goes on, and this entry is offered again in ten minutes. x400ctl mailbox can show, export and delete it.")
+EVENT(USER_DELIVERY_REGISTERED, 20736, INFO, X400,
+      "the user of {mailbox} has registered what P3 is to deliver: {detail}", "")
+EVENT(USER_DELIVERY_CONTROLLED, 20737, INFO, X400,
+      "association {association}: the user of {mailbox} has set what P3 is to deliver for now: {detail}", "")
 EVENT(USER_ENTRIES_DELETED, 20750, INFO, X400,
       "association {association}: the user of {mailbox} has deleted the entries {numbers}", "")
 EVENT(USER_STORE_REGISTERED, 20751, INFO, X400,
@@ -616,3 +633,4 @@ EVENT(USER_NUMBERS_USED_UP, 20752, ERROR, X400,
 EVENT(USER_RETRIEVAL_FAILED, 20753, WARNING, X400,
       "association {association}: the message store cannot serve the user of {mailbox}: {detail}",
       "See x400ctl status for the state of the store. The user agent can try again.")
+/* clang-format on */

@@ -49,7 +49,6 @@ struct control *control_new(const struct control_params *params)
     c->revision_part = head.part;
     c->p = *params;
     list_init(&c->submissions);
-    list_init(&c->keyed);
     list_init(&c->jobs);
     c->recorder = event_recorder_new(c);
     c->statistics = queue_statistics_new(c);

@@ -1,6 +1,7 @@
 lib_mta = static_library('mta',
   ['housekeeping.c', 'mta.c',
-   'accept/checkpoints.c', 'accept/disk_space.c', 'accept/inbound.c', 'accept/partial_replay.c',
+   'accept/cancel.c', 'accept/checkpoints.c', 'accept/disk_space.c', 'accept/idempotency.c',
+   'accept/inbound.c', 'accept/partial_replay.c',
    'accept/partials.c', 'accept/partials_refresh.c', 'accept/resumption.c',
    'active/audit.c', 'active/item_fetch.c', 'active/items.c', 'active/members.c', 'active/node.c',
    'active/placement.c', 'active/published_state.c',

@@ -72,6 +72,7 @@ int mta_new(const struct mta_params *params, struct mta **out)
     list_init(&mta->spool->envelopes.entries);
     mta_row_cache_init(&mta->spool->rows);
     list_init(&mta->accept->partials);
+    list_init(&mta->accept->keyed);
     list_init(&mta->works->confirmed_events);
     list_init(&mta->works->failed);
     list_init(&mta->send->unfinished_deletes);

@@ -130,6 +130,7 @@ enum store_notification_kind {
     STORE_NOTIFY_CROWDED,   /* a peer has reached its limit of associations */
     STORE_NOTIFY_PEER,      /* a peer has shown what it can read */
     STORE_NOTIFY_RECEIPT,   /* a receipt is to be sent */
+    STORE_NOTIFY_CANCELLED, /* a deferred item has been deleted */
     STORE_NOTIFY_KINDS
 };
 

@@ -319,6 +319,7 @@ struct connectors *connectors_new(struct mta *mta, const struct connector_kind *
     list_init(&all->connectors);
     list_init(&all->stacks);
     list_init(&all->files);
+    list_init(&all->reservations);
     list_init(&all->host_lookups);
     all->listen_timer = all->io->ops->timer_new(all->io, connectors_listen, all);
     all->drain_timer = all->io->ops->timer_new(all->io, drain_step, all);

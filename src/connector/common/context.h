@@ -16,6 +16,13 @@ struct connector_running_kind {
     void *state;
 };
 
+/* A row of store_take_call() that is in use outside connector/x400, whose audit deletes all other
+ * rows of this node. */
+struct connector_reservation {
+    struct list link;
+    int64_t id;
+};
+
 struct connectors {
     struct mta *mta;
     struct io *io;
@@ -29,6 +36,7 @@ struct connectors {
     struct guard_blocks blocks;
     struct list files; /* of trust.c */
     struct io_timer *files_timer;
+    struct list reservations; /* of struct connector_reservation */
     struct list host_lookups;
     unsigned host_lookup_count;
     uint32_t last_association; /* the number that any kind has last given to one */

@@ -30,7 +30,6 @@ struct control {
     struct queue_statistics *statistics;
     struct queue_cache *queue_cache;
     struct list submissions;     /* submission/: the uploads in progress */
-    struct list keyed;           /* the submissions with an Idempotency-Key that are being stored */
     struct series *series;       /* monitor/; NULL before control_watch() */
     struct gateways *gateways;   /* gateways/; NULL before control_watch() */
     struct attention *attention; /* attention/; NULL before control_watch() */

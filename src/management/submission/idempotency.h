@@ -1,8 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Submissions with an Idempotency-Key. A client that has lost its connection does not know whether
- * its message was accepted, so it repeats the request. Whichever node receives the repetition gives
- * the first answer again and sends no second message, because the key was stored in the same
- * transaction as the message. */
+/* Submissions with an Idempotency-Key, which are safe to repeat (mta/accept/idempotency.h). */
 #pragma once
 
 #include "management/common/common.h"

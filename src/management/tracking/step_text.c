@@ -17,12 +17,14 @@ static const struct step {
     const char *of_report; /* instead of text for a report; may be NULL */
 } steps[] = {
     {"submitted", "idle",
-     "Submitted[ by {user}], {size:content-length}[, {request:report-requests}]"},
+     "Submitted[ by {user}][ over {protocol}], {size:content-length}[, {request:report-requests}]"},
     {"transfer-in", "idle", "Accepted over {name:from}", "Report accepted over {name:from}"},
     {"transfer-out", "idle",
      "Sent over {name:connector}[ for {people:recipients}][, converted to {converted}]",
      "Report sent over {name:connector}"},
     {"delivered", "ok", "Delivered to mailbox {name:mailbox}"},
+    {"handed-over", "ok", "Handed over by {protocol} to the user agent of mailbox {name:mailbox}",
+     "Report handed over by {protocol} to the user agent of mailbox {name:mailbox}"},
     {"deliverable", "ok", "A message could be delivered to {name:object}"},
     {"not-delivered", "bad", "Not delivered to {people:address}. {cause:reason}"},
     {"redirected", "idle", "Redirected from {people:address} to {people:to}[: {detail}]"},
@@ -53,6 +55,7 @@ static const struct step {
     {"rerouted", "idle", "Routed anew[ by {user}], away from {name:connector}",
      "Report routed anew[ by {user}], away from {name:connector}"},
     {"returned", "bad", "Returned[ by {user}]", "Report returned[ by {user}]"},
+    {"cancelled", "off", "Cancelled by {user} over {protocol}, while it waited for its time"},
     {"deleted", "bad", "Deleted[ by {user}], without a report", "Report deleted[ by {user}]"},
 };
 

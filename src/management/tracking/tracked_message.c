@@ -72,6 +72,7 @@ static const struct meaning {
     {"gateway-passed", "sent", RANK_SENT, {"connector"}},
     {"gateway-refused", "not-delivered", RANK_SPARED, {"reply"}},
     {"returned", "returned", RANK_ORDERED, {"user"}},
+    {"cancelled", "cancelled", RANK_ORDERED, {"user"}},
     {"deleted", "deleted", RANK_ORDERED, {"user"}},
 };
 

@@ -48,11 +48,11 @@ static const struct filter_field fields[] = {
     [TO] = {"to", FILTER_TEXT, NULL, "O/R address of any recipient"},
     [SUBJECT] = HEADING_SUBJECT_FIELD(FILTER_CONTENTS),
     [MESSAGE_ID] = HEADING_ID_FIELD(FILTER_CONTENTS),
-    [OUTCOME] =
-        {"outcome", FILTER_WORD,
-         "on-its-way|held|sent|delivered|expanded|not-delivered|refused|returned|deleted|dead-"
-         "letter|redirected",
-         "outcome for any recipient"},
+    [OUTCOME] = {"outcome", FILTER_WORD,
+                 "on-its-way|held|sent|delivered|expanded|not-delivered|refused|returned|deleted|"
+                 "cancelled|dead-"
+                 "letter|redirected",
+                 "outcome for any recipient"},
     {0},
 };
 

@@ -13,6 +13,7 @@
 
 struct mta_accept {
     struct list partials;        /* receptions that can be resumed, newest first */
+    struct list keyed;           /* submissions that idempotency.c has not answered yet */
     struct mta_refresh *refresh; /* fetches the partials of other nodes */
 };
 

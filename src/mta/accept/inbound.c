@@ -7,6 +7,7 @@
 #include "mta/retain/archive.h"
 #include "mta/retain/track.h"
 
+#include "mta/accept/cancel.h"
 #include "mta/accept/inbound.h"
 #include "mta/convert/convert.h"
 #include "mta/decide/decide.h"
@@ -20,6 +21,8 @@
 
 static void in_free(struct mta_in *in)
 {
+    if (in->keyed && in->pending)
+        mta_keyed_abandon(in->keyed);
     list_remove(&in->link);
     in->mta->io->ops->timer_free(&in->timer);
     mta_resumable_free(in);
@@ -38,6 +41,7 @@ static void in_free(struct mta_in *in)
 }
 
 static void finish(struct mta_in *in);
+static int read_envelope(struct mta_in *in);
 
 /* ---- chunks ---------------------------------------------------------------------------------- */
 
@@ -99,7 +103,10 @@ static void decide_again(void *ctx, int error)
     struct mta_in *in = ctx;
 
     in->error = error;
-    finish(in);
+    if (!error && in->keyed && in->decision.was_objected_to)
+        mta_keyed_review(in);
+    else
+        finish(in);
 }
 
 static void drop(void *in)
@@ -171,6 +178,26 @@ struct mta_in *mta_submit(struct mta *mta, struct slice stored)
     return NULL;
 }
 
+struct mta_in *mta_submit_for_agent(struct mta *mta, const struct mta_user_agent *agent)
+{
+    struct mta_in *in = in_new(mta, "");
+
+    if (!in)
+        return NULL;
+    in->submission = true;
+    in->agent = *agent;
+    in->association = (uint32_t)agent->association;
+    mta_in_user(in, conf_dn_leaf(agent->mailbox));
+    return in;
+}
+
+int mta_in_envelope(struct mta_in *in, struct buf *stored)
+{
+    in->envelope = *stored;
+    buf_init(stored, stored->max);
+    return read_envelope(in) ? X4_ENOMEM : in->decoding.code;
+}
+
 const char *mta_in_mts_id(const struct mta_in *in)
 {
     return in->work && in->work->mts_id ? in->work->mts_id : "";
@@ -204,6 +231,8 @@ void mta_in_put(struct mta_in *in, struct slice octets)
 
 void mta_in_content(struct mta_in *in, struct slice octets)
 {
+    if (in->agent.token)
+        mta_digest_put(in->digest, octets);
     take_content(in, octets);
 }
 
@@ -300,7 +329,7 @@ static int salvage(struct mta_in *in, struct mta_work *w, const struct ber_error
     w->apdu = apdu;
     w->kind = (enum store_kind)mts_apdu_kind(&w->apdu);
     w->is_retained = true;
-    mta_track_arrival(w, NULL, SLICE_NONE);
+    mta_track_arrival(w, (struct mta_submitter){.user = NULL}, SLICE_NONE);
     mta_peer_learn(w, in->queue); /* or it might not be able to read the report */
     mta_fail_all(w, MTS_UNABLE_TO_TRANSFER, MTS_PROTOCOL_VIOLATION,
                  "the envelope breaks the protocol");
@@ -332,7 +361,8 @@ static void tell_mismatch(const struct mta_work *w)
 static void take_over(struct mta_in *in, struct mta_work *w)
 {
     put_object(in, w);
-    mta_track_arrival(w, in->user, buf_view(in->chunks ? &in->excerpt : &in->chunk));
+    mta_track_arrival(w, (struct mta_submitter){in->user, in->agent.mailbox, in->agent.protocol},
+                      buf_view(in->chunks ? &in->excerpt : &in->chunk));
     tell(in, w);
     if (!in->submission) {
         tell_mismatch(w);
@@ -450,6 +480,8 @@ static void commit(struct mta_in *in, int error)
         end(in);
         return;
     }
+    if (in->agent.token)
+        mta_cancel_prepare(w, in->agent.mailbox);
     mta_resumable_accept(in, w->txn);
     mta_work_commit(w, in->pending);
     mta_work_free(&w);

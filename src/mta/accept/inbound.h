@@ -20,6 +20,20 @@ struct mta_in *mta_in_new(struct mta *mta, const struct mta_in_source *source);
 /* Submits a message or probe, in the stored form that mts_submit() makes. The content follows with
  * mta_in_content(), then mta_in_end(): see mta/accept/inbound.h. NULL: out of memory. */
 struct mta_in *mta_submit(struct mta *mta, struct slice stored);
+
+/* A user agent that is bound over P3 or P7. */
+struct mta_user_agent {
+    const char *mailbox;  /* DN */
+    const char *protocol; /* "P3", "P7" */
+    int64_t association;  /* for the log */
+    int64_t token; /* from store_new_id(); it tells the association from all others at any node */
+};
+/* Begins a submission whose envelope is given later, with mta_in_envelope(). The agent's texts must
+ * stay until it has ended. NULL: out of memory. */
+struct mta_in *mta_submit_for_agent(struct mta *mta, const struct mta_user_agent *agent);
+/* Takes the stored form over, and leaves *stored empty. Errors: those of ber_decode(). */
+int mta_in_envelope(struct mta_in *in, struct buf *stored);
+
 /* Octets of the APDU, in order. */
 void mta_in_put(struct mta_in *in, struct slice octets);
 /* The user who submits, for tracking. */

@@ -21,8 +21,10 @@ struct mta_in {
     struct buf envelope;   /* of a submission */
     mta_record_fn *record; /* or NULL */
     void *record_ctx;
-    char *user;              /* user who submits it, or NULL */
-    struct mta_queue *queue; /* of the connector it comes over, or NULL */
+    char *user;                  /* user who submits it, or NULL */
+    struct mta_queue *queue;     /* of the connector it comes over, or NULL */
+    struct mta_user_agent agent; /* that submits it; else zeros */
+    struct mta_keyed *keyed;     /* see idempotency.c; or NULL */
     uint32_t association;
     struct mta_work *work; /* submission: already decoded */
     struct p1_in split;
@@ -50,6 +52,14 @@ struct mta_in {
 
 /* Ends one of the reception's outstanding transactions and reads. That may free the reception. */
 void mta_in_step_done(void *in, int result);
+
+/* ---- idempotency.c --------------------------------------------------------------------------- */
+
+/* The commit has lost a claim, perhaps that on its key. Looks the key up, as an outstanding step.
+ */
+void mta_keyed_review(struct mta_in *in);
+/* The MTA stops before the submission is decided upon. */
+void mta_keyed_abandon(struct mta_keyed *keyed);
 
 /* ---- checkpoints.c; these do nothing for a reception that is not resumable ------------------- */
 

@@ -9,6 +9,7 @@
 #include "base/error.h"
 #include "base/units.h"
 #include "mta/accept/accept.h"
+#include "mta/accept/cancel.h"
 #include "mta/active/active.h"
 #include "mta/receipt/receipt.h"
 #include "mta/requeue/batch.h"
@@ -347,6 +348,7 @@ static void notified(void *ctx, const struct store_notification *notification, s
         case STORE_NOTIFY_DIRECTORY: mta_note_directory(mta, notification[i].id); break;
         case STORE_NOTIFY_HOMES: mta_poll_soon(mta); break;
         case STORE_NOTIFY_RECEIPT: mta_receipts_expect(mta->receipts); break;
+        case STORE_NOTIFY_CANCELLED: mta_cancel_follow(mta, notification[i].id); break;
         case STORE_NOTIFY_ITEM:
         case STORE_NOTIFY_PEER:
         case STORE_NOTIFY_WANTED: notified_about_queue(mta, &notification[i]); break;

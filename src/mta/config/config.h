@@ -34,5 +34,7 @@ const struct conf_object *mta_server(const struct mta *mta);
 const struct mts_identity *mta_identity(const struct mta *mta);
 /* Are events about single messages stored (keep-message-events)? */
 bool mta_keeps_message_events(const struct mta *mta);
+/* The octets that a content may have; 0: no limit. */
+uint64_t mta_size_limit(const struct mta *mta);
 /* A new MTS-identifier; its texts are in the arena. */
 int mta_new_identifier(struct mta *mta, struct arena *arena, struct mts_identifier *out);

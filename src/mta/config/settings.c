@@ -159,6 +159,11 @@ const struct conf_object *mta_server(const struct mta *mta)
     return mta->settings->server;
 }
 
+uint64_t mta_size_limit(const struct mta *mta)
+{
+    return mta->settings->size_limit;
+}
+
 const struct mts_identity *mta_identity(const struct mta *mta)
 {
     return &mta->settings->identity;

@@ -234,7 +234,7 @@ static json_t *describe(const struct mta_work *w, json_t *detail)
 
 /* ---- what happens ---------------------------------------------------------------------------- */
 
-void mta_track_arrival(struct mta_work *w, const char *user, struct slice beginning)
+void mta_track_arrival(struct mta_work *w, struct mta_submitter by, struct slice beginning)
 {
     uint8_t excerpt[IPM_EXCERPT_MAX];
     const bool submitted = *w->source == '\0';
@@ -243,9 +243,13 @@ void mta_track_arrival(struct mta_work *w, const char *user, struct slice beginn
                              mts_is_interpersonal(env);
     json_t *detail =
         json_pack("{s:s*, s:s*, s:s, s:I, s:s*}", "from", submitted ? NULL : w->source, "user",
-                  user, "kind", mta_kind_name(w->kind), "content-length",
+                  by.user, "kind", mta_kind_name(w->kind), "content-length",
                   (json_int_t)w->content_len, "originator", env ? mta_work_originator(w) : NULL);
 
+    if (by.protocol) {
+        json_object_set_new(detail, "protocol", json_string(by.protocol));
+        json_object_set_new(detail, "mailbox", json_string(by.mailbox));
+    }
     if (env && env->priority != MTS_NORMAL)
         json_object_set_new(detail, "priority", json_string(mta_priority_name((int)env->priority)));
     if (env && env->content_identifier.len)

@@ -13,9 +13,14 @@ enum { MTA_TRACKED_NAMES = 100 }; /* in one tracking record; more recipients nee
 void mta_track(struct mta *mta, struct store_txn *txn, const char *mts_id, const char *action,
                json_t *detail);
 void mta_track_work(struct mta_work *work, const char *action, json_t *detail);
-/* Records that the object was received, or was submitted by this user of the API. Subject and
+/* Who has submitted an object. All members are NULL for one that was received. */
+struct mta_submitter {
+    const char *user;
+    const char *mailbox, *protocol; /* of a user agent; NULL for a user of the API */
+};
+/* Records that the object was received or submitted. Subject and
  * this-IPM are taken from the beginning of its content, which may be absent. */
-void mta_track_arrival(struct mta_work *work, const char *user, struct slice beginning);
+void mta_track_arrival(struct mta_work *work, struct mta_submitter by, struct slice beginning);
 /* Saves what mta_track_arrival() needs from the beginning of a long content, because the first
  * chunk is no longer in memory when that is called. */
 void mta_track_keep_excerpt(struct buf *kept, struct slice beginning);

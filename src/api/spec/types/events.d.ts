@@ -89,6 +89,8 @@ declare namespace Api {
     /** The mailbox or list that gets no second copy, or that a probe has found. */
     object?: Dn;
     user?: string;
+    /** By which a user agent has submitted, cancelled or taken it. */
+    protocol?: 'P3' | 'P7';
     reason?: string;
     diagnostic?: string;
     detail?: string;
@@ -127,6 +129,7 @@ declare namespace Api {
     | 'refused'
     | 'returned'
     | 'deleted'
+    | 'cancelled'
     | 'dead-letter';
 
   interface TrackedRecipient {

@@ -203,6 +203,10 @@ static bool is_held(const struct x400 *x, int64_t id)
         if (s && s->id == id)
             return true;
     }
+    LIST_FOR(const struct connector_reservation, other, &x->all->reservations, link) {
+        if (other->id == id)
+            return true;
+    }
     return false;
 }
 

@@ -128,6 +128,7 @@ static const struct outcome outcomes[] = {
     {"deleted", "bad", "deleted", "Deleted by an operator, so not delivered to"},
     {"dead-letter", "bad", "dead letter", "Kept as a dead letter in"},
     {"overdue", "warn", "report overdue", "Sent on, but the report is overdue for"},
+    {"cancelled", "off", "cancelled", "Cancelled by its originator, so not delivered to"},
     {"held", "off", "held", "Held here on its way to"},
     {"on-its-way", "busy", "waiting", "Waits here on its way to"},
     {"sent", "idle", "sent on", "Sent on to the next MTA for"},

@@ -8,7 +8,7 @@
 /* Shows the message whose identifier is the command's argument, and returns the exit status. */
 int track_one_message(struct ctl *ctl);
 
-enum { OUTCOMES = 13 };
+enum { OUTCOMES = 14 };
 struct outcome {
     const char *name;
     const char *tone;     /* NULL: the message has gone on to other recipients */

@@ -13,6 +13,7 @@ const OUTCOMES: Record<string, [Tone, string]> = {
   refused: ['bad', 'refused'],
   returned: ['bad', 'returned'],
   deleted: ['bad', 'deleted'],
+  cancelled: ['off', 'cancelled'],
   'dead-letter': ['bad', 'dead letter'],
 } satisfies Record<Api.TrackOutcome, [Tone, string]>;
 
