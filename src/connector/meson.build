@@ -1,6 +1,6 @@
 # The kinds of connector. Each is a folder whose meson.build adds its sources, and any further
 # libraries that it needs. An incoming connection is offered to the kinds in this order.
-connector_kinds = ['mailbox', 'x400']
+connector_kinds = ['mailbox', 'user', 'x400']
 
 subdir('common')
 kind_sources = []

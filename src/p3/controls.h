@@ -50,3 +50,36 @@ struct p3_register {
     struct ber_list labels_and_redirections; /* of struct p3_label_and_redirection */
 };
 extern const struct ber_type ber_type_register_88;
+
+/* ---- at the MTA ------------------------------------------------------------------------------ */
+
+/* These apply the argument of an operation to what is in force, which then borrows from it. A
+ * member that is absent stays as it was. The second may fail with X4_ENOMEM. */
+void p3_controls_update(struct p3_controls *in_force, const struct p3_controls *given);
+int p3_register_update(struct p3_register *in_force, const struct p3_register *given,
+                       struct arena *arena);
+/* What a registration permits at most, whatever the controls are. */
+struct p3_controls p3_registered_limits(const struct p3_register *registration);
+/* Do the controls name something as permitted that the limits exclude? */
+bool p3_controls_exceed(const struct p3_controls *controls, const struct p3_controls *limits);
+/* Appends "only reports", "messages and reports, at most 1000 octets" and the like. */
+void p3_controls_print(const struct p3_controls *controls, struct buf *out);
+
+enum { P3_HELD_TYPES_OCTETS = 256 };
+
+/* Collects why objects are held back. All zero: none is. */
+struct p3_held {
+    uint8_t operations, messages; /* as the first octets of the bit strings of Waiting */
+    uint32_t built_in_eits;       /* bit n is 1 << n */
+    /* The TLVs of different types, as many as fit. */
+    struct p3_held_types {
+        uint8_t octets[P3_HELD_TYPES_OCTETS];
+        size_t len;
+    } content_types, extended_eits;
+};
+
+/* May this message or report be delivered? If not, the reasons are added to *held. */
+bool p3_controls_permit(const struct p3_controls *controls, const struct mts_apdu *object,
+                        uint64_t content_len, struct p3_held *held);
+/* Appends the result of delivery-control. Errors: those of ber_encode(). */
+int p3_put_waiting(const struct p3_held *held, struct arena *arena, struct buf *out);

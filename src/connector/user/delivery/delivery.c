@@ -1,0 +1,494 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* Decides what the delivery port of an association does next. Events and completions only note what
+ * has happened, and look() takes the next step. */
+#include "connector/user/delivery/delivery.h"
+
+#include "connector/user/delivery/backlog.h"
+#include "connector/user/delivery/offer.h"
+#include "connector/user/delivery/turn.h"
+#include "mta/spool/damage.h"
+#include "p3/bind.h"
+#include "p3/p3.h"
+#include "store/mailbox_watch.h"
+
+enum {
+    PAUSE_MS = 1000, /* after a failure; it doubles with each attempt at the same entry */
+    ATTEMPTS = 5,    /* after so many, an entry is left aside and others go on */
+    ASIDE_MS = 10 * 60 * 1000,
+    IDLE_MS = 10 * 1000, /* without mail, until the turn's row in a shared store is given up */
+    LEASE_POLL_MS = 50,
+    FAILURES = 256,
+};
+
+/* The entries whose deliveries have failed last. This is kept for the node, because a user agent
+ * that crashes at one message would otherwise never get those behind it. */
+struct failures {
+    struct failure {
+        int64_t entry;
+        unsigned attempts;
+        int64_t aside_until; /* monotonic, like all times here */
+    } recent[FAILURES];
+    unsigned next;
+};
+
+struct port {
+    struct user_bind *bind; /* while its result waits for the backlog */
+    struct store_watch watch;
+    struct backlog backlog;
+    struct buf controls;   /* empty: the registered defaults */
+    unsigned registration; /* its version */
+    /* The invocations of delivery-control, whose results wait for the backlog. */
+    struct rose_invocation *unanswered[ROSE_INVOCATIONS];
+    size_t unanswered_count;
+    struct offer *offer; /* from its loading until its answer, or NULL */
+    struct offer *taken; /* from its result until it is deleted, or NULL */
+    bool has_new_terms;  /* since the offer was invoked */
+    bool awaits_control; /* The user agent has answered delivery-control-violated. */
+    int64_t paused_until, idle_at;
+    int64_t review_at; /* when entries that are left aside get another chance; 0: there are none */
+};
+
+static struct port *port_of(const struct user_assoc *a)
+{
+    return user_state(a, &user_delivery_port);
+}
+
+static struct delivery_turn *turn_of(const struct user_assoc *a)
+{
+    return user_mailbox_state(a->mailbox, &user_delivery_port);
+}
+
+static void pause_for(struct user_assoc *a, int64_t ms)
+{
+    port_of(a)->paused_until = mta_now(a->mta) + ms;
+}
+
+/* An offer that has not been made yet may no longer be the right one. */
+static void start_over(struct port *p)
+{
+    if (p->offer && p->offer->step != OFFER_INVOKED)
+        offer_drop(&p->offer);
+    backlog_restart(&p->backlog);
+}
+
+static void follow_terms(struct port *p)
+{
+    p->has_new_terms = true;
+    p->awaits_control = false;
+    p->paused_until = 0;
+    start_over(p);
+}
+
+/* ---- deliveries that fail -------------------------------------------------------------------- */
+
+static struct failure *find_failure(const struct user_assoc *a, int64_t entry)
+{
+    struct failures *all = user_node_state(a, &user_delivery_port);
+
+    for (size_t i = 0; i < FAILURES && all->recent[i].entry; i++) {
+        if (all->recent[i].entry == entry)
+            return &all->recent[i];
+    }
+    return NULL;
+}
+
+static void review_by(struct port *p, int64_t time)
+{
+    if (!p->review_at || time < p->review_at)
+        p->review_at = time;
+}
+
+/* Ends the offer, and counts so many attempts against its entry. Returns how many it has had. */
+static unsigned fail_offer(struct user_assoc *a, unsigned attempts, const char *why)
+{
+    struct failures *all = user_node_state(a, &user_delivery_port);
+    struct port *p = port_of(a);
+    struct failure *f = find_failure(a, p->offer->entry.id);
+
+    if (!f) {
+        f = &all->recent[all->next++ % FAILURES];
+        *f = (struct failure){.entry = p->offer->entry.id};
+    }
+    f->attempts += attempts;
+    if (f->attempts >= ATTEMPTS) {
+        f->aside_until = mta_now(a->mta) + ASIDE_MS;
+        review_by(p, f->aside_until);
+        LOG_EVENT(mta_log(a->mta), mta_wall(a->mta), EVENT_USER_DELIVERY_LEFT,
+                  EV_STR("mts-id", p->offer->mts_id), EV_STR("mailbox", a->mailbox->dn),
+                  EV_INT("entry", f->entry), EV_STR("detail", why));
+    }
+    offer_drop(&p->offer);
+    return f->attempts;
+}
+
+static void fail_damaged(struct user_assoc *a, const struct port *p)
+{
+    mta_damage_found(a->mta, p->offer->entry.object_id, "it is not delivered over P3");
+    fail_offer(a, ATTEMPTS, "it is damaged in the store");
+}
+
+static void log_put_off(const struct user_assoc *a, const char *error, const char *when)
+{
+    LOG_EVENT(mta_log(a->mta), mta_wall(a->mta), EVENT_USER_DELIVERY_PUT_OFF,
+              EV_STR("mts-id", port_of(a)->offer->mts_id), EV_STR("mailbox", a->mailbox->dn),
+              EV_STR("error", error), EV_INT("association", a->number), EV_STR("when", when));
+}
+
+static void try_again_later(struct user_assoc *a, struct port *p, const char *error)
+{
+    unsigned attempts;
+
+    log_put_off(a, error, "after a pause");
+    attempts = fail_offer(a, 1, error);
+    if (attempts >= ATTEMPTS)
+        return;
+    pause_for(a, (int64_t)PAUSE_MS << (attempts - 1));
+    start_over(p);
+}
+
+/* ---- events ---------------------------------------------------------------------------------- */
+
+static void on_error(struct user_assoc *a, struct port *p, const struct rose_event *event)
+{
+    const char *name = event->error ? event->error->name : "an unknown error";
+
+    switch (event->error_code) {
+    case P3_DELIVERY_CONTROL_VIOLATED:
+        /* If a control has crossed this delivery, no further one need come. */
+        log_put_off(a, name, "when a delivery-control or a new bind permits it");
+        p->awaits_control = !p->has_new_terms;
+        offer_drop(&p->offer);
+        start_over(p);
+        break;
+    case P3_SECURITY_ERROR:
+    case P3_UNSUPPORTED_CRITICAL_FUNCTION: fail_offer(a, ATTEMPTS, name); break;
+    default: try_again_later(a, p, name); break;
+    }
+}
+
+static void entry_deleted(struct user_assoc *a)
+{
+    struct port *p = port_of(a);
+
+    if (p->taken->step == OFFER_DELETED || a->has_ended)
+        offer_drop(&p->taken);
+    else
+        pause_for(a, PAUSE_MS);
+    if (a->has_ended)
+        delivery_turn_leave(turn_of(a), a);
+    user_wake(a);
+}
+
+/* We use nothing of a result. Either operation may have a SET or NULL, depending on the year. */
+static bool is_result(struct slice value)
+{
+    struct ber_tlv tlv;
+
+    return !slice_present(value) || (ber_single(value, &tlv) == X4_OK &&
+                                     tlv.tag == (tlv.constructed ? BER_T_SET : BER_T_NULL));
+}
+
+static void on_result(struct user_assoc *a, struct port *p, const struct rose_event *event)
+{
+    if (!is_result(event->value)) {
+        rose_reject(user_rose(a), event->invocation, ROSE_MISTYPED_RESULT);
+        try_again_later(a, p, "an unreadable result");
+        return;
+    }
+    user_count(a, USER_DELIVERED, 1);
+    p->taken = p->offer;
+    p->offer = NULL;
+    p->taken->step = OFFER_TAKEN;
+    p->idle_at = mta_now(a->mta) + IDLE_MS;
+}
+
+/* Without the lease, another node may have given the turn to somebody else. */
+static void send_more(struct user_assoc *a, struct port *p)
+{
+    int error;
+
+    if (p->offer->is_wanted && !mta_has_lease(a->mta)) {
+        pause_for(a, LEASE_POLL_MS);
+        return;
+    }
+    error = offer_send(p->offer);
+    if (error == X4_ETIMEOUT || error == X4_ENOMEM) {
+        pause_for(a, PAUSE_MS);
+    } else if (error == X4_ENOTFOUND) {
+        user_abort(a, "an entry was deleted while it was being delivered");
+    } else if (error) {
+        user_abort(a, "the content of an entry cannot be read");
+        if (error == X4_EDAMAGED)
+            fail_damaged(a, p);
+    }
+}
+
+static void on_event(struct user_assoc *a, void *state, const struct rose_event *event)
+{
+    struct port *p = state;
+
+    if (event->type == ROSE_EV_INVOKE && delivery_controls_set(a, event, &p->controls)) {
+        p->unanswered[p->unanswered_count++] = event->invocation;
+        follow_terms(p);
+    }
+    if (!p->offer)
+        return;
+    switch (event->type) {
+    case ROSE_EV_SEND:
+        p->offer->is_wanted = true;
+        send_more(a, p);
+        break;
+    case ROSE_EV_RESULT: on_result(a, p, event); break;
+    case ROSE_EV_ERROR: on_error(a, p, event); break;
+    case ROSE_EV_REJECT: try_again_later(a, p, rose_problem_name(event->problem)); break;
+    default: break;
+    }
+}
+
+static void mailbox_changed(void *association, unsigned changes)
+{
+    struct port *p = port_of(association);
+
+    if (changes & STORE_MAILBOX_MOVED)
+        start_over(p);
+    else if (changes & STORE_MAILBOX_DELIVERED)
+        backlog_note_arrival(&p->backlog);
+    else
+        return;
+    user_wake(association);
+}
+
+/* ---- the next step --------------------------------------------------------------------------- */
+
+static int answer_controls(struct user_assoc *a, struct port *p)
+{
+    struct arena arena;
+    struct buf result;
+    int error = backlog_survey(&p->backlog);
+
+    arena_init(&arena, DELIVERY_CONTROLS_ARENA);
+    buf_init(&result, DELIVERY_CONTROLS_OCTETS);
+    if (!error)
+        error = p3_put_waiting(&p->backlog.found.held, &arena, &result);
+    for (size_t i = 0; !error && i < p->unanswered_count; i++)
+        rose_result(user_rose(a), p->unanswered[i], buf_view(&result));
+    if (!error)
+        p->unanswered_count = 0;
+    buf_free(&result);
+    arena_free(&arena);
+    return error;
+}
+
+/* An association keeps the turn while it takes everything. What its controls hold back, another
+ * one may want. */
+static void rest(struct user_assoc *a, const struct port *p, bool holds_back)
+{
+    if (p->taken)
+        return;
+    if (holds_back)
+        delivery_turn_leave(turn_of(a), a);
+    else if (mta_now(a->mta) >= p->idle_at)
+        delivery_turn_rest(turn_of(a), a);
+}
+
+static bool is_to_be_offered(struct user_assoc *a, struct port *p, int64_t entry)
+{
+    const struct failure *f = find_failure(a, entry);
+
+    if (f && f->aside_until > mta_now(a->mta)) {
+        review_by(p, f->aside_until);
+        return false;
+    }
+    return !p->taken || p->taken->entry.id != entry;
+}
+
+/* An entry is read only once we have the turn, so we see what the last holder has deleted. */
+static int load_next(struct user_assoc *a, struct port *p)
+{
+    int64_t entry;
+    int error;
+
+    do {
+        if ((error = backlog_fill(&p->backlog)))
+            return error;
+        if (backlog_is_empty(&p->backlog)) {
+            rest(a, p, p->backlog.found.held.operations != 0);
+            return X4_OK;
+        }
+        if ((error = delivery_turn_take(turn_of(a), a)))
+            return error;
+        entry = backlog_take(&p->backlog);
+    } while (!is_to_be_offered(a, p, entry));
+    p->offer = offer_load(a, entry);
+    return p->offer ? X4_OK : X4_ENOMEM;
+}
+
+static int make_offer(struct user_assoc *a, struct port *p)
+{
+    switch (p->offer->error) {
+    case X4_OK: p->has_new_terms = false; return p->taken ? X4_OK : offer_invoke(p->offer);
+    case X4_ENOTFOUND: /* Somebody else empties the mailbox, so more of the backlog may be gone. */
+        start_over(p);
+        return load_next(a, p);
+    case X4_EDAMAGED: fail_damaged(a, p); return load_next(a, p);
+    default: return X4_EBUSY;
+    }
+}
+
+/* X4_EAGAIN: we will be woken. */
+static int deliver(struct user_assoc *a, struct port *p)
+{
+    if (p->taken && p->taken->step == OFFER_TAKEN && offer_delete(p->taken, entry_deleted))
+        return X4_ENOMEM;
+    if (p->offer && p->offer->step == OFFER_INVOKED) {
+        send_more(a, p);
+        return X4_OK;
+    }
+    if (a->is_leaving || p->unanswered_count)
+        return X4_OK;
+    if (p->awaits_control) {
+        rest(a, p, true);
+        return X4_OK;
+    }
+    if (!p->offer)
+        return load_next(a, p);
+    return p->offer->step == OFFER_LOADED ? make_offer(a, p) : X4_OK;
+}
+
+static void recover_from(struct user_assoc *a, struct port *p, int error)
+{
+    if (!error || error == X4_EAGAIN)
+        return;
+    start_over(p);
+    pause_for(a, PAUSE_MS);
+}
+
+/* A time that has passed does not count. */
+static int64_t earlier_ahead(int64_t deadline, int64_t time, int64_t now)
+{
+    return time > now && time < deadline ? time : deadline;
+}
+
+static int64_t look(struct user_assoc *a, void *state)
+{
+    struct port *p = state;
+    const unsigned registration = user_setting_version(a->mailbox, USER_SETTING_DELIVERY);
+    const int64_t now = mta_now(a->mta);
+    int64_t next;
+
+    if (p->registration != registration)
+        follow_terms(p);
+    p->registration = registration;
+    if (p->review_at && now >= p->review_at) {
+        p->review_at = 0;
+        start_over(p);
+    }
+    if (p->unanswered_count && now >= p->paused_until)
+        recover_from(a, p, answer_controls(a, p));
+    if (a->takes_deliveries && now >= p->paused_until)
+        recover_from(a, p, deliver(a, p));
+    next = earlier_ahead(INT64_MAX, p->paused_until, now);
+    next = earlier_ahead(next, p->review_at, now);
+    return earlier_ahead(next, p->idle_at, now);
+}
+
+/* ---- beginning and end ----------------------------------------------------------------------- */
+
+static struct p3_delivery_queue queue_of(const struct backlog_findings *found, enum mta_rank rank)
+{
+    const uint64_t octets = found->octets[rank];
+
+    return (struct p3_delivery_queue){
+        .messages = (int64_t)found->seen[rank],
+        .octets = {octets > 0 && octets <= MTS_UB_CONTENT_LENGTH, (int64_t)octets}};
+}
+
+static void tell_messages_waiting(const struct backlog_findings *found, struct user_bind *bind)
+{
+    struct p3_messages_waiting *waiting =
+        found->last_id ? arena_alloc(bind->arena, sizeof(*waiting)) : NULL;
+
+    if (!waiting)
+        return;
+    waiting->urgent = queue_of(found, MTA_RANK_URGENT);
+    waiting->normal = queue_of(found, MTA_RANK_NORMAL);
+    waiting->non_urgent = queue_of(found, MTA_RANK_NON_URGENT);
+    bind->p3_result->messages_waiting = waiting;
+}
+
+static void backlog_fetched(struct user_assoc *a, int result)
+{
+    struct port *p = port_of(a);
+
+    if (!p->bind) {
+        if (result)
+            pause_for(a, PAUSE_MS);
+        user_wake(a);
+        return;
+    }
+    result = result ? X4_EBUSY : backlog_survey(&p->backlog);
+    if (result == X4_EAGAIN)
+        return;
+    if (!result)
+        tell_messages_waiting(&p->backlog.found, p->bind);
+    p->bind = NULL;
+    user_port_opened(a, result);
+}
+
+static int open_port(struct user_assoc *a, void *state, struct user_bind *bind)
+{
+    struct port *p = state;
+
+    p->bind = bind;
+    p->registration = user_setting_version(a->mailbox, USER_SETTING_DELIVERY);
+    p->watch = (struct store_watch){.changed = mailbox_changed, .ctx = a};
+    if (a->takes_deliveries)
+        store_watch_mailbox(mta_store(a->mta), &p->watch, slice_str(a->mailbox->dn));
+    p->backlog = (struct backlog){.a = a, .controls = &p->controls, .fetched = backlog_fetched};
+    backlog_restart(&p->backlog);
+    return backlog_survey(&p->backlog);
+}
+
+/* Nobody else may deliver until the last entry is deleted. The row of the turn goes in a later
+ * transaction than that entry, and within this node entry_deleted() passes the turn on. */
+static void close_port(struct user_assoc *a, void *state)
+{
+    struct port *p = state;
+
+    store_unwatch_mailbox(&p->watch);
+    if (p->offer && p->offer->step == OFFER_INVOKED && !a->is_leaving)
+        fail_offer(a, 1, "the association has broken again and again while it was being delivered");
+    offer_drop(&p->offer);
+    if (p->taken && p->taken->step == OFFER_TAKEN && offer_delete(p->taken, entry_deleted))
+        offer_drop(&p->taken);
+    if (p->taken)
+        delivery_turn_rest(turn_of(a), a);
+    else
+        delivery_turn_leave(turn_of(a), a);
+}
+
+static void free_state(void *state)
+{
+    struct port *p = state;
+
+    backlog_free(&p->backlog);
+    buf_free(&p->controls);
+}
+
+static bool serves(const struct rose_operation *operation)
+{
+    return rose_find_operation(&p3_mdse, operation->code) == operation;
+}
+
+const struct user_port user_delivery_port = {
+    .protocols = 1 << USER_P3,
+    .state_size = sizeof(struct port),
+    .mailbox_state_size = sizeof(struct delivery_turn),
+    .node_state_size = sizeof(struct failures),
+    .serves = serves,
+    .open = open_port,
+    .event = on_event,
+    .look = look,
+    .close = close_port,
+    .free_state = free_state,
+};
