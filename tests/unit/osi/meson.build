@@ -25,3 +25,10 @@ test('external', executable('test_external', 'test_external.c',
 test('replay', executable('test_replay', 'test_replay.c', 'stack_pair.c',
     dependencies: [dep_lib_stack, dep_cmocka]), suite: 'unit',
   args: [meson.current_source_dir() / 'captures'])
+lib_rose_side = static_library('rose_side', 'rose_side.c',
+  dependencies: [dep_lib_rose, dep_lib_ms, dep_cmocka])
+foreach name : ['rose', 'rose_streams', 'rose_replay']
+  test(name, executable('test_' + name, 'test_' + name + '.c', link_with: lib_rose_side,
+      dependencies: [dep_lib_rose, dep_lib_ms, dep_cmocka]), suite: 'unit',
+    workdir: meson.project_source_root() / 'tests/interop/access')
+endforeach

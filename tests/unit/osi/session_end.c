@@ -49,17 +49,24 @@ static void note_timer(void *ctx, uint32_t ms)
     ((struct end *)ctx)->timer_ms = ms;
 }
 
-void end_init(struct end *e, bool initiator, struct slice local_ssel)
+static void init(struct end *e, struct session_params params)
 {
-    const struct session_params params = {.initiator = initiator,
-                                          .local_ssel = local_ssel,
-                                          .abort_timeout_ms = END_TIM_MS,
-                                          .answer_timeout_ms = END_ANSWER_MS};
-
+    params.abort_timeout_ms = END_TIM_MS;
+    params.answer_timeout_ms = END_ANSWER_MS;
     *e = (struct end){.sink = {.ctx = e, .up = note_up, .down = note_down, .timer = note_timer}};
     buf_init(&e->told, 1024 * 1024);
     e->s = session_new(&params, &e->sink);
     assert_non_null(e->s);
+}
+
+void end_init(struct end *e, bool initiator, struct slice local_ssel)
+{
+    init(e, (struct session_params){.initiator = initiator, .local_ssel = local_ssel});
+}
+
+void end_init_duplex(struct end *e)
+{
+    init(e, (struct session_params){.duplex = true});
 }
 
 void end_free(struct end *e)

@@ -20,6 +20,7 @@ struct end {
 };
 
 void end_init(struct end *e, bool initiator, struct slice local_ssel);
+void end_init_duplex(struct end *e); /* a responder */
 void end_free(struct end *e);
 /* Run one step; the result of a request, else X4_OK. */
 int end_step(struct end *e, const char *step);

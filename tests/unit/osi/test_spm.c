@@ -520,6 +520,56 @@ static void test_no_such_request(void **state)
     }
 }
 
+/* ---- a duplex session ------------------------------------------------------------------------ */
+
+/* Each state has the SPDUs and requests that are valid in it. */
+static const struct {
+    const char *script, *valid;
+} duplex_states[] = {
+    {"", "|DATA TRANSFER|FINISH|ABORT|> S-DATA req \"a\"|> S-RELEASE req|> S-U-ABORT req \"a\"|"},
+    {"> S-RELEASE req\n", "|DATA TRANSFER|DISCONNECT|ABORT|> S-U-ABORT req \"a\"|"},
+    {"< 0900\n", "|DATA TRANSFER|ABORT|> S-DATA req \"a\"|> S-RELEASE rsp|> S-U-ABORT req \"a\"|"},
+};
+
+/* Returns whether the event is valid there. The caller offers half-duplex too. */
+static bool start_duplex(struct end *e, size_t state, const char *event)
+{
+    char entry[128];
+
+    end_init_duplex(e);
+    end_run(e, "T-CONNECT ind\n< 0d0414020003\n> S-CONNECT rsp accepted units=0002\n");
+    end_run(e, duplex_states[state].script);
+    snprintf(entry, sizeof(entry), "|%s|", event);
+    return strstr(duplex_states[state].valid, entry) != NULL;
+}
+
+static void test_every_cell_of_duplex(void **state)
+{
+    (void)state;
+    for (size_t c = 0; c < COUNT(duplex_states); c++) {
+        struct end e;
+
+        for (size_t i = 0; i < COUNT(rows); i++) {
+            const bool valid = start_duplex(&e, c, rows[i].name);
+            char step[256];
+
+            snprintf(step, sizeof(step), "< %s", rows[i].octets);
+            end_step(&e, step);
+            if (valid)
+                assert_true(e.told.len > 0 && !strstr(buf_cstr(&e.told), "S-P-ABORT"));
+            else
+                check_invalid(&e, rows[i].name);
+            end_free(&e);
+        }
+        for (size_t i = 0; i < COUNT(requests); i++) {
+            const bool valid = start_duplex(&e, c, requests[i].request);
+
+            assert_int_equal(end_step(&e, requests[i].request), valid ? X4_OK : X4_ESTATE);
+            end_free(&e);
+        }
+    }
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -531,6 +581,7 @@ int main(void)
         cmocka_unit_test(test_guards),
         cmocka_unit_test(test_every_request),
         cmocka_unit_test(test_no_such_request),
+        cmocka_unit_test(test_every_cell_of_duplex),
     };
 
     return cmocka_run_group_tests(tests, NULL, NULL);
