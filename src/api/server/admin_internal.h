@@ -220,3 +220,8 @@ void admin_follow_run(struct admin *admin, bool now);
 /* False after the reply that the password must be given again. */
 bool admin_confirm_request(struct request *request);
 bool admin_confirm_change(struct request *request, const struct admin_change *change);
+
+/* Starts the change that fn makes of the JSON body. fn runs beside the event loop. */
+typedef int change_fn(const struct directory *from, const char *dn, const json_t *json,
+                      struct directory **out, struct conf_errors *errors);
+void admin_change_by_body(struct request *request, change_fn *fn);

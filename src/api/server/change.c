@@ -19,9 +19,6 @@ enum {
     REVISIONS_SEARCHED = 200, /* for what stands in the way of a revert */
 };
 
-typedef int change_fn(const struct directory *from, const char *dn, const json_t *json,
-                      struct directory **out, struct conf_errors *errors);
-
 static void drop_directory(void *ctx)
 {
     struct directory *directory = ctx;
@@ -490,7 +487,7 @@ static int delete_one(const struct directory *from, const char *dn, const json_t
     return directory_delete(from, dn, out, errors);
 }
 
-static void change_by_body(struct request *request, change_fn *fn)
+void admin_change_by_body(struct request *request, change_fn *fn)
 {
     json_t *json = request_json_object(request);
 
@@ -508,22 +505,22 @@ static int add_one(const struct directory *from, const char *dn, const json_t *j
 
 void admin_add_object(struct request *request)
 {
-    change_by_body(request, add_one);
+    admin_change_by_body(request, add_one);
 }
 
 void admin_rename_object(struct request *request)
 {
-    change_by_body(request, rename_one);
+    admin_change_by_body(request, rename_one);
 }
 
 void admin_put_object(struct request *request)
 {
-    change_by_body(request, directory_put);
+    admin_change_by_body(request, directory_put);
 }
 
 void admin_patch_object(struct request *request)
 {
-    change_by_body(request, directory_patch);
+    admin_change_by_body(request, directory_patch);
 }
 
 void admin_delete_object(struct request *request)

@@ -4,8 +4,8 @@
  * tells us the result. The refusal is made here because only x400d sees what a site file or a
  * revert would change.
  *
- * A route asks for this with CONFIRM() in its row. Two things need the password on every route: the
- * parameter "secrets", and a change of an account. */
+ * A route asks for this with CONFIRM() in its row. Three things need the password on every route:
+ * the parameter "secrets", a change of an account, and a new password for a mailbox. */
 #include "api/server/admin_internal.h"
 #include "api/spec/body.h"
 
@@ -58,8 +58,13 @@ bool admin_confirm_change(struct request *request, const struct admin_change *ch
     if (!request->reply.unconfirmed || change->dry_run)
         return true;
     for (size_t i = 0; i < json_array_size(change->diff); i++) {
-        if (has_text(json_array_get(change->diff, i), "class", conf_class(CONF_ACCOUNT)->name))
+        const json_t *item = json_array_get(change->diff, i);
+        const json_t *hash = json_object_get(json_object_get(item, "attributes"), "password-hash");
+
+        if (has_text(item, "class", conf_class(CONF_ACCOUNT)->name))
             return ask_again(request, "give your password again to change accounts");
+        if (x4_json_text(hash, "to") && !x4_json_text(item, "renamed-from"))
+            return ask_again(request, "give your password again to set that of a mailbox");
     }
     return true;
 }

@@ -54,12 +54,44 @@ static bool does_not_listen(const struct subject *s, struct finding *f)
     if (strcmp(x4_json_text_or(s->problem, "kind", ""), "listener") != 0)
         return false;
     f->object = TEXT("%s", x4_json_text_or(s->problem, "object", ""));
-    f->headline = "Peers cannot call us";
+    f->headline = control_is_problem_of_users(s->c, s->problem) ? "Users cannot call us"
+                                                                : "Peers cannot call us";
     f->text = TEXT("Stack %s %s", conf_dn_leaf(x4_json_text_or(s->problem, "object", "")),
                    x4_json_text_or(s->problem, "text", ""));
     offer(f, "edit", "local-addresses");
     offer(f, "command", "ip -brief address; ss -ltnp");
     return true;
+}
+
+static bool users_have_no_stack(const struct subject *s, struct finding *f)
+{
+    const struct directory *directory = mta_directory(s->c->p.mta);
+    const struct conf_object *stack = NULL;
+
+    f->count = connectors_count_users(s->c->p.connectors).mailboxes;
+    while (f->count && (stack = directory_next(directory, CONF_STACK, stack)) != NULL) {
+        if (conf_serves_users(stack))
+            return false;
+    }
+    f->headline = "Users cannot call us";
+    f->text = TEXT("%zu %s user agents, but no stack serves users", f->count,
+                   f->count == 1 ? "mailbox admits" : "mailboxes admit");
+    offer(f, "command", "x400ctl user listen");
+    return f->count > 0;
+}
+
+static bool users_near_limit(const struct subject *s, struct finding *f)
+{
+    const struct conf_object *server = mta_server(s->c->p.mta);
+    const long long limit = conf_int(server, "max-user-connections");
+    const long long bound = connectors_count_users(s->c->p.connectors).bound;
+
+    f->object = server->dn;
+    f->headline = "Room for users is running out";
+    f->text = TEXT("User agents have %lld of their %lld connections at node %s", bound, limit,
+                   s->c->p.node);
+    offer(f, "edit", "max-user-connections");
+    return bound * 10 >= limit * 9;
 }
 
 static bool report_overdue(const struct subject *s, struct finding *f)
@@ -403,6 +435,8 @@ static const struct rule {
     {"quarantine", QUARANTINE, ATTENTION_LOOK, false, in_quarantine},
     {"dead-letters", ONCE, ATTENTION_LOOK, false, dead_letters},
     {"events", EACH_INCIDENT, ATTENTION_LOOK, false, not_acknowledged},
+    {"no-users-stack", ONCE, ATTENTION_LOOK, false, users_have_no_stack},
+    {"user-connections", THIS_NODE, ATTENTION_SOON, false, users_near_limit},
     {"disk", ONCE, ATTENTION_SOON, false, disk_fills},
     {"certificate", EACH_CONSOLE, ATTENTION_SOON, false, certificate_ends},
     {"mta-certificate", EACH_FILE, ATTENTION_SOON, false, file_needs_renewal},

@@ -3,6 +3,8 @@
  * for which it keeps the archive. */
 #include "management/harm/checks.h"
 
+#include "conf/directory/naming.h"
+
 #include <strings.h>
 
 /* ---- protection ------------------------------------------------------------------------------ */
@@ -105,9 +107,21 @@ static const struct {
      "allow-from becomes empty, which means that everybody on the Internet may send"},
 };
 
+static bool exposes_passwords(const struct conf_object *o)
+{
+    return o && conf_serves_users(o) && conf_enum(o, "tls") != CONF_TLS_REQUIRED &&
+           !conf_stack_is_on_loopback(o);
+}
+
 void harm_check_security(struct harms *h, const struct conf_object *before,
                          const struct conf_object *after)
 {
+    if (exposes_passwords(after) && !exposes_passwords(before)) {
+        harm_report(h, HARM_SECURITY_LOWERED, after,
+                    "TLS is not required, so the passwords and the mail of users can cross the "
+                    "network in the clear");
+        return;
+    }
     for (size_t i = 0; before && after && i < sizeof(protections) / sizeof(protections[0]); i++) {
         const struct setting s = {before, after, protections[i].attribute};
 

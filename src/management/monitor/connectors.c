@@ -118,6 +118,13 @@ void control_close_connector(void *ctx, const struct admin_query *query, struct 
     open_or_close(ctx, query->object->dn, false, reply);
 }
 
+void control_users(void *ctx, const struct admin_query *query, struct admin_reply *reply)
+{
+    const struct control *c = ctx;
+
+    admin_reply_json(reply, connectors_users(c->p.connectors, admin_query_text(query, "mailbox")));
+}
+
 void control_associations(void *ctx, const struct admin_query *query, struct admin_reply *reply)
 {
     (void)query;

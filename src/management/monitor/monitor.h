@@ -45,3 +45,5 @@ void control_node_metrics(const struct control *c, struct admin_metrics *out);
 void control_metrics(void *ctx, struct admin_metrics *out);
 void control_ping(void *ctx, struct directory *draft, const json_t *params,
                   struct admin_reply *reply);
+/* Is this problem of a listener that of a stack for users? */
+bool control_is_problem_of_users(const struct control *c, const json_t *problem);

@@ -44,14 +44,23 @@ static const char *why_broken(const struct control *c, const json_t *problems)
 {
     json_t *listeners = connectors_listeners(c->p.connectors);
     const bool listens = json_array_size(listeners) > 0;
+    bool hears_mtas = false;
     int error;
 
+    for (size_t i = 0; i < json_array_size(listeners); i++)
+        hears_mtas |= !x4_json_text_is(json_array_get(listeners, i), "serves", "users");
     json_decref(listeners);
     if (store_trouble(control_store(c), &error) && error != X4_EFULL)
         return "cannot write to the store";
-    for (size_t i = 0; !listens && i < json_array_size(problems); i++) {
-        if (strcmp(x4_json_text_or(json_array_get(problems, i), "kind", ""), "listener") == 0)
+    for (size_t i = 0; !hears_mtas && i < json_array_size(problems); i++) {
+        const json_t *problem = json_array_get(problems, i);
+
+        if (!x4_json_text_is(problem, "kind", "listener"))
+            continue;
+        if (!listens)
             return "listens on no address";
+        if (!control_is_problem_of_users(c, problem))
+            return "listens on no address for MTAs";
     }
     return NULL;
 }

@@ -25,6 +25,14 @@ void control_add_problem(json_t *problems, const char *kind, const char *object,
         problems, json_pack("{s:s, s:s, s:o}", "kind", kind, "object", object, "text", text));
 }
 
+bool control_is_problem_of_users(const struct control *c, const json_t *problem)
+{
+    const struct conf_object *stack =
+        directory_find(mta_directory(c->p.mta), x4_json_text_or(problem, "object", ""));
+
+    return stack && conf_serves_users(stack);
+}
+
 static void add_store_problem(const struct control *c, json_t *list, json_t *text)
 {
     control_add_problem(list, "store", c->p.store_path, text);
@@ -180,6 +188,7 @@ json_t *control_counts(const struct control *c)
         json_int_t value;
     } numbers[] = {
         {"associations", connectors_association_count(c->p.connectors)},
+        {"users", connectors_count_users(c->p.connectors).bound},
         {"queued", queued},
         {"held", held},
         {"deferred", waiting},
@@ -271,6 +280,24 @@ static void call_metrics(struct control *c, struct admin_metrics *out)
     admin_metric_value(out, NULL, NULL, (double)n.blocked);
 }
 
+static void kind_metrics(const struct control *c, struct admin_metrics *out)
+{
+    json_t *metrics = connectors_metrics(c->p.connectors), *metric, *number;
+    const char *value;
+    size_t i;
+
+    json_array_foreach(metrics, i, metric)
+    {
+        const char *name = x4_json_text_or(metric, "name", "");
+
+        admin_metric(out, strstr(name, "_total") ? ADMIN_COUNTER : ADMIN_GAUGE, name,
+                     x4_json_text(metric, "help"));
+        json_object_foreach(json_object_get(metric, "values"), value, number) admin_metric_value(
+            out, x4_json_text(metric, "label"), value, json_number_value(number));
+    }
+    json_decref(metrics);
+}
+
 static void problem_metrics(const struct control *c, struct admin_metrics *out)
 {
     json_t *list = control_problems(c);
@@ -313,6 +340,7 @@ void control_metrics(void *ctx, struct admin_metrics *out)
         admin_metric_value(out, NULL, NULL, (double)counters[i].value);
     }
     call_metrics(c, out);
+    kind_metrics(c, out);
     problem_metrics(c, out);
     control_node_metrics(c, out);
     gateways_metrics(c, out);

@@ -158,8 +158,11 @@ static json_t *particulars_json(const struct people *people, const struct conf_o
         return json_pack("{s:I}", "members", (json_int_t)conf_count(person, "members"));
     if (person->class_->id == CONF_CONTACT)
         return json_pack("{s:s}", "target", conf_str(person, "target"));
-    return json_pack("{s:b, s:o*}", "enabled", conf_bool(person, "enabled"), "deputy",
-                     conf_str(person, "deputy") ? deputy_json(people, person) : NULL);
+    return json_pack(
+        "{s:b, s:s*, s:o*, s:o*}", "enabled", conf_bool(person, "enabled"), "access",
+        conf_enum(person, "access") == CONF_ACCESS_NONE ? NULL : conf_enum_name(person, "access"),
+        "has-password", conf_value(person, "password-hash") ? json_true() : NULL, "deputy",
+        conf_str(person, "deputy") ? deputy_json(people, person) : NULL);
 }
 
 /* The configuration keeps an address as it was typed. */

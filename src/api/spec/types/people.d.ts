@@ -45,6 +45,9 @@ declare namespace Api {
     /** Of a mailbox. */
     enabled?: boolean;
     deputy?: Deputy;
+    /** Absent: none. */
+    access?: Access;
+    'has-password'?: boolean;
     /** Of a list. */
     members?: Integer;
     /** Of a contact, as it is configured. */
@@ -70,7 +73,40 @@ declare namespace Api {
     'forward-to'?: string;
   }
 
+  /** How user agents may use a mailbox. */
+  type Access = 'none' | 'submit' | 'p3' | 'p7' | 'both';
+
+  interface MailboxPassword {
+    password: string;
+    /** Absent: it stays, or becomes both with the first password. */
+    access?: Access;
+  }
+
+  /** One association with a user agent. */
+  interface BoundUser {
+    association: Integer;
+    /** With a shared store: at which node. */
+    node?: string;
+    mailbox: Dn;
+    protocol: 'p3' | 'p7';
+    peer: string;
+    local: string;
+    /** The version. Absent: it is in the clear. */
+    tls?: string;
+    'bound-ms': Instant;
+    'idle-s': Integer;
+    /** That the user agent has invoked. */
+    operations: Integer;
+    /** Messages, probes and reports. P3 delivers; P7 fetches and deletes. */
+    submitted: Integer;
+    delivered: Integer;
+    fetched: Integer;
+    deleted: Integer;
+  }
+
   interface Routes {
+    'GET /v1/users': { answer: BoundUser[] };
+    'POST /v1/people{dn}/password': { body: MailboxPassword; answer: ChangeResult };
     'GET /v1/people': { answer: PeoplePage };
     'GET /v1/people/fields': { answer: FilterField[] };
     'GET /v1/people{dn}': { answer: Person };

@@ -104,6 +104,8 @@ declare namespace Api {
 
   interface Counts {
     associations: Integer;
+    /** The user agents that are bound. A node of release 0.2.0 does not have it. */
+    users?: Integer;
     queued: Integer;
     held: Integer;
     deferred: Integer;

@@ -87,11 +87,14 @@ static int find_mta(struct gateway_plan *p)
 {
     struct request r = request_begin(p->ctl, "GET", "/v1/status");
     const json_t *listener;
+    size_t i = 0;
 
     p->status = request_send(&r) ? json_incref(r.json) : NULL;
     if (request_end(&r) != EXIT_DONE)
         return r.status;
-    listener = json_array_get(json_object_get(p->status, "listeners"), 0);
+    do
+        listener = json_array_get(json_object_get(p->status, "listeners"), i++);
+    while (x4_json_text_is(listener, "serves", "users"));
     p->stack_dn = x4_json_text(listener, "stack");
     if (!p->stack_dn)
         return complain(EXIT_REFUSED, "this MTA listens nowhere, so a gateway could not call it; "

@@ -17,6 +17,11 @@ command_fn cmd_import;
 command_fn cmd_init, cmd_add, cmd_add_contact, cmd_add_connector, cmd_add_gateway, cmd_rename,
     cmd_partner;
 command_fn cmd_people, cmd_leave;
+command_fn cmd_user_listen, cmd_user_password, cmd_user_list;
+
+/* The values of a mailbox's attribute access, and what each means: "P3 and P7". */
+#define ACCESS_WORDS "none|submit|p3|p7|both"
+const char *access_in_words(const char *access);
 
 /* Like resolve(), for the name of a mailbox, list or contact. */
 const char *resolve_person(struct ctl *ctl, const char *name, int *status);

@@ -216,6 +216,9 @@ void show_person(const json_t *person)
     buf_init(&s, LINE_MAX_LEN);
     say_what(person, &s);
     show_addresses(person);
+    if (x4_json_text(person, "access"))
+        print_fact("Access", "%s%s", access_in_words(x4_json_text(person, "access")),
+                   x4_json_flag(person, "has-password") ? "" : ", but there is no password yet");
     say_absence(person, &s);
     say_some(json_object_get(person, "member-of"), "Member of", put_membership, &s);
     say_some(json_object_get(person, "deputy-of"), "Deputy of", put_represented, &s);

@@ -214,22 +214,37 @@ static void tell_matters(const json_t *status)
     }
 }
 
+static void put_listeners(const json_t *status, bool of_users, struct buf *text)
+{
+    json_t *each;
+    size_t i;
+
+    json_array_foreach(json_object_get(status, "listeners"), i, each)
+    {
+        if (x4_json_text_is(each, "serves", "users") == of_users)
+            buf_printf(text, "%s%s", text->len ? ", " : "", x4_json_text_or(each, "local", "?"));
+    }
+}
+
 static void tell_places(const json_t *status)
 {
     const char *name;
     struct buf text;
     json_t *each;
-    size_t i;
 
     buf_init(&text, PATH_MAX_LEN);
     json_object_foreach(json_object_get(status, "nodes"), name, each)
         buf_printf(&text, "%s%s %s", text.len ? ", " : "", name, json_string_value(each));
     print_fact("Nodes", "%.*s", SLICE_ARG(buf_view(&text)));
     buf_reset(&text);
-    json_array_foreach(json_object_get(status, "listeners"), i, each)
-        buf_printf(&text, "%s%s", i ? ", " : "", x4_json_text_or(each, "local", "?"));
+    put_listeners(status, false, &text);
     buf_text(&text, text.len ? "" : "nowhere");
     print_fact("Listens", "%.*s", SLICE_ARG(buf_view(&text)));
+    buf_reset(&text);
+    put_listeners(status, true, &text);
+    if (text.len)
+        print_fact("Users", "%lld bound; they call %.*s", x4_json_int(status, "users"),
+                   SLICE_ARG(buf_view(&text)));
     buf_free(&text);
 }
 

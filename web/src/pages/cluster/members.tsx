@@ -64,6 +64,7 @@ function Member({ node, cluster, onChange }: Props & { node: Api.ClusterNode }) 
               `revision ${revision}`
             ),
             Associations: count(counts.associations),
+            'Bound users': counts.users ? count(counts.users) : undefined,
             Messages: `${count(counts.queued)} queued, ${count(counts.received)} received, ${count(counts.sent)} sent`,
             'Home of': node.queues.length ? <Queues queues={node.queues} /> : 'nothing',
           }),

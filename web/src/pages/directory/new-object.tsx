@@ -35,6 +35,13 @@ async function allOf(className: string, parent?: Api.Dn): Promise<Api.Dn[]> {
   return items.map(({ dn }) => dn);
 }
 
+/** A connector cannot use a stack that serves users. */
+async function candidatesOf(className: string): Promise<Api.Dn[]> {
+  if (className !== 'stack') return allOf(className);
+  const { objects } = await call('GET /v1/objects', { query: { class: className } });
+  return Object.keys(objects).filter((dn) => objects[dn]?.serves !== 'users');
+}
+
 /** Where it can be put, and the values with which its form begins. */
 async function prepare(classes: Schema, schema: Api.ClassSchema, like: Api.Dn) {
   const owner = Object.keys(classes).find(
@@ -45,7 +52,7 @@ async function prepare(classes: Schema, schema: Api.ClassSchema, like: Api.Dn) {
   for (const { name, needed, format, 'x-refers': refers, 'x-unique': unique } of attributesOf(
     schema,
   )) {
-    const candidates = refers && needed ? await allOf(refers) : [];
+    const candidates = refers && needed ? await candidatesOf(refers) : [];
     const value = original[name] ?? (candidates.length === 1 ? candidates[0] : undefined);
     if (value !== undefined && format !== 'password' && !unique) values[name] = value;
   }

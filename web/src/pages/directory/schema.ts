@@ -35,7 +35,7 @@ export function useSchema(): Resource<Schema> {
   return { ...resource, data: resource.data ?? known?.schema };
 }
 
-/** Nobody types a hash or a key: an account gets them on the page Accounts. */
+/** Nobody types a hash or a key: they are set on the pages Accounts and People. */
 export function attributesOf(schema: Api.ClassSchema): Attribute[] {
   return Object.entries(schema.properties)
     .filter(([name]) => !['class', 'password-hash', 'totp-secret'].includes(name))

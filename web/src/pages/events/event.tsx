@@ -45,6 +45,7 @@ const SETTINGS: Record<number, string> = {
   20047: 'server receive-memory',
   20048: 'server minimum-rate',
   20049: 'server stop-timeout',
+  20707: 'server max-user-connections',
 };
 
 function fieldHref(name: string, value: string): string | undefined {

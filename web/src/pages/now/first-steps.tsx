@@ -22,10 +22,11 @@ interface Step {
 }
 
 function serverSteps(status: Api.Status): Step[] {
+  const listeners = status.listeners.filter(({ serves }) => serves !== 'users');
   const stack =
-    status.listeners[0]?.stack ??
+    listeners[0]?.stack ??
     status.problems.find((problem) => problem.kind === 'listener')?.object;
-  const addresses = status.listeners.map((listener) => listener.local).join(' and ');
+  const addresses = listeners.map((listener) => listener.local).join(' and ');
   return [
     {
       title: 'Name this MTA',

@@ -21,6 +21,7 @@ import {
 } from '../../ui';
 import { classWords, newHref } from '../directory/names';
 import { usePaging } from '../mailboxes/paging';
+import { AllBoundUsers, BoundUsersLink } from './bound-users';
 import './people.css';
 import { Person } from './person';
 import { ExportPeople, ImportPeople } from './sheets';
@@ -119,10 +120,12 @@ function Everybody({ current }: { current?: Api.Dn }) {
 }
 
 export default function People({ path }: PageProps) {
+  if (path[0] === 'bound') return <AllBoundUsers />;
   const dn = path.length ? `/${path.join('/')}` : undefined;
   return (
     <>
       <PageHead title="People">
+        <BoundUsersLink />
         <ImportPeople />
         <ExportPeople />
         <Menu kind="primary" need="configure" label="New" items={NEW_ITEMS} />

@@ -11,6 +11,7 @@ import { objectHref } from '../directory/names';
 import { RenameDialog } from '../directory/rename';
 import { mailboxHref } from '../mailboxes/names';
 import { Members } from '../route/members';
+import { Access } from './access';
 import { Away } from './away';
 import { LeaveDialog } from './leave';
 import { AddMember, MemberOf } from './memberships';
@@ -113,6 +114,7 @@ function Panel({ person }: { person: Api.Person }) {
       )}
       <MemberOf person={person} />
       {kind === 'mailbox' && <Away person={person} />}
+      {kind === 'mailbox' && <Access person={person} />}
       <NamedBy person={person} />
       {dialog === 'rename' && (
         <RenameDialog

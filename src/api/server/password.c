@@ -1,0 +1,48 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* Gives a mailbox a password. It is hashed where every change is worked out, beside the event loop,
+ * and only the hash goes any further. */
+#include "password/password.h"
+
+#include "api/server/admin_internal.h"
+#include "base/error.h"
+
+static int refuse(struct conf_errors *errors, const char *dn, const char *member, const char *why)
+{
+    conf_error_add(&(struct conf_spot){errors, NULL, dn, member}, "%s", why);
+    return X4_ECONFIG;
+}
+
+static int set_password(const struct directory *from, const char *dn, const json_t *body,
+                        struct directory **out, struct conf_errors *errors)
+{
+    const struct conf_object *mailbox = directory_find(from, dn);
+    const char *password = x4_json_text(body, "password"), *access = x4_json_text(body, "access");
+    const char *objection = mailbox_password_objection(slice_str(password));
+    char hash[PASSWORD_HASH_TEXT];
+    json_t *patch;
+    int error;
+
+    if (!mailbox)
+        return X4_ENOTFOUND;
+    if (mailbox->class_->id != CONF_MAILBOX)
+        return refuse(errors, dn, NULL, "it is not a mailbox");
+    if (!password || json_object_size(body) != (access ? 2 : 1))
+        return refuse(errors, NULL, NULL,
+                      "the body must have the text password, and nothing else but the text access");
+    if (objection)
+        return refuse(errors, dn, "password", objection);
+    /* Access that somebody has switched off stays off. */
+    if (!access && !conf_is_set(mailbox, "access") && !conf_is_set(mailbox, "password-hash"))
+        access = "both";
+    patch = password_hash(password, hash)
+                ? json_pack("{s:s, s:s*}", "password-hash", hash, "access", access)
+                : NULL;
+    error = patch ? directory_patch(from, dn, patch, out, errors) : X4_ENOMEM;
+    json_decref(patch);
+    return error;
+}
+
+void admin_set_password(struct request *request)
+{
+    admin_change_by_body(request, set_password);
+}

@@ -1,0 +1,189 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* The commands about user agents, which reach mailboxes with P3 and P7: "x400ctl user listen" adds
+ * their stack, "user password" admits one, and "user list" shows those that are bound. */
+#include "prog/x400ctl/config/config.h"
+
+#include "base/duration.h"
+#include "base/units.h"
+#include "base/words.h"
+#include "prog/x400ctl/request/answer.h"
+
+#include <unistd.h>
+
+enum { USUAL_PORT = 3001 };
+
+/* ---- user listen ----------------------------------------------------------------------------- */
+
+static void show_stack(const json_t *json)
+{
+    const json_t *added = json_array_get(json_object_get(json, "changes"), 0);
+    const json_t *addresses = new_value(added, "local-addresses");
+    const char *tls = json_string_value(new_value(added, "tls"));
+
+    print_change_verdict(json, "Added", "add", "the stack %s, at which user agents call",
+                         changed_name(added));
+    for (size_t i = 0; i == 0 || i < json_array_size(addresses); i++) {
+        const char *address = json_string_value(json_array_get(addresses, i));
+
+        print_fact(i ? "" : "Listens", "%s, port %lld", address ? address : "all addresses",
+                   (long long)json_integer_value(new_value(added, "port")));
+    }
+    print_fact("TLS", "%s", tls ? tls : "off; only programs on this machine can call");
+    show_consequences(json);
+    if (!x4_json_flag(json, "dry-run"))
+        suggest_command("admit a user", "user", "password", "MAILBOX", NULL);
+}
+
+/* Without a certificate passwords would travel in the clear, so the stack stays on loopback. */
+static void add_defaults(const struct args *args, json_t *attributes)
+{
+    const char *certificate = args_option(args, "certificate");
+    const bool has_tls = certificate || x4_json_text(attributes, "certificate");
+    json_t *addresses = json_array();
+
+    for (size_t i = 0; args_each(args, "address", i); i++)
+        json_array_append_new(addresses, json_string(args_each(args, "address", i)));
+    if (!has_tls && json_array_size(addresses) == 0)
+        json_array_append_new(addresses, json_string("127.0.0.1"));
+    json_object_update_missing_new(
+        attributes,
+        json_pack("{s:s, s:o, s:I, s:s*, s:s*, s:s*}", "serves", "users", "local-addresses",
+                  addresses, "port", (json_int_t)args_int(args, "port", USUAL_PORT), "tls",
+                  has_tls ? "required" : NULL, "certificate", certificate, "private-key",
+                  args_option(args, "private-key")));
+}
+
+int cmd_user_listen(struct ctl *ctl)
+{
+    const char *name = args_option(&ctl->args, "name");
+    struct request status = request_begin(ctl, "GET", "/v1/status"), r;
+    json_t *attributes = read_assignments(ctl, 0, &status.status);
+
+    if (!request_send(&status)) {
+        json_decref(attributes);
+        return request_end(&status);
+    }
+    add_defaults(&ctl->args, attributes);
+    r = request_begin(ctl, "POST", "/v1/objects");
+    if (!json_object_get(attributes, "serves"))
+        r.status = complain(EXIT_USAGE, "the name of a file is not UTF-8 text");
+    request_set_json(&r, json_pack("{s:s, s:s++, s:o}", "class", "stack", "name",
+                                   x4_json_text_or(status.json, "server", ""),
+                                   "/cn=", name ? name : "Users", "attributes", attributes));
+    request_end(&status);
+    request_change(&r, show_stack);
+    return request_end(&r);
+}
+
+/* ---- user password --------------------------------------------------------------------------- */
+
+const char *access_in_words(const char *access)
+{
+    static const char *const words[] = {"none", "P3, only to send", "P3", "P7", "P3 and P7"};
+    const int index = words_index(ACCESS_WORDS, access);
+
+    return index < 0 ? access : words[index];
+}
+
+static void show_password_set(const json_t *json)
+{
+    print_change_verdict(json, "Set", "set", "the password of %s",
+                         changed_name(json_array_get(json_object_get(json, "changes"), 0)));
+    show_consequences(json);
+}
+
+/* Returns NULL after a message. */
+static json_t *read_password(void)
+{
+    char first[ANSWER_SIZE], again[ANSWER_SIZE];
+    json_t *password = NULL;
+
+    if (!ask_password("New password:", first) || !*first)
+        complain(0, "no password was given; type it, or pass it on standard input");
+    else if (isatty(STDIN_FILENO) && (!ask_password("Again:", again) || strcmp(first, again) != 0))
+        complain(0, "the two passwords differ");
+    else if (!(password = json_string(first)))
+        complain(0, "the password is not text");
+    explicit_bzero(first, sizeof(first));
+    explicit_bzero(again, sizeof(again));
+    return password;
+}
+
+/* Prints what has to be entered in the user agent. */
+static void tell_how_to_bind(struct ctl *ctl, const char *mailbox)
+{
+    struct request r = request_begin(ctl, "GET", "/v1/people");
+    size_t i, count = 0;
+    json_t *listener;
+
+    request_append_dn(&r, NULL, mailbox);
+    if (request_send(&r)) {
+        print_member_fact("Binds as", r.json, "address");
+        print_fact("Access", "%s%s", access_in_words(x4_json_text_or(r.json, "access", "none")),
+                   x4_json_flag(r.json, "enabled") ? "" : ", but the mailbox is disabled");
+    }
+    request_end(&r);
+    r = request_begin(ctl, "GET", "/v1/status");
+    request_send(&r);
+    json_array_foreach(json_object_get(r.json, "listeners"), i, listener)
+    {
+        if (x4_json_text_is(listener, "serves", "users"))
+            print_member_fact(count++ ? "" : "Calls", listener, "local");
+    }
+    if (request_end(&r) == EXIT_DONE && count == 0)
+        suggest_command("no stack listens for users yet", "user", "listen", NULL);
+}
+
+int cmd_user_password(struct ctl *ctl)
+{
+    struct request r = request_begin(ctl, "POST", "/v1/people");
+    const char *mailbox = resolve(ctl, "mailbox", ctl->args.word[0], &r.status);
+    json_t *password = mailbox ? read_password() : NULL;
+
+    if (mailbox && !password)
+        r.status = EXIT_USAGE;
+    if (!password)
+        return request_end(&r);
+    request_append_dn(&r, NULL, mailbox);
+    buf_text(&r.target, "/password");
+    request_set_json(&r, json_pack("{s:o, s:s*}", "password", password, "access",
+                                   args_option(&ctl->args, "access")));
+    if (request_change(&r, show_password_set) && !ctl->json && !args_option(&ctl->args, "dry-run"))
+        tell_how_to_bind(ctl, mailbox);
+    return request_end(&r);
+}
+
+/* ---- user list ------------------------------------------------------------------------------- */
+
+static void add_seconds(struct table *table, const json_t *user, const char *name)
+{
+    char text[DURATION_TEXT];
+
+    table_add(table, duration_text(x4_json_int(user, name) * SECOND_MS, text));
+}
+
+static void add_received(struct table *table, const json_t *user, const char *name)
+{
+    table_add_member(table, user, x4_json_text_is(user, "protocol", "p7") ? "fetched" : name);
+}
+
+static void show_users(const json_t *json)
+{
+    static const struct column columns[] = {
+        {"mailbox", "MAILBOX", table_add_leaf},   {"protocol", "=WITH", table_add_member},
+        {"peer", "FROM", table_add_member},       {"node", "?=NODE", table_add_member},
+        {"tls", "=TLS", table_add_member},        {"bound-ms", "+SINCE", table_add_time},
+        {"idle-s", ">IDLE", add_seconds},         {"submitted", ">SENT", table_add_member},
+        {"delivered", ">RECEIVED", add_received}, {NULL}};
+
+    show_list(json, columns, "no user agent is bound");
+}
+
+int cmd_user_list(struct ctl *ctl)
+{
+    struct request r = request_begin(ctl, "GET", "/v1/users");
+
+    if (ctl->args.word_count)
+        request_add(&r, "mailbox", resolve(ctl, "mailbox", ctl->args.word[0], &r.status));
+    return request_show(&r, show_users);
+}

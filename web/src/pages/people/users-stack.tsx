@@ -1,0 +1,97 @@
+// SPDX-License-Identifier: Apache-2.0
+// Says where user agents call, and adds a stack for them if there is none.
+import { useState } from 'preact/hooks';
+import { call, type ApiError } from '../../api';
+import { live } from '../../live';
+import { shellCommand } from '../../text';
+import { Button, Dialog, Notice, TextField } from '../../ui';
+import { Review } from '../changes/review';
+import { fieldErrors } from '../directory/draft';
+import { objectHref } from '../directory/names';
+
+const TITLE = 'A stack for users';
+
+/** Each is an attribute of the stack, and an option of x400ctl user listen. */
+const FIELDS: [name: string, label: string, hint?: string][] = [
+  ['port', 'Port'],
+  ['certificate', 'Certificate file', 'For TLS. Empty: only programs on this machine can call.'],
+  ['private-key', 'Private key file', 'Empty: it is in the certificate’s file'],
+];
+
+function StackDialog({ server, onClose }: { server: Api.Dn; onClose: () => void }) {
+  const [typed, setTyped] = useState<Record<string, string>>({ port: '3001' });
+  const [errors, setErrors] = useState<Record<string, string>>({});
+  const [reviewing, setReviewing] = useState(false);
+  const given = Object.entries(typed).filter(([, value]) => value);
+  const reach: Api.Attributes = typed.certificate
+    ? { tls: 'required' }
+    : { 'local-addresses': ['127.0.0.1'] };
+  const attributes = { serves: 'users', ...reach, ...Object.fromEntries(given) };
+  const body = { class: 'stack', name: `${server}/cn=Users`, attributes };
+  function refused(error: ApiError) {
+    const found = fieldErrors(error, body.name);
+    setErrors(found ?? {});
+    if (found) setReviewing(false);
+  }
+  if (reviewing)
+    return (
+      <Review
+        title={TITLE}
+        command={shellCommand(['x400ctl', 'user', 'listen', ...given.flatMap(([k, v]) => [`--${k}`, v])])}
+        change={(query) => call('POST /v1/objects', { query, body })}
+        onRefused={refused}
+        onClose={onClose}
+      />
+    );
+  const disabled = !typed.port && 'Give a port';
+  return (
+    <Dialog
+      title={TITLE}
+      onClose={onClose}
+      submit={{ label: 'Review', need: 'configure', disabled, run: () => setReviewing(true) }}
+    >
+      {FIELDS.map(([name, label, hint]) => (
+        <TextField
+          key={name}
+          {...{ label, hint }}
+          value={typed[name] ?? ''}
+          error={errors[name]}
+          onChange={(value) => setTyped({ ...typed, [name]: value })}
+        />
+      ))}
+    </Dialog>
+  );
+}
+
+export function WhereUsersCall() {
+  const [open, setOpen] = useState(false);
+  const status = live.status.value;
+  if (!status) return null;
+  const listeners = status.listeners.filter(({ serves }) => serves === 'users');
+  const add = (
+    <Button need="configure" onClick={() => setOpen(true)}>
+      Listen for users…
+    </Button>
+  );
+  return (
+    <>
+      {listeners.length > 0 ? (
+        <p>
+          User agents call{' '}
+          {listeners.map(({ stack, local }, i) => (
+            <span key={local}>
+              {i > 0 && ' or '}
+              <a href={objectHref(stack)}>{local}</a>
+            </span>
+          ))}
+          .
+        </p>
+      ) : (
+        <Notice tone="warn" actions={add}>
+          No stack listens for user agents.
+        </Notice>
+      )}
+      {open && <StackDialog server={status.server} onClose={() => setOpen(false)} />}
+    </>
+  );
+}
