@@ -6,7 +6,7 @@ PREFIX ?= /usr/local
 FUZZ_SECONDS ?= 20
 # What is installed: tests need not be built for that.
 program = src/prog/$(1)/$(1)
-PROGRAMS = $(foreach name,x400d x400-admin x400ctl x400dump x400gw x400load,$(call program,$(name)))
+PROGRAMS = $(foreach name,x400d x400-admin x400ctl x400drop x400dump x400gw x400load,$(call program,$(name)))
 CLUSTER_PROGRAMS = $(foreach name,x400d x400ctl x400load,$(call program,$(name)))
 FUZZ_TARGETS ?=
 SIM_FROM ?= 1
@@ -15,11 +15,12 @@ SIMULATOR = X400_STRICT_BER=1 X400_STRICT_READS=1 build/tests/sim/x400sim
 FILES ?=
 LINTED ?=
 
-.PHONY: help build page dist demo demo-cluster demo-mail demo-web test test-all test-cluster asan lint fuzz coverage bench sim sim-long install uninstall deb fresh deps clean
+.PHONY: help build page dist demo demo-access demo-cluster demo-mail demo-web test test-all test-cluster asan lint fuzz coverage bench sim sim-long install uninstall deb fresh deps clean
 
 help:
 	@echo "make demo     build, then two MTAs exchange a message, and one explains a refused call"
 	@echo "make demo-web three MTAs with traffic and their web consoles, until Ctrl-C"
+	@echo "make demo-access  a P7 terminal and a drop folder exchange an EDIFACT order"
 	@echo "make demo-mail  Internet mail to X.400 and back, through a private Postfix; as root"
 	@echo "make demo-cluster  three nodes over a private PostgreSQL; one is killed under load"
 	@echo "make test     build, and run the tests that any user can run; a few minutes"
@@ -59,6 +60,10 @@ page:
 demo:
 	$(call build_quietly,,$(call program,x400d) $(call program,x400ctl))
 	@examples/demo/run build
+
+demo-access:
+	$(call build_quietly,,$(foreach name,x400d x400ctl x400drop x400ua,$(call program,$(name))))
+	@examples/demo/access build
 
 demo-cluster:
 	$(call build_quietly,cluster,$(CLUSTER_PROGRAMS))

@@ -4,7 +4,7 @@ paths = configuration_data({
   'sbindir': prefix / get_option('sbindir'),
   'sysconfdir': prefix / get_option('sysconfdir'),
 })
-foreach unit : ['x400d.service', 'x400-admin.service', 'x400gw.service']
+foreach unit : ['x400d.service', 'x400-admin.service', 'x400drop.service', 'x400gw.service']
   configure_file(input: unit + '.in', output: unit, configuration: paths,
     install: true, install_dir: prefix / 'lib/systemd/system')
 endforeach
@@ -17,7 +17,8 @@ install_data('../examples/node.yaml', '../examples/site.yaml', '../examples/clus
   '../examples/active-site.yaml', '../examples/keepalived.conf',
   install_dir: prefix / get_option('datadir') / 'doc/x400d/examples')
 install_data('../examples/demo/run', '../examples/demo/web', '../examples/demo/mail',
-  '../examples/demo/postfix', '../examples/demo/cluster', install_mode: 'rwxr-xr-x',
+  '../examples/demo/postfix', '../examples/demo/cluster', '../examples/demo/access',
+  install_mode: 'rwxr-xr-x',
   install_dir: prefix / get_option('datadir') / 'x400d/demo')
 install_data('../examples/demo/london.yaml', '../examples/demo/paris.yaml',
   '../examples/demo/berne.yaml', '../examples/demo/common.sh', '../examples/demo/internet.yaml',

@@ -11,7 +11,7 @@ lib_ipm = static_library('ipm',
    'types/body_types.c', 'types/delivery_types.c', 'types/file_types.c', 'types/heading_types.c',
    'types/names.c',
    'write/compose.c', 'write/compose_part.c', 'write/compose_text.c', 'write/composer.c',
-   'write/notification.c'],
+   'write/notification.c', 'write/verbatim_text.c'],
   include_directories: src_inc,
   dependencies: [dep_lib_mts])
 dep_lib_ipm = declare_dependency(link_with: lib_ipm, include_directories: src_inc,

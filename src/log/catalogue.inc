@@ -633,4 +633,20 @@ EVENT(USER_NUMBERS_USED_UP, 20752, ERROR, X400,
 EVENT(USER_RETRIEVAL_FAILED, 20753, WARNING, X400,
       "association {association}: the message store cannot serve the user of {mailbox}: {detail}",
       "See x400ctl status for the state of the store. The user agent can try again.")
+
+/* ---- x400drop ---------------------------------------------------------------------------------- */
+
+EVENT(DROP_STARTED, 20800, INFO, X400,
+      "x400drop {version} has started: mailbox {mailbox}, folders in {path}", "")
+EVENT(DROP_STOPPED, 20801, INFO, X400, "x400drop {version} has stopped", "")
+EVENT(DROP_STATUS, 20802, INFO, X400, "{partner}/out/{file} ({id}) is {state}: {mts-id}", "")
+EVENT(DROP_FAILED, 20803, WARNING, X400, "{partner}/out/{file} ({id}) is {state}: {detail}",
+      "Read its status file. To send the file again, move it from the folder failed to out.")
+EVENT(DROP_ARRIVED, 20804, INFO, X400, "{partner}/in/{file} has arrived: {mts-id}", "")
+EVENT(DROP_TROUBLE, 20805, WARNING, RESOURCE, "the drop folders need attention: {detail}",
+      "Mend the cause; x400drop keeps trying.")
+EVENT(DROP_TROUBLE_OVER, 20806, INFO, RESOURCE, "this is over: {detail}", "")
+EVENT(DROP_WRITERS_UNSEEN, 20807, WARNING, RESOURCE,
+      "the system does not tell whether {partner}/out/{file} is open for writing, so such files wait until they have not changed for {seconds} s",
+      "Use a local file system and the capability CAP_LEASE; or move only whole files into out, and lower settle-unseen.")
 /* clang-format on */

@@ -2,6 +2,7 @@ lib_control = static_library('control',
   [
     'cluster_link.c', 'control.c',
    'attention/attention.c', 'attention/certificates.c', 'attention/event_rules.c',
+   'attention/drop_folders.c',
    'attention/gateway_rules.c', 'attention/health.c', 'attention/metrics.c',
    'attention/node_rules.c', 'attention/notification.c', 'attention/notify.c',
    'attention/outbox.c', 'attention/rules.c', 'attention/verdict.c',

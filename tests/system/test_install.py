@@ -20,11 +20,12 @@ PROGRAM, DATA = 0o755, 0o644
 EXAMPLES = 'share/doc/x400d/examples'
 MANUALS = ('man1/x400ctl.1', 'man1/x400dump.1', 'man1/x400load.1', 'man5/x400-site.5',
            'man5/x400-sheet.5', 'man5/x400d.conf.5', 'man7/ocf_x400d_x400d.7', 'man8/x400d.8',
-           'man5/x400-admin.conf.5', 'man8/x400-admin.8',
+           'man5/x400-admin.conf.5', 'man8/x400-admin.8', 'man5/x400drop.conf.5', 'man8/x400drop.8',
            'man5/x400gw.conf.5', 'man8/x400gw.8', 'man8/x400gw-postfix.8')
 BELOW_PREFIX = {
     'sbin/x400d': PROGRAM,
     'sbin/x400-admin': PROGRAM,
+    'sbin/x400drop': PROGRAM,
     'sbin/x400gw': PROGRAM,
     'sbin/x400gw-postfix': PROGRAM,
     'bin/x400ctl': PROGRAM,
@@ -32,12 +33,14 @@ BELOW_PREFIX = {
     'bin/x400load': PROGRAM,
     'lib/systemd/system/x400d.service': DATA,
     'lib/systemd/system/x400-admin.service': DATA,
+    'lib/systemd/system/x400drop.service': DATA,
     'lib/systemd/system/x400gw.service': DATA,
     'lib/sysusers.d/x400d.conf': DATA,
     'lib/tmpfiles.d/x400d.conf': DATA,
     'share/bash-completion/completions/x400ctl': DATA,
     'share/x400d/prometheus/x400d.rules.yml': DATA,
     'share/x400d/demo/run': PROGRAM,
+    'share/x400d/demo/access': PROGRAM,
     'share/x400d/demo/web': PROGRAM,
     'share/x400d/demo/cluster': PROGRAM,
     'share/x400d/demo/mail': PROGRAM,

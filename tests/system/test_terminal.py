@@ -94,7 +94,8 @@ def test_completion_neither_runs_nor_prints_a_name(world, tmp_path):
     assert sorted(offered.split()) == [r'\$\(:\>ran\)', 'ann', 'bob'] and not (tmp_path / 'ran').exists()
 
 
-@pytest.mark.parametrize('program', ['x400ctl', 'x400dump', 'x400load', 'x400d', 'x400gw', 'x400-admin'])
+@pytest.mark.parametrize('program', ['x400ctl', 'x400dump', 'x400load', 'x400d', 'x400gw', 'x400-admin',
+                                     'x400drop'])
 def test_complaints(program):
     if not (PROGRAMS / program / program).exists():
         pytest.skip('it is not built')

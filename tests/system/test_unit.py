@@ -26,7 +26,7 @@ def run(*command):
     return subprocess.run(command, capture_output=True, text=True, timeout=HANGS, check=False)
 
 
-@pytest.fixture(params=['x400d', 'x400-admin', 'x400gw'])
+@pytest.fixture(params=['x400d', 'x400-admin', 'x400drop', 'x400gw'])
 def unit(tmp_path, request):
     """A unit file with a daemon that exists."""
     text = (ROOT / f'dist/{request.param}.service.in').read_text()
@@ -75,7 +75,7 @@ def test_unit_lets_the_daemon_do_its_work(unit):
     allowed = allowed_by(unit)
     assert len(own) > 100 and 'read' in allowed
     other_machines = {'fcntl64', 'fstatat64'}
-    not_needed = {'x400d': set(), 'x400gw': {'capset'},
+    not_needed = {'x400d': set(), 'x400gw': {'capset'}, 'x400drop': {'capset', 'chown', 'fchown', 'fchownat'},
                   'x400-admin': {'capset', 'chown', 'fchown', 'fchownat'}}[unit.stem]
     assert not (own | AT_START) - allowed - other_machines - not_needed
     assert 'ptrace' in fatal

@@ -15,11 +15,12 @@ ROOT = pathlib.Path(__file__).resolve().parents[2]
 GUIDE = ROOT / 'docs/guide'
 FRESH = os.environ.get('X400D_FRESH')
 PAGES = ('install', 'first-mailbox', 'first-partner', 'routing', 'lists', 'missing', 'monitoring', 'backup',
-         'tls', 'exchange')
+         'tls', 'exchange', 'folders')
 NOT_OUTPUT = ('Obj-Class',)
 # Steps for which a script would be too quick, with what they print in the end.
 TAKES_A_MOMENT = {'x400ctl mailbox read ann-smith last': 'Delivered', 'x400ctl health': 'X400 OK',
-                  'curl ': 'x400d_attention_level 0'}
+                  'curl ': 'x400d_attention_level 0', 'cat /var/spool': '"state": "delivered"',
+                  'tail -n 20 /var/spool': 'UNZ+0+7'}
 # The packages are installed already. The reader types a password where one is asked for.
 SHELL = """
 PATH=$PATH:/usr/local/sbin:/usr/local/bin
@@ -87,7 +88,7 @@ def test_guide_can_be_followed(tmp_path):
                 assert blocks(page), page
                 for language, text in blocks(page):
                     said = follow(language, text, said)
-            assert 'At noon?' in shell('x400ctl --socket paris/control mailbox read bob-martin last')
+            assert 'At noon?' in shell('x400ctl --socket paris/control mailbox read bob-martin first')
             assert 'It works.' in shell('x400ctl mailbox read ann-smith first')
             assert 'S=Lind' in shell('x400ctl list staff')
             assert 'LONDON' in shell('journalctl -t x400d-alarm')

@@ -45,14 +45,16 @@ static struct peer peer_of(const struct admin *admin, struct MHD_Connection *con
     peer.console = params->has_console && ids.uid == params->console;
     member = params->group != (gid_t)-1 &&
              (ids.gid == params->group || has_group(info->connect_fd, params->group));
-    /* Console and gateway are in the group only to open the socket. */
+    /* Console, gateway and x400drop are in the group only to open the socket. */
     if (ids.uid == 0 || ids.uid == params->owner ||
-        (member && !peer.console && ids.uid != params->gateway))
+        (member && !peer.console && ids.uid != params->gateway && ids.uid != params->drop))
         peer.rights = API_EVERYTHING | API_OBSERVE;
     else if (peer.console)
         peer.rights = 0;
     else if (ids.uid == params->gateway)
         peer.rights = API_VIEW | API_OBSERVE;
+    else if (ids.uid == params->drop)
+        peer.rights = API_DROP;
     return peer;
 }
 
@@ -118,6 +120,8 @@ bool admin_peer_may(struct admin_reply *reply, unsigned rights, char *why, size_
         snprintf(why, size,
                  "%s is not the admin-user of the node file, so it may not ask for others",
                  peer.name);
+    else if (has == API_DROP)
+        snprintf(why, size, "the drop-user may only use the mailboxes that have drop-folders");
     else if (!has)
         snprintf(why, size, "the admin-user must send the header X400-As with a name and a role");
     else if (person || (rights & (API_CONSOLE | API_OBSERVE)))

@@ -24,7 +24,7 @@ static void begin_submission(struct request *request, const json_t *envelope)
         admin_reply_error(&request->reply, X4_ESYNTAX, "the envelope must be a JSON object");
         return;
     }
-    if (admin_digest_envelope(request, envelope))
+    if (admin_admit_originator(request, envelope) && admin_digest_envelope(request, envelope))
         request->upload.submission =
             backend(request)->submit_begin(backend_ctx(request), envelope, &request->reply);
 }

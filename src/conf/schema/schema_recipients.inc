@@ -15,6 +15,8 @@ static const struct conf_attribute mailbox_attributes[] = {
     A("non-receipts", BOOL, 0, 0, "false", "", LIVE, 0,
       "Send a requested non-receipt notification when an entry is deleted unread",
       .label = "Non-receipts"),
+    A("drop-folders", BOOL, 0, 0, "false", "", LIVE, 0,
+      "x400drop may send files from this mailbox, and move all its mail into folders"),
     A("quota", INT, 0, 100000, "0", "entries", LIVE, 0,
       "With so many messages and reports the mailbox is full, and takes only reports; 0 = no "
       "limit"),

@@ -14,6 +14,7 @@
 #include "base/json.h"
 #include "conf/node/console.h"
 #include "management/attention/certificates.h"
+#include "management/attention/drop_folders.h"
 #include "management/attention/notify.h"
 #include "management/common/handlers.h"
 #include "management/common/notes.h"
@@ -125,6 +126,10 @@ void control_observe(void *ctx, const struct admin_query *query, struct admin_re
     struct attention *a = ((struct control *)ctx)->attention;
     json_t *kept;
 
+    if (json_object_get(query->body, "drop-mailbox") || admin_reply_rights(reply) == API_DROP) {
+        drop_watch_observe(a->task.c->drop_watch, query->body, reply);
+        return;
+    }
     if (json_object_get(query->body, "gateway")) {
         gateways_observe(ctx, query->body, reply);
         return;
@@ -448,6 +453,7 @@ static void evaluate_on_timer(void *ctx)
      * request after a long pause does not get old ones. */
     disk_usage_keep_fresh(a->task.c->disk_usage);
     dead_letters_count(a->task.c->dead_letters);
+    drop_watch_refresh(a->task.c->drop_watch);
     task_wake_in(a, EVALUATION_MS);
 }
 

@@ -7,6 +7,7 @@
 #include "base/units.h"
 #include "base/words.h"
 #include "management/attention/certificates.h"
+#include "management/attention/drop_folders.h"
 #include "management/common/context.h"
 #include "management/gateways/gateways.h"
 #include "management/mailbox/dead_letters.h"
@@ -405,6 +406,7 @@ enum scope {
     EACH_PEER,
     EACH_FILE,
     EACH_GATEWAY,
+    EACH_DROP,
     THIS_NODE,
     EACH_NODE
 };
@@ -423,6 +425,7 @@ static const struct rule {
     {"cannot-collect", EACH_CONNECTOR, ATTENTION_STOPPED, true, cannot_collect},
     {"gateway-stopped", EACH_GATEWAY, ATTENTION_STOPPED, true, gateway_is_stopped},
     {"gateway-blocked", EACH_GATEWAY, ATTENTION_STOPPED, true, gateway_is_blocked},
+    {"folders-stopped", EACH_DROP, ATTENTION_STOPPED, true, drop_is_stopped},
     {"late-urgent", EACH_QUEUE, ATTENTION_LATE, true, is_late},
     {"late-normal", EACH_QUEUE, ATTENTION_LATE, false, is_late},
     {"late-non-urgent", EACH_QUEUE, ATTENTION_LATE, false, is_late},
@@ -434,6 +437,7 @@ static const struct rule {
     {"held", EACH_QUEUE, ATTENTION_LOOK, false, held_long},
     {"quarantine", QUARANTINE, ATTENTION_LOOK, false, in_quarantine},
     {"dead-letters", ONCE, ATTENTION_LOOK, false, dead_letters},
+    {"folders", EACH_DROP, ATTENTION_LOOK, false, drop_needs_a_look},
     {"events", EACH_INCIDENT, ATTENTION_LOOK, false, not_acknowledged},
     {"no-users-stack", ONCE, ATTENTION_LOOK, false, users_have_no_stack},
     {"user-connections", THIS_NODE, ATTENTION_SOON, false, users_near_limit},
@@ -511,6 +515,8 @@ void attention_find(struct control *c, const json_t *consoles, struct arena *are
     test_rules(&s, ONCE);
     for (size_t i = 0; (s.gateway = json_array_get(gateways, i)) != NULL; i++)
         test_rules(&s, EACH_GATEWAY);
+    while ((s.drop = drop_watch_next(c->drop_watch, s.drop)) != NULL)
+        test_rules(&s, EACH_DROP);
     for (s.incident = incidents_of_alerts(&s); s.incident; s.incident = s.incident->next)
         test_rules(&s, EACH_INCIDENT);
     for (size_t i = 0; (s.node = json_array_get(nodes, i)) != NULL; i++)

@@ -33,6 +33,7 @@ struct subject {
     const json_t *file;              /* EACH_FILE: a CertificateFile */
     const json_t *gateways;          /* every scope: all of them */
     const json_t *gateway;           /* EACH_GATEWAY: a Gateway */
+    const json_t *drop;              /* EACH_DROP: what an x400drop has last said */
     const json_t *node;              /* EACH_NODE: a ClusterNode */
 };
 
@@ -68,4 +69,5 @@ bool connector_is_stopped(const struct subject *s, const char *dn);
 typedef bool rule_fn(const struct subject *s, struct finding *f);
 rule_fn peer_refused, commits_lost, not_acknowledged;
 rule_fn gateway_is_stopped, gateway_is_blocked, gateway_certificate_ends;
+rule_fn drop_is_stopped, drop_needs_a_look;
 rule_fn node_is_not_ready, node_is_behind, node_is_gone;

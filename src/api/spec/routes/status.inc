@@ -26,7 +26,7 @@ CALL(POST, "/v1/notifications/test", OPERATE, NONE, JSON, test_notification,
      AT(NAMED_NODE, first, ALWAYS), "Try the command and the webhook that a node notifies with",
      PARAMS(WHICH_NODE))
 CALL(POST, "/v1/observations", OBSERVE, JSON, JSON, observe, HERE(ALWAYS),
-     "What x400-admin knows of its certificate and its peers, or a gateway of itself and its mail")
+     "What x400-admin knows of its certificate and its peers, or a gateway or x400drop of itself")
 CALL(GET, "/v1/series", VIEW, NONE, JSON, series, AT(SERIES_HOME, first, STORE),
      "Traffic and queue lengths over time",
      PARAMS({"of", "string", "names of the series, separated by commas; all unless given"},

@@ -338,6 +338,20 @@ declare namespace Api {
     >;
   }
 
+  /** What x400drop says of itself. */
+  interface DropObservations {
+    /** The name or DN of its mailbox. */
+    'drop-mailbox': string;
+    /** Tells one set of folders from another. Without it, the mailbox is only checked. */
+    folders?: string;
+    /** For how long x400drop may be silent now; 0 when it stops. */
+    'valid-s'?: Integer;
+    /** Why files or mail cannot move. */
+    stuck?: string;
+    /** What else needs a person. */
+    look?: string;
+  }
+
   interface Routes {
     'GET /v1/status': { answer: Status };
     'GET /v1/certificates': { answer: Certificate[] };
@@ -365,8 +379,10 @@ declare namespace Api {
             peers: ObservedPeer[];
             files?: DescribedFile[];
           }
-        | GatewayObservations;
-      answer: { 'valid-s': Integer };
+        | GatewayObservations
+        | DropObservations;
+      /** x400drop also gets the name and the main address of its mailbox. */
+      answer: { 'valid-s': Integer; mailbox?: Dn; address?: string };
     };
     /** For each channel, in the order in which they have answered. */
     'POST /v1/notifications/test': { answer: { channel: 'command' | 'webhook'; error?: string }[] };

@@ -1,0 +1,135 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* Makes the requests to x400d, and sorts their failures. */
+#include "prog/x400drop/calls.h"
+
+#include "ua/json_text.h"
+#include "ua/submission.h"
+
+enum { PATIENCE_S = 60, TEXT_MAX = 16 * KIB, BLOCK = 64 * KIB };
+
+static struct api_call *open_call(struct drop *d, struct api_request request)
+{
+    request.socket = conf_str(&d->settings, "control");
+    request.patience_s = PATIENCE_S;
+    return api_call_open(&request);
+}
+
+static int error_of(unsigned status, const json_t *answer)
+{
+    switch (status) {
+    case 400:
+    case 413: return X4_EINVAL;
+    case 404: return X4_ENOTFOUND;
+    case 409: return x4_json_text_is(answer, "error", "exists") ? X4_EEXIST : X4_EBUSY;
+    case 403:
+    case 507: return X4_EBUSY;
+    default: return X4_ELOST;
+    }
+}
+
+int call_finish(struct drop *d, struct api_call **call, json_t **answer)
+{
+    const unsigned status = *call ? api_call_status(*call) : 0;
+    json_t *body = status ? api_call_read_json(*call) : NULL;
+    int error = X4_OK;
+
+    if (!*call)
+        error = drop_fail(d, X4_EBUSY, "out of memory");
+    else if (!body)
+        error = drop_fail(d, api_call_connect_error(*call) ? X4_EBUSY : X4_ELOST,
+                          "x400d does not answer on %s: %s", conf_str(&d->settings, "control"),
+                          api_call_error(*call));
+    else if (status / 100 != 2)
+        error = drop_fail(d, error_of(status, body), "x400d says: %s",
+                          x4_json_text_or(body, "message", "no"));
+    if (!body) /* The work rests until x400d has answered an observation again. */
+        d->is_admitted = false;
+    if (answer)
+        *answer = error ? NULL : json_incref(body);
+    json_decref(body);
+    api_call_close(call);
+    return error;
+}
+
+int call_observe(struct drop *d, int64_t valid_s)
+{
+    /* A DN spares x400d the search for the name. */
+    const char *name = x4_json_text_or(d->mailbox, "mailbox", conf_str(&d->settings, "mailbox"));
+    struct api_call *call = NULL;
+    struct buf body;
+    int error;
+
+    buf_init(&body, TEXT_MAX);
+    x4_json_print_new(json_pack("{s:s, s:s*, s:I, s:o*, s:o*}", "drop-mailbox", name, "folders",
+                                d->folders_id, "valid-s", (json_int_t)valid_s, "stuck",
+                                ua_text(slice_str(trouble_that_stops(d))), "look",
+                                ua_text(slice_str(trouble_to_look_at(d)))),
+                      &body);
+    if (!body.error)
+        call = open_call(d, (struct api_request){.method = "POST",
+                                                 .target = "/v1/observations",
+                                                 .headers = {{"Content-Type", "application/json"}},
+                                                 .length = (int64_t)body.len});
+    if (call)
+        api_call_write(call, buf_view(&body));
+    json_decref(d->mailbox);
+    error = call_finish(d, &call, &d->mailbox);
+    d->is_admitted = !error;
+    buf_free(&body);
+    return error;
+}
+
+static struct api_call *open_at_mailbox(struct drop *d, const char *method, struct path rest)
+{
+    struct api_call *call = NULL;
+    struct buf target;
+
+    buf_init(&target, TEXT_MAX);
+    buf_text(&target, "/v1/mailboxes");
+    api_escape(&target, slice_str(x4_json_text(d->mailbox, "mailbox")), "/=");
+    buf_text(&target, rest.text);
+    if (buf_cstr(&target))
+        call = open_call(d, (struct api_request){.connection = d->connection,
+                                                 .method = method,
+                                                 .target = buf_cstr(&target)});
+    buf_free(&target);
+    return call;
+}
+
+int call_mailbox(struct drop *d, const char *method, struct path rest, json_t **answer)
+{
+    struct api_call *call = open_at_mailbox(d, method, rest);
+
+    return call_finish(d, &call, answer);
+}
+
+int call_download(struct drop *d, int64_t entry, int fd, uint64_t *length)
+{
+    struct api_call *call = open_at_mailbox(d, "GET", path_of("/%lld/content", (long long)entry));
+    uint8_t block[BLOCK];
+    ssize_t got = 0;
+    int error = X4_OK;
+
+    *length = 0;
+    if (!call || api_call_status(call) / 100 != 2)
+        return call_finish(d, &call, NULL);
+    while (!error && (got = api_call_read(call, block, sizeof(block))) > 0) {
+        error = file_append(d, fd, slice_make(block, (size_t)got));
+        *length += (uint64_t)got;
+    }
+    if (got < 0)
+        error = drop_fail(d, X4_ELOST, "x400d has broken its content off");
+    api_call_close(&call);
+    return error;
+}
+
+/* A submission has a connection of its own. When a used one breaks, libcurl tries another, and a
+ * failure to connect would then not prove that nothing was sent. */
+struct api_call *call_submission(struct drop *d, const char *key, uint64_t length)
+{
+    return open_call(d, (struct api_request){.method = "POST",
+                                             .target = "/v1/messages",
+                                             .headers = {{"Content-Type", UA_SUBMISSION_TYPE},
+                                                         {"Idempotency-Key", key}},
+                                             .length = (int64_t)length});
+}

@@ -1,0 +1,99 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* x400drop joins one mailbox of x400d to folders, for programs that know only files.
+ *
+ * One thread works in rounds. incoming.c empties the mailbox: unpack.c turns a message into files,
+ * and a report or receipt goes to the record of the file that it is about (shipment.h). Then, for
+ * each partner, pick.c finds the complete files in "out", compose.c wraps each in a message, and
+ * outgoing.c submits it.
+ *
+ * All state is in files below ".work", beside the partners' folders. Each step ends with a rename
+ * and a flush, and may be repeated. So there is no recovery of its own: after a crash or an error,
+ * the next round finds the step that is due (docs/internals/drop-folders.md).
+ *
+ * A function that returns an error has put its words into drop.why. */
+#pragma once
+
+#include "base/json.h"
+#include "base/units.h"
+#include "clock/clock.h"
+#include "conf/schema/schema.h"
+#include "log/event.h"
+#include "oraddr/oraddr.h"
+
+enum {
+    DROP_WHY_SIZE = 700,
+    DROP_TURN_MS = 2000,  /* for which one partner, or the mailbox, may keep the others waiting */
+    DROP_RETRY_MS = 5000, /* the pause after a failure */
+    DROP_ARENA_MAX = 256 * MIB,
+};
+
+/* Something that is wrong until further notice. The text is empty while all is well. */
+struct trouble {
+    char text[DROP_WHY_SIZE];
+};
+
+struct partner {
+    const char *name; /* also that of its folder */
+    struct conf_object settings;
+    struct or_address *addresses;
+    size_t address_count; /* 0 for the folder of unknown senders, which has only "in" */
+    json_t *watched;      /* pick.c: the files in "out", and since when they have not changed */
+    int64_t retry_ms;
+    struct trouble stuck;             /* Nothing can be sent. */
+    struct trouble left_in_out;       /* One file cannot be taken. */
+    struct trouble left_for_a_person; /* There are failed files, or some of unknown senders. */
+};
+
+struct drop {
+    struct conf_object settings;
+    struct partner *partners; /* The last one stands for unknown senders. */
+    size_t partner_count;
+    struct arena lasting;
+    struct arena scratch; /* is emptied before each file and each entry */
+    struct log *log;
+    int root;               /* the folder that holds all others */
+    const char *folders_id; /* by which x400d tells these folders from others */
+
+    struct api_connection *connection;
+    json_t *mailbox;        /* its DN ("mailbox") and "address", as x400d has last given them */
+    bool is_admitted;       /* x400d answers, and lets us use the mailbox. */
+    struct trouble unheard; /* x400d does not admit us. */
+    struct trouble unread;  /* Mail stays in the mailbox. */
+    struct trouble untidy;  /* Old records cannot be removed. */
+    bool has_news;          /* A trouble has changed since x400d was last told. */
+
+    struct {
+        int64_t after;    /* the last entry that has been dealt with or passed over */
+        int64_t retry_ms; /* when those that were passed over are due again; 0: there are none */
+        bool has_failed, is_at_end;
+    } reading;
+    bool has_more;      /* The round has moved something, so the next follows at once. */
+    bool has_unsettled; /* The round has seen a file that must rest longer. */
+    bool has_warned_of_unseen_writers;
+    char why[DROP_WHY_SIZE];
+};
+
+/* ---- settings.c ------------------------------------------------------------------------------ */
+
+/* Prints what is wrong with the file. settings_free() is needed in any case. */
+int settings_read(struct drop *d, const char *file);
+void settings_free(struct drop *d);
+/* These return the stand-in for unknown senders if no partner fits, or the text is NULL. */
+struct partner *partner_named(struct drop *d, const char *name);
+struct partner *partner_at(struct drop *d, const char *address);
+
+/* ---- trouble.c ------------------------------------------------------------------------------- */
+
+/* Words an error in drop.why, and returns it. */
+int drop_fail(struct drop *d, int error, const char *format, ...)
+    __attribute__((format(printf, 3, 4)));
+/* Makes drop.why the trouble's text if it holds, or else ends the trouble. Changes are logged. */
+void trouble_set(struct drop *d, struct trouble *trouble, bool holds);
+/* The first trouble that stops files or mail, and the first other one; NULL: there is none. */
+const char *trouble_that_stops(const struct drop *d);
+const char *trouble_to_look_at(const struct drop *d);
+
+/* ---- the turns of a round -------------------------------------------------------------------- */
+
+void incoming_turn(struct drop *d);
+void outgoing_turn(struct drop *d, struct partner *partner);

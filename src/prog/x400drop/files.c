@@ -1,0 +1,403 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* Names files, and makes, moves and lists them in ways that outlast a crash. */
+#include "prog/x400drop/files.h"
+
+#include "base/ascii.h"
+#include "text/utf8.h"
+
+#include <dirent.h>
+#include <errno.h>
+#include <fcntl.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <sys/file.h>
+#include <unistd.h>
+
+enum { PLAIN_MAX = 128, ENDING_MAX = 16, BLOCK = 64 * KIB, JSON_MAX = 16 * MIB };
+
+/* ---- names ----------------------------------------------------------------------------------- */
+
+struct path path_of(const char *format, ...)
+{
+    struct path path;
+    va_list arguments;
+
+    va_start(arguments, format);
+    vsnprintf(path.text, sizeof(path.text), format, arguments);
+    va_end(arguments);
+    return path;
+}
+
+struct path plain_name(const char *name)
+{
+    struct slice rest = slice_str(name);
+    struct path plain = {"_"};
+
+    for (size_t len = 0; rest.len > 0; len++) {
+        const uint32_t code = utf8_next(&rest);
+        const uint8_t c = code < 0x80 ? (uint8_t)code : '_';
+        const bool is_plain = ascii_is_alpha(c) || ascii_is_digit(c) || (len && strchr(".-", c));
+
+        plain.text[len] = (char)(is_plain ? c : '_');
+        /* A long name loses its middle, because its ending tells the type. */
+        if (len + 1 == PLAIN_MAX - ENDING_MAX && rest.len > ENDING_MAX)
+            rest = slice_from(rest, rest.len - ENDING_MAX);
+    }
+    return plain;
+}
+
+struct path new_id(void)
+{
+    enum { TIME_DIGITS = 9, DIGITS = 16, BASE = 32 };
+    static const char digits[] = "0123456789ABCDEFGHJKMNPQRSTVWXYZ";
+    uint64_t now = (uint64_t)clock_wall_ms();
+    struct path id = {""};
+
+    for (size_t i = TIME_DIGITS; i-- > 0; now /= BASE)
+        id.text[i] = digits[now % BASE];
+    for (size_t i = TIME_DIGITS; i < DIGITS; i++)
+        id.text[i] = digits[arc4random_uniform(BASE)];
+    return id;
+}
+
+json_t *time_json(int64_t ms)
+{
+    const time_t seconds = ms / SECOND_MS;
+    char text[sizeof("2030-12-24T18:00:00Z")];
+    struct tm tm;
+
+    return ms && gmtime_r(&seconds, &tm) && strftime(text, sizeof(text), "%FT%TZ", &tm)
+               ? json_string(text)
+               : NULL;
+}
+
+/* ---- files ----------------------------------------------------------------------------------- */
+
+static int fail_at(struct drop *d, const char *verb, const char *path)
+{
+    /* A link in place of a folder must not pass for a file that is gone. */
+    const int error = errno == ENOENT ? X4_ENOTFOUND : errno == EACCES ? X4_EDENIED : X4_EIO;
+
+    return drop_fail(d, error, "cannot %s %s: %s", verb, path, strerror(errno));
+}
+
+static const char *last_step(const struct path *path)
+{
+    const char *slash = strrchr(path->text, '/');
+
+    return slash ? slash + 1 : path->text;
+}
+
+/* Returns a descriptor of the folder that holds the path's last step, or an error. */
+static int open_parent(struct drop *d, struct path path)
+{
+    int folder = dup(d->root);
+
+    if (folder < 0)
+        return fail_at(d, "open", path.text);
+    for (char *step = path.text, *end; folder >= 0 && (end = strchr(step, '/')); step = end + 1) {
+        const int parent = folder;
+
+        *end = '\0';
+        folder = openat(parent, step, O_RDONLY | O_DIRECTORY | O_NOFOLLOW | O_CLOEXEC);
+        if (folder < 0)
+            folder = fail_at(d, "open", path.text);
+        *end = '/';
+        close(parent);
+    }
+    return folder;
+}
+
+/* Closes the folder, and returns the result of a system call in it, or its error. */
+static int leave(struct drop *d, int folder, int result, const char *verb, const struct path *path)
+{
+    if (result < 0)
+        result = fail_at(d, verb, path->text);
+    close(folder);
+    return result;
+}
+
+int file_open(struct drop *d, struct path path, int flags)
+{
+    const int folder = open_parent(d, path);
+
+    flags |= O_NOFOLLOW | O_NONBLOCK | O_NOCTTY | O_CLOEXEC; /* A FIFO would block. */
+    return folder < 0
+               ? folder
+               : leave(d, folder, openat(folder, last_step(&path), flags, 0660), "open", &path);
+}
+
+int file_stat(struct drop *d, struct path path, struct stat *out)
+{
+    const int folder = open_parent(d, path);
+
+    *out = (struct stat){.st_size = 0};
+    if (folder < 0)
+        return folder;
+    return leave(d, folder, fstatat(folder, last_step(&path), out, AT_SYMLINK_NOFOLLOW), "find",
+                 &path);
+}
+
+static int remove_name(struct drop *d, struct path path, int flags)
+{
+    const int folder = open_parent(d, path);
+    const int error =
+        folder < 0 ? folder
+                   : leave(d, folder, unlinkat(folder, last_step(&path), flags), "remove", &path);
+
+    return error == X4_ENOTFOUND ? X4_OK : error;
+}
+
+int file_remove(struct drop *d, struct path path)
+{
+    return remove_name(d, path, 0);
+}
+
+static int rename_and_flush(struct drop *d, struct path from, struct path to, bool flushes_source)
+{
+    const int source = open_parent(d, from);
+    const int target = source < 0 ? source : open_parent(d, to);
+    int error = target < 0 ? target : X4_OK;
+
+    if (!error && (renameat(source, last_step(&from), target, last_step(&to)) || fsync(target) ||
+                   (flushes_source && fsync(source))))
+        error = fail_at(d, "move",
+                        slice_has_prefix(slice_str(from.text), WORK)
+                            ? path_of("a file to %s", to.text).text
+                            : from.text);
+    if (source >= 0)
+        close(source);
+    if (target >= 0)
+        close(target);
+    return error;
+}
+
+int file_move(struct drop *d, struct path from, struct path to)
+{
+    return rename_and_flush(d, from, to, true);
+}
+
+struct path file_version(const struct stat *about)
+{
+    return path_of("%lld %lld.%09ld", (long long)about->st_size, (long long)about->st_mtim.tv_sec,
+                   about->st_mtim.tv_nsec);
+}
+
+static int read_at(void *fd, uint64_t offset, void *to, size_t len, size_t *got)
+{
+    const ssize_t count = pread(*(int *)fd, to, len, (off_t)offset);
+
+    *got = count < 0 ? 0 : (size_t)count;
+    return count < 0 ? X4_EIO : X4_OK;
+}
+
+struct ipm_source file_source(int *fd, uint64_t length)
+{
+    return (struct ipm_source){read_at, fd, length};
+}
+
+int file_append(struct drop *d, int fd, struct slice octets)
+{
+    while (octets.len > 0) {
+        const ssize_t count = write(fd, octets.p, octets.len);
+
+        if (count < 0)
+            return fail_at(d, "write to", conf_str(&d->settings, "folders"));
+        octets = slice_from(octets, (size_t)count);
+    }
+    return X4_OK;
+}
+
+static int fill(struct drop *d, int fd, const struct ipm_source *octets)
+{
+    uint8_t block[BLOCK];
+
+    for (uint64_t at = 0; at < octets->len; at += BLOCK) {
+        const size_t len = octets->len - at < BLOCK ? (size_t)(octets->len - at) : BLOCK;
+        int error = ipm_source_read(octets, at, block, len);
+
+        if (error)
+            return drop_fail(d, error, "cannot read a body part: %s", x4_strerror(error));
+        error = file_append(d, fd, slice_make(block, len));
+        if (error)
+            return error;
+    }
+    return fsync(fd) ? fail_at(d, "write to", conf_str(&d->settings, "folders")) : X4_OK;
+}
+
+int file_save(struct drop *d, struct path path, const struct ipm_source *octets)
+{
+    const struct path draft = {WORK "/draft"};
+    int error = file_remove(d, draft);
+    const int fd = error ? error : file_open(d, draft, O_WRONLY | O_CREAT | O_EXCL);
+
+    if (fd < 0)
+        return fd;
+    error = fill(d, fd, octets);
+    close(fd);
+    if (error) /* Half a file must not keep the disk full. */
+        file_remove(d, draft);
+    return error ? error : rename_and_flush(d, draft, path, false);
+}
+
+int file_save_json(struct drop *d, struct path path, const json_t *value)
+{
+    struct buf text;
+    int error;
+
+    buf_init(&text, JSON_MAX);
+    if (json_dump_callback(value, x4_json_append, &text, JSON_INDENT(2)))
+        buf_fail(&text, X4_ENOMEM);
+    buf_u8(&text, '\n');
+    if (text.error) {
+        error = drop_fail(d, text.error, "out of memory");
+    } else {
+        struct slice octets = buf_view(&text);
+        const struct ipm_source source = ipm_source_of(&octets);
+
+        error = file_save(d, path, &source);
+    }
+    buf_free(&text);
+    return error;
+}
+
+int file_load_json(struct drop *d, struct path path, json_t **out)
+{
+    int fd = file_open(d, path, O_RDONLY);
+    struct stat about;
+    struct buf text;
+
+    *out = NULL;
+    if (fd < 0)
+        return fd;
+    buf_init(&text, JSON_MAX);
+    if (fstat(fd, &about) == 0) {
+        const struct ipm_source source = file_source(&fd, (uint64_t)about.st_size);
+
+        if (ipm_source_append(&source, &text) == X4_OK)
+            *out = x4_json_parse(buf_view(&text));
+    }
+    buf_free(&text);
+    close(fd);
+    return *out ? X4_OK : drop_fail(d, X4_EDAMAGED, "%s is damaged", path.text);
+}
+
+/* ---- folders --------------------------------------------------------------------------------- */
+
+int folder_make(struct drop *d, struct path path, mode_t mode)
+{
+    const int parent = open_parent(d, path);
+
+    if (parent < 0)
+        return parent;
+    if (mkdirat(parent, last_step(&path), mode) == 0)
+        return leave(d, parent, fsync(parent), "make", &path);
+    return leave(d, parent, errno == EEXIST ? 0 : -1, "make", &path);
+}
+
+int folder_each(struct drop *d, struct path path, folder_visit_fn *visit, void *ctx)
+{
+    const int fd = file_open(d, path, O_RDONLY | O_DIRECTORY);
+    DIR *folder = fd < 0 ? NULL : fdopendir(fd);
+    int error = X4_OK;
+
+    if (!folder)
+        return fd < 0 ? fd : leave(d, fd, -1, "list", &path);
+    while (!error) {
+        const struct dirent *entry;
+
+        errno = 0;
+        entry = readdir(folder);
+        if (!entry && !errno)
+            break;
+        if (!entry)
+            error = fail_at(d, "list", path.text);
+        else if (*entry->d_name != '.')
+            error = visit(d, fd, entry->d_name, ctx);
+    }
+    closedir(folder);
+    return error;
+}
+
+static int remove_visited(struct drop *d, int folder, const char *name, void *ctx)
+{
+    (void)ctx;
+    return unlinkat(folder, name, 0) ? fail_at(d, "remove", name) : X4_OK;
+}
+
+int folder_remove(struct drop *d, struct path path)
+{
+    const int error = folder_each(d, path, remove_visited, NULL);
+
+    if (error)
+        return error == X4_ENOTFOUND ? X4_OK : error;
+    return remove_name(d, path, AT_REMOVEDIR);
+}
+
+static int object_to_visited(struct drop *d, int folder, const char *name, void *path)
+{
+    (void)folder;
+    return drop_fail(d, X4_EEXIST, "there are files in %s, such as %s", (const char *)path, name);
+}
+
+int folder_check_empty(struct drop *d, struct path path)
+{
+    return folder_each(d, path, object_to_visited, path.text);
+}
+
+int folders_make_for(struct drop *d, const char *partner, bool sends)
+{
+    static const char *const names[] = {"in", "out", "status", "failed"};
+    const size_t count = sends ? sizeof(names) / sizeof(*names) : 1;
+    int error = folder_make(d, path_of("%s", partner), 0750);
+
+    for (size_t i = 0; !error && i < count; i++)
+        error = folder_make(d, path_of("%s/%s", partner, names[i]), 0770);
+    return error;
+}
+
+/* The descriptor stays open, and so the lock holds, until the process ends. */
+static int lock(struct drop *d)
+{
+    const int fd = file_open(d, path_of(WORK "/lock"), O_RDWR | O_CREAT);
+
+    if (fd < 0 || flock(fd, LOCK_EX | LOCK_NB) == 0)
+        return fd < 0 ? fd : X4_OK;
+    if (errno != EWOULDBLOCK)
+        return fail_at(d, "lock", WORK "/lock");
+    return drop_fail(d, X4_EBUSY, "another x400drop uses %s", conf_str(&d->settings, "folders"));
+}
+
+static int identify(struct drop *d)
+{
+    const struct path path = {WORK "/identity"};
+    json_t *identity;
+    int error = file_load_json(d, path, &identity);
+
+    if (error == X4_ENOTFOUND) {
+        identity = json_pack("{s:s}", "id", new_id().text);
+        error = file_save_json(d, path, identity);
+    }
+    d->folders_id = arena_str(&d->lasting, slice_str(x4_json_text_or(identity, "id", "")));
+    json_decref(identity);
+    return error;
+}
+
+int folders_open(struct drop *d)
+{
+    static const char *const own[] = {WORK, TAKEN, DUE, FOLLOWED, SUBMITTED, ARRIVED};
+    const char *root = conf_str(&d->settings, "folders");
+    int error = X4_OK;
+
+    umask(0007);
+    d->root = open(root, O_RDONLY | O_DIRECTORY | O_CLOEXEC);
+    if (d->root < 0)
+        return fail_at(d, "open", root);
+    for (size_t i = 0; !error && i < sizeof(own) / sizeof(*own); i++)
+        error = folder_make(d, path_of("%s", own[i]), 0700);
+    if (!error)
+        error = lock(d);
+    for (size_t i = 0; !error && i < d->partner_count; i++)
+        error = folders_make_for(d, d->partners[i].name, d->partners[i].address_count > 0);
+    return error ? error : identify(d);
+}

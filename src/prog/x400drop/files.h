@@ -1,0 +1,62 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* All access to the folders. Paths begin at drop.root, and no step of one may be a symbolic link,
+ * because other users write there. Whatever makes or moves a file returns when that is on disk. */
+#pragma once
+
+#include "ipm/source/source.h"
+#include "prog/x400drop/drop.h"
+
+#include <sys/stat.h>
+
+#define WORK     ".work"
+#define TAKEN    WORK "/taken"    /* files from "out", until they are delivered or have failed */
+#define DUE      WORK "/due"      /* records of shipments for which a step is due */
+#define FOLLOWED WORK "/followed" /* all other records */
+#define SUBMITTED                                                                                  \
+    WORK "/submitted"               /* the id of the shipment, under a hash of its MTS identifier  \
+                                     */
+#define UNPACKING WORK "/unpacking" /* the files of one message, until all are there */
+#define ARRIVED                                                                                    \
+    WORK "/arrived" /* a folder for each unpacked message that is still in the mailbox */
+
+/* A path or a name, as a value. The longest has a partner, one of its folders and a file. */
+struct path {
+    char text[512];
+};
+struct path path_of(const char *format, ...) __attribute__((format(printf, 1, 2)));
+/* Makes a name from outside harmless to file systems, shells and careless scripts. The result has
+ * 1 to 128 letters, digits, '.', '-' and '_', and begins with neither '.' nor '-'. */
+struct path plain_name(const char *name);
+/* Returns 16 letters and digits that nobody can guess, and that sort by the time. */
+struct path new_id(void);
+/* A time as in RFC 3339, in UTC; NULL for 0. */
+json_t *time_json(int64_t ms);
+
+/* Opens drop.root, keeps other processes out, and makes the folders that are missing. */
+int folders_open(struct drop *d);
+/* Makes those of one partner: "in", and the others too if files are sent to it. */
+int folders_make_for(struct drop *d, const char *partner, bool sends);
+int folder_make(struct drop *d, struct path path, mode_t mode);
+/* Removes a folder with the files in it. It need not exist. */
+int folder_remove(struct drop *d, struct path path);
+/* Calls visit() for each name that does not begin with a dot, until it returns an error. */
+typedef int folder_visit_fn(struct drop *d, int folder, const char *name, void *ctx);
+int folder_each(struct drop *d, struct path path, folder_visit_fn *visit, void *ctx);
+/* Returns X4_EEXIST, with a sentence that names the file, if the folder has any. */
+int folder_check_empty(struct drop *d, struct path path);
+
+/* Returns a descriptor, or an error. */
+int file_open(struct drop *d, struct path path, int flags);
+int file_stat(struct drop *d, struct path path, struct stat *out);
+/* A text that changes when the file is written to, but not when it is moved. */
+struct path file_version(const struct stat *about);
+/* The source borrows *fd. */
+struct ipm_source file_source(int *fd, uint64_t length);
+int file_append(struct drop *d, int fd, struct slice octets);
+/* These make or replace a file in one step. */
+int file_save(struct drop *d, struct path path, const struct ipm_source *octets);
+int file_save_json(struct drop *d, struct path path, const json_t *value);
+int file_load_json(struct drop *d, struct path path, json_t **out);
+int file_move(struct drop *d, struct path from, struct path to);
+/* The file need not exist. It may be back after a power failure. */
+int file_remove(struct drop *d, struct path path);

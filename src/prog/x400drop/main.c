@@ -1,0 +1,187 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* x400drop, the drop folders of x400d (drop.h has the design). This file reads the command line,
+ * runs the test (-t), and goes through the rounds. */
+#include "daemon/daemon.h"
+#include "prog/x400drop/calls.h"
+#include "prog/x400drop/shipment.h"
+
+#include <errno.h>
+#include <signal.h>
+#include <stdio.h>
+#include <unistd.h>
+
+enum { OPEN_FILES = 64, OBSERVE_EVERY_MS = 30 * 1000, EXPIRE_EVERY_MS = 3600 * 1000 };
+
+static const char usage[] =
+    "usage: x400drop [-c FILE] [-t | --once]\n"
+    "       x400drop --help | --version\n"
+    "\n"
+    "Sends the files in folders through x400d, and writes the mail that arrives to folders.\n"
+    "\n"
+    "  -c, --config FILE  see x400drop.conf(5); default " DEFAULT_CONFIG "\n"
+    "  -t, --test         check the configuration, the folders and the mailbox, and exit\n"
+    "      --once         send and fetch what there is, and exit\n"
+    "  -h, --help         this text\n"
+    "  -V, --version      the version\n"
+    "\n"
+    "x400drop stays in the foreground. SIGTERM stops it, SIGHUP reopens the log files.\n"
+    "Exit status: 0 success, 1 failure, 2 wrong usage, 78 wrong configuration.\n";
+
+struct schedule {
+    int64_t observe_ms, expire_ms;
+    bool is_stopping;
+};
+
+static const char *worst_trouble(const struct drop *d)
+{
+    return *d->unheard.text ? d->unheard.text : trouble_that_stops(d);
+}
+
+static void observe_if_due(struct drop *d, struct schedule *s)
+{
+    const char *trouble;
+
+    if (d->is_admitted && !d->has_news && clock_ms() < s->observe_ms)
+        return;
+    trouble_set(d, &d->unheard, call_observe(d, conf_int(&d->settings, "silence-alarm") * 60));
+    d->has_news = false;
+    s->observe_ms = clock_ms() + OBSERVE_EVERY_MS;
+    trouble = worst_trouble(d) ? worst_trouble(d) : trouble_to_look_at(d);
+    daemon_notify_status(trouble ? trouble : "all is well");
+}
+
+static void await_signal(struct drop *d, struct schedule *s, int seconds)
+{
+    const int got = daemon_wait_signal(seconds);
+
+    if (got == SIGHUP)
+        log_reopen(d->log);
+    s->is_stopping |= got == SIGTERM;
+}
+
+/* The mailbox comes first, because its reports may settle shipments that are in doubt or old. */
+static void do_round(struct drop *d, struct schedule *s)
+{
+    d->has_more = false;
+    d->has_unsettled = false;
+    observe_if_due(d, s);
+    if (d->is_admitted)
+        incoming_turn(d);
+    for (size_t i = 0; d->is_admitted && !s->is_stopping && i < d->partner_count; i++) {
+        outgoing_turn(d, &d->partners[i]);
+        observe_if_due(d, s);
+        await_signal(d, s, 0);
+    }
+    if (d->is_admitted && d->reading.is_at_end && clock_ms() >= s->expire_ms) {
+        trouble_set(d, &d->untidy, shipments_expire(d));
+        s->expire_ms = clock_ms() + EXPIRE_EVERY_MS;
+    }
+}
+
+/* With --once we wait for the files that were there at the start, but not for one that keeps
+ * changing. x400d is then not told of a stop, and expects the next run within silence-alarm. */
+static int run(struct drop *d, bool once)
+{
+    const int64_t patience_s =
+        conf_int(&d->settings, "settle") + conf_int(&d->settings, "settle-unseen") + 1;
+    const int64_t last_ms = clock_ms() + patience_s * SECOND_MS;
+    struct schedule s = {.is_stopping = false};
+
+    while (!s.is_stopping) {
+        do_round(d, &s);
+        if (once && !d->has_more && (!d->has_unsettled || clock_ms() > last_ms))
+            return worst_trouble(d) ? drop_fail(d, X4_EBUSY, "%s", worst_trouble(d)) : X4_OK;
+        await_signal(d, &s, d->has_more || s.is_stopping ? 0 : 1);
+    }
+    daemon_notify_stopping();
+    if (d->is_admitted)
+        call_observe(d, 0);
+    return X4_OK;
+}
+
+/* Root would leave files behind that the service cannot use. */
+static int check_folders(struct drop *d, bool only_test)
+{
+    const char *root = conf_str(&d->settings, "folders");
+    struct stat about;
+
+    if (stat(root, &about) || access(root, R_OK | W_OK | X_OK))
+        return drop_fail(d, X4_ECONFIG, "folders: %s: %s", root, strerror(errno));
+    if (!S_ISDIR(about.st_mode))
+        return drop_fail(d, X4_ECONFIG, "folders: %s is not a folder", root);
+    if (!only_test && geteuid() == 0 && about.st_uid != 0)
+        return drop_fail(d, X4_ECONFIG, "run x400drop as the owner of %s, not as root", root);
+    return X4_OK;
+}
+
+static int serve(struct drop *d, bool once)
+{
+    int error;
+
+    daemon_prepare_threads(OPEN_FILES, NULL);
+    signal(SIGIO, SIG_IGN); /* It comes if a file is opened while pick.c has a lease on it. */
+    error = folders_open(d);
+    if (!error)
+        error = daemon_open_log("x400drop", &d->settings, &d->log, d->why, sizeof(d->why));
+    if (error)
+        return daemon_blame_configuration(error);
+    daemon_confine(&(struct daemon_confinement){
+        .program = "x400drop", .filter_calls = conf_bool(&d->settings, "seccomp"), .log = d->log});
+    LOG_EVENT(d->log, clock_wall_ms(), EVENT_DROP_STARTED, EV_STR("version", X400D_VERSION),
+              EV_STR("mailbox", conf_str(&d->settings, "mailbox")),
+              EV_STR("path", conf_str(&d->settings, "folders")));
+    daemon_notify_ready();
+    d->connection = api_connection_new();
+    error = run(d, once);
+    api_connection_free(&d->connection);
+    LOG_EVENT(d->log, clock_wall_ms(), EVENT_DROP_STOPPED, EV_STR("version", X400D_VERSION));
+    log_free(&d->log);
+    return error;
+}
+
+static int test(struct drop *d)
+{
+    const int error = call_observe(d, 0);
+
+    if (error)
+        return error == X4_ENOTFOUND ? X4_ECONFIG : error;
+    printf("the configuration is valid\nfiles are sent from %s\n",
+           x4_json_text_or(d->mailbox, "address", ""));
+    for (const struct partner *p = d->partners; p->address_count; p++)
+        printf("%s/%s/out goes as %s to %s\n", conf_str(&d->settings, "folders"), p->name,
+               conf_enum_name(&p->settings, "send-as"), conf_item(&p->settings, "addresses", 0));
+    return X4_OK;
+}
+
+int main(int argc, char **argv)
+{
+    bool once = false;
+    struct daemon_command command = {.program = "x400drop",
+                                     .usage = usage,
+                                     .options = {{"once", .flag = &once}},
+                                     .config = DEFAULT_CONFIG};
+    struct drop d = {.root = -1};
+    int error;
+
+    daemon_begin(&command, argc, argv);
+    if (command.test && once)
+        daemon_refuse_usage(&command);
+    arena_init(&d.lasting, DROP_ARENA_MAX);
+    arena_init(&d.scratch, DROP_ARENA_MAX);
+    error = settings_read(&d, command.config);
+    if (!error)
+        error = check_folders(&d, command.test);
+    if (!error && api_client_start())
+        error = drop_fail(&d, X4_EIO, "libcurl cannot start");
+    if (!error) {
+        error = command.test ? test(&d) : serve(&d, once);
+        api_client_stop();
+    }
+    if (error && *d.why)
+        fprintf(stderr, "x400drop: %s\n", d.why);
+    json_decref(d.mailbox);
+    settings_free(&d);
+    arena_free(&d.scratch);
+    arena_free(&d.lasting);
+    return daemon_exit_status(error);
+}

@@ -1,0 +1,200 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* Sends each file exactly once. Its record is written first, then the file is moved out of "out",
+ * and then it is submitted with the record's id as the idempotency key, as often as it takes to get
+ * an answer. A partner's next file is not touched before that, which keeps them in order. */
+#include "prog/x400drop/calls.h"
+#include "prog/x400drop/compose.h"
+#include "prog/x400drop/pick.h"
+
+#include <fcntl.h>
+#include <unistd.h>
+
+enum {
+    BLOCK = 64 * KIB,
+    /* x400d knows a key for 24 hours. The last one is left for slow requests and wrong clocks. */
+    KEY_LASTS_MS = 23 * 3600 * 1000,
+};
+
+static int check_unchanged(struct drop *d, const json_t *shipment)
+{
+    struct stat about;
+    const int error = file_stat(d, shipment_path(shipment, TAKEN), &about);
+
+    if (error ||
+        (S_ISREG(about.st_mode) && about.st_nlink == 1 &&
+         x4_json_text_is(json_object_get(shipment, "own"), "version", file_version(&about).text)))
+        return error;
+    return drop_fail(d, X4_EINVAL, "it has changed after it was taken");
+}
+
+static int check_size(struct drop *d, int64_t size)
+{
+    const long long limit = conf_int(&d->settings, "size-limit");
+
+    if (size > limit * MIB)
+        return drop_fail(d, X4_EINVAL, "it is larger than the size-limit of %lld MiB", limit);
+    return size ? X4_OK : drop_fail(d, X4_EINVAL, "it is empty");
+}
+
+/* x400d discards a request that is cut short, so the file is checked before the last block goes. */
+static int upload(struct drop *d, json_t *shipment, const struct ipm_source *body)
+{
+    struct api_call *call = call_submission(d, x4_json_text(shipment, "id"), body->len);
+    uint8_t block[BLOCK];
+    json_t *answer = NULL;
+    int error = X4_OK;
+
+    for (uint64_t at = 0; call && at < body->len; at += BLOCK) {
+        const size_t len = body->len - at < BLOCK ? (size_t)(body->len - at) : BLOCK;
+
+        if (ipm_source_read(body, at, block, len))
+            error = drop_fail(d, X4_EIO, "it cannot be read");
+        else if (at + len == body->len)
+            error = check_unchanged(d, shipment);
+        if (error || !api_call_write(call, slice_make(block, len)))
+            break;
+    }
+    if (!error)
+        error = call_finish(d, &call, &answer);
+    json_object_set(shipment, "mts-id", json_object_get(answer, "mts-id"));
+    json_decref(answer);
+    api_call_close(&call);
+    return error;
+}
+
+static int submit(struct drop *d, json_t *shipment)
+{
+    const int64_t size = x4_json_int(shipment, "size");
+    struct ipm_source file, body;
+    int error = check_size(d, size), fd;
+
+    if (!error)
+        error = check_unchanged(d, shipment);
+    fd = error ? error : file_open(d, shipment_path(shipment, TAKEN), O_RDONLY);
+    if (fd < 0)
+        return fd;
+    arena_reset(&d->scratch);
+    file = file_source(&fd, (uint64_t)size);
+    error = compose_submission(d, shipment, &file, &body);
+    if (!error)
+        error = upload(d, shipment, &body);
+    close(fd);
+    return error;
+}
+
+/* This is on disk before the request begins, because we may not live to see its answer. */
+static int begin_doubt(struct drop *d, json_t *shipment)
+{
+    if (json_object_set_new(json_object_get(shipment, "own"), "doubt-ms",
+                            json_integer(clock_wall_ms())))
+        return drop_fail(d, X4_ENOMEM, "out of memory");
+    return shipment_save(d, shipment);
+}
+
+/* Returns an error if the shipment still waits. was_in_doubt: an earlier attempt may have
+ * succeeded. */
+static int attempt(struct drop *d, json_t *shipment, bool was_in_doubt)
+{
+    const int result = submit(d, shipment);
+    int error;
+
+    if (result == X4_OK)
+        shipment_advance(shipment, SHIPMENT_SENT, NULL);
+    else if (result == X4_EINVAL || result == X4_EEXIST)
+        shipment_advance(shipment, was_in_doubt ? SHIPMENT_UNCERTAIN : SHIPMENT_REFUSED, d->why);
+    else
+        shipment_advance(shipment, SHIPMENT_WAITING, d->why);
+    if (result != X4_ELOST && !was_in_doubt)
+        json_object_del(json_object_get(shipment, "own"), "doubt-ms");
+    error = shipment_settle(d, shipment);
+    if (error || shipment_state(shipment) != SHIPMENT_WAITING) {
+        d->has_more |= !error;
+        return error;
+    }
+    return drop_fail(d, result, "%s for %s waits: %s", x4_json_text_or(shipment, "file", ""),
+                     x4_json_text_or(shipment, "partner", ""),
+                     x4_json_text_or(shipment, "reason", ""));
+}
+
+static int take(struct drop *d, const struct partner *partner, const char *name,
+                const struct stat *about)
+{
+    json_t *shipment = shipment_new(d, partner, name, about);
+    int error = begin_doubt(d, shipment);
+
+    if (!error)
+        error =
+            file_move(d, path_of("%s/out/%s", partner->name, name), shipment_path(shipment, TAKEN));
+    if (!error)
+        error = attempt(d, shipment, false);
+    json_decref(shipment);
+    return error;
+}
+
+/* x400d has forgotten the key, so a repetition might be a second message. Only a report can still
+ * tell, and if the mailbox has none, a person must decide. */
+static int give_up(struct drop *d, json_t *shipment)
+{
+    if (!d->reading.is_at_end)
+        return drop_fail(d, X4_EBUSY, "a file waits until all reports have been read");
+    shipment_advance(
+        shipment, SHIPMENT_UNCERTAIN,
+        "its submission was interrupted about a day ago or earlier, and may have succeeded; "
+        "ask x400ctl track before you send it again");
+    return shipment_settle(d, shipment);
+}
+
+static int resume(struct drop *d, json_t *shipment)
+{
+    const int64_t doubt_ms = x4_json_int(json_object_get(shipment, "own"), "doubt-ms");
+    struct stat about;
+    int error;
+
+    if (shipment_state(shipment) != SHIPMENT_WAITING)
+        return shipment_settle(d, shipment);
+    error = file_stat(d, shipment_path(shipment, TAKEN), &about);
+    if (error == X4_ENOTFOUND) /* The file has never left "out". */
+        return file_remove(d, shipment_path(shipment, DUE));
+    if (!error && doubt_ms && clock_wall_ms() - doubt_ms > KEY_LASTS_MS)
+        return give_up(d, shipment);
+    if (!error && !doubt_ms) {
+        /* The mailbox may have got another address, and x400d would refuse the old one for ever. */
+        json_object_set(shipment, "from", json_object_get(d->mailbox, "address"));
+        error = begin_doubt(d, shipment);
+    }
+    return error ? error : attempt(d, shipment, doubt_ms != 0);
+}
+
+/* The shipments of a partner that has been removed fall to the stand-in for unknown senders. */
+static int resume_if_for(struct drop *d, int folder, const char *id, void *partner)
+{
+    json_t *shipment;
+    int error = file_load_json(d, path_of(DUE "/%s", id), &shipment);
+
+    (void)folder;
+    if (error == X4_ENOTFOUND || partner_named(d, x4_json_text(shipment, "partner")) != partner)
+        error = X4_OK;
+    else if (!error)
+        error = resume(d, shipment);
+    json_decref(shipment);
+    return error;
+}
+
+void outgoing_turn(struct drop *d, struct partner *partner)
+{
+    const bool sends = partner->address_count > 0;
+    int error = X4_OK;
+
+    if (clock_ms() < partner->retry_ms)
+        return;
+    if (*partner->stuck.text || *partner->left_for_a_person.text) /* A folder may be missing. */
+        error = folders_make_for(d, partner->name, sends);
+    if (!error)
+        error = folder_each(d, path_of(DUE), resume_if_for, partner);
+    if (!error && sends)
+        error = pick_files(d, partner, take);
+    trouble_set(d, &partner->stuck, error);
+    partner->retry_ms = error ? clock_ms() + DROP_RETRY_MS : 0;
+    error = folder_check_empty(d, path_of("%s/%s", partner->name, sends ? "failed" : "in"));
+    trouble_set(d, &partner->left_for_a_person, error);
+}

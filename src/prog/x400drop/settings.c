@@ -1,0 +1,165 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* Reads x400drop.conf(5), and finds a partner by its name or by one of its addresses. */
+#include "conf/node/keys.h"
+#include "prog/x400drop/files.h"
+
+#include <stdio.h>
+
+#define UNKNOWN "unknown"
+#define ONE_OF(key, words, preset)                                                                 \
+    {                                                                                              \
+        .name = (key), .type = CONF_ENUM, .values = (words), .def = "\"" preset "\"", .unit = ""   \
+    }
+
+enum { PARTNERS_MAX = 10000, PARTNER_NAME_MAX = 64 };
+
+static const char *const forms[] = {"text", "ia5", "file", "binary", NULL};
+static const char *const reports[] = {"delivery", "non-delivery", NULL};
+static const char *const priorities[] = {"normal", "urgent", "non-urgent", NULL};
+
+static const struct conf_attribute top_keys[] = {
+    NEEDED("mailbox", TEXT, 1000, "the name of a mailbox that has drop-folders"),
+    PATH("folders", "\"/var/spool/x400drop\""),
+    KEY("control", PATH, 1, 107, "\"/run/x400d/control\"", ""),
+    KEY("settle", INT, 0, 3600, "2", "s"),
+    KEY("settle-unseen", INT, 0, 86400, "60", "s"),
+    KEY("size-limit", INT, 1, 2000, "1024", "MiB"),
+    KEY("keep", INT, 1, 3650, "30", "days"),
+    KEY("silence-alarm", INT, 2, 10080, "3", "min"),
+    KEY("seccomp", BOOL, 0, 0, "true", ""),
+    KEY("log", SINKS, 0, 6, "[{\"to\":\"stderr\",\"level\":\"info\"}]", ""),
+    NESTED("partners"),
+};
+static const struct conf_attribute partner_keys[] = {
+    NEEDED("addresses", ORADDRS, 32, "its O/R addresses; files are sent to the first"),
+    ONE_OF("send-as", forms, "text"),
+    ONE_OF("report", reports, "delivery"),
+    KEY("receipt", BOOL, 0, 0, "false", ""),
+    ONE_OF("priority", priorities, "normal"),
+    KEY("subject", TEXT, 1, 128, NULL, ""),
+};
+static const struct conf_class top_class = CLASS("x400drop", top_keys);
+static const struct conf_class partner_class = CLASS("partner", partner_keys);
+
+static struct partner *owner_of(struct drop *d, const struct or_address *address)
+{
+    for (size_t i = 0; i < d->partner_count; i++) {
+        for (size_t k = 0; k < d->partners[i].address_count; k++) {
+            if (or_address_equal(&d->partners[i].addresses[k], address))
+                return &d->partners[i];
+        }
+    }
+    return NULL;
+}
+
+struct partner *partner_named(struct drop *d, const char *name)
+{
+    size_t i = 0;
+
+    while (i < d->partner_count - 1 && (!name || strcmp(d->partners[i].name, name) != 0))
+        i++;
+    return &d->partners[i];
+}
+
+struct partner *partner_at(struct drop *d, const char *address)
+{
+    struct partner *owner = NULL;
+    struct or_address parsed;
+
+    if (address && or_address_parse(slice_str(address), &d->scratch, &parsed, NULL) == X4_OK)
+        owner = owner_of(d, &parsed);
+    return owner ? owner : partner_named(d, UNKNOWN);
+}
+
+static void read_addresses(struct drop *d, struct conf_spot spot, struct partner *partner)
+{
+    const size_t count = conf_count(&partner->settings, "addresses");
+
+    partner->addresses = arena_array(&d->lasting, count, sizeof(*partner->addresses));
+    for (size_t i = 0; i < count; i++) {
+        const struct slice text = slice_str(conf_item(&partner->settings, "addresses", i));
+        const struct partner *owner;
+
+        if (!partner->addresses ||
+            or_address_parse(text, &d->lasting, &partner->addresses[i], NULL)) {
+            conf_error_add(&spot, "cannot be read");
+            return;
+        }
+        owner = owner_of(d, &partner->addresses[i]);
+        if (owner)
+            conf_error_add(&spot, "the partner %s has this address too", owner->name);
+        partner->address_count++;
+    }
+}
+
+static void read_partner(struct drop *d, struct conf_spot spot, const char *name, json_t *value)
+{
+    struct partner *partner = &d->partners[d->partner_count++];
+
+    partner->name = arena_str(&d->lasting, slice_str(name));
+    partner->settings = conf_read_mapping(spot, &partner_class, value);
+    if (!partner->name || strlen(name) > PARTNER_NAME_MAX ||
+        strcmp(plain_name(name).text, name) != 0)
+        conf_error_add(&spot,
+                       "this is the name of a folder: use up to %d letters, digits, '-' and '_'",
+                       PARTNER_NAME_MAX);
+    else if (strcmp(name, UNKNOWN) == 0)
+        conf_error_add(&spot, "this folder is for mail from senders who are no partners");
+    if (spot.errors->count == 0)
+        read_addresses(d, conf_at_key(spot, "addresses"), partner);
+}
+
+static int read_document(struct drop *d, const struct conf_document *document,
+                         struct conf_errors *errors)
+{
+    const struct conf_spot top = {errors, document->where, NULL, NULL};
+    const struct conf_spot spot = conf_at_key(top, "partners");
+    json_t *partners = json_object_get(document->root, "partners"), *value;
+    const size_t count = json_object_size(partners);
+    const char *name;
+
+    d->settings = conf_read_mapping(top, &top_class, document->root);
+    if (count < 1 || count > PARTNERS_MAX) {
+        conf_error_add(&spot, "must be a mapping of 1 to %d names, each with its addresses",
+                       PARTNERS_MAX);
+        return X4_ECONFIG;
+    }
+    d->partners = arena_array(&d->lasting, count + 1, sizeof(*d->partners));
+    if (!d->partners)
+        return X4_ENOMEM;
+    json_object_foreach(partners, name, value)
+    {
+        read_partner(d, conf_at_key(spot, name), name, value);
+    }
+    d->partners[d->partner_count++].name = UNKNOWN;
+    return errors->count ? X4_ECONFIG : X4_OK;
+}
+
+int settings_read(struct drop *d, const char *file)
+{
+    struct conf_document document = {.root = NULL};
+    struct conf_errors errors;
+    int error;
+
+    conf_errors_init(&errors, file);
+    error = conf_document_load(file, &document, &errors) ? X4_ECONFIG
+                                                         : read_document(d, &document, &errors);
+    for (size_t i = 0; i < errors.count && i < CONF_ERRORS; i++) {
+        char text[CONF_ERROR_TEXT];
+
+        conf_error_print(&errors, i, text);
+        fprintf(stderr, "x400drop: %s\n", text);
+    }
+    conf_document_free(&document);
+    conf_errors_free(&errors);
+    return error;
+}
+
+void settings_free(struct drop *d)
+{
+    for (size_t i = 0; i < d->partner_count; i++) {
+        conf_node_free(&d->partners[i].settings);
+        json_decref(d->partners[i].watched);
+    }
+    conf_node_free(&d->settings);
+}

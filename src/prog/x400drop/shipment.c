@@ -1,0 +1,321 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* Follows each file that was sent to its report and receipt, and writes its status file. */
+#include "prog/x400drop/shipment.h"
+
+#include "base/hash.h"
+#include "ua/json_text.h"
+
+#include <fcntl.h>
+
+enum { DAY_SECONDS = 24 * 3600 };
+
+enum whereabouts { KEPT, GIVEN_BACK, DELETED };
+
+static const struct {
+    const char *name; /* also of the member that has the time */
+    enum whereabouts file;
+} states[] = {
+    [SHIPMENT_WAITING] = {"waiting", KEPT},
+    [SHIPMENT_REFUSED] = {"refused", GIVEN_BACK},
+    [SHIPMENT_UNCERTAIN] = {"uncertain", GIVEN_BACK},
+    [SHIPMENT_SENT] = {"sent", KEPT},
+    [SHIPMENT_DELIVERED] = {"delivered", DELETED},
+    [SHIPMENT_NOT_DELIVERED] = {"not-delivered", GIVEN_BACK},
+    [SHIPMENT_NOT_READ] = {"not-read", DELETED},
+    [SHIPMENT_READ] = {"read", DELETED},
+};
+
+static const char *member(const json_t *shipment, const char *name)
+{
+    return x4_json_text_or(shipment, name, "");
+}
+
+json_t *shipment_new(struct drop *d, const struct partner *partner, const char *file,
+                     const struct stat *about)
+{
+    const struct conf_object *settings = &partner->settings;
+    const struct path plain = plain_name(file);
+    const char *subject = conf_str(settings, "subject");
+    json_t *own =
+        json_pack("{s:s, s:s, s:b, s:s}", "version", file_version(about).text, "report",
+                  conf_enum_name(settings, "report"), "receipt", conf_bool(settings, "receipt"),
+                  "priority", conf_enum_name(settings, "priority"));
+
+    return json_pack("{s:s, s:o, s:I, s:s, s:s, s:s, s:s, s:s, s:s, s:{s:o}, s:o}", "state",
+                     states[SHIPMENT_WAITING].name, "file", ua_text(slice_str(file)), "size",
+                     (json_int_t)about->st_size, "id", new_id().text, "partner", partner->name,
+                     "from", x4_json_text(d->mailbox, "address"), "to",
+                     conf_item(settings, "addresses", 0), "subject", subject ? subject : plain.text,
+                     "send-as", conf_enum_name(settings, "send-as"), "times", "taken",
+                     time_json(clock_wall_ms()), "own", own);
+}
+
+struct path shipment_path(const json_t *shipment, const char *folder)
+{
+    return path_of("%s/%s", folder, member(shipment, "id"));
+}
+
+static struct path status_path(const json_t *shipment)
+{
+    return path_of("%s/status/%s.%s.json", member(shipment, "partner"),
+                   plain_name(member(shipment, "file")).text, member(shipment, "id"));
+}
+
+static struct path failed_path(const json_t *shipment, const char *name)
+{
+    return path_of("%s/failed/%s", member(shipment, "partner"), name);
+}
+
+/* Other MTAs may change the case of a domain's name. */
+static struct path submitted_path(const char *mts_id)
+{
+    return path_of(SUBMITTED "/%016llx",
+                   (unsigned long long)hash_caseless(HASH_START, slice_str(mts_id)));
+}
+
+enum shipment_state shipment_state(const json_t *shipment)
+{
+    enum shipment_state state = SHIPMENT_READ;
+
+    while (state > SHIPMENT_WAITING && !x4_json_text_is(shipment, "state", states[state].name))
+        state--;
+    return state;
+}
+
+static void advance_at(json_t *shipment, enum shipment_state state, const char *reason, int64_t ms)
+{
+    if (state != SHIPMENT_WAITING)
+        json_object_set_new(json_object_get(shipment, "times"), states[state].name, time_json(ms));
+    if (state < shipment_state(shipment))
+        return;
+    json_object_set_new(shipment, "state", json_string(states[state].name));
+    json_object_del(shipment, "reason");
+    json_object_set_new(shipment, "reason", ua_text(slice_str(reason)));
+}
+
+void shipment_advance(json_t *shipment, enum shipment_state state, const char *reason)
+{
+    advance_at(shipment, state, reason, clock_wall_ms());
+}
+
+/* ---- settling -------------------------------------------------------------------------------- */
+
+int shipment_save(struct drop *d, const json_t *shipment)
+{
+    return file_save_json(d, shipment_path(shipment, DUE), shipment);
+}
+
+/* The file keeps its name if that is free, so that it can simply be moved to "out" again. */
+static int give_back(struct drop *d, json_t *shipment)
+{
+    struct path name = path_of("%s", member(shipment, "file"));
+    struct stat about;
+    int error = file_stat(d, shipment_path(shipment, TAKEN), &about);
+
+    if (error)
+        return error == X4_ENOTFOUND ? X4_OK : error;
+    if (file_stat(d, failed_path(shipment, name.text), &about) != X4_ENOTFOUND)
+        name = path_of("%s-%s", member(shipment, "id"), plain_name(name.text).text);
+    json_object_set_new(shipment, "failed-file", json_string(name.text));
+    error = shipment_save(d, shipment);
+    return error ? error
+                 : file_move(d, shipment_path(shipment, TAKEN), failed_path(shipment, name.text));
+}
+
+/* A file that was given up as uncertain has arrived after all, so nobody should send it again. */
+static int delete_file(struct drop *d, json_t *shipment)
+{
+    const struct path failed = failed_path(shipment, member(shipment, "failed-file"));
+    struct stat about;
+    int error = X4_OK;
+
+    if (json_object_get(json_object_get(shipment, "times"), states[SHIPMENT_UNCERTAIN].name) &&
+        file_stat(d, failed, &about) == X4_OK &&
+        x4_json_text_is(json_object_get(shipment, "own"), "version", file_version(&about).text))
+        error = file_remove(d, failed);
+    return error ? error : file_remove(d, shipment_path(shipment, TAKEN));
+}
+
+static int index_by_mts_id(struct drop *d, const json_t *shipment)
+{
+    const struct path path = submitted_path(member(shipment, "mts-id"));
+    struct stat about;
+    json_t *link;
+    int error;
+
+    if (!*member(shipment, "mts-id") || file_stat(d, path, &about) == X4_OK)
+        return X4_OK;
+    link = json_pack("{s:s}", "id", member(shipment, "id"));
+    error = file_save_json(d, path, link);
+    json_decref(link);
+    return error;
+}
+
+static int write_status(struct drop *d, json_t *shipment)
+{
+    json_t *status = json_copy(shipment);
+    int error;
+
+    json_object_del(status, "own");
+    error = file_save_json(d, status_path(shipment), status);
+    json_decref(status);
+    return error;
+}
+
+static void log_state(struct drop *d, const json_t *shipment)
+{
+    const char *partner = member(shipment, "partner"), *file = member(shipment, "file");
+    const char *id = member(shipment, "id"), *state = member(shipment, "state");
+
+    if (*member(shipment, "reason"))
+        LOG_EVENT(d->log, clock_wall_ms(), EVENT_DROP_FAILED, EV_STR("partner", partner),
+                  EV_STR("file", file), EV_STR("id", id), EV_STR("state", state),
+                  EV_STR("detail", member(shipment, "reason")));
+    else
+        LOG_EVENT(d->log, clock_wall_ms(), EVENT_DROP_STATUS, EV_STR("partner", partner),
+                  EV_STR("file", file), EV_STR("id", id), EV_STR("state", state),
+                  EV_STR("mts-id", member(shipment, "mts-id")));
+}
+
+int shipment_settle(struct drop *d, json_t *shipment)
+{
+    const enum shipment_state state = shipment_state(shipment);
+    int error = shipment_save(d, shipment);
+
+    if (!error) /* The partner may have been removed since, along with its folders. */
+        error = folders_make_for(d, member(shipment, "partner"), true);
+    if (!error)
+        error = index_by_mts_id(d, shipment);
+    if (!error && states[state].file != KEPT)
+        error = states[state].file == DELETED ? delete_file(d, shipment) : give_back(d, shipment);
+    if (!error)
+        error = write_status(d, shipment);
+    if (error || state == SHIPMENT_WAITING)
+        return error;
+    log_state(d, shipment);
+    return file_move(d, shipment_path(shipment, DUE), shipment_path(shipment, FOLLOWED));
+}
+
+/* ---- reports and receipts -------------------------------------------------------------------- */
+
+/* The id comes from outside. *out is NULL if there is no such shipment. */
+static int find(struct drop *d, const char *id, json_t **out)
+{
+    int error = file_load_json(d, path_of(DUE "/%s", plain_name(id).text), out);
+
+    if (error == X4_ENOTFOUND)
+        error = file_load_json(d, path_of(FOLLOWED "/%s", plain_name(id).text), out);
+    return error == X4_ENOTFOUND ? X4_OK : error;
+}
+
+/* Not every MTA returns the content identifier. But that alone can name a shipment whose
+ * submission was never answered. */
+static int find_reported(struct drop *d, const json_t *report, json_t **out)
+{
+    json_t *link;
+    int error = file_load_json(d, submitted_path(member(report, "subject-mts-id")), &link);
+
+    *out = NULL;
+    if (!error || error == X4_ENOTFOUND)
+        error = find(d, x4_json_text_or(link, "id", member(report, "content-identifier")), out);
+    json_decref(link);
+    return error;
+}
+
+static void apply_result(json_t *shipment, const json_t *result, int64_t reported_ms)
+{
+    const int64_t delivery_ms = x4_json_int(result, "delivery-ms");
+
+    if (x4_json_flag(result, "delivered")) {
+        advance_at(shipment, SHIPMENT_DELIVERED, NULL, delivery_ms ? delivery_ms : reported_ms);
+        return;
+    }
+    advance_at(
+        shipment, SHIPMENT_NOT_DELIVERED,
+        x4_json_text_or(json_object_get(result, "cause"), "text", member(result, "reason-text")),
+        reported_ms);
+    json_object_set(shipment, "reason-code", json_object_get(result, "reason"));
+    json_object_set(shipment, "diagnostic-code", json_object_get(result, "diagnostic"));
+    json_object_set(shipment, "supplementary", json_object_get(result, "supplementary"));
+}
+
+int shipment_take_report(struct drop *d, const json_t *entry, bool *is_ours)
+{
+    const json_t *results = json_object_get(entry, "results");
+    json_t *shipment;
+    int error = find_reported(d, entry, &shipment);
+
+    *is_ours = shipment != NULL;
+    if (!shipment)
+        return error;
+    if (!*member(shipment, "mts-id"))
+        json_object_set(shipment, "mts-id", json_object_get(entry, "subject-mts-id"));
+    for (size_t i = 0; i < json_array_size(results); i++)
+        apply_result(shipment, json_array_get(results, i), x4_json_int(entry, "delivered-ms"));
+    error = shipment_settle(d, shipment);
+    json_decref(shipment);
+    return error;
+}
+
+int shipment_take_notification(struct drop *d, const json_t *entry, const struct ipm_ipn *ipn,
+                               bool *is_ours)
+{
+    const int64_t ms = x4_json_int(entry, "delivered-ms");
+    json_t *shipment = NULL;
+    int error = X4_OK;
+
+    if (ipn->choice.which != IPM_NOTIFY_OTHER)
+        error =
+            find(d, arena_str(&d->scratch, ipn->subject_ipm.user_relative_identifier), &shipment);
+    *is_ours = shipment != NULL;
+    if (!shipment)
+        return error;
+    if (ipn->choice.which == IPM_NOTIFY_RECEIPT)
+        advance_at(shipment, SHIPMENT_READ, NULL, ms);
+    else
+        advance_at(shipment, SHIPMENT_NOT_READ,
+                   ipn->choice.non_receipt.reason ? "the recipient has forwarded it automatically"
+                                                  : "the recipient has discarded it",
+                   ms);
+    json_object_set(shipment, "notified-by", json_object_get(entry, "originator"));
+    error = shipment_settle(d, shipment);
+    json_decref(shipment);
+    return error;
+}
+
+/* ---- forgetting ------------------------------------------------------------------------------ */
+
+static int forget(struct drop *d, const json_t *shipment)
+{
+    const struct path paths[] = {shipment_path(shipment, TAKEN), status_path(shipment),
+                                 submitted_path(member(shipment, "mts-id")),
+                                 shipment_path(shipment, FOLLOWED)};
+    int error = X4_OK;
+
+    for (size_t i = 0; !error && i < sizeof(paths) / sizeof(*paths); i++)
+        error = file_remove(d, paths[i]);
+    return error;
+}
+
+static int expire(struct drop *d, int folder, const char *id, void *before_s)
+{
+    struct stat about;
+    json_t *shipment;
+    int error;
+
+    if (fstatat(folder, id, &about, 0) || about.st_mtime >= *(const int64_t *)before_s ||
+        file_stat(d, path_of(DUE "/%s", id), &about) != X4_ENOTFOUND)
+        return X4_OK;
+    error = find(d, id, &shipment);
+    if (shipment)
+        error = forget(d, shipment);
+    json_decref(shipment);
+    return error;
+}
+
+int shipments_expire(struct drop *d)
+{
+    int64_t before_s = clock_wall_ms() / SECOND_MS - conf_int(&d->settings, "keep") * DAY_SECONDS;
+
+    return folder_each(d, path_of(FOLLOWED), expire, &before_s);
+}

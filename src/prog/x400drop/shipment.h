@@ -1,0 +1,49 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* A shipment is one sending of one file. Its record is the JSON of its status file, as x400drop(8)
+ * describes it, and the member "own" with what only x400drop needs:
+ *
+ *     version    of the file when it was taken (file_version())
+ *     report, receipt, priority
+ *                the partner's settings at that time, so that a repetition is the same request
+ *     doubt-ms   since when x400d may have the message without our knowing; absent: it has not
+ *
+ * The id is also the idempotency key, the content identifier and the IPM identifier. */
+#pragma once
+
+#include "ipm/open/open.h"
+#include "prog/x400drop/files.h"
+
+/* News may come in any order, and a state gives way only to one further down. */
+enum shipment_state {
+    SHIPMENT_WAITING,
+    SHIPMENT_REFUSED,
+    SHIPMENT_UNCERTAIN,
+    SHIPMENT_SENT,
+    SHIPMENT_DELIVERED,
+    SHIPMENT_NOT_DELIVERED, /* A gateway or a list may say this after "delivered". */
+    SHIPMENT_NOT_READ,
+    SHIPMENT_READ,
+};
+
+/* NULL: out of memory. */
+json_t *shipment_new(struct drop *d, const struct partner *partner, const char *file,
+                     const struct stat *about);
+/* The path of the shipment in TAKEN, DUE or FOLLOWED. */
+struct path shipment_path(const json_t *shipment, const char *folder);
+enum shipment_state shipment_state(const json_t *shipment);
+/* Changes only the record in memory. reason may be NULL. */
+void shipment_advance(json_t *shipment, enum shipment_state state, const char *reason);
+
+/* Writes the record to DUE. */
+int shipment_save(struct drop *d, const json_t *shipment);
+/* Saves the record, and does what follows from its state: puts the file where it belongs, writes
+ * the status file, and moves the record to FOLLOWED unless it still waits. */
+int shipment_settle(struct drop *d, json_t *shipment);
+
+/* These apply an entry of the mailbox. *is_ours tells whether it is about a shipment. */
+int shipment_take_report(struct drop *d, const json_t *entry, bool *is_ours);
+int shipment_take_notification(struct drop *d, const json_t *entry, const struct ipm_ipn *ipn,
+                               bool *is_ours);
+
+/* Forgets the shipments of which nothing has been heard for the time "keep". */
+int shipments_expire(struct drop *d);

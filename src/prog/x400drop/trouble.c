@@ -1,0 +1,58 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* Words errors, and keeps track of what is wrong, so that each trouble is logged once however often
+ * the work is tried again. */
+#include "prog/x400drop/drop.h"
+
+#include <stdio.h>
+
+int drop_fail(struct drop *d, int error, const char *format, ...)
+{
+    char text[DROP_WHY_SIZE]; /* One of the arguments may be drop.why. */
+    va_list arguments;
+
+    va_start(arguments, format);
+    vsnprintf(text, sizeof(text), format, arguments);
+    va_end(arguments);
+    /* The name of a file may have a line feed, which would end the status for systemd. */
+    for (char *c = text; *c; c++) {
+        if ((unsigned char)*c < ' ')
+            *c = '?';
+    }
+    memcpy(d->why, text, strlen(text) + 1);
+    return error;
+}
+
+void trouble_set(struct drop *d, struct trouble *trouble, bool holds)
+{
+    const char *text = holds ? d->why : "";
+
+    if (strcmp(trouble->text, text) == 0)
+        return;
+    if (holds)
+        LOG_EVENT(d->log, clock_wall_ms(), EVENT_DROP_TROUBLE, EV_STR("detail", text));
+    else
+        LOG_EVENT(d->log, clock_wall_ms(), EVENT_DROP_TROUBLE_OVER,
+                  EV_STR("detail", trouble->text));
+    memcpy(trouble->text, text, strlen(text) + 1);
+    d->has_news = true;
+}
+
+const char *trouble_that_stops(const struct drop *d)
+{
+    for (size_t i = 0; i < d->partner_count; i++) {
+        if (*d->partners[i].stuck.text)
+            return d->partners[i].stuck.text;
+    }
+    return *d->unread.text ? d->unread.text : NULL;
+}
+
+const char *trouble_to_look_at(const struct drop *d)
+{
+    for (size_t i = 0; i < d->partner_count; i++) {
+        if (*d->partners[i].left_in_out.text)
+            return d->partners[i].left_in_out.text;
+        if (*d->partners[i].left_for_a_person.text)
+            return d->partners[i].left_for_a_person.text;
+    }
+    return *d->untidy.text ? d->untidy.text : NULL;
+}

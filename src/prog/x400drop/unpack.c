@@ -1,0 +1,145 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* Chooses the octets, the name and the description of each file of a message. Nothing is dropped:
+ * a content that cannot be taken apart is written whole. */
+#include "prog/x400drop/unpack.h"
+
+#include "ipm/open/interchange.h"
+#include "ipm/show/extract.h"
+#include "ua/json_text.h"
+
+enum { FILES_MAX = 999, FORWARDED_MAX = 8 };
+
+struct piece {
+    struct ipm_source octets;
+    const char *name, *type, *charset, *problem;
+    struct slice given_name;
+};
+
+struct pieces {
+    struct piece items[FILES_MAX];
+    size_t count;
+};
+
+static int add_part(struct pieces *all, const struct ipm_opened_part *part, struct arena *arena)
+{
+    struct ipm_verbatim text = {.charset = NULL};
+    const char *name = ipm_file_name(part, all->count, arena);
+    int error;
+
+    if (all->count == FILES_MAX || !name)
+        return name ? X4_ELIMIT : arena_error(arena);
+    if (part->about.kind == IPM_PART_TEXT)
+        error = ipm_verbatim(part, arena, &text);
+    else
+        error = ipm_extract(part, IPM_EXTRACT_ORIGINAL, arena, &text.octets);
+    all->items[all->count++] = (struct piece){
+        text.octets, name, part->about.type, text.charset, part->about.problem, part->about.name};
+    return error;
+}
+
+/* A program could do nothing with a forwarded message, so that is taken apart too. */
+static int add_body(struct pieces *all, const struct ipm_opened *message, unsigned depth,
+                    struct arena *arena)
+{
+    int error = X4_OK;
+
+    for (size_t i = 0; !error && i < message->part_count; i++) {
+        const struct ipm_opened_part *part = &message->parts[i];
+        struct ipm_opened inner;
+
+        if (part->about.kind == IPM_PART_MESSAGE && depth < FORWARDED_MAX &&
+            ipm_open(&part->data, arena, &inner) == X4_OK && inner.part_count)
+            error = add_body(all, &inner, depth + 1, arena);
+        else
+            error = add_part(all, part, arena);
+    }
+    return error;
+}
+
+static bool is_message(const struct arrival *a)
+{
+    return x4_json_text_is(a->entry, "kind", "message") && !a->opened.ipn;
+}
+
+static int find_pieces(struct drop *d, const struct arrival *a, struct pieces *all)
+{
+    const int error = add_body(all, &a->opened, 0, &d->scratch);
+    struct piece whole = {a->content, "content.bin", "content"};
+
+    if (error == X4_EIO || (error == X4_ENOMEM && !d->scratch.full))
+        return drop_fail(d, error, "%s", x4_strerror(error));
+    if (!error && all->count)
+        return X4_OK;
+    if (!is_message(a))
+        whole.problem = "a report or notification about no file that was sent from here";
+    else if (!a->opened.heading)
+        whole.problem = "it cannot be read as an interpersonal message";
+    else if (error)
+        whole.problem = "its body parts are too many, or cannot be read";
+    else
+        whole = (struct piece){.name = "empty", .type = "none", .problem = "it has no body"};
+    all->items[0] = whole;
+    all->count = 1;
+    return X4_OK;
+}
+
+/* Only descriptions end in ".json", so that a program can tell them from the data. */
+static struct path name_of(const struct arrival *a, const struct pieces *all, size_t i)
+{
+    const struct path plain = plain_name(all->items[i].name);
+    const char *ending = strrchr(plain.text, '.');
+
+    return path_of("%s-%03zu-%s%s", a->key.text, i + 1, plain.text,
+                   ending && strcasecmp(ending, ".json") == 0 ? ".data" : "");
+}
+
+static json_t *describe(const struct arrival *a, const char *partner, const struct pieces *all,
+                        size_t i)
+{
+    static const char *const copied[] = {"mts-id",   "content-type",   "content-identifier",
+                                         "priority", "subject-mts-id", "results"};
+    const struct piece *piece = &all->items[i];
+    const struct ipm_heading *heading = a->opened.heading;
+    json_t *about =
+        json_pack("{s:s, s:o*, s:I, s:i, s:i, s:s, s:s*, s:s*, s:s, s:s*, s:s*, s:o*, s:o*, s:o*}",
+                  "file", name_of(a, all, i).text, "name", ua_text(piece->given_name), "size",
+                  (json_int_t)piece->octets.len, "part", (int)i + 1, "parts", (int)all->count,
+                  "type", piece->type, "charset", piece->charset, "problem", piece->problem,
+                  "partner", partner, "from", x4_json_text(a->entry, "originator"), "to",
+                  x4_json_text(json_object_get(a->entry, "this-recipient"), "address"), "subject",
+                  ua_text(slice_str(a->opened.subject)), "delivered",
+                  time_json(x4_json_int(a->entry, "delivered-ms")), "ipm-id",
+                  heading ? ua_text(heading->this_ipm.user_relative_identifier) : NULL);
+
+    for (size_t k = 0; k < sizeof(copied) / sizeof(*copied); k++)
+        json_object_set(about, copied[k], json_object_get(a->entry, copied[k]));
+    return about;
+}
+
+int unpack(struct drop *d, const struct arrival *arrival)
+{
+    const char *partner =
+        partner_at(d, is_message(arrival) ? x4_json_text(arrival->entry, "originator") : NULL)
+            ->name;
+    json_t *manifest = json_pack("{s:s, s:s*, s:[]}", "partner", partner, "mts-id",
+                                 x4_json_text(arrival->entry, "mts-id"), "files");
+    struct pieces all = {.count = 0};
+    int error = find_pieces(d, arrival, &all);
+
+    for (size_t i = 0; !error && i < all.count; i++) {
+        const struct path name = name_of(arrival, &all, i);
+        json_t *about = describe(arrival, partner, &all, i);
+
+        error = file_save(d, path_of(UNPACKING "/%s", name.text), &all.items[i].octets);
+        if (!error)
+            error = file_save_json(d, path_of(UNPACKING "/%s.json", name.text), about);
+        if (!error &&
+            json_array_append_new(json_object_get(manifest, "files"), json_string(name.text)))
+            error = drop_fail(d, X4_ENOMEM, "out of memory");
+        json_decref(about);
+    }
+    if (!error)
+        error = file_save_json(d, path_of(UNPACKING "/" MANIFEST), manifest);
+    json_decref(manifest);
+    return error;
+}

@@ -1,0 +1,19 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* Turns an entry of the mailbox into the files that are to appear in a folder "in". */
+#pragma once
+
+#include "ipm/open/open.h"
+#include "prog/x400drop/files.h"
+
+/* The file that lists the others: {partner, mts-id, files}. No other name begins with a letter. */
+#define MANIFEST "manifest"
+
+struct arrival {
+    const json_t *entry; /* as the API shows it */
+    struct path key;     /* begins the name of each file, and is never used for another entry */
+    struct ipm_source content;
+    struct ipm_opened opened; /* all zero unless the content is interpersonal and can be read */
+};
+
+/* Fills the folder UNPACKING with a file for each body part, its JSON file, and the MANIFEST. */
+int unpack(struct drop *d, const struct arrival *arrival);

@@ -1,0 +1,80 @@
+# SPDX-License-Identifier: Apache-2.0
+"""x400drop beside an MTA, and the program that uses its folders."""
+import json
+import os
+import subprocess
+
+from . import sanitizers
+from .mta import BUILD, HANGS, Daemon
+
+X400DROP = BUILD / 'src/prog/x400drop/x400drop'
+FAULTY = str(BUILD / 'tests/system/faulty-steps.so')  # see faulty_steps.c
+STARTED = 20800
+ORDER = "UNA:+.? 'UNB+UNOC:3+ACME+BISTRO+261227:0900+1'\nNAD+BY+++Müller'\r\nUNZ+1+1'\r".encode('latin-1')
+
+
+class Drop(Daemon):
+    """partners has the address, or all settings, by name."""
+
+    def __init__(self, mta, mailbox, partners, name=None, **settings):
+        super().__init__(mta.place, mta.directory / f'drop-{name or mailbox}', ())
+        self.folders = self.directory / 'folders'
+        self.folders.mkdir()
+        self.settings = {
+            'mailbox': mailbox, 'folders': str(self.folders), 'control': str(mta.socket), 'settle': 0,
+            'log': [{'to': to, 'level': 'info'} for to in ('stderr', str(self.events_file))],
+            'partners': {n: p if isinstance(p, dict) else {'addresses': [p]} for n, p in partners.items()},
+            **sanitizers.settings()}
+        self.configure(**settings)
+        mta.ctl('set', mta.place.mailbox(mailbox), 'drop-folders=true', 'receipts=on-reading')
+
+    def configure(self, **changes):
+        self.settings.update({key.replace('_', '-'): value for key, value in changes.items()})
+        self.config.write_text(json.dumps(self.settings, indent=1))
+
+    def __enter__(self):
+        before = len(self.events(STARTED))
+        self.spawn(X400DROP)
+        self.wait_event(STARTED, before + 1)
+        return self
+
+    def __exit__(self, *_):
+        self.stop()
+
+    def run(self, *options, **environment):
+        """(exit status, all that it has printed)"""
+        program = X400DROP if 'LD_PRELOAD' in environment else sanitizers.daemon(X400DROP)
+        done = subprocess.run([*self.prefix, program, '-c', self.config, *options], stdout=subprocess.PIPE,
+                              stderr=subprocess.STDOUT, env={**os.environ, **environment}, timeout=HANGS,
+                              check=False)
+        return done.returncode, done.stdout.decode(errors='replace')
+
+    def once(self):
+        status, said = self.run('--once')
+        assert status == 0, said
+        return self
+
+    def put(self, partner, name, octets=ORDER):
+        out = self.folders / partner / 'out'
+        out.mkdir(parents=True, exist_ok=True)
+        (out / '.new').write_bytes(octets)
+        return (out / '.new').rename(out / name)
+
+    def names(self, folder):
+        return sorted(os.listdir(self.folders / folder))
+
+    def take(self, partner):
+        """Removes what has arrived; gives (octets, description) of each file."""
+        taken, folder = [], self.folders / partner / 'in'
+        for name in self.names(folder):
+            if not name.endswith('.json'):
+                taken.append(((folder / name).read_bytes(), json.loads((folder / f'{name}.json').read_bytes())))
+                (folder / name).unlink()
+                (folder / f'{name}.json').unlink()
+        return taken
+
+    def statuses(self, partner, name='*'):
+        return [json.loads(p.read_bytes()) for p in sorted(self.folders.glob(f'{partner}/status/{name}.*.json'))]
+
+    def states(self, partner, name='*'):
+        return [status['state'] for status in self.statuses(partner, name)]

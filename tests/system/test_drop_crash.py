@@ -1,0 +1,100 @@
+# SPDX-License-Identifier: Apache-2.0
+"""x400drop loses and doubles nothing, wherever it is killed and whichever call fails."""
+import itertools
+import json
+import re
+
+import pytest
+
+from harness.disk import MIB, Disk
+from harness.drop import FAULTY, ORDER, Drop
+from harness.mta import wait_for
+
+
+
+def strike(drop, fault, step):
+    """Runs x400drop with a fault at this step. Gives the name of the call, or None if there are fewer."""
+    status, said = drop.run('--once', LD_PRELOAD=FAULTY, **{fault: str(step)})
+    struck = re.search(r'struck at (\w+)', said)
+    assert status in ((0,) if not struck else (-9,) if fault == 'KILL_AT' else (0, 1)), said
+    return struck and struck[1]
+
+
+@pytest.mark.needs('minutes')
+@pytest.mark.parametrize('fault', ['KILL_AT', 'FAIL_AT'])
+@pytest.mark.parametrize('recipient, end', [('ann', 'read'), ('nobody', 'not-delivered')])
+def test_every_step(world, fault, recipient, end):
+    """The file goes to our own mailbox, so one run has both directions. The program that uses the folders
+    takes whatever has appeared before x400drop is back."""
+    def take():
+        got.extend(octets for octets, _ in drop.take('p'))
+        for path in drop.folders.glob('p/failed/*'):
+            got.append(path.read_bytes())
+            path.unlink()
+
+    mta = world.single()
+    drop = Drop(mta, 'ann', {'p': {'addresses': [mta.place.user(recipient)], 'receipt': True}}).once()
+    mta.ctl('set', 'ann', 'receipts=on-delivery')
+    calls = set()
+    for step in itertools.count(1):
+        got, octets = [], ORDER + b'%d' % step
+        drop.put('p', f'file{step}', octets)
+        calls.add(strike(drop, fault, step))
+        take()
+        wait_for(lambda: drop.run('--once')[0] == 0 and drop.states('p', f'file{step}') == [end], f'step {step}')
+        take()
+        assert got == [octets] and not mta.entries('ann'), step
+        for folder in 'p/in', 'p/out', 'unknown/in', '.work/taken', '.work/due', '.work/arrived':
+            assert not drop.names(folder), (step, folder)
+        if None in calls:
+            break
+    print(step, 'steps')
+    assert calls >= {'renameat', 'write', 'send', 'recv'}
+
+
+@pytest.mark.parametrize('report, hours, end', [('non-delivery', 22, 'sent'), ('delivery', 25, 'delivered'),
+                                                ('non-delivery', 25, 'uncertain')])
+def test_the_answer_to_a_submission_was_lost_long_ago(world, report, hours, end):
+    mta = world.single()
+    drop = Drop(mta, 'ann', {'p': {'addresses': [mta.place.user('bob')], 'report': report}})
+    drop.put('p', 'order.edi')
+    assert drop.run('--once', LD_PRELOAD=FAULTY, KILL_ON='"mts-id"')[0] == -9
+    [path] = drop.folders.glob('.work/due/*')
+    record = json.loads(path.read_text())
+    record['own']['doubt-ms'] -= hours * 3600_000
+    path.write_text(json.dumps(record))
+    assert drop.once().states('p') == [end] and len(mta.messages('bob')) == 1
+    assert drop.names('p/failed') == ['order.edi'] * (end == 'uncertain')
+
+
+def test_a_full_store_leaves_no_doubt_and_keeps_the_order(world):
+    mta = world.single()
+    drop = Drop(mta, 'ann', {'p': mta.place.user('bob')})
+    mta.ctl('set', mta.place.server, 'minimum-free-disk=1000000')
+    for name in '12':
+        drop.put('p', name)
+    assert drop.run('--once')[0] == 1 and drop.states('p') == ['waiting'] and drop.names('p/out') == ['2']
+    [record] = drop.folders.glob('.work/due/*')
+    assert 'doubt-ms' not in record.read_text()
+    with open(drop.folders / '.work/taken' / record.name, 'ab') as late_writer:
+        late_writer.write(b'more')
+    mta.ctl('set', mta.place.server, 'minimum-free-disk=1')
+    assert drop.once().states('p') == ['refused', 'delivered'] and len(mta.messages('bob')) == 1
+
+
+@pytest.mark.needs('namespaces')
+def test_a_full_disk(world, tmp_path, request):
+    mta, disk = world.single(), Disk(tmp_path / 'small', 'tmpfs', MIB)
+    request.addfinalizer(disk.close)
+    drop = Drop(mta, 'ann', {'p': mta.place.user('bob')}, folders=str(disk.directory))
+    drop.prefix, drop.folders = disk.prefix, disk.path
+    drop.once().put('p', 'order.edi')
+    filling = disk.fill()
+    mta.send(mta.place.user('bob'), [mta.place.user('ann')])
+    with drop:
+        wait_for(lambda: 'No space left' in str(mta.look('/v1/attention')), 'the operator is told')
+        assert mta.run('health')[0] == 2 and not drop.names('p/in')
+        filling.unlink()
+        wait_for(lambda: drop.states('p') == ['delivered'] and not mta.entries('ann'), 'it goes on')
+        wait_for(lambda: mta.run('health')[0] == 0, 'all is well')
+    assert len(drop.take('p')) == len(mta.messages('bob')) == 1
