@@ -21,6 +21,8 @@ static void begin(struct result_reader *r, const struct ber_token *token)
         if (r->has_content)
             buf_fail(r->rest, X4_EDUP);
         r->has_content = true;
+    } else if (token->depth == VALUE) {
+        ber_stream_pass_raw(&r->stream);
     }
 }
 
@@ -32,7 +34,8 @@ static void end(struct result_reader *r, const struct ber_token *token)
     uint8_t header[BER_STREAM_HEADER];
     size_t header_len;
 
-    if (r->in_content && token->depth > VALUE)
+    /* Segments of the content are left out, and other values have come with their headers. */
+    if (token->depth > VALUE || (token->depth == VALUE && !r->in_content))
         return;
     if (token->depth == TYPE && token->tag == BER_T_OID)
         r->in_content = r->in_entry && slice_eq(slice_from(buf_view(rest), from),

@@ -1,0 +1,87 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* The commands setup, status and password. */
+#include "prog/x400ua/x400ua.h"
+
+#include "cli/output/answer.h"
+#include "ua/json_text.h"
+
+#include <unistd.h>
+
+int cmd_setup(struct ctl *ctl)
+{
+    struct profile *p = &ctl->profile;
+    int status = session_open(&ctl->session, p->protocol);
+
+    if (status == EXIT_DONE && args_option(&ctl->args, "save-password"))
+        status = profile_save_password(p, p->password);
+    if (status == EXIT_DONE)
+        status = profile_save(p);
+    if (status == EXIT_DONE)
+        answer(ctl, json_pack("{s:o}", "profile", ua_text(slice_str(p->path))), "%s accepts you. The profile is in %s", p->server, p->path);
+    return status;
+}
+
+int cmd_status(struct ctl *ctl)
+{
+    const struct profile *p = &ctl->profile;
+    const bool is_store = p->protocol == AGENT_P7;
+    int status = session_open(&ctl->session, p->protocol);
+    int64_t all = 0, waiting = 0;
+    char mail[ANSWER_SIZE] = "";
+    json_t *out;
+
+    if (status == EXIT_DONE && is_store)
+        status = count_entries(ctl, AGENT_ANY, &all);
+    if (status == EXIT_DONE && is_store)
+        status = count_entries(ctl, AGENT_UNFETCHED, &waiting);
+    if (status != EXIT_DONE)
+        return status;
+    if (is_store)
+        snprintf(mail, sizeof(mail), " It has %lld entr%s, %lld not fetched.", (long long)all, all == 1 ? "y" : "ies", (long long)waiting);
+    else if ((waiting = agent_messages_waiting(ctl->session.agent)) >= 0)
+        snprintf(mail, sizeof(mail), " It has %lld message%s to deliver.", (long long)waiting, plural_s(waiting));
+    out = json_pack("{s:s, s:o, s:s, s:b, s:o*, s:o*}", "server", p->server, "user", ua_address(&p->user), "protocol", is_store ? "p7" : "p3", "tls", ctl->session.has_tls, "entries", is_store ? json_integer(all) : NULL, "waiting", waiting >= 0 ? json_integer(waiting) : NULL);
+    answer(ctl, out, "%s accepts you over %s, %s TLS.%s", p->server, is_store ? "P7" : "P3", ctl->session.has_tls ? "with" : "without", mail);
+    return EXIT_DONE;
+}
+
+static int ask_new_password(char password[ANSWER_SIZE])
+{
+    char again[ANSWER_SIZE];
+    bool is_same;
+
+    if (!ask_password("New password:", password) || !*password || strlen(password) > MTS_UB_PASSWORD)
+        return complain(EXIT_USAGE, "the new password must have 1 to %d octets", MTS_UB_PASSWORD);
+    is_same = !isatty(STDIN_FILENO) || (ask_password("Once more:", again) && strcmp(password, again) == 0);
+    explicit_bzero(again, sizeof(again));
+    return is_same ? EXIT_DONE : complain(EXIT_USAGE, "the two differ; nothing was changed");
+}
+
+/* A file that x400ua has not made may belong to something else, so it is left alone. */
+static int change_password(struct ctl *ctl, const char *password)
+{
+    struct profile *p = &ctl->profile;
+    struct session *s = &ctl->session;
+    const char *file = x4_json_text(p->settings, "password-file");
+    const int status = session_await(s, agent_change_password(s->agent, slice_str(password)), NULL, NULL);
+
+    if (status != EXIT_DONE)
+        return session_complain(s, status, "the password", "changed");
+    answer(ctl, json_pack("{s:b}", "changed", true), "The password is changed.");
+    if (file && strcmp(file, p->saved_password) == 0)
+        return profile_save_password(p, password);
+    return file ? complain(EXIT_DONE, "%s still has the old one", file) : EXIT_DONE;
+}
+
+int cmd_password(struct ctl *ctl)
+{
+    char password[ANSWER_SIZE];
+    int status = session_open(&ctl->session, ctl->profile.protocol);
+
+    if (status == EXIT_DONE)
+        status = ask_new_password(password);
+    if (status == EXIT_DONE)
+        status = change_password(ctl, password);
+    explicit_bzero(password, sizeof(password));
+    return status;
+}

@@ -1,0 +1,284 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* Spools, shows and keeps what arrives. x400ua(1) describes the files. */
+#include "prog/x400ua/x400ua.h"
+
+#include "clock/clock.h"
+#include "ipm/show/extract.h"
+#include "ipm/show/internet_mail.h"
+#include "ipm/show/show.h"
+#include "mts/identifier_text.h"
+#include "prog/x400ua/describe.h"
+#include "prog/x400ua/durable.h"
+#include "ua/json_text.h"
+
+#include <ctype.h>
+#include <dirent.h>
+#include <errno.h>
+#include <stdlib.h>
+#include <sys/stat.h>
+#include <unistd.h>
+
+#define CONTENT "content.ber"
+#define ENVELOPE "envelope.ber"
+
+enum {
+    TEXT_MAX = 1024 * 1024, /* that is shown of one message */
+    HEADING_MAX = 256 * 1024,
+    FILES_MAX = 1000, /* Further body parts are only in the content, for each file costs a flush. */
+    STEM_MAX = 64,
+    BLOCK = 16 * 1024,
+};
+
+static bool fail(struct arrival *a)
+{
+    if (!a->has_failed)
+        complain(0, "cannot write to %s: %s", a->folder ? a->folder : "a temporary file", strerror(errno));
+    a->has_failed = true;
+    return false;
+}
+
+/* Without memory this is a path that cannot be opened. */
+static const char *path_in(struct arrival *a, const char *folder, const char *name)
+{
+    const char *path = name ? arena_printf(&a->arena, "%s/%s", folder, name) : NULL;
+
+    return path ? path : "";
+}
+
+/* ---- while it comes -------------------------------------------------------------------------- */
+
+static bool make_hidden(struct arrival *a)
+{
+    char *pattern = arena_printf(&a->arena, "%s/.arriving-XXXXXX", a->folder);
+    const mode_t mask = umask(0);
+
+    umask(mask);
+    a->hidden = pattern ? mkdtemp(pattern) : NULL;
+    return a->hidden && chmod(a->hidden, 0777 & ~mask) == 0;
+}
+
+static bool begin(struct arrival *a)
+{
+    if (a->content || a->has_failed)
+        return !a->has_failed;
+    if (!a->folder)
+        a->content = tmpfile();
+    else if (make_hidden(a))
+        a->content = fopen(path_in(a, a->hidden, CONTENT), "w+xe");
+    return a->content || fail(a);
+}
+
+bool arrival_prepare(struct arrival *a)
+{
+    bool is_usable;
+
+    arena_init(&a->arena, LIMIT_ENVELOPE_ARENA);
+    is_usable = (!a->folder || durable_make_folder(a->folder, 0777) || fail(a)) && begin(a);
+    arrival_clear(a);
+    return is_usable;
+}
+
+bool arrival_put(struct arrival *a, struct slice content)
+{
+    return begin(a) && (fwrite(content.p, 1, content.len, a->content) == content.len || fail(a));
+}
+
+void arrival_set_envelope(struct arrival *a, const struct agent_object *object)
+{
+    a->envelope = arena_dup(&a->arena, object->envelope);
+    a->entry = describe_object(object);
+    if (!slice_present(a->envelope) || !a->entry)
+        fail(a);
+}
+
+void arrival_clear(struct arrival *a)
+{
+    DIR *hidden = a->hidden ? opendir(a->hidden) : NULL;
+
+    if (a->content)
+        fclose(a->content);
+    if (hidden) {
+        for (const struct dirent *file; (file = readdir(hidden)) != NULL;)
+            unlinkat(dirfd(hidden), file->d_name, 0);
+        closedir(hidden);
+        rmdir(a->hidden);
+    }
+    json_decref(a->entry);
+    arena_free(&a->arena);
+    *a = (struct arrival){.folder = a->folder, .json = a->json, .shows_envelope = a->shows_envelope};
+    arena_init(&a->arena, LIMIT_ENVELOPE_ARENA);
+}
+
+/* ---- showing --------------------------------------------------------------------------------- */
+
+static void put_text(struct arrival *a, const struct ipm_source *content)
+{
+    const unsigned what = (entry_is_report(a->entry) ? IPM_SHOW_HEADINGS : IPM_SHOW_ALL) | (a->json || a->folder ? 0 : IPM_SHOW_AS_MAIL);
+    struct buf text;
+
+    buf_init(&text, LIMIT_ENVELOPE);
+    if (ipm_show_source(content, what, TEXT_MAX, clock_wall_ms(), &text)) {
+        buf_reset(&text);
+        buf_printf(&text, "(%s, %llu octets)\n", x4_json_text_or(a->entry, "content-type-text", "a content that cannot be read"), (unsigned long long)content->len);
+    }
+    json_object_set_new(a->entry, "text", json_string(buf_cstr(&text)));
+    buf_free(&text);
+}
+
+static void show(struct arrival *a, struct ipm_source content)
+{
+    struct slice beginning;
+
+    if (ipm_source_run(&content, 0, content.len < HEADING_MAX ? content.len : HEADING_MAX, &a->arena, &content) || ipm_source_load(&content, HEADING_MAX, &a->arena, &beginning))
+        beginning = SLICE_LIT("");
+    printf("%-*s%lld\n", ENTRY_LABEL_WIDTH, "Entry:", x4_json_int(a->entry, "number"));
+    show_entry(a->entry, beginning, a->shows_envelope);
+}
+
+static void tell_kept(const json_t *entry)
+{
+    const char *folder = x4_json_text_or(entry, "folder", "?"), *subject = x4_json_text(entry, "subject");
+    const char *verb = x4_json_flag(entry, "repeated") ? "was already" : "is";
+    const json_t *result;
+    char person[PERSON_MAX];
+    bool has_failure = false;
+    size_t i;
+
+    json_array_foreach(json_object_get(entry, "results"), i, result)
+        has_failure |= !x4_json_flag(result, "delivered");
+    person_text(x4_json_text(entry, "originator"), person);
+    if (entry_is_report(entry))
+        print_line(stdout, "A %sdelivery report %s in %s", has_failure ? "non-" : "", verb, folder);
+    else if (subject)
+        print_line(stdout, "\"%s\" from %s %s in %s", subject, person, verb, folder);
+    else
+        print_line(stdout, "A message from %s %s in %s", person, verb, folder);
+}
+
+/* ---- keeping --------------------------------------------------------------------------------- */
+
+static bool write_octets(struct arrival *a, const char *name, struct slice octets)
+{
+    const struct ipm_source source = ipm_source_of(&octets);
+
+    return durable_write(path_in(a, a->hidden, name), &source, 0666);
+}
+
+/* The number in front keeps a sender's names apart from each other and from ours. */
+static bool write_part(struct arrival *a, const struct ipm_opened_part *part, size_t i, json_t *files)
+{
+    const char *own = ipm_file_name(part, i, &a->arena);
+    const char *name = own ? arena_printf(&a->arena, "%zu-%s", i + 1, own) : NULL;
+    struct ipm_source octets;
+
+    if (!name || ipm_extract(part, IPM_EXTRACT_USUAL, &a->arena, &octets))
+        return true; /* It is in the content, and must not hold up the mail behind it. */
+    if (!durable_write(path_in(a, a->hidden, name), &octets, 0666)) {
+        if (errno != ENAMETOOLONG && errno != EINVAL && errno != EILSEQ)
+            return false;
+        name = arena_printf(&a->arena, "%zu-part", i + 1);
+        if (!durable_write(path_in(a, a->hidden, name), &octets, 0666))
+            return false;
+    }
+    json_array_append_new(files, json_string(name));
+    return true;
+}
+
+static bool write_files(struct arrival *a, const struct ipm_opened *opened)
+{
+    json_t *files = json_array();
+    bool is_written = write_octets(a, ENVELOPE, a->envelope) && fsync(fileno(a->content)) == 0;
+    struct buf text;
+
+    for (size_t i = 0; is_written && i < opened->part_count && i < FILES_MAX; i++)
+        is_written = write_part(a, &opened->parts[i], i, files);
+    json_object_set_new(a->entry, "files", files);
+    buf_init(&text, LIMIT_ENVELOPE_ARENA);
+    json_dump_callback(a->entry, x4_json_append, &text, JSON_INDENT(2));
+    buf_u8(&text, '\n');
+    is_written = is_written && !text.error && write_octets(a, "message.json", buf_view(&text));
+    buf_free(&text);
+    return is_written && durable_flush_folder(a->hidden);
+}
+
+static bool has_same_file(struct arrival *a, const char *folder, const char *name)
+{
+    FILE *ours = fopen(path_in(a, a->hidden, name), "rbe"), *theirs = fopen(path_in(a, folder, name), "rbe");
+    uint8_t our_block[BLOCK], their_block[BLOCK];
+    bool is_same = ours && theirs;
+
+    for (size_t len = BLOCK; is_same && len == BLOCK;) {
+        len = fread(our_block, 1, BLOCK, ours);
+        is_same = fread(their_block, 1, BLOCK, theirs) == len && !ferror(ours) && memcmp(our_block, their_block, len) == 0;
+    }
+    if (ours)
+        fclose(ours);
+    if (theirs)
+        fclose(theirs);
+    return is_same;
+}
+
+/* The identifier comes from a stranger, so only harmless characters of it are used. */
+static void make_stem(const json_t *entry, char stem[STEM_MAX])
+{
+    const bool is_report = entry_is_report(entry);
+    const char *id = x4_json_text_or(entry, is_report ? "subject-mts-id" : "mts-id", "");
+
+    snprintf(stem, STEM_MAX, "%s-%.*s", is_report ? "report" : "message", SLICE_ARG(mts_identifier_local_text(slice_str(id))));
+    for (; *stem; stem++) {
+        if (!isalnum((unsigned char)*stem) && !strchr(".-", *stem))
+            *stem = '_';
+    }
+}
+
+/* A server repeats a delivery whose answer it has not got. That is recognised by all its octets,
+ * because different messages may have the same identifier. */
+static bool give_name(struct arrival *a)
+{
+    char stem[STEM_MAX];
+
+    make_stem(a->entry, stem);
+    for (unsigned n = 1;; n++) {
+        const char *path = path_in(a, a->folder, n == 1 ? stem : arena_printf(&a->arena, "%s+%u", stem, n));
+
+        if (rename(a->hidden, path) == 0)
+            a->hidden = NULL;
+        else if (errno != ENOTEMPTY && errno != EEXIST && errno != ENOTDIR)
+            return false;
+        else if (!has_same_file(a, path, ENVELOPE) || !has_same_file(a, path, CONTENT))
+            continue;
+        json_object_set_new(a->entry, "folder", ua_text(slice_str(path)));
+        json_object_set_new(a->entry, "repeated", json_boolean(a->hidden));
+        return durable_flush_folder(a->folder);
+    }
+}
+
+bool arrival_finish(struct arrival *a)
+{
+    struct ipm_source content;
+    struct ipm_opened opened;
+    struct arena parts; /* A content may fill this one, and must still be kept. */
+    bool is_kept;
+
+    if (!begin(a) || fflush(a->content) != 0 || !file_source(a->content, &content))
+        return fail(a);
+    arena_init(&parts, LIMIT_ENVELOPE_ARENA);
+    if (ipm_open(&content, &parts, &opened))
+        opened = (struct ipm_opened){.heading = NULL};
+    json_object_set_new(a->entry, "content-length", json_integer((json_int_t)content.len));
+    json_object_set_new(a->entry, "subject", ua_text(slice_str(opened.subject)));
+    if (content.len)
+        put_text(a, &content);
+    is_kept = !a->folder || (write_files(a, &opened) && give_name(a)) || fail(a);
+    arena_free(&parts);
+    if (!is_kept)
+        return false;
+    if (a->json)
+        print_json_line(a->entry);
+    else if (a->folder)
+        tell_kept(a->entry);
+    else
+        show(a, content);
+    fflush(stdout);
+    return true;
+}

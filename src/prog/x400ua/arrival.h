@@ -1,0 +1,31 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* A message or report on its way from the server to the screen or into a folder. Its content goes to
+ * a file as it comes. If it is to be kept, that file is in a hidden folder, which gets the other
+ * files, is flushed, and only then gets its name. So a folder with a name is complete.
+ *
+ * After a failure these print why, and return false until arrival_clear(). */
+#pragma once
+
+#include "agent/agent.h"
+
+#include <jansson.h>
+
+struct arrival {
+    const char *folder; /* NULL: it is only shown */
+    bool json, shows_envelope;
+    struct arena arena;
+    char *hidden; /* the folder that is being filled, or NULL */
+    FILE *content; /* NULL: nothing has come yet */
+    struct slice envelope;
+    json_t *entry; /* its description; NULL: the envelope has not come */
+    bool has_failed;
+};
+
+/* Prepares one whose first three members are set, and checks that its folder can be written. */
+bool arrival_prepare(struct arrival *a);
+bool arrival_put(struct arrival *a, struct slice content);
+void arrival_set_envelope(struct arrival *a, const struct agent_object *object);
+/* Shows it, or keeps it and says so. True: whatever was to be kept is on disk. */
+bool arrival_finish(struct arrival *a);
+/* Removes what has not been kept, and frees all memory. The next one may follow. */
+void arrival_clear(struct arrival *a);

@@ -1,0 +1,131 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* Turns delivery envelopes and the attributes of entries into JSON. */
+#include "prog/x400ua/describe.h"
+
+#include "clock/clock.h"
+#include "ipm/open/part.h"
+#include "mts/content_type.h"
+#include "ua/envelope_json.h"
+#include "ua/json_text.h"
+
+enum { WORDS = 3 };
+static const char *const priorities[WORDS] = {"normal", "non-urgent", "urgent"};
+static const char *const kinds[WORDS] = {"message", "report", "returned-content"};
+static const char *const statuses[WORDS] = {"new", "listed", "fetched"};
+
+static json_t *word_for(int64_t value, const char *const words[WORDS])
+{
+    return json_string(value >= 0 && value < WORDS ? words[value] : "unknown");
+}
+
+json_t *describe_identifier(const struct mts_identifier *identifier)
+{
+    struct buf text;
+
+    buf_init(&text, LIMIT_ORADDR_TEXT);
+    mts_identifier_print(identifier, &text);
+    return ua_take_text(&text);
+}
+
+/* A value of NULL leaves its member out, here and below. */
+static void put_content(json_t *out, const struct mts_content_type *type, struct slice identifier)
+{
+    struct buf text;
+
+    json_object_set_new(out, "content-identifier", ua_text(identifier));
+    if (!type->which)
+        return;
+    buf_init(&text, LIMIT_EVENT_TEXT);
+    if (mts_content_type_describe(type, &text))
+        json_object_set_new(out, "content-type-text", ua_text(buf_view(&text)));
+    buf_reset(&text);
+    mts_content_type_print(type, &text);
+    json_object_set_new(out, "content-type", ua_take_text(&text));
+}
+
+static void put_message(json_t *out, const struct p3_message_delivery *message, struct arena *arena)
+{
+    const struct ipm_delivery_fields *f = &message->fields;
+    const struct mts_content_type type = {.which = f->content_type.which, .built_in = f->content_type.built_in, .extended = f->content_type.extended};
+    const int64_t now = clock_wall_ms();
+    json_t *others = json_array();
+
+    json_object_set_new(out, "mts-id", describe_identifier(&message->identifier));
+    json_object_set_new(out, "originator", ua_address(&f->originator));
+    json_object_set_new(out, "this-recipient", json_pack("{s:o, s:o*, s:o*}", "address", ua_address(&f->this_recipient), "intended", ua_address(f->originally_intended), "redirections", ua_redirections(&f->extensions, now)));
+    for (size_t i = 0; i < f->other_recipients.count; i++)
+        json_array_append_new(others, ua_address(BER_ITEM(f->other_recipients, struct or_name, i)));
+    json_object_set_new(out, "other-recipients", others);
+    json_object_set_new(out, "priority", word_for(f->priority, priorities));
+    json_object_set_new(out, "submitted-ms", ua_time(f->submission_time, now));
+    json_object_set_new(out, "delivered-ms", ua_time(message->time, now));
+    put_content(out, &type, f->content_identifier);
+    ua_put_lists(out, &f->extensions, false, arena, now);
+}
+
+static void put_report(json_t *out, const struct mts_report_content *report, struct arena *arena)
+{
+    const int64_t now = clock_wall_ms();
+    json_t *results = json_array();
+
+    for (size_t i = 0; i < report->recipients.count; i++) {
+        const struct mts_reported_recipient *r = BER_ITEM(report->recipients, struct mts_reported_recipient, i);
+        json_t *result = ua_reported(r, ua_text(r->supplementary), now);
+
+        json_object_del(result, "number"); /* Only MTAs are told it. */
+        json_array_append_new(results, result);
+    }
+    json_object_set_new(out, "subject-mts-id", describe_identifier(&report->subject));
+    json_object_set_new(out, "results", results);
+    put_content(out, &report->content_type, report->content_identifier);
+    ua_put_lists(out, &report->extensions, true, arena, now);
+}
+
+json_t *describe_object(const struct agent_object *object)
+{
+    json_t *out = json_pack("{s:s}", "kind", object->report ? "report" : "message");
+    struct arena arena;
+
+    arena_init(&arena, LIMIT_ENVELOPE_ARENA);
+    if (object->report)
+        put_report(out, object->report, &arena);
+    else
+        put_message(out, object->message, &arena);
+    arena_free(&arena);
+    return out;
+}
+
+const enum ms_attribute_id listed_attributes[LISTED_ATTRIBUTES] = {
+    MS_ATTR_ENTRY_TYPE, MS_ATTR_RETRIEVAL_STATUS, MS_ATTR_CREATION_TIME, MS_ATTR_PRIORITY, MS_ATTR_CONTENT_LENGTH, MS_ATTR_ORIGINATOR_NAME, MS_ATTR_MESSAGE_IDENTIFIER, MS_ATTR_SUBJECT_SUBMISSION_IDENTIFIER, MS_ATTR_SUBJECT};
+
+json_t *describe_listed(const struct ms_entry_information *entry)
+{
+    json_t *out = json_pack("{s:I}", "number", (json_int_t)entry->number);
+    struct mts_identifier identifier;
+    struct or_name name;
+    struct arena arena;
+    struct slice text;
+    int64_t value;
+
+    arena_init(&arena, LIMIT_ENVELOPE_ARENA);
+    if (agent_attribute(entry, MS_ATTR_ENTRY_TYPE, &arena, &value))
+        json_object_set_new(out, "kind", word_for(value, kinds));
+    if (agent_attribute(entry, MS_ATTR_RETRIEVAL_STATUS, &arena, &value))
+        json_object_set_new(out, "status", word_for(value, statuses));
+    if (agent_attribute(entry, MS_ATTR_CREATION_TIME, &arena, &text))
+        json_object_set_new(out, "delivered-ms", ua_time(text, clock_wall_ms()));
+    if (agent_attribute(entry, MS_ATTR_PRIORITY, &arena, &value))
+        json_object_set_new(out, "priority", word_for(value, priorities));
+    if (agent_attribute(entry, MS_ATTR_CONTENT_LENGTH, &arena, &value))
+        json_object_set_new(out, "content-length", json_integer(value));
+    if (agent_attribute(entry, MS_ATTR_ORIGINATOR_NAME, &arena, &name))
+        json_object_set_new(out, "originator", ua_address(&name));
+    if (agent_attribute(entry, MS_ATTR_MESSAGE_IDENTIFIER, &arena, &identifier))
+        json_object_set_new(out, "mts-id", describe_identifier(&identifier));
+    if (agent_attribute(entry, MS_ATTR_SUBJECT_SUBMISSION_IDENTIFIER, &arena, &identifier))
+        json_object_set_new(out, "subject-mts-id", describe_identifier(&identifier));
+    if (agent_attribute(entry, MS_ATTR_SUBJECT, &arena, &text))
+        json_object_set_new(out, "subject", ua_text(ipm_text(text, CHARSET_T61, &arena)));
+    arena_free(&arena);
+    return out;
+}

@@ -1,0 +1,87 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* Writing with fsync(). */
+#include "prog/x400ua/durable.h"
+
+#include <errno.h>
+#include <fcntl.h>
+#include <libgen.h>
+#include <limits.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <sys/stat.h>
+#include <unistd.h>
+
+enum { BLOCK = 64 * 1024 };
+
+static const char *parent_of(const char *path, char room[PATH_MAX])
+{
+    snprintf(room, PATH_MAX, "%s", path);
+    return dirname(room);
+}
+
+static bool flush_and_close(int fd, bool is_written)
+{
+    const bool is_flushed = is_written && fsync(fd) == 0;
+
+    return close(fd) == 0 && is_flushed;
+}
+
+bool durable_flush_folder(const char *path)
+{
+    const int fd = open(path, O_RDONLY | O_DIRECTORY | O_CLOEXEC);
+
+    return fd >= 0 && flush_and_close(fd, true);
+}
+
+bool durable_make_folder(const char *path, mode_t mode)
+{
+    char room[PATH_MAX];
+    const char *parent = parent_of(path, room);
+
+    if (access(path, F_OK) == 0)
+        return true;
+    return errno == ENOENT && strcmp(parent, path) != 0 && durable_make_folder(parent, mode) && (mkdir(path, mode) == 0 || errno == EEXIST) && durable_flush_folder(parent);
+}
+
+static bool copy_to(int fd, const struct ipm_source *octets)
+{
+    uint8_t block[BLOCK];
+
+    for (uint64_t at = 0; at < octets->len;) {
+        const size_t len = octets->len - at < BLOCK ? (size_t)(octets->len - at) : BLOCK;
+        ssize_t written;
+
+        errno = EIO;
+        if (ipm_source_read(octets, at, block, len))
+            return false;
+        written = write(fd, block, len);
+        if (written <= 0)
+            return false;
+        at += (uint64_t)written;
+    }
+    return true;
+}
+
+bool durable_write(const char *path, const struct ipm_source *octets, mode_t mode)
+{
+    const int fd = open(path, O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC, mode);
+
+    return fd >= 0 && flush_and_close(fd, copy_to(fd, octets));
+}
+
+bool durable_replace(const char *path, struct slice octets)
+{
+    const struct ipm_source source = ipm_source_of(&octets);
+    char room[PATH_MAX], fresh[PATH_MAX];
+    const char *parent = parent_of(path, room);
+    int fd;
+
+    snprintf(fresh, sizeof(fresh), "%s.XXXXXX", path);
+    fd = durable_make_folder(parent, 0700) ? mkostemp(fresh, O_CLOEXEC) : -1;
+    if (fd < 0)
+        return false;
+    if (flush_and_close(fd, copy_to(fd, &source)) && rename(fresh, path) == 0)
+        return durable_flush_folder(parent);
+    unlink(fresh);
+    return false;
+}

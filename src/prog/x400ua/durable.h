@@ -1,0 +1,16 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* Makes files and folders so that they survive a power failure. After false, errno says why. */
+#pragma once
+
+#include "ipm/source/source.h"
+
+#include <sys/types.h>
+
+/* Makes the folder and those above it, unless they exist. */
+bool durable_make_folder(const char *path, mode_t mode);
+/* Flushes the names in a folder. */
+bool durable_flush_folder(const char *path);
+/* Writes a file that must not exist yet. Its folder still has to be flushed. */
+bool durable_write(const char *path, const struct ipm_source *octets, mode_t mode);
+/* Makes or replaces, in one step, a file that only its owner can read. */
+bool durable_replace(const char *path, struct slice octets);

@@ -1,0 +1,135 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* The commands and options of x400ua, and its start and end. See x400ua(1). */
+#include "prog/x400ua/x400ua.h"
+
+#include "cli/mail/option_rows.h"
+#include "terminal/terminal.h"
+
+const char program_name[] = "x400ua";
+
+enum { GROUP_ACCOUNT = 1, GROUP_SENDING, GROUP_P7, GROUP_P3 };
+static const char *const headings[] = {
+    [GROUP_ACCOUNT] = "Your account",
+    [GROUP_SENDING] = "Sending",
+    [GROUP_P7] = "Mail that stays in the message store (P7)",
+    [GROUP_P3] = "Mail that is handed over (P3)",
+    NULL,
+};
+
+/* clang-format off */
+static const struct option_spec global_options[] = {
+    {"profile", "NAME", "profile, or its file (X400UA_PROFILE, or default)"},
+    PROFILE_SETTINGS,
+    {"json", NULL, "print one JSON object per line"},
+    {"help", NULL, "show this help, or that of the command"},
+    {"version", NULL, "the version"},
+    {NULL},
+};
+
+static const struct command commands[] = {
+    {"setup", "", cmd_setup, "Try a server, and keep the options as a profile",
+     "x400ua setup --server mta.example.org:3001 --user 'S=ann; P=ACME; A= ; C=GB'",
+     {{"save-password", NULL, "keep the password too, in a file that only you can read"}},
+     .group = GROUP_ACCOUNT},
+    {"status", "", cmd_status, "Whether the server accepts you, and what waits there",
+     "x400ua status"},
+    {"password", "", cmd_password, "Change your password",
+     "x400ua password"},
+    {"send", "", cmd_send, "Compose a message and submit it",
+     "x400ua send --to 'S=Dupont; P=BISTRO; A= ; C=FR' --subject Order --attach order.edi",
+     {ENVELOPE_OPTIONS, MESSAGE_OPTIONS},
+     .group = GROUP_SENDING},
+    {"probe", "", cmd_probe, "Test whether a message could be delivered",
+     "x400ua probe --to bob --length 1000000",
+     {ENVELOPE_OPTIONS, PROBE_OPTIONS}},
+    {"cancel", "MTS-ID", cmd_cancel, "Take back a message that was sent with --deferred",
+     "x400ua cancel '[/PRMD=ACME/ADMD= /C=GB/;LONDON.7]'"},
+    {"list", "", cmd_list, "The entries, oldest first",
+     "x400ua list --new",
+     {{"new", NULL, "only those that have not been fetched"},
+      {"after", "N", "only those with a higher number"},
+      {"limit", "N", "at most N"}},
+     .group = GROUP_P7},
+    {"fetch", "[NUMBER...]", cmd_fetch, "Show entries, or save them",
+     "x400ua fetch --all --into inbox --delete",
+     {{"new", NULL, "all that have not been fetched"},
+      {"all", NULL, "all entries"},
+      {"into", "FOLDER", "save each there, with a file for each body part"},
+      {"delete", NULL, "delete each once it is on disk; needs --into"},
+      {"envelope", NULL, "show the whole envelope"}}},
+    {"delete", "NUMBER...", cmd_delete, "Delete entries",
+     "x400ua delete 7 8"},
+    {"wait", "", cmd_wait, "Wait until there is an entry that has not been fetched",
+     "x400ua wait && x400ua fetch --new",
+     {{"wait", "N", "give up after N seconds"}}},
+    {"receive", "FOLDER", cmd_receive, "Take what the MTA delivers, and save it",
+     "x400ua receive inbox --follow",
+     {{"follow", NULL, "go on until a signal comes"},
+      {"count", "N", "end after N messages and reports"},
+      {"wait", "N", "end when nothing has come for N seconds (2 without the other two)"}},
+     .group = GROUP_P3},
+    {NULL},
+};
+
+static const struct program x400ua = {commands, global_options, headings,
+    "  $ x400ua setup --server mta.example.org:3001 --user 'S=ann; P=ACME; A= ; C=GB'\n"
+    "  $ x400ua send --to bob --subject Lunch --text Noon?\n"
+    "  $ x400ua fetch --new\n"};
+/* clang-format on */
+
+void print_json_line(const json_t *object)
+{
+    json_dumpf(object, stdout, JSON_COMPACT);
+    putchar('\n');
+}
+
+void answer(const struct ctl *ctl, json_t *object, const char *format, ...)
+{
+    char sentence[2 * LIMIT_ORADDR_TEXT];
+    va_list values;
+
+    va_start(values, format);
+    vsnprintf(sentence, sizeof(sentence), format, values);
+    va_end(values);
+    if (ctl->json)
+        print_json_line(object);
+    else
+        print_line(stdout, "%s", sentence);
+    fflush(stdout);
+    json_decref(object);
+}
+
+int64_t wait_option_ms(const struct ctl *ctl, int64_t otherwise)
+{
+    const int64_t seconds = args_int(&ctl->args, "wait", -1);
+
+    return seconds < 0 ? otherwise : 1000 * (seconds < INT32_MAX ? seconds : INT32_MAX);
+}
+
+int main(int argc, char **argv)
+{
+    static struct ctl ctl; /* its table of arguments is large */
+    int status;
+
+    terminal_guard();
+    if (!args_parse(&ctl.args, &x400ua, argc, argv))
+        return EXIT_USAGE;
+    if (!ctl.args.command)
+        return EXIT_DONE;
+    ctl.json = args_option(&ctl.args, "json") != NULL;
+    if (ctl.json)
+        terminal_expect_json();
+    else
+        output_expect_people();
+    arena_init(&ctl.arena, LIMIT_ENVELOPE_ARENA);
+    ctl.session.profile = &ctl.profile;
+    status = profile_load(&ctl.profile, &ctl.args, &ctl.arena);
+    if (status == EXIT_DONE)
+        status = ctl.args.command->run(&ctl);
+    session_close(&ctl.session);
+    profile_free(&ctl.profile);
+    arena_free(&ctl.arena);
+    if ((fflush(stdout) != 0 || ferror(stdout)) && status == EXIT_DONE)
+        status = complain(EXIT_REFUSED, "writing to standard output failed");
+    return status;
+}

@@ -1,0 +1,7 @@
+x400ua = executable('x400ua',
+  ['account.c', 'arrival.c', 'describe.c', 'durable.c', 'main.c', 'profile.c', 'receive.c',
+   'retrieve.c', 'session.c', 'submit.c'],
+  include_directories: src_inc,
+  c_args: [seldom_run],
+  dependencies: [dep_lib_cli, dep_lib_agent],
+  install: true)

@@ -1,0 +1,227 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* Finds, reads, checks and writes the profile, and gets the password. */
+#include "prog/x400ua/profile.h"
+
+#include "conf/document/document.h"
+#include "conf/schema/values.h"
+#include "prog/x400ua/durable.h"
+
+#include <errno.h>
+#include <stdlib.h>
+#include <unistd.h>
+
+enum { ISO_TSAP_PORT = 102, TIMEOUT_MAX_S = 86400 };
+
+static const struct option_spec settings[] = {PROFILE_SETTINGS, {NULL}};
+
+static const char *variable(const char *name, const char *otherwise)
+{
+    const char *value = getenv(name);
+
+    return value && *value ? value : otherwise;
+}
+
+/* A profile must mean the same in every working directory. */
+static const char *absolute(const char *path, struct arena *arena)
+{
+    char here[PATH_MAX];
+
+    return *path == '/' || !getcwd(here, sizeof(here)) ? path : arena_printf(arena, "%s/%s", here, path);
+}
+
+static const char *path_of(const char *name, struct arena *arena)
+{
+    const char *folder = variable("XDG_CONFIG_HOME", NULL);
+
+    if (strpbrk(name, "/."))
+        return absolute(name, arena);
+    return arena_printf(arena, "%s%s/x400ua/%s.yaml", folder ? folder : variable("HOME", ""), folder ? "" : "/.config", name);
+}
+
+/* ---- settings -------------------------------------------------------------------------------- */
+
+static int take_key(struct profile *p, const char *key, const json_t *value)
+{
+    const struct option_spec *spec = settings;
+    char *text = json_is_string(value) ? arena_str(p->arena, slice_str(json_string_value(value))) : NULL;
+
+    while (spec->name && strcmp(spec->name, key) != 0)
+        spec++;
+    if (!spec->name)
+        return complain(EXIT_CONFIG, "%s: there is no setting '%s'; see x400ua(1)", p->path, key);
+    if (!text || !value_check_option(spec, text))
+        return complain(EXIT_CONFIG, "%s: %s has no valid value", p->path, key);
+    json_object_set_new(p->settings, key, json_string(text));
+    return EXIT_DONE;
+}
+
+static int take_file(struct profile *p)
+{
+    struct conf_document document = {NULL, NULL};
+    struct conf_errors errors;
+    int status = EXIT_DONE;
+    const char *key;
+    json_t *value;
+
+    if (access(p->path, F_OK) != 0 && errno == ENOENT)
+        return EXIT_DONE;
+    conf_errors_init(&errors, p->path);
+    if (conf_document_load(p->path, &document, &errors) || !json_is_object(document.root)) {
+        conf_errors_print(&errors);
+        status = complain(EXIT_CONFIG, "%s cannot be read as a profile", p->path);
+    }
+    json_object_foreach(document.root, key, value)
+    {
+        if (status == EXIT_DONE)
+            status = take_key(p, key, value);
+    }
+    conf_document_free(&document);
+    conf_errors_free(&errors);
+    return status;
+}
+
+static bool is_overridden(const struct profile *p, const struct args *args, const char *name)
+{
+    return args_option(args, name) && !x4_json_text_is(p->settings, name, args_option(args, name));
+}
+
+static int take_options(struct profile *p, const struct args *args)
+{
+    /* Another server must neither be told the profile's password, nor inherit its lack of TLS. */
+    if (is_overridden(p, args, "server") && x4_json_text_is(p->settings, "tls", "off"))
+        json_object_del(p->settings, "tls");
+    if (is_overridden(p, args, "server") || is_overridden(p, args, "user") || args_option(args, "save-password") || getenv("X400UA_PASSWORD"))
+        json_object_del(p->settings, "password-file");
+    for (const struct option_spec *spec = settings; spec->name; spec++) {
+        const char *value = args_option(args, spec->name);
+        const bool is_file = strcmp(spec->argument, "FILE") == 0;
+
+        if (value && !*value)
+            json_object_del(p->settings, spec->name);
+        else if (value && json_object_set_new(p->settings, spec->name, json_string(is_file ? absolute(value, p->arena) : value)))
+            return complain(EXIT_USAGE, "--%s: not valid UTF-8", spec->name);
+    }
+    return EXIT_DONE;
+}
+
+/* ---- what follows from them ------------------------------------------------------------------ */
+
+/* 0: it is not a number up to max. */
+static long long number_up_to(const char *text, long long max)
+{
+    const long long number = value_is_id(text) ? strtoll(text, NULL, 10) : 0;
+
+    return number <= max ? number : 0;
+}
+
+/* An IPv6 address has colons of its own, so it needs brackets if a port follows. */
+static bool read_server(struct profile *p)
+{
+    const char *colon = strrchr(p->server, ':');
+    const bool has_port = colon && (colon == strchr(p->server, ':') || colon[-1] == ']');
+    const struct slice host = has_port ? slice_make(p->server, (size_t)(colon - p->server)) : slice_str(p->server);
+
+    p->host = arena_str(p->arena, slice_trim(host, "[]"));
+    p->port = has_port ? (uint16_t)number_up_to(colon + 1, UINT16_MAX) : ISO_TSAP_PORT;
+    return (p->host && *p->host && p->port) || complain(false, "server: '%s' is not HOST or HOST:PORT", p->server);
+}
+
+static bool read_selector(struct profile *p, const char *name, int max, struct slice *out)
+{
+    const char *text = x4_json_text(p->settings, name);
+    uint8_t octets[CONF_SELECTOR_MAX];
+    const int len = text ? conf_selector_parse(text, octets) : 0;
+
+    if (len < 0 || len > max)
+        return complain(false, "%s: '%s' is not up to %d characters of ASCII, or 0x and as many pairs of hex digits", name, text, max);
+    if (len > 0)
+        *out = arena_dup(p->arena, slice_make(octets, (size_t)len));
+    return true;
+}
+
+static int derive(struct profile *p)
+{
+    p->server = x4_json_text(p->settings, "server");
+    p->address = x4_json_text(p->settings, "user");
+    p->protocol = x4_json_text_is(p->settings, "protocol", "p3") ? AGENT_P3 : AGENT_P7;
+    p->timeout_ms = 1000 * (uint32_t)number_up_to(x4_json_text_or(p->settings, "timeout", "120"), TIMEOUT_MAX_S);
+    if (!p->server || !p->address)
+        return complain(EXIT_CONFIG, "no %s is given, here or in %s; begin with x400ua setup --server HOST:PORT --user ADDRESS", p->server ? "user" : "server", p->path);
+    if (or_name_check(slice_str(p->address), p->arena, &p->user, NULL))
+        return complain(EXIT_CONFIG, "user: '%s' is not a whole O/R address, such as 'G=Ann; S=Smith; P=ACME; A= ; C=GB'", p->address);
+    if (!p->timeout_ms)
+        return complain(EXIT_CONFIG, "timeout: must be 1 to %d seconds", TIMEOUT_MAX_S);
+    if (!read_server(p) || !read_selector(p, "t-selector", LIMIT_TSEL, &p->called.tsel) || !read_selector(p, "s-selector", LIMIT_SSEL, &p->called.ssel) || !read_selector(p, "p-selector", LIMIT_PSEL, &p->called.psel))
+        return EXIT_CONFIG;
+    return EXIT_DONE;
+}
+
+int profile_load(struct profile *p, const struct args *args, struct arena *arena)
+{
+    const char *name = args_option(args, "profile");
+    int status;
+
+    p->arena = arena;
+    p->settings = json_object();
+    p->path = path_of(name ? name : variable("X400UA_PROFILE", "default"), arena);
+    p->saved_password = p->path ? arena_printf(arena, "%s.password", p->path) : NULL;
+    if (!p->settings || !p->saved_password)
+        return complain(EXIT_TEMPORARY, "out of memory");
+    status = take_file(p);
+    if (status == EXIT_DONE)
+        status = take_options(p, args);
+    return status == EXIT_DONE ? derive(p) : status;
+}
+
+void profile_free(struct profile *p)
+{
+    json_decref(p->settings);
+    explicit_bzero(p->password, sizeof(p->password));
+}
+
+/* ---- the password, and saving ---------------------------------------------------------------- */
+
+int profile_read_password(struct profile *p)
+{
+    const char *file = x4_json_text(p->settings, "password-file"), *given = getenv("X400UA_PASSWORD");
+    struct buf text = {.p = NULL};
+
+    if (file) {
+        if (!read_file(file, &text)) {
+            buf_free(&text);
+            return EXIT_CONFIG;
+        }
+        snprintf(p->password, sizeof(p->password), "%.*s", SLICE_ARG(buf_view(&text)));
+        p->password[strcspn(p->password, "\r\n")] = '\0';
+        buf_wipe(&text);
+    } else if (given) {
+        snprintf(p->password, sizeof(p->password), "%s", given);
+    } else if (!ask_password("Password:", p->password)) {
+        return complain(EXIT_CONFIG, "no password; use --password-file, X400UA_PASSWORD, or x400ua setup --save-password");
+    }
+    if (strlen(p->password) > MTS_UB_PASSWORD)
+        return complain(EXIT_CONFIG, "a password has at most %d octets", MTS_UB_PASSWORD);
+    return EXIT_DONE;
+}
+
+static int save(const char *path, const char *text)
+{
+    if (text && durable_replace(path, slice_str(text)))
+        return EXIT_DONE;
+    return complain(EXIT_CONFIG, "%s cannot be written: %s", path, strerror(errno));
+}
+
+int profile_save(struct profile *p)
+{
+    char *text = conf_yaml_print(p->settings);
+    const int status = save(p->path, text);
+
+    free(text);
+    return status;
+}
+
+int profile_save_password(struct profile *p, const char *password)
+{
+    json_object_set_new(p->settings, "password-file", json_string(p->saved_password));
+    return save(p->saved_password, password);
+}

@@ -1,0 +1,48 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* A profile says which server to call, how, and as whom. It is a YAML file whose keys are the names
+ * of options, and an option on the command line takes the place of its key. */
+#pragma once
+
+#include "agent/agent.h"
+#include "cli/options/options.h"
+
+/* clang-format off */
+#define PROFILE_SETTINGS \
+    {"server", "HOST[:PORT]", "the MTA or message store (port 102)"}, \
+    {"user", "ADDRESS", "your O/R address"}, \
+    {"password-file", "FILE", "has the password; else X400UA_PASSWORD, or it is asked for"}, \
+    {"protocol", "PROTOCOL", "p7 (default) or p3, where both can do it", "p3|p7"}, \
+    {"t-selector", "SELECTOR", "the server's transport selector: text, or 0x and hex digits"}, \
+    {"s-selector", "SELECTOR", "its session selector"}, \
+    {"p-selector", "SELECTOR", "its presentation selector"}, \
+    {"tls", "MODE", "required (default, except on loopback) or off", "required|off"}, \
+    {"trust-anchors", "FILE", "authorities for the server's certificate (the system's)"}, \
+    {"pinned-certificates", "FILE", "accept only these certificates"}, \
+    {"certificate-name", "TEXT", "the name that the certificate must have (HOST)"}, \
+    {"timeout", "N", "seconds to wait for a server that makes no progress (120)"}
+/* clang-format on */
+
+struct profile {
+    const char *path;
+    const char *saved_password; /* the path at which "setup --save-password" keeps it */
+    json_t *settings; /* of strings */
+    struct arena *arena;
+
+    /* These follow from the settings. */
+    const char *server, *host;
+    uint16_t port;
+    const char *address;
+    struct or_name user;
+    enum agent_protocol protocol;
+    struct stack_selectors called;
+    uint32_t timeout_ms;
+
+    char password[ANSWER_SIZE]; /* after profile_read_password() */
+};
+
+/* All these return an exit status. */
+int profile_load(struct profile *p, const struct args *args, struct arena *arena);
+int profile_read_password(struct profile *p);
+int profile_save(struct profile *p);
+int profile_save_password(struct profile *p, const char *password);
+void profile_free(struct profile *p);

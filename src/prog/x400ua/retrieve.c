@@ -1,0 +1,294 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* The commands for a message store (P7): list, fetch, delete and wait. */
+#include "prog/x400ua/x400ua.h"
+
+#include "clock/clock.h"
+#include "mts/identifier_text.h"
+#include "prog/x400ua/describe.h"
+
+#include <stdlib.h>
+
+enum {
+    PAGE = 250, /* entries of one list operation */
+    ALERT_IDENTIFIER = 400, /* Other user agents of the mailbox keep theirs, which is 1 by default. */
+    POLL_MS = 2000, /* of a store without alerts */
+    RECHECK_MS = 30000, /* with alerts, whose registration another x400ua may have taken back */
+};
+
+/* ---- going through entries ------------------------------------------------------------------- */
+
+struct page {
+    json_t *entries;
+    int64_t next; /* the lowest number that has not been seen */
+    bool has_more;
+};
+
+/* Each page must get further than the last, whatever a store answers. */
+static void take_page(void *ctx, const struct agent_answer *outcome)
+{
+    const struct ms_list_result *result = outcome->result;
+    struct page *page = ctx;
+    const int64_t from = page->next;
+
+    for (size_t i = 0; i < result->entries.count; i++) {
+        const struct ms_entry_information *entry = BER_ITEM(result->entries, struct ms_entry_information, i);
+
+        if (entry->number < from || entry->number > MS_UB_MESSAGES)
+            continue;
+        json_array_append_new(page->entries, describe_listed(entry));
+        if (entry->number >= page->next)
+            page->next = entry->number + 1;
+    }
+    page->has_more = page->next > from && (result->next.present || result->entries.count >= PAGE);
+}
+
+typedef int visit_fn(struct ctl *ctl, const json_t *entry, void *ctx);
+
+/* Visits the entries that the options select, with so many of listed_attributes. */
+static int visit_selected(struct ctl *ctl, size_t attributes, visit_fn *visit, void *ctx)
+{
+    struct session *s = &ctl->session;
+    struct page page = {json_array(), args_int(&ctl->args, "after", 0) + 1, true};
+    int64_t left = args_int(&ctl->args, "limit", INT64_MAX);
+    int status = session_open(s, AGENT_P7);
+
+    while (status == EXIT_DONE && page.has_more && left > 0 && page.next <= MS_UB_MESSAGES) {
+        const struct agent_selection selection = {args_option(&ctl->args, "new") ? AGENT_UNFETCHED : AGENT_ANY, page.next, left < PAGE ? left : PAGE};
+
+        json_array_clear(page.entries);
+        status = session_await(s, agent_list(s->agent, &selection, listed_attributes, attributes), take_page, &page);
+        if (s->error_code == MS_ATTRIBUTE_ERROR && attributes == LISTED_ATTRIBUTES) {
+            attributes--;
+            status = EXIT_DONE;
+        } else if (status != EXIT_DONE) {
+            complain(0, "the entries cannot be listed: %s", s->failure);
+        }
+        for (size_t i = 0; status == EXIT_DONE && left > 0 && i < json_array_size(page.entries); i++, left--)
+            status = visit(ctl, json_array_get(page.entries, i), ctx);
+    }
+    json_decref(page.entries);
+    return status;
+}
+
+/* The same for those whose numbers are the words of the command. */
+static int visit_named(struct ctl *ctl, visit_fn *visit, void *ctx)
+{
+    const struct args *args = &ctl->args;
+    int status;
+
+    for (size_t i = 0; i < args->word_count; i++) {
+        if (!value_is_id(args->word[i]) || strtoll(args->word[i], NULL, 10) > MS_UB_MESSAGES)
+            return complain(EXIT_USAGE, "'%s' is not the number of an entry, as list shows it", args->word[i]);
+    }
+    status = session_open(&ctl->session, AGENT_P7);
+    for (size_t i = 0; status == EXIT_DONE && i < args->word_count; i++) {
+        json_t *entry = json_pack("{s:I}", "number", strtoll(args->word[i], NULL, 10));
+
+        status = entry ? visit(ctl, entry, ctx) : complain(EXIT_TEMPORARY, "out of memory");
+        json_decref(entry);
+    }
+    return status;
+}
+
+static const char *nothing_selected(const struct ctl *ctl)
+{
+    return args_option(&ctl->args, "new") ? "There is nothing new." : "There are no entries.";
+}
+
+/* ---- list ------------------------------------------------------------------------------------ */
+
+static int list_entry(struct ctl *ctl, const json_t *entry, void *table)
+{
+    const struct slice reported = slice_str(x4_json_text_or(entry, "subject-mts-id", "?"));
+    char report[ANSWER_SIZE];
+
+    if (ctl->json) {
+        print_json_line(entry);
+        return EXIT_DONE;
+    }
+    snprintf(report, sizeof(report), "(report on %.*s)", SLICE_ARG(mts_identifier_local_text(reported)));
+    table_add_member(table, entry, "number");
+    table_add_member(table, entry, "status");
+    table_add_time(table, entry, "delivered-ms");
+    table_add_member(table, entry, "content-length");
+    table_add_person(table, entry, "originator");
+    table_add(table, entry_is_report(entry) ? report : x4_json_text(entry, "subject"));
+    return EXIT_DONE;
+}
+
+int cmd_list(struct ctl *ctl)
+{
+    struct table table;
+    int status;
+
+    table_begin(&table, ">NUMBER|=STATUS|=ARRIVED|>SIZE|FROM|SUBJECT");
+    status = visit_selected(ctl, LISTED_ATTRIBUTES, list_entry, &table);
+    table_end(&table, status == EXIT_DONE && !ctl->json ? nothing_selected(ctl) : NULL);
+    return status;
+}
+
+/* ---- delete and fetch ------------------------------------------------------------------------ */
+
+static int delete_entry(struct ctl *ctl, const json_t *entry, void *ctx)
+{
+    struct session *s = &ctl->session;
+    const json_int_t number = x4_json_int(entry, "number");
+    const int status = session_await(s, agent_delete(s->agent, number), NULL, NULL);
+
+    (void)ctx;
+    if (status != EXIT_DONE)
+        return complain(status, "entry %lld cannot be deleted: %s", number, s->failure);
+    answer(ctl, json_pack("{s:I}", "deleted", number), "Entry %lld is deleted.", number);
+    return EXIT_DONE;
+}
+
+int cmd_delete(struct ctl *ctl)
+{
+    return visit_named(ctl, delete_entry, NULL);
+}
+
+struct fetching {
+    struct arrival arrival;
+    int64_t returned; /* the child entry that has a report's returned content; 0: none */
+    int64_t count;
+    bool has_skipped; /* an entry that the store would not give */
+};
+
+static void take_fetched(void *ctx, const struct agent_answer *outcome)
+{
+    const struct ms_fetch_result *result = outcome->result;
+    struct fetching *f = ctx;
+
+    if (!outcome->object)
+        return;
+    arrival_set_envelope(&f->arrival, outcome->object);
+    if (outcome->object->report && !outcome->object->content_len)
+        agent_attribute(result->entry, MS_ATTR_CHILD_SEQUENCE_NUMBERS, &f->arrival.arena, &f->returned);
+}
+
+static int download(struct ctl *ctl, json_int_t number, struct fetching *f)
+{
+    struct session *s = &ctl->session;
+    int status;
+
+    arrival_clear(&f->arrival);
+    f->returned = 0;
+    s->arrival = &f->arrival;
+    status = session_await(s, agent_fetch(s->agent, number), take_fetched, f);
+    if (status == EXIT_DONE && f->returned)
+        status = session_await(s, agent_fetch(s->agent, f->returned), NULL, NULL);
+    s->arrival = NULL;
+    if (status != EXIT_DONE)
+        return complain(status, "entry %lld cannot be fetched: %s", number, s->failure);
+    if (!f->arrival.entry)
+        return complain(EXIT_REFUSED, "entry %lld has not come as a whole message or report", number);
+    json_object_set_new(f->arrival.entry, "number", json_integer(number));
+    return EXIT_DONE;
+}
+
+static int fetch_entry(struct ctl *ctl, const json_t *entry, void *ctx)
+{
+    const json_int_t number = x4_json_int(entry, "number");
+    struct session *s = &ctl->session;
+    struct fetching *f = ctx;
+    int status = download(ctl, number, f);
+
+    f->has_skipped |= status == EXIT_REFUSED;
+    if (status != EXIT_DONE) /* One bad entry must not hold up those behind it. */
+        return status == EXIT_REFUSED ? EXIT_DONE : status;
+    if (f->count++ && !ctl->json && !f->arrival.folder)
+        putchar('\n');
+    if (!arrival_finish(&f->arrival))
+        return EXIT_TEMPORARY;
+    if (ferror(stdout)) /* Nobody would see the next ones, which would count as fetched. */
+        return complain(EXIT_REFUSED, "writing to standard output failed");
+    if (!args_option(&ctl->args, "delete"))
+        return EXIT_DONE;
+    status = session_await(s, agent_delete(s->agent, number), NULL, NULL);
+    if (status == EXIT_DONE || s->error_code == MS_SEQUENCE_NUMBER_ERROR)
+        return EXIT_DONE;
+    return complain(status, "entry %lld is saved, but cannot be deleted: %s", number, s->failure);
+}
+
+int cmd_fetch(struct ctl *ctl)
+{
+    const struct args *args = &ctl->args;
+    struct fetching f = {.arrival = {.folder = args_option(args, "into"), .json = ctl->json, .shows_envelope = args_option(args, "envelope")}};
+    int status;
+
+    if ((args->word_count > 0) + !!args_option(args, "new") + !!args_option(args, "all") != 1)
+        return complain(EXIT_USAGE, "give either numbers of entries, or --new, or --all");
+    if (args_option(args, "delete") && !f.arrival.folder)
+        return complain(EXIT_USAGE, "--delete needs --into, because attachments are not shown");
+    if (!arrival_prepare(&f.arrival))
+        return EXIT_USAGE;
+    status = args->word_count ? visit_named(ctl, fetch_entry, &f) : visit_selected(ctl, 1, fetch_entry, &f);
+    arrival_clear(&f.arrival);
+    if (status == EXIT_DONE && f.has_skipped)
+        return EXIT_REFUSED;
+    if (status == EXIT_DONE && !f.count && !ctl->json)
+        puts(nothing_selected(ctl));
+    return status;
+}
+
+/* ---- wait ------------------------------------------------------------------------------------ */
+
+static void take_count(void *count, const struct agent_answer *outcome)
+{
+    *(int64_t *)count = ((const struct ms_summarize_result *)outcome->result)->count;
+}
+
+int count_entries(struct ctl *ctl, enum agent_status status, int64_t *count)
+{
+    struct session *s = &ctl->session;
+    const struct agent_selection selection = {.status = status};
+    const int outcome = session_await(s, agent_summarize(s->agent, &selection), take_count, count);
+
+    return outcome == EXIT_DONE ? outcome : complain(outcome, "the entries cannot be counted: %s", s->failure);
+}
+
+static bool set_alert(struct session *s, bool is_wanted)
+{
+    return session_await(s, agent_register_alert(s->agent, ALERT_IDENTIFIER, is_wanted), NULL, NULL) == EXIT_DONE;
+}
+
+/* It counts after it has registered, so that no entry can slip in between the two. */
+static int await_entries(struct ctl *ctl, int64_t *count)
+{
+    struct session *s = &ctl->session;
+    const int64_t deadline = clock_ms() + wait_option_ms(ctl, INT64_MAX / 2);
+    const bool has_alerts = set_alert(s, true);
+    const int64_t pause = has_alerts ? RECHECK_MS : POLL_MS;
+    int status;
+
+    while ((status = count_entries(ctl, AGENT_UNFETCHED, count)) == EXIT_DONE && *count <= 0) {
+        const int64_t left = deadline - clock_ms();
+
+        if (left <= 0 || s->is_interrupted)
+            break;
+        session_idle(s, left < pause ? left : pause);
+    }
+    if (has_alerts)
+        set_alert(s, false);
+    return status;
+}
+
+int cmd_wait(struct ctl *ctl)
+{
+    int status = session_open(&ctl->session, AGENT_P7);
+    int64_t count = 0;
+    json_t *out;
+
+    if (status == EXIT_DONE)
+        status = count_entries(ctl, AGENT_UNFETCHED, &count);
+    if (status == EXIT_DONE && count <= 0)
+        status = await_entries(ctl, &count);
+    if (status != EXIT_DONE)
+        return status;
+    out = json_pack("{s:I}", "waiting", (json_int_t)count);
+    if (count > 0)
+        answer(ctl, out, "%lld entr%s waiting to be fetched.", (long long)count, count == 1 ? "y is" : "ies are");
+    else
+        answer(ctl, out, "Nothing has come.");
+    return count > 0 ? EXIT_DONE : EXIT_NOTHING;
+}
