@@ -88,9 +88,9 @@ struct column {
     void (*cell)(struct table *table, const json_t *object, const char *name);
 };
 void show_list(const json_t *list, const struct column *columns, const char *empty);
-/* Prints the table and frees it. If there are no rows, it prints the text empty instead. On a
- * terminal a row that is too long takes two lines, and its texts are cut; a pipe or file gets
- * everything. */
+/* Prints the table and frees it. If there are no rows, it prints the text empty instead, unless
+ * that is NULL. On a terminal a row that is too long takes two lines, and its texts are cut; a pipe
+ * or file gets everything. */
 void table_end(struct table *table, const char *empty);
 /* Prints a text and ends the line, of which indent columns are already used. On a terminal it is
  * broken at blanks, and further lines get the same indent. */

@@ -381,7 +381,7 @@ void table_end(struct table *table, const char *empty)
 {
     if (table->count > table->columns)
         print_rows(table);
-    else
+    else if (empty)
         printf("%s\n", empty);
     for (size_t i = 0; i < table->count; i++)
         free(table->cell[i]);

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* One association with the MTA under test, in either direction. */
+/* One association with the MTA under test, in either direction of P1, or as a user who submits. */
 #include "prog/x400load/load.h"
 
 #include "base/error.h"
@@ -7,18 +7,35 @@
 
 #include <stdlib.h>
 
-enum { CHECKPOINT_KIB = 32, TIMEOUT_MS = 120000 };
+enum { CHECKPOINT_KIB = 32 };
 
 /* ---- sending --------------------------------------------------------------------------------- */
 
+/* An agent reads in order, so the copy knows the offset. */
+static int read_copy(void *copy, uint64_t offset, void *to, size_t len, size_t *got)
+{
+    (void)offset;
+    *got = message_copy_read(copy, to, len);
+    return X4_OK;
+}
+
 void assoc_transfer(struct assoc *a)
 {
+    const struct ipm_source copy = {read_copy, &a->copy, a->copy.message->apdu_len};
     struct load *load = a->load;
 
     a->transfer_us = run_monotonic_us();
     a->sending = true;
-    if (stack_transfer(a->line.stack, a->copy.message->apdu_len, load->io->ops->now(load->io)))
+    if (a->agent && agent_submit(a->agent, SLICE_LIT(""), &copy))
+        agent_abort(a->agent, "an association accepts no submission");
+    if (!a->agent && stack_transfer(a->line.stack, copy.len, load->io->ops->now(load->io)))
         run_fail(load, "an association accepts no transfer");
+}
+
+void assoc_wake(struct assoc *a)
+{
+    if (!a->agent)
+        link_wake(&a->line);
 }
 
 static void send_segment(struct assoc *a, size_t want)
@@ -40,11 +57,13 @@ static void on_sent(struct assoc *a)
 
 void assoc_close(struct assoc *a)
 {
-    if (a->open)
+    if (a->agent)
+        agent_release(a->agent);
+    else if (a->open)
         stack_close(a->line.stack, a->load->io->ops->now(a->load->io));
     else
         link_end(&a->line);
-    link_wake(&a->line);
+    assoc_wake(a);
 }
 
 /* ---- receiving ------------------------------------------------------------------------------- */
@@ -125,6 +144,7 @@ void assoc_free(struct assoc *a)
     list_remove(&a->link);
     list_remove(&a->ready);
     link_free(&a->line);
+    agent_free(&a->agent);
     on_receive_dropped(a);
     message_copy_free(&a->copy);
     free(a);
@@ -153,8 +173,8 @@ static struct stack_params stack_params(struct load *load, bool initiator)
         .max_tpdu = LIMIT_TPDU_DEFAULT,
         .checkpoint_kib = CHECKPOINT_KIB,
         .window = LIMIT_WINDOW,
-        .open_timeout_ms = TIMEOUT_MS,
-        .answer_timeout_ms = TIMEOUT_MS,
+        .open_timeout_ms = LOAD_TIMEOUT_MS,
+        .answer_timeout_ms = LOAD_TIMEOUT_MS,
         .connection_number = load->run + load->connections++,
         .user_reference = settings->name,
         .utctime = "700101000000Z",
@@ -176,6 +196,48 @@ static const struct link_user link_user = {
     .closed = on_closed,
     .ended = on_ended,
 };
+
+/* ---- as a user ------------------------------------------------------------------------------- */
+
+static void on_bound(void *ctx)
+{
+    struct assoc *a = ctx;
+
+    a->open = true;
+    run_opened(a->load, a);
+}
+
+static void on_answered(void *ctx, const struct agent_answer *answer)
+{
+    struct assoc *a = ctx;
+
+    if (!answer->failure)
+        on_sent(a);
+    else if (answer->is_temporary) /* It is sent again, like one whose association was lost. */
+        agent_abort(a->agent, answer->failure);
+    else
+        run_fail(a->load, answer->failure);
+}
+
+static void on_unbound(void *ctx, enum agent_end end, const char *text)
+{
+    (void)end;
+    on_trouble(ctx, text);
+    assoc_free(ctx);
+}
+
+static int call_as_user(struct assoc *a)
+{
+    static const struct agent_user user = {
+        .bound = on_bound, .answered = on_answered, .ended = on_unbound};
+    const struct load *load = a->load;
+    const struct agent_params params =
+        user_params(load, load->settings->protocol, &load->settings->to, &load->originator);
+
+    return agent_open(load->io, &params, &user, a, &a->agent);
+}
+
+/* ---- opening --------------------------------------------------------------------------------- */
 
 static struct assoc *assoc_new(struct load *load, bool caller)
 {
@@ -200,10 +262,12 @@ int assoc_call(struct load *load)
     const struct load_settings *settings = load->settings;
     const struct io_connect_params params = {.remote = settings->to,
                                              .local = settings->has_from ? &settings->from : NULL,
-                                             .timeout_ms = TIMEOUT_MS};
+                                             .timeout_ms = LOAD_TIMEOUT_MS};
     struct assoc *a = assoc_new(load, true);
 
-    return a ? link_connect(&a->line, &params) : X4_ENOMEM;
+    if (!a)
+        return X4_ENOMEM;
+    return settings->protocol == LOAD_P1 ? link_connect(&a->line, &params) : call_as_user(a);
 }
 
 void assoc_incoming(void *ctx, struct io_conn *conn, const struct io_addr *remote,

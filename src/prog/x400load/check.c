@@ -94,14 +94,19 @@ static void mark_report(const struct mts_report *report, unsigned recipients, st
     }
 }
 
-/* The identifier in the envelope is the one that went with this text. */
-static bool belongs(const struct check *c, const struct mts_envelope *env)
+/* Is the text whole, and is one of the envelope's identifiers the one that went with it? */
+static bool is_unchanged(const struct check *c, struct slice local_id, struct slice content_id)
 {
+    char expected[STAMP_CONTENT_ID_LEN];
     uint32_t run;
     uint64_t number;
 
-    return stamp_local_id_parse(env->identifier.local, &run, &number) && run == c->stamp.run &&
-           number == c->stamp.number;
+    if (c->damaged || c->offset != c->stamp.text_len)
+        return false;
+    if (stamp_local_id_parse(local_id, &run, &number))
+        return run == c->stamp.run && number == c->stamp.number;
+    stamp_content_id(c->stamp.run, c->stamp.number, expected);
+    return slice_eq(content_id, slice_make(expected, sizeof(expected)));
 }
 
 static const struct stamp *judge(const struct check *c, const struct mts_apdu *apdu,
@@ -119,7 +124,7 @@ static const struct stamp *judge(const struct check *c, const struct mts_apdu *a
     }
     a->transfers++;
     mark_message(c, env, a);
-    if (c->damaged || c->offset != c->stamp.text_len || !belongs(c, env)) {
+    if (!is_unchanged(c, env->identifier.local, env->content_identifier)) {
         a->damaged++;
         return NULL;
     }
@@ -165,4 +170,27 @@ const struct stamp *check_end(struct check *c, unsigned recipients, struct arriv
 void check_drop(struct check *c)
 {
     p1_in_free(&c->in);
+}
+
+/* ---- what a user is given -------------------------------------------------------------------- */
+
+void check_put_content(struct check *c, struct slice octets)
+{
+    take_content(c, octets);
+}
+
+const struct stamp *check_delivered(const struct check *c,
+                                    const struct p3_message_delivery *message, unsigned recipient,
+                                    struct arrivals *a)
+{
+    if (!message || !c->stamped || recipient > c->stamp.recipients) {
+        a->foreign++;
+        return NULL;
+    }
+    a->transfers++;
+    ledger_mark(&a->messages, c->stamp.run, c->stamp.number * c->stamp.recipients + recipient - 1);
+    if (is_unchanged(c, message->identifier.local, message->fields.content_identifier))
+        return &c->stamp;
+    a->damaged++;
+    return NULL;
 }

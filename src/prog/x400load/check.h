@@ -4,6 +4,7 @@
 #pragma once
 
 #include "p1/p1_in.h"
+#include "p3/delivery.h"
 #include "prog/x400load/ledger.h"
 #include "prog/x400load/stamp.h"
 
@@ -40,3 +41,11 @@ void check_put(struct check *c, struct slice octets);
 const struct stamp *check_end(struct check *c, unsigned recipients, struct arrivals *a);
 /* Forgets one that was not ended. */
 void check_drop(struct check *c);
+
+/* A user gets content and envelope apart, so these two take the place of check_put() and
+ * check_end(), and nothing has to be dropped. message is NULL for a report, and recipient counts
+ * from 1. */
+void check_put_content(struct check *c, struct slice octets);
+const struct stamp *check_delivered(const struct check *c,
+                                    const struct p3_message_delivery *message, unsigned recipient,
+                                    struct arrivals *a);

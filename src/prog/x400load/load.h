@@ -3,6 +3,7 @@
  * prog/x400load. */
 #pragma once
 
+#include "agent/agent.h"
 #include "base/limits.h"
 #include "base/list.h"
 #include "io/io_uv.h"
@@ -15,13 +16,18 @@ enum {
     LOAD_FAILURE_TEXT = 256,
     LOAD_SEGMENT = 256 * 1024, /* the most that is handed over at once */
     LOAD_BIND_MAX = 512,
+    LOAD_TIMEOUT_MS = 120000,
+    LOAD_AGAIN_MS = 200,
+    LOAD_CALLS_AT_ONCE = 16, /* MTAs limit the connections that are not bound yet */
 };
 
 enum load_priority { LOAD_NORMAL, LOAD_NON_URGENT, LOAD_URGENT, LOAD_MIXED };
+enum load_protocol { LOAD_P1, LOAD_P3, LOAD_P7 };
 
 struct load_settings {
     bool sends;
     bool listens;
+    bool takes; /* binds as each recipient */
     bool has_from;
     bool json;
     struct io_addr to;     /* the MTA under test */
@@ -42,7 +48,18 @@ struct load_settings {
     const char *recipient;
     unsigned wait_s; /* without progress: give up */
     unsigned hold_s; /* associations stay open so long after the last message */
+
+    enum load_protocol protocol, take_protocol;
+    struct io_addr take;
+    char user_password[LIMIT_PASSWORD + 1];
+    const char *certificate; /* the file with the one that users expect; NULL: no TLS */
+    unsigned poll_ms;
 };
+
+static inline bool load_receives(const struct load_settings *s)
+{
+    return s->listens || s->takes;
+}
 
 struct load {
     const struct load_settings *settings;
@@ -80,6 +97,16 @@ struct load {
     bool failed;
     char failure[LOAD_FAILURE_TEXT];
     uint8_t segment[LOAD_SEGMENT];
+
+    struct arena users; /* their names, and the takers */
+    struct or_name originator;
+    struct tls_bundle *certificate;
+    struct tls_expected expected;
+    struct taker *takers;                 /* one for each recipient */
+    unsigned takers_called, takers_bound; /* for the first time */
+    unsigned takers_there;
+    bool releasing_takers;
+    struct latency polled; /* from a summarize to its result */
 };
 
 /* ---- options.c ------------------------------------------------------------------------------- */
@@ -118,7 +145,8 @@ struct assoc {
     struct load *load;
     struct list link;
     struct list ready;
-    struct link line;
+    struct link line;    /* of P1 */
+    struct agent *agent; /* of P3 and P7 */
     bool caller;
     bool open;
     bool lost;    /* and run_lost() knows */
@@ -134,15 +162,31 @@ int assoc_call(struct load *load);
 /* io_listen_params.on_incoming; ctx is the load. */
 void assoc_incoming(void *ctx, struct io_conn *conn, const struct io_addr *remote,
                     const struct io_addr *local);
-/* Starts the transfer of the copy; link_wake() follows if it is not in an event. */
+/* Starts the transfer of the copy; assoc_wake() follows if it is not in an event. */
 void assoc_transfer(struct assoc *s);
+void assoc_wake(struct assoc *s);
 /* An orderly release, once nothing is in transfer. */
 void assoc_close(struct assoc *s);
 void assoc_free(struct assoc *s);
 
+/* ---- user.c ---------------------------------------------------------------------------------- */
+
+/* Reads the originator's name and the server's certificate. */
+int users_prepare(struct load *load, struct buf *why);
+struct agent_params user_params(const struct load *load, enum load_protocol protocol,
+                                const struct io_addr *at, const struct or_name *name);
+
+/* ---- taker.c --------------------------------------------------------------------------------- */
+
+int takers_start(struct load *load, struct buf *why);
+/* Stops the event loop when all have unbound. */
+void takers_release(struct load *load);
+void takers_free(struct load *load);
+
 /* ---- result.c -------------------------------------------------------------------------------- */
 
 void result_listening(const struct load *load, const struct io_addr *at);
+void result_bound(const struct load *load);
 void result_opened(const struct load *load);
 /* All is acknowledged, and the associations stay open for a while. */
 void result_holding(const struct load *load);

@@ -4,6 +4,7 @@
 #include "base/error.h"
 #include "base/limits.h"
 #include "p1/p1_out.h"
+#include "p3/submission.h"
 
 #include <stdio.h>
 
@@ -88,34 +89,34 @@ struct builder {
     struct mts_submit_recipient *recipients;
     uint32_t *all; /* indices of all recipients */
     char local_id[STAMP_LOCAL_ID_LEN];
+    char content_id[STAMP_CONTENT_ID_LEN];
 };
 
-static int parse_name(struct builder *b, const char *text, struct or_name *out, struct buf *why)
+static int parse_name(struct arena *arena, const char *text, struct or_name *out, struct buf *why)
 {
-    char *kept = arena_alloc(&b->arena, strlen(text) + 1);
+    char *kept = arena_alloc(arena, strlen(text) + 1);
     int error;
 
     if (!kept)
         return X4_ENOMEM;
     memcpy(kept, text, strlen(text));
-    error = or_name_check(slice_str(kept), &b->arena, out, why);
+    error = or_name_check(slice_str(kept), arena, out, why);
     if (error)
         buf_printf(why, " in the address '%s'", text);
     return error;
 }
 
-/* The address of recipient n, counted from 1. */
-static int parse_recipient(struct builder *b, unsigned n, struct or_name *out, struct buf *why)
+int message_name(const char *pattern, unsigned n, struct arena *arena, struct or_name *out,
+                 struct buf *why)
 {
     char text[LIMIT_ORADDR_TEXT];
-    const char *pattern = b->params->recipient;
     const char *mark = strchr(pattern, '#');
 
     if (mark)
         snprintf(text, sizeof(text), "%.*s%u%s", (int)(mark - pattern), pattern, n, mark + 1);
     else
         snprintf(text, sizeof(text), "%s", pattern);
-    return parse_name(b, text, out, why);
+    return parse_name(arena, text, out, why);
 }
 
 static int make_recipients(struct builder *b, struct buf *why)
@@ -129,7 +130,7 @@ static int make_recipients(struct builder *b, struct buf *why)
     if (!names || !b->recipients || !b->all)
         return X4_ENOMEM;
     for (unsigned i = 0; i < count && !error; i++) {
-        error = parse_recipient(b, i + 1, &names[i], why);
+        error = message_name(b->params->recipient, i + 1, &b->arena, &names[i], why);
         b->recipients[i] =
             (struct mts_submit_recipient){.name = &names[i], .report = b->params->reports};
         b->all[i] = i;
@@ -139,7 +140,7 @@ static int make_recipients(struct builder *b, struct buf *why)
 
 static int make_names(struct builder *b, struct buf *why)
 {
-    int error = parse_name(b, b->params->originator, &b->originator, why);
+    int error = parse_name(&b->arena, b->params->originator, &b->originator, why);
     const struct or_standard_attributes *at = &b->originator.address.standard;
 
     if (error)
@@ -149,10 +150,21 @@ static int make_names(struct builder *b, struct buf *why)
                                   .admd = at->administration_domain_name,
                                   .prmd = at->private_domain_name};
     stamp_local_id(b->params->run, 0, b->local_id);
+    stamp_content_id(b->params->run, 0, b->content_id);
     return make_recipients(b, why);
 }
 
-static int put_envelope(const struct builder *b, uint64_t content_len, struct buf *out)
+static int put_submission(struct builder *b, struct slice stored, uint64_t content_len,
+                          struct buf *out)
+{
+    struct mts_apdu apdu;
+    const int error = mts_apdu_decode(stored, &b->arena, &apdu, NULL);
+
+    apdu.message.envelope.content_identifier = slice_make(b->content_id, STAMP_CONTENT_ID_LEN);
+    return error ? error : p3_submission_prefix(&apdu.message.envelope, content_len, out);
+}
+
+static int put_envelope(struct builder *b, uint64_t content_len, struct buf *out)
 {
     static const uint8_t ia5_text[] = {0x20}; /* bit 2 */
     const struct mts_eits eits = {
@@ -184,7 +196,9 @@ static int put_envelope(const struct builder *b, uint64_t content_len, struct bu
 
     buf_init(&stored, STORED_MAX);
     error = mts_submit(&submission, &stored);
-    if (!error)
+    if (!error && b->params->is_submission)
+        error = put_submission(b, buf_view(&stored), content_len, out);
+    else if (!error)
         error = p1_out_prefix(buf_view(&stored), content_len, &relay, out);
     buf_free(&stored);
     return error;
@@ -193,18 +207,19 @@ static int put_envelope(const struct builder *b, uint64_t content_len, struct bu
 /* ---- the whole ------------------------------------------------------------------------------- */
 
 /* Where the identifiers stand that each copy has another number in. */
-static int find_marks(struct message *m, struct slice local_id)
+static int find_marks(struct message *m, struct slice local_id, struct slice content_id)
 {
     struct slice head = buf_view(&m->head);
     size_t from = 0;
 
     for (unsigned i = 0; i < MESSAGE_MARKS; i++) {
-        const uint8_t *at = slice_find(slice_from(head, from), local_id);
+        const struct slice mark = i == 0 && m->is_submission ? content_id : local_id;
+        const uint8_t *at = slice_find(slice_from(head, from), mark);
 
         if (!at)
             return X4_ENOTFOUND;
         m->local_id_at[i] = (size_t)(at - head.p);
-        from = m->local_id_at[i] + local_id.len;
+        from = m->local_id_at[i] + mark.len;
     }
     return X4_OK;
 }
@@ -229,7 +244,7 @@ static int build(struct builder *b, struct message *m, struct buf *why)
     buf_free(&heading);
     m->text_len = l.text;
     m->content_len = l.content;
-    return error ? error : find_marks(m, local_id);
+    return error ? error : find_marks(m, local_id, slice_make(b->content_id, STAMP_CONTENT_ID_LEN));
 }
 
 int message_build(const struct message_params *params, struct message *out, struct buf *why)
@@ -237,7 +252,9 @@ int message_build(const struct message_params *params, struct message *out, stru
     struct builder b = {.params = params};
     int error;
 
-    *out = (struct message){.run = params->run, .recipients = params->recipients};
+    *out = (struct message){.run = params->run,
+                            .recipients = params->recipients,
+                            .is_submission = params->is_submission};
     buf_init(&out->head, LIMIT_ENVELOPE);
     arena_init(&b.arena, LIMIT_ENVELOPE_ARENA);
     error = build(&b, out, why);
@@ -283,7 +300,9 @@ int message_copy_begin(struct message_copy *copy, const struct message *message,
     if (copy->head.error)
         return copy->head.error;
     head = copy->head.p;
-    for (unsigned i = 0; i < MESSAGE_MARKS; i++)
+    if (message->is_submission)
+        stamp_content_id(message->run, number, (char *)head + message->local_id_at[0]);
+    for (unsigned i = message->is_submission ? 1 : 0; i < MESSAGE_MARKS; i++)
         stamp_local_id(message->run, number, (char *)head + message->local_id_at[i]);
     stamp_print(&stamp, (char *)head + copy->head.len - STAMP_LEN);
     return X4_OK;

@@ -9,7 +9,7 @@
 
 enum {
     MESSAGE_PRIORITIES = 3,
-    MESSAGE_MARKS = 2, /* MTS-identifier and IPM identifier */
+    MESSAGE_MARKS = 2, /* the identifiers in envelope and heading */
 };
 
 struct message_params {
@@ -21,11 +21,13 @@ struct message_params {
     enum mts_originator_report_request reports;
     uint64_t size; /* octets of content; raised to the smallest possible */
     uint32_t run;
-    int64_t now_ms; /* wall clock: the time of submission that the envelope tells */
+    int64_t now_ms;     /* wall clock: the time of submission that the envelope tells */
+    bool is_submission; /* the argument of message-submission takes the place of the APDU */
 };
 
 struct message {
     struct buf head; /* the APDU up to and with the stamp */
+    bool is_submission;
     size_t local_id_at[MESSAGE_MARKS];
     uint32_t run;
     unsigned recipients;
@@ -33,6 +35,10 @@ struct message {
     uint64_t content_len;
     uint64_t apdu_len;
 };
+
+/* Reads an address in which "#" stands for n. The name lies in the arena. */
+int message_name(const char *pattern, unsigned n, struct arena *arena, struct or_name *out,
+                 struct buf *why);
 
 /* Errors: X4_ESYNTAX (an address; why says what), those of mts_submit() and p1_out_prefix(). */
 int message_build(const struct message_params *params, struct message *out, struct buf *why);

@@ -25,12 +25,19 @@ enum {
 static const char usage_text[] =
     "usage: x400load [options] --to ADDRESS:PORT [--listen ADDRESS:PORT]\n"
     "       x400load [options] --listen ADDRESS:PORT\n"
+    "       x400load [options] [--to ADDRESS:PORT] --take-p3|--take-p7 ADDRESS:PORT\n"
     "\n"
-    "Sends messages to an X.400 MTA over P1, receives what it relays, and measures throughput,\n"
-    "latency, and whether each message arrived exactly once and unchanged.\n"
+    "Sends messages to an X.400 MTA, receives what it relays or delivers, and measures\n"
+    "throughput, latency, and whether each message arrived exactly once and unchanged.\n"
     "\n"
     "  -t, --to ADDRESS:PORT      send to the MTA that listens there\n"
     "  -l, --listen ADDRESS:PORT  receive messages and reports there; port 0: any free one\n"
+    "      --protocol P           of --to: p1 (the default), or p3 or p7 as the originator\n"
+    "      --take-p3 ADDRESS:PORT bind there as each recipient, and take the deliveries\n"
+    "      --take-p7 ADDRESS:PORT likewise, but poll, fetch and delete\n"
+    "      --poll MILLISECONDS    between the polls of one recipient (2000)\n"
+    "      --user-password TEXT   password of all users (empty)\n"
+    "      --certificate FILE     users call with TLS, and expect this certificate\n"
     "  -f, --from ADDRESS         local address to connect from\n"
     "  -n, --name NAME            our MTA name (LOAD)\n"
     "  -w, --password TEXT        password of both binds (empty)\n"
@@ -63,11 +70,23 @@ enum {
     OPTION_WAIT,
     OPTION_HOLD,
     OPTION_VERSION,
+    OPTION_PROTOCOL,
+    OPTION_TAKE_P3,
+    OPTION_TAKE_P7,
+    OPTION_POLL,
+    OPTION_USER_PASSWORD,
+    OPTION_CERTIFICATE,
 };
 
 static const struct option long_options[] = {
     {"to", required_argument, NULL, 't'},
     {"listen", required_argument, NULL, 'l'},
+    {"protocol", required_argument, NULL, OPTION_PROTOCOL},
+    {"take-p3", required_argument, NULL, OPTION_TAKE_P3},
+    {"take-p7", required_argument, NULL, OPTION_TAKE_P7},
+    {"poll", required_argument, NULL, OPTION_POLL},
+    {"user-password", required_argument, NULL, OPTION_USER_PASSWORD},
+    {"certificate", required_argument, NULL, OPTION_CERTIFICATE},
     {"from", required_argument, NULL, 'f'},
     {"name", required_argument, NULL, 'n'},
     {"password", required_argument, NULL, 'w'},
@@ -170,6 +189,16 @@ static bool set_mode(const char *text, enum stack_mode *out)
     return fine;
 }
 
+static bool set_protocol(const char *text, enum load_protocol *out)
+{
+    static const char *const words[] = {[LOAD_P1] = "p1", [LOAD_P3] = "p3", [LOAD_P7] = "p7", NULL};
+    unsigned at;
+    bool fine = set_choice(text, words, &at);
+
+    *out = (enum load_protocol)at;
+    return fine;
+}
+
 static bool set_priority(const char *text, enum load_priority *out)
 {
     static const char *const words[] = {[LOAD_NORMAL] = "normal",
@@ -228,6 +257,7 @@ static bool set_load(struct load_settings *s, int option, const char *value)
     case OPTION_PRIORITY: return set_priority(value, &s->priority);
     case OPTION_REPORTS: return set_reports(value, &s->reports);
     case OPTION_WAIT: return set_unsigned(value, 1, SECONDS_MAX, &s->wait_s);
+    case OPTION_POLL: return set_unsigned(value, 1, SECONDS_MAX * 1000, &s->poll_ms);
     case OPTION_HOLD: return set_unsigned(value, 0, SECONDS_MAX, &s->hold_s);
     default: return false;
     }
@@ -252,6 +282,14 @@ static bool set_option(struct load_settings *s, int option, char *value)
     switch (option) {
     case 't': s->sends = true; return set_endpoint(value, &s->to);
     case 'l': s->listens = true; return set_endpoint(value, &s->listen);
+    case OPTION_TAKE_P3:
+    case OPTION_TAKE_P7:
+        s->takes = true;
+        s->take_protocol = option == OPTION_TAKE_P3 ? LOAD_P3 : LOAD_P7;
+        return set_endpoint(value, &s->take);
+    case OPTION_PROTOCOL: return set_protocol(value, &s->protocol);
+    case OPTION_USER_PASSWORD: return take_password(value, s->user_password);
+    case OPTION_CERTIFICATE: s->certificate = value; return true;
     case 'f': s->has_from = true; return io_addr_parse(value, 0, &s->from) == 0;
     case 'n': s->name = value; return true;
     case 'w': return take_password(value, s->password);
@@ -278,10 +316,14 @@ static int check(const struct load_settings *s, bool words_left)
     const struct slice name = slice_str(s->name), password = slice_str(s->password);
     const char *wrong = NULL;
 
-    if (words_left || (!s->sends && !s->listens))
-        wrong = "give --to, --listen or both, and options only";
-    else if (s->sends && s->messages > 0 && !s->recipient)
+    if (words_left || (!s->sends && !load_receives(s)))
+        wrong = "give --to, --listen, --take-p3 or --take-p7, and options only";
+    else if ((s->takes || (s->sends && s->messages > 0)) && !s->recipient)
         wrong = "--recipient is missing";
+    else if (s->takes && s->recipients > 1 && !strchr(s->recipient, '#'))
+        wrong = "--recipient needs a #, so that each recipient has a mailbox of its own";
+    else if (strlen(s->user_password) > MTS_UB_PASSWORD)
+        wrong = "--user-password must have at most 62 octets";
     else if (s->messages * s->recipients > LEDGER_MAX)
         wrong = "too many messages times recipients";
     else if (!ber_is_within(&ber_type_mta_name, &name))
@@ -304,6 +346,7 @@ int options_parse(int argc, char **argv, struct load_settings *out)
                                   .messages = 1,
                                   .size = 1024,
                                   .recipients = 1,
+                                  .poll_ms = 2000,
                                   .wait_s = 30};
     while ((option = getopt_long(argc, argv, "t:l:f:n:w:c:m:s:r:O:R:jh", long_options, NULL)) !=
            -1) {

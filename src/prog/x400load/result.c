@@ -42,6 +42,16 @@ void result_opened(const struct load *load)
     fflush(stdout);
 }
 
+void result_bound(const struct load *load)
+{
+    if (load->settings->json) {
+        print_json(json_pack("{sI}", "bound", (json_int_t)load->takers_bound));
+        return;
+    }
+    printf("%u recipients are bound\n", load->takers_bound);
+    fflush(stdout);
+}
+
 void result_holding(const struct load *load)
 {
     if (load->settings->json) {
@@ -133,10 +143,12 @@ static void result_json(const struct load *load)
 
     if (load->settings->sends)
         json_object_set_new(out, "sent", sent_json(load));
-    if (load->settings->listens) {
+    if (load_receives(load->settings)) {
         json_object_set_new(out, "arrived", arrived_json(load));
         json_object_set_new(out, "reports", reports_json(load));
     }
+    if (load->settings->take_protocol == LOAD_P7)
+        json_object_set_new(out, "polls-us", latency_json(&load->polled));
     if (load->failed)
         json_object_set_new(out, "failure", json_string(load->failure));
     print_json(out);
@@ -174,6 +186,7 @@ static void arrived_text(const struct load *load)
            (unsigned long long)a->transfers, (unsigned long long)a->messages.marked, seconds,
            per_second(a->transfers, seconds), per_second(a->octets, seconds) / MIB);
     latency_text("end to end", &load->arrived);
+    latency_text("a poll", &load->polled);
     printf("  %llu missing, %llu again, %llu damaged, %llu foreign\n",
            (unsigned long long)missing(run_expected(load), &a->messages),
            (unsigned long long)a->messages.again, (unsigned long long)a->damaged,
@@ -195,7 +208,7 @@ void result_print(const struct load *load)
     }
     if (load->settings->sends)
         sent_text(load);
-    if (load->settings->listens)
+    if (load_receives(load->settings))
         arrived_text(load);
     if (handled > 0)
         printf("x400load itself took %.2f s of CPU, %.1f us for each message sent or taken\n",

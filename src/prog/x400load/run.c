@@ -19,8 +19,7 @@ enum {
     TICK_MS = 1000,
     STOP_MS = 200, /* the last acknowledgements have to leave */
     WHY_MAX = 4096,
-    AGAIN_MS = 200,
-    CALLS_AT_ONCE = 16, /* MTAs limit the connections that are not bound yet */
+    USERS_MAX = 512 * 1024 * 1024,
 };
 
 /* ---- time ------------------------------------------------------------------------------------ */
@@ -39,12 +38,14 @@ int64_t run_monotonic_us(void)
 
 uint64_t run_expected(const struct load *load)
 {
-    return load->settings->listens ? load->settings->messages * load->settings->recipients : 0;
+    return load_receives(load->settings) ? load->settings->messages * load->settings->recipients
+                                         : 0;
 }
 
 uint64_t run_expected_reports(const struct load *load)
 {
-    bool due = load->settings->sends && load->settings->reports == MTS_REPORT_BOTH;
+    const struct load_settings *s = load->settings;
+    bool due = s->sends && s->protocol == LOAD_P1 && s->listens && s->reports == MTS_REPORT_BOTH;
 
     return due ? run_expected(load) : 0;
 }
@@ -53,7 +54,7 @@ bool run_succeeded(const struct load *load)
 {
     const struct load_settings *s = load->settings;
     const struct arrivals *a = &load->arrivals;
-    bool open_ended = s->listens && !s->sends && s->messages == 0;
+    bool open_ended = !s->sends && s->messages == 0;
 
     if (load->failed || a->damaged || a->messages.again || a->reports.again)
         return false;
@@ -87,9 +88,7 @@ static void close_callers(void *ctx)
 
 static void stop_now(void *ctx)
 {
-    struct load *load = ctx;
-
-    io_uv_stop(load->io);
+    takers_release(ctx);
 }
 
 static bool has_all(const struct load *load)
@@ -115,8 +114,9 @@ static void look_for_end(struct load *load)
 static void on_tick(void *ctx)
 {
     struct load *load = ctx;
-    uint64_t seen = load->opened + load->acknowledged + load->arrivals.transfers +
-                    load->arrivals.delivered + load->arrivals.not_delivered;
+    uint64_t seen = load->opened + load->takers_bound + load->acknowledged +
+                    load->arrivals.transfers + load->arrivals.delivered +
+                    load->arrivals.not_delivered;
     bool paced = load->started < load->settings->messages && !list_empty(&load->ready);
     bool waits = load->settings->sends || load->settings->messages > 0;
 
@@ -174,7 +174,7 @@ void run_lost(struct load *load, struct assoc *a, const char *text)
         return;
     }
     load->lost += a->open;
-    load->io->ops->timer_set(load->again, AGAIN_MS);
+    load->io->ops->timer_set(load->again, LOAD_AGAIN_MS);
 }
 
 static void call_again(void *ctx)
@@ -182,8 +182,8 @@ static void call_again(void *ctx)
     struct load *load = ctx;
 
     for (unsigned n = 0; !load->closing && load->callers < load->settings->associations; n++) {
-        if (n == CALLS_AT_ONCE) {
-            load->io->ops->timer_set(load->again, AGAIN_MS);
+        if (n == LOAD_CALLS_AT_ONCE) {
+            load->io->ops->timer_set(load->again, LOAD_AGAIN_MS);
             return;
         }
         if (assoc_call(load)) {
@@ -243,7 +243,7 @@ static void on_pace(void *ctx)
             break;
         list_remove(&a->ready);
         begin_message(load, a, due);
-        link_wake(&a->line);
+        assoc_wake(a);
     }
     if (wait > 0)
         load->io->ops->timer_set(load->pace, (wait + MS_US - 1) / MS_US);
@@ -354,6 +354,7 @@ static int build_messages(struct load *load, struct buf *why)
             .size = s->size,
             .run = load->run,
             .now_ms = clock_us(CLOCK_REALTIME) / MS_US,
+            .is_submission = s->protocol != LOAD_P1,
         };
 
         error = message_build(&params, &load->message[i], why);
@@ -393,13 +394,18 @@ static int start(struct load *load)
     buf_init(&why, WHY_MAX);
     if (!error && s->sends && s->messages > 0)
         error = build_messages(load, &why);
+    if (!error)
+        error = users_prepare(load, &why);
+    if (!error && s->takes)
+        error = takers_start(load, &why);
     if (error)
         snprintf(load->failure, sizeof(load->failure), "%.*s: %s", SLICE_ARG(buf_view(&why)),
                  x4_strerror(error));
     buf_free(&why);
     if (!error && s->listens)
         error = start_listening(load);
-    while (s->sends && !error && load->called < s->associations && load->called < CALLS_AT_ONCE)
+    while (s->sends && !error && load->called < s->associations &&
+           load->called < LOAD_CALLS_AT_ONCE)
         error = call(load);
     return error;
 }
@@ -432,12 +438,15 @@ static void close_loop(struct load *load)
     load->closing = true;
     LIST_EACH_SAFE(it, &load->associations)
     assoc_free(LIST_ITEM(it, struct assoc, link));
+    takers_free(load);
     if (load->io)
         io_uv_free(&load->io);
     for (unsigned i = 0; i < load->message_count; i++)
         message_free(&load->message[i]);
     forget_unsent(load);
     buf_free(&load->bind);
+    tls_bundle_free(&load->certificate);
+    arena_free(&load->users);
 }
 
 int run(struct load *load)
@@ -448,6 +457,7 @@ int run(struct load *load)
     list_init(&load->ready);
     list_init(&load->unsent);
     buf_init(&load->bind, LOAD_BIND_MAX);
+    arena_init(&load->users, USERS_MAX);
     stamp_text_init(&load->text);
     if (getrandom(&load->run, sizeof(load->run), 0) != sizeof(load->run))
         return X4_EIO;

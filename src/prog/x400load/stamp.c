@@ -85,6 +85,14 @@ void stamp_local_id(uint32_t run, uint64_t number, char out[STAMP_LOCAL_ID_LEN])
     memcpy(out, text, STAMP_LOCAL_ID_LEN);
 }
 
+void stamp_content_id(uint32_t run, uint64_t number, char out[STAMP_CONTENT_ID_LEN])
+{
+    char text[STAMP_CONTENT_ID_LEN + 1];
+
+    snprintf(text, sizeof(text), "%08x%08x", (unsigned)run, (unsigned)number);
+    memcpy(out, text, STAMP_CONTENT_ID_LEN);
+}
+
 bool stamp_local_id_parse(struct slice local, uint32_t *run, uint64_t *number)
 {
     struct slice mark = SLICE_LIT(LOCAL_ID_MARK);

@@ -9,7 +9,8 @@
 #include "base/slice.h"
 
 enum {
-    STAMP_LEN = 80,          /* of the line, with its CR LF */
+    STAMP_LEN = 80, /* of the line, with its CR LF */
+    STAMP_CONTENT_ID_LEN = 16,
     STAMP_LOCAL_ID_LEN = 28, /* of "x400load-0123abcd-0123456789" */
 };
 
@@ -30,6 +31,8 @@ const uint8_t *stamp_find(struct slice octets);
 
 void stamp_local_id(uint32_t run, uint64_t number, char out[STAMP_LOCAL_ID_LEN]);
 bool stamp_local_id_parse(struct slice local, uint32_t *run, uint64_t *number);
+/* A user agent cannot choose the MTS-identifier, so its content identifier has run and number. */
+void stamp_content_id(uint32_t run, uint64_t number, char out[STAMP_CONTENT_ID_LEN]);
 
 /* The text behind the line. It repeats after a length that divides neither chunks nor segments, and
  * begins elsewhere for each number: what is misplaced is seen. */

@@ -17,7 +17,8 @@ int cmd_setup(struct ctl *ctl)
     if (status == EXIT_DONE)
         status = profile_save(p);
     if (status == EXIT_DONE)
-        answer(ctl, json_pack("{s:o}", "profile", ua_text(slice_str(p->path))), "%s accepts you. The profile is in %s", p->server, p->path);
+        answer(ctl, json_pack("{s:o}", "profile", ua_text(slice_str(p->path))),
+               "%s accepts you. The profile is in %s", p->server, p->path);
     return status;
 }
 
@@ -37,11 +38,17 @@ int cmd_status(struct ctl *ctl)
     if (status != EXIT_DONE)
         return status;
     if (is_store)
-        snprintf(mail, sizeof(mail), " It has %lld entr%s, %lld not fetched.", (long long)all, all == 1 ? "y" : "ies", (long long)waiting);
+        snprintf(mail, sizeof(mail), " It has %lld entr%s, %lld not fetched.", (long long)all,
+                 all == 1 ? "y" : "ies", (long long)waiting);
     else if ((waiting = agent_messages_waiting(ctl->session.agent)) >= 0)
-        snprintf(mail, sizeof(mail), " It has %lld message%s to deliver.", (long long)waiting, plural_s(waiting));
-    out = json_pack("{s:s, s:o, s:s, s:b, s:o*, s:o*}", "server", p->server, "user", ua_address(&p->user), "protocol", is_store ? "p7" : "p3", "tls", ctl->session.has_tls, "entries", is_store ? json_integer(all) : NULL, "waiting", waiting >= 0 ? json_integer(waiting) : NULL);
-    answer(ctl, out, "%s accepts you over %s, %s TLS.%s", p->server, is_store ? "P7" : "P3", ctl->session.has_tls ? "with" : "without", mail);
+        snprintf(mail, sizeof(mail), " It has %lld message%s to deliver.", (long long)waiting,
+                 plural_s(waiting));
+    out = json_pack("{s:s, s:o, s:s, s:b, s:o*, s:o*}", "server", p->server, "user",
+                    ua_address(&p->user), "protocol", is_store ? "p7" : "p3", "tls",
+                    ctl->session.has_tls, "entries", is_store ? json_integer(all) : NULL, "waiting",
+                    waiting >= 0 ? json_integer(waiting) : NULL);
+    answer(ctl, out, "%s accepts you over %s, %s TLS.%s", p->server, is_store ? "P7" : "P3",
+           ctl->session.has_tls ? "with" : "without", mail);
     return EXIT_DONE;
 }
 
@@ -50,9 +57,11 @@ static int ask_new_password(char password[ANSWER_SIZE])
     char again[ANSWER_SIZE];
     bool is_same;
 
-    if (!ask_password("New password:", password) || !*password || strlen(password) > MTS_UB_PASSWORD)
+    if (!ask_password("New password:", password) || !*password ||
+        strlen(password) > MTS_UB_PASSWORD)
         return complain(EXIT_USAGE, "the new password must have 1 to %d octets", MTS_UB_PASSWORD);
-    is_same = !isatty(STDIN_FILENO) || (ask_password("Once more:", again) && strcmp(password, again) == 0);
+    is_same = !isatty(STDIN_FILENO) ||
+              (ask_password("Once more:", again) && strcmp(password, again) == 0);
     explicit_bzero(again, sizeof(again));
     return is_same ? EXIT_DONE : complain(EXIT_USAGE, "the two differ; nothing was changed");
 }
@@ -63,7 +72,8 @@ static int change_password(struct ctl *ctl, const char *password)
     struct profile *p = &ctl->profile;
     struct session *s = &ctl->session;
     const char *file = x4_json_text(p->settings, "password-file");
-    const int status = session_await(s, agent_change_password(s->agent, slice_str(password)), NULL, NULL);
+    const int status =
+        session_await(s, agent_change_password(s->agent, slice_str(password)), NULL, NULL);
 
     if (status != EXIT_DONE)
         return session_complain(s, status, "the password", "changed");

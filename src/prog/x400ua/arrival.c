@@ -18,7 +18,7 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
-#define CONTENT "content.ber"
+#define CONTENT  "content.ber"
 #define ENVELOPE "envelope.ber"
 
 enum {
@@ -32,7 +32,8 @@ enum {
 static bool fail(struct arrival *a)
 {
     if (!a->has_failed)
-        complain(0, "cannot write to %s: %s", a->folder ? a->folder : "a temporary file", strerror(errno));
+        complain(0, "cannot write to %s: %s", a->folder ? a->folder : "a temporary file",
+                 strerror(errno));
     a->has_failed = true;
     return false;
 }
@@ -105,7 +106,8 @@ void arrival_clear(struct arrival *a)
     }
     json_decref(a->entry);
     arena_free(&a->arena);
-    *a = (struct arrival){.folder = a->folder, .json = a->json, .shows_envelope = a->shows_envelope};
+    *a =
+        (struct arrival){.folder = a->folder, .json = a->json, .shows_envelope = a->shows_envelope};
     arena_init(&a->arena, LIMIT_ENVELOPE_ARENA);
 }
 
@@ -113,13 +115,16 @@ void arrival_clear(struct arrival *a)
 
 static void put_text(struct arrival *a, const struct ipm_source *content)
 {
-    const unsigned what = (entry_is_report(a->entry) ? IPM_SHOW_HEADINGS : IPM_SHOW_ALL) | (a->json || a->folder ? 0 : IPM_SHOW_AS_MAIL);
+    const unsigned what = (entry_is_report(a->entry) ? IPM_SHOW_HEADINGS : IPM_SHOW_ALL) |
+                          (a->json || a->folder ? 0 : IPM_SHOW_AS_MAIL);
     struct buf text;
 
     buf_init(&text, LIMIT_ENVELOPE);
     if (ipm_show_source(content, what, TEXT_MAX, clock_wall_ms(), &text)) {
         buf_reset(&text);
-        buf_printf(&text, "(%s, %llu octets)\n", x4_json_text_or(a->entry, "content-type-text", "a content that cannot be read"), (unsigned long long)content->len);
+        buf_printf(&text, "(%s, %llu octets)\n",
+                   x4_json_text_or(a->entry, "content-type-text", "a content that cannot be read"),
+                   (unsigned long long)content->len);
     }
     json_object_set_new(a->entry, "text", json_string(buf_cstr(&text)));
     buf_free(&text);
@@ -129,7 +134,9 @@ static void show(struct arrival *a, struct ipm_source content)
 {
     struct slice beginning;
 
-    if (ipm_source_run(&content, 0, content.len < HEADING_MAX ? content.len : HEADING_MAX, &a->arena, &content) || ipm_source_load(&content, HEADING_MAX, &a->arena, &beginning))
+    if (ipm_source_run(&content, 0, content.len < HEADING_MAX ? content.len : HEADING_MAX,
+                       &a->arena, &content) ||
+        ipm_source_load(&content, HEADING_MAX, &a->arena, &beginning))
         beginning = SLICE_LIT("");
     printf("%-*s%lld\n", ENTRY_LABEL_WIDTH, "Entry:", x4_json_int(a->entry, "number"));
     show_entry(a->entry, beginning, a->shows_envelope);
@@ -137,15 +144,16 @@ static void show(struct arrival *a, struct ipm_source content)
 
 static void tell_kept(const json_t *entry)
 {
-    const char *folder = x4_json_text_or(entry, "folder", "?"), *subject = x4_json_text(entry, "subject");
+    const char *folder = x4_json_text_or(entry, "folder", "?"),
+               *subject = x4_json_text(entry, "subject");
     const char *verb = x4_json_flag(entry, "repeated") ? "was already" : "is";
     const json_t *result;
     char person[PERSON_MAX];
     bool has_failure = false;
     size_t i;
 
-    json_array_foreach(json_object_get(entry, "results"), i, result)
-        has_failure |= !x4_json_flag(result, "delivered");
+    json_array_foreach(json_object_get(entry, "results"), i, result) has_failure |=
+        !x4_json_flag(result, "delivered");
     person_text(x4_json_text(entry, "originator"), person);
     if (entry_is_report(entry))
         print_line(stdout, "A %sdelivery report %s in %s", has_failure ? "non-" : "", verb, folder);
@@ -165,7 +173,8 @@ static bool write_octets(struct arrival *a, const char *name, struct slice octet
 }
 
 /* The number in front keeps a sender's names apart from each other and from ours. */
-static bool write_part(struct arrival *a, const struct ipm_opened_part *part, size_t i, json_t *files)
+static bool write_part(struct arrival *a, const struct ipm_opened_part *part, size_t i,
+                       json_t *files)
 {
     const char *own = ipm_file_name(part, i, &a->arena);
     const char *name = own ? arena_printf(&a->arena, "%zu-%s", i + 1, own) : NULL;
@@ -203,13 +212,15 @@ static bool write_files(struct arrival *a, const struct ipm_opened *opened)
 
 static bool has_same_file(struct arrival *a, const char *folder, const char *name)
 {
-    FILE *ours = fopen(path_in(a, a->hidden, name), "rbe"), *theirs = fopen(path_in(a, folder, name), "rbe");
+    FILE *ours = fopen(path_in(a, a->hidden, name), "rbe"),
+         *theirs = fopen(path_in(a, folder, name), "rbe");
     uint8_t our_block[BLOCK], their_block[BLOCK];
     bool is_same = ours && theirs;
 
     for (size_t len = BLOCK; is_same && len == BLOCK;) {
         len = fread(our_block, 1, BLOCK, ours);
-        is_same = fread(their_block, 1, BLOCK, theirs) == len && !ferror(ours) && memcmp(our_block, their_block, len) == 0;
+        is_same = fread(their_block, 1, BLOCK, theirs) == len && !ferror(ours) &&
+                  memcmp(our_block, their_block, len) == 0;
     }
     if (ours)
         fclose(ours);
@@ -224,7 +235,8 @@ static void make_stem(const json_t *entry, char stem[STEM_MAX])
     const bool is_report = entry_is_report(entry);
     const char *id = x4_json_text_or(entry, is_report ? "subject-mts-id" : "mts-id", "");
 
-    snprintf(stem, STEM_MAX, "%s-%.*s", is_report ? "report" : "message", SLICE_ARG(mts_identifier_local_text(slice_str(id))));
+    snprintf(stem, STEM_MAX, "%s-%.*s", is_report ? "report" : "message",
+             SLICE_ARG(mts_identifier_local_text(slice_str(id))));
     for (; *stem; stem++) {
         if (!isalnum((unsigned char)*stem) && !strchr(".-", *stem))
             *stem = '_';
@@ -239,7 +251,8 @@ static bool give_name(struct arrival *a)
 
     make_stem(a->entry, stem);
     for (unsigned n = 1;; n++) {
-        const char *path = path_in(a, a->folder, n == 1 ? stem : arena_printf(&a->arena, "%s+%u", stem, n));
+        const char *path =
+            path_in(a, a->folder, n == 1 ? stem : arena_printf(&a->arena, "%s+%u", stem, n));
 
         if (rename(a->hidden, path) == 0)
             a->hidden = NULL;

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* A message or report on its way from the server to the screen or into a folder. Its content goes to
- * a file as it comes. If it is to be kept, that file is in a hidden folder, which gets the other
+/* A message or report on its way from the server to the screen or into a folder. Its content goes
+ * to a file as it comes. If it is to be kept, that file is in a hidden folder, which gets the other
  * files, is flushed, and only then gets its name. So a folder with a name is complete.
  *
  * After a failure these print why, and return false until arrival_clear(). */
@@ -14,7 +14,7 @@ struct arrival {
     const char *folder; /* NULL: it is only shown */
     bool json, shows_envelope;
     struct arena arena;
-    char *hidden; /* the folder that is being filled, or NULL */
+    char *hidden;  /* the folder that is being filled, or NULL */
     FILE *content; /* NULL: nothing has come yet */
     struct slice envelope;
     json_t *entry; /* its description; NULL: the envelope has not come */

@@ -46,13 +46,18 @@ static void put_content(json_t *out, const struct mts_content_type *type, struct
 static void put_message(json_t *out, const struct p3_message_delivery *message, struct arena *arena)
 {
     const struct ipm_delivery_fields *f = &message->fields;
-    const struct mts_content_type type = {.which = f->content_type.which, .built_in = f->content_type.built_in, .extended = f->content_type.extended};
+    const struct mts_content_type type = {.which = f->content_type.which,
+                                          .built_in = f->content_type.built_in,
+                                          .extended = f->content_type.extended};
     const int64_t now = clock_wall_ms();
     json_t *others = json_array();
 
     json_object_set_new(out, "mts-id", describe_identifier(&message->identifier));
     json_object_set_new(out, "originator", ua_address(&f->originator));
-    json_object_set_new(out, "this-recipient", json_pack("{s:o, s:o*, s:o*}", "address", ua_address(&f->this_recipient), "intended", ua_address(f->originally_intended), "redirections", ua_redirections(&f->extensions, now)));
+    json_object_set_new(out, "this-recipient",
+                        json_pack("{s:o, s:o*, s:o*}", "address", ua_address(&f->this_recipient),
+                                  "intended", ua_address(f->originally_intended), "redirections",
+                                  ua_redirections(&f->extensions, now)));
     for (size_t i = 0; i < f->other_recipients.count; i++)
         json_array_append_new(others, ua_address(BER_ITEM(f->other_recipients, struct or_name, i)));
     json_object_set_new(out, "other-recipients", others);
@@ -69,7 +74,8 @@ static void put_report(json_t *out, const struct mts_report_content *report, str
     json_t *results = json_array();
 
     for (size_t i = 0; i < report->recipients.count; i++) {
-        const struct mts_reported_recipient *r = BER_ITEM(report->recipients, struct mts_reported_recipient, i);
+        const struct mts_reported_recipient *r =
+            BER_ITEM(report->recipients, struct mts_reported_recipient, i);
         json_t *result = ua_reported(r, ua_text(r->supplementary), now);
 
         json_object_del(result, "number"); /* Only MTAs are told it. */
@@ -96,7 +102,15 @@ json_t *describe_object(const struct agent_object *object)
 }
 
 const enum ms_attribute_id listed_attributes[LISTED_ATTRIBUTES] = {
-    MS_ATTR_ENTRY_TYPE, MS_ATTR_RETRIEVAL_STATUS, MS_ATTR_CREATION_TIME, MS_ATTR_PRIORITY, MS_ATTR_CONTENT_LENGTH, MS_ATTR_ORIGINATOR_NAME, MS_ATTR_MESSAGE_IDENTIFIER, MS_ATTR_SUBJECT_SUBMISSION_IDENTIFIER, MS_ATTR_SUBJECT};
+    MS_ATTR_ENTRY_TYPE,
+    MS_ATTR_RETRIEVAL_STATUS,
+    MS_ATTR_CREATION_TIME,
+    MS_ATTR_PRIORITY,
+    MS_ATTR_CONTENT_LENGTH,
+    MS_ATTR_ORIGINATOR_NAME,
+    MS_ATTR_MESSAGE_IDENTIFIER,
+    MS_ATTR_SUBJECT_SUBMISSION_IDENTIFIER,
+    MS_ATTR_SUBJECT};
 
 json_t *describe_listed(const struct ms_entry_information *entry)
 {

@@ -40,7 +40,8 @@ bool durable_make_folder(const char *path, mode_t mode)
 
     if (access(path, F_OK) == 0)
         return true;
-    return errno == ENOENT && strcmp(parent, path) != 0 && durable_make_folder(parent, mode) && (mkdir(path, mode) == 0 || errno == EEXIST) && durable_flush_folder(parent);
+    return errno == ENOENT && strcmp(parent, path) != 0 && durable_make_folder(parent, mode) &&
+           (mkdir(path, mode) == 0 || errno == EEXIST) && durable_flush_folder(parent);
 }
 
 static bool copy_to(int fd, const struct ipm_source *octets)

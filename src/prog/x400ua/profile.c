@@ -26,7 +26,8 @@ static const char *absolute(const char *path, struct arena *arena)
 {
     char here[PATH_MAX];
 
-    return *path == '/' || !getcwd(here, sizeof(here)) ? path : arena_printf(arena, "%s/%s", here, path);
+    return *path == '/' || !getcwd(here, sizeof(here)) ? path
+                                                       : arena_printf(arena, "%s/%s", here, path);
 }
 
 static const char *path_of(const char *name, struct arena *arena)
@@ -35,7 +36,8 @@ static const char *path_of(const char *name, struct arena *arena)
 
     if (strpbrk(name, "/."))
         return absolute(name, arena);
-    return arena_printf(arena, "%s%s/x400ua/%s.yaml", folder ? folder : variable("HOME", ""), folder ? "" : "/.config", name);
+    return arena_printf(arena, "%s%s/x400ua/%s.yaml", folder ? folder : variable("HOME", ""),
+                        folder ? "" : "/.config", name);
 }
 
 /* ---- settings -------------------------------------------------------------------------------- */
@@ -43,7 +45,8 @@ static const char *path_of(const char *name, struct arena *arena)
 static int take_key(struct profile *p, const char *key, const json_t *value)
 {
     const struct option_spec *spec = settings;
-    char *text = json_is_string(value) ? arena_str(p->arena, slice_str(json_string_value(value))) : NULL;
+    char *text =
+        json_is_string(value) ? arena_str(p->arena, slice_str(json_string_value(value))) : NULL;
 
     while (spec->name && strcmp(spec->name, key) != 0)
         spec++;
@@ -90,7 +93,8 @@ static int take_options(struct profile *p, const struct args *args)
     /* Another server must neither be told the profile's password, nor inherit its lack of TLS. */
     if (is_overridden(p, args, "server") && x4_json_text_is(p->settings, "tls", "off"))
         json_object_del(p->settings, "tls");
-    if (is_overridden(p, args, "server") || is_overridden(p, args, "user") || args_option(args, "save-password") || getenv("X400UA_PASSWORD"))
+    if (is_overridden(p, args, "server") || is_overridden(p, args, "user") ||
+        args_option(args, "save-password") || getenv("X400UA_PASSWORD"))
         json_object_del(p->settings, "password-file");
     for (const struct option_spec *spec = settings; spec->name; spec++) {
         const char *value = args_option(args, spec->name);
@@ -98,7 +102,9 @@ static int take_options(struct profile *p, const struct args *args)
 
         if (value && !*value)
             json_object_del(p->settings, spec->name);
-        else if (value && json_object_set_new(p->settings, spec->name, json_string(is_file ? absolute(value, p->arena) : value)))
+        else if (value &&
+                 json_object_set_new(p->settings, spec->name,
+                                     json_string(is_file ? absolute(value, p->arena) : value)))
             return complain(EXIT_USAGE, "--%s: not valid UTF-8", spec->name);
     }
     return EXIT_DONE;
@@ -119,11 +125,13 @@ static bool read_server(struct profile *p)
 {
     const char *colon = strrchr(p->server, ':');
     const bool has_port = colon && (colon == strchr(p->server, ':') || colon[-1] == ']');
-    const struct slice host = has_port ? slice_make(p->server, (size_t)(colon - p->server)) : slice_str(p->server);
+    const struct slice host =
+        has_port ? slice_make(p->server, (size_t)(colon - p->server)) : slice_str(p->server);
 
     p->host = arena_str(p->arena, slice_trim(host, "[]"));
     p->port = has_port ? (uint16_t)number_up_to(colon + 1, UINT16_MAX) : ISO_TSAP_PORT;
-    return (p->host && *p->host && p->port) || complain(false, "server: '%s' is not HOST or HOST:PORT", p->server);
+    return (p->host && *p->host && p->port) ||
+           complain(false, "server: '%s' is not HOST or HOST:PORT", p->server);
 }
 
 static bool read_selector(struct profile *p, const char *name, int max, struct slice *out)
@@ -133,7 +141,10 @@ static bool read_selector(struct profile *p, const char *name, int max, struct s
     const int len = text ? conf_selector_parse(text, octets) : 0;
 
     if (len < 0 || len > max)
-        return complain(false, "%s: '%s' is not up to %d characters of ASCII, or 0x and as many pairs of hex digits", name, text, max);
+        return complain(
+            false,
+            "%s: '%s' is not up to %d characters of ASCII, or 0x and as many pairs of hex digits",
+            name, text, max);
     if (len > 0)
         *out = arena_dup(p->arena, slice_make(octets, (size_t)len));
     return true;
@@ -144,14 +155,23 @@ static int derive(struct profile *p)
     p->server = x4_json_text(p->settings, "server");
     p->address = x4_json_text(p->settings, "user");
     p->protocol = x4_json_text_is(p->settings, "protocol", "p3") ? AGENT_P3 : AGENT_P7;
-    p->timeout_ms = 1000 * (uint32_t)number_up_to(x4_json_text_or(p->settings, "timeout", "120"), TIMEOUT_MAX_S);
+    p->timeout_ms = 1000 * (uint32_t)number_up_to(x4_json_text_or(p->settings, "timeout", "120"),
+                                                  TIMEOUT_MAX_S);
     if (!p->server || !p->address)
-        return complain(EXIT_CONFIG, "no %s is given, here or in %s; begin with x400ua setup --server HOST:PORT --user ADDRESS", p->server ? "user" : "server", p->path);
+        return complain(EXIT_CONFIG,
+                        "no %s is given, here or in %s; begin with x400ua setup --server HOST:PORT "
+                        "--user ADDRESS",
+                        p->server ? "user" : "server", p->path);
     if (or_name_check(slice_str(p->address), p->arena, &p->user, NULL))
-        return complain(EXIT_CONFIG, "user: '%s' is not a whole O/R address, such as 'G=Ann; S=Smith; P=ACME; A= ; C=GB'", p->address);
+        return complain(
+            EXIT_CONFIG,
+            "user: '%s' is not a whole O/R address, such as 'G=Ann; S=Smith; P=ACME; A= ; C=GB'",
+            p->address);
     if (!p->timeout_ms)
         return complain(EXIT_CONFIG, "timeout: must be 1 to %d seconds", TIMEOUT_MAX_S);
-    if (!read_server(p) || !read_selector(p, "t-selector", LIMIT_TSEL, &p->called.tsel) || !read_selector(p, "s-selector", LIMIT_SSEL, &p->called.ssel) || !read_selector(p, "p-selector", LIMIT_PSEL, &p->called.psel))
+    if (!read_server(p) || !read_selector(p, "t-selector", LIMIT_TSEL, &p->called.tsel) ||
+        !read_selector(p, "s-selector", LIMIT_SSEL, &p->called.ssel) ||
+        !read_selector(p, "p-selector", LIMIT_PSEL, &p->called.psel))
         return EXIT_CONFIG;
     return EXIT_DONE;
 }
@@ -183,7 +203,8 @@ void profile_free(struct profile *p)
 
 int profile_read_password(struct profile *p)
 {
-    const char *file = x4_json_text(p->settings, "password-file"), *given = getenv("X400UA_PASSWORD");
+    const char *file = x4_json_text(p->settings, "password-file"),
+               *given = getenv("X400UA_PASSWORD");
     struct buf text = {.p = NULL};
 
     if (file) {
@@ -197,7 +218,9 @@ int profile_read_password(struct profile *p)
     } else if (given) {
         snprintf(p->password, sizeof(p->password), "%s", given);
     } else if (!ask_password("Password:", p->password)) {
-        return complain(EXIT_CONFIG, "no password; use --password-file, X400UA_PASSWORD, or x400ua setup --save-password");
+        return complain(
+            EXIT_CONFIG,
+            "no password; use --password-file, X400UA_PASSWORD, or x400ua setup --save-password");
     }
     if (strlen(p->password) > MTS_UB_PASSWORD)
         return complain(EXIT_CONFIG, "a password has at most %d octets", MTS_UB_PASSWORD);

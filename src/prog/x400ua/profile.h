@@ -25,7 +25,7 @@
 struct profile {
     const char *path;
     const char *saved_password; /* the path at which "setup --save-password" keeps it */
-    json_t *settings; /* of strings */
+    json_t *settings;           /* of strings */
     struct arena *arena;
 
     /* These follow from the settings. */

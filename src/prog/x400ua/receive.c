@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The command receive: takes deliveries over P3. The MTA forgets a message when it gets our answer, so
- * that is given only when the message is on disk. */
+/* The command receive: takes deliveries over P3. The MTA forgets a message when it gets our answer,
+ * so that is given only when the message is on disk. */
 #include "prog/x400ua/x400ua.h"
 
 /* P3 has no way to say that nothing more is waiting, so a silence has to stand for that. */
@@ -30,14 +30,17 @@ static int take_deliveries(struct ctl *ctl, const struct reception *r)
     struct session *s = &ctl->session;
     const bool is_patient = r->wanted > 0 || args_option(&ctl->args, "follow");
 
-    while (r->count != r->wanted && session_idle(s, wait_option_ms(ctl, is_patient ? -1 : SILENCE_MS)))
+    while (r->count != r->wanted &&
+           session_idle(s, wait_option_ms(ctl, is_patient ? -1 : SILENCE_MS)))
         continue;
     if (r->count == r->wanted)
         return EXIT_DONE;
     if (s->has_ended)
-        return complain(EXIT_TEMPORARY, "the association has ended, and the MTA keeps the rest: %s", s->end_text);
+        return complain(EXIT_TEMPORARY, "the association has ended, and the MTA keeps the rest: %s",
+                        s->end_text);
     if (r->wanted > 0)
-        return complain(EXIT_NOTHING, "only %lld of %lld have come", (long long)r->count, (long long)r->wanted);
+        return complain(EXIT_NOTHING, "only %lld of %lld have come", (long long)r->count,
+                        (long long)r->wanted);
     if (r->count == 0 && !ctl->json)
         printf("Nothing has come.\n");
     return EXIT_DONE;
@@ -46,7 +49,9 @@ static int take_deliveries(struct ctl *ctl, const struct reception *r)
 int cmd_receive(struct ctl *ctl)
 {
     struct session *s = &ctl->session;
-    struct reception r = {.session = s, .arrival = {.folder = ctl->args.word[0], .json = ctl->json}, .wanted = args_int(&ctl->args, "count", -1)};
+    struct reception r = {.session = s,
+                          .arrival = {.folder = ctl->args.word[0], .json = ctl->json},
+                          .wanted = args_int(&ctl->args, "count", -1)};
     int status;
 
     if (r.wanted == 0)

@@ -10,8 +10,9 @@
 
 enum {
     PAGE = 250, /* entries of one list operation */
-    ALERT_IDENTIFIER = 400, /* Other user agents of the mailbox keep theirs, which is 1 by default. */
-    POLL_MS = 2000, /* of a store without alerts */
+    ALERT_IDENTIFIER =
+        400,            /* Other user agents of the mailbox keep theirs, which is 1 by default. */
+    POLL_MS = 2000,     /* of a store without alerts */
     RECHECK_MS = 30000, /* with alerts, whose registration another x400ua may have taken back */
 };
 
@@ -31,7 +32,8 @@ static void take_page(void *ctx, const struct agent_answer *outcome)
     const int64_t from = page->next;
 
     for (size_t i = 0; i < result->entries.count; i++) {
-        const struct ms_entry_information *entry = BER_ITEM(result->entries, struct ms_entry_information, i);
+        const struct ms_entry_information *entry =
+            BER_ITEM(result->entries, struct ms_entry_information, i);
 
         if (entry->number < from || entry->number > MS_UB_MESSAGES)
             continue;
@@ -53,17 +55,21 @@ static int visit_selected(struct ctl *ctl, size_t attributes, visit_fn *visit, v
     int status = session_open(s, AGENT_P7);
 
     while (status == EXIT_DONE && page.has_more && left > 0 && page.next <= MS_UB_MESSAGES) {
-        const struct agent_selection selection = {args_option(&ctl->args, "new") ? AGENT_UNFETCHED : AGENT_ANY, page.next, left < PAGE ? left : PAGE};
+        const struct agent_selection selection = {args_option(&ctl->args, "new") ? AGENT_UNFETCHED
+                                                                                 : AGENT_ANY,
+                                                  page.next, left < PAGE ? left : PAGE};
 
         json_array_clear(page.entries);
-        status = session_await(s, agent_list(s->agent, &selection, listed_attributes, attributes), take_page, &page);
+        status = session_await(s, agent_list(s->agent, &selection, listed_attributes, attributes),
+                               take_page, &page);
         if (s->error_code == MS_ATTRIBUTE_ERROR && attributes == LISTED_ATTRIBUTES) {
             attributes--;
             status = EXIT_DONE;
         } else if (status != EXIT_DONE) {
             complain(0, "the entries cannot be listed: %s", s->failure);
         }
-        for (size_t i = 0; status == EXIT_DONE && left > 0 && i < json_array_size(page.entries); i++, left--)
+        for (size_t i = 0; status == EXIT_DONE && left > 0 && i < json_array_size(page.entries);
+             i++, left--)
             status = visit(ctl, json_array_get(page.entries, i), ctx);
     }
     json_decref(page.entries);
@@ -78,7 +84,8 @@ static int visit_named(struct ctl *ctl, visit_fn *visit, void *ctx)
 
     for (size_t i = 0; i < args->word_count; i++) {
         if (!value_is_id(args->word[i]) || strtoll(args->word[i], NULL, 10) > MS_UB_MESSAGES)
-            return complain(EXIT_USAGE, "'%s' is not the number of an entry, as list shows it", args->word[i]);
+            return complain(EXIT_USAGE, "'%s' is not the number of an entry, as list shows it",
+                            args->word[i]);
     }
     status = session_open(&ctl->session, AGENT_P7);
     for (size_t i = 0; status == EXIT_DONE && i < args->word_count; i++) {
@@ -106,7 +113,8 @@ static int list_entry(struct ctl *ctl, const json_t *entry, void *table)
         print_json_line(entry);
         return EXIT_DONE;
     }
-    snprintf(report, sizeof(report), "(report on %.*s)", SLICE_ARG(mts_identifier_local_text(reported)));
+    snprintf(report, sizeof(report), "(report on %.*s)",
+             SLICE_ARG(mts_identifier_local_text(reported)));
     table_add_member(table, entry, "number");
     table_add_member(table, entry, "status");
     table_add_time(table, entry, "delivered-ms");
@@ -163,7 +171,8 @@ static void take_fetched(void *ctx, const struct agent_answer *outcome)
         return;
     arrival_set_envelope(&f->arrival, outcome->object);
     if (outcome->object->report && !outcome->object->content_len)
-        agent_attribute(result->entry, MS_ATTR_CHILD_SEQUENCE_NUMBERS, &f->arrival.arena, &f->returned);
+        agent_attribute(result->entry, MS_ATTR_CHILD_SEQUENCE_NUMBERS, &f->arrival.arena,
+                        &f->returned);
 }
 
 static int download(struct ctl *ctl, json_int_t number, struct fetching *f)
@@ -181,7 +190,8 @@ static int download(struct ctl *ctl, json_int_t number, struct fetching *f)
     if (status != EXIT_DONE)
         return complain(status, "entry %lld cannot be fetched: %s", number, s->failure);
     if (!f->arrival.entry)
-        return complain(EXIT_REFUSED, "entry %lld has not come as a whole message or report", number);
+        return complain(EXIT_REFUSED, "entry %lld has not come as a whole message or report",
+                        number);
     json_object_set_new(f->arrival.entry, "number", json_integer(number));
     return EXIT_DONE;
 }
@@ -213,7 +223,9 @@ static int fetch_entry(struct ctl *ctl, const json_t *entry, void *ctx)
 int cmd_fetch(struct ctl *ctl)
 {
     const struct args *args = &ctl->args;
-    struct fetching f = {.arrival = {.folder = args_option(args, "into"), .json = ctl->json, .shows_envelope = args_option(args, "envelope")}};
+    struct fetching f = {.arrival = {.folder = args_option(args, "into"),
+                                     .json = ctl->json,
+                                     .shows_envelope = args_option(args, "envelope")}};
     int status;
 
     if ((args->word_count > 0) + !!args_option(args, "new") + !!args_option(args, "all") != 1)
@@ -222,7 +234,8 @@ int cmd_fetch(struct ctl *ctl)
         return complain(EXIT_USAGE, "--delete needs --into, because attachments are not shown");
     if (!arrival_prepare(&f.arrival))
         return EXIT_USAGE;
-    status = args->word_count ? visit_named(ctl, fetch_entry, &f) : visit_selected(ctl, 1, fetch_entry, &f);
+    status = args->word_count ? visit_named(ctl, fetch_entry, &f)
+                              : visit_selected(ctl, 1, fetch_entry, &f);
     arrival_clear(&f.arrival);
     if (status == EXIT_DONE && f.has_skipped)
         return EXIT_REFUSED;
@@ -244,12 +257,15 @@ int count_entries(struct ctl *ctl, enum agent_status status, int64_t *count)
     const struct agent_selection selection = {.status = status};
     const int outcome = session_await(s, agent_summarize(s->agent, &selection), take_count, count);
 
-    return outcome == EXIT_DONE ? outcome : complain(outcome, "the entries cannot be counted: %s", s->failure);
+    return outcome == EXIT_DONE
+               ? outcome
+               : complain(outcome, "the entries cannot be counted: %s", s->failure);
 }
 
 static bool set_alert(struct session *s, bool is_wanted)
 {
-    return session_await(s, agent_register_alert(s->agent, ALERT_IDENTIFIER, is_wanted), NULL, NULL) == EXIT_DONE;
+    return session_await(s, agent_register_alert(s->agent, ALERT_IDENTIFIER, is_wanted), NULL,
+                         NULL) == EXIT_DONE;
 }
 
 /* It counts after it has registered, so that no entry can slip in between the two. */
@@ -287,7 +303,8 @@ int cmd_wait(struct ctl *ctl)
         return status;
     out = json_pack("{s:I}", "waiting", (json_int_t)count);
     if (count > 0)
-        answer(ctl, out, "%lld entr%s waiting to be fetched.", (long long)count, count == 1 ? "y is" : "ies are");
+        answer(ctl, out, "%lld entr%s waiting to be fetched.", (long long)count,
+               count == 1 ? "y is" : "ies are");
     else
         answer(ctl, out, "Nothing has come.");
     return count > 0 ? EXIT_DONE : EXIT_NOTHING;

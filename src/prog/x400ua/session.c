@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Finds the server, decides on TLS, and runs the event loop until what a command waits for is there. */
+/* Finds the server, decides on TLS, and runs the event loop until what a command waits for is
+ * there. */
 #include "prog/x400ua/session.h"
 
 #include "io/file.h"
@@ -78,13 +79,14 @@ static void on_ended(void *ctx, enum agent_end end, const char *text)
 {
     static const int statuses[] = {
         [AGENT_RELEASED] = EXIT_TEMPORARY, [AGENT_UNREACHABLE] = EXIT_NO_DAEMON,
-        [AGENT_UNTRUSTED] = EXIT_DENIED, [AGENT_DENIED] = EXIT_DENIED,
-        [AGENT_BUSY] = EXIT_TEMPORARY, [AGENT_LOST] = EXIT_TEMPORARY};
+        [AGENT_UNTRUSTED] = EXIT_DENIED,   [AGENT_DENIED] = EXIT_DENIED,
+        [AGENT_BUSY] = EXIT_TEMPORARY,     [AGENT_LOST] = EXIT_TEMPORARY};
     struct session *s = ctx;
 
     s->has_ended = true;
     s->end_status = statuses[end];
-    snprintf(s->end_text, sizeof(s->end_text), "%s%s", end == AGENT_UNTRUSTED ? "TLS has failed: " : "", text);
+    snprintf(s->end_text, sizeof(s->end_text), "%s%s",
+             end == AGENT_UNTRUSTED ? "TLS has failed: " : "", text);
     io_uv_stop(s->io);
 }
 
@@ -125,7 +127,9 @@ int session_await(struct session *s, int requested, session_take_fn *take, void 
     s->error_code = 0;
     s->is_answered = false;
     if (requested && !s->has_ended)
-        set_outcome(s, EXIT_REFUSED, requested == X4_EUNSUPP ? "the server does not offer this operation" : x4_strerror(requested));
+        set_outcome(s, EXIT_REFUSED,
+                    requested == X4_EUNSUPP ? "the server does not offer this operation"
+                                            : x4_strerror(requested));
     while (!s->is_answered && !s->has_ended)
         io_uv_run(s->io);
     if (!s->is_answered)
@@ -136,7 +140,8 @@ int session_await(struct session *s, int requested, session_take_fn *take, void 
 int session_complain(const struct session *s, int status, const char *subject, const char *done)
 {
     if (agent_is_in_doubt(s->agent))
-        return complain(EXIT_IN_DOUBT, "%s may or may not have been %s: %s", subject, done, s->failure);
+        return complain(EXIT_IN_DOUBT, "%s may or may not have been %s: %s", subject, done,
+                        s->failure);
     return complain(status, "%s was not %s: %s", subject, done, s->failure);
 }
 
@@ -148,7 +153,8 @@ bool session_idle(struct session *s, int64_t ms)
     s->is_idling = true;
     s->io->ops->update_now(s->io);
     s->io->ops->timer_set(s->timer, ms);
-    while (!s->has_news && !s->has_ended && !s->is_interrupted && (!s->is_late || (s->arrival && s->arrival->content)))
+    while (!s->has_news && !s->has_ended && !s->is_interrupted &&
+           (!s->is_late || (s->arrival && s->arrival->content)))
         io_uv_run(s->io);
     had_news = s->has_news;
     s->has_news = s->is_idling = false;
@@ -174,7 +180,9 @@ static bool wants_tls(const struct session *s)
         if (!is_loopback(&s->addresses[i]))
             return true;
     }
-    return x4_json_text(settings, "trust-anchors") || x4_json_text(settings, "pinned-certificates") || x4_json_text(settings, "certificate-name");
+    return x4_json_text(settings, "trust-anchors") ||
+           x4_json_text(settings, "pinned-certificates") ||
+           x4_json_text(settings, "certificate-name");
 }
 
 static const char *read_whole(void *ctx, const char *path, struct buf *out)
@@ -195,8 +203,11 @@ static int load_trust(struct session *s)
 
     s->trusted = problem ? NULL : tls_texts_parse(&texts, why);
     if (!s->trusted)
-        return complain(EXIT_CONFIG, "the server's certificate cannot be checked: %s: %s", path, problem ? problem : why);
-    s->expected = (struct tls_expected){.pinned = pinned ? s->trusted : NULL, .anchors = pinned ? NULL : s->trusted,
+        return complain(EXIT_CONFIG, "the server's certificate cannot be checked: %s: %s", path,
+                        problem ? problem : why);
+    s->expected = (struct tls_expected){
+        .pinned = pinned ? s->trusted : NULL,
+        .anchors = pinned ? NULL : s->trusted,
         .name = x4_json_text_or(settings, "certificate-name", s->profile->host)};
     return EXIT_DONE;
 }
@@ -204,12 +215,14 @@ static int load_trust(struct session *s)
 static int find_server(struct session *s)
 {
     const struct profile *p = s->profile;
-    const struct io_resolve_params params = {.name = p->host, .port = p->port, .done = on_resolved, .ctx = s};
+    const struct io_resolve_params params = {
+        .name = p->host, .port = p->port, .done = on_resolved, .ctx = s};
     struct io_lookup *lookup;
 
     if (io_addr_parse(p->host, p->port, s->addresses) == X4_OK)
         s->address_count = 1;
-    else if (session_await(s, s->io->ops->resolve(s->io, &params, &lookup), NULL, NULL) != EXIT_DONE)
+    else if (session_await(s, s->io->ops->resolve(s->io, &params, &lookup), NULL, NULL) !=
+             EXIT_DONE)
         return complain(EXIT_NO_DAEMON, "%s: %s", p->host, s->failure);
     s->has_tls = wants_tls(s);
     return s->has_tls ? load_trust(s) : EXIT_DONE;
@@ -231,7 +244,9 @@ static int bind_at(struct session *s, const struct io_addr *address, enum agent_
 
     agent_free(&s->agent);
     s->has_ended = false;
-    s->user = (struct agent_user){on_bound, on_answered, on_content, s->delivered ? on_delivered : NULL, on_discarded, on_news, on_ended};
+    s->user = (struct agent_user){
+        on_bound,     on_answered, on_content, s->delivered ? on_delivered : NULL,
+        on_discarded, on_news,     on_ended};
     status = session_await(s, agent_open(s->io, &params, &s->user, s, &s->agent), NULL, NULL);
     return s->agent ? status : EXIT_NO_DAEMON;
 }
@@ -252,10 +267,12 @@ int session_open(struct session *s, enum agent_protocol protocol)
     if (io_uv_signal(s->io, SIGINT, on_signal, s) || io_uv_signal(s->io, SIGTERM, on_signal, s))
         return complain(EXIT_TEMPORARY, "out of memory");
     status = EXIT_NO_DAEMON;
-    for (unsigned i = 0; i < s->address_count && status == EXIT_NO_DAEMON && !s->is_interrupted; i++)
+    for (unsigned i = 0; i < s->address_count && status == EXIT_NO_DAEMON && !s->is_interrupted;
+         i++)
         status = bind_at(s, &s->addresses[i], protocol);
     if (status != EXIT_DONE)
-        complain(0, "cannot bind to %s over %s: %s", s->profile->server, protocol == AGENT_P3 ? "P3" : "P7", s->failure);
+        complain(0, "cannot bind to %s over %s: %s", s->profile->server,
+                 protocol == AGENT_P3 ? "P3" : "P7", s->failure);
     return status;
 }
 

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Lets a command use its association like a function that returns when the answer is there. The event
- * loop runs only within these functions. */
+/* Lets a command use its association like a function that returns when the answer is there. The
+ * event loop runs only within these functions. */
 #pragma once
 
 #include "prog/x400ua/profile.h"
@@ -13,7 +13,7 @@ typedef void session_take_fn(void *ctx, const struct agent_answer *answer);
 
 struct session {
     struct profile *profile;
-    struct agent *agent; /* for requests, after session_open() */
+    struct agent *agent;     /* for requests, after session_open() */
     struct arrival *arrival; /* that contents go to; NULL: none is expected */
     /* Set before session_open() to get deliveries; see struct agent_user. */
     bool (*delivered)(void *ctx, const struct agent_object *object);
@@ -45,7 +45,9 @@ int session_open(struct session *s, enum agent_protocol protocol);
  * be NULL, gets the answer if it is a success. Returns an exit status, and leaves it to the caller
  * to print s->failure. */
 int session_await(struct session *s, int requested, session_take_fn *take, void *ctx);
-/* Prints the failure of an operation that must not be repeated blindly: that subject, "the message", was not done, "submitted", or that it may have been. Returns status or EXIT_IN_DOUBT. */
+/* Prints the failure of an operation that must not be repeated blindly: that subject, "the
+ * message", was not done, "submitted", or that it may have been. Returns status or EXIT_IN_DOUBT.
+ */
 int session_complain(const struct session *s, int status, const char *subject, const char *done);
 /* Waits for an alert or a delivery, and returns whether one has come. A negative time has no end,
  * and none runs out in the middle of a delivery. */

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The commands send, probe and cancel. The server is called only when the message has been composed,
- * so that a mistake in an option costs neither a password nor a bind. */
+/* The commands send, probe and cancel. The server is called only when the message has been
+ * composed, so that a mistake in an option costs neither a password nor a bind. */
 #include "prog/x400ua/x400ua.h"
 
 #include "clock/clock.h"
@@ -17,11 +17,13 @@ static struct mts_gdi domain_of(const struct or_name *user)
 {
     const struct or_standard_attributes *at = &user->address.standard;
 
-    return (struct mts_gdi){.country = at->country_name, .admd = at->administration_domain_name, .prmd = at->private_domain_name};
+    return (struct mts_gdi){.country = at->country_name,
+                            .admd = at->administration_domain_name,
+                            .prmd = at->private_domain_name};
 }
 
-/* Neither protocol can look a name up, so "bob" and "Bob Jones" are taken for somebody in the user's
- * own organizational unit. NULL: out of memory. */
+/* Neither protocol can look a name up, so "bob" and "Bob Jones" are taken for somebody in the
+ * user's own organizational unit. NULL: out of memory. */
 static const char *address_of_colleague(struct ctl *ctl, const char *name)
 {
     const char *blank = strchr(name, ' ');
@@ -36,7 +38,9 @@ static const char *address_of_colleague(struct ctl *ctl, const char *name)
     address.standard.network_address = address.standard.terminal_identifier = SLICE_NONE;
     address.standard.numeric_user_identifier = SLICE_NONE;
     buf_init(&text, LIMIT_ORADDR_TEXT);
-    printed = or_address_print(&address, OR_TEXT_B, &text) ? NULL : arena_str(&ctl->arena, buf_view(&text));
+    printed = or_address_print(&address, OR_TEXT_B, &text)
+                  ? NULL
+                  : arena_str(&ctl->arena, buf_view(&text));
     buf_free(&text);
     return printed;
 }
@@ -51,9 +55,15 @@ static int complete_addresses(struct ctl *ctl)
 
         if (!o->spec->argument || strcmp(o->spec->argument, "ADDRESS") != 0 || strchr(typed, '='))
             continue;
-        o->value = *typed && or_text_is_printable(slice_str(typed)) ? address_of_colleague(ctl, typed) : NULL;
+        o->value = *typed && or_text_is_printable(slice_str(typed))
+                       ? address_of_colleague(ctl, typed)
+                       : NULL;
         if (!o->value)
-            return complain(EXIT_USAGE, "--%s: '%s' needs its whole O/R address, such as '%s; P=ACME; A= ; C=GB'", o->spec->name, typed, strchr(typed, '@') ? "DDA:RFC-822=carol(a)example.org" : "G=Ann; S=Smith");
+            return complain(
+                EXIT_USAGE,
+                "--%s: '%s' needs its whole O/R address, such as '%s; P=ACME; A= ; C=GB'",
+                o->spec->name, typed,
+                strchr(typed, '@') ? "DDA:RFC-822=carol(a)example.org" : "G=Ann; S=Smith");
     }
     if (!args_option(args, "from") && args->option_count < ARGS_MAX)
         args->option[args->option_count++] = (struct given_option){&from, ctl->profile.address};
@@ -64,12 +74,19 @@ static int complete_addresses(struct ctl *ctl)
 
 /* Makes a transfer envelope as an MTA would. p3/ then leaves out what only an MTA may write, so the
  * identifier and the trace that are made up here go nowhere. */
-static int make_envelope(struct ctl *ctl, const json_t *json, enum mts_kind kind, struct mts_apdu *out)
+static int make_envelope(struct ctl *ctl, const json_t *json, enum mts_kind kind,
+                         struct mts_apdu *out)
 {
     const struct mts_identity nobody = {mts_gdi_make("XX", " ", NULL), SLICE_LIT("none")};
     struct arena scratch;
-    struct ua_envelope_reader reader = {.json = json, .arena = &ctl->arena, .scratch = &scratch,
-        .s = {.kind = kind, .own = &nobody, .identifier = {.gdi = nobody.gdi, .local = nobody.mta_name}, .now_ms = clock_wall_ms()}};
+    struct ua_envelope_reader reader = {
+        .json = json,
+        .arena = &ctl->arena,
+        .scratch = &scratch,
+        .s = {.kind = kind,
+              .own = &nobody,
+              .identifier = {.gdi = nobody.gdi, .local = nobody.mta_name},
+              .now_ms = clock_wall_ms()}};
     struct buf stored;
     int error;
 
@@ -86,17 +103,20 @@ static int make_envelope(struct ctl *ctl, const json_t *json, enum mts_kind kind
     arena_free(&scratch);
     if (error == X4_EINVAL && !*reader.why)
         return complain(EXIT_USAGE, "--deferred must be before --latest, and both within 40 years");
-    return error ? complain(EXIT_USAGE, "%s", *reader.why ? reader.why : x4_strerror(error)) : EXIT_DONE;
+    return error ? complain(EXIT_USAGE, "%s", *reader.why ? reader.why : x4_strerror(error))
+                 : EXIT_DONE;
 }
 
 static void take_submitted(void *ctx, const struct agent_answer *outcome)
 {
     const struct p3_submission_result *result = outcome->result;
 
-    *(json_t **)ctx = json_pack("{s:o, s:o}", "mts-id", describe_identifier(&result->identifier), "submitted-ms", ua_time(result->time, clock_wall_ms()));
+    *(json_t **)ctx = json_pack("{s:o, s:o}", "mts-id", describe_identifier(&result->identifier),
+                                "submitted-ms", ua_time(result->time, clock_wall_ms()));
 }
 
-static int submit_content(struct ctl *ctl, json_t *envelope, const struct ipm_source *content, json_t **submitted)
+static int submit_content(struct ctl *ctl, json_t *envelope, const struct ipm_source *content,
+                          json_t **submitted)
 {
     struct session *s = &ctl->session;
     struct mts_apdu apdu;
@@ -116,7 +136,8 @@ static int submit_content(struct ctl *ctl, json_t *envelope, const struct ipm_so
     return status == EXIT_DONE ? status : session_complain(s, status, "the message", "submitted");
 }
 
-static int submit(struct ctl *ctl, json_t *envelope, const struct ipm_source *composed, json_t **submitted)
+static int submit(struct ctl *ctl, json_t *envelope, const struct ipm_source *composed,
+                  json_t **submitted)
 {
     const char *path = args_option(&ctl->args, "content");
     struct ipm_source content;
@@ -128,7 +149,9 @@ static int submit(struct ctl *ctl, json_t *envelope, const struct ipm_source *co
     file = fopen(path, "rbe");
     if (!file)
         return complain(EXIT_USAGE, "%s: %s", path, strerror(errno));
-    status = file_source(file, &content) ? submit_content(ctl, envelope, &content, submitted) : complain(EXIT_USAGE, "%s: not a file of known length", path);
+    status = file_source(file, &content)
+                 ? submit_content(ctl, envelope, &content, submitted)
+                 : complain(EXIT_USAGE, "%s: not a file of known length", path);
     fclose(file);
     return status;
 }
@@ -143,7 +166,11 @@ int cmd_send(struct ctl *ctl)
         status = send_message(&submitter, &sent);
     if (!sent)
         return status;
-    answer(ctl, json_incref(sent), args_option(&ctl->args, "deferred") ? "Submitted; until its time, x400ua cancel '%s' takes it back" : "Submitted as %s", x4_json_text(sent, "mts-id"));
+    answer(ctl, json_incref(sent),
+           args_option(&ctl->args, "deferred")
+               ? "Submitted; until its time, x400ua cancel '%s' takes it back"
+               : "Submitted as %s",
+           x4_json_text(sent, "mts-id"));
     if (!ctl->json)
         show_sent_besides(sent);
     json_decref(sent);
@@ -166,7 +193,8 @@ int cmd_probe(struct ctl *ctl)
     status = session_await(s, agent_probe(s->agent, &apdu.probe), take_submitted, &sent);
     if (status != EXIT_DONE)
         return session_complain(s, status, "the probe", "submitted");
-    answer(ctl, sent, "Submitted as %s; the answer comes as a report", x4_json_text_or(sent, "mts-id", "?"));
+    answer(ctl, sent, "Submitted as %s; the answer comes as a report",
+           x4_json_text_or(sent, "mts-id", "?"));
     return EXIT_DONE;
 }
 
@@ -177,15 +205,18 @@ int cmd_cancel(struct ctl *ctl)
     int status = mts_identifier_read(slice_str(ctl->args.word[0]), &ctl->arena, &identifier);
 
     if (status || !identifier.local.len || identifier.local.len > MTS_UB_LOCAL_ID)
-        return complain(EXIT_USAGE, "'%s' is not an MTS identifier, as send prints it", ctl->args.word[0]);
+        return complain(EXIT_USAGE, "'%s' is not an MTS identifier, as send prints it",
+                        ctl->args.word[0]);
     if (!identifier.gdi.country.which)
         identifier.gdi = domain_of(&ctl->profile.user);
     status = session_open(s, ctl->profile.protocol);
     if (status != EXIT_DONE)
         return status;
-    status = session_await(s, agent_invoke(s->agent, &p3_cancel_deferred_delivery, &identifier), NULL, NULL);
+    status = session_await(s, agent_invoke(s->agent, &p3_cancel_deferred_delivery, &identifier),
+                           NULL, NULL);
     if (status != EXIT_DONE)
         return session_complain(s, status, "the message", "cancelled");
-    answer(ctl, json_pack("{s:o}", "cancelled", describe_identifier(&identifier)), "Cancelled; it will not be delivered.");
+    answer(ctl, json_pack("{s:o}", "cancelled", describe_identifier(&identifier)),
+           "Cancelled; it will not be delivered.");
     return EXIT_DONE;
 }

@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* x400ua is a user agent on the command line. A command reads the profile, opens a session with the
- * server, and asks it for one thing after the other. The association is that of agent/, and all that
- * x400ctl does too is in cli/. Unless they say otherwise, functions that return an exit status have
- * printed the error. Begin with the table in main.c. */
+ * server, and asks it for one thing after the other. The association is that of agent/, and all
+ * that x400ctl does too is in cli/. Unless they say otherwise, functions that return an exit status
+ * have printed the error. Begin with the table in main.c. */
 #pragma once
 
 #include "cli/mail/mail.h"
@@ -17,13 +17,14 @@ struct ctl {
     struct session session;
 };
 
-command_fn cmd_setup, cmd_status, cmd_password; /* account.c */
-command_fn cmd_send, cmd_probe, cmd_cancel; /* submit.c */
-command_fn cmd_receive; /* receive.c */
+command_fn cmd_setup, cmd_status, cmd_password;       /* account.c */
+command_fn cmd_send, cmd_probe, cmd_cancel;           /* submit.c */
+command_fn cmd_receive;                               /* receive.c */
 command_fn cmd_list, cmd_fetch, cmd_delete, cmd_wait; /* retrieve.c */
 
 /* Prints the sentence, or with --json the object in one line. It takes over the object. */
-void answer(const struct ctl *ctl, json_t *object, const char *format, ...) __attribute__((format(printf, 3, 4)));
+void answer(const struct ctl *ctl, json_t *object, const char *format, ...)
+    __attribute__((format(printf, 3, 4)));
 void print_json_line(const json_t *object);
 /* The option --wait in milliseconds. */
 int64_t wait_option_ms(const struct ctl *ctl, int64_t otherwise);
