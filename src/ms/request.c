@@ -5,6 +5,9 @@
 #include <assert.h>
 #include <stdlib.h>
 
+/* This is room for all types of X.413 and X.420, of every year. */
+enum { REQUESTED_MAX = 256 };
+
 /* What a fetch returns if the user has neither named nor registered any attributes. */
 static const enum ms_attribute_id fetched_by_default[] = {MS_ATTR_SEQUENCE_NUMBER,
                                                           MS_ATTR_ENTRY_TYPE,
@@ -31,8 +34,8 @@ static struct ms_wanted room_for(struct ms_check *check, size_t count)
 {
     struct ms_wanted wanted = {.count = 0};
 
-    if (count > MS_UB_PER_ENTRY)
-        ms_refuse(check, MS_INVALID_PARAMETERS_ERROR);
+    if (count > REQUESTED_MAX)
+        ms_refuse_service(check, MS_UNWILLING);
     else
         wanted.items = ms_check_array(check, count, sizeof(*wanted.items));
     return wanted;
@@ -201,6 +204,10 @@ struct ms_request ms_request_of(struct ms_check *check, enum ms_operation_code o
     default:
         check_class(check, a.deletion.entry_class, a.deletion.extensions);
         read_items(check, &a.deletion.items, &r);
+        if (check->refusal.code == MS_ATTRIBUTE_ERROR) { /* That is no error of this operation. */
+            check->refusal.code = 0;
+            ms_refuse(check, MS_INVALID_PARAMETERS_ERROR);
+        }
         break;
     }
     return r;

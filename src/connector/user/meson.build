@@ -6,4 +6,7 @@ kind_sources += files(
   'delivery/turn.c',
   'frame/association.c', 'frame/hasher.c', 'frame/mailbox.c', 'frame/password_change.c',
   'submission/cancel.c', 'submission/submission.c',
+  'retrieval/alert.c', 'retrieval/answer.c', 'retrieval/delete.c', 'retrieval/fetch.c',
+  'retrieval/list.c', 'retrieval/numbering.c', 'retrieval/objects.c', 'retrieval/register.c',
+  'retrieval/retrieval.c', 'retrieval/summarize.c', 'retrieval/task.c', 'retrieval/walk.c',
 )
