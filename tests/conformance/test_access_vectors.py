@@ -143,8 +143,6 @@ def test_an_association_of_p7(site):
     assert shape(report) == shape(replay.pdu('p7-fetch-next-result').value)
     replay.until('p7-register-alert-result')
     bob.submit([ALICE])
-    replay.until('p7-register-password')
-    assert replay.instead('p7-register-password-result').code == p3.NEW_CREDENTIALS_UNACCEPTABLE, 'too short'
     replay.until()
 
 

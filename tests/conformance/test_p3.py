@@ -129,7 +129,7 @@ def test_only_its_sender_cancels_a_deferred_message(office):
     ann.cancel(first)
     assert failure(ann.cancel, first).code == p3.IDENTIFIER_INVALID
     [item] = office.mta.queue()
-    office.mta.ctl('queue', 'release', item['item'])
+    office.mta.ctl('queue', 'release', '--now', item['item'])
     assert [got.identifier for got in office.transferred()] == [second.identifier]
     assert failure(ann.cancel, second).code == p3.CANCELLATION_REJECTED
     assert failure(bob.cancel, second).code == p3.IDENTIFIER_INVALID

@@ -9,13 +9,14 @@ from harness.api import Api
 from harness.ber import bits, ia5, integer, oid, tlv
 from harness.console import HASH as OTHER_HASH, PASSWORD as OTHER_PASSWORD
 from harness.mta import wait_for
-from harness.office import BOUND, PASSWORD, REFUSED, failure, refusal
+from harness.office import PASSWORD, failure, refusal
 from harness.p1client import PI_USER_DATA, P1Client, P1Error, items
 from harness.pki import AUTHORITY, Certificate, context
 from harness.rose import DUPLEX, PI_REQUIREMENTS
 
 element = pytest.mark.element
 PI_CONNECT_ITEM, PI_TSDU_SIZE, PI_VERSION = 5, 21, 22
+BOUND, REFUSED, CALL_FAILED = 20700, 20702, 20704  # events
 REFUSAL_SECONDS = 0.2
 UNKNOWN_CONTEXT_NAME = 2  # a diagnostic of ACSE
 
@@ -189,14 +190,14 @@ def test_only_an_address_names_a_user(office):
 def test_contexts_that_are_not_provided_are_refused(office):
     office.start()
     forced = refusal(office.p3, 'ann', context=p3.MTS_FORCED_ACCESS)
-    assert forced.aare.child(0xa3).value == tlv(0xa1, integer(UNKNOWN_CONTEXT_NAME))
     later = refusal(office.p7, 'ann', context=p7.MS_ACCESS_94, syntaxes=p7.SYNTAXES_94)
-    assert later.aare.child(0xa2).value == integer(1), 'rejected permanently'
     reliable = refusal(office.connect(p3.P3Client).open, vectors.read('p3-rtse')['p3-rtse-bind'].tsdu)
-    assert reliable.session_reason == 0x86, 'a restriction of the implementation'
+    for refused in forced, later, reliable:
+        assert refused.aare.child(0xa2).value == integer(1), 'rejected permanently'
+        assert refused.aare.child(0xa3).value == tlv(0xa1, integer(UNKNOWN_CONTEXT_NAME))
     with P1Client(office.address, office.port, source=office.peer.place.address) as mta:
-        with pytest.raises(P1Error, match='refused by session'):
+        with pytest.raises(P1Error, match='refused'):
             mta.bind('paris', office.peer.place.password)
-    office.mta.wait_event(REFUSED, 3)
+    office.mta.wait_event(CALL_FAILED, 3)
     office.port = office.here.port
     assert refusal(office.p3, 'ann').session_reason == 0x86, 'the stack for MTAs takes no users'

@@ -19,6 +19,7 @@ from test_upgrade import over, upgraded  # noqa: F401
 REDIRECTION_HISTORY, DL_HISTORY = 25, 26
 NO_PERMISSION = (1, 29)
 LAST_NUMBER = 2 ** 31 - 1
+NUMBERS_USED_UP = 20752  # an event
 
 
 def team(office, **more):

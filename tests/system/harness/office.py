@@ -25,7 +25,6 @@ from .tester import Tester, ipm
 PASSWORD = 'secret'
 HASH = '$y$j75$abcdefgh$uMUXG79B2cFpoAYyDccUnsaH/aGTyBYMlnQidzyag01'  # of it, at the least cost
 ADMITTED = {'password-hash': HASH, 'access': 'both'}  # attributes of a mailbox
-BOUND, REFUSED = 20700, 20702  # events
 
 
 def text_of(size):
