@@ -9,6 +9,7 @@
 
 #include "base/json.h"
 #include "conf/directory/rename.h"
+#include "mta/accept/reception.h"
 #include "mta/core/notes.h"
 #include "mta/retain/track.h"
 #include "store/fetch.h"
@@ -101,6 +102,7 @@ static int delete_item(struct cancellation *c)
     c->taken = item;
     store_end_item(txn, id, x4_json_int(c->note, "object"));
     store_delete_note(txn, TOPIC, slice_str(c->mts_id));
+    mta_keyed_spend(c->mta, txn, slice_str(c->mts_id));
     store_notify(txn, STORE_NOTIFY_CANCELLED, id, 0);
     mta_track(c->mta, txn, c->mts_id, "cancelled",
               json_pack("{s:s, s:s}", "user", conf_dn_leaf(c->agent.mailbox), "protocol",

@@ -4,8 +4,9 @@
  * that key finds the note, and gets the same answer.
  *
  * A user agent may also mean to send the same octets twice. So its note is "spent" for the
- * association that has got the answer, after the unbind of that association, and after ten minutes.
- * A claim cannot be taken back, so whoever replaces a spent note claims the stamp of that note. */
+ * association that has got the answer, after the unbind of that association or a cancellation, and
+ * after ten minutes. A claim cannot be taken back, so whoever replaces a spent note claims the
+ * stamp of that note. */
 #include "mta/accept/idempotency.h"
 
 #include "base/json.h"
@@ -20,8 +21,8 @@
 #include <stdio.h>
 #include <stdlib.h>
 
-#define TOPIC         "submission"
-#define RELEASE_TOPIC "unbind"
+#define TOPIC       "submission"
+#define SPENT_TOPIC "spent" /* of notes: tokens of associations, and MTS identifiers */
 
 enum {
     KEY_KEPT_MS = 24 * 3600 * 1000,
@@ -51,10 +52,10 @@ struct mta_keyed {
     int result;              /* why it was not accepted */
 
     struct store_fetch fetch;
-    step_fn *then;     /* what follows the fetch */
-    json_t *found;     /* the note that the store has, or NULL */
-    bool was_released; /* the association of that note */
-    char name[];       /* of the note and of the claim */
+    step_fn *then; /* what follows the fetch */
+    json_t *found; /* the note that the store has, or NULL */
+    bool is_spent; /* by an unbind or a cancellation */
+    char name[];   /* of the note and of the claim */
 };
 
 /* ---- notes ----------------------------------------------------------------------------------- */
@@ -69,15 +70,18 @@ static int read_notes(struct store *reader, void *keyed)
 {
     struct mta_keyed *k = keyed;
     char key[NUMBER_KEY];
-    json_t *release;
+    json_t *mark;
     int error = mta_note_read(reader, SLICE_LIT(TOPIC), slice_str(k->name), &k->found);
 
     if (error || !k->found || !k->token)
         return error;
-    error = mta_note_read(reader, SLICE_LIT(RELEASE_TOPIC),
-                          number_key("", x4_json_int(k->found, "token"), key), &release);
-    k->was_released = release != NULL;
-    json_decref(release);
+    error = mta_note_read(reader, SLICE_LIT(SPENT_TOPIC),
+                          number_key("", x4_json_int(k->found, "token"), key), &mark);
+    if (!error && !mark)
+        error = mta_note_read(reader, SLICE_LIT(SPENT_TOPIC),
+                              slice_str(x4_json_text_or(k->found, "mts-id", "")), &mark);
+    k->is_spent = mark != NULL;
+    json_decref(mark);
     return error;
 }
 
@@ -108,7 +112,7 @@ static bool is_repetition(const struct mta_keyed *k)
 {
     if (!k->found || !k->token)
         return k->found != NULL;
-    return x4_json_int(k->found, "token") != k->token && !k->was_released &&
+    return x4_json_int(k->found, "token") != k->token && !k->is_spent &&
            k->how.time_ms - x4_json_int(k->found, "time-ms") < DIGEST_KEPT_MS;
 }
 
@@ -138,6 +142,12 @@ static void put_note(const struct mta_keyed *k, struct store_txn *txn, json_t *n
     buf_free(&text);
 }
 
+void mta_keyed_spend(const struct mta *mta, struct store_txn *txn, struct slice name)
+{
+    store_put_note(txn, &(struct store_note){SLICE_LIT(SPENT_TOPIC), name,
+                                             mta_wall(mta) + DIGEST_KEPT_MS, SLICE_LIT("{}")});
+}
+
 static void release_noted(void *mta, int result)
 {
     if (result && result != X4_ESTATE && result != X4_EFENCED)
@@ -151,8 +161,7 @@ void mta_agent_released(struct mta *mta, int64_t token)
 
     if (!txn)
         return;
-    store_put_note(txn, &(struct store_note){SLICE_LIT(RELEASE_TOPIC), number_key("", token, key),
-                                             mta_wall(mta) + DIGEST_KEPT_MS, SLICE_LIT("{}")});
+    mta_keyed_spend(mta, txn, number_key("", token, key));
     store_commit(&txn, release_noted, mta);
 }
 

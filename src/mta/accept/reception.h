@@ -58,6 +58,9 @@ void mta_in_step_done(void *in, int result);
 /* The commit has lost a claim, perhaps that on its key. Looks the key up, as an outstanding step.
  */
 void mta_keyed_review(struct mta_in *in);
+/* From this transaction on, nothing repeats the submission with this MTS identifier, or those of
+ * the association with this token. */
+void mta_keyed_spend(const struct mta *mta, struct store_txn *txn, struct slice name);
 /* The MTA stops before the submission is decided upon. */
 void mta_keyed_abandon(struct mta_keyed *keyed);
 

@@ -10,14 +10,15 @@ test('guard', executable('test_guard', 'test_guard.c',
 # Two MTAs on a simulated network (pair.h), and peers that a test plays itself.
 pair_needs = [dep_lib_connector, dep_memory_store]
 dep_pair = declare_dependency(
-  link_with: static_library('pair', ['pair.c', 'trio.c', 'puppet.c', 'robot.c', sim_network],
+  link_with: static_library('pair', ['pair.c', 'trio.c', 'puppet.c', 'robot.c', 'terminal.c', sim_network],
     include_directories: sim_inc, dependencies: [pair_needs, dep_cmocka]),
   include_directories: sim_inc, dependencies: pair_needs)
 wrapped = {'association': '-Wl,--wrap=store_set_lazy', 'full': '-Wl,--wrap=store_commit',
            'homes': '-Wl,--wrap=store_free_space', 'fair': '-Wl,--wrap=store_free_space',
+           'p3_ports': '-Wl,--wrap=store_commit',
            'recover': '-Wl,--wrap=store_get_partial', 'restart': '-Wl,--wrap=store_commit'}
 foreach name : ['association', 'collect', 'fair', 'far', 'full', 'listen', 'names', 'patience', 'peer', 'schedule',
-                'homes', 'nodes', 'overtaking', 'recover', 'restart', 'review',
+                'homes', 'nodes', 'overtaking', 'p3_ports', 'recover', 'restart', 'review',
                 'siblings', 'stop', 'tokens', 'turn']
   test(name, executable('test_' + name, 'test_' + name + '.c',
       link_args: wrapped.get(name, []), dependencies: [dep_pair, dep_cmocka]),

@@ -11,3 +11,4 @@ foreach name : ['bind', 'split', 'relay', 'downgrade']
       dependencies: [dep_lib_p1, dep_cmocka]),
     suite: 'unit')
 endforeach
+test('p3', executable('test_p3', 'test_p3.c', dependencies: [dep_lib_p3, dep_cmocka]), suite: 'unit')

@@ -260,7 +260,14 @@ static void mailbox_changed(void *association, unsigned changes)
 
 /* ---- the next step --------------------------------------------------------------------------- */
 
-static int answer_controls(struct user_assoc *a, struct port *p)
+/* The controls are in force all the same, and it does no harm if the user agent repeats them. */
+static void reject_controls(struct user_assoc *a, struct port *p)
+{
+    while (p->unanswered_count)
+        rose_reject(user_rose(a), p->unanswered[--p->unanswered_count], ROSE_RESOURCE_LIMITATION);
+}
+
+static void answer_controls(struct user_assoc *a, struct port *p)
 {
     struct arena arena;
     struct buf result;
@@ -274,9 +281,10 @@ static int answer_controls(struct user_assoc *a, struct port *p)
         rose_result(user_rose(a), p->unanswered[i], buf_view(&result));
     if (!error)
         p->unanswered_count = 0;
+    else if (error != X4_EAGAIN)
+        reject_controls(a, p);
     buf_free(&result);
     arena_free(&arena);
-    return error;
 }
 
 /* An association keeps the turn while it takes everything. What its controls hold back, another
@@ -383,8 +391,8 @@ static int64_t look(struct user_assoc *a, void *state)
         p->review_at = 0;
         start_over(p);
     }
-    if (p->unanswered_count && now >= p->paused_until)
-        recover_from(a, p, answer_controls(a, p));
+    if (p->unanswered_count)
+        answer_controls(a, p);
     if (a->takes_deliveries && now >= p->paused_until)
         recover_from(a, p, deliver(a, p));
     next = earlier_ahead(INT64_MAX, p->paused_until, now);
@@ -421,8 +429,10 @@ static void backlog_fetched(struct user_assoc *a, int result)
     struct port *p = port_of(a);
 
     if (!p->bind) {
-        if (result)
+        if (result) {
+            reject_controls(a, p);
             pause_for(a, PAUSE_MS);
+        }
         user_wake(a);
         return;
     }
