@@ -3,10 +3,11 @@
 #include "ber/constraint.h"
 
 #include "base/error.h"
+#include "ber/guide.h"
 
 enum { INDENT = 2 };
 
-static void dump_nodes(struct ber_walk *walk, unsigned indent, const struct ber_calendar *calendar,
+static void dump_nodes(struct ber_walk *walk, unsigned indent, const struct ber_guide *guide,
                        struct buf *out);
 
 static void put_indent(struct buf *out, unsigned indent)
@@ -26,29 +27,45 @@ static void end_line(const struct ber_node *node, struct buf *out)
     buf_u8(out, '\n');
 }
 
+static void put_names(const struct ber_node *node, struct buf *out)
+{
+    for (unsigned i = 0; i < node->name_count; i++)
+        buf_printf(out, "%s: ", node->names[i]);
+}
+
+static void put_oid_name(const struct ber_node *node, const struct ber_guide *guide,
+                         struct buf *out)
+{
+    const bool is_oid = node->type ? node->type->kind == BER_OID : node->tlv.tag == BER_T_OID;
+    const char *name = is_oid && guide->name_oid ? guide->name_oid(node->tlv.value) : NULL;
+
+    if (name)
+        buf_printf(out, " (%s)", name);
+}
+
 /* The rest of its line, and its children. */
-static void dump_node(const struct ber_node *node, unsigned indent,
-                      const struct ber_calendar *calendar, struct buf *out)
+static void dump_node(const struct ber_node *node, unsigned indent, const struct ber_guide *guide,
+                      struct buf *out)
 {
     struct ber_walk children;
 
-    for (unsigned i = 0; i < node->name_count; i++)
-        buf_printf(out, "%s: ", node->names[i]);
+    put_names(node, out);
     if (node->error) {
         buf_printf(out, "!! %s, %zu octets left: ", x4_strerror(node->error), node->raw.len);
         ber_print_hex(node->raw, out);
         buf_u8(out, '\n');
     } else if (!ber_walk_into(node, &children)) {
         ber_print_value(node, out);
-        ber_print_date(node, calendar, out);
+        ber_print_date(node, guide->calendar, out);
+        put_oid_name(node, guide, out);
         end_line(node, out);
     } else if (node->type) {
         buf_text(out, node->type->name);
         end_line(node, out);
-        dump_nodes(&children, indent + INDENT, calendar, out);
+        dump_nodes(&children, indent + INDENT, guide, out);
     } else {
         buf_text(out, node->tlv.indefinite ? "{ (indefinite)\n" : "{\n");
-        dump_nodes(&children, indent + INDENT, calendar, out);
+        dump_nodes(&children, indent + INDENT, guide, out);
         put_indent(out, indent);
         buf_text(out, "}\n");
     }
@@ -69,29 +86,28 @@ static void put_label(const struct ber_walk *walk, const struct ber_node *node, 
     }
 }
 
-static void dump_nodes(struct ber_walk *walk, unsigned indent, const struct ber_calendar *calendar,
+static void dump_nodes(struct ber_walk *walk, unsigned indent, const struct ber_guide *guide,
                        struct buf *out)
 {
     struct ber_node node;
 
     while (!out->error && ber_walk_next(walk, &node)) {
+        const bool is_shown = !guide->visit || guide->visit(guide->ctx, walk->parent, &node);
+
         put_indent(out, indent);
         if (!node.error)
             put_label(walk, &node, out);
-        dump_node(&node, indent, calendar, out);
+        if (is_shown) {
+            dump_node(&node, indent, guide, out);
+        } else {
+            put_names(&node, out);
+            buf_text(out, "(hidden)\n");
+        }
     }
 }
 
-void ber_dump_tree(struct slice in, unsigned indent, const struct ber_calendar *calendar,
-                   struct buf *out)
-{
-    struct ber_walk walk = ber_walk(in);
-
-    dump_nodes(&walk, indent, calendar, out);
-}
-
-void ber_dump(const struct ber_type *type, struct slice in, unsigned indent,
-              const struct ber_calendar *calendar, struct buf *out)
+void ber_dump_guided(const struct ber_type *type, struct slice in, unsigned indent,
+                     const struct ber_guide *guide, struct buf *out)
 {
     struct ber_walk walk = ber_walk(in);
     struct ber_node node;
@@ -100,10 +116,25 @@ void ber_dump(const struct ber_type *type, struct slice in, unsigned indent,
 
     put_indent(out, indent);
     if (!error && ber_walk_next(&walk, &node) && ber_node_read_as(&node, type)) {
-        dump_node(&node, indent, calendar, out);
+        dump_node(&node, indent, guide, out);
         return;
     }
     buf_printf(out, "%s (not decoded: %s)\n", type ? type->name : "value",
                error ? x4_strerror(error) : "another tag was expected");
-    ber_dump_tree(in, indent + INDENT, calendar, out);
+    walk = ber_walk(in);
+    dump_nodes(&walk, indent + INDENT, guide, out);
+}
+
+void ber_dump(const struct ber_type *type, struct slice in, unsigned indent,
+              const struct ber_calendar *calendar, struct buf *out)
+{
+    ber_dump_guided(type, in, indent, &(struct ber_guide){.calendar = calendar}, out);
+}
+
+void ber_dump_tree(struct slice in, unsigned indent, const struct ber_calendar *calendar,
+                   struct buf *out)
+{
+    struct ber_walk walk = ber_walk(in);
+
+    dump_nodes(&walk, indent, &(struct ber_guide){.calendar = calendar}, out);
 }

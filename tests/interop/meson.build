@@ -173,3 +173,7 @@ foreach row : files
     args: [exe_x400dump, meson.current_source_dir() / 'files' / row[0], '0', '-', row[1], row[2]],
     suite: 'interop')
 endforeach
+
+test('capture-access', find_program('check-access'),
+  args: [exe_x400dump, meson.current_source_dir() / 'access', files('golden/access.txt')],
+  suite: 'interop')

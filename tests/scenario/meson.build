@@ -1,6 +1,6 @@
 # Each trace is a test. A layer's traces stand in its folder.
 play_trace = executable('play_trace',
-  ['layer_mta.c', 'layer_rtse.c', 'layer_session.c', 'layer_stack.c', 'layer_transport.c',
+  ['layer_mta.c', 'layer_rose.c', 'layer_rtse.c', 'layer_session.c', 'layer_stack.c', 'layer_transport.c',
    'pdu_text.c', 'play.c', 'trace.c', 'wire.c', '../unit/osi/session_text.c', '../sim/chance.c'],
   link_args: '-Wl,--wrap=getrandom',
   include_directories: include_directories('../sim', '../unit/connector', '../unit/osi'),
@@ -12,6 +12,7 @@ traces = {
   'rtse': ['open_normal', 'open_x410', 'refuse', 'transfer_normal', 'transfer_x410', 'turn',
            'exception', 'discard', 'abort', 'late', 'contexts', 'below', 'recover', 'resume'],
   'stack': ['normal', 'x410_1988', 'x410_1984', 'turn', 'large', 'refused', 'trouble'],
+  'rose': ['whole', 'refused', 'release', 'abort'],
   'mta': ['message', 'report', 'refused', 'broken'],
 }
 foreach layer, names : traces

@@ -130,8 +130,8 @@ static void check_wire(struct trace *t)
 
 static void choose_layer(struct trace *t, const char *name)
 {
-    static const struct trace_layer *const layers[] = {&trace_transport, &trace_session,
-                                                       &trace_rtse, &trace_stack, &trace_mta};
+    static const struct trace_layer *const layers[] = {
+        &trace_transport, &trace_session, &trace_rtse, &trace_stack, &trace_rose, &trace_mta};
 
     check_wire(t);
     trace_end_all(t);

@@ -265,6 +265,9 @@ void assoc_summary(struct assoc *a, const char *from, const char *to)
     out_field(a->out, "checkpoints", "%u", c->checkpoints);
     out_field(a->out, "APDUs", "%u messages, %u reports, %u probes, %" PRIu64 " octets",
               c->messages, c->reports, c->probes, c->apdu_octets);
+    if (a->access.invoked[0] || a->access.invoked[1])
+        out_field(a->out, "operations", "%u -> %u <-, %u errors, %u rejects", a->access.invoked[0],
+                  a->access.invoked[1], a->access.errors, a->access.rejects);
     out_field(a->out, "outcome", "%s", a->outcome[0] ? a->outcome : "open when the capture ends");
     out_end(a->out);
 }

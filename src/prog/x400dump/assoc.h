@@ -7,10 +7,11 @@
 #include "base/list.h"
 #include "osi/presentation/ppdu.h"
 #include "osi/rtse/reference.h"
+#include "prog/x400dump/access.h"
 #include "prog/x400dump/out.h"
 
 enum {
-    ASSOC_TSDU_MAX = 64 * 1024 * 1024,
+    ASSOC_TSDU_MAX = 256 * 1024 * 1024, /* In P3 and P7 a whole message is one TSDU. */
     ASSOC_APDU_MAX = 256 * 1024 * 1024,
     ASSOC_ARENA_MAX = 512 * 1024 * 1024,
     ASSOC_CHECKPOINTS_MAX = 1000000, /* serial numbers have six digits */
@@ -47,6 +48,7 @@ struct assoc {
     enum assoc_mode mode;
     struct assoc_side side[2]; /* 0: the initiator */
     struct assoc_counts counts;
+    struct access access;
     char outcome[64];   /* how it ended, as far as seen */
     struct arena arena; /* of the TSDU at hand */
 };

@@ -19,15 +19,9 @@ static const struct oid_name {
     uint8_t len;
     const char *name;
 } oid_names[] = {
-    {{0x52, 1, 0, 1}, 4, "ACSE"},
-    {{0x56, 0, 2, 12}, 4, "mta-rtse"},
-    {{0x56, 0, 2, 7}, 4, "mtse"},
-    {{0x56, 0, 2, 8}, 4, "mts-rtse"},
-    {{0x56, 0, 2, 10}, 4, "ms-rtse"},
-    {{0x51, 1}, 2, "BER"},
+    {{0x52, 1, 0, 1}, 4, "ACSE"},         {{0x56, 0, 2, 12}, 4, "mta-rtse"},
+    {{0x56, 0, 2, 7}, 4, "mtse"},         {{0x51, 1}, 2, "BER"},
     {{0x56, 0, 1, 6}, 4, "mts-transfer"},
-    {{0x56, 0, 1, 0}, 4, "mts-access-88"},
-    {{0x56, 0, 1, 2}, 4, "mts-reliable-access-88"},
 };
 
 static const char *oid_name(struct slice oid)
@@ -35,7 +29,7 @@ static const char *oid_name(struct slice oid)
     for (size_t i = 0; i < sizeof(oid_names) / sizeof(oid_names[0]); i++)
         if (slice_eq(oid, slice_make(oid_names[i].octets, oid_names[i].len)))
             return oid_names[i].name;
-    return NULL;
+    return access_oid_name(oid);
 }
 
 static void put_oid(struct out *o, const char *field, struct slice oid)
@@ -132,6 +126,7 @@ static void dump_normal(struct assoc *a, enum assoc_connect_kind kind, struct sl
         out_field(a->out, "provider-reason", "%lld", (long long)reason.value);
     out_breaches(a->out, types[kind], data);
     out_end(a->out);
+    access_note_contexts(&a->access, &p.contexts);
     assoc_values(a, &p.user_data);
 }
 

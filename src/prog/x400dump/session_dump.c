@@ -296,6 +296,8 @@ static void end_activity(struct assoc *a, struct assoc_side *s)
                     s->apdu.len);
     else if (s->apdu_broken || s->apdu.error)
         out_problem(a->out, &a->where, "the APDU of this activity cannot be put together");
+    else if (a->access.context)
+        access_transfer(a, buf_view(&s->apdu));
     else
         assoc_apdu(a, buf_view(&s->apdu));
     buf_reset(&s->apdu);
@@ -378,6 +380,8 @@ static void put_hex(struct assoc *a, struct slice tsdu, const struct spdu *spdu)
     if (!a->out->options.show_secrets && spdu && (spdu->type == SPDU_CN || spdu->type == SPDU_AC))
         password = assoc_connect_password(a, spdu->type == SPDU_CN ? ASSOC_REQUEST : ASSOC_ACCEPT,
                                           spdu->data, &hidden);
+    if (!a->out->options.show_secrets && spdu && spdu->type == SPDU_DT)
+        hidden = access_may_have_password(a, spdu->data);
     copy = arena_alloc(&a->arena, tsdu.len);
     if (!copy || hidden) {
         out_field(a->out, "octets", "%zu, not shown because of the password in them", tsdu.len);

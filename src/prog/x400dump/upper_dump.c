@@ -116,7 +116,9 @@ static void user_bind(struct assoc *a, const char *name, struct slice tlv)
         unreadable(a, name, X4_ESYNTAX);
         return;
     }
-    if (outer.tag == BER_CONTEXT(BIND_INVOKE) || outer.tag == BER_CONTEXT(BIND_RESULT))
+    if (a->access.context)
+        access_bind(a, tlv);
+    else if (outer.tag == BER_CONTEXT(BIND_INVOKE) || outer.tag == BER_CONTEXT(BIND_RESULT))
         assoc_bind(a, name, outer.value, false);
     else if (outer.tag == BER_CONTEXT(BIND_ERROR))
         assoc_bind(a, name, outer.value, true);
@@ -260,18 +262,6 @@ void assoc_rtse(struct assoc *a, uint32_t tag, struct slice apdu)
 
 /* ---- ACSE ----------------------------------------------------------------------------------- */
 
-/* Application contexts without RTSE: P3 and P7, where the bind stands directly in ACSE. */
-static bool is_without_rtse(struct slice context_name)
-{
-    static const uint8_t application_context[] = {0x56, 0, 1};
-    static const uint8_t with_rtse[] = {2, 3, 5, 6, 9, 10, 12};
-    struct slice prefix = slice_make(application_context, sizeof(application_context));
-
-    return context_name.len == sizeof(application_context) + 1 &&
-           slice_starts_with(context_name, prefix) &&
-           !memchr(with_rtse, context_name.p[prefix.len], sizeof(with_rtse));
-}
-
 static void user_information(struct assoc *a, const struct ber_list *list)
 {
     struct acse_value value;
@@ -280,23 +270,12 @@ static void user_information(struct assoc *a, const struct ber_list *list)
     if (list->count == 0 || acse_user_information(list, &value) || !slice_present(value.tlv) ||
         ber_single(value.tlv, &tlv))
         return;
+    if (a->access.context && !a->access.has_rtse) {
+        access_bind(a, value.tlv);
+        return;
+    }
     /* ISODE tags the RTAB of a provider abort as a universal type. */
     assoc_rtse(a, tlv.tag == BER_UNIVERSAL(RTAB) ? BER_CONTEXT(RTAB) : tlv.tag, value.tlv);
-}
-
-/* The bind of P3 or P7: not taken apart, and not shown either, because there are passwords in it.
- */
-static void access_bind(struct assoc *a, const struct ber_list *list)
-{
-    struct acse_value value;
-
-    if (list->count == 0 || acse_user_information(list, &value) || !slice_present(value.tlv))
-        return;
-    out_begin(a->out, &a->where, "mts", "Bind", "of an access protocol");
-    out_field(a->out, "octets", "%zu", value.tlv.len);
-    if (a->out->options.show_secrets)
-        put_tree(a, "value", value.tlv);
-    out_end(a->out);
 }
 
 static void dump_associate(struct assoc *a, struct slice apdu, bool request)
@@ -314,6 +293,8 @@ static void dump_associate(struct assoc *a, struct slice apdu, bool request)
               request ? "A-ASSOCIATE-REQUEST" : "A-ASSOCIATE-RESPONSE");
     if (ber_oid_print(acse.context_name, oid, sizeof(oid)) > 0)
         out_field(a->out, "application-context-name", "%s", oid);
+    if (access_oid_name(acse.context_name))
+        out_field(a->out, "protocol", "%s", access_oid_name(acse.context_name));
     if (!request) {
         static const char *const results[] = {"accepted", "rejected-permanent",
                                               "rejected-transient"};
@@ -331,10 +312,8 @@ static void dump_associate(struct assoc *a, struct slice apdu, bool request)
     out_octets(a->out, "calling AE-qualifier", acse.calling_ae_qualifier);
     out_breaches(a->out, request ? &acse_type_aarq : &acse_type_aare, apdu);
     out_end(a->out);
-    if (is_without_rtse(acse.context_name))
-        access_bind(a, &acse.user_information);
-    else
-        user_information(a, &acse.user_information);
+    access_note_name(&a->access, acse.context_name);
+    user_information(a, &acse.user_information);
 }
 
 static void dump_release(struct assoc *a, struct slice apdu, bool request)
@@ -520,7 +499,8 @@ struct slice assoc_transfer_octets(struct assoc *a, struct slice data)
     for (size_t i = 0; i < user.full.count; i++) {
         if (add_rttr(a, &BER_ITEM(user.full, struct p_pdv_list, i)->values, &run))
             continue;
-        assoc_values(a, &user); /* no RTTR: an operation of an access protocol */
+        if (!access_data(a, &user))
+            assoc_values(a, &user);
         return SLICE_NONE;
     }
     return run.octets;
