@@ -62,7 +62,6 @@ static bool sort_entry(void *portion, const struct store_row *row)
     if (row->error == X4_ENOTFOUND)
         return true;
     f->seen[rank]++;
-    f->octets[rank] += row->object.content_len;
     if (is_permitted(p, row))
         buf_append(&f->ids[rank], &f->last_id, sizeof(f->last_id));
     if (f->ids[rank].error)

@@ -15,8 +15,7 @@ struct backlog_findings {
     struct buf ids[MTA_RANKS]; /* int64_t each, oldest first */
     int64_t last_id;           /* that has been looked at */
     bool is_at_end;
-    size_t seen[MTA_RANKS];     /* entries, whether they are permitted or not */
-    uint64_t octets[MTA_RANKS]; /* of their contents */
+    size_t seen[MTA_RANKS]; /* entries, whether they are permitted or not */
     struct p3_held held;
     struct arena arena; /* of the terms */
     struct delivery_terms terms;

@@ -402,15 +402,6 @@ static int64_t look(struct user_assoc *a, void *state)
 
 /* ---- beginning and end ----------------------------------------------------------------------- */
 
-static struct p3_delivery_queue queue_of(const struct backlog_findings *found, enum mta_rank rank)
-{
-    const uint64_t octets = found->octets[rank];
-
-    return (struct p3_delivery_queue){
-        .messages = (int64_t)found->seen[rank],
-        .octets = {octets > 0 && octets <= MTS_UB_CONTENT_LENGTH, (int64_t)octets}};
-}
-
 static void tell_messages_waiting(const struct backlog_findings *found, struct user_bind *bind)
 {
     struct p3_messages_waiting *waiting =
@@ -418,9 +409,9 @@ static void tell_messages_waiting(const struct backlog_findings *found, struct u
 
     if (!waiting)
         return;
-    waiting->urgent = queue_of(found, MTA_RANK_URGENT);
-    waiting->normal = queue_of(found, MTA_RANK_NORMAL);
-    waiting->non_urgent = queue_of(found, MTA_RANK_NON_URGENT);
+    waiting->urgent.messages = (int64_t)found->seen[MTA_RANK_URGENT];
+    waiting->normal.messages = (int64_t)found->seen[MTA_RANK_NORMAL];
+    waiting->non_urgent.messages = (int64_t)found->seen[MTA_RANK_NON_URGENT];
     bind->p3_result->messages_waiting = waiting;
 }
 
