@@ -23,6 +23,7 @@ TO_PARIS, TO_HUB = HERE.connector(PARIS), HERE.connector(HUB)
 ALL, FEW, RING = (f'{HERE.base}/cn=Distribution Lists/cn={name}' for name in ('all', 'few', 'ring'))
 USERS = ['ann', 'bob', 'cy', 'di', 'ed', 'Flo Ray']
 ANN, BOB, CY, NEW = map(HERE.mailbox, ('ann', 'bob', 'cy', 'new'))
+FOR_USERS = f'{HERE.server}/cn=Users'
 FILES = {'certificate': '/none/mta.pem', 'trust-anchors': '/none/ca.pem'}
 
 
@@ -69,6 +70,7 @@ def harms_of(mta, objects):
 
 
 HARMFUL = [
+    ('security-lowered', {FOR_USERS: {'serves': 'users', 'tls': 'off'}}, 'passwords and the mail of users'),
     ('addresses-claimed', {NEW: at(f'S=Ola; {THEIRS}')}, f"{THEIRS} from .* 'to paris'.*a contact"),
     ('addresses-claimed', {NEW: at(f'S=Ola; {BRANCH}')}, 'to hub'),
     ('addresses-claimed', {NEW: at('S=Ola; P=OTHER; A= ; C=GB')}, 'to hub'),
@@ -110,6 +112,7 @@ HARMFUL = [
 ]
 
 ORDINARY = [
+    {FOR_USERS: {'serves': 'users', 'local-addresses': ['127.0.0.1', '::1']}},
     {NEW: at(f'S=new; {OURS}')},
     {NEW: at('S=new; OU1=Sales; O=Other; P=london; A= ; C=GB')},  # inside the wide spaces of the hub
     {NEW: at(f'S=M\u00fcller; {OURS}', f'S=\u0418\u0432\u0430\u043d\u043e\u0432; {OURS}')},

@@ -94,13 +94,27 @@ static bool is_called_from(const struct directory *d, const struct conf_object *
     return false;
 }
 
+/* Nobody calls from a stack for users, but one for MTAs may have the same certificate. */
+static bool is_shown_to_mtas(const struct directory *d, const struct conf_object *stack)
+{
+    if (!conf_serves_users(stack))
+        return true;
+    for (const struct conf_object *o = NULL; (o = directory_next(d, CONF_STACK, o)) != NULL;) {
+        if (!conf_serves_users(o) && !trust_source_of(o, TRUST_CLIENT).path &&
+            trust_source_is_same(trust_source_of(o, TRUST_OWN), trust_source_of(stack, TRUST_OWN)))
+            return true;
+    }
+    return false;
+}
+
 void trust_set_duties(const struct directory *d, const struct conf_object *stack,
                       enum trust_kind kind, struct tls_trial *trial)
 {
     trial->only_1_3 = !conf_bool(stack, "allow-tls12");
     trial->answers = kind == TRUST_OWN && conf_enum(stack, "tls") != CONF_TLS_OFF;
-    trial->calls = kind == TRUST_CLIENT || (!trust_source_of(stack, TRUST_CLIENT).path &&
-                                            (trial->answers || is_called_from(d, stack)));
+    trial->calls = kind == TRUST_CLIENT ||
+                   (!trust_source_of(stack, TRUST_CLIENT).path && is_shown_to_mtas(d, stack) &&
+                    (trial->answers || is_called_from(d, stack)));
 }
 
 const char *trust_effect(const struct tls_bundle *in_use, const struct tls_outcome *outcome)

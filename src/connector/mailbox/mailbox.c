@@ -94,6 +94,16 @@ static void put_entry(struct mta *mta, const struct mta_delivery *d, const struc
         store_fail(d->txn, X4_ENOMEM);
 }
 
+/* A mailbox that can be read with P7 is a message store. Most have no access, and are spared the
+ * search for its default. */
+static int type_of_user(const struct conf_object *o)
+{
+    const int access =
+        json_object_get(o->json, "access") ? conf_enum(o, "access") : CONF_ACCESS_NONE;
+
+    return access == CONF_ACCESS_P7 || access == CONF_ACCESS_BOTH ? MTS_USER_MS : MTS_USER_PRIVATE;
+}
+
 static void deliver(void *ctx, const void *mailbox, const struct mta_delivery *d,
                     struct mta_verdict *v)
 {
@@ -117,7 +127,7 @@ static void deliver(void *ctx, const void *mailbox, const struct mta_delivery *d
                                   .text = "the content exceeds the size limit of the mailbox"};
         return;
     }
-    *v = (struct mta_verdict){.delivered = true, .type_of_user = MTS_USER_PRIVATE};
+    *v = (struct mta_verdict){.delivered = true, .type_of_user = type_of_user(o)};
     if (!d->test_only)
         put_entry(mta, d, o, &row);
 }

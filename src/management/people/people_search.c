@@ -15,7 +15,7 @@
 
 enum { NAMED_IN_A_ROW = 20, CLUE_MAX = 32, WORK_OF_A_LOOKUP = 3, WORK_OF_A_DESCRIPTION = 64 };
 
-enum { KIND, AWAY, NAME, DEPUTY, ADDRESS, MEMBER_OF };
+enum { KIND, AWAY, NAME, DEPUTY, ADDRESS, MEMBER_OF, ACCESS };
 static const struct filter_field fields[] = {
     [KIND] = {"kind", FILTER_WORD, "mailbox|list|contact", "what it is"},
     [AWAY] = {"away", FILTER_WORD, "now|later|no", "whether a deputy gets the mail"},
@@ -23,6 +23,7 @@ static const struct filter_field fields[] = {
     [DEPUTY] = {"deputy", FILTER_TEXT, NULL, "name or address of its deputy"},
     [ADDRESS] = {"address", FILTER_TEXT, NULL, "one of its O/R addresses, or its Internet address"},
     [MEMBER_OF] = {"member-of", FILTER_TEXT, NULL, "a list that reaches it, also through others"},
+    [ACCESS] = {"access", FILTER_WORD, "none|submit|p3|p7|both", "what user agents may do"},
     {0},
 };
 
@@ -206,6 +207,8 @@ static bool test(struct search *s, void *row, size_t field, const struct filter_
         return has_address(s, o, term);
     if (term->field != field)
         return false;
+    if (field == ACCESS)
+        return o->class_->id == CONF_MAILBOX && search_text_fits(term, conf_enum_name(o, "access"));
     if (field == KIND || field == AWAY)
         return search_text_fits(term, field == KIND ? o->class_->name
                                                     : person_away(&people_of(s)->people, o));

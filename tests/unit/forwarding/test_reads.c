@@ -200,6 +200,7 @@ static void ask_about_the_directory(void)
     delete_at(TEXT("/v1/remains/%s", first_id("/v1/remains")));
     post("/v1/apply", "objects: {" EVES ": {addresses: ['" EVE "']}}");
     get("/v1/people" EVES);
+    ask("POST /v1/people" EVES "/password", "{'password':'secret'}", 200);
     ask("POST /v1/people" EVES "/leave", "{'give-mail-to':'" MAILBOX "'}", 200);
     post("/v1/objects", "{'class':'mailbox','name':'Zoe'}");
     post("/v1/rename", "{'object':'" SITE "/cn=Recipients/cn=Zoe','name':'Zara'}");
