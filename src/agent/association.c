@@ -105,6 +105,8 @@ static void on_last_event(struct agent *a, const struct rose_event *event)
         text = agent_explain_refusal(a->params.protocol, event->value, &a->arena, &end);
     } else if (event->type == ROSE_EV_REFUSED && event->end.transient) {
         end = AGENT_BUSY;
+    } else if (!a->link.received && !event->end.timed_out) {
+        text = "the server has closed the connection without an answer; it may demand TLS";
     }
     note_end(a, end, text);
 }

@@ -36,8 +36,8 @@ class Relay:
             sink = (self.sink, {'local-address': line.near})
         neighbours = [self.source, sink, self.side]
         server = {'max-associations': 10000, 'max-connections': 10000}
-        self.mta = mta.Mta(here, directory, site.site(here, neighbours, server=server, **limits),
-                           debug=False)
+        self.site = site.site(here, neighbours, server=server, **limits)
+        self.mta = mta.Mta(here, directory, self.site, debug=False)
 
     def __enter__(self):
         from harness.mta import X400D, wait_for

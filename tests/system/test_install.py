@@ -20,7 +20,7 @@ PROGRAM, DATA = 0o755, 0o644
 EXAMPLES = 'share/doc/x400d/examples'
 MANUALS = ('man1/x400ctl.1', 'man1/x400dump.1', 'man1/x400load.1', 'man5/x400-site.5',
            'man5/x400-sheet.5', 'man5/x400d.conf.5', 'man7/ocf_x400d_x400d.7', 'man8/x400d.8',
-           'man5/x400-admin.conf.5', 'man8/x400-admin.8', 'man5/x400drop.conf.5', 'man8/x400drop.8',
+           'man5/x400-admin.conf.5', 'man8/x400-admin.8', 'man1/x400ua.1', 'man5/x400drop.conf.5', 'man8/x400drop.8',
            'man5/x400gw.conf.5', 'man8/x400gw.8', 'man8/x400gw-postfix.8')
 BELOW_PREFIX = {
     'sbin/x400d': PROGRAM,
@@ -31,6 +31,7 @@ BELOW_PREFIX = {
     'bin/x400ctl': PROGRAM,
     'bin/x400dump': PROGRAM,
     'bin/x400load': PROGRAM,
+    'bin/x400ua': PROGRAM,
     'lib/systemd/system/x400d.service': DATA,
     'lib/systemd/system/x400-admin.service': DATA,
     'lib/systemd/system/x400drop.service': DATA,

@@ -95,6 +95,7 @@ def test_completion_neither_runs_nor_prints_a_name(world, tmp_path):
 
 
 @pytest.mark.parametrize('program', ['x400ctl', 'x400dump', 'x400load', 'x400d', 'x400gw', 'x400-admin',
+                                     'x400ua',
                                      'x400drop'])
 def test_complaints(program):
     if not (PROGRAMS / program / program).exists():

@@ -15,7 +15,7 @@ ROOT = pathlib.Path(__file__).resolve().parents[2]
 GUIDE = ROOT / 'docs/guide'
 FRESH = os.environ.get('X400D_FRESH')
 PAGES = ('install', 'first-mailbox', 'first-partner', 'routing', 'lists', 'missing', 'monitoring', 'backup',
-         'tls', 'exchange', 'folders')
+         'tls', 'exchange', 'folders', 'terminals')
 NOT_OUTPUT = ('Obj-Class',)
 # Steps for which a script would be too quick, with what they print in the end.
 TAKES_A_MOMENT = {'x400ctl mailbox read ann-smith last': 'Delivered', 'x400ctl health': 'X400 OK',
@@ -27,6 +27,7 @@ PATH=$PATH:/usr/local/sbin:/usr/local/bin
 cd /run/reader
 apt() { [ "$1" = install ] && systemctl try-restart x400d x400-admin; }
 x400-admin() { echo 'correct horse battery' | command x400-admin "$@"; }
+x400ua() { echo 'correct horse battery' | HOME=$PWD command x400ua "$@"; }
 """
 BEFORE = """
 systemd-tmpfiles --create x400d.conf
@@ -69,6 +70,7 @@ def test_guide_can_be_followed(tmp_path):
             for start, awaited in TAKES_A_MOMENT.items():
                 if text.startswith(start):
                     wait_for(lambda: awaited in machine.run('bash', '-c', SHELL + text).stdout, awaited)
+            text = re.sub('^x400ctl user password.*', r"\g<0> <<< 'correct horse battery'", text, flags=re.M)
             return shell(re.sub(r'^x400ctl (?!partner)', 'x400ctl --brief ', text, flags=re.M))
         if text.startswith(NOT_OUTPUT):
             shell(f"cat > exchange.csv <<'END'\n{text}{EXCHANGE_ROWS}END\n")

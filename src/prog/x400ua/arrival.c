@@ -146,7 +146,7 @@ static void tell_kept(const json_t *entry)
 {
     const char *folder = x4_json_text_or(entry, "folder", "?"),
                *subject = x4_json_text(entry, "subject");
-    const char *verb = x4_json_flag(entry, "repeated") ? "was already" : "is";
+    const char *verb = x4_json_flag(entry, "repeated") ? "was already saved" : "is saved";
     const json_t *result;
     char person[PERSON_MAX];
     bool has_failure = false;
@@ -174,13 +174,13 @@ static bool write_octets(struct arrival *a, const char *name, struct slice octet
 
 /* The number in front keeps a sender's names apart from each other and from ours. */
 static bool write_part(struct arrival *a, const struct ipm_opened_part *part, size_t i,
-                       json_t *files)
+                       struct arena *arena, json_t *files)
 {
-    const char *own = ipm_file_name(part, i, &a->arena);
+    const char *own = ipm_file_name(part, i, arena);
     const char *name = own ? arena_printf(&a->arena, "%zu-%s", i + 1, own) : NULL;
     struct ipm_source octets;
 
-    if (!name || ipm_extract(part, IPM_EXTRACT_USUAL, &a->arena, &octets))
+    if (!name || ipm_extract(part, IPM_EXTRACT_USUAL, arena, &octets))
         return true; /* It is in the content, and must not hold up the mail behind it. */
     if (!durable_write(path_in(a, a->hidden, name), &octets, 0666)) {
         if (errno != ENAMETOOLONG && errno != EINVAL && errno != EILSEQ)
@@ -193,14 +193,14 @@ static bool write_part(struct arrival *a, const struct ipm_opened_part *part, si
     return true;
 }
 
-static bool write_files(struct arrival *a, const struct ipm_opened *opened)
+static bool write_files(struct arrival *a, const struct ipm_opened *opened, struct arena *arena)
 {
     json_t *files = json_array();
     bool is_written = write_octets(a, ENVELOPE, a->envelope) && fsync(fileno(a->content)) == 0;
     struct buf text;
 
     for (size_t i = 0; is_written && i < opened->part_count && i < FILES_MAX; i++)
-        is_written = write_part(a, &opened->parts[i], i, files);
+        is_written = write_part(a, &opened->parts[i], i, arena, files);
     json_object_set_new(a->entry, "files", files);
     buf_init(&text, LIMIT_ENVELOPE_ARENA);
     json_dump_callback(a->entry, x4_json_append, &text, JSON_INDENT(2));
@@ -282,7 +282,7 @@ bool arrival_finish(struct arrival *a)
     json_object_set_new(a->entry, "subject", ua_text(slice_str(opened.subject)));
     if (content.len)
         put_text(a, &content);
-    is_kept = !a->folder || (write_files(a, &opened) && give_name(a)) || fail(a);
+    is_kept = !a->folder || (write_files(a, &opened, &parts) && give_name(a)) || fail(a);
     arena_free(&parts);
     if (!is_kept)
         return false;

@@ -13,7 +13,7 @@ enum {
     ALERT_IDENTIFIER =
         400,            /* Other user agents of the mailbox keep theirs, which is 1 by default. */
     POLL_MS = 2000,     /* of a store without alerts */
-    RECHECK_MS = 30000, /* with alerts, whose registration another x400ua may have taken back */
+    RECHECK_MS = 60000, /* with alerts, whose registration another x400ua may have taken back */
 };
 
 /* ---- going through entries ------------------------------------------------------------------- */

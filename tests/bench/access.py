@@ -1,0 +1,172 @@
+# SPDX-License-Identifier: Apache-2.0
+"""What user agents cost x400d: many that poll, "list new" in a large mailbox, submission beside P1, and a
+large message. Each part has a daemon of its own."""
+import argparse
+import filecmp
+import json
+import os
+import pathlib
+import statistics
+import subprocess
+import time
+from collections.abc import Callable, Iterator
+from typing import Any, NamedTuple
+
+import measure
+import x400
+
+POLL_SECONDS, NEW_ENTRIES, SESSIONS = 2, 10, 10
+
+
+class Figure(NamedTuple):
+    what: str
+    value: float
+    least: float | None = None
+    most: float | None = None
+
+    def bound(self) -> str:
+        return f'at least {self.least:g}' if self.least else f'at most {self.most:g}' if self.most else ''
+
+    def is_missed(self) -> bool:
+        return bool(self.least and self.value < self.least or self.most and self.value > self.most)
+
+
+class Office(x400.Relay):
+    """The relay with a stack for users, and the mailboxes u1, u2 and so on."""
+
+    def __init__(self, build: pathlib.Path, directory: pathlib.Path, users: int) -> None:
+        super().__init__(build, directory)
+        from harness import office, site
+        self.here, self.password = self.mta.place, office.PASSWORD
+        while (port := site.free_port(self.here.address)) == self.here.port:
+            pass
+        self.at = f'{self.here.address}:{port}'
+        self.terminals = office.Terminals(self.here, self.here.address, port)
+        objects = self.site['objects']
+        objects[f'{self.here.server}/cn=Users'] = {'local-addresses': [self.here.address], 'port': port,
+                                                   'serves': 'users'}
+        for user in (f'u{n + 1}' for n in range(users)):
+            objects[self.here.mailbox(user)] = {'addresses': [self.here.user(user)], **office.ADMITTED,
+                                                'max-associations': 2 * SESSIONS}
+        self.mta.write_site(self.site)
+
+    def fill(self, user: str, count: int) -> None:
+        self.load(*self.sending(count), '--recipient', self.here.user(user), '-c', min(count, 40))
+
+
+def polling(arguments: argparse.Namespace, directory: pathlib.Path) -> Iterator[Figure]:
+    clients, seconds = 1000, 6 if arguments.quick else 30
+    with Office(arguments.build, directory, clients) as office:
+        office.mta.restart()  # Memory that was freed after reading the site would hide that of the clients.
+        before = measure.memory_kib(office.pid)
+        with office.background('bound', '--take-p7', office.at, '--user-password', office.password, '-m', 0,
+                               '-R', office.here.user('u#'), '-r', clients,
+                               '--poll', 1000 * POLL_SECONDS) as load:
+            bound = time.monotonic()
+            time.sleep(POLL_SECONDS)
+            cpu, start = measure.cpu_of(office.pid), time.monotonic()
+            time.sleep(seconds)
+            cores = (measure.cpu_of(office.pid) - cpu) / (time.monotonic() - start)
+            memory = measure.memory_kib(office.pid) - before
+            due = clients * (time.monotonic() - bound) / POLL_SECONDS
+        result = json.loads(load.stdout.readlines()[-1])
+    if not result['ok'] or result['polls-us']['count'] < 0.95 * due:
+        raise RuntimeError(f'x400load has not made {due:.0f} polls: {result}')
+    yield Figure(f'{clients:,} P7 clients that poll every {POLL_SECONDS} s: cores', cores, most=0.1)
+    yield Figure('KiB for each of them', memory / clients, most=100)
+    yield Figure('a poll, 99th percentile: ms', result['polls-us']['p99'] / 1000)
+
+
+def list_new(office: Office, user: str, client: Any) -> float:
+    """Seconds from the request to the answer. Mail comes first, so that no answer can be a remembered one."""
+    from harness import p7client as p7, rose
+    office.fill(user, NEW_ENTRIES)
+    argument = p7.tlv(0x31, p7.selector(where=p7.IS_NEW),
+                      p7.selection([p7.ORIGINATOR, p7.SUBJECT, p7.CREATION_TIME, p7.CONTENT_LENGTH]))
+    start = time.perf_counter()
+    client.invoke(p7.RETRIEVAL, p7.LIST, argument)
+    answer = client.read()
+    seconds = time.perf_counter() - start
+    numbers = [entry.members[0].number() for entry in p7.list_in(rose.read_pdu(answer).value, 1)]
+    if len(numbers) != NEW_ENTRIES:
+        raise RuntimeError(f'{len(numbers)} entries are new')
+    client.delete(*numbers)
+    return seconds
+
+
+def listing(arguments: argparse.Namespace, directory: pathlib.Path) -> Iterator[Figure]:
+    sizes = {'u1': 100, 'u2': 10000 if arguments.quick else 100000}
+    with Office(arguments.build, directory, len(sizes)) as office:
+        clients = {user: office.terminals.p7(user) for user in sizes}
+        for user, size in sizes.items():
+            office.fill(user, size)
+            if len(clients[user].numbers()) != size:  # From now on they are not new.
+                raise RuntimeError(f'{user} lacks entries')
+        rounds = [[list_new(office, *each) for each in clients.items()] for _ in range(7 * arguments.rounds)]
+        office.terminals.close()
+    small, large = map(statistics.median, zip(*rounds))
+    yield Figure(f'listing {NEW_ENTRIES} new entries beside 100 others: ms', 1000 * small)
+    yield Figure(f'the same beside {sizes["u2"]:,}, as a ratio', large / small, most=2)
+
+
+def submitting(arguments: argparse.Namespace, directory: pathlib.Path) -> Iterator[Figure]:
+    def rate(protocol: str, sessions: int, number: int) -> float:
+        with Office(arguments.build, directory / f'{protocol}-{sessions}-{number}', 1) as office:
+            words = office.sending((500 if arguments.quick else 3000) * sessions)
+            if protocol == 'p3':
+                words += ['--to', office.at, '--protocol', 'p3', '--user-password', office.password,
+                          '--originator', office.here.user('u1')]
+            return float(office.load(*words, *office.taking(), '-c', sessions)['sent']['per-second'])
+
+    for sessions in 1, SESSIONS:
+        rounds = [(rate('p1', sessions, n), rate('p3', sessions, n)) for n in range(arguments.rounds)]
+        yield Figure(f'P3 submissions of 1 KiB a second, {sessions} at once',
+                     statistics.median(p3 for _, p3 in rounds))
+        yield Figure(f'as a ratio to P1, {sessions} at once',
+                     statistics.median(p3 / p1 for p1, p3 in rounds), least=0.8)
+
+
+def peak_mib(process: subprocess.Popen[bytes]) -> float:
+    """It is sampled, because what wait4() tells includes the Python that the process was forked from."""
+    peak = 0
+    while process.poll() is None:
+        try:
+            peak = measure.memory_kib(process.pid, 'VmHWM')
+        except AttributeError:
+            pass  # It has just ended.
+        time.sleep(0.002)
+    if process.returncode or not peak:
+        raise RuntimeError(f'{process.args!r} has failed')
+    return peak / 1024
+
+
+def large_message(arguments: argparse.Namespace, directory: pathlib.Path) -> Iterator[Figure]:
+    steps = {'submits': ['send', '--protocol', 'p3', '--to', 'u1', '--attach', 'large'],
+             'fetches': ['fetch', '1', '--into', 'p7'], 'receives': ['receive', 'p3', '--count', '1']}
+    with Office(arguments.build, directory, 1) as office:
+        (directory / 'large').write_bytes(os.urandom(10 ** 6) * 100)
+        before = measure.memory_kib(office.pid)
+        for step, words in steps.items():
+            command = [arguments.build / 'src/prog/x400ua/x400ua', *words, '--profile', './none',
+                       '--server', office.at, '--user', office.here.user('u1')]
+            with subprocess.Popen(command, cwd=directory, env={'X400UA_PASSWORD': office.password},
+                                  stdout=subprocess.DEVNULL) as process:
+                yield Figure(f'x400ua {step} 100 MB: MiB', peak_mib(process), most=20)
+        yield Figure('x400d grows meanwhile: MiB', (measure.memory_kib(office.pid, 'VmHWM') - before) / 1024,
+                     most=50)
+    if [filecmp.cmp(directory / 'large', copy, False) for copy in directory.glob('p?/*/1-large')] != [True] * 2:
+        raise RuntimeError('the file has changed on its way')
+
+
+def bench(arguments: argparse.Namespace, scratch: str,
+          say: Callable[[str], None]) -> tuple[dict[str, Any], str]:
+    figures: list[Figure] = []
+    if arguments.quick:
+        arguments.rounds = 1
+    for part in polling, listing, submitting, large_message:
+        if arguments.only in part.__name__:
+            say(part.__name__)
+            figures += part(arguments, pathlib.Path(scratch, part.__name__))
+    rows = [[f.what, f'{f.value:,.0f}' if f.value >= 100 else f'{f.value:.3g}', f.bound()] for f in figures]
+    return ({'figures': {f.what: f.value for f in figures}, 'missed': [f.what for f in figures if f.is_missed()]},
+            '\n'.join(measure.table(['', 'measured', 'bound'], rows)))
