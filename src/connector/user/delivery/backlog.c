@@ -55,7 +55,10 @@ static bool sort_entry(void *portion, const struct store_row *row)
 {
     struct portion *p = portion;
     struct backlog_findings *f = p->found;
-    const enum mta_rank rank = mta_rank_of(row->object.kind, row->object.priority);
+    /* Unlike in a queue, reports do not count as urgent, or a heap of them would delay what is. */
+    const enum mta_rank rank = row->object.kind == STORE_MESSAGE
+                                   ? mta_rank_of(STORE_MESSAGE, row->object.priority)
+                                   : MTA_RANK_NORMAL;
 
     f->last_id = p->ids[row->index];
     p->sorted++;
