@@ -33,7 +33,7 @@ def test_a_submission_is_transferred_as_it_was_given(office):
     tess, tom, began = office.peer.user('tess'), office.peer.user('tom'), int(time.time())
     given = [printable('ORDER-1', 0x4a), p3.URGENT, tlv(0x65, bits('001', 0x80))]
     for ann in office.p3('ann'), office.p7('ann'):
-        for content, kind in (b'x', 0), (text_of(100_000), P22):
+        for content, kind in (text_of(10), P2), (text_of(100_000), P22):
             sent = ann.submit([tess, To(tom, indicators=p3.ANY_REPORT)], *given, p3.DISCLOSE,
                               content=content, content_type=kind)
             assert began <= sent.time <= time.time() and sent.result.child(0x4a).value == b'ORDER-1'
@@ -103,6 +103,23 @@ def test_a_repetition_after_a_crash_is_one_message(office):
     assert len({repeated.local_id, second.local_id, third.local_id}) == len(office.mta.entries('bob')) == 3
 
 
+@element('Message submission', 'Message delivery', 'Stored message fetching')
+@pytest.mark.unrecorded('tshark wants every content to be BER')
+def test_any_content_passes_and_blocks_no_mailbox(office):
+    ann, private = office.start().p3('ann'), oid('1.2.3.4')
+    contents = [(0, b'x'), (0, b''), (P22, b''), (P22, b'x'), (P22, text_of(100)[:-9]),
+                (P2, b'\xa0\x80' * 5000),
+                (35, b'UNB+'), (private, b'y')]
+    for kind, content in contents:
+        ann.submit([office.user('bob')], content=content, content_type=kind)
+    store = office.p7('bob', p7.ASK_CONFIGURATION)
+    entries = [store.fetch(entry.number, *store.available()) for entry in store.list(p7.SUBJECT)]
+    assert entries[-1][p7.CONTENT_TYPE].encoded() == private
+    terminal = office.p3('bob')
+    for entry, (_, content) in zip(entries, contents, strict=True):
+        assert entry[p7.CONTENT].octets() == terminal.take().content == content
+
+
 @element('Probe submission', 'Report delivery')
 def test_a_probe_is_answered_by_reports(office):
     office.start({office.mailbox('cy'): {'message-size-limit': 1}})
@@ -134,6 +151,10 @@ def test_only_its_sender_cancels_a_deferred_message(office):
     assert failure(ann.cancel, second).code == p3.CANCELLATION_REJECTED
     assert failure(bob.cancel, second).code == p3.IDENTIFIER_INVALID
     assert (len(office.mta.entries('cy')), office.mta.entries('ann')) == (1, [])
+
+    # What is submitted again after it was cancelled is no repetition.
+    ann.cancel(ann.submit(to, tomorrow := deferred(24 * HOUR)))
+    assert office.p3('ann').submit(to, tomorrow).local_id in office.mta.queue()[0]['mts-id']
 
 
 # ---- delivery -----------------------------------------------------------------------------------

@@ -122,8 +122,9 @@ def test_attributes_are_those_of_the_message(office):
         tlv(0xa5, earlier), tlv(0xa6, tlv(0x6b, earlier)), tlv(0xa7, tlv(0x6b, earlier)),
         tlv(0xa8, tlv(0x14, b'Gr\xc8u\xfbe')), utc(2e9, 0x89), utc(2e9, 0x8a), tlv(0xab, tlv(0x31, me)),
         integer(2, 0x8c), integer(1, 0x8d), tlv(0x8e, b'\xff')])
-    no_loss = tlv(0xa2, extension(4, integer(1, 0x0a)))
-    sent = ann.submit([bob.address], printable('ORDER-1', 0x4a), tlv(0x65, bits('001', 0x80)), no_loss,
+    label = tlv(0x31, integer(3), oid('1.2.3'))
+    extensions = tlv(0xa2, extension(4, integer(1, 0x0a)), extension(20, label))
+    sent = ann.submit([bob.address], printable('ORDER-1', 0x4a), tlv(0x65, bits('001', 0x80)), extensions,
                       bits('01', 0x48), content=content)
     entry = bob.fetch(1, *bob.available())
     expected = {
@@ -132,7 +133,8 @@ def test_attributes_are_those_of_the_message(office):
         p7.CONTENT_TYPE: oid('2.6.1.10.1'), p7.CONTENT_ID: printable('ORDER-1', 0x4a),
         p7.IDENTIFIER: sent.identifier, p7.SUBMISSION_TIME: utc(sent.time), p7.PRIORITY: integer(0, 0x47),
         p7.ORIGINATOR: me, p7.THIS_RECIPIENT: you, general(9): integer(1, 0x0a),
-        general(12): oid('2.6.3.4.2'), general(25): oid('2.6.3.4.2'),
+        general(12): oid('2.6.3.4.2'), general(25): oid('2.6.3.4.2'), general(22): label,
+        general(38): integer(3),
         p7.THIS_IPM: tlv(0x6b, printable('ipm-1')), SUBJECT: tlv(0x14, b'Gr\xc8u\xfbe'),
         heading(2): tlv(0x31, me), heading(3): tlv(0x6b, earlier), heading(5): utc(2e9),
         heading(7): integer(2, 0x0a), heading(9): p7.TRUE, heading(11): decode(to)[0].value,
@@ -144,17 +146,48 @@ def test_attributes_are_those_of_the_message(office):
     assert office.p3('bob').invoked().value.value == entry[p7.ENVELOPE].value + tlv(0x04, content)
 
 
+@element('Attributes')
+@pytest.mark.unrecorded('tshark knows few attributes of body parts')
+def test_attributes_of_body_parts_and_notifications(office):
+    bob = office.start().p7('bob', p7.ASK_CONFIGURATION)
+    who, plain, forwarded = orname(bob.address), tlv(0x31), decode(about(b'Inner'))[0].value
+    lines, this = tlv(0x30, tlv(0x14, b'line')), tlv(0x6b, printable('ipm-1'))
+    extended = tlv(0xaf, tlv(0x28, oid('1.2.3'), tlv(0x81, b'data')))
+    languages = tlv(0xaf, tlv(0x30, oid('2.6.1.5.0')),
+                    tlv(0x30, oid('2.6.1.5.1'), tlv(0x31, printable('de'))))
+    message = ipm(tlv(0xa0, plain, ia5('one')), tlv(0xa5, plain, lines), tlv(0x8e, b'file'),
+                  tlv(0xa9, plain, tlv(0x30, forwarded)), extended, tlv(0xa0, plain, ia5('two')),
+                  tlv(0xa3, plain, tlv(0x30, bits('1', 0x03))), tlv(0xa6, plain, tlv(0x15, b'page')),
+                  tlv(0xa7, ia5('national')), heading=[languages])
+    common = this, tlv(0xa1, who), tlv(0xa2, who), tlv(0x65, bits('001', 0x80))
+    receipt = tlv(0xa1, utc(2e9, 0x80), integer(1, 0x81), printable('Read', 0x82))
+    non_receipt = tlv(0xa0, integer(0, 0x80), integer(1, 0x81), printable('Away', 0x82), tlv(0xa3, forwarded))
+    for number, (content, expected) in enumerate((
+            (message, {'8.0': decode(message)[0].members[1].encoded(), '8.20': ia5('one') + ia5('two'),
+                       '8.23': lines, '8.10': tlv(0x04, b'file'), '8.12': oid('1.2.3'), '7.4': None,
+                       '7.17': rose.NULL, '7.18': printable('de')}),
+            (tlv(0xa1, *common, tlv(0xa0, receipt)),
+             {'6.0': integer(1, 0x0a), '9.0': this, '9.1': tlv(0x31, who), '9.3': oid('2.6.3.4.2'),
+              '9.4': None, '9.8': utc(2e9), '9.9': integer(1, 0x0a), '9.10': printable('Read')}),
+            (tlv(0xa1, *common, tlv(0xa0, non_receipt)),
+             {'6.0': integer(2, 0x0a), '9.4': integer(0, 0x0a), '9.5': integer(1, 0x0a),
+              '9.6': printable('Away'), '9.7': tlv(0x30, forwarded), '9.8': None})), 1):
+        office.arrive('bob', content=content)
+        got = encoded(bob.fetch(number, *bob.available()))
+        assert {arcs: got.get(oid(f'2.6.1.{arcs}')) for arcs in expected} == expected
+
+
 @element('Attributes', 'Stored message deletion', 'Child entries')
 def test_a_returned_content_is_the_child_of_its_report(office):
     office.start()
     ann, nobody, content = office.p7('ann', p7.ASK_CONFIGURATION), office.user('nobody'), about(b'Lost')
-    sent = ann.submit([nobody], p3.RETURN_CONTENT, content=content)
+    sent = ann.submit([nobody], p3.RETURN_CONTENT, tlv(0xa2, extension(23, ia5('Order 17'))), content=content)
     office.wait_entries('ann', 1)
     assert (ann.numbers(), ann.numbers(children=True)) == ([1], [1, 2])
     report, child = (ann.fetch(number, *ann.available()) for number in (1, 2))
     assert encoded(report).items() >= {
         p7.ENTRY_TYPE: integer(p7.DELIVERED_REPORT), p7.CHILDREN: integer(2), p7.CONTENT_RETURNED: p7.TRUE,
-        p7.SUBJECT_IDENTIFIER: sent.identifier}.items()
+        p7.SUBJECT_IDENTIFIER: sent.identifier, general(3): ia5('Order 17')}.items()
     assert p3.Report(report[p7.REPORT_ENVELOPE]).outcomes == {nobody: (1, 0)}
     assert encoded(child).items() >= {p7.ENTRY_TYPE: integer(p7.RETURNED_CONTENT), p7.PARENT: integer(1),
                                       p7.CONTENT: tlv(0x04, content), SUBJECT: tlv(0x14, b'Lost')}.items()

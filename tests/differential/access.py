@@ -18,15 +18,18 @@ COPIED = 'MSAbstractService', 'MSGeneralAttributeTypes', 'IPMSMessageStoreAttrib
 IMPORTED = 'MTSAbstractService', 'IPMSInformationObjects', 'IPMSHeadingExtensions', 'MTSUpperBounds'
 ARCS = {'att': '2.6.4.3', 'sat': '2.6.1.6', 'hat': '2.6.1.7', 'bat': '2.6.1.8', 'nat': '2.6.1.9'}
 # What stands for the fields of classes, and for the one parameterised type.
-OPEN_TYPES = [(r'[\w-]+\.&id\s*(\(\{\w+\}\))?', 'OBJECT IDENTIFIER '),
-              (r'[\w-]+\.&\w+\s*(\(\{\w+\}(\{@.*?\})?\))?', 'ANY '),
-              (r'INSTANCE OF [\w-]+', 'EXTERNAL'), (r'IPMSExtension\s*\{\{\w+\}\}', 'ANY')]
+STAND_INS = [(r'[\w-]+\.&id\s*(\(\{\w+\}\))?', 'OBJECT IDENTIFIER '),
+             (r'[\w-]+\.&\w+\s*(\(\{\w+\}(\{@.*?\})?\))?', 'ANY '),
+             (r'INSTANCE OF [\w-]+', 'EXTERNAL'), (r'IPMSExtension\s*\{\{\w+\}\}', 'ANY'),
+             # asn1ct forgets the tag of a type that contains itself.
+             ('ReturnedIPMField', '[UNIVERSAL 16] IMPLICIT IPM')]
 # The operations whose results x400d sends, and those that it invokes.
 PERFORMED = ('mts-bind', 'message-submission', 'probe-submission', 'cancel-deferred-delivery', 'register',
              'delivery-control', 'change-credentials', 'ms-bind', 'summarize', 'list', 'fetch', 'delete',
              'register-MS')
 INVOKED = 'message-delivery', 'report-delivery', 'alert'
-LAST_OF_1988 = {'att': 41, 'sat': 1, 'hat': 21, 'bat': 12, 'nat': 10}
+# Later attributes need modules that asn1ct cannot compile. A Judge fails if it meets one.
+LAST_KNOWN = {'att': 41, 'sat': 2, 'hat': 22, 'bat': 26, 'nat': 14}
 
 
 @functools.cache
@@ -63,7 +66,7 @@ def roots():
     for name, (kind, text) in assignments(*COPIED).items():
         if kind == 'X413ATTRIBUTE' and (match := re.search(r'SYNTAX (.*?),.* ID (id-\S+) }', text)):
             arc, number = re.search(r'id-(\w+) (\d+)', identifiers[match[2]][1]).groups()
-            if int(number) <= LAST_OF_1988.get(arc, -1):
+            if int(number) <= LAST_KNOWN.get(arc, -1):
                 found[f'Value-{name}'] = f'{ARCS[arc]}.{number}', match[1]
     return found
 
@@ -76,7 +79,7 @@ def module():
     for name, (kind, text) in wanted:
         if name in lines:
             continue
-        for pattern, plain in OPEN_TYPES:
+        for pattern, plain in STAND_INS:
             text = re.sub(pattern, plain, text)
         if name in assignments('IPMSMessageStoreAttributes'):
             text = re.sub(r'(\[\d+\]) (?!EXPLICIT|ANY)', r'\1 IMPLICIT ', text)

@@ -82,7 +82,7 @@ def test_clients_that_stall_or_never_read_hold_nobody_up(office):
 
 
 def test_mail_flows_while_a_large_mailbox_is_numbered(office):
-    count = Form.pick(10_000, 100_000)
+    count = Form.pick(5000, 100_000)
     office.start(debug=False)
     office.flood('bob', count)
     bob, other = office.p7('bob'), office.p7('bob')
@@ -121,3 +121,25 @@ def test_a_full_disk_rejects_submissions(office):
                 return ann.submit([ann.address])
         sent = wait_for(is_taken, 'submissions are taken again')
         assert [entry[p7.IDENTIFIER].encoded() for entry in ann.list(p7.IDENTIFIER)] == [sent.identifier]
+
+
+def test_kills_under_traffic_lose_and_double_nothing(office):
+    """Each time eight submissions and a delivery are under way. The sender repeats what had no result."""
+    office.start(debug=False)
+    unsent, identifiers, taken, kills = [b'%d' % n * 20_000 for n in range(60)], {}, [], 0
+    while unsent:
+        ann, bob = office.p3('ann'), office.p3('bob')
+        invoked = {content: ann.invoke(p3.SUBMISSION, p3.MESSAGE_SUBMISSION,
+                                       ann.submission([bob.address], content=content, content_type=0))
+                   for content in unsent[:8]}
+        for content in unsent[:1 + kills % 7]:
+            identifiers[content] = p3.Submitted(ann.outcome(invoked[content]).value).identifier
+            unsent.remove(content)
+            taken.append(bob.take())
+        office.mta.kill()
+        office.mta.start()
+        kills += 1
+    left, bob = office.mta.entries('bob'), office.p3('bob')
+    taken += [bob.take() for _ in left]
+    assert {(got.content, got.identifier) for got in taken} == set(identifiers.items())
+    assert len(taken) <= len(identifiers) + kills

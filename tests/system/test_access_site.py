@@ -12,7 +12,7 @@ from harness.ber import integer, tlv
 from harness.mta import wait_for
 from harness.office import ADMITTED, Terminals, failure, refusal, text_of
 from harness.received import address
-from harness.rose import Aborted
+from harness.rose import Aborted, Failed
 from harness.site import free_port
 from test_upgrade import over, upgraded  # noqa: F401
 
@@ -92,7 +92,7 @@ def test_the_size_limit_holds_for_submissions(office):
 
 def test_fetching_and_deleting_send_the_notifications_of_the_mailbox(office):
     office.start({office.mailbox('bob'): {'receipts': 'on-reading', 'non-receipts': True}})
-    ann, bob = office.p7('ann', p7.ASK_CONFIGURATION), office.p7('bob')
+    ann, bob = office.p7('ann'), office.p7('bob')
     for _ in range(2):
         office.arrive('bob', content=asking(bob.address))
     bob.list(p7.SUBJECT)
@@ -105,7 +105,7 @@ def test_fetching_and_deleting_send_the_notifications_of_the_mailbox(office):
     ann.submit([bob.address], content=asking(bob.address))
     bob.fetch(3, p7.CONTENT)
     office.wait_entries('ann', 1)
-    assert ann.fetch(1, *ann.available())[p7.IPM_ENTRY_TYPE].number() == 1, 'a receipt'
+    assert ann.fetch(1, p7.IPM_ENTRY_TYPE)[p7.IPM_ENTRY_TYPE].number() == 1, 'a receipt'
 
 
 def test_a_blind_copy_stays_unseen(office):
@@ -126,7 +126,8 @@ def test_a_submission_is_tracked_and_archived(office):
     office.wait_entries('bob', 0)
     assert sent.local_id in entry['mts-id']
     assert {'submitted', 'delivered'} <= {step['action'] for step in office.mta.ctl('track', entry['mts-id'])}
-    assert [row['mts-id'] for row in Api(office.mta).get('/v1/archive')['items']] == [entry['mts-id']]
+    archived = [(row['direction'], row['mts-id']) for row in Api(office.mta).get('/v1/archive')['items']]
+    assert sorted(archived) == [('received', entry['mts-id']), ('sent', entry['mts-id'])]
 
 
 def test_a_renamed_mailbox_keeps_all_that_its_user_knows(office):
@@ -198,6 +199,16 @@ def test_the_last_sequence_number_is_not_followed_by_the_first(office):
     assert bob.numbers() == [] and len(office.mta.entries('bob')) == 1
 
 
+def wait_served(store):
+    """A database gets its new tables a moment after the start, and until then P7 is busy."""
+    def answers():
+        try:
+            return store.summarize()
+        except Failed as error:
+            assert (error.code, p7.number_in(error.parameter, 0)) == (p7.SERVICE_ERROR, 0)
+    wait_for(answers, 'the store serves P7')
+
+
 @over()
 @pytest.mark.unrecorded('the exchanges of other tests')
 def test_what_an_earlier_release_has_delivered_is_served(upgraded):  # noqa: F811
@@ -209,7 +220,8 @@ def test_what_an_earlier_release_has_delivered_is_served(upgraded):  # noqa: F81
         for mailbox, entries in was['mailboxes'].items():
             api.call('PATCH', f'/v1/objects{mailbox}', ADMITTED)
             user = mailbox.rpartition('=')[2]
-            listed = (store := terminals.p7(user)).list(p7.ENTRY_TYPE, where=p7.IS_NEW)
+            wait_served(store := terminals.p7(user))
+            listed = store.list(p7.ENTRY_TYPE, where=p7.IS_NEW)
             for old, entry in zip(entries, listed, strict=True):
                 assert ('message', 'report')[entry[p7.ENTRY_TYPE].number()] == old['kind']
                 if old['kind'] == 'message':

@@ -25,6 +25,10 @@ BEYOND_TSHARK = {
     # Of the submission port it knows neither the errors nor cancel-deferred-delivery.
     'ros.errcode in {1..4, 7, 8, 11..13} or ros.opcode == 7':
         'ROS: Dissector for OID 2.6.0.2.1 not implemented',
+    # Nor those of a change of credentials by register-MS.
+    'ros.errcode in {5, 6}': 'ROS: Dissector for OID 2.6.0.2.5 not implemented',
+    # Nor the attributes for the lines of a report, and for the body parts of IA5 text.
+    'p7.attribute_type in {2.6.4.3.30, 2.6.1.8.1, 2.6.1.8.13, 2.6.1.8.20}': 'BER: Dissector for OID not',
     # It takes the implicit tags of a probe, and of its result, for explicit ones.
     'p7.MSProbeSubmissionArgument_element': 'Malformed Packet|BER Error',
     'p7.MSProbeSubmissionResult_element': 'BER Error: UTCTime expected',

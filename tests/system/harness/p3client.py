@@ -94,8 +94,8 @@ class UserAgent(Association):
         return self.open(self.connect(tlv(0x31, name(address), tlv(0xa2, credentials), *more)))
 
     def envelope(self, to, *more, report=FAILURE_REPORT, originator=None, content_type=P22):
-        return tlv(0x31, name(originator or self.address), integer(content_type, 0x46),
-                   recipients(0xa1, to, report), *more)
+        kind = content_type if isinstance(content_type, bytes) else integer(content_type, 0x46)
+        return tlv(0x31, name(originator or self.address), kind, recipients(0xa1, to, report), *more)
 
     def submission(self, to, *more, content=None, **options):
         return tlv(0x30, self.envelope(to, *more, **options),
