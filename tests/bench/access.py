@@ -16,6 +16,7 @@ import measure
 import x400
 
 POLL_SECONDS, NEW_ENTRIES, SESSIONS = 2, 10, 10
+PASSWORD, HASH = 'secret', '$y$j75$abcdefgh$uMUXG79B2cFpoAYyDccUnsaH/aGTyBYMlnQidzyag01'
 
 
 class Figure(NamedTuple):
@@ -36,19 +37,23 @@ class Office(x400.Relay):
 
     def __init__(self, build: pathlib.Path, directory: pathlib.Path, users: int) -> None:
         super().__init__(build, directory)
-        from harness import office, site
-        self.here, self.password = self.mta.place, office.PASSWORD
+        from harness import site
+        self.here = self.mta.place
         while (port := site.free_port(self.here.address)) == self.here.port:
             pass
-        self.at = f'{self.here.address}:{port}'
-        self.terminals = office.Terminals(self.here, self.here.address, port)
+        self.port, self.at = port, f'{self.here.address}:{port}'
         objects = self.site['objects']
         objects[f'{self.here.server}/cn=Users'] = {'local-addresses': [self.here.address], 'port': port,
                                                    'serves': 'users'}
         for user in (f'u{n + 1}' for n in range(users)):
-            objects[self.here.mailbox(user)] = {'addresses': [self.here.user(user)], **office.ADMITTED,
-                                                'max-associations': 2 * SESSIONS}
+            objects[self.here.mailbox(user)] = {'addresses': [self.here.user(user)], 'access': 'both',
+                                                'password-hash': HASH, 'max-associations': 2 * SESSIONS}
         self.mta.write_site(self.site)
+
+    def bind(self, user: str) -> Any:
+        from harness import p1client, p7client
+        client = p7client.P7Client(p1client.Transport(self.here.address, self.port))
+        return client.bind(self.here.user(user), PASSWORD)
 
     def fill(self, user: str, count: int) -> None:
         self.load(*self.sending(count), '--recipient', self.here.user(user), '-c', min(count, 40))
@@ -59,7 +64,7 @@ def polling(arguments: argparse.Namespace, directory: pathlib.Path) -> Iterator[
     with Office(arguments.build, directory, clients) as office:
         office.mta.restart()  # Memory that was freed after reading the site would hide that of the clients.
         before = measure.memory_kib(office.pid)
-        with office.background('bound', '--take-p7', office.at, '--user-password', office.password, '-m', 0,
+        with office.background('bound', '--take-p7', office.at, '--user-password', PASSWORD, '-m', 0,
                                '-R', office.here.user('u#'), '-r', clients,
                                '--poll', 1000 * POLL_SECONDS) as load:
             bound = time.monotonic()
@@ -97,13 +102,12 @@ def list_new(office: Office, user: str, client: Any) -> float:
 def listing(arguments: argparse.Namespace, directory: pathlib.Path) -> Iterator[Figure]:
     sizes = {'u1': 100, 'u2': 10000 if arguments.quick else 100000}
     with Office(arguments.build, directory, len(sizes)) as office:
-        clients = {user: office.terminals.p7(user) for user in sizes}
+        clients = {user: office.bind(user) for user in sizes}
         for user, size in sizes.items():
             office.fill(user, size)
             if len(clients[user].numbers()) != size:  # From now on they are not new.
                 raise RuntimeError(f'{user} lacks entries')
         rounds = [[list_new(office, *each) for each in clients.items()] for _ in range(7 * arguments.rounds)]
-        office.terminals.close()
     small, large = map(statistics.median, zip(*rounds))
     yield Figure(f'listing {NEW_ENTRIES} new entries beside 100 others: ms', 1000 * small)
     yield Figure(f'the same beside {sizes["u2"]:,}, as a ratio', large / small, most=2)
@@ -114,7 +118,7 @@ def submitting(arguments: argparse.Namespace, directory: pathlib.Path) -> Iterat
         with Office(arguments.build, directory / f'{protocol}-{sessions}-{number}', 1) as office:
             words = office.sending((500 if arguments.quick else 3000) * sessions)
             if protocol == 'p3':
-                words += ['--to', office.at, '--protocol', 'p3', '--user-password', office.password,
+                words += ['--to', office.at, '--protocol', 'p3', '--user-password', PASSWORD,
                           '--originator', office.here.user('u1')]
             return float(office.load(*words, *office.taking(), '-c', sessions)['sent']['per-second'])
 
@@ -149,7 +153,7 @@ def large_message(arguments: argparse.Namespace, directory: pathlib.Path) -> Ite
         for step, words in steps.items():
             command = [arguments.build / 'src/prog/x400ua/x400ua', *words, '--profile', './none',
                        '--server', office.at, '--user', office.here.user('u1')]
-            with subprocess.Popen(command, cwd=directory, env={'X400UA_PASSWORD': office.password},
+            with subprocess.Popen(command, cwd=directory, env={'X400UA_PASSWORD': PASSWORD},
                                   stdout=subprocess.DEVNULL) as process:
                 yield Figure(f'x400ua {step} 100 MB: MiB', peak_mib(process), most=20)
         yield Figure('x400d grows meanwhile: MiB', (measure.memory_kib(office.pid, 'VmHWM') - before) / 1024,
