@@ -32,6 +32,11 @@ class Figure(NamedTuple):
         return bool(self.least and self.value < self.least or self.most and self.value > self.most)
 
 
+class Run(NamedTuple):
+    rate: float
+    cpu: float
+
+
 class Office(x400.Relay):
     """The relay with a stack for users, and the mailboxes u1, u2 and so on."""
 
@@ -114,20 +119,24 @@ def listing(arguments: argparse.Namespace, directory: pathlib.Path) -> Iterator[
 
 
 def submitting(arguments: argparse.Namespace, directory: pathlib.Path) -> Iterator[Figure]:
-    def rate(protocol: str, sessions: int, number: int) -> float:
+    def run(protocol: str, sessions: int, number: int) -> Run:
         with Office(arguments.build, directory / f'{protocol}-{sessions}-{number}', 1) as office:
             words = office.sending((500 if arguments.quick else 3000) * sessions)
             if protocol == 'p3':
                 words += ['--to', office.at, '--protocol', 'p3', '--user-password', PASSWORD,
                           '--originator', office.here.user('u1')]
-            return float(office.load(*words, *office.taking(), '-c', sessions)['sent']['per-second'])
+            before = measure.cpu_of(office.pid)
+            sent = office.load(*words, *office.taking(), '-c', sessions)['sent']
+            return Run(sent['per-second'], measure.cpu_of(office.pid) - before)
 
     for sessions in 1, SESSIONS:
-        rounds = [(rate('p1', sessions, n), rate('p3', sessions, n)) for n in range(arguments.rounds)]
+        rounds = [(run('p1', sessions, n), run('p3', sessions, n)) for n in range(arguments.rounds)]
         yield Figure(f'P3 submissions of 1 KiB a second, {sessions} at once',
-                     statistics.median(p3 for _, p3 in rounds))
+                     statistics.median(p3.rate for _, p3 in rounds))
         yield Figure(f'as a ratio to P1, {sessions} at once',
-                     statistics.median(p3 / p1 for p1, p3 in rounds), least=0.8)
+                     statistics.median(p3.rate / p1.rate for p1, p3 in rounds), least=0.8)
+        yield Figure(f'CPU as a ratio to P1, {sessions} at once',
+                     statistics.median(p3.cpu / p1.cpu for p1, p3 in rounds))
 
 
 def peak_mib(process: subprocess.Popen[bytes]) -> float:

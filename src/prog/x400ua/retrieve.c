@@ -10,8 +10,9 @@
 
 enum {
     PAGE = 250, /* entries of one list operation */
-    ALERT_IDENTIFIER =
-        400,            /* Other user agents of the mailbox keep theirs, which is 1 by default. */
+    /* Other user agents keep their registrations, which have 1 by default. Some decoders take no
+       more than 128. */
+    ALERT_IDENTIFIER = 104,
     POLL_MS = 2000,     /* of a store without alerts */
     RECHECK_MS = 60000, /* with alerts, whose registration another x400ua may have taken back */
 };
