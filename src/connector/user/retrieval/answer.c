@@ -86,13 +86,12 @@ static void remember(struct retrieval_task *t, struct slice result)
     answer->version = answer->octets.error ? 0 : t->version;
 }
 
-void retrieval_answer(struct retrieval_task *t, struct slice result)
+bool retrieval_answer(struct retrieval_task *t, struct slice result)
 {
     if (t->version == t->box->version && !t->listed.len &&
         t->argument.len + result.len <= REMEMBERED_OCTETS)
         remember(t, result);
-    rose_result(user_rose(t->a), t->invocation, result);
-    t->invocation = NULL;
+    return rose_result(user_rose(t->a), t->invocation, result) == X4_OK;
 }
 
 bool retrieval_answer_again(struct user_assoc *a, struct retrieval_session *session,

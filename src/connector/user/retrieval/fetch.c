@@ -258,8 +258,10 @@ static void answer(struct fetching *f)
         return;
     if (t->walk.selected) /* Only a search that finds nothing is a poll. */
         t->version = 0;
-    retrieval_answer(t, buf_view(&t->out));
-    finish(f);
+    if (retrieval_answer(t, buf_view(&t->out)))
+        finish(f);
+    else
+        retrieval_end(t);
 }
 
 /* ---- finding --------------------------------------------------------------------------------- */

@@ -42,8 +42,8 @@ static int answer_whole(struct retrieval_task *t)
     buf_fail(&t->out, members.error);
     ber_put_tlv(&t->out, BER_T_SET, true, buf_view(&members));
     buf_free(&members);
-    if (!t->out.error)
-        retrieval_answer(t, buf_view(&t->out));
+    if (!t->out.error && !retrieval_answer(t, buf_view(&t->out)))
+        buf_reset(&t->listed);
     return t->out.error;
 }
 

@@ -44,7 +44,8 @@ static int number_delivery(struct numbering *n, struct retrieval_objects *object
     const int error = retrieval_object(objects, index, &found);
     const bool is_report = error ? store_delivery_recipient(found->delivery.envelope) < 0
                                  : found->object.kind == STORE_REPORT;
-    const bool has_child = is_report && found->object.content_len > 0;
+    /* A report that cannot be read now may prove to have a child, which needs the next number. */
+    const bool has_child = is_report && (found->object.content_len > 0 || !found->object.id);
     struct store_numbered row = {.delivery_id = found->delivery.id,
                                  .object_id = found->delivery.object_id,
                                  .type = is_report ? MS_DELIVERED_REPORT : MS_DELIVERED_MESSAGE,

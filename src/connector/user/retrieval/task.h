@@ -162,8 +162,8 @@ struct store_selection retrieval_selection(const struct retrieval_task *t);
 void retrieval_take_request(struct retrieval_task *t, retrieval_step *then);
 /* If there is an error or a refusal, this tells the user, ends the task and returns true. */
 bool retrieval_has_failed(struct retrieval_task *t, int error);
-/* Sends a whole result, and does not end the task. */
-void retrieval_answer(struct retrieval_task *t, struct slice result);
+/* Sends a whole result, and does not end the task. False: the association is being aborted. */
+bool retrieval_answer(struct retrieval_task *t, struct slice result);
 /* Returns false if the answer is not known. */
 bool retrieval_answer_again(struct user_assoc *a, struct retrieval_session *session,
                             struct rose_invocation *invocation, struct slice argument);
