@@ -173,21 +173,3 @@ int ms_alerts_put(const struct ms_alerts *alerts, struct ms_entry *entry, struct
         out->len = before;
     return entry->error ? entry->error : out->error;
 }
-
-int ms_describe_configuration(struct arena *arena, struct ms_bind_result *result)
-{
-    const struct slice action = MS_AUTO_ALERT;
-    const struct slice contents[] = {ms_content_type_oid(MTS_CONTENT_P2),
-                                     ms_content_type_oid(MTS_CONTENT_P22),
-                                     ms_content_type_oid(MTS_CONTENT_EDI)};
-    const size_t count = sizeof(contents) / sizeof(contents[0]);
-    struct slice *types = arena_array(arena, MS_ATTRIBUTES, sizeof(*types));
-
-    for (enum ms_attribute_id id = 0; types && id < MS_ATTRIBUTES; id++)
-        types[id] = ms_attribute_oid(id);
-    result->attribute_types = (struct ber_list){types, MS_ATTRIBUTES};
-    result->auto_actions = (struct ber_list){arena_grow(arena, &action, 1, 1, sizeof(action)), 1};
-    result->content_types =
-        (struct ber_list){arena_grow(arena, contents, count, count, sizeof(contents[0])), count};
-    return types && result->auto_actions.items && result->content_types.items ? X4_OK : X4_ENOMEM;
-}

@@ -25,6 +25,3 @@ bool ms_registration_has_alerts(struct slice registered);
 void ms_registration_alerts(struct ms_check *check, struct slice registered, struct ms_alerts *out);
 /* Appends an AlertArgument for each registration that the entry matches, unless the entry fails. */
 int ms_alerts_put(const struct ms_alerts *alerts, struct ms_entry *entry, struct buf *out);
-
-/* Adds to the result of a bind what this store offers. Errors: X4_ENOMEM. */
-int ms_describe_configuration(struct arena *arena, struct ms_bind_result *result);

@@ -1,6 +1,9 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Decodes and checks the arguments of the operations that select entries. */
+/* Decodes and checks the arguments of the operations that select entries, and tells a user what he
+ * may ask for. */
 #include "ms/request.h"
+
+#include "mts/common.h"
 
 #include <assert.h>
 #include <stdlib.h>
@@ -8,25 +11,26 @@
 /* This is room for all types of X.413 and X.420, of every year. */
 enum { REQUESTED_MAX = 256 };
 
-/* What a fetch returns if the user has neither named nor registered any attributes. */
-static const enum ms_attribute_id fetched_by_default[] = {MS_ATTR_SEQUENCE_NUMBER,
-                                                          MS_ATTR_ENTRY_TYPE,
-                                                          MS_ATTR_RETRIEVAL_STATUS,
-                                                          MS_ATTR_CREATION_TIME,
-                                                          MS_ATTR_CHILD_SEQUENCE_NUMBERS,
-                                                          MS_ATTR_PARENT_SEQUENCE_NUMBER,
-                                                          MS_ATTR_MESSAGE_IDENTIFIER,
-                                                          MS_ATTR_SUBJECT_SUBMISSION_IDENTIFIER,
-                                                          MS_ATTR_MESSAGE_DELIVERY_TIME,
-                                                          MS_ATTR_MESSAGE_SUBMISSION_TIME,
-                                                          MS_ATTR_ORIGINATOR_NAME,
-                                                          MS_ATTR_PRIORITY,
-                                                          MS_ATTR_SUBJECT,
-                                                          MS_ATTR_MESSAGE_DELIVERY_ENVELOPE,
-                                                          MS_ATTR_REPORT_DELIVERY_ENVELOPE,
-                                                          MS_ATTR_CONTENT_TYPE,
-                                                          MS_ATTR_CONTENT_LENGTH,
-                                                          MS_ATTR_CONTENT};
+/* No user agent does without these. A fetch returns them unless the user has named or registered
+ * others. */
+static const enum ms_attribute_id main_attributes[] = {MS_ATTR_SEQUENCE_NUMBER,
+                                                       MS_ATTR_ENTRY_TYPE,
+                                                       MS_ATTR_RETRIEVAL_STATUS,
+                                                       MS_ATTR_CREATION_TIME,
+                                                       MS_ATTR_CHILD_SEQUENCE_NUMBERS,
+                                                       MS_ATTR_PARENT_SEQUENCE_NUMBER,
+                                                       MS_ATTR_MESSAGE_IDENTIFIER,
+                                                       MS_ATTR_SUBJECT_SUBMISSION_IDENTIFIER,
+                                                       MS_ATTR_MESSAGE_DELIVERY_TIME,
+                                                       MS_ATTR_MESSAGE_SUBMISSION_TIME,
+                                                       MS_ATTR_ORIGINATOR_NAME,
+                                                       MS_ATTR_PRIORITY,
+                                                       MS_ATTR_SUBJECT,
+                                                       MS_ATTR_MESSAGE_DELIVERY_ENVELOPE,
+                                                       MS_ATTR_REPORT_DELIVERY_ENVELOPE,
+                                                       MS_ATTR_CONTENT_TYPE,
+                                                       MS_ATTR_CONTENT_LENGTH,
+                                                       MS_ATTR_CONTENT};
 
 /* ---- attributes ------------------------------------------------------------------------------ */
 
@@ -87,7 +91,7 @@ struct ms_wanted ms_wanted_of_types(struct ms_check *check, const struct ber_lis
 
 static struct ms_wanted defaults(struct ms_check *check, struct slice registered, bool is_fetch)
 {
-    const size_t count = sizeof(fetched_by_default) / sizeof(fetched_by_default[0]);
+    const size_t count = sizeof(main_attributes) / sizeof(main_attributes[0]);
     struct ms_register_argument own = {.raw = SLICE_NONE};
     struct ms_wanted wanted = {.count = 0};
 
@@ -97,8 +101,8 @@ static struct ms_wanted defaults(struct ms_check *check, struct slice registered
         return ms_wanted_of_types(check, is_fetch ? &own.fetch_defaults : &own.list_defaults,
                                   is_fetch);
     for (wanted = room_for(check, count); wanted.items && wanted.count < count; wanted.count++)
-        wanted.items[wanted.count] = (struct ms_wanted_attribute){fetched_by_default[wanted.count],
-                                                                  0, MS_UB_ATTRIBUTE_VALUES};
+        wanted.items[wanted.count] =
+            (struct ms_wanted_attribute){main_attributes[wanted.count], 0, MS_UB_ATTRIBUTE_VALUES};
     return wanted;
 }
 
@@ -122,6 +126,40 @@ static struct ms_wanted summarized(struct ms_check *check, const struct ber_list
             wanted.items[wanted.count++].id = type->id;
     }
     return wanted;
+}
+
+/* The main ones come first, because session version 1 has room only for the beginning of the list.
+ */
+static void list_attribute_types(struct slice *oids)
+{
+    bool is_main[MS_ATTRIBUTES] = {false};
+
+    for (size_t i = 0; i < sizeof(main_attributes) / sizeof(main_attributes[0]); i++) {
+        is_main[main_attributes[i]] = true;
+        *oids++ = ms_attribute_oid(main_attributes[i]);
+    }
+    for (enum ms_attribute_id id = 0; id < MS_ATTRIBUTES; id++) {
+        if (!is_main[id])
+            *oids++ = ms_attribute_oid(id);
+    }
+}
+
+int ms_describe_configuration(struct arena *arena, struct ms_bind_result *result)
+{
+    const struct slice action = MS_AUTO_ALERT;
+    const struct slice contents[] = {ms_content_type_oid(MTS_CONTENT_P2),
+                                     ms_content_type_oid(MTS_CONTENT_P22),
+                                     ms_content_type_oid(MTS_CONTENT_EDI)};
+    const size_t count = sizeof(contents) / sizeof(contents[0]);
+    struct slice *types = arena_array(arena, MS_ATTRIBUTES, sizeof(*types));
+
+    if (types)
+        list_attribute_types(types);
+    result->attribute_types = (struct ber_list){types, MS_ATTRIBUTES};
+    result->auto_actions = (struct ber_list){arena_grow(arena, &action, 1, 1, sizeof(action)), 1};
+    result->content_types =
+        (struct ber_list){arena_grow(arena, contents, count, count, sizeof(contents[0])), count};
+    return types && result->auto_actions.items && result->content_types.items ? X4_OK : X4_ENOMEM;
 }
 
 /* ---- arguments ------------------------------------------------------------------------------- */

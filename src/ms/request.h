@@ -29,3 +29,6 @@ struct ms_wanted ms_wanted_of_types(struct ms_check *check, const struct ber_lis
 /* Refuses a fetch of this entry if the user has said in his bind that he cannot take it. */
 void ms_check_restrictions(struct ms_check *check, const struct ms_restrictions *restrictions,
                            const struct ms_request *request, struct ms_entry *entry);
+
+/* Adds to the result of a bind what this store offers. Errors: X4_ENOMEM. */
+int ms_describe_configuration(struct arena *arena, struct ms_bind_result *result);

@@ -101,7 +101,7 @@ def test_a_bad_entry_does_not_close_the_mailbox(office):
 
 @pytest.mark.unrecorded('too much of it')
 def test_operations_go_on_over_many_portions(office):
-    office.start(debug=False).flood('bob', 1200)
+    office.start().flood('bob', 1200)
     bob = office.p7('bob')
     entries, following = bob.page(p7.ENVELOPE, heading(0), p7.ORIGINATOR, where=IS_NEW, limit=1100)
     assert b'\x31\x80\xa1\x80\x30\x80' in b''.join(bob.heard), 'it is long enough to be streamed'
