@@ -220,8 +220,8 @@ void carrier_free(struct carrier *c)
 {
     session_free(&c->session);
     transport_free(&c->transport);
-    buf_free(&c->output);
-    arena_free(&c->inbox);
+    buf_wipe(&c->output); /* Both may still hold a bind. */
+    arena_wipe(&c->inbox);
     arena_free(&c->keep);
 }
 

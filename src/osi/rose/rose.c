@@ -39,7 +39,6 @@ void rose_free(struct rose **r)
     ro_calls_free(&(*r)->theirs);
     ro_calls_free(&(*r)->finished);
     buf_wipe(&(*r)->in.value);
-    arena_wipe(&(*r)->carrier.inbox);
     carrier_free(&(*r)->carrier);
     free(*r);
     *r = NULL;

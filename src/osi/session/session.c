@@ -70,7 +70,7 @@ void session_free(struct session **s)
         return;
     ssdu_free(&(*s)->ssdu);
     buf_free(&(*s)->head);
-    buf_free(&(*s)->connect);
+    buf_wipe(&(*s)->connect);
     free(*s);
     *s = NULL;
 }

@@ -17,7 +17,7 @@ void ssdu_init(struct ssdu *u)
 void ssdu_free(struct ssdu *u)
 {
     arena_free(&u->params);
-    buf_free(&u->data);
+    buf_wipe(&u->data);
 }
 
 void ssdu_reset(struct ssdu *u)

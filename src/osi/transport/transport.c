@@ -110,9 +110,11 @@ void transport_free(struct transport **t)
     if (!*t)
         return;
     release_done(*t);
+    if ((*t)->tsdu) /* What is unfinished may be a bind. */
+        buf_wipe(&(*t)->tsdu->octets);
     tsdu_free((*t)->tsdu);
-    buf_free(&(*t)->partial[0]);
-    buf_free(&(*t)->partial[1]);
+    buf_wipe(&(*t)->partial[0]);
+    buf_wipe(&(*t)->partial[1]);
     free(*t);
     *t = NULL;
 }

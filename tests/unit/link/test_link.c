@@ -21,6 +21,9 @@ struct user {
     struct link line;
     uint64_t left;     /* octets of the APDU that it sends */
     uint64_t received; /* of what the other one sends */
+    bool uses_rose;
+    bool defers; /* after each piece of a value */
+    bool released;
     unsigned opened, closed, ended;
     const char *next; /* the address that it calls when the first call fails */
     char why[64];
@@ -52,6 +55,16 @@ static struct stack_params params(bool initiator)
     };
 }
 
+static const struct rose_operation put = {"put", 1, ROSE_BY_EITHER, .streams_argument = true};
+static const struct rose_syntax syntax = {.oid = {(const uint8_t *)"\x53", 1},
+                                          .operations =
+                                              (const struct rose_operation *const[]){&put, NULL}};
+static const struct rose_context context = {.oid = {(const uint8_t *)"\x54", 1},
+                                            .bind_syntax = {(const uint8_t *)"\x55", 1},
+                                            .syntaxes = {&syntax}};
+static const struct rose_params rose_initiator = {.initiator = true, .contexts = {&context}};
+static const struct rose_params rose_responder = {.contexts = {&context}};
+
 /* ---- a user ---------------------------------------------------------------------------------- */
 
 static void connected(void *ctx)
@@ -59,7 +72,10 @@ static void connected(void *ctx)
     struct user *u = ctx;
     const struct stack_params p = params(true);
 
-    assert_int_equal(link_open(&u->line, &p, no_credentials), X4_OK);
+    if (u->uses_rose)
+        assert_int_equal(link_open_rose(&u->line, &rose_initiator, no_credentials), X4_OK);
+    else
+        assert_int_equal(link_open(&u->line, &p, no_credentials), X4_OK);
 }
 
 static void send_segment(struct user *u, size_t want)
@@ -86,6 +102,23 @@ static void handle(void *ctx, const struct stack_event *ev)
         stack_checkpoint_secured(u->line.stack, ev->u.checkpoint, now(u));
         break;
     case STACK_EV_RECEIVE_END: stack_receive_secured(u->line.stack, now(u)); break;
+    default: break;
+    }
+}
+
+static void handle_rose(void *ctx, const struct rose_event *ev)
+{
+    struct user *u = ctx;
+
+    switch (ev->type) {
+    case ROSE_EV_BIND: rose_accept(u->line.rose, no_credentials); break;
+    case ROSE_EV_BOUND: u->opened++; break;
+    case ROSE_EV_VALUE_DATA:
+        u->received += ev->value.len;
+        link_defer_events(&u->line, u->defers);
+        break;
+    case ROSE_EV_UNBIND: rose_release(u->line.rose); break;
+    case ROSE_EV_RELEASED: u->released = true; break;
     default: break;
     }
 }
@@ -119,8 +152,11 @@ static void ended(void *ctx)
     link_free(&u->line);
 }
 
-static const struct link_user link_user = {
-    .connected = connected, .event = handle, .closed = closed, .ended = ended};
+static const struct link_user link_user = {.connected = connected,
+                                           .event = handle,
+                                           .rose_event = handle_rose,
+                                           .closed = closed,
+                                           .ended = ended};
 
 /* ---- both ------------------------------------------------------------------------------------ */
 
@@ -132,7 +168,10 @@ static void on_incoming(void *ctx, struct io_conn *conn, const struct io_addr *r
 
     (void)remote;
     (void)local;
-    assert_int_equal(link_accept(&f->called.line, conn, &p), X4_OK);
+    if (f->called.uses_rose)
+        assert_int_equal(link_accept_rose(&f->called.line, conn, &rose_responder), X4_OK);
+    else
+        assert_int_equal(link_accept(&f->called.line, conn, &p), X4_OK);
 }
 
 static int setup(void **state)
@@ -241,6 +280,65 @@ static void waits_for_a_peer_that_does_not_read(void **state)
     assert_int_equal(f->caller.ended, 1);
 }
 
+/* ---- remote operations ----------------------------------------------------------------------- */
+
+/* Invokes an operation whose argument has so many segments of 4 KiB, and returns its length. */
+static size_t put_segments(struct user *u, unsigned count)
+{
+    static const uint8_t zeros[4096];
+    struct buf value;
+    size_t len;
+
+    buf_init(&value, SIZE_MAX);
+    buf_be16(&value, 0x2480);
+    for (unsigned i = 0; i < count; i++)
+        ber_put_tlv(&value, BER_T_OCTET_STRING, false, slice_make(zeros, sizeof(zeros)));
+    buf_be16(&value, 0);
+    assert_int_equal(rose_invoke(u->line.rose, &put, buf_view(&value), NULL), X4_OK);
+    link_wake(&u->line);
+    len = value.len;
+    buf_free(&value);
+    return len;
+}
+
+static void input_does_not_pile_up_behind_deferred_events(void **state)
+{
+    struct fixture *f = *state;
+    size_t len;
+
+    f->caller.uses_rose = f->called.uses_rose = f->called.defers = true;
+    open_both(f);
+    len = put_segments(&f->caller, 2000);
+    while (f->called.received < len) {
+        link_defer_events(&f->called.line, false);
+        assert_true(sim_step(f->net));
+        assert_in_range(rose_memory(f->called.line.rose), 0, 3 * LIMIT_TSDU);
+    }
+}
+
+/* The lengths are such that for some of them TCP has enough just before the DN. */
+static void the_answer_to_a_release_is_not_lost_behind_long_data(void **state)
+{
+    for (unsigned count = 60; count < 400; count += 30) {
+        struct fixture *f;
+
+        assert_int_equal(setup(state), 0);
+        f = *state;
+        f->caller.uses_rose = f->called.uses_rose = true;
+        open_both(f);
+        link_hold(&f->caller.line, true);
+        put_segments(&f->called, count);
+        settle(f);
+        rose_release(f->caller.line.rose);
+        link_wake(&f->caller.line);
+        settle(f);
+        link_hold(&f->caller.line, false);
+        settle(f);
+        assert_true(f->caller.released && f->called.released);
+        teardown(state);
+    }
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -251,6 +349,9 @@ int main(void)
         cmocka_unit_test_setup_teardown(a_call_that_fails_may_be_followed_by_another, setup,
                                         teardown),
         cmocka_unit_test_setup_teardown(waits_for_a_peer_that_does_not_read, setup, teardown),
+        cmocka_unit_test_setup_teardown(input_does_not_pile_up_behind_deferred_events, setup,
+                                        teardown),
+        cmocka_unit_test(the_answer_to_a_release_is_not_lost_behind_long_data),
     };
 
     return cmocka_run_group_tests(tests, NULL, NULL);

@@ -32,3 +32,6 @@ foreach name : ['rose', 'rose_streams', 'rose_replay']
       dependencies: [dep_lib_rose, dep_lib_ms, dep_cmocka]), suite: 'unit',
     workdir: meson.project_source_root() / 'tests/interop/access')
 endforeach
+test('rose_secrets', executable('test_rose_secrets', 'test_rose_secrets.c', link_with: lib_rose_side,
+    link_args: '-Wl,--wrap=malloc,--wrap=calloc,--wrap=realloc,--wrap=free',
+    dependencies: [dep_lib_rose, dep_lib_ms, dep_cmocka]), suite: 'unit')
