@@ -17,21 +17,21 @@ static bool hash_like(const char *password, const char *setting, char hash[PASSW
     return *hash != '\0';
 }
 
-bool password_hash(const char *password, char hash[PASSWORD_HASH_TEXT])
+bool password_hash(enum password_owner owner, const char *password, char hash[PASSWORD_HASH_TEXT])
 {
     char setting[CRYPT_GENSALT_OUTPUT_SIZE];
 
-    return crypt_gensalt_rn("$y$", 0, NULL, 0, setting, sizeof(setting)) &&
+    return crypt_gensalt_rn("$y$", owner, NULL, 0, setting, sizeof(setting)) &&
            hash_like(password, setting, hash);
 }
 
-bool password_fits(const char *password, const char *hash)
+bool password_fits(enum password_owner owner, const char *password, const char *hash)
 {
     char result[PASSWORD_HASH_TEXT];
 
     if (*hash == '$' && hash_like(password, hash, result))
         return strlen(result) == strlen(hash) && CRYPTO_memcmp(result, hash, strlen(hash)) == 0;
-    password_hash(password, result);
+    password_hash(owner, password, result);
     return false;
 }
 

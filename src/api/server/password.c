@@ -34,7 +34,7 @@ static int set_password(const struct directory *from, const char *dn, const json
     /* Access that somebody has switched off stays off. */
     if (!access && !conf_is_set(mailbox, "access") && !conf_is_set(mailbox, "password-hash"))
         access = "both";
-    patch = password_hash(password, hash)
+    patch = password_hash(PASSWORD_OF_MAILBOX, password, hash)
                 ? json_pack("{s:s, s:s*}", "password-hash", hash, "access", access)
                 : NULL;
     error = patch ? directory_patch(from, dn, patch, out, errors) : X4_ENOMEM;

@@ -77,7 +77,9 @@ static int read_password(char hash[PASSWORD_HASH_TEXT])
         if (strcmp(password, again) != 0)
             return console_fail(X4_EINVAL, "the passwords differ");
     }
-    return password_hash(password, hash) ? X4_OK : console_fail(X4_ENOMEM, "out of memory");
+    return password_hash(PASSWORD_OF_ACCOUNT, password, hash)
+               ? X4_OK
+               : console_fail(X4_ENOMEM, "out of memory");
 }
 
 /* Takes the reference of the attributes. */

@@ -254,6 +254,8 @@ void site_change_object(struct site *s, const char *dn, const char *json)
     conf_errors_init(&errors, "change");
     if (json_is_null(changes))
         directory_delete(s->directory, dn, &after, &errors);
+    else if (!directory_find(s->directory, dn))
+        directory_put(s->directory, dn, changes, &after, &errors);
     else
         directory_patch(s->directory, dn, changes, &after, &errors);
     print_errors(&errors);

@@ -29,12 +29,12 @@ static void connected(void *terminal)
     const struct rose_params params = {.initiator = true, .contexts = {&p3_mts_access}};
     struct p3_bind bind = {
         .name.which = P3_USER_AGENT,
-        .credentials = {.which = MTS_PASSWORD_IA5, .password = SLICE_LIT("secret")}};
+        .credentials = {.which = MTS_PASSWORD_IA5, .password = slice_str(t->password)}};
     struct arena arena;
     int error;
 
     arena_init(&arena, VALUE_MAX);
-    error = or_name_parse(SLICE_LIT(ANN), &arena, &bind.name.user, NULL) ||
+    error = or_name_parse(slice_str(t->name), &arena, &bind.name.user, NULL) ||
             ber_encode(&ber_type_mts_bind_argument, &bind, &t->argument, NULL) ||
             link_open_rose(&t->link, &params, buf_view(&t->argument));
     assert(!error);
@@ -95,7 +95,8 @@ static void ended(void *terminal)
     link_free(&t->link);
 }
 
-struct terminal *terminal_bind(struct pair *pair)
+struct terminal *terminal_call(struct io *from, const char *host, const char *name,
+                               const char *password)
 {
     static const struct link_user user = {.connected = connected,
                                           .rose_event = on_event,
@@ -107,13 +108,22 @@ struct terminal *terminal_bind(struct pair *pair)
     int error;
 
     assert(t);
-    t->pair = pair;
+    t->name = name;
+    t->password = password;
     buf_init(&t->bind_result, VALUE_MAX);
     buf_init(&t->result, VALUE_MAX);
     buf_init(&t->argument, VALUE_MAX);
-    error = io_addr_parse("10.0.0.1", 3001, &to.remote) ||
-            link_init(&t->link, pair->b.io, &user, t) || link_connect(&t->link, &to);
+    error = io_addr_parse(host, 3001, &to.remote) || link_init(&t->link, from, &user, t) ||
+            link_connect(&t->link, &to);
     assert(!error);
+    return t;
+}
+
+struct terminal *terminal_bind(struct pair *pair)
+{
+    struct terminal *t = terminal_call(pair->b.io, "10.0.0.1", ANN, "secret");
+
+    t->pair = pair;
     pair_advance(pair, 100);
     assert(t->is_bound);
     return t;
@@ -139,6 +149,12 @@ static void await_end(struct terminal **t)
 {
     pair_advance((*t)->pair, 100);
     assert((*t)->has_ended);
+    terminal_free(t);
+}
+
+void terminal_free(struct terminal **t)
+{
+    link_free(&(*t)->link);
     buf_free(&(*t)->bind_result);
     buf_free(&(*t)->result);
     buf_free(&(*t)->argument);

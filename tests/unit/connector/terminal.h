@@ -10,6 +10,7 @@ struct pair *pair_with_users(void);
 
 struct terminal {
     struct pair *pair;
+    const char *name, *password;
     struct link link;
     bool is_bound, has_ended;
     struct buf bind_result;
@@ -24,6 +25,10 @@ struct terminal {
     struct buf argument;
 };
 
+/* Begins a bind with P3, which may be refused. Such a terminal is ended by terminal_free(). */
+struct terminal *terminal_call(struct io *from, const char *host, const char *name,
+                               const char *password);
+void terminal_free(struct terminal **t);
 /* Binds as Ann with P3. */
 struct terminal *terminal_bind(struct pair *pair);
 /* For a request, which takes effect with pair_settle(). */

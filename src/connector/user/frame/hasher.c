@@ -67,8 +67,9 @@ static void work(void *ctx)
 {
     struct hasher *h = ctx;
 
-    h->has_succeeded = h->copy.makes_hash ? password_hash(h->copy.password, h->copy.hash)
-                                          : password_fits(h->copy.password, h->copy.hash);
+    h->has_succeeded = h->copy.makes_hash
+                           ? password_hash(PASSWORD_OF_MAILBOX, h->copy.password, h->copy.hash)
+                           : password_fits(PASSWORD_OF_MAILBOX, h->copy.password, h->copy.hash);
 }
 
 static void worked(void *ctx)

@@ -69,7 +69,7 @@ void auth_end_session(struct request *r)
 static bool hash_in_turn(struct request *r, const char *password, char hash[PASSWORD_HASH_TEXT])
 {
     struct limiter_slot *slot = limiter_acquire(&r->console->hashing, r->person.account);
-    const bool good = slot && password_hash(password, hash);
+    const bool good = slot && password_hash(PASSWORD_OF_ACCOUNT, password, hash);
 
     limiter_release(slot);
     if (!good)

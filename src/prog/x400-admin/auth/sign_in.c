@@ -81,7 +81,7 @@ static const char *why_refused(struct request *r, const json_t *account, const j
     const char *secret = x4_json_text_or(account, "totp-secret", "");
     const int64_t step = totp_step(secret, x4_json_text_or(form, "code", ""), clock_wall_ms());
 
-    if (!password_fits(x4_json_text_or(form, "password", ""),
+    if (!password_fits(PASSWORD_OF_ACCOUNT, x4_json_text_or(form, "password", ""),
                        x4_json_text_or(account, "password-hash", "")))
         return "wrong password";
     if (!*secret || is_confirmation(r, account))
