@@ -70,6 +70,7 @@ def harms_of(mta, objects):
 
 
 HARMFUL = [
+    ('receipts-doubled', {ANN: {'access': 'p7', 'receipts': 'on-reading'}}, 'may get two'),
     ('security-lowered', {FOR_USERS: {'serves': 'users', 'tls': 'off'}}, 'passwords and the mail of users'),
     ('addresses-claimed', {NEW: at(f'S=Ola; {THEIRS}')}, f"{THEIRS} from .* 'to paris'.*a contact"),
     ('addresses-claimed', {NEW: at(f'S=Ola; {BRANCH}')}, 'to hub'),
@@ -112,6 +113,7 @@ HARMFUL = [
 ]
 
 ORDINARY = [
+    {ANN: {'access': 'submit', 'receipts': 'on-reading'}},
     {FOR_USERS: {'serves': 'users', 'local-addresses': ['127.0.0.1', '::1']}},
     {NEW: at(f'S=new; {OURS}')},
     {NEW: at('S=new; OU1=Sales; O=Other; P=london; A= ; C=GB')},  # inside the wide spaces of the hub

@@ -58,6 +58,7 @@ def test_two_commands_admit_a_user(office):
     office.p7('ann', password='xyzzy-the-second')
     mta.ctl('set', 'ann', 'access=')
     assert 'Access none' in said(mta, 'user', 'password', 'ann', text_input=CHOSEN), 'she stays shut out'
+    assert '$y$j7T$' in said(mta, 'export', '--secrets')
     assert not any(b'xyzzy' in file.read_bytes() for file in mta.directory.rglob('*') if file.is_file())
 
 

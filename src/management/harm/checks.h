@@ -18,6 +18,7 @@ enum harm_kind {
     HARM_LOOK_ALIKE,
     HARM_LEADS_NOWHERE,
     HARM_DEPUTY_CIRCLE,
+    HARM_RECEIPTS_DOUBLED,
     HARM_KINDS
 };
 
@@ -75,6 +76,7 @@ typedef void harm_check_fn(struct harms *h, const struct conf_object *before,
                            const struct conf_object *after);
 harm_check_fn harm_check_claims, harm_check_routes;                         /* spaces.c */
 harm_check_fn harm_check_security, harm_check_identity, harm_check_archive; /* settings.c */
+harm_check_fn harm_check_receipts;                                          /* settings.c */
 harm_check_fn harm_check_members, harm_check_parties, harm_check_deputies;  /* recipients.c */
 harm_check_fn harm_check_spelling;                                          /* spelling.c */
 /* Called once, after all objects. */

@@ -40,6 +40,8 @@ static const struct {
                             RECIPIENTS | OF(SERVER), harm_check_parties},
     [HARM_DEPUTY_CIRCLE] = {"deputy-circle", "circles of deputies arise", OF(MAILBOX),
                             harm_check_deputies},
+    [HARM_RECEIPTS_DOUBLED] = {"receipts-doubled", "mailboxes may send receipts twice", OF(MAILBOX),
+                               harm_check_receipts},
 };
 
 /* ---- for the checks -------------------------------------------------------------------------- */

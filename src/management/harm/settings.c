@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The checks of single settings: those that protect the MTA and its mail, its name, and the time
- * for which it keeps the archive. */
+/* The checks of single settings: those that protect the MTA and its mail, its name, the time
+ * for which it keeps the archive, and who sends a mailbox's receipts. */
 #include "management/harm/checks.h"
 
 #include "conf/directory/naming.h"
@@ -165,4 +165,22 @@ void harm_check_archive(struct harms *h, const struct conf_object *before,
                     "deleted from the archive for good; a revert does not bring them back",
                     (long long)conf_int(before, "archive-retention"),
                     (long long)conf_int(after, "archive-retention"));
+}
+
+/* ---- a mailbox ------------------------------------------------------------------------------- */
+
+static bool doubles_receipts(const struct conf_object *mailbox)
+{
+    return mailbox && conf_enum(mailbox, "access") > CONF_ACCESS_SUBMIT &&
+           strcmp(conf_enum_name(mailbox, "receipts"), "manual") != 0;
+}
+
+void harm_check_receipts(struct harms *h, const struct conf_object *before,
+                         const struct conf_object *after)
+{
+    if (doubles_receipts(after) && !doubles_receipts(before))
+        harm_report(h, HARM_RECEIPTS_DOUBLED, after,
+                    "most user agents send receipts themselves, so with receipts: %s a sender may "
+                    "get two; set it to manual",
+                    conf_enum_name(after, "receipts"));
 }
