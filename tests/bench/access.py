@@ -167,7 +167,8 @@ def large_message(arguments: argparse.Namespace, directory: pathlib.Path) -> Ite
                 yield Figure(f'x400ua {step} 100 MB: MiB', peak_mib(process), most=20)
         yield Figure('x400d grows meanwhile: MiB', (measure.memory_kib(office.pid, 'VmHWM') - before) / 1024,
                      most=50)
-    if [filecmp.cmp(directory / 'large', copy, False) for copy in directory.glob('p?/*/1-large')] != [True] * 2:
+    copies = directory.glob('p?/*/1-large')
+    if [filecmp.cmp(directory / 'large', copy, False) for copy in copies] != [True] * 2:
         raise RuntimeError('the file has changed on its way')
 
 
@@ -181,5 +182,6 @@ def bench(arguments: argparse.Namespace, scratch: str,
             say(part.__name__)
             figures += part(arguments, pathlib.Path(scratch, part.__name__))
     rows = [[f.what, f'{f.value:,.0f}' if f.value >= 100 else f'{f.value:.3g}', f.bound()] for f in figures]
-    return ({'figures': {f.what: f.value for f in figures}, 'missed': [f.what for f in figures if f.is_missed()]},
+    return ({'figures': {f.what: f.value for f in figures},
+             'missed': [f.what for f in figures if f.is_missed()]},
             '\n'.join(measure.table(['', 'measured', 'bound'], rows)))

@@ -151,7 +151,8 @@ def test_the_certificate_is_checked_before_the_password_leaves(office, people):
     ann = people[0]
     authority, stranger = (Certificate(office.world.directory, name, AUTHORITY) for name in ('root', 'other'))
     own = authority.issue('london')
-    office.start({office.stack: {'tls': 'required', 'certificate': str(own.path), 'private-key': str(own.key)}})
+    office.start({office.stack: {'tls': 'required', 'certificate': str(own.path),
+                                 'private-key': str(own.key)}})
     named = ('status', '--certificate-name', 'london', '--trust-anchors')
     assert 'is for london' in ann('status', '--trust-anchors', authority.path, status=DENIED)
     assert 'TLS has failed' in ann(*named, stranger.path, status=DENIED)
@@ -168,7 +169,7 @@ def test_mistakes_are_named(scripted):
     for words, status, hint in [
             ('list --password x', USAGE, 'unknown option'), ('fetch', USAGE, '--new'),
             ('fetch 1 --delete', USAGE, '--into'), ('delete x', USAGE, 'not the number'),
-            ('send --to a@example.org', USAGE, 'RFC-822'), ('send --to bob --attach nothing', USAGE, 'nothing'),
+            ('send --to a@example.org', USAGE, 'RFC-822'), ('send --to bob --attach gone', USAGE, 'gone'),
             ('send --to bob --deferred +2h --latest +1h', USAGE, 'before'), ('lsit', USAGE, 'mean list'),
             ('list --server 127.0.0.1:99999', PROFILE, 'HOST:PORT'), ('list --user ann', PROFILE, 'whole'),
             ('list --s-selector 0x1', PROFILE, 'hex'), (f'receive {alice.profile}', USAGE, 'cannot write'),
@@ -244,7 +245,8 @@ def test_another_message_store(scripted):
         return endless(0x31, endless(0xa0, endless(0x30, integer(number), endless(0x31, *each))))
 
     def page(*numbers):  # It always claims to have more.
-        return tlv(0x31, tlv(0xa0, integer(1)), tlv(0xa1, tlv(0x30, *(tlv(0x30, integer(n)) for n in numbers))))
+        entries = (tlv(0x30, integer(n)) for n in numbers)
+        return tlv(0x31, tlv(0xa0, integer(1)), tlv(0xa1, tlv(0x30, *entries)))
 
     alice.start('list', '--json')
     server.accept()

@@ -57,7 +57,8 @@ class ScriptedServer(Transport):
         self.send(GT + GT + pdv(invoked.context, tlv(ERROR, integer(invoked.id), integer(error), parameter)))
 
     def invoke(self, syntax, operation, argument):
-        self.send(GT + GT + pdv(self.contexts[bytes([0x56, 0, 2, syntax])], invocation(1, operation, argument)))
+        context = self.contexts[bytes([0x56, 0, 2, syntax])]
+        self.send(GT + GT + pdv(context, invocation(1, operation, argument)))
         return read_pdu(self.receive())
 
     def release(self):
