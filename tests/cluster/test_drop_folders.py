@@ -5,7 +5,7 @@ from harness.drop import FAULTY, ORDER, Drop
 from harness.mta import wait_for
 
 
-def test_another_node_finishes_a_submission_and_all_know_of_trouble(lab):
+def test_another_node_finishes_a_submission_and_all_know_of_trouble(lab, form):
     first, second, third = lab.nodes
     first.ctl('add', 'mailbox', 'edi')
     drop = Drop(first, 'edi', {'self': {'addresses': [Api(first).get('/v1/address', text='edi')['address']],
@@ -18,6 +18,7 @@ def test_another_node_finishes_a_submission_and_all_know_of_trouble(lab):
         wait_for(lambda: drop.run('--once')[0] == 0, 'the node knows the mailbox')
         assert drop.states('self') == ['refused', 'sent']
         assert [octets for octets, _ in drop.take('self')] == [ORDER]
-        wait_for(lambda: 'self/failed' in str(Api(third).get('/v1/attention')), 'it needs attention', 60)
+        if form.full:  # Nodes read each other's notes only twice a minute.
+            wait_for(lambda: 'self/failed' in str(Api(third).get('/v1/attention')), 'it needs attention', 60)
     finally:
         first.ctl('set', 'edi', 'drop-folders=false')

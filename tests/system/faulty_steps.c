@@ -59,10 +59,12 @@ int mkdirat(int fd, const char *path, mode_t mode)
     return changes && strikes(__func__) ? -1 : (int)syscall(SYS_mkdirat, fd, path, mode);
 }
 
-/* A kill here would leave the same as one at the next step. */
+/* A kill here would leave the same as one at the next step. Nothing is flushed, because that
+ * is slow and makes no difference to a process that is killed. */
 int fsync(int fd)
 {
-    return getenv("FAIL_AT") && strikes(__func__) ? -1 : (int)syscall(SYS_fsync, fd);
+    (void)fd;
+    return getenv("FAIL_AT") && strikes(__func__) ? -1 : 0;
 }
 
 ssize_t write(int fd, const void *buf, size_t n)

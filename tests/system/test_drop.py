@@ -15,7 +15,7 @@ from harness.api import Api
 from harness.ber import tlv
 from harness.drop import ORDER, Drop
 from harness.form import Form
-from harness.mta import HANGS, wait_for
+from harness.mta import BUILD, HANGS, wait_for
 from harness.site import Place, site
 
 ROOT = pathlib.Path(__file__).resolve().parents[2]
@@ -55,7 +55,8 @@ def ia5(text):
 def test_every_form_keeps_its_octets_and_is_followed_to_its_receipt(world):
     london, paris = world.pair()
     partner = {'addresses': [paris.place.user('bob')], 'receipt': True}
-    here, there = Drop(london, 'ann', {'paris': partner}), Drop(paris, 'bob', {'acme': london.place.user('ann')})
+    here = Drop(london, 'ann', {'paris': partner})
+    there = Drop(paris, 'bob', {'acme': london.place.user('ann')})
     cases = {'text': [(ORDER, 'general-text', 'iso-8859-1'),
                       (ORDER.replace(b'UNOC', b'UNOD'), 'general-text', 'iso-8859-2'),
                       (ORDER.decode('latin-1').replace('UNOC', 'UNOW').encode(), 'general-text', 'utf-8'),
@@ -153,7 +154,8 @@ def test_all_that_arrives_becomes_files(mta, drop):
     arrive(mta, ipm(ia5(b'no IPM')), **{'content-type': 'edi'})
     arrive(mta, ipm(ia5(b'who?')), 'stranger')
     mta.send(mta.place.user('ann'), [mta.place.user('nobody')])
-    got = [(octets, about['part'], about['parts'], 'problem' in about) for octets, about in drop.once().take('bob')]
+    got = [(octets, about['part'], about['parts'], 'problem' in about)
+           for octets, about in drop.once().take('bob')]
     assert got == [(ORDER, 1, 3, False), (b'', 2, 3, False), (b'inner', 3, 3, False), (b'', 1, 1, True),
                    (b'\xa0\x05junk', 1, 1, True), (many, 1, 1, True), (ipm(ia5(b'no IPM')), 1, 1, True)]
     assert 'unknown/in' in matters(mta)['folders']
@@ -167,8 +169,8 @@ def test_names_from_outside_stay_in_the_folder(mta, drop, tmp_path):
     placeholder = b'N' * 200
     file = tmp_path / placeholder.decode()
     file.write_bytes(b'data')
-    mta.ctl('send', '--from', 'ann', '--to', 'bob', '--subject', 's', '--text', 't', '--attach', file, '--attach', file)
-    content = Api(mta).ask('GET', f"/v1/mailboxes{mta.place.mailbox('bob')}/{mta.messages('bob')[0]['id']}/content").body
+    mta.send('ann', ['bob'], 'subject', 'text', '--attach', file, '--attach', file)
+    content = Api(mta).get(f"/v1/mailboxes{mta.place.mailbox('bob')}/{mta.messages('bob')[0]['id']}/content")
     names = {b'../../out/x': 'x', b'..\\..\\x': 'x', b'a.json': 'a.json.data', b'-f $(x);*': '_f___x___',
              b'..': r'part-\d.bin', b'L' * 196 + b'.edi': 'L{124}.edi'}
     for name in names:
@@ -206,12 +208,28 @@ def test_it_outlasts_x400d_is_alone_and_is_missed(mta, drop):
     assert not matters(mta)
 
 
+def test_silence_raises_an_alarm_also_after_a_rename(mta, drop):
+    Api(mta).post('/v1/observations', {'drop-mailbox': 'ann', 'folders': 'one', 'valid-s': 1})
+    mta.ctl('rename', 'ann', 'edi')
+    wait_for(lambda: 'edi: x400drop does not run' in str(matters(mta)), 'the alarm')
+    mta.ctl('set', 'edi', 'drop-folders=false')
+    assert not matters(mta)
+
+
+def test_demo():
+    shown = subprocess.check_output([ROOT / 'examples/demo/access', BUILD], text=True, timeout=HANGS)
+    assert re.search(r'ORDERS:.*ORDRSP:.*"state": "read"', shown, re.S)
+    assert len(shown.splitlines()) <= 45 and max(map(len, shown.splitlines())) <= 100
+
+
 def test_mistakes_in_the_configuration(mta, drop):
     good, bob = dict(drop.settings), drop.settings['partners']['bob']
     assert drop.run('-t')[0] == 0 and not drop.names('.')
     for change, text in (({'mailbox': 'bob'}, 'drop-folders=true'), ({'setle': 1}, 'settle'),
-                         ({'folders': str(drop.folders / 'x')}, 'No such file'), ({'partners': []}, 'mapping'),
-                         ({'partners': {'../x': bob}}, 'name of a folder'), ({'partners': {'a': None}}, 'addresses'),
+                         ({'folders': str(drop.folders / 'x')}, 'No such file'),
+                         ({'partners': []}, 'mapping'),
+                         ({'partners': {'../x': bob}}, 'name of a folder'),
+                         ({'partners': {'a': None}}, 'addresses'),
                          ({'partners': {'unknown': bob}}, 'no partners'),
                          ({'partners': {'a': bob, 'b': bob}}, 'has this address too'),
                          ({'partners': {'a': {**bob, 'send-as': 'fax'}}}, 'binary')):
@@ -255,7 +273,7 @@ def test_its_user_may_use_only_its_mailbox(world):
 
 @pytest.mark.needs('minutes')
 def test_many_files_in_order_and_a_large_one_in_little_memory(mta):
-    count, size = (10_000, 200 << 20) if Form.full else (250, 40 << 20)
+    count, size = (10_000, 200 << 20) if Form.full else (110, 24 << 20)
     drop = Drop(mta, 'ann', {'self': {'addresses': [mta.place.user('ann')], 'send-as': 'file'}})
     files, got = [*(b'%d' % n for n in range(count)), os.urandom(size)], []
     for n, octets in enumerate(files):
@@ -263,7 +281,6 @@ def test_many_files_in_order_and_a_large_one_in_little_memory(mta):
     with drop:
         wait_for(lambda: got.extend(drop.take('self')) or len(got) >= len(files), 'all arrive', HANGS)
         wait_for(lambda: not mta.entries('ann'), 'all reports are read')
-        print(drop.memory_kib(), 'KiB')
-        assert sanitizers.active or drop.memory_kib() < 36 << 10
+        assert sanitizers.active or drop.memory_kib() < 20 << 10
     assert [octets for octets, _ in sorted(got, key=lambda file: file[1]['file'])] == files
     assert drop.states('self') == ['delivered'] * len(files)

@@ -11,7 +11,6 @@ from harness.drop import FAULTY, ORDER, Drop
 from harness.mta import wait_for
 
 
-
 def strike(drop, fault, step):
     """Runs x400drop with a fault at this step. Gives the name of the call, or None if there are fewer."""
     status, said = drop.run('--once', LD_PRELOAD=FAULTY, **{fault: str(step)})
@@ -41,14 +40,14 @@ def test_every_step(world, fault, recipient, end):
         drop.put('p', f'file{step}', octets)
         calls.add(strike(drop, fault, step))
         take()
-        wait_for(lambda: drop.run('--once')[0] == 0 and drop.states('p', f'file{step}') == [end], f'step {step}')
+        wait_for(lambda: drop.run('--once', LD_PRELOAD=FAULTY)[0] == 0
+                 and drop.states('p', f'file{step}') == [end], f'step {step}')
         take()
         assert got == [octets] and not mta.entries('ann'), step
         for folder in 'p/in', 'p/out', 'unknown/in', '.work/taken', '.work/due', '.work/arrived':
             assert not drop.names(folder), (step, folder)
         if None in calls:
             break
-    print(step, 'steps')
     assert calls >= {'renameat', 'write', 'send', 'recv'}
 
 

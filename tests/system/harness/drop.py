@@ -68,13 +68,15 @@ class Drop(Daemon):
         taken, folder = [], self.folders / partner / 'in'
         for name in self.names(folder):
             if not name.endswith('.json'):
-                taken.append(((folder / name).read_bytes(), json.loads((folder / f'{name}.json').read_bytes())))
+                about = json.loads((folder / f'{name}.json').read_bytes())
+                taken.append(((folder / name).read_bytes(), about))
                 (folder / name).unlink()
                 (folder / f'{name}.json').unlink()
         return taken
 
     def statuses(self, partner, name='*'):
-        return [json.loads(p.read_bytes()) for p in sorted(self.folders.glob(f'{partner}/status/{name}.*.json'))]
+        paths = sorted(self.folders.glob(f'{partner}/status/{name}.*.json'))
+        return [json.loads(path.read_bytes()) for path in paths]
 
     def states(self, partner, name='*'):
         return [status['state'] for status in self.statuses(partner, name)]
