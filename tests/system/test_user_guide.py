@@ -15,7 +15,7 @@ ROOT = pathlib.Path(__file__).resolve().parents[2]
 GUIDE = ROOT / 'docs/guide'
 FRESH = os.environ.get('X400D_FRESH')
 PAGES = ('install', 'first-mailbox', 'first-partner', 'routing', 'lists', 'missing', 'monitoring', 'backup',
-         'tls', 'exchange', 'folders', 'terminals')
+         'folders', 'tls', 'exchange', 'terminals')
 NOT_OUTPUT = ('Obj-Class',)
 # Steps for which a script would be too quick, with what they print in the end.
 TAKES_A_MOMENT = {'x400ctl mailbox read ann-smith last': 'Delivered', 'x400ctl health': 'X400 OK',

@@ -23,7 +23,7 @@ static struct path key_of(const json_t *entry)
 
     if (gmtime_r(&seconds, &tm))
         strftime(text, sizeof(text), "%Y%m%dT%H%M%SZ", &tm);
-    return path_of("%s-%010lld", text, (long long)x4_json_int(entry, "entry"));
+    return path_of("%s-%019lld", text, (long long)x4_json_int(entry, "entry"));
 }
 
 /* ---- from the mailbox to ARRIVED ------------------------------------------------------------- */
