@@ -211,6 +211,9 @@ static void send_more(struct user_assoc *a, struct port *p)
         pause_for(a, LEASE_POLL_MS);
         return;
     }
+    /* The rest of this turn of the loop may outlast the lease. */
+    if (mta_node_ops(a->mta)->settles_in_store)
+        link_no_collecting(&a->link);
     error = offer_send(p->offer);
     if (error == X4_ETIMEOUT || error == X4_ENOMEM) {
         pause_for(a, PAUSE_MS);

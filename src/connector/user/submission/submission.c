@@ -193,6 +193,7 @@ static int hand_to_mta(struct submission *s, const struct mts_envelope *envelope
     s->envelope_len = envelope->raw.len;
     s->port->storing_octets += s->envelope_len;
     s->port->arriving = NULL;
+    link_no_separate_ack(&s->a->link);
     user_retain(s->a);
     return X4_OK;
 }
