@@ -29,7 +29,7 @@ static void send_letter(struct sim_world *w, const struct sim_entry *e)
 
     if (robot)
         sim_robot_send(robot, sim_ledger_letter(&w->ledger, e));
-    else if (n)
+    else if (!sim_terminals_send(w, e) && n)
         sim_ledger_submit(w, n, e);
 }
 
@@ -235,6 +235,12 @@ const struct sim_kind sim_kinds[] = {
      "robot",
      "the deputy of U53 of a node is at a robot, which submits to U53 anew",
      NULL},
+    {"terminal",
+     {"node", "user", "how"},
+     NULL,
+     "a user agent 0 speaks P3, or P7 and 1 polls, 2 awaits alerts, 3 keeps all",
+     NULL},
+    {"rebind", {"nth", "abort", "ms"}, NULL, "a terminal leaves for a while", sim_terminal_rebind},
     {"office", {"node"}, NULL, "a node has an archive, a chief and clerks", NULL},
     {"memo",
      {"node", "clerk", "asks"},

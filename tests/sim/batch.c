@@ -190,6 +190,9 @@ static void add(struct sim_result *sum, const struct sim_result *one)
         sum->excused[i] += one->excused[i];
     sum->transfers += one->transfers;
     sum->resumed += one->resumed;
+    sum->submitted += one->submitted;
+    sum->repeated += one->repeated;
+    sum->handed += one->handed;
     sum->crashes += one->crashes;
     sum->takeovers += one->takeovers;
     sum->moves += one->moves;
@@ -290,6 +293,10 @@ bool sim_batch(const struct sim_batch *b)
     if (r->sum.moves)
         printf("clusters: %" PRIu64 " takeovers, %" PRIu64 " moves of queues\n", r->sum.takeovers,
                r->sum.moves);
+    if (r->sum.handed)
+        printf("x400sim: terminals submitted %" PRIu64 " letters, repeated %" PRIu64
+               ", and got %" PRIu64 " entries\n",
+               r->sum.submitted, r->sum.repeated, r->sum.handed);
     printf("x400sim: %" PRIu64 " runs, %" PRIu64 " failed; %" PRIu64 " letters, %" PRIu64
            " transfers, %" PRIu64 " resumed, %" PRIu64 " crashes, %" PRIu64 " octets, %" PRId64
            " h of virtual time in %ld s\n",

@@ -8,6 +8,7 @@
 #include "returns.h"
 #include "rng.h"
 #include "site.h"
+#include "terminal.h"
 #include "zone.h"
 
 #include <string.h>
@@ -158,6 +159,7 @@ void sim_deputies_put_mailboxes(const struct sim_plan *plan, int node, struct bu
         sim_site_address(plan, e->to[0], to);
         buf_printf(out, "  cn=Recipients/cn=U%d: {addresses: ['%s'], deputy: '%s', ", user, own,
                    to);
+        buf_text(out, sim_terminal_access(plan, node, user));
         put_conditions(plan, e, out);
         buf_text(out, "}\n");
     }

@@ -40,6 +40,7 @@ enum sim_excuse {
     SIM_X_FAILED_TWICE,
     SIM_X_OTHER_OCTETS,
     SIM_X_DENIED_TWICE,
+    SIM_X_RESULT_LOST,
     /* for the rest */
     SIM_X_TERMS_CHANGED,
     SIM_X_UNQUARANTINED,

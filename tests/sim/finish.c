@@ -93,7 +93,7 @@ bool sim_is_quiet(const struct sim_world *w)
                 return false;
         }
     }
-    return sim_cluster_is_quiet(w) && !keeps_what_pp_has_discarded(w);
+    return sim_cluster_is_quiet(w) && sim_terminals_are_idle(w) && !keeps_what_pp_has_discarded(w);
 }
 
 void sim_tell_waiting(struct sim_world *w)
@@ -244,4 +244,6 @@ void sim_inspect(struct sim_world *w)
         sim_lodgers_collect(w, n);
     }
     sim_robots_collect(w);
+    sim_terminals_check(w);
+    sim_terminals_collect(w);
 }

@@ -4,8 +4,11 @@
 #include "base/limits.h"
 #include "lists.h"
 #include "lodgers.h"
+#include "operate.h"
 #include "returns.h"
 #include "rng.h"
+#include "terminal.h"
+#include "trip.h"
 
 #include <string.h>
 
@@ -17,6 +20,7 @@ struct making {
     struct sim_plan *plan;
     struct sim_rng rng;
     int64_t span;
+    const struct sim_choice *choice;
 };
 
 static int between(struct making *m, int64_t least, int64_t most)
@@ -67,16 +71,6 @@ static struct sim_entry *add_letter(struct making *m, int64_t at, int node, int 
 
 /* ---- at nodes -------------------------------------------------------------------------------- */
 
-static bool has_clock_set(const struct sim_plan *plan, int node)
-{
-    for (size_t i = 0; i < plan->count; i++) {
-        if (plan->entry[i].kind == sim_kind_find("clock") &&
-            sim_get(&plan->entry[i], "node") == node)
-            return true;
-    }
-    return false;
-}
-
 /* One of its recipients may not exist, so that the content comes back. */
 static void add_lodgers_letter(struct making *m, int64_t at, int node)
 {
@@ -97,7 +91,7 @@ static void make_lodgers(struct making *m)
     const bool ends_vacant = sim_rng_percent(&m->rng, 25);
     int64_t at = any_time(m);
 
-    if (has_clock_set(m->plan, node))
+    if (sim_has_clock_set(m->plan, node))
         return;
     add(m, 0, "lodging", node);
     for (int left = between(m, 1, 5); left; left--) {
@@ -263,6 +257,93 @@ static void make_redirection(struct making *m, int robot)
                    user_of(robot, SIM_REDIRECTING_USER));
 }
 
+/* ---- with terminals -------------------------------------------------------------------------- */
+
+/* Users tell the recipients of a letter apart by their names alone. So none may be named twice, and
+ * 1984 P1 must not drop the name that a redirected one had. */
+static void make_recipients_distinct(struct sim_plan *plan)
+{
+    sim_leave_1984(plan);
+    for (struct sim_entry *e = plan->entry; e < plan->entry + plan->count; e++) {
+        const unsigned count = e->to_count;
+
+        if (e->kind == sim_kind_find("change") && sim_operate_changes(e, "conformance"))
+            *sim_arg(e, "value") %= MODE_1984;
+        if (e->kind != sim_kind_find("send"))
+            continue;
+        e->to_count = 0;
+        for (unsigned i = 0; i < count; i++) {
+            if (!sim_is_among(e->to[i], e->to, e->to_count))
+                e->to[e->to_count++] = e->to[i];
+        }
+    }
+}
+
+/* A mailbox that the plan has given a quota, or 0. */
+static int any_with_quota(struct making *m)
+{
+    for (const struct sim_entry *e = m->plan->entry; e < m->plan->entry + m->plan->count; e++) {
+        if (e->kind == sim_kind_find("deputy") && sim_get(e, "quota") &&
+            sim_rng_percent(&m->rng, 66))
+            return (int)(sim_get(e, "node") * 100 + sim_get(e, "user"));
+    }
+    return 0;
+}
+
+static void add_terminals(struct making *m, int mailbox)
+{
+    for (int n = between(m, 1, 2); mailbox && n; n--) {
+        struct sim_entry *e = add(m, 0, "terminal", mailbox / 100);
+
+        *sim_arg(e, "user") = mailbox % 100;
+        *sim_arg(e, "how") = between(m, 0, SIM_HABITS) % SIM_HABITS;
+    }
+}
+
+/* Letters between two users of a node, and a fault among their PDUs. */
+static void add_exchange(struct making *m, int node)
+{
+    const int64_t at = any_time(m);
+    struct sim_entry *e;
+
+    if (sim_rng_percent(&m->rng, 50) && sim_is_chosen(m->choice, "trip")) {
+        e = add(m, at, "trip", node);
+        *sim_arg(e, "after") = between(m, 0, between(m, 0, 1) ? 4 : 24);
+        *sim_arg(e, "how") = between(m, 0, 1) ? between(m, 1, SIM_TRIPS - 1) : 0;
+        *sim_arg(e, "times") = 1;
+        *sim_arg(e, "down") = between(m, 1, 5 * SECOND);
+    } else {
+        e = sim_plan_add(m->plan, at + between(m, 0, 300), "rebind");
+        *sim_arg(e, "nth") = between(m, 0, SIM_TERMINALS - 1);
+        *sim_arg(e, "abort") = between(m, 0, 1);
+        *sim_arg(e, "ms") = between(m, 0, 1) ? between(m, 1, 20 * SECOND) : 0;
+    }
+    for (int n = between(m, 1, 2); n; n--) {
+        e = add_letter(m, at, node, node * 100 + between(m, 0, 1));
+        *sim_arg(e, "from") = between(m, 0, 1);
+        *sim_arg(e, "return") = 1;
+        if (sim_rng_percent(&m->rng, 10))
+            *sim_arg(e, "size") = between(m, LIMIT_CHUNK, 3 * LIMIT_CHUNK);
+        if (sim_rng_percent(&m->rng, 30))
+            e->to[e->to_count++] = node * 100 + SIM_WRONG_USER;
+    }
+}
+
+/* The terminals also get the letters that the plan has already, with their lists and deputies. */
+static void make_users(struct making *m)
+{
+    const struct sim_entry *cluster = sim_site_cluster(m->plan);
+    const int node = cluster ? (int)sim_get(cluster, "node") : any_node(m);
+
+    make_recipients_distinct(m->plan);
+    add_terminals(m, node * 100);
+    add_terminals(m, node * 100 + 1);
+    add_terminals(m, any_node(m) * 100 + 2);
+    add_terminals(m, any_with_quota(m));
+    for (int n = between(m, 1, 4); n; n--)
+        add_exchange(m, node);
+}
+
 /* ---- all of them ----------------------------------------------------------------------------- */
 
 /* New rows go to the end, because the place of a row is its stream of random numbers. */
@@ -282,6 +363,7 @@ static const struct hardship {
     {"overrun", 3, "robot", NULL, make_overrun, "a robot sends beyond the window"},
     {"circle", 3, "robot", NULL, make_circle, "a robot submits anew what a deputy sends it"},
     {"redirection", 3, "robot", NULL, make_redirection, "a robot redirects back, without the mark"},
+    {"users", 8, NULL, make_users, NULL, "terminals submit and take mail over P3 and P7"},
 };
 enum { HARDSHIPS = sizeof(hardships) / sizeof(hardships[0]) };
 
@@ -289,7 +371,7 @@ void sim_hardships_generate(struct sim_plan *plan, const struct sim_choice *choi
 {
     for (size_t i = 0; i < HARDSHIPS; i++) {
         const struct hardship *h = &hardships[i];
-        struct making m = {plan, sim_rng_make(plan->seed, STREAM + i), span};
+        struct making m = {plan, sim_rng_make(plan->seed, STREAM + i), span, choice};
         const bool is_due = sim_rng_percent(&m.rng, h->percent) ||
                             sim_is_listed(choice->with, h->name) ||
                             sim_is_listed(choice->with, "all");

@@ -132,7 +132,7 @@ static void answered(void *ctx, int error, json_t *body, const char *text)
     free(s);
 }
 
-static json_t *envelope_of(const struct sim_world *w, const struct sim_letter *l)
+json_t *sim_ledger_envelope(const struct sim_world *w, const struct sim_letter *l)
 {
     static const char *const priorities[] = {"normal", "non-urgent", "urgent"};
     static const char *const reports[] = {"none", "non-delivery", "delivery"};
@@ -206,7 +206,7 @@ void sim_ledger_submit(struct sim_world *w, struct sim_node *node, const struct 
     l->written_ms = sim_node_io(node)->ops->wall(sim_node_io(node));
     if (sim_get(entry, "from") == SIM_LODGER_USER)
         l->lodger = sim_lodger_now(node);
-    envelope = envelope_of(w, l);
+    envelope = sim_ledger_envelope(w, l);
     *s = (struct submission){.world = w, .node = node, .letter = l};
     s->reply = sim_reply_new(&(struct admin_reply){.done = answered, .resume = feed, .ctx = s});
     list_push_back(&w->ledger.open, &s->link);
@@ -403,25 +403,34 @@ static void take_message(struct collecting *c, struct sim_letter *l, const json_
     lead = sim_deputies_lead(c->world->plan, l->entry, l->entry->to[f - l->fate]);
     if (here != lead.to && here != lead.or_stays)
         sim_violated(c->world, "right-mailbox", l->serial, "it lies in %s", c->mailbox);
-    check_content(c, l, json_integer_value(json_object_get(message, "entry")));
 }
 
-static void take_of_list(struct collecting *c, struct sim_letter *l, const json_t *entry)
+/* Its submission may never have been answered, or a terminal may have repeated it. */
+static void learn_id(struct sim_world *w, struct sim_letter *l, const json_t *entry)
 {
-    sim_lists_take(c->world, l, c->node->number * 100 + c->user, entry);
-    if (!json_object_get(entry, "results") ||
-        json_integer_value(json_object_get(entry, "content-length")))
-        check_content(c, l, json_integer_value(json_object_get(entry, "entry")));
+    const char *id = json_string_value(
+        json_object_get(entry, json_object_get(entry, "results") ? "subject-mts-id" : "mts-id"));
+
+    if (id && !*l->mts_id)
+        snprintf(l->mts_id, sizeof(l->mts_id), "%s", id);
+    else if (id && l->terminal && strcmp(id, l->mts_id) != 0)
+        sim_violated(w, "submitted-once", l->serial, "it is both %s and %s", l->mts_id, id);
 }
 
-/* Its submission may never have been answered. */
-static void learn_id(struct sim_letter *l, const json_t *entry)
+/* Returns whether the entry's content is to be compared. */
+static bool book(struct collecting *c, struct sim_letter *l, const json_t *entry)
 {
-    const json_t *id =
-        json_object_get(entry, json_object_get(entry, "results") ? "subject-mts-id" : "mts-id");
+    const bool is_report = json_object_get(entry, "results") != NULL;
 
-    if (!*l->mts_id && json_string_value(id))
-        snprintf(l->mts_id, sizeof(l->mts_id), "%s", json_string_value(id));
+    learn_id(c->world, l, entry);
+    if (c->user == SIM_LODGER_USER)
+        sim_lodgers_judge(c->node, c->mailbox, l, entry);
+    if (sim_lists_reach(c->world->plan, l->entry, NULL, NULL).lists) {
+        sim_lists_take(c->world, l, c->node->number * 100 + c->user, entry);
+        return !is_report || json_integer_value(json_object_get(entry, "content-length"));
+    }
+    (is_report ? take_report : take_message)(c, l, entry);
+    return !is_report;
 }
 
 static void take_entry(struct collecting *c, json_int_t id)
@@ -433,17 +442,17 @@ static void take_entry(struct collecting *c, json_int_t id)
                           sim_reply_new(&(struct admin_reply){.done = keep_body, .ctx = c}));
     entry = take_body(c);
     l = letter_of(c, entry);
-    if (l)
-        learn_id(l, entry);
-    if (l && c->user == SIM_LODGER_USER)
-        sim_lodgers_judge(c->node, c->mailbox, l, entry);
-    if (l && sim_lists_reach(c->world->plan, l->entry, NULL, NULL).lists)
-        take_of_list(c, l, entry);
-    else if (l && json_object_get(entry, "results"))
-        take_report(c, l, entry);
-    else if (l)
-        take_message(c, l, entry);
+    if (l && book(c, l, entry))
+        check_content(c, l, id);
     json_decref(entry);
+}
+
+void sim_ledger_handed(struct sim_world *w, int mailbox, struct sim_letter *l, const json_t *entry)
+{
+    char dn[SIM_DN];
+
+    snprintf(dn, sizeof(dn), SIM_RECIPIENTS "U%d", mailbox % 100);
+    (void)book(&(struct collecting){w, &w->node[mailbox / 100], mailbox % 100, dn}, l, entry);
 }
 
 size_t sim_ledger_collect_from(struct sim_world *w, struct sim_node *node, int user, const char *dn)
@@ -470,6 +479,8 @@ void sim_ledger_collect(struct sim_world *w, struct sim_node *node)
         size_t entries;
 
         if (user >= SIM_USERS && !sim_node_has_newcomer(node, user) && !deputy)
+            continue;
+        if (*sim_terminal_access(w->plan, node->number, user)) /* see sim_terminals_collect() */
             continue;
         snprintf(dn, sizeof(dn), SIM_RECIPIENTS "U%d", user);
         entries = sim_ledger_collect_from(w, node, user, dn);

@@ -37,6 +37,7 @@ struct sim_letter {
     struct sim_entry unplanned; /* the entry of a letter that a robot has made of another */
     unsigned round;             /* how many were before it in a circle */
     int lodger; /* who had its originator's address then; -1: no lodger, or unclear */
+    const struct sim_terminal *terminal; /* that submits it, or NULL */
     enum sim_letter_state state;
     char mts_id[128];
     int64_t written_ms;  /* by the clock of its node or robot */
@@ -80,6 +81,11 @@ void sim_ledger_compare(struct sim_world *world, const struct sim_letter *letter
                         struct slice content, const char *where);
 /* A robot has it. */
 void sim_ledger_taken(struct sim_world *world, const struct sim_taken *taken);
+/* A terminal has it, and has checked its content. mailbox: as a recipient in a plan. */
+void sim_ledger_handed(struct sim_world *world, int mailbox, struct sim_letter *letter,
+                       const json_t *entry);
+/* As the API takes it. */
+json_t *sim_ledger_envelope(const struct sim_world *world, const struct sim_letter *letter);
 /* Submits the letter or probe of an entry. */
 void sim_ledger_submit(struct sim_world *world, struct sim_node *node,
                        const struct sim_entry *entry);

@@ -5,6 +5,7 @@ sim_sources = ['deputies.c',
   'robot.c', 'robot_letter.c', 'robot_manner.c', 'shrink.c', 'site.c', 'steer.c', 'trip.c', 'watch.c', 'world.c', 'zone.c']
 sim_sources += ['pki.c']
 sim_sources += 'office.c'
+sim_sources += ['terminal.c', 'terminal_judge.c', 'terminal_letter.c']
 sim_sources += ['damage.c', 'hardships.c', 'lodgers.c', 'returns.c']
 sim_sources += ['cause.c', 'excuse.c', 'journal.c']
 sim_sources += ['lists.c', 'lists_judge.c']
@@ -22,7 +23,7 @@ sim_wrapped += '-Wl,--wrap=getrandom'
 # gcc's own copying of a disk's blocks is much slower than the C library's.
 sim_compiling = test_compiling + cc.get_supported_arguments('-mstringop-strategy=libcall')
 x400sim = executable('x400sim', sim_sources, sim_network, c_args: sim_compiling,
-  link_args: sim_wrapped + test_linking, dependencies: [dep_lib_control, dep_lib_connector, dep_memory_store, dep_sqlite, dep_crypto])
+  link_args: sim_wrapped + test_linking, dependencies: [dep_lib_agent, dep_lib_control, dep_lib_connector, dep_memory_store, dep_sqlite, dep_crypto])
 # Of the first 2,000 seeds; tests/system/test_simulator.py runs the others.
 seeds = get_option('b_sanitize') == 'none' ? ['--from', '1', '--runs', '100'] : ['--from', '101', '--runs', '150']
 test('simulator', x400sim, args: seeds, priority: 1, suite: 'unit', timeout: 600)

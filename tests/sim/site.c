@@ -8,6 +8,7 @@
 #include "office.h"
 #include "pki.h"
 #include "returns.h"
+#include "terminal.h"
 #include "zone.h"
 
 #include <inttypes.h>
@@ -57,6 +58,16 @@ const struct sim_entry *sim_site_robot(const struct sim_plan *plan, int robot)
             return e;
     }
     return NULL;
+}
+
+bool sim_has_clock_set(const struct sim_plan *plan, int node)
+{
+    for (size_t i = 0; i < plan->count; i++) {
+        if (plan->entry[i].kind == sim_kind_find("clock") &&
+            sim_get(&plan->entry[i], "node") == node)
+            return true;
+    }
+    return false;
 }
 
 void sim_site_address(const struct sim_plan *plan, int recipient, char text[SIM_ADDRESS])
@@ -324,6 +335,16 @@ static void put_robot(const struct sim_plan *plan, int node, int robot, struct b
     buf_text(out, "]}\n");
 }
 
+static void put_users_stack(const struct sim_plan *plan, int node, struct buf *out)
+{
+    buf_printf(out,
+               "  cn=Configuration/cn=Servers/cn=N%d/cn=Users: {serves: users, port: %d,\n"
+               "    tls: 'off', freebind: true, local-addresses: [",
+               node, SIM_USERS_PORT);
+    put_hosts(plan, node, node, out);
+    buf_text(out, "]}\n");
+}
+
 char *sim_site_text(const struct sim_plan *plan, int node)
 {
     const struct sim_entry *world = sim_site_world(plan);
@@ -354,6 +375,8 @@ char *sim_site_text(const struct sim_plan *plan, int node)
         if (peer != node && sim_site_link(plan, node, peer))
             put_connector(plan, node, peer, &out);
     }
+    if (sim_has_terminals(plan, node))
+        put_users_stack(plan, node, &out);
     sim_office_put_mailboxes(plan, node, &out);
     for (int robot = 1; robot <= SIM_ROBOTS; robot++)
         put_robot(plan, node, robot, &out);
@@ -364,7 +387,8 @@ char *sim_site_text(const struct sim_plan *plan, int node)
         char address[SIM_ADDRESS];
 
         sim_site_address(plan, node * 100 + user, address);
-        buf_printf(&out, "  cn=Recipients/cn=U%d: {addresses: ['%s']}\n", user, address);
+        buf_printf(&out, "  cn=Recipients/cn=U%d: {%saddresses: ['%s']}\n", user,
+                   sim_terminal_access(plan, node, user), address);
     }
     if (!buf_cstr(&out))
         abort();

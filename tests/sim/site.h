@@ -39,6 +39,7 @@ bool sim_site_leads(const struct sim_plan *plan, int node, int neighbour, int ta
 /* What all sites allow: minutes in a queue, and failed calls or transfers. */
 int64_t sim_site_timeout(const struct sim_plan *plan);
 int64_t sim_site_retries(const struct sim_plan *plan, bool of_calls);
+bool sim_has_clock_set(const struct sim_plan *plan, int node);
 /* The O/R address of a recipient as in struct sim_entry. */
 void sim_site_address(const struct sim_plan *plan, int recipient, char text[SIM_ADDRESS]);
 /* The directory of a node, YAML; the caller's to free(). */

@@ -25,7 +25,8 @@ enum {
     STEPS_AT_ONCE = 2 * 1000 * 1000,
     PUT_AWAY_MS = 300 * SECOND,
     IDLE_MS = 1200 * SECOND,
-    PARTIAL = 500 * 1000, /* of a million checkpoints meet a reader */
+    HAND_OVER_MS = 1200 * SECOND, /* twice the rarest poll of a terminal */
+    PARTIAL = 500 * 1000,         /* of a million checkpoints meet a reader */
 };
 #define DRAIN_MS (INT64_C(12) * HOUR)
 
@@ -476,7 +477,7 @@ static int64_t blocks_in_use(struct sim_world *w, unsigned deleting)
  * while with nothing but the ticking of timers nothing gathers. */
 static void idle(struct sim_world *w)
 {
-    int64_t before, after;
+    int64_t before, after, allowed;
     unsigned deleting;
 
     run_until(w, sim_now(w) + PUT_AWAY_MS, NULL);
@@ -489,10 +490,26 @@ static void idle(struct sim_world *w)
     run_until(w, sim_now(w) + IDLE_MS, NULL);
     run_until(w, sim_now(w) + PUT_AWAY_MS, sim_is_quiet);
     after = blocks_in_use(w, deleting);
-    /* The first content that a store frees begins its list of free places. */
-    if (!w->has_probed && after > before + __builtin_popcount(deleting))
+    /* The first content that a store frees begins its list of free places. And each end of a
+     * terminal's connection gets a buffer when a TPKT first comes in pieces, which may be a poll.
+     */
+    allowed = __builtin_popcount(deleting);
+    if (sim_get(sim_site_world(w->plan), "pieces"))
+        allowed += 2 * (int64_t)w->terminals.count;
+    if (!w->has_probed && after > before + allowed)
         sim_violated(w, "memory", 0, "%" PRId64 " blocks more after nothing but time has gone by",
                      after - before);
+}
+
+/* So soon after the last mail, a single MTA beside the cluster may still write to its disk, and
+ * grow its log for that. idle() waits long enough to judge disks. */
+static int64_t blocks_without_disks(const struct sim_world *w)
+{
+    int64_t blocks = sim_memory_now().blocks;
+
+    for (unsigned i = 1; i <= w->nodes; i++)
+        blocks -= sim_disk_memory(w->node[i].disk);
+    return blocks;
 }
 
 /* A cluster is never still, so time is dear there. A block for each look would show, but not those
@@ -511,15 +528,22 @@ static void idle_with_cluster(struct sim_world *w)
      * work, so the measurement is repeated, once. */
     for (int tries = 0; tries < 2; tries++) {
         files_read = w->tls_files_read;
-        blocks = sim_memory_now().blocks - sim_collect_disk_memory(w);
+        blocks = blocks_without_disks(w);
         sim_world_wait(w, WHILE_MS);
         run_until(w, sim_now(w) + PUT_AWAY_MS, sim_is_put_away);
-        blocks = sim_memory_now().blocks - sim_collect_disk_memory(w) - blocks;
+        blocks = blocks_without_disks(w) - blocks;
         if (files_read == w->tls_files_read)
             break;
     }
     if (!w->has_probed && blocks > UNDER_WAY)
         sim_violated(w, "memory", 0, "%" PRId64 " blocks more in an idle cluster", blocks);
+}
+
+/* No terminal binds anew without a cause, so they depend on the MTA to notice their mail. */
+static void hand_over(struct sim_world *w)
+{
+    if (w->terminals.count && !run_until(w, sim_now(w) + HAND_OVER_MS, sim_terminals_have_all))
+        sim_terminals_check(w);
 }
 
 /* A probe that gets no answer is repeated, ever more seldom. That is work, so the world drains and
@@ -529,6 +553,7 @@ static void drain_and_idle(struct sim_world *w)
     do {
         if (!run_until(w, sim_now(w) + DRAIN_MS, sim_is_quiet) && !w->result->failed)
             sim_tell_waiting(w);
+        hand_over(w);
         w->has_probed = false;
         if (!w->result->failed)
             (w->cluster.members ? idle_with_cluster : idle)(w);
@@ -573,10 +598,13 @@ void sim_run(const struct sim_plan *plan, FILE *out, struct sim_result *result)
     sim_cluster_make(w);
     make_nodes(w);
     sim_robots_start(w);
+    sim_terminals_start(w);
     sim_collect_start(w);
     run_until(w, plan->count ? plan->entry[plan->count - 1].at : 0, NULL);
     sim_heal(w);
     drain_and_idle(w);
+    hand_over(w);
+    sim_terminals_stop(w);
     sim_inspect(w);
     if (!result->failed)
         sim_ledger_judge(w);

@@ -16,6 +16,7 @@
 #include "rng.h"
 #include "robot.h"
 #include "site.h"
+#include "terminal.h"
 #include "trip.h"
 #include "watch.h"
 
@@ -27,8 +28,9 @@ struct sim_result {
     unsigned serial;    /* of the letter concerned, 0: none */
     uint64_t digest;    /* of the trace */
     uint64_t steps, letters, recipients, transfers, crashes, octets;
-    uint64_t resumed;          /* receptions */
-    uint64_t takeovers, moves; /* of members, of queues */
+    uint64_t resumed;                     /* receptions */
+    uint64_t takeovers, moves;            /* of members, of queues */
+    uint64_t submitted, repeated, handed; /* by terminals, and to them */
     uint64_t excused[SIM_EXCUSES];
     struct sim_trip_counts trip;
     int64_t end_ms; /* virtual time */
@@ -69,6 +71,7 @@ struct sim_world {
     struct sim_collect collect;
     struct sim_offices offices;
     struct sim_lodgers lodgers;
+    struct sim_terminals terminals;
     struct sim_damage damage;
     struct sim_trip trip;
     struct sim_result *result;

@@ -76,6 +76,18 @@ def test_a_killed_sender_resumes_whichever_pdu_is_the_last(receiver, tmp_path):
     assert int(re.search(r'resumed at (\d+)', done.stdout)[1]) >= 16
 
 
+@pytest.mark.parametrize('how', [0, 1], ids=['line cut', 'killed'])
+@pytest.mark.parametrize('habit', [0, 2], ids=['P3', 'P7'])
+def test_a_terminal_gets_its_own_letter_once_whichever_pdu_is_the_last(habit, how, tmp_path):
+    plan = tmp_path / 'plan'
+    plan.write_text(f'seed 1\n0 world nodes=1 delay=2 commit=2\n0 terminal node=1 how={habit}\n'
+                    f'5000 trip node=1 how={how} times=1 down=1000\n'
+                    '5000 send node=1 size=9 to=100\n9000 trip\n')
+    done = run('--replay', '--sweep', plan)
+    assert done.returncode == 0, done.stdout
+    assert int(re.search(r'(\d+) edges', done.stdout)[1]) >= 8
+
+
 @pytest.mark.parametrize('member', [271, 471], ids=['behind 1984', 'behind a relay and 1984'])
 def test_a_list_whose_only_member_leads_back_to_it_is_reported(member, tmp_path):
     """The judge knows no list as a deputy, so the trace is read here."""
@@ -127,7 +139,8 @@ def test_dense_plans_always_have_the_services():
     ('redirection', r'to /S=U54/PRMD=R.* sent to R'),
     ('label', r'refuses so many labelled'),
     ('choking', r'hangs up in what is longer'),
-    ('overrun', r'sends beyond the window')])
+    ('overrun', r'sends beyond the window'),
+    ('users', r'terminal \d of \d+ has letter')])
 def test_a_hardship_comes_about(hardship, sign):
     for seed in range(1, 6):
         done = run('--dense', '--faults', 'robot,damage', '--with', hardship, '--seed', seed)

@@ -57,6 +57,8 @@ EARNED_BY = {
                      '1000 send node=1 size=9 report=1 alternate=100 to=5100', IN_DOUBT, TO_1984, END],
     'denied-twice': ['0 world nodes=1 extensions=1', ROBOT, '1 answers robot=1 how=13 times=5',
                      '2 send node=1 size=9 report=1 alternate=100 to=5100', END],
+    'result-lost': ['0 world nodes=1', '0 terminal node=1', '5000 trip node=1 after=2 times=1',
+                    '5000 send node=1 from=1 size=9 to=100', END],
     'terms-changed': ['0 world nodes=2', PAIR, '0 takes node=1 ia5=1', '1 refuse node=2 on=1',
                       '2 send node=1 size=90 text=1 to=200', '5000 takes node=1 peer=2',
                       '6000 refuse node=2', END],
