@@ -299,29 +299,6 @@ struct engine_shared_ops {
                       size_t size);
 };
 
-/* The reads of numbered.h. The results are zeros when they are called.
- *
- * The counter of the mailbox "" is a floor for the numbers of all mailboxes, also of those that
- * have no counter. Only OP_SKIP_NUMBERS raises it. */
-struct engine_numbered_ops {
-    int (*find_unnumbered)(struct engine *engine, struct slice mailbox,
-                           struct store_unnumbered *out);
-    int (*scan)(struct engine *engine, const struct store_selection *selection,
-                store_numbered_fn *each, void *ctx);
-    int (*get)(struct engine *engine, const struct store_numbers *wanted, store_numbered_fn *each,
-               void *ctx);
-    int (*count)(struct engine *engine, const struct store_selection *selection,
-                 struct store_span *out);
-    /* NULL in an engine that cannot be copied. */
-    int (*scan_counters)(struct engine *engine, store_counter_fn *each, void *ctx);
-};
-
-/* For the SQL of both engines: how many numbers store_skip_numbers() leaves out at that time. */
-#define SQL_NUMBERS_SKIPPED(now_ms)                                                                \
-    "(1000000 + COALESCE((SELECT CASE WHEN age > 10000000000 THEN 100000000"                       \
-    " WHEN age > 0 THEN age / 100 END FROM (SELECT " now_ms " - time_ms AS age"                    \
-    " FROM events ORDER BY seq DESC LIMIT 1) AS newest), 0))"
-
 typedef bool store_digest_fn(void *ctx, struct slice digest, int64_t until_ms);
 
 struct engine_ops {

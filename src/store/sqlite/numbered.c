@@ -29,7 +29,7 @@ static int rename_entries(struct conn *c, const struct op_move *move)
     return rc;
 }
 
-/* The first statement makes sure that the floor (store/engine.h) is among the counters. */
+/* The first statement makes sure that the floor (store/numbered.h) is among the counters. */
 static int skip_numbers(struct conn *c, int64_t now_ms)
 {
     const int rc = query_run(QUERY(c, SQL_REWIND_COUNTER, AS_TEXT(SLICE_LIT(""))));

@@ -2,7 +2,7 @@
 #include "store/sqlite/sql.h"
 
 #include "store/checksum.h"
-#include "store/engine.h"
+#include "store/numbered.h"
 
 #include <stddef.h>
 

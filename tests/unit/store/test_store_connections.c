@@ -607,6 +607,7 @@ static void a_loss_is_found_although_the_connection_stays(void **state)
     server_sql("UPDATE nodes SET beat = beat - 1");
     COMMIT_FAILS(a, X4_EFENCED, (void)txn);
     assert_int_equal(count_losses(), 1);
+    assert_int_equal(server_sql("SELECT last_number FROM ms_counters WHERE mailbox = ''"), 1000000);
 }
 
 static void a_loss_is_told_again_if_its_event_expires_unacknowledged(void **state)

@@ -15,12 +15,9 @@ enum { OBJECT = 1, MILLION = 1000000 };
 
 static struct fixture *f;
 
-/* The fixture's way to empty a database looks like a restore, after which numbers are left out. */
 static int prepare(void **state)
 {
     f = *state;
-    if (server_address())
-        server_sql("DELETE FROM ms_counters");
     return put_message(f, OBJECT, 2, "text");
 }
 

@@ -57,7 +57,7 @@ bool pg_drew_used_number(const struct pg_connection *conn)
 }
 
 /* All mailboxes are searched from their beginning, because a copy may lack entries. Nodes that
- * start together wait for each other at the floor (store/engine.h). */
+ * start together wait for each other at the floor (store/numbered.h). */
 int pg_skip_numbers_if(struct pg_connection *conn, const struct pg_statement *question,
                        const union pg_value *values)
 {
