@@ -4,6 +4,7 @@ import contextlib
 import itertools
 import json
 import signal
+import time
 
 import pytest
 
@@ -153,7 +154,7 @@ def test_all_nodes_serve_one_mailbox(users, form):
         user = users.fresh()
         terminals = [users.at(node).p3(user) for node in lab.nodes]
         for n, terminal in enumerate(terminals):  # one of them is at the home of the deferred messages
-            sent = terminals[n - 1].submit([terminal.address], apdu.utc(2e9 + n, 0x80))
+            sent = terminals[n - 1].submit([terminal.address], apdu.utc(time.time() + 3600 + n, 0x80))
             terminal.cancel(sent)
             assert failure(terminals[n - 2].cancel, sent).code == p3.IDENTIFIER_INVALID
             assert sent.local_id not in str(lab.ask('queue', 'list'))

@@ -14,12 +14,13 @@ pytestmark = pytest.mark.unrecorded('some of it is wrong on purpose, and the res
 
 
 def shape(value):
-    """Without the times, the local identifiers, and the order within sets."""
+    """Without the times, the local identifiers, the supplementary words of reports, and the order in sets."""
     if value is None or re.fullmatch(rb'\d{12}Z', value.value):
         return value and f'{value.tag:02x} time'
     if not value.tag & 0x20:
         return value.encoded().hex()
-    members = [shape(member) for member in value.members[:1 if value.tag == 0x64 else None]]
+    left_out = {0x64: 0x16, 0x31: 0x83}.get(value.tag)
+    members = [shape(member) for member in value.members if member.tag != left_out]
     return f'{value.tag:02x} {{{" ".join(sorted(members) if value.tag == 0x31 else members)}}}'
 
 

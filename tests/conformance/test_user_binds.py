@@ -167,11 +167,14 @@ def test_credentials_and_labels_that_cannot_be_judged_are_refused(office):
     strong = vectors.read('p3-strong')['p3-bind-strong'].tsdu
     assert refusal(office.connect(p3.P3Client).open, strong).error == p3.AUTHENTICATION_ERROR
     protected = tlv(0xa1, tlv(0x30, tlv(0x30, oid('1.2.840.113549.1.1.11')), bits('1' * 64, 0x03)))
-    secret = tlv(0xa3, tlv(0x31, oid('1.2.3'), integer(4)))
+    label = tlv(0x31, oid('1.2.3'), integer(4))
     for bind, protocol in (office.p3, p3), (office.p7, p7):
         assert refusal(bind, 'ann', password=protected).error == protocol.AUTHENTICATION_ERROR
-        assert refusal(bind, 'ann', secret).error == protocol.UNACCEPTABLE_SECURITY_CONTEXT
-    assert refusal(office.p3, 'ann', tlv(0xa5, extension('1.2.3', critical='111'))).error is not None
+        assert refusal(bind, 'ann', tlv(0xa3, label)).error == protocol.UNACCEPTABLE_SECURITY_CONTEXT
+    labels = p7.tagged(5, tlv(0x31, label))
+    assert failure(office.p7('ann').register_ms, labels).code == p7.SERVICE_ERROR
+    critical = tlv(0xa5, extension('1.2.3', critical='111'))
+    assert refusal(office.p3, 'ann', critical).error == p3.AUTHENTICATION_ERROR
     office.p3('ann', tlv(0xa5, extension('1.2.3')))
 
 

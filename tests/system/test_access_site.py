@@ -1,6 +1,7 @@
 # SPDX-License-Identifier: Apache-2.0
 """User agents together with the rest of a site: lists, deputies, quotas, receipts, and what operators do."""
 import hashlib
+import time
 
 import pytest
 
@@ -137,7 +138,7 @@ def test_a_renamed_mailbox_keeps_all_that_its_user_knows(office):
     bob.fetch(2, p7.CONTENT)
     bob.register_ms(p7.tagged(2, tlv(0x31, p7.STATUS)))
     bob.change_credentials('secret', 'his own password')
-    later = bob.submit([office.user('ann')], utc(2e9, 0x80))
+    later = bob.submit([office.user('ann')], utc(time.time() + 3600, 0x80))
     office.arrive('bob')
     office.mta.ctl('rename', 'bob', 'robert')
     assert is_aborted(bob)
