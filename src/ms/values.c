@@ -124,8 +124,8 @@ void ms_add_eits(struct ms_collection *c, const struct mts_eits *eits)
 {
     if (!eits)
         return;
-    for (uint8_t bit = 0; bit < EIT_BITS; bit++) {
-        const uint8_t oid[] = {0x56, 3, 4, bit}; /* 2.6.3.4.bit */
+    for (unsigned bit = 0; bit < EIT_BITS; bit++) {
+        const uint8_t oid[] = {0x56, 3, 4, (uint8_t)bit}; /* 2.6.3.4.bit */
 
         if (ber_bit(&eits->built_in, bit))
             ms_add_primitive(c, slice_make(oid, sizeof(oid)));
