@@ -6,12 +6,13 @@ import pytest
 
 from harness.api import Api
 from harness.mta import wait_for
-from harness.office import HASH, REFUSED, refusal
+from harness.office import HASH, refusal
 from harness.pki import AUTHORITY, Certificate, context
 from harness.rose import Aborted
 from harness.site import site
 
 EXIT_USAGE, EXIT_CONFIG = 2, 5
+REFUSED = 20702
 CHOSEN = 'xyzzy-of-ann'
 
 
@@ -67,10 +68,12 @@ def test_hashes_are_shown_nowhere_and_survive_what_hides_them(office):
     for arguments in (['rename', 'bob', 'rob'], ['revision', 'show', '2'], ['show', 'ann'], ['people', 'ann'],
                       ['export'], ['export', '--format', 'csv'], ['export', '--format', 'exchange'],
                       ['leave', 'cy', '--keep-mail'], ['revision', 'compare', '1'], ['events']):
-        assert '$y$' not in said(mta, *([] if arguments[0] == 'export' else ['--json']), *arguments), arguments
+        options = [] if arguments[0] == 'export' else ['--json']
+        assert '$y$' not in said(mta, *options, *arguments), arguments
     assert HASH in said(mta, 'export', '--secrets')
     for command, form in ('import', 'csv'), ('apply', 'yaml'):
-        assert mta.ctl(command, '-', text_input=mta.run('export', '--format', form)[1].encode())['changes'] == []
+        exported = mta.run('export', '--format', form)[1].encode()
+        assert mta.ctl(command, '-', text_input=exported)['changes'] == []
     assert 'xyzzy' not in said(mta, 'set', 'ann', 'password-hash=xyzzy-is-no-hash', status=EXIT_CONFIG)
     office.p3('ann')
 

@@ -24,8 +24,7 @@ interface Step {
 function serverSteps(status: Api.Status): Step[] {
   const listeners = status.listeners.filter(({ serves }) => serves !== 'users');
   const stack =
-    listeners[0]?.stack ??
-    status.problems.find((problem) => problem.kind === 'listener')?.object;
+    listeners[0]?.stack ?? status.problems.find((problem) => problem.kind === 'listener')?.object;
   const addresses = listeners.map((listener) => listener.local).join(' and ');
   return [
     {

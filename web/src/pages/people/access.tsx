@@ -35,7 +35,9 @@ function ReviewAccess({
   return (
     <Review
       command={shellCommand(
-        password ? ['x400ctl', 'user', 'password', dn, '--access', access] : ['x400ctl', 'set', dn, `access=${access}`],
+        password
+          ? ['x400ctl', 'user', 'password', dn, '--access', access]
+          : ['x400ctl', 'set', dn, `access=${access}`],
       )}
       change={(query) =>
         password

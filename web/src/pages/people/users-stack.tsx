@@ -37,7 +37,12 @@ function StackDialog({ server, onClose }: { server: Api.Dn; onClose: () => void 
     return (
       <Review
         title={TITLE}
-        command={shellCommand(['x400ctl', 'user', 'listen', ...given.flatMap(([k, v]) => [`--${k}`, v])])}
+        command={shellCommand([
+          'x400ctl',
+          'user',
+          'listen',
+          ...given.flatMap(([k, v]) => [`--${k}`, v]),
+        ])}
         change={(query) => call('POST /v1/objects', { query, body })}
         onRefused={refused}
         onClose={onClose}
