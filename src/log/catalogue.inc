@@ -639,10 +639,10 @@ EVENT(USER_RETRIEVAL_FAILED, 20753, WARNING, X400,
 EVENT(DROP_STARTED, 20800, INFO, X400,
       "x400drop {version} has started: mailbox {mailbox}, folders in {path}", "")
 EVENT(DROP_STOPPED, 20801, INFO, X400, "x400drop {version} has stopped", "")
-EVENT(DROP_STATUS, 20802, INFO, X400, "{partner}/out/{file} ({id}) is {state}: {mts-id}", "")
+EVENT(DROP_STATUS, 20802, INFO, X400, "{mts-id}: {partner}/out/{file} ({id}) is {state}", "")
 EVENT(DROP_FAILED, 20803, WARNING, X400, "{partner}/out/{file} ({id}) is {state}: {detail}",
       "Read its status file. To send the file again, move it from the folder failed to out.")
-EVENT(DROP_ARRIVED, 20804, INFO, X400, "{partner}/in/{file} has arrived: {mts-id}", "")
+EVENT(DROP_ARRIVED, 20804, INFO, X400, "{mts-id}: {partner}/in/{file} has arrived", "")
 EVENT(DROP_TROUBLE, 20805, WARNING, RESOURCE, "the drop folders need attention: {detail}",
       "Mend the cause; x400drop keeps trying.")
 EVENT(DROP_TROUBLE_OVER, 20806, INFO, RESOURCE, "this is over: {detail}", "")
