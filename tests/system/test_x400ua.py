@@ -11,7 +11,7 @@ import pytest
 
 from harness import p3client as p3, p7client as p7, rose, vectors
 from harness.ber import ia5, integer, tlv
-from harness.mta import BUILD, HANGS, X400LOAD
+from harness.mta import BUILD, HANGS, X400LOAD, wait_for
 from harness.office import PASSWORD
 from harness.pki import AUTHORITY, Certificate
 from harness.scripted_server import ScriptedServer
@@ -121,6 +121,7 @@ def test_mail_over_p3(office, people):
     assert report['subject-mts-id'] == probe['mts-id'] and report['results'][0]['delivered']
 
     assert '"one" from ann is saved in in/message-' in bob('receive', 'in', '--count', 1)
+    wait_for(lambda: len(office.mta.entries('bob')) == 1, 'what was taken is deleted')
     assert '1 message to deliver' in bob('status', '--protocol', 'p3')
     full = ['sh', '-c', 'trap "" XFSZ; ulimit -f 4; exec "$@"', 'sh']
     assert 'cannot write' in bob('receive', 'in', '--follow', prefix=full, status=TEMPORARY)
@@ -318,7 +319,7 @@ def test_x400load_as_users(office, sending, taking):
     office.start(users=('ann', 'u1', 'u2'))
     result = load(office, sending, taking, '-R', office.user('u#'), '-r', 2, '-c', 2, '-m', 6, '-s', '70K')
     assert result['ok'] and result['arrived']['recipients'] == 12
-    assert not office.mta.entries('u1') and not office.mta.entries('u2')
+    wait_for(lambda: not office.mta.entries('u1') + office.mta.entries('u2'), 'the mailboxes are empty')
 
     assert load(office, sending, None, '-R', office.user('u1'), '-m', 2)['ok']
     store, ann = office.p7('u1'), office.p3('ann')
