@@ -5,6 +5,7 @@ import inspect
 import pytest
 
 import test_access_site
+import test_message_store
 from conformance import test_p3, test_p7, test_user_binds
 from differential import access
 from differential.asn1ct import Refused
@@ -14,6 +15,8 @@ from harness.p7client import P7Client
 SCENARIOS = [test for module in (test_user_binds, test_p3, test_p7, test_access_site)
              for name, test in vars(module).items()
              if name.startswith('test_') and list(inspect.signature(test).parameters) == ['office']]
+SCENARIOS += [test_message_store.test_bodies_and_notifications_have_their_attributes,
+              test_message_store.test_operations_go_on_over_many_portions]
 
 
 @pytest.fixture(scope='module')

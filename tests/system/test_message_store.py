@@ -35,18 +35,15 @@ def implicit(tag, primitive):
     return bytes([tag]) + primitive[1:]
 
 
-def test_bodies_extensions_and_notifications_have_their_attributes(office):
+@pytest.mark.unrecorded('tshark lacks many of these types; asn1ct reads them in test_access_oracle.py')
+def test_bodies_and_notifications_have_their_attributes(office):
     bob = office.start().p7('bob')
-    me, wide = orname(bob.address), tlv(0x31, tlv(0x1e, 'Größe  Ω'.encode('utf-16-be')))
+    me = orname(bob.address)
     text, general_text = tlv(0x31) + ia5('one'), oid('2.6.1.4.11')
     sets = oid('2.6.1.11.11') + tlv(0xa0, tlv(0x31, integer(6)))
     parts = [tlv(0xa0, text), tlv(0x8e, b'\0\1'),
              tlv(0xaf, tlv(0xa0, sets), tlv(0x28, general_text, tlv(0xa0, tlv(0x1b, b'three'))))]
-    with_precedence = tlv(0x31, tlv(0xa0, me), tlv(0xa3, tlv(0x30, oid('2.6.1.20.1'), integer(57))))
-    office.arrive('bob', content=ipm(*parts, heading=[tlv(0xa2, with_precedence), tlv(
-        0xaf, tlv(0x30, oid('2.6.1.5.0')), tlv(0x30, oid('2.6.1.5.8'), wide),
-        tlv(0x30, oid('2.6.1.5.1'), tlv(0x31, printable('de'), printable('el'))),
-        tlv(0x30, oid('2.6.1.5.5'), tlv(0x18, b'20261218170000Z')))]))
+    office.arrive('bob', content=ipm(*parts))
     types = [implicit(0x80, oid(f'2.6.1.4.{n}')) for n in (0, 9, 11)]
     has_values(bob, 1, {
         body(0): tlv(0x30, *parts), body(1): tlv(0x30, text), body(13): tlv(0x31), body(20): ia5('one'),
@@ -54,9 +51,7 @@ def test_bodies_extensions_and_notifications_have_their_attributes(office):
         SYNOPSIS: tlv(0x30, tlv(0xa1, types[0], tlv(0xa1, oid('2.6.1.11.0'), tlv(0xa0, tlv(0x31))),
                                 integer(5, 0x82)),
                       tlv(0xa1, types[1], integer(4, 0x82)),
-                      tlv(0xa1, types[2], tlv(0xa1, sets), integer(7, 0x82))),
-        heading(17): tlv(0x05), heading(18): printable('de') + printable('el'), heading(30): wide,
-        heading(37): integer(57)})
+                      tlv(0xa1, types[2], tlv(0xa1, sets), integer(7, 0x82)))})
     assert bob.list(PARTS_SUMMARY)[0].values[PARTS_SUMMARY][1].encoded() == tlv(
         0x30, types[1], integer(1, 0x83), integer(4, 0x84), tlv(0x85, b'\xff'))
     assert problems(failure(bob.list, body(0))) == (p7.ATTRIBUTE_ERROR, [(4, body(0))])
@@ -71,12 +66,26 @@ def test_bodies_extensions_and_notifications_have_their_attributes(office):
     has_values(bob, 3, {p7.IPM_ENTRY_TYPE: integer(2, 0x0a), notification(4): integer(0, 0x0a),
                         notification(5): integer(1, 0x0a), notification(7): tlv(0x30, returned),
                         notification(8): None, body(0): None})
+    assert bob.numbers(where=equal(notification(0), subject)) == [2, 3]
+    assert bob.numbers(where=p7.present(notification(7))) == [3]
+
+
+def test_extensions_of_the_heading_are_attributes(office):
+    bob = office.start().p7('bob')
+    me, wide = orname(bob.address), tlv(0x31, tlv(0x1e, 'Größe  Ω'.encode('utf-16-be')))
+    with_precedence = tlv(0x31, tlv(0xa0, me), tlv(0xa3, tlv(0x30, oid('2.6.1.20.1'), integer(57))))
+    office.arrive('bob', content=ipm(heading=[tlv(0xa2, with_precedence), tlv(
+        0xaf, tlv(0x30, oid('2.6.1.5.0')), tlv(0x30, oid('2.6.1.5.8'), wide),
+        tlv(0x30, oid('2.6.1.5.1'), tlv(0x31, printable('de'), printable('el'))),
+        tlv(0x30, oid('2.6.1.5.5'), tlv(0x18, b'20261218170000Z')))]))
+    has_values(bob, 1, {
+        heading(17): tlv(0x05), heading(18): printable('de') + printable('el'), heading(30): wide,
+        heading(37): integer(57)})
     for where, selected in (
             (equal(heading(30), tlv(0x31, tlv(0x1c, ' GRÖSSE ω'.encode('utf-32-be')))), [1]),
             (equal(heading(18), printable('EL')), [1]), (equal(heading(11), tlv(0x31, tlv(0xa0, me))), [1]),
             (p7.at_most(heading(27), tlv(0x18, b'20261218180000+0100')), [1]),
-            (p7.at_most(heading(27), tlv(0x18, b'20261218165959Z')), []),
-            (equal(notification(0), subject), [2, 3]), (p7.present(notification(7)), [3])):
+            (p7.at_most(heading(27), tlv(0x18, b'20261218165959Z')), [])):
         assert bob.numbers(where=where) == selected, where.hex()
 
 
