@@ -16,7 +16,7 @@ void retrieval_take_request(struct retrieval_task *t, retrieval_step *then)
     t->registered = user_setting_version(t->a->mailbox, USER_SETTING_RETRIEVAL);
     t->request = ms_request_of(&t->check, (enum ms_operation_code)t->invocation->operation->code,
                                t->argument, user_setting(t->a->mailbox, USER_SETTING_RETRIEVAL));
-    if (!retrieval_has_failed(t, mta_is_stalled(t->a->mta) ? X4_ELOST : X4_OK))
+    if (!retrieval_has_failed(t, mta_node_state(t->a->mta) >= MTA_NODE_FROZEN ? X4_ELOST : X4_OK))
         retrieval_await_turn(t, then);
 }
 
