@@ -3,6 +3,7 @@
  * may ask for. */
 #include "ms/request.h"
 
+#include "ms/values.h"
 #include "mts/common.h"
 
 #include <assert.h>
@@ -206,6 +207,35 @@ static void read_items(struct ms_check *check, struct ms_items *items, struct ms
             check, items->numbers.items ? items->numbers : (struct ber_list){&items->number, 1}, r);
 }
 
+/* Counts the members of a TLV that is absent or has been decoded. */
+static int count_members(struct slice tlv)
+{
+    struct ber_tlv whole, member;
+    int count = 0;
+
+    if (ber_single(tlv, &whole))
+        return 0;
+    while (ber_next(&whole.value, &member) == X4_OK)
+        count++;
+    return count;
+}
+
+/* The decoder skips members that it does not expect. All those of a selector and of a range are
+ * optional, so one with a wrong tag would select more than the user means, up to the whole mailbox.
+ */
+static bool is_understood(const struct ms_selector *selector)
+{
+    const struct ms_number_range *numbers = &selector->range.numbers;
+    const struct ms_time_range *times = &selector->range.times;
+    int known = 0;
+
+    for (const struct ber_field *field = ms_type_selector.fields; field->name; field++)
+        known += slice_present(ms_member(selector->raw, field->tag));
+    return count_members(selector->raw) == known &&
+           count_members(numbers->raw) == numbers->from.present + numbers->to.present &&
+           count_members(times->raw) == slice_present(times->from) + slice_present(times->to);
+}
+
 struct ms_request ms_request_of(struct ms_check *check, enum ms_operation_code operation,
                                 struct slice argument, struct slice registered)
 {
@@ -240,6 +270,8 @@ struct ms_request ms_request_of(struct ms_check *check, enum ms_operation_code o
                                            : defaults(check, registered, true);
         break;
     default:
+        if (!is_understood(&a.deletion.items.selector))
+            ms_refuse(check, MS_MISTYPED);
         check_class(check, a.deletion.entry_class, a.deletion.extensions);
         read_items(check, &a.deletion.items, &r);
         if (check->refusal.code == MS_ATTRIBUTE_ERROR) { /* That is no error of this operation. */

@@ -12,6 +12,7 @@ from harness.ber import ia5, integer, oid, printable, tlv
 from harness.mta import wait_for
 from harness.office import failure
 from harness.p7client import IS_NEW, SUBJECT, equal, heading, problems
+from harness.rose import MISTYPED_ARGUMENT
 from harness.tester import ipm
 from test_access_load import wait_sending
 
@@ -147,3 +148,16 @@ def test_a_broken_fetch_leaves_the_entry_new_and_nothing_pinned(office):
     stalled_fetch()
     office.mta.restart()
     assert office.p7('bob').summarize(where=IS_NEW).count == 1
+
+
+def test_a_selector_that_is_not_understood_deletes_nothing(office):
+    office.start().fill('bob', 3)
+    bob, tagged, two = office.p7('bob'), p7.tagged, integer(2)
+    for member in (tagged(1, tagged(0, tlv(0x30, two, two))),  # The ends lack their tags,
+                   tagged(1, tagged(1, tlv(0x30, utc(1e9), utc(1e9)))),
+                   tagged(1, tagged(0, tlv(0x30, tagged(1, two), tagged(0, two)))),  # or are out of order.
+                   tagged(5, equal(p7.SEQUENCE_NUMBER, two)), two):
+        argument = tlv(0x31, tagged(1, tlv(0x31, member)))
+        assert failure(bob.call, p7.RETRIEVAL, p7.DELETE, argument).code == MISTYPED_ARGUMENT
+    bob.delete(numbers=(2, 2))
+    assert bob.numbers() == [1, 3]
