@@ -142,14 +142,8 @@ static void handle(void *ctx, const struct rose_event *event)
     switch (event->type) {
     case ROSE_EV_BIND: user_bind_begin(c, event->value); break;
     case ROSE_EV_INVOKE: invoked(c, event); break;
-    case ROSE_EV_UNBIND:
-        a->is_leaving = true;
-        rose_release(a->link.rose);
-        break;
-    case ROSE_EV_RELEASED:
-        a->was_released = true;
-        end_association(c, "the user has unbound");
-        break;
+    case ROSE_EV_UNBIND: a->is_leaving = c->awaits_release = true; break;
+    case ROSE_EV_RELEASED: end_association(c, "the user has unbound"); break;
     case ROSE_EV_REFUSED:
     case ROSE_EV_ABORTED:
         end_association(c, link_tls_failed(&a->link, &verdict) ? verdict.text : event->end.text);
@@ -158,6 +152,19 @@ static void handle(void *ctx, const struct rose_event *event)
         if (event->invocation)
             pass_to_port(c, event);
     }
+}
+
+static void release_when_settled(struct user_connection *c)
+{
+    c->awaits_release = false;
+    for (size_t i = 0; c->users->ports[i]; i++) {
+        const struct user_port *port = c->users->ports[i];
+
+        if (c->open_ports & 1u << i && port->settle && !port->settle(&c->base, c->port_states[i]))
+            c->awaits_release = true;
+    }
+    if (!c->awaits_release)
+        rose_release(user_rose(&c->base));
 }
 
 static int64_t look(void *ctx)
@@ -181,6 +188,8 @@ static int64_t look(void *ctx)
 
         at = wanted < at ? wanted : at;
     }
+    if (c->awaits_release)
+        release_when_settled(c);
     return at;
 }
 

@@ -25,6 +25,8 @@ static int64_t leaving_until(const struct user_connection *c)
 
     if (!c->leave_by)
         return NEVER;
+    if (c->awaits_release)
+        return c->leave_by;
     return rose_is_idle(link->rose) && !rose_output(link->rose).len ? AT_ONCE : c->leave_by;
 }
 

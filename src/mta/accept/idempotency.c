@@ -3,10 +3,10 @@
  * and stores a note (a small value in the store) with the MTS identifier. A later submission with
  * that key finds the note, and gets the same answer.
  *
- * A user agent may also mean to send the same octets twice. So its note is "spent" for the
- * association that has got the answer, after the unbind of that association or a cancellation, and
- * after ten minutes. A claim cannot be taken back, so whoever replaces a spent note claims the
- * stamp of that note. */
+ * A user agent may also mean to send the same octets twice. So its note is "spent" for each
+ * association that has got an answer to them, after the unbind of the last of those, after a
+ * cancellation, and after ten minutes. A claim cannot be taken back, so whoever replaces a spent
+ * note claims the stamp of that note. */
 #include "mta/accept/idempotency.h"
 
 #include "base/json.h"
@@ -33,7 +33,8 @@ enum {
     GRACE_MS = 3600 * 1000,
     DIGEST_OCTETS = 18, /* of a key; all 32 would only make the index larger */
     NUMBER_KEY = 48,
-    NOTE_MAX = 1024,
+    EARLIER_MAX = 64, /* associations that a note remembers besides the last */
+    NOTE_MAX = 4096,
 };
 
 typedef void step_fn(struct mta_keyed *k, int error);
@@ -108,11 +109,22 @@ static void look_up(struct mta_keyed *k, step_fn *then)
     store_fetch(k->mta->store, &k->fetch);
 }
 
+static bool was_answered_earlier(const struct mta_keyed *k)
+{
+    const json_t *earlier = json_object_get(k->found, "earlier");
+
+    for (size_t i = 0; i < json_array_size(earlier); i++) {
+        if (json_integer_value(json_array_get(earlier, i)) == k->token)
+            return true;
+    }
+    return false;
+}
+
 static bool is_repetition(const struct mta_keyed *k)
 {
     if (!k->found || !k->token)
         return k->found != NULL;
-    return x4_json_int(k->found, "token") != k->token && !k->is_spent &&
+    return x4_json_int(k->found, "token") != k->token && !k->is_spent && !was_answered_earlier(k) &&
            k->how.time_ms - x4_json_int(k->found, "time-ms") < DIGEST_KEPT_MS;
 }
 
@@ -128,11 +140,30 @@ static json_t *agent_note(const struct mta_keyed *k, const char *mts_id, int64_t
                      (json_int_t)store_new_id(k->mta->store));
 }
 
+/* The tokens of the other associations that have got an answer to these octets, the latest first.
+ * NULL: out of memory. */
+static json_t *earlier_tokens(const struct mta_keyed *k)
+{
+    const json_t *before = json_object_get(k->found, "earlier");
+    json_t *token = json_object_get(k->found, "token"), *tokens = json_array();
+
+    for (size_t i = 0; token && json_array_size(tokens) < EARLIER_MAX; i++) {
+        if (json_integer_value(token) != k->token && json_array_append(tokens, token)) {
+            json_decref(tokens);
+            return NULL;
+        }
+        token = json_array_get(before, i);
+    }
+    return tokens;
+}
+
 static void put_note(const struct mta_keyed *k, struct store_txn *txn, json_t *note)
 {
     struct buf text;
 
     buf_init(&text, NOTE_MAX);
+    if (k->found && json_object_set_new(note, "earlier", earlier_tokens(k)))
+        store_fail(txn, X4_ENOMEM);
     if (note)
         compact_json_print(note, &text);
     if (!note || text.error)
@@ -148,21 +179,11 @@ void mta_keyed_spend(const struct mta *mta, struct store_txn *txn, struct slice 
                                              mta_wall(mta) + DIGEST_KEPT_MS, SLICE_LIT("{}")});
 }
 
-static void release_noted(void *mta, int result)
+void mta_agent_released(const struct mta *mta, struct store_txn *txn, int64_t token)
 {
-    if (result && result != X4_ESTATE && result != X4_EFENCED)
-        mta_log_write_failure(mta, result);
-}
-
-void mta_agent_released(struct mta *mta, int64_t token)
-{
-    struct store_txn *txn = store_begin(mta->store);
     char key[NUMBER_KEY];
 
-    if (!txn)
-        return;
     mta_keyed_spend(mta, txn, number_key("", token, key));
-    store_commit(&txn, release_noted, mta);
 }
 
 /* ---- answering ------------------------------------------------------------------------------- */

@@ -36,6 +36,6 @@ int mta_in_end_idempotent(struct mta_in **in, const struct mta_idempotent *how);
 /* For a submission with a key that cannot be accepted. done() gets this error only if the key is
  * new, because a repetition needs neither free space nor an envelope that is still valid. */
 int mta_refuse_idempotent(struct mta *mta, int error, const struct mta_idempotent *how);
-/* The association with this mta_user_agent.token has ended with an unbind, so the user has got all
- * its results. The same octets are a new message from now on. */
-void mta_agent_released(struct mta *mta, int64_t token);
+/* Notes that the association with this mta_user_agent.token unbinds, so the user has got all its
+ * results. After the commit the same octets are a new message. */
+void mta_agent_released(const struct mta *mta, struct store_txn *txn, int64_t token);

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Submission and delivery where time, a failing store or a restart matters. */
 #include "../mts/ber_text.h"
+#include "connector/user/delivery/failures.h"
 #include "p3/bind.h"
 #include "p3/delivery.h"
 #include "p3/submission.h"
@@ -122,6 +123,40 @@ static void equal_submissions_at_once_count_by_their_association(void **state)
     terminal_unbind(&other);
 }
 
+static void an_association_that_has_got_a_result_does_not_repeat(void **state)
+{
+    struct terminal *other = terminal_bind(pair);
+
+    (void)state;
+    for (int i = 0; i < 20; i++) {
+        submit(ann, TO_BOB(""));
+        submit(other, TO_BOB(""));
+    }
+    terminal_unbind(&other);
+    assert_int_equal(sent_to_bob(), 39); /* Only the other's first can be a repetition. */
+}
+
+static void assert_unbind_waits_for_a_commit(void)
+{
+    rose_release(terminal_rose(ann));
+    while (sim_step(pair->net))
+        assert_false(ann->has_ended);
+    pair_settle(pair);
+    assert_true(ann->has_ended);
+    assert_true(site_event_says(&pair->a, EVENT_USER_UNBOUND, "the user has unbound"));
+}
+
+static void an_unbind_waits_until_equal_octets_would_be_a_new_message(void **state)
+{
+    (void)state;
+    submit(ann, TO_BOB(""));
+    assert_unbind_waits_for_a_commit();
+    site_restart(&pair->a);
+    crash_and_bind();
+    submit(ann, TO_BOB(""));
+    assert_int_equal(sent_to_bob(), 2);
+}
+
 static void the_result_waits_for_the_commit(void **state)
 {
     (void)state;
@@ -234,6 +269,72 @@ static void a_message_that_crashes_the_user_agent_does_not_block_the_mailbox(voi
     assert_int_equal(take(ann), 200000);
 }
 
+static void crash_and_bind_later(void)
+{
+    terminal_abort(&ann);
+    pair_advance(pair, (int64_t)15 * MINUTE);
+    ann = terminal_bind(pair);
+}
+
+static void what_is_left_aside_comes_last_for_a_user_agent_that_calls_seldom(void **state)
+{
+    (void)state;
+    arrive(100, MTS_NORMAL);
+    arrive(200, MTS_NORMAL);
+    arrive(300, MTS_NORMAL);
+    for (int i = 0; i < 10; i++) {
+        assert_int_equal(offered(ann), i < 5 ? 100 : 200);
+        crash_and_bind_later();
+    }
+    assert_int_equal(take(ann), 300);
+    assert_int_equal(offered(ann), 100);
+    crash_and_bind_later();
+    assert_int_equal(take(ann), 200);
+    assert_int_equal(take(ann), 100);
+    assert_int_equal(offered(ann), 0);
+}
+
+static void hundreds_of_refused_entries_let_others_pass(void **state)
+{
+    enum { COUNT = 300 };
+
+    (void)state;
+    for (int i = 0; i < COUNT; i++) {
+        arrive(100, MTS_NORMAL);
+        rose_error(terminal_rose(ann), terminal_offer(ann), P3_UNSUPPORTED_CRITICAL_FUNCTION,
+                   P3_NULL);
+    }
+    arrive(200, MTS_NORMAL);
+    crash_and_bind();
+    assert_int_equal(take(ann), 200);
+    assert_int_equal(offered(ann), 0);
+    pair_advance(pair, (int64_t)11 * MINUTE);
+    for (int i = 0; i < COUNT; i++)
+        assert_int_equal(take(ann), 100);
+    assert_int_equal(site_messages(&pair->a), 0);
+}
+
+static void an_unbind_waits_until_the_last_delivery_is_deleted(void **state)
+{
+    (void)state;
+    arrive(100, MTS_NORMAL);
+    rose_result(terminal_rose(ann), terminal_offer(ann), P3_MESSAGE_DELIVERED);
+    assert_unbind_waits_for_a_commit();
+    assert_int_equal(site_messages(&pair->a), 0);
+}
+
+static void a_failing_disk_does_not_hold_up_an_unbind(void **state)
+{
+    (void)state;
+    submit(ann, TO_BOB(""));
+    arrive(100, MTS_NORMAL);
+    disk_error = X4_EIO;
+    take(ann);
+    terminal_unbind(&ann);
+    disk_error = X4_OK;
+    ann = terminal_bind(pair);
+}
+
 static void what_a_silent_user_agent_was_offered_goes_to_the_next(void **state)
 {
     struct terminal *other;
@@ -329,6 +430,23 @@ static void an_urgent_message_passes_a_backlog_of_several_portions(void **state)
     assert_int_equal(site_messages(&pair->a), 0);
 }
 
+static void a_full_table_of_failures_forgets_the_oldest(void **state)
+{
+    struct delivery_failures all = {.sorted.len = 0};
+
+    (void)state;
+    for (int64_t i = 1; i <= DELIVERY_FAILURES_MAX; i++)
+        delivery_failures_put(&all, (struct delivery_failure){2 * i, i, 1});
+    delivery_failures_put(&all, (struct delivery_failure){2, HOUR, 2});
+    delivery_failures_put(&all, (struct delivery_failure){7, HOUR, 3});
+    assert_int_equal(delivery_failures_get(&all, 2).attempts, 2);
+    assert_int_equal(delivery_failures_get(&all, 4).attempts, 0);
+    assert_int_equal(delivery_failures_get(&all, 7).attempts, 3);
+    for (int64_t i = 3; i <= DELIVERY_FAILURES_MAX; i++)
+        assert_int_equal(delivery_failures_get(&all, 2 * i).failed_at, i);
+    delivery_failures_free(&all);
+}
+
 #define TEST(name) cmocka_unit_test_setup_teardown(name, set_up, tear_down)
 
 int main(void)
@@ -336,17 +454,24 @@ int main(void)
     const struct CMUnitTest tests[] = {
         TEST(a_repetition_is_recognized_for_ten_minutes_from_the_first),
         TEST(equal_submissions_at_once_count_by_their_association),
+        TEST(an_association_that_has_got_a_result_does_not_repeat),
+        TEST(an_unbind_waits_until_equal_octets_would_be_a_new_message),
         TEST(the_result_waits_for_the_commit),
         TEST(a_cancelled_message_may_be_submitted_again),
         TEST(a_cancellation_that_fails_leaves_the_message),
         TEST(a_rejected_delivery_comes_five_times_and_then_lets_others_pass),
         TEST(a_message_that_crashes_the_user_agent_does_not_block_the_mailbox),
+        TEST(what_is_left_aside_comes_last_for_a_user_agent_that_calls_seldom),
+        TEST(hundreds_of_refused_entries_let_others_pass),
+        TEST(an_unbind_waits_until_the_last_delivery_is_deleted),
+        TEST(a_failing_disk_does_not_hold_up_an_unbind),
         TEST(what_a_silent_user_agent_was_offered_goes_to_the_next),
         TEST(nothing_follows_a_delivery_until_it_is_deleted),
         TEST(what_one_association_holds_back_goes_to_another),
         TEST(a_control_that_crosses_a_delivery_does_not_stop_the_mail),
         TEST(registrations_add_up_and_their_defaults_can_be_lifted),
         TEST(an_urgent_message_passes_a_backlog_of_several_portions),
+        cmocka_unit_test(a_full_table_of_failures_forgets_the_oldest),
     };
 
     return cmocka_run_group_tests(tests, NULL, NULL);

@@ -110,6 +110,7 @@ void backlog_free(struct backlog *b)
 {
     for (int rank = 0; rank < MTA_RANKS; rank++)
         buf_free(&b->found.ids[rank]);
+    buf_free(&b->aside);
     arena_free(&b->found.arena);
 }
 
@@ -125,6 +126,7 @@ static int begin_anew(struct backlog *b)
     *f = (struct backlog_findings){.has_terms = len > 0};
     for (int rank = 0; rank < MTA_RANKS; rank++)
         buf_init(&f->ids[rank], (BACKLOG_AHEAD + PORTION) * sizeof(int64_t));
+    buf_init(&b->aside, (size_t)2 * DELIVERY_FAILURES_MAX * sizeof(int64_t));
     arena_init(&f->arena, DELIVERY_CONTROLS_ARENA);
     if (!f->has_terms)
         return X4_OK;
@@ -209,4 +211,41 @@ int64_t backlog_take(struct backlog *b)
     buf_consume(ids, sizeof(id));
     b->is_fresh = false;
     return id;
+}
+
+/* ---- entries that are left aside ------------------------------------------------------------- */
+
+void backlog_put_aside(struct backlog *b, int64_t entry)
+{
+    buf_append(&b->aside, &entry, sizeof(entry));
+    if (b->aside.error)
+        backlog_restart(b);
+}
+
+struct delivery_failure backlog_next_aside(const struct backlog *b,
+                                           const struct delivery_failures *failures)
+{
+    const int64_t *ids = (const void *)b->aside.p;
+    struct delivery_failure next = {.entry = 0};
+
+    for (size_t i = 0; i < b->aside.len / sizeof(*ids); i++) {
+        const struct delivery_failure one = delivery_failures_get(failures, ids[i]);
+
+        if (!next.entry || one.failed_at < next.failed_at)
+            next = one;
+    }
+    return next;
+}
+
+/* It is there twice if a restart has found it while it was being delivered. */
+void backlog_take_aside(struct backlog *b, int64_t entry)
+{
+    int64_t *ids = (void *)b->aside.p;
+    size_t kept = 0;
+
+    for (size_t i = 0; i < b->aside.len / sizeof(*ids); i++) {
+        if (ids[i] != entry)
+            ids[kept++] = ids[i];
+    }
+    b->aside.len = kept * sizeof(*ids);
 }

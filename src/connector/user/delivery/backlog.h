@@ -5,6 +5,7 @@
 #pragma once
 
 #include "connector/user/delivery/controls.h"
+#include "connector/user/delivery/failures.h"
 #include "store/fetch.h"
 
 /* So many entries are read ahead, and an urgent one passes the others among them. */
@@ -28,6 +29,7 @@ struct backlog {
     const struct buf *controls;                        /* of the association */
     void (*fetched)(struct user_assoc *a, int result); /* unless the association has ended */
     struct backlog_findings found;
+    struct buf aside; /* int64_t each: the entries that come after all others */
     struct store_fetch fetch;
     bool is_reading, must_restart;
     bool has_news; /* The mailbox may have an entry that we have not seen. */
@@ -48,3 +50,11 @@ int backlog_fill(struct backlog *b);
 /* These need a backlog_fill() that has just succeeded. */
 bool backlog_is_empty(const struct backlog *b);
 int64_t backlog_take(struct backlog *b);
+
+/* Keeps an entry that has failed too often apart from the others, until the next restart. */
+void backlog_put_aside(struct backlog *b, int64_t entry);
+/* Of those, the one that has waited longest since its last failure. Its entry is 0 if there is
+ * none. */
+struct delivery_failure backlog_next_aside(const struct backlog *b,
+                                           const struct delivery_failures *failures);
+void backlog_take_aside(struct backlog *b, int64_t entry);

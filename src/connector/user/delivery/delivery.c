@@ -17,18 +17,6 @@ enum {
     ASIDE_MS = 10 * 60 * 1000,
     IDLE_MS = 10 * 1000, /* without mail, until the turn's row in a shared store is given up */
     LEASE_POLL_MS = 50,
-    FAILURES = 256,
-};
-
-/* The entries whose deliveries have failed last. This is kept for the node, because a user agent
- * that crashes at one message would otherwise never get those behind it. */
-struct failures {
-    struct failure {
-        int64_t entry;
-        unsigned attempts;
-        int64_t aside_until; /* monotonic, like all times here */
-    } recent[FAILURES];
-    unsigned next;
 };
 
 struct port {
@@ -40,12 +28,12 @@ struct port {
     /* The invocations of delivery-control, whose results wait for the backlog. */
     struct rose_invocation *unanswered[ROSE_INVOCATIONS];
     size_t unanswered_count;
-    struct offer *offer; /* from its loading until its answer, or NULL */
-    struct offer *taken; /* from its result until it is deleted, or NULL */
-    bool has_new_terms;  /* since the offer was invoked */
-    bool awaits_control; /* The user agent has answered delivery-control-violated. */
-    int64_t paused_until, idle_at;
-    int64_t review_at; /* when entries that are left aside get another chance; 0: there are none */
+    struct offer *offer;           /* from its loading until its answer, or NULL */
+    struct offer *taken;           /* from its result until it is deleted, or NULL */
+    bool has_new_terms;            /* since the offer was chosen */
+    bool awaits_control;           /* The user agent has answered delivery-control-violated. */
+    int64_t paused_until, idle_at; /* monotonic, like all times here */
+    int64_t review_at;             /* No entry that is left aside is due before this. */
 };
 
 static struct port *port_of(const struct user_assoc *a)
@@ -81,44 +69,36 @@ static void follow_terms(struct port *p)
 
 /* ---- deliveries that fail -------------------------------------------------------------------- */
 
-static struct failure *find_failure(const struct user_assoc *a, int64_t entry)
+static struct delivery_failures *failures_of(const struct user_assoc *a)
 {
-    struct failures *all = user_node_state(a, &user_delivery_port);
-
-    for (size_t i = 0; i < FAILURES && all->recent[i].entry; i++) {
-        if (all->recent[i].entry == entry)
-            return &all->recent[i];
-    }
-    return NULL;
+    return user_node_state(a, &user_delivery_port);
 }
 
-static void review_by(struct port *p, int64_t time)
+static void leave_aside(struct port *p, struct delivery_failure failure)
 {
-    if (!p->review_at || time < p->review_at)
-        p->review_at = time;
+    backlog_put_aside(&p->backlog, failure.entry);
+    if (failure.failed_at + ASIDE_MS < p->review_at)
+        p->review_at = failure.failed_at + ASIDE_MS;
 }
 
 /* Ends the offer, and counts so many attempts against its entry. Returns how many it has had. */
 static unsigned fail_offer(struct user_assoc *a, unsigned attempts, const char *why)
 {
-    struct failures *all = user_node_state(a, &user_delivery_port);
     struct port *p = port_of(a);
-    struct failure *f = find_failure(a, p->offer->entry.id);
+    struct delivery_failure f = delivery_failures_get(failures_of(a), p->offer->entry.id);
 
-    if (!f) {
-        f = &all->recent[all->next++ % FAILURES];
-        *f = (struct failure){.entry = p->offer->entry.id};
-    }
-    f->attempts += attempts;
-    if (f->attempts >= ATTEMPTS) {
-        f->aside_until = mta_now(a->mta) + ASIDE_MS;
-        review_by(p, f->aside_until);
+    f.attempts += attempts;
+    f.failed_at = mta_now(a->mta);
+    delivery_failures_put(failures_of(a), f);
+    if (f.attempts >= ATTEMPTS) {
+        if (!p->has_new_terms) /* Else the backlog finds it again, if those permit it. */
+            leave_aside(p, f);
         LOG_EVENT(mta_log(a->mta), mta_wall(a->mta), EVENT_USER_DELIVERY_LEFT,
                   EV_STR("mts-id", p->offer->mts_id), EV_STR("mailbox", a->mailbox->dn),
-                  EV_INT("entry", f->entry), EV_STR("detail", why));
+                  EV_INT("entry", f.entry), EV_STR("detail", why));
     }
     offer_drop(&p->offer);
-    return f->attempts;
+    return f.attempts;
 }
 
 static void fail_damaged(struct user_assoc *a, const struct port *p)
@@ -304,13 +284,42 @@ static void rest(struct user_assoc *a, const struct port *p, bool holds_back)
 
 static bool is_to_be_offered(struct user_assoc *a, struct port *p, int64_t entry)
 {
-    const struct failure *f = find_failure(a, entry);
+    const struct delivery_failure f = delivery_failures_get(failures_of(a), entry);
 
-    if (f && f->aside_until > mta_now(a->mta)) {
-        review_by(p, f->aside_until);
+    if (p->taken && p->taken->entry.id == entry)
         return false;
+    if (f.attempts >= ATTEMPTS)
+        leave_aside(p, f);
+    return f.attempts < ATTEMPTS;
+}
+
+static int load(struct user_assoc *a, struct port *p, int64_t entry)
+{
+    p->has_new_terms = false;
+    p->offer = offer_load(a, entry);
+    return p->offer ? X4_OK : X4_ENOMEM;
+}
+
+/* What is left aside gets its next chance only when nothing else waits. Otherwise it would be the
+ * first thing on each association of a user agent that calls seldom, and break every one. */
+static int review_or_rest(struct user_assoc *a, struct port *p)
+{
+    const int64_t now = mta_now(a->mta);
+    struct delivery_failure next = {.entry = 0};
+    int error;
+
+    if (now >= p->review_at) {
+        next = backlog_next_aside(&p->backlog, failures_of(a));
+        p->review_at = next.entry ? next.failed_at + ASIDE_MS : INT64_MAX;
     }
-    return !p->taken || p->taken->entry.id != entry;
+    if (now < p->review_at) {
+        rest(a, p, p->backlog.found.held.operations != 0);
+        return X4_OK;
+    }
+    if ((error = delivery_turn_take(turn_of(a), a)))
+        return error;
+    backlog_take_aside(&p->backlog, next.entry);
+    return load(a, p, next.entry);
 }
 
 /* An entry is read only once we have the turn, so we see what the last holder has deleted. */
@@ -322,22 +331,19 @@ static int load_next(struct user_assoc *a, struct port *p)
     do {
         if ((error = backlog_fill(&p->backlog)))
             return error;
-        if (backlog_is_empty(&p->backlog)) {
-            rest(a, p, p->backlog.found.held.operations != 0);
-            return X4_OK;
-        }
+        if (backlog_is_empty(&p->backlog))
+            return review_or_rest(a, p);
         if ((error = delivery_turn_take(turn_of(a), a)))
             return error;
         entry = backlog_take(&p->backlog);
     } while (!is_to_be_offered(a, p, entry));
-    p->offer = offer_load(a, entry);
-    return p->offer ? X4_OK : X4_ENOMEM;
+    return load(a, p, entry);
 }
 
 static int make_offer(struct user_assoc *a, struct port *p)
 {
     switch (p->offer->error) {
-    case X4_OK: p->has_new_terms = false; return p->taken ? X4_OK : offer_invoke(p->offer);
+    case X4_OK: return p->taken ? X4_OK : offer_invoke(p->offer);
     case X4_ENOTFOUND: /* Somebody else empties the mailbox, so more of the backlog may be gone. */
         start_over(p);
         return load_next(a, p);
@@ -390,10 +396,6 @@ static int64_t look(struct user_assoc *a, void *state)
     if (p->registration != registration)
         follow_terms(p);
     p->registration = registration;
-    if (p->review_at && now >= p->review_at) {
-        p->review_at = 0;
-        start_over(p);
-    }
     if (p->unanswered_count)
         answer_controls(a, p);
     if (a->takes_deliveries && now >= p->paused_until)
@@ -453,6 +455,15 @@ static int open_port(struct user_assoc *a, void *state, struct user_bind *bind)
     return backlog_survey(&p->backlog);
 }
 
+/* After an unbind no delivery comes a second time, unless its deletion has failed. */
+static bool settle(struct user_assoc *a, void *state)
+{
+    const struct port *p = state;
+
+    (void)a;
+    return !p->taken || p->taken->error;
+}
+
 /* Nobody else may deliver until the last entry is deleted. The row of the turn goes in a later
  * transaction than that entry, and within this node entry_deleted() passes the turn on. */
 static void close_port(struct user_assoc *a, void *state)
@@ -488,11 +499,13 @@ const struct user_port user_delivery_port = {
     .protocols = 1 << USER_P3,
     .state_size = sizeof(struct port),
     .mailbox_state_size = sizeof(struct delivery_turn),
-    .node_state_size = sizeof(struct failures),
+    .node_state_size = sizeof(struct delivery_failures),
     .serves = serves,
     .open = open_port,
     .event = on_event,
     .look = look,
+    .settle = settle,
     .close = close_port,
     .free_state = free_state,
+    .free_node_state = delivery_failures_free,
 };

@@ -61,6 +61,8 @@ void user_port_states_free(const struct users *users, enum user_scope scope, voi
             port->free_state(states[i]);
         if (states[i] && scope == USER_OF_MAILBOX && port->free_mailbox_state)
             port->free_mailbox_state(states[i]);
+        if (states[i] && scope == USER_OF_NODE && port->free_node_state)
+            port->free_node_state(states[i]);
         free(states[i]);
     }
 }

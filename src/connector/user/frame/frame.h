@@ -46,8 +46,7 @@ struct user_assoc {
     /* The user unbinds, or the node drains. Finish what has begun, and invoke nothing more. The
      * frame rejects further invocations. */
     bool is_leaving;
-    bool has_ended;    /* ROSE and all its invocations are gone. It is set before close(). */
-    bool was_released; /* It has ended with an unbind, so the user has got every result. */
+    bool has_ended; /* ROSE and all its invocations are gone. It is set before close(). */
     struct link link;
     char peer_text[IO_ADDR_TEXT];
 };
@@ -86,12 +85,16 @@ struct user_port {
     int64_t (*look)(struct user_assoc *a, void *state);
     /* The octets that it holds of an argument that is still arriving, for receive-memory. */
     size_t (*memory)(const void *state);
+    /* Follows each look() once the user unbinds. The unbind is answered when all ports return true,
+     * so here they can wait for what has to be durable by then. */
+    bool (*settle)(struct user_assoc *a, void *state);
     /* The association has ended, and has left the list of its mailbox. The MTA is still there. */
     void (*close)(struct user_assoc *a, void *state);
     /* These free what a state holds, when nothing is retained any more. The MTA may be gone, and
      * the state may never have been used. */
     void (*free_state)(void *state);
     void (*free_mailbox_state)(void *mailbox_state);
+    void (*free_node_state)(void *node_state);
 };
 
 void *user_state(const struct user_assoc *a, const struct user_port *port);

@@ -85,6 +85,7 @@ struct user_connection {
 
     struct binding *binding; /* from the bind until it is accepted, or else until the end */
     bool is_bound;
+    bool awaits_release; /* The user unbinds, and we have not agreed yet. */
     void *port_states[USER_PORTS_MAX];
     unsigned open_ports, holding_ports; /* one bit for each */
     int port_result;                    /* of the last open(); X4_EAGAIN: it has none yet */

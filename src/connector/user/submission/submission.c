@@ -21,6 +21,7 @@ struct port {
     struct mta_user_agent agent; /* its token is 0 until the first submission */
     struct submission *arriving; /* or NULL */
     size_t storing_octets;       /* of the envelopes that the MTA is storing */
+    enum { UNBIND_UNNOTED, UNBIND_COMMITTING, UNBIND_NOTED } unbind;
 };
 
 struct submission {
@@ -351,14 +352,46 @@ static size_t memory(const void *state)
     return s ? s->split.head.cap + mta_in_memory(s->in) : 0;
 }
 
+static void unbind_noted(void *association, int result)
+{
+    struct user_assoc *a = association;
+    struct port *port = user_state(a, &user_submission_port);
+
+    if (result && result != X4_ESTATE && result != X4_EFENCED && a->mta)
+        mta_log_write_failure(a->mta, result);
+    port->unbind = UNBIND_NOTED;
+    user_wake(a);
+    user_release(a);
+}
+
+/* After the unbind, equal octets are a new message, also at another node or after a crash. That
+ * must not hold before all results have left. */
+static bool settle(struct user_assoc *a, void *state)
+{
+    struct port *port = state;
+    struct store_txn *txn;
+
+    if (!port->agent.token || port->unbind == UNBIND_NOTED)
+        return true;
+    if (port->unbind == UNBIND_COMMITTING || port->storing_octets || rose_backlog(a->link.rose))
+        return false;
+    txn = store_begin(mta_store(a->mta));
+    if (!txn)
+        return true;
+    port->unbind = UNBIND_COMMITTING;
+    mta_agent_released(a->mta, txn, port->agent.token);
+    user_retain(a);
+    store_commit(&txn, unbind_noted, a);
+    return false;
+}
+
 static void close_port(struct user_assoc *a, void *state)
 {
     struct port *port = state;
 
+    (void)a;
     if (port->arriving)
         submission_free(port->arriving);
-    if (a->was_released && port->agent.token)
-        mta_agent_released(a->mta, port->agent.token);
 }
 
 const struct user_port user_submission_port = {
@@ -369,5 +402,6 @@ const struct user_port user_submission_port = {
     .event = on_event,
     .look = look,
     .memory = memory,
+    .settle = settle,
     .close = close_port,
 };
