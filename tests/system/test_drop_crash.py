@@ -2,6 +2,7 @@
 """x400drop loses and doubles nothing, wherever it is killed and whichever call fails."""
 import itertools
 import json
+import os
 import re
 
 import pytest
@@ -79,6 +80,34 @@ def test_a_full_store_leaves_no_doubt_and_keeps_the_order(world):
         late_writer.write(b'more')
     mta.ctl('set', mta.place.server, 'minimum-free-disk=1')
     assert drop.once().states('p') == ['refused', 'delivered'] and len(mta.messages('bob')) == 1
+
+
+def test_a_program_has_opened_the_file_while_it_was_being_taken(world):
+    mta = world.single()
+    drop = Drop(mta, 'ann', {'p': mta.place.user('bob')})
+    mta.ctl('set', mta.place.server, 'minimum-free-disk=1000000')
+    drop.put('p', 'order.edi')
+    drop.run('--once')
+    mta.ctl('set', mta.place.server, 'minimum-free-disk=1')
+    with open(next(drop.folders.glob('.work/taken/*')), 'ab') as late_writer:
+        assert drop.once().states('p') == ['refused'] and not mta.messages('bob')
+        late_writer.write(b'more')
+    assert (drop.folders / 'p/failed/order.edi').read_bytes() == ORDER + b'more'
+
+
+@pytest.mark.parametrize('end', ['delivered', 'sent'])
+def test_what_an_unseen_writer_adds_to_a_sent_file_is_not_deleted(world, end):
+    mta = world.single()
+    report = 'delivery' if end == 'delivered' else 'non-delivery'
+    drop = Drop(mta, 'ann', {'p': {'addresses': [mta.place.user('bob')], 'report': report}})
+    drop.put('p', 'order.edi')
+    drop.run('--once', LD_PRELOAD=FAULTY, KILL_ON='"report"')
+    [taken] = drop.folders.glob('.work/taken/*')
+    taken.write_bytes(ORDER + b'more')
+    os.utime(drop.folders / '.work/followed' / taken.name, (1, 1))
+    assert drop.once().names('p/failed') == ['order.edi'] and len(mta.messages('bob')) == 1
+    [status] = drop.statuses('p')
+    assert (status['state'], status['size']) == (end, len(ORDER)) and 'written to' in status['problem']
 
 
 @pytest.mark.needs('namespaces')

@@ -27,6 +27,15 @@ static int check_unchanged(struct drop *d, const json_t *shipment)
     return drop_fail(d, X4_EINVAL, "it has changed after it was taken");
 }
 
+/* A program may have opened the file between pick.c's look and the move. In TAKEN nobody else can
+ * open it, so this second look is final. */
+static int check_closed(struct drop *d, int fd)
+{
+    if (writers_of(fd) == SOME_WRITER)
+        return drop_fail(d, X4_EINVAL, "a program has opened it for writing while it was taken");
+    return X4_OK;
+}
+
 static int check_size(struct drop *d, int64_t size)
 {
     const long long limit = conf_int(&d->settings, "size-limit");
@@ -75,7 +84,9 @@ static int submit(struct drop *d, json_t *shipment)
         return fd;
     arena_reset(&d->scratch);
     file = file_source(&fd, (uint64_t)size);
-    error = compose_submission(d, shipment, &file, &body);
+    error = check_closed(d, fd);
+    if (!error)
+        error = compose_submission(d, shipment, &file, &body);
     if (!error)
         error = upload(d, shipment, &body);
     close(fd);

@@ -29,11 +29,9 @@ struct survey {
     struct path complaint; /* about the first file that cannot be taken */
 };
 
-enum writers { NO_WRITER, SOME_WRITER, WRITERS_UNSEEN };
-
 /* The kernel grants a lease for reading only while nobody has the file open for writing. It knows
  * nothing of other machines, and answers only the file's owner or a process with CAP_LEASE. */
-static enum writers writers_of(int fd)
+enum writers writers_of(int fd)
 {
     static const uint32_t remote[] = {NFS_SUPER_MAGIC,  CIFS_SUPER_MAGIC, SMB2_SUPER_MAGIC,
                                       FUSE_SUPER_MAGIC, CEPH_SUPER_MAGIC, OCFS2_SUPER_MAGIC,

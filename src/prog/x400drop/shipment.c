@@ -136,6 +136,31 @@ static int delete_file(struct drop *d, json_t *shipment)
     return error ? error : file_remove(d, shipment_path(shipment, TAKEN));
 }
 
+/* A writer on another machine may have paused for longer than settle-unseen, and gone on after the
+ * file was sent. Only the size counts, because copying the folders may change a file's time. */
+static bool was_sent_too_early(struct drop *d, const json_t *shipment)
+{
+    struct stat about;
+
+    return shipment_state(shipment) >= SHIPMENT_SENT &&
+           file_stat(d, shipment_path(shipment, TAKEN), &about) == X4_OK &&
+           about.st_size != x4_json_int(shipment, "size");
+}
+
+static int place_file(struct drop *d, json_t *shipment)
+{
+    const enum whereabouts place = states[shipment_state(shipment)].file;
+
+    if (was_sent_too_early(d, shipment)) {
+        json_object_set_new(shipment, "problem",
+                            json_string("it was written to after it had been sent"));
+        return give_back(d, shipment);
+    }
+    if (place == KEPT)
+        return X4_OK;
+    return place == DELETED ? delete_file(d, shipment) : give_back(d, shipment);
+}
+
 static int index_by_mts_id(struct drop *d, const json_t *shipment)
 {
     const struct path path = submitted_path(member(shipment, "mts-id"));
@@ -186,8 +211,8 @@ int shipment_settle(struct drop *d, json_t *shipment)
         error = folders_make_for(d, member(shipment, "partner"), true);
     if (!error)
         error = index_by_mts_id(d, shipment);
-    if (!error && states[state].file != KEPT)
-        error = states[state].file == DELETED ? delete_file(d, shipment) : give_back(d, shipment);
+    if (!error)
+        error = place_file(d, shipment);
     if (!error)
         error = write_status(d, shipment);
     if (error || state == SHIPMENT_WAITING)
@@ -308,7 +333,8 @@ static int expire(struct drop *d, int folder, const char *id, void *before_s)
         return X4_OK;
     error = find(d, id, &shipment);
     if (shipment)
-        error = forget(d, shipment);
+        error =
+            was_sent_too_early(d, shipment) ? shipment_settle(d, shipment) : forget(d, shipment);
     json_decref(shipment);
     return error;
 }
