@@ -216,6 +216,12 @@ def test_silence_raises_an_alarm_also_after_a_rename(mta, drop):
     assert not matters(mta)
 
 
+def test_folders_that_were_replaced_do_not_count_against_the_limit(mta, drop):
+    for n in range(64):
+        Api(mta).post('/v1/observations', {'drop-mailbox': 'ann', 'folders': str(n), 'valid-s': 0})
+    drop.once()
+
+
 def test_demo():
     shown = subprocess.check_output([ROOT / 'examples/demo/access', BUILD], text=True, timeout=HANGS)
     assert re.search(r'ORDERS:.*ORDRSP:.*"state": "read"', shown, re.S)

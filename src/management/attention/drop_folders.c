@@ -74,6 +74,13 @@ static const json_t *last_about(const struct drop_watch *watch, const struct con
     return last;
 }
 
+static bool is_current(const struct drop_watch *watch, const json_t *said)
+{
+    const struct conf_object *mailbox = mailbox_of(watch, said);
+
+    return mailbox && last_about(watch, mailbox) == said;
+}
+
 const json_t *drop_watch_next(const struct drop_watch *watch, const json_t *after)
 {
     json_t *heard = watch ? watch->heard : NULL, *said;
@@ -81,9 +88,7 @@ const json_t *drop_watch_next(const struct drop_watch *watch, const json_t *afte
 
     json_object_foreach(heard, folders, said)
     {
-        const struct conf_object *mailbox = after ? NULL : mailbox_of(watch, said);
-
-        if (mailbox && last_about(watch, mailbox) == said)
+        if (!after && is_current(watch, said))
             return said;
         if (said == after)
             after = NULL;
@@ -134,6 +139,33 @@ static void remember(struct drop_watch *watch, const json_t *body, const char *a
     json_object_set_new(watch->heard, folders, said);
 }
 
+/* Forgets the folders that others have replaced, or whose mailbox is gone. */
+static void forget_disused(struct drop_watch *watch)
+{
+    struct store_txn *txn = store_begin(control_store(watch->task.c));
+    const char *folders;
+    json_t *said;
+    void *next;
+
+    if (!txn)
+        return;
+    json_object_foreach_safe(watch->heard, next, folders, said)
+    {
+        if (is_current(watch, said))
+            continue;
+        store_delete_note(txn, SLICE_LIT(TOPIC), slice_str(folders));
+        json_object_del(watch->heard, folders);
+    }
+    store_commit(&txn, NULL, NULL);
+}
+
+static bool find_room(struct drop_watch *watch)
+{
+    if (json_object_size(watch->heard) >= WATCHED_MAX)
+        forget_disused(watch);
+    return json_object_size(watch->heard) < WATCHED_MAX;
+}
+
 /* False after an error reply. Two sets of folders would each get some of the mail, and both some.
  */
 static bool admit(struct drop_watch *watch, const struct conf_object *mailbox, const char *folders,
@@ -144,8 +176,7 @@ static bool admit(struct drop_watch *watch, const struct conf_object *mailbox, c
     if (last && !x4_json_text_is(last, "folders", folders) && !is_silent(watch, last))
         admin_reply_error(reply, X4_EEXIST, "an x400drop with other folders serves the mailbox %s",
                           conf_dn_leaf(mailbox->dn));
-    else if (!json_object_get(watch->heard, folders) &&
-             json_object_size(watch->heard) >= WATCHED_MAX)
+    else if (!json_object_get(watch->heard, folders) && !find_room(watch))
         admin_reply_error(reply, X4_ELIMIT, "there are %d sets of drop folders already",
                           WATCHED_MAX);
     else
