@@ -78,6 +78,15 @@ def test_hashes_are_shown_nowhere_and_survive_what_hides_them(office):
     office.p3('ann')
 
 
+def test_a_mailbox_that_a_revert_brings_back_takes_mail_but_admits_nobody(office):
+    mta = office.start().mta
+    removal = mta.ctl('leave', 'bob', '--keep-mail')
+    mta.ctl('revision', 'revert', str(removal['revision']))
+    office.arrive('bob')
+    assert len(mta.messages('bob')) == 1
+    refusal(office.p7, 'bob', password='')
+
+
 @pytest.mark.unrecorded('it is encrypted')
 def test_a_stack_for_users_is_never_taken_for_that_of_mtas(office):
     """It is the first by its name, and has a certificate that only a server can use."""

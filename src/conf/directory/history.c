@@ -79,8 +79,10 @@ static json_t *former_object(struct revert *r)
             note_not_reverted(r, a->name, "it has been changed again since");
         }
     }
-    /* A connector without its password would accept callers who send none. */
-    if (lost_secret && !r->present && conf_attribute_find(r->class_, "enabled")) {
+    /* A connector without its password would accept callers who send none. A mailbox without its
+     * password admits nobody, and disabling it would return its mail. */
+    if (lost_secret && !r->present && r->class_->id != CONF_MAILBOX &&
+        conf_attribute_find(r->class_, "enabled")) {
         set(r, object, "enabled", json_false());
         note_not_reverted(r, "enabled", "without its password it comes back disabled");
     }
