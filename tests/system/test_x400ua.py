@@ -144,6 +144,10 @@ def test_profile_and_password(office, people, protocol):
     ann('password', typed='much better\n')
     office.p3('ann', password='much better').release()
     assert 'Submitted as' in ann('send', '--to', 'bob')
+    overruled = ['env', 'X400UA_PASSWORD=much better']
+    ann('setup', '--timeout', 100, prefix=overruled)
+    ann('password', typed='best of all\n', prefix=overruled)
+    assert 'accepts you' in ann('status'), 'the saved password has followed'
     assert 'no password' in ann('status', '--server', f'{office.address}:{office.here.port}', status=PROFILE)
 
 
@@ -163,6 +167,16 @@ def test_the_certificate_is_checked_before_the_password_leaves(office, people):
     assert 'with TLS' in ann(*named, authority.path)
     assert 'with TLS' in ann('status', '--pinned-certificates', own.path)
     assert load(office, 'p3', 'p3', '-R', office.user('bob'), '--certificate', own.path)['ok']
+
+
+def test_a_demand_on_the_certificate_is_never_ignored(office, people):
+    ann = people[0]
+    office.start()
+    ann('setup', '--tls', 'off')
+    for demand in '--pinned-certificates', '--trust-anchors', '--certificate-name':
+        assert '--tls required' in ann('status', demand, 'london', status=USAGE)
+    assert 'no effect' in ann('status', '--tls', 'required', '--pinned-certificates', 'a',
+                              '--trust-anchors', 'b', status=USAGE)
 
 
 def test_mistakes_are_named(scripted):

@@ -83,6 +83,14 @@ static int take_file(struct profile *p)
     return status;
 }
 
+/* An empty option only removes its key. */
+static bool is_given(const struct args *args, const char *name)
+{
+    const char *value = args_option(args, name);
+
+    return value && *value;
+}
+
 static bool is_overridden(const struct profile *p, const struct args *args, const char *name)
 {
     return args_option(args, name) && !x4_json_text_is(p->settings, name, args_option(args, name));
@@ -94,8 +102,10 @@ static int take_options(struct profile *p, const struct args *args)
     if (is_overridden(p, args, "server") && x4_json_text_is(p->settings, "tls", "off"))
         json_object_del(p->settings, "tls");
     if (is_overridden(p, args, "server") || is_overridden(p, args, "user") ||
-        args_option(args, "save-password") || getenv("X400UA_PASSWORD"))
+        args_option(args, "save-password"))
         json_object_del(p->settings, "password-file");
+    if (!is_given(args, "password-file"))
+        p->password_variable = getenv("X400UA_PASSWORD");
     for (const struct option_spec *spec = settings; spec->name; spec++) {
         const char *value = args_option(args, spec->name);
         const bool is_file = strcmp(spec->argument, "FILE") == 0;
@@ -107,6 +117,22 @@ static int take_options(struct profile *p, const struct args *args)
                                      json_string(is_file ? absolute(value, p->arena) : value)))
             return complain(EXIT_USAGE, "--%s: not valid UTF-8", spec->name);
     }
+    return EXIT_DONE;
+}
+
+/* Whoever says how the certificate is to be checked must not be left to believe that it was. */
+static int check_trust_options(const struct profile *p, const struct args *args)
+{
+    static const char *const names[] = {"trust-anchors", "pinned-certificates", "certificate-name"};
+
+    for (size_t i = 0; i < sizeof(names) / sizeof(*names); i++) {
+        if (is_given(args, names[i]) && x4_json_text_is(p->settings, "tls", "off"))
+            return complain(EXIT_USAGE, "--%s has no effect while tls is off; give --tls required",
+                            names[i]);
+    }
+    if (is_given(args, "trust-anchors") && x4_json_text(p->settings, "pinned-certificates"))
+        return complain(EXIT_USAGE, "--trust-anchors has no effect while certificates are pinned; "
+                                    "give --pinned-certificates ''");
     return EXIT_DONE;
 }
 
@@ -190,6 +216,8 @@ int profile_load(struct profile *p, const struct args *args, struct arena *arena
     status = take_file(p);
     if (status == EXIT_DONE)
         status = take_options(p, args);
+    if (status == EXIT_DONE)
+        status = check_trust_options(p, args);
     return status == EXIT_DONE ? derive(p) : status;
 }
 
@@ -203,11 +231,12 @@ void profile_free(struct profile *p)
 
 int profile_read_password(struct profile *p)
 {
-    const char *file = x4_json_text(p->settings, "password-file"),
-               *given = getenv("X400UA_PASSWORD");
+    const char *file = x4_json_text(p->settings, "password-file");
     struct buf text = {.p = NULL};
 
-    if (file) {
+    if (p->password_variable) {
+        snprintf(p->password, sizeof(p->password), "%s", p->password_variable);
+    } else if (file) {
         if (!read_file(file, &text)) {
             buf_free(&text);
             return EXIT_CONFIG;
@@ -215,8 +244,6 @@ int profile_read_password(struct profile *p)
         snprintf(p->password, sizeof(p->password), "%.*s", SLICE_ARG(buf_view(&text)));
         p->password[strcspn(p->password, "\r\n")] = '\0';
         buf_wipe(&text);
-    } else if (given) {
-        snprintf(p->password, sizeof(p->password), "%s", given);
     } else if (!ask_password("Password:", p->password)) {
         return complain(
             EXIT_CONFIG,

@@ -37,6 +37,8 @@ struct profile {
     struct stack_selectors called;
     uint32_t timeout_ms;
 
+    /* X400UA_PASSWORD, unless an option overrules it. It is for this run, so it is no setting. */
+    const char *password_variable;
     char password[ANSWER_SIZE]; /* after profile_read_password() */
 };
 
