@@ -150,6 +150,7 @@ def test_a_broken_fetch_leaves_the_entry_new_and_nothing_pinned(office):
     assert office.p7('bob').summarize(where=IS_NEW).count == 1
 
 
+@pytest.mark.unrecorded('it is wrong on purpose')
 def test_a_selector_that_is_not_understood_deletes_nothing(office):
     office.start().fill('bob', 3)
     bob, tagged, two = office.p7('bob'), p7.tagged, integer(2)
