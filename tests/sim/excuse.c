@@ -87,9 +87,9 @@ static const struct {
         {"denied-twice",
          "a robot seemed to refuse the letter twice, and then got it with its extensions "
          "changed"},
-    [SIM_X_RESULT_LOST] = {"result-lost",
-                           "a delivery by P3 was the last before its association broke, or a node "
-                           "or disk of its MTA failed within a minute of it"},
+    [SIM_X_RESULT_LOST] = {"result-lost", "a delivery by P3 was the last before a node was taken "
+                                          "for dead or its association broke, or a node "
+                                          "or disk of its MTA failed within a minute of it"},
     [SIM_X_TERMS_CHANGED] =
         {"terms-changed",
          "the body parts that the connector allows were changed while the text waited"},

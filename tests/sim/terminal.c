@@ -184,6 +184,7 @@ static void bound(void *ctx)
 {
     struct sim_terminal *t = ctx;
 
+    t->world->terminals.binds++;
     t->is_idle = true;
     look_again(t);
     if (t->habit == SIM_AWAITS_ALERTS)

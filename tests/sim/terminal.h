@@ -77,7 +77,7 @@ struct sim_handed {
 
 struct sim_terminals {
     struct sim_terminal terminal[SIM_TERMINALS];
-    unsigned count;
+    unsigned count, binds;
     struct sim_rng rng;
     struct sim_handed *handed;
     size_t handed_count;

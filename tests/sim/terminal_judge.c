@@ -121,10 +121,23 @@ void sim_terminal_cut_off(struct sim_terminal *t)
         t->world->terminals.handed[t->last_taken - 1].was_cut_off = true;
 }
 
+/* A node that is taken for dead can delete nothing, but keeps its users until it finds that out. */
+static bool is_stuck_at_dead_node(const struct sim_world *w, const struct sim_handed *h)
+{
+    if (h->taker->node != w->cluster.number ||
+        h->taker->last_taken != (size_t)(h - w->terminals.handed) + 1)
+        return false;
+    for (unsigned i = 0; i < w->cluster.members; i++) {
+        if (w->cluster.member[i].taken && w->cluster.member[i].node->running)
+            return true;
+    }
+    return false;
+}
+
 /* The terminal that has answered may not know yet that its association is broken. */
 static bool may_be_delivered_again(const struct sim_terminal *t, const struct sim_handed *h)
 {
-    bool is_in_doubt = h->was_cut_off;
+    bool is_in_doubt = h->was_cut_off || is_stuck_at_dead_node(t->world, h);
 
     SIM_NOTES(n, t->world)
     {

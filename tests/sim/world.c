@@ -480,7 +480,8 @@ static void idle(struct sim_world *w)
     int64_t before, after, allowed;
     unsigned deleting;
 
-    run_until(w, sim_now(w) + PUT_AWAY_MS, NULL);
+    /* The MTA keeps its answer to a poll, so each terminal must have polled once more. */
+    run_until(w, sim_now(w) + (w->terminals.count ? HAND_OVER_MS : PUT_AWAY_MS), NULL);
     run_until(w, sim_now(w) + PUT_AWAY_MS, sim_is_quiet);
     if (w->has_probed)
         return;
@@ -517,7 +518,7 @@ static int64_t blocks_without_disks(const struct sim_world *w)
 static void idle_with_cluster(struct sim_world *w)
 {
     enum { WHILE_MS = 15 * SECOND, UNDER_WAY = WHILE_MS / STORE_POLL_MS };
-    unsigned files_read;
+    unsigned late_work;
     int64_t blocks;
 
     run_until(w, sim_now(w) + 2 * PUT_AWAY_MS, sim_is_put_away);
@@ -525,14 +526,15 @@ static void idle_with_cluster(struct sim_world *w)
         return;
     sim_check_idle(w);
     /* A certificate that was mended at the end of the faults is read some seconds later. That is
-     * work, so the measurement is repeated, once. */
-    for (int tries = 0; tries < 2; tries++) {
-        files_read = w->tls_files_read;
+     * work, so the measurement is repeated, once. So it is for each terminal, which may notice only
+     * now that its node has lost its power. */
+    for (unsigned tries = 0; tries < 2 + w->terminals.count; tries++) {
+        late_work = w->tls_files_read + w->terminals.binds;
         blocks = blocks_without_disks(w);
         sim_world_wait(w, WHILE_MS);
         run_until(w, sim_now(w) + PUT_AWAY_MS, sim_is_put_away);
         blocks = blocks_without_disks(w) - blocks;
-        if (files_read == w->tls_files_read)
+        if (late_work == w->tls_files_read + w->terminals.binds)
             break;
     }
     if (!w->has_probed && blocks > UNDER_WAY)
