@@ -8,6 +8,7 @@ import functools
 import math
 import os
 import pathlib
+import struct
 import subprocess
 import tempfile
 import time
@@ -24,12 +25,37 @@ def library():
     return directory
 
 
+def preloading():
+    return {'LD_PRELOAD': f'{library().name}/clock.so',
+            'ASAN_OPTIONS': os.environ.get('ASAN_OPTIONS', '') + ':verify_asan_link_order=0'}
+
+
+class Calendar:
+    """The time of the processes that are started with prefix. It can be set while they run."""
+
+    def __init__(self, file):
+        self.file = file
+        self.prefix = ['env', f'CLOCK_SHIFT_FILE={file}', *map('='.join, preloading().items())]
+        self.shift = 0
+        file.touch()
+        self.advance(0)
+
+    def now(self):
+        return time.time() + self.shift
+
+    def advance(self, seconds):
+        self.shift += math.ceil(seconds)
+        with open(self.file, 'r+b') as file:
+            file.write(struct.pack('l', self.shift))
+
+    def advance_to(self, hour, minute):
+        self.advance((hour * 3600 + minute * 60 - self.now()) % 86400)
+
+
 @contextlib.contextmanager
 def set_to(instant_ms):
     """For the processes that are started meanwhile it is now just after that instant."""
-    changes = {'LD_PRELOAD': f'{library().name}/clock.so',
-               'CLOCK_SHIFT_S': str(math.ceil(instant_ms / 1000 - time.time())),
-               'ASAN_OPTIONS': os.environ.get('ASAN_OPTIONS', '') + ':verify_asan_link_order=0'}
+    changes = {**preloading(), 'CLOCK_SHIFT_S': str(math.ceil(instant_ms / 1000 - time.time()))}
     with mock.patch.dict(os.environ, changes):
         yield
 

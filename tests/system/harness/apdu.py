@@ -40,7 +40,9 @@ def oraddress(text):
 def orname(text):
     ddas = [tlv(0x30, printable(key[3:]), printable(value))
             for key, value in address_parts(text).items() if key.startswith('DD.')]
-    return tlv(0x60, oraddress(text), tlv(0x30, *ddas) if ddas else b'')
+    name = address_parts(text).get('CN')
+    common_name = tlv(0x31, tlv(0x30, integer(1, 0x80), tlv(0xa1, printable(name)))) if name else b''
+    return tlv(0x60, oraddress(text), tlv(0x30, *ddas) if ddas else b'', common_name)
 
 
 def domain(text):
