@@ -371,6 +371,9 @@ int directory_finish(struct directory *directory, struct conf_errors *errors)
         conf_gateways_unref(directory->gateways);
         directory->gateways = built->gateways;
         built->gateways = NULL;
+        conf_aftn_unref(directory->aftn);
+        directory->aftn = built->aftn;
+        built->aftn = NULL;
         built->objects = objects;
         built->addresses = addresses;
         built->memberships = memberships;

@@ -307,6 +307,8 @@ static int build(struct builder *b, const struct directory *from, bool replace,
         error = link_defaults(b, from, directory);
     if (!error)
         error = conf_index_gateways(from, directory, errors);
+    if (!error)
+        error = conf_index_aftn(from, directory, errors);
     if (!error && errors->count == 0) /* a gateway that is wrong may have no map */
         error = link_contacts(b, from, directory, errors);
     for (size_t i = 0; !error && i < b->count; i++)

@@ -40,6 +40,9 @@ static void check_parent(const struct check *c, const struct slot *slot)
         [CONF_GATEWAY] = CONF_SITE,
         [CONF_ALIAS] = CONF_GATEWAY,
         [CONF_MAPPING] = CONF_GATEWAY,
+        [CONF_AFTN_GATEWAY] = CONF_SITE,
+        [CONF_AFTN_TABLES] = CONF_SITE,
+        [CONF_AFTN_USER] = CONF_SITE,
         [CONF_NODE] = CONF_CLASS_COUNT,
     };
     enum conf_class_id id = parents[slot->object.class_->id];
@@ -290,4 +293,6 @@ void conf_check_object(const struct directory *before, const struct directory *d
         check_defaults(&c, slot);
     if (slot->object.class_->id == CONF_ACCOUNT)
         conf_check_account(slot, errors);
+    if (slot->object.class_->id == CONF_AFTN_GATEWAY)
+        conf_check_aftn_gateway(slot, errors);
 }

@@ -64,6 +64,7 @@ struct directory {
     struct sorted addresses;       /* struct address_key */
     struct sorted memberships;     /* struct party_key */
     struct gateway_maps *gateways; /* NULL: there are none */
+    struct aftn_editions *aftn;    /* likewise */
     json_t *fallback; /* the defaults of each class by its name; shared by all snapshots */
     json_t *names;    /* the records of rename.c; shared until one changes; may be NULL */
     json_t *loading;  /* objects from directory_load(), for directory_finish() */
@@ -136,6 +137,11 @@ int conf_index_addresses(const struct directory *before, struct directory *after
 int conf_index_gateways(const struct directory *before, struct directory *after,
                         struct conf_errors *errors);
 void conf_gateways_unref(struct gateway_maps *maps);
+/* The same for the tables of AFTN addresses. */
+int conf_index_aftn(const struct directory *before, struct directory *after,
+                    struct conf_errors *errors);
+void conf_aftn_unref(struct aftn_editions *editions);
+void conf_check_aftn_gateway(const struct slot *slot, struct conf_errors *errors);
 /* Sorts by the attributes that name the unit, then by the rest. */
 int conf_address_compare(const void *a, const void *b);
 /* Turns a key of or_address_key() into the text of an address_key. */

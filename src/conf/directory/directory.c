@@ -183,6 +183,7 @@ void directory_unref(struct directory **directory)
     if (!d || --d->refs > 0)
         return;
     conf_gateways_unref(d->gateways);
+    conf_aftn_unref(d->aftn);
     sorted_free(&d->memberships);
     sorted_free(&d->addresses);
     sorted_free(&d->objects);

@@ -441,6 +441,7 @@ static const struct conf_attribute account_attributes[] = {
     NOTE,
 };
 
+#include "conf/schema/schema_aftn.inc"
 #include "conf/schema/schema_gateway.inc"
 
 /* in the order of enum verdict_level */
@@ -532,6 +533,14 @@ static const struct conf_class classes[] = {
           "An Internet address that stands for an O/R address; it comes before all mappings"),
     CLASS(CONF_MAPPING, GATEWAY_SHAPE "/cn=Mappings/cn=*", mapping_attributes,
           "An Internet domain that stands for the upper attributes of O/R addresses"),
+    CLASS(CONF_AFTN_GATEWAY, AFTN_GATEWAY_SHAPE, aftn_gateway_attributes,
+          "A gateway to the AFTN: how x400aftn converts messages (ICAO Doc 9880)"),
+    CLASS(CONF_AFTN_TABLES, "/o=*/ou=*/cn=Configuration/cn=AFTN Tables/cn=*",
+          aftn_tables_attributes,
+          "An edition of the tables that map the eight letters of AFTN addresses"),
+    CLASS(
+        CONF_AFTN_USER, "/o=*/ou=*/cn=Configuration/cn=AFTN Users/cn=*", aftn_user_attributes,
+        "Eight letters that stand for an O/R address; they come before all editions of the tables"),
     CLASS(CONF_NODE, "", node_attributes, "The node file"),
     CONF_CONNECTOR_CLASSES(CONNECTOR_CLASS)};
 

@@ -32,7 +32,10 @@
     X(CONF_ACCOUNT, "account")                                                                     \
     X(CONF_GATEWAY, "gateway")                                                                     \
     X(CONF_ALIAS, "alias")                                                                         \
-    X(CONF_MAPPING, "mapping")
+    X(CONF_MAPPING, "mapping")                                                                     \
+    X(CONF_AFTN_GATEWAY, "aftn-gateway")                                                           \
+    X(CONF_AFTN_TABLES, "aftn-tables")                                                             \
+    X(CONF_AFTN_USER, "aftn-user")
 
 #define CONF_CLASS_ID(id, name) id,
 enum conf_class_id {

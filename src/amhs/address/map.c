@@ -1,0 +1,230 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* Maps eight letters to an O/R address (Doc 9880 Part IIB, 4.4.2.1.4.1) and back (4.5.2.2.6). */
+#include "amhs/address/rows.h"
+#include "base/limits.h"
+#include "oraddr/attr.h"
+
+static const struct amhs_tables no_tables;
+
+static int decide(struct amhs_mapped *out, enum amhs_rule rule, const char *why)
+{
+    out->rule = rule;
+    out->why = why;
+    return rule == AMHS_UNMAPPED ? X4_ENOTFOUND : X4_OK;
+}
+
+static void set_letters(struct amhs_mapped *out, struct slice letters)
+{
+    char upper[AMHS_KEY_SIZE];
+
+    amhs_key_join(&letters, 1, upper);
+    memcpy(out->letters, upper, sizeof(out->letters));
+}
+
+static struct amhs_hit find_user(const struct buf indexes[AMHS_TABLE_COUNT], const char *key,
+                                 struct amhs_mapped *out)
+{
+    const struct amhs_hit own = amhs_index_find(&indexes[AMHS_OWN_USERS], key);
+    const struct amhs_hit hit = own.entry ? own : amhs_index_find(&indexes[AMHS_USERS], key);
+
+    if (hit.entry)
+        out->rows[own.entry ? AMHS_OWN_USERS : AMHS_USERS] = hit.entry->row;
+    return hit;
+}
+
+/* ---- to an O/R address ----------------------------------------------------------------------- */
+
+static struct amhs_hit find_domain(const struct amhs_tables *tables, const char *letters)
+{
+    struct amhs_hit hit = {NULL};
+
+    for (const char *const *shape = amhs_domain_shapes; *shape && !hit.entry; shape++) {
+        char pattern[AMHS_LETTERS] = "";
+
+        for (size_t i = 0; (*shape)[i]; i++)
+            pattern[i] = (char)((*shape)[i] == '*' ? '*' : letters[i]);
+        hit = amhs_index_find(&tables->by_letters[AMHS_DOMAINS], pattern);
+    }
+    return hit;
+}
+
+/* Tries every pattern that fits the location. The one with the fewest asterisks wins, and two with
+ * as many must agree. */
+static struct amhs_hit find_location(const struct amhs_tables *tables, const char *letters,
+                                     const struct slice *domain)
+{
+    const struct slice parts[] = {slice_make(letters, AMHS_LOCATION_LETTERS), domain[DOMAIN_C],
+                                  domain[DOMAIN_A], domain[DOMAIN_P]};
+    struct amhs_hit best = {NULL}, hit;
+    unsigned fewest = AMHS_LOCATION_LETTERS + 1;
+    char key[AMHS_KEY_SIZE];
+
+    amhs_key_join(parts, sizeof(parts) / sizeof(parts[0]), key);
+    for (unsigned mask = 0; mask < 1u << AMHS_LOCATION_LETTERS; mask++) {
+        const unsigned asterisks = (unsigned)__builtin_popcount(mask);
+
+        if (asterisks > fewest)
+            continue;
+        for (unsigned i = 0; i < AMHS_LOCATION_LETTERS; i++)
+            key[i] = (char)(mask & 1u << i ? '*' : letters[i]);
+        hit = amhs_index_find(&tables->by_letters[AMHS_LOCATIONS], key);
+        if (!hit.entry)
+            continue;
+        if (!best.entry || asterisks < fewest)
+            best = hit;
+        else if (hit.is_ambiguous || strcmp(hit.entry->result, best.entry->result) != 0)
+            best.is_ambiguous = true;
+        fewest = asterisks;
+    }
+    return best;
+}
+
+/* Makes the address of CAAS, or that of XF if the region is absent. */
+static int build(const struct slice *domain, struct slice region, struct arena *arena,
+                 struct amhs_mapped *out)
+{
+    const struct slice letters = slice_str(out->letters);
+    const bool is_caas = slice_present(region);
+    struct or_attribute items[] = {
+        {OR_C, .text = domain[DOMAIN_C]},
+        {OR_ADMD, .text = domain[DOMAIN_A]},
+        {OR_PRMD, .text = domain[DOMAIN_P]},
+        {OR_O, .text = is_caas ? region : SLICE_LIT("AFTN")},
+        {OR_OU, .text = is_caas ? slice_sub(letters, 0, AMHS_LOCATION_LETTERS) : letters},
+        {OR_CN, .text = letters},
+    };
+    const struct or_attributes attributes = {items, (is_caas ? OR_CN : OR_OU) + 1};
+
+    for (size_t i = 0; i < attributes.count; i++) {
+        items[i].text = arena_dup(arena, items[i].text);
+        if (!slice_present(items[i].text))
+            return X4_ENOMEM;
+    }
+    if (or_address_build(&attributes, arena, &out->name.address))
+        return X4_ENOMEM;
+    return is_caas ? decide(out, AMHS_BY_CAAS, "the domain uses CAAS")
+                   : decide(out, AMHS_BY_XF, "the domain uses XF");
+}
+
+static int map_by_scheme(const struct amhs_tables *tables, struct arena *arena,
+                         struct amhs_mapped *out)
+{
+    struct slice domain[AMHS_FIELDS], location[AMHS_FIELDS];
+    struct amhs_hit hit = find_domain(tables, out->letters);
+
+    if (!hit.entry)
+        return decide(out, AMHS_UNMAPPED, "no domain has these letters");
+    out->rows[AMHS_DOMAINS] = hit.entry->row;
+    if (hit.is_ambiguous)
+        return decide(out, AMHS_UNMAPPED, "several domains have these letters");
+    amhs_row_split(AMHS_DOMAINS, slice_str(hit.entry->row), domain);
+    if (!slice_eq_nocase(domain[DOMAIN_SCHEME], SLICE_LIT("CAAS")))
+        return build(domain, SLICE_NONE, arena, out);
+    hit = find_location(tables, out->letters, domain);
+    if (!hit.entry)
+        return decide(out, AMHS_UNMAPPED, "the domain uses CAAS, and has no row for the location");
+    out->rows[AMHS_LOCATIONS] = hit.entry->row;
+    if (hit.is_ambiguous)
+        return decide(out, AMHS_UNMAPPED, "the domain has several organizations for the location");
+    amhs_row_split(AMHS_LOCATIONS, slice_str(hit.entry->row), location);
+    return build(domain, location[LOCATION_O], arena, out);
+}
+
+int amhs_to_or(const struct amhs_tables *tables, struct slice letters, struct arena *arena,
+               struct amhs_mapped *out)
+{
+    struct slice fields[AMHS_FIELDS], text;
+    struct amhs_hit user;
+
+    *out = (struct amhs_mapped){.why = x4_strerror(X4_ENOMEM)};
+    if (!amhs_is_letters(letters))
+        return decide(out, AMHS_UNMAPPED, "an AFTN address has eight letters");
+    set_letters(out, letters);
+    if (!tables)
+        return decide(out, AMHS_UNMAPPED, "there are no address tables");
+    user = find_user(tables->by_letters, out->letters, out);
+    if (!user.entry)
+        return map_by_scheme(tables, arena, out);
+    if (user.is_ambiguous)
+        return decide(out, AMHS_UNMAPPED, "several users have these letters");
+    amhs_row_split(AMHS_USERS, slice_str(user.entry->row), fields);
+    text = arena_dup(arena, fields[USER_ADDRESS]);
+    if (!slice_present(text) || or_name_parse(text, arena, &out->name, NULL))
+        return X4_ENOMEM;
+    return decide(out, AMHS_BY_USER, "the user table has these letters");
+}
+
+/* ---- to eight letters ------------------------------------------------------------------------ */
+
+/* An address of a scheme has exactly its attributes; one more makes it another address. Of the
+ * variants of an attribute the first counts, which is the printable one if there is any. */
+static int read_scheme(const struct or_address *address, struct arena *arena,
+                       struct amhs_mapped *out)
+{
+    static const char neither[] = "it is neither an XF nor a CAAS address, nor in the user table";
+    struct slice values[OR_CN + 1] = {{NULL}};
+    struct or_attributes attributes;
+
+    if (or_address_meaning(address, arena, &attributes))
+        return X4_ENOMEM;
+    for (size_t i = 0; i < attributes.count; i++) {
+        const struct or_attribute *item = &attributes.items[i];
+
+        if (item->attr > OR_CN || item->index > 0)
+            return decide(out, AMHS_UNMAPPED, neither);
+        if (!slice_present(values[item->attr]))
+            values[item->attr] = slice_trim(item->text, " ");
+    }
+    for (size_t i = OR_C; i <= OR_OU; i++) {
+        if (!slice_present(values[i]))
+            return decide(out, AMHS_UNMAPPED, neither);
+    }
+    if (amhs_is_letters(values[OR_CN])) {
+        set_letters(out, values[OR_CN]);
+        return decide(out, AMHS_BY_CAAS, "a CAAS address has the letters as its common name");
+    }
+    if (slice_present(values[OR_CN]) || !slice_eq_nocase(values[OR_O], SLICE_LIT("AFTN")) ||
+        !amhs_is_letters(values[OR_OU]))
+        return decide(out, AMHS_UNMAPPED, neither);
+    set_letters(out, values[OR_OU]);
+    return decide(out, AMHS_BY_XF, "an XF address has the letters as its unit");
+}
+
+/* A user with several AFTN addresses has the first of them in the alphabet, since an answer to any
+ * of them arrives. */
+static int find_letters(const struct amhs_tables *tables, const struct or_address *address,
+                        struct arena *arena, struct amhs_mapped *out)
+{
+    struct amhs_hit user = {NULL};
+    struct buf key;
+    bool has_key;
+
+    buf_init(&key, LIMIT_ENVELOPE_ARENA);
+    has_key = or_address_key(address, &key) == X4_OK && buf_cstr(&key);
+    if (has_key)
+        user = find_user(tables->by_address, buf_cstr(&key), out);
+    buf_free(&key);
+    if (!user.entry)
+        return has_key ? read_scheme(address, arena, out) : X4_ENOMEM;
+    set_letters(out, slice_str(user.entry->result));
+    return decide(out, AMHS_BY_USER, "the user table has this address");
+}
+
+int amhs_to_letters(const struct amhs_tables *tables, const struct or_address *address,
+                    struct amhs_mapped *out)
+{
+    struct amhs_mapped back;
+    struct arena arena;
+    int error;
+
+    *out = (struct amhs_mapped){.why = x4_strerror(X4_ENOMEM)};
+    arena_init(&arena, LIMIT_ENVELOPE_ARENA);
+    error = find_letters(tables ? tables : &no_tables, address, &arena, out);
+    if (!error && amhs_to_or(tables, slice_str(out->letters), &arena, &back) == X4_ENOMEM)
+        error = X4_ENOMEM;
+    if (!error)
+        out->is_asymmetric =
+            back.rule == AMHS_UNMAPPED || !or_address_equal(address, &back.name.address);
+    arena_free(&arena);
+    return error;
+}

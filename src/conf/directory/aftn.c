@@ -1,0 +1,216 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* Builds the editions of the AFTN address tables as part of a new snapshot of the directory, which
+ * is also how their rows are checked, and checks the object of an AFTN gateway. */
+#include "conf/directory/aftn.h"
+
+#include "base/ascii.h"
+#include "clock/clock.h"
+#include "conf/directory/conf_internal.h"
+#include "conf/schema/values.h"
+
+#include <stdlib.h>
+
+enum { EDITIONS = 1u << CONF_AFTN_TABLES, USERS = 1u << CONF_AFTN_USER, EDITIONS_MAX = 16 };
+
+/* Snapshots share this until an edition or a user changes. The first edition has no object: it has
+ * only the centre's own users, and holds before all others. */
+struct aftn_editions {
+    atomic_uint refs;
+    size_t count;
+    struct edition {
+        struct entry *entry;
+        struct amhs_tables *tables;
+        int64_t from_ms;
+    } items[EDITIONS_MAX + 1];
+};
+
+static int add_row(struct amhs_tables *tables, enum amhs_table table, const char *row,
+                   const struct conf_spot *spot)
+{
+    struct buf why;
+    int error;
+
+    buf_init(&why, CONF_ERROR_TEXT);
+    error = row ? amhs_tables_add(tables, table, slice_str(row), &why) : X4_ENOMEM;
+    if (error == X4_ESYNTAX && table == AMHS_OWN_USERS)
+        conf_error_add(spot, "%.*s", SLICE_ARG(buf_view(&why)));
+    else if (error == X4_ESYNTAX)
+        conf_error_add(spot, "%.*s, in the row %s", SLICE_ARG(buf_view(&why)), row);
+    buf_free(&why);
+    return error == X4_ESYNTAX ? X4_OK : error;
+}
+
+static int add_own_users(const struct directory *directory, struct amhs_tables *tables,
+                         struct conf_errors *errors)
+{
+    const struct slot *slot;
+    struct buf row;
+    int error = X4_OK;
+
+    buf_init(&row, CONF_FILE_MAX);
+    for (struct sorted_at at = sorted_first(&directory->objects, USERS);
+         !error && (slot = sorted_get(&directory->objects, at));
+         sorted_next(&directory->objects, &at, USERS)) {
+        const struct conf_spot spot = conf_spot_of(slot, NULL, errors);
+
+        buf_reset(&row);
+        buf_printf(&row, "%s;%s", conf_dn_leaf(slot->object.dn),
+                   conf_str(&slot->object, "or-address"));
+        error = add_row(tables, AMHS_OWN_USERS, buf_cstr(&row), &spot);
+    }
+    buf_free(&row);
+    return error;
+}
+
+static int add_published_rows(const struct slot *slot, struct amhs_tables *tables,
+                              struct conf_errors *errors)
+{
+    int error = X4_OK;
+
+    for (enum amhs_table table = AMHS_DOMAINS; table <= AMHS_USERS; table++) {
+        const struct conf_spot spot = conf_spot_of(slot, amhs_table_name(table), errors);
+        const json_t *rows = conf_value(&slot->object, amhs_table_name(table));
+
+        for (size_t i = 0; !error && i < json_array_size(rows); i++)
+            error = add_row(tables, table, json_string_value(json_array_get(rows, i)), &spot);
+    }
+    return error;
+}
+
+static bool has_place(const struct aftn_editions *all, const struct slot *slot, int64_t from_ms,
+                      struct conf_errors *errors)
+{
+    const struct conf_spot spot = conf_spot_of(slot, "from", errors);
+
+    for (size_t i = 1; i < all->count; i++) {
+        if (all->items[i].from_ms == from_ms)
+            conf_error_add(&spot, "%s holds from the same time", all->items[i].entry->dn);
+    }
+    if (all->count > EDITIONS_MAX)
+        conf_error_add(&spot, "there are more than %d editions; remove old ones", EDITIONS_MAX);
+    return errors->count == 0;
+}
+
+/* The slot is NULL for the first edition. */
+static int add_edition(struct directory *directory, const struct slot *slot,
+                       struct conf_errors *errors)
+{
+    struct aftn_editions *all = directory->aftn;
+    struct edition made = {NULL};
+    int error;
+
+    if (!slot || !conf_time(&slot->object, "from", false, &made.from_ms))
+        made.from_ms = INT64_MIN;
+    if (slot && !has_place(all, slot, made.from_ms, errors))
+        return X4_OK;
+    made.tables = amhs_tables_new();
+    if (!made.tables)
+        return X4_ENOMEM;
+    made.entry = slot ? conf_entry_ref(slot->entry) : NULL;
+    all->items[all->count++] = made;
+    error = add_own_users(directory, made.tables, errors);
+    if (!error && slot)
+        error = add_published_rows(slot, made.tables, errors);
+    amhs_tables_seal(made.tables);
+    return error;
+}
+
+int conf_index_aftn(const struct directory *before, struct directory *after,
+                    struct conf_errors *errors)
+{
+    const struct sorted *objects = &after->objects;
+    int error;
+
+    if (!sorted_get(objects, sorted_first(objects, EDITIONS | USERS)))
+        return X4_OK;
+    if (before->aftn && !(conf_changed_classes(before, after) & (EDITIONS | USERS))) {
+        after->aftn = before->aftn;
+        after->aftn->refs++;
+        return X4_OK;
+    }
+    after->aftn = calloc(1, sizeof(*after->aftn));
+    if (!after->aftn)
+        return X4_ENOMEM;
+    after->aftn->refs = 1;
+    error = add_edition(after, NULL, errors);
+    for (struct sorted_at at = sorted_first(objects, EDITIONS);
+         !error && !errors->count && sorted_get(objects, at); sorted_next(objects, &at, EDITIONS))
+        error = add_edition(after, sorted_get(objects, at), errors);
+    return error;
+}
+
+void conf_aftn_unref(struct aftn_editions *editions)
+{
+    if (!editions || --editions->refs > 0)
+        return;
+    for (size_t i = 0; i < editions->count; i++) {
+        amhs_tables_free(&editions->items[i].tables);
+        if (editions->items[i].entry)
+            conf_entry_unref(editions->items[i].entry);
+    }
+    free(editions);
+}
+
+struct conf_aftn_edition conf_aftn_edition(const struct directory *directory, int64_t at_ms)
+{
+    struct conf_aftn_edition found = {.from_ms = INT64_MIN, .until_ms = INT64_MAX};
+
+    for (size_t i = 0; directory->aftn && i < directory->aftn->count; i++) {
+        const struct edition *e = &directory->aftn->items[i];
+
+        if (e->from_ms > at_ms && e->from_ms < found.until_ms)
+            found.until_ms = e->from_ms;
+        if (e->from_ms > at_ms || e->from_ms < found.from_ms)
+            continue;
+        found.tables = e->tables;
+        found.object = e->entry ? &e->entry->slot.object : NULL;
+        found.from_ms = e->from_ms;
+    }
+    return found;
+}
+
+const struct amhs_tables *conf_aftn_tables_now(const struct directory *directory)
+{
+    return directory->aftn ? conf_aftn_edition(directory, clock_wall_ms()).tables : NULL;
+}
+
+/* ---- the gateway ----------------------------------------------------------------------------- */
+
+#define CAPITALS "ABCDEFGHIJKLMNOPQRSTUVWXYZ"
+
+bool conf_aftn_is_extended(const struct conf_object *gateway, const char *letters)
+{
+    const json_t *patterns = conf_value(gateway, "extended-recipients");
+
+    for (size_t i = 0; i < json_array_size(patterns); i++) {
+        const char *pattern = json_string_value(json_array_get(patterns, i));
+        size_t n = 0;
+
+        while (letters[n] && (pattern[n] == '*' ||
+                              ascii_lower((uint8_t)pattern[n]) == ascii_lower((uint8_t)letters[n])))
+            n++;
+        if (!pattern[n])
+            return true;
+    }
+    return false;
+}
+
+void conf_check_aftn_gateway(const struct slot *slot, struct conf_errors *errors)
+{
+    const struct conf_object *o = &slot->object;
+    struct conf_spot spot = conf_spot_of(slot, "aftn-address", errors);
+    char why[CONF_WHY];
+
+    if (strspn(conf_str(o, "aftn-address"), CAPITALS) != AMHS_LETTERS)
+        conf_error_add(&spot, "must be eight capital letters");
+    spot = conf_spot_of(slot, "control-position", errors);
+    if (!conf_is_oraddr(conf_str(o, "control-position"), why))
+        conf_error_add(&spot, "not an O/R address: %s", why);
+    spot = conf_spot_of(slot, "extended-recipients", errors);
+    for (size_t i = 0; i < conf_count(o, "extended-recipients"); i++) {
+        const char *pattern = conf_item(o, "extended-recipients", i);
+
+        if (strlen(pattern) > AMHS_LETTERS || pattern[strspn(pattern, CAPITALS "*")])
+            conf_error_add(&spot, "'%.64s' must be up to eight capital letters or *", pattern);
+    }
+}
