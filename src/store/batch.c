@@ -41,6 +41,7 @@ static int read_head(struct row_reading *r, struct store_row *row)
     row->head = slice_make(r->chunk, 0);
     rc = store_read_content(r->store, row->object.id, 0, r->chunk, LIMIT_CHUNK, &row->head.len);
     row->head_is_damaged = rc && rc != X4_ENOTFOUND;
+    row->head_is_unreadable = row->head_is_damaged && rc != X4_EDAMAGED;
     if (rc == X4_ENOTFOUND) /* it has been deleted since its row was read */
         *row = (struct store_row){.index = row->index, .error = rc};
     return rc;

@@ -51,7 +51,8 @@ struct store_row {
     struct store_delivery delivery;
     struct store_object object;
     struct slice head;
-    bool head_is_damaged; /* or, with past_errors, unreadable */
+    bool head_is_damaged;    /* or, with past_errors, unreadable */
+    bool head_is_unreadable; /* for another reason than damage, such as a failing device */
 };
 typedef bool store_row_fn(void *ctx, const struct store_row *row);
 /* Calls each() for every id. With a limit of octets it may stop early, but not before the first. */

@@ -6,7 +6,8 @@
 
 #include <stdlib.h>
 
-/* The event comes only when the transfer that has met the damage is over. */
+/* The event comes only when the transfer that has met the damage is over. Terminals
+ * may meet it at the same time, so each of them has as many reads again. */
 enum { READS_UNTOLD = 2 };
 
 void sim_damage_arm(struct sim_world *w, const struct sim_entry *e)
@@ -74,12 +75,15 @@ static void judge(struct sim_world *w, const struct sim_node *n)
 {
     struct sim_damage *d = &w->damage;
     const uint64_t reads = sim_disk_counts(n->disk)->damaged;
+    uint64_t readers = 1;
 
+    for (unsigned i = 0; i < w->terminals.count; i++)
+        readers += w->terminals.terminal[i].node == n->number;
     if (!n->running) {
         d->reads_before = reads;
         d->told = false;
     }
-    if (!d->told && reads - d->reads_before > READS_UNTOLD)
+    if (!d->told && reads - d->reads_before > READS_UNTOLD * readers)
         sim_violated(w, "damage-told", 0, "%s keeps reading a damaged content, without an event",
                      n->name);
 }

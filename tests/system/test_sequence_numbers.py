@@ -5,6 +5,8 @@ import shutil
 from harness import p7client as p7
 from harness.office import ADMITTED
 
+CONTENT_DAMAGED = 20101
+
 
 def statuses(terminal):
     return [(entry.number, entry[p7.STATUS].number()) for entry in terminal.list(p7.STATUS)]
@@ -38,3 +40,12 @@ def test_no_number_comes_again_after_a_restore(office, tmp_path):
     office.arrive('bob')
     old, new = office.p7('bob').numbers()
     assert old == 1 and 1_000_001 < new < 1_010_000
+
+
+def test_damage_is_told_as_soon_as_the_entry_is_numbered(office):
+    office.start().arrive('bob')
+    with office.stopped_store() as store:
+        store.execute('UPDATE objects SET content = ZEROBLOB(content_len)')
+    office.mta.start()
+    assert office.p7('bob').summarize().count == 1
+    assert 'its user cannot fetch it' in str(office.mta.wait_event(CONTENT_DAMAGED))

@@ -80,6 +80,7 @@ static int make_entries(struct numbering *n, struct store *reader)
         error = number_delivery(n, &objects, done);
         done += !n->is_used_up;
     }
+    n->task.damaged_object = objects.damaged_object;
     retrieval_objects_close(&objects);
     if (done < seen->count)
         seen->through = done ? seen->ids[done - 1] : seen->counter.last_delivery;

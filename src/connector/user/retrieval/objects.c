@@ -39,6 +39,8 @@ static bool keep_row(void *ctx, const struct store_row *row)
     kept->error = row->error == X4_EMISSING || row->error == X4_EIO ? X4_EDAMAGED : row->error;
     if (row->delivery.id && !slice_eq(row->delivery.mailbox, o->mailbox))
         kept->error = X4_ENOTFOUND;
+    if (row->error == X4_EDAMAGED || (row->head_is_damaged && !row->head_is_unreadable))
+        o->damaged_object = row->object.id;
     if (!row->head_is_damaged)
         kept->head = arena_dup(&o->row_arena, row->head);
     o->error = record_copy(&record_delivery, &o->row_arena, &row->delivery, &kept->delivery);

@@ -20,6 +20,7 @@ struct retrieval_objects {
     struct store_row *rows; /* those that were read last */
     size_t first, row_count;
     int error;
+    int64_t damaged_object; /* the last one that was found, or 0 */
     struct arena row_arena, entry_arena;
     size_t work; /* in octets that could have been copied in the same time */
 };

@@ -2,6 +2,8 @@
 /* The life of a task, and its ways to wait for the store (task.h). */
 #include "connector/user/retrieval/task.h"
 
+#include "mta/spool/damage.h"
+
 #include <stdlib.h>
 
 enum {
@@ -135,6 +137,9 @@ static void has_read(void *task, int result)
 
     gate->reading--;
     admit(gate, t->fetch.lane);
+    if (t->damaged_object && t->a->mta)
+        mta_damage_found(t->a->mta, t->damaged_object, "its user cannot fetch it");
+    t->damaged_object = 0;
     t->is_background =
         true; /* Most tasks need one read. Those that need more must not delay them. */
     retrieval_resume(t, result);

@@ -119,6 +119,7 @@ struct retrieval_task {
     uint64_t arrivals;
     retrieval_step *then;
     struct store_fetch fetch;
+    int64_t damaged_object; /* that the fetch has met, or 0 */
 };
 
 extern const struct retrieval_kind retrieval_summarize, retrieval_list, retrieval_fetch,

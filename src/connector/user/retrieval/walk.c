@@ -103,6 +103,7 @@ static int visit_portion(struct retrieval_task *t, struct store *reader, const s
         retrieval_entry_close(&entry);
         t->walk.passed = p->rows[i].number;
     }
+    t->damaged_object = objects.damaged_object;
     retrieval_objects_close(&objects);
     t->walk.index += p->asked;
     t->walk.is_done |= p->is_last && i == p->count;
