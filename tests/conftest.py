@@ -16,8 +16,10 @@ os.environ.pop('COLUMNS', None)  # x400ctl would break its sentences there
 
 from differential.asn1ct import oracle  # noqa: E402,F401
 from harness import capture, needs, sanitizers  # noqa: E402
+from harness.circuit import circuit  # noqa: E402,F401
 from harness.console import Console, trust  # noqa: E402
 from harness.crossing import crossing  # noqa: E402,F401
+from harness.form import Form  # noqa: E402
 from harness.mta import Mta, X400CTL, X400D, X400LOAD  # noqa: E402
 from harness.office import office  # noqa: E402,F401
 from harness.p1client import P1Client  # noqa: E402
@@ -84,6 +86,24 @@ def pytest_runtest_makereport(item, call):
     outcome = yield
     if call.when == 'call':
         item.failed = outcome.get_result().failed
+
+
+FIGURES = []  # which the full forms list at their end
+
+
+@pytest.fixture
+def form(request):
+    made = Form()
+    yield made
+    if made.full:
+        figures = made.figures.items()
+        FIGURES.extend(f'{request.node.name}: {figure.tell(values)}' for figure, values in figures)
+        assert not [figure.tell(values) for figure, values in figures if not figure.holds(values)]
+
+
+def pytest_terminal_summary(terminalreporter):
+    for line in FIGURES:
+        terminalreporter.line(line)
 
 
 @pytest.fixture

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: Apache-2.0
-"""Fixtures for clusters; the full forms end with a list of their figures."""
+"""Fixtures for clusters."""
 import contextlib
 import shutil
 
@@ -8,18 +8,6 @@ import pytest
 from harness import postgresql
 from harness.form import Form
 from harness.lab import Active, Passive
-
-FIGURES = []
-
-
-@pytest.fixture
-def form(request):
-    made = Form()
-    yield made
-    if made.full:
-        figures = made.figures.items()
-        FIGURES.extend(f'{request.node.name}: {figure.tell(values)}' for figure, values in figures)
-        assert not [figure.tell(values) for figure, values in figures if not figure.holds(values)]
 
 
 def has_database(item):
@@ -32,11 +20,6 @@ def pytest_collection_modifyitems(items):
     if Form.distance_ms:  # the others have no database, or take too long to run twice
         items[:] = [item for item in items if has_database(item)
                     and 'passive' not in item.name and item.path.name != 'test_patroni.py']
-
-
-def pytest_terminal_summary(terminalreporter):
-    for line in FIGURES:
-        terminalreporter.line(line)
 
 
 @pytest.fixture(scope='session')

@@ -29,6 +29,7 @@ def gateway_objects(here, gate, **attributes):
 
 class Gateway(Daemon):
     """Beside an Mta. node: keys of the node file, at least smtp; None removes one."""
+    program, started = X400GW, STARTED
 
     def __init__(self, place, directory, mta, node, prefix=()):
         super().__init__(place, directory, prefix)
@@ -48,13 +49,13 @@ class Gateway(Daemon):
         self.config.write_text(json.dumps(self.node, indent=1) + '\n')
 
     def start(self):
-        before = len(self.events(STARTED))
-        self.spawn(X400GW)
-        wait_for(lambda: self.check_running() or len(self.events(STARTED)) > before, 'the gateway starts')
+        before = len(self.events(self.started))
+        self.spawn(self.program)
+        wait_for(lambda: self.check_running() or self.events(self.started)[before:], 'the gateway starts')
         return self
 
     def run(self, *arguments):
         """Another x400gw with the same node file: (exit status, all that it prints)."""
-        done = subprocess.run([*self.prefix, X400GW, '-c', self.config, *arguments], text=True,
+        done = subprocess.run([*self.prefix, self.program, '-c', self.config, *arguments], text=True,
                               stdout=subprocess.PIPE, stderr=subprocess.STDOUT, timeout=60, check=False)
         return done.returncode, done.stdout

@@ -29,7 +29,10 @@ def seconds(element):
 def address(name):
     """An ORName as Place.user() writes it."""
     standard = name.child(0x30)
-    parts = {'G': standard.find(0xa5, 0x81), 'S': standard.find(0xa5, 0x80), 'O': standard.child(0x83),
+    further = {number(one.child(0x80)): one.child(0xa1)
+               for one in (name.child(0x31).members if name.child(0x31) else ())}
+    parts = {'CN': further.get(1), 'G': standard.find(0xa5, 0x81), 'S': standard.find(0xa5, 0x80),
+             'OU1': standard.find(0xa6, 0x13), 'O': standard.child(0x83),
              'PRMD': standard.child(0xa2), 'ADMD': standard.child(0x62), 'C': standard.child(0x61)}
     return '/' + ''.join(f'{key}={text(value)}/' for key, value in parts.items() if value)
 

@@ -1,0 +1,148 @@
+# SPDX-License-Identifier: Apache-2.0
+"""A communication centre under test, with the names of tests/interop/aftn:
+
+    AFTN centre (BA..., BC...) -- x400aftn G1 -- x400d (IU...) -- three testers (AA..., AB..., AC...)"""
+import contextlib
+import pathlib
+
+import pytest
+from upgrade.clock import Calendar
+
+from . import aftn
+from .amhs import AtsTester, Land, address, outward
+from .api import Api
+from .gateway import Gateway
+from .mta import BUILD, wait_for
+from .site import Place, connector, site
+from .steps import Tap
+
+TABLES = pathlib.Path(__file__).resolve().parents[2] / 'interop/aftn/tables'
+AFTNLANDS = [f'C=XX; A=ICAO; P=AFTNLAND-{n}' for n in (1, 2, 3)]
+
+
+class AftnGateway(Gateway):
+    program, started = BUILD / 'src/prog/x400aftn/x400aftn', 20540
+
+
+def channel_keys(centre):
+    """What the gateway's node file must say to reach that centre."""
+    keys = {'circuit-in': centre.our_letters, 'circuit-out': centre.their_letters, 'digits': centre.digits,
+            'centre-address': aftn.CENTRE, 'format': 'ita-2' if centre.form == aftn.ITA2 else 'ia-5'}
+    if isinstance(centre, aftn.FileCentre):
+        return {**keys, 'files-in': str(centre.to_gateway), 'files-out': str(centre.from_gateway)}
+    return {**keys, 'ack': centre.ack, 'listen' if centre.calls else 'call': '{}:{}'.format(*centre.address)}
+
+
+class Circuit(contextlib.ExitStack):
+    """x400d has the mailboxes "control" and IUTAMHAA. here is its place; the others get addresses of their
+    own, unless one is given for all."""
+
+    def __init__(self, directory, here, **where):
+        super().__init__()
+        self.directory, self.here, self.where = directory, here, where
+        self.testers = [AtsTester(Land(f'amhsland-{n}', **where), here) for n in (1, 2, 3)]
+        self.tester = self.testers[0]
+        for tester in self.testers:
+            self.callback(tester.server.close)
+        # No test must meet midnight or a channel check by chance, so it is a minute past an hour.
+        self.calendar = Calendar(directory / 'calendar')
+        self.calendar.advance(60 - self.calendar.now() % 3600 + 3600 * (self.calendar.now() % 86400 < 3600))
+        self.mta = self.gateway = self.centre = self.to_mta = self.to_gateway = None
+        self.gate = Place('G1', **where)
+
+    def site(self, **options):
+        here = self.here
+        objects = site(here, [tester.place for tester in self.testers], ['control'], **options,
+                       **{'max-associations': 1})['objects']
+        objects[here.base] = {'gdi': {'country': 'XX', 'admd': 'ICAO', 'prmd': here.prmd}}
+        objects[here.mailbox('IUTAMHAA')] = {'addresses': [address('IUTAMHAA')]}
+        objects[f'{here.base}/cn=Configuration/cn=AFTN Tables/cn=first'] = {
+            name: (TABLES / f'{file}.csv').read_text().splitlines() for name, file in (
+                ('domains', 'AmhsMdRegister'), ('locations', 'AmhsCaasTables'), ('users', 'UserAddresses'))}
+        return {'objects': objects | self.objects_of(self.gate, aftn.GATEWAY, AFTNLANDS)}
+
+    def dn(self, gate):
+        return f'{self.here.base}/cn=Configuration/cn=AFTN Gateways/cn={gate.name}'
+
+    def objects_of(self, gate, letters, spaces):
+        return {self.dn(gate): {'aftn-address': letters, 'control-position': self.here.user('control')},
+                self.here.connector(gate): connector(self.here, gate, **{
+                    'address-spaces': spaces, 'max-associations': 1, 'max-transfer-retries': 1000})}
+
+    def attach(self, gate, kind, node, **options):
+        """A centre, and its gateway, which does not run yet. kind is "plain", "ack" or "files"."""
+        centre = (aftn.FileCentre(self.directory / f'{gate.name}-files', **options) if kind == 'files' else
+                  aftn.TcpCentre(kind == 'ack', **options))
+        self.callback(centre.close)
+        node = {'lmtp': None, 'gateway': self.dn(gate), 'check-interval': 0, **channel_keys(centre), **node}
+        gateway = AftnGateway(gate, self.directory / gate.name, self.mta, node, self.calendar.prefix)
+        self.callback(gateway.kill)
+        return centre, gateway
+
+    def tap(self):
+        """P1 goes through to_mta and to_gateway. Gives the keys for the gateway's node file."""
+        gate, listener = self.gate, Place(self.gate.name, port=self.gate.port)
+        self.to_mta = self.enter_context(contextlib.closing(Tap(gate, self.here, (listener.address, 0))))
+        self.to_gateway = self.enter_context(contextlib.closing(
+            Tap(listener, listener, (gate.address, gate.port))))
+        return {'mta': str(self.to_mta), 'p1-listen': f'{listener.address}:{gate.port}'}
+
+    def wait_connected(self):
+        wait_for(lambda: getattr(self.centre, 'connection', True), 'the channel is up')
+
+    def nothing_more(self):
+        """A last message in each direction would come behind anything that is still on its way."""
+        self.centre.send(aftn.Message('LAST', 'KK'))
+        assert self.tester.messages() == [aftn.Message('LAST', 'KK')]
+        self.tester.file(outward('LAST', 'KK', filed='010101'))
+        assert self.centre.texts() == ['LAST']
+        self.mta.wait_idle()
+        assert not self.centre.received and not any(tester.received for tester in self.testers)
+
+    def ask(self, path, **parameters):
+        def answer():
+            got = Api(self.mta).exchange('GET', path, None, {}, parameters)
+            return got.status == 200 and got
+        return wait_for(answer, f'{path} is answered').body
+
+    def cases(self):
+        return self.ask('/v1/aftn/cases')['rows']
+
+    def journal(self, words):
+        return self.ask('/v1/aftn/journal', filter=words)['rows']
+
+    @contextlib.contextmanager
+    def new_case(self, words=''):
+        before = {case['case'] for case in self.cases()}
+        yield
+        wait_for(lambda: any(words in str(case) for case in self.cases() if case['case'] not in before),
+                 f'a new case that says "{words}"')
+
+    def wait_attention(self, rule):
+        wait_for(lambda: f"'{rule}'" in str(self.ask('/v1/attention')), f'{rule} needs attention')
+
+
+@pytest.fixture
+def circuit(world):
+    """Starts all. node: further keys of the gateway's node file; second: the address spaces of a gateway G2,
+    which is then x.second with x.second_centre; options: those of the centre."""
+    def start(kind='ack', node=(), tapped=False, second=None, **options):
+        ours, other = x.site(), Place('G2')
+        if second:
+            ours['objects'] |= x.objects_of(other, 'IUTAYFYH', second)
+        x.mta = world.mta(x.here, ours, prefix=x.calendar.prefix, debug=False).start()
+        x.centre, x.gateway = x.attach(x.gate, kind, dict(node) | (x.tap() if tapped else {}), **options)
+        world.mtas.insert(0, x.gateway)
+        x.gateway.start()
+        if second:
+            x.second_centre, x.second = x.attach(other, kind, dict(node), letters=('CIA', 'ICA'))
+            world.mtas.insert(0, x.second)
+            x.second.start()
+        x.wait_connected()
+        return x
+
+    with Circuit(world.directory, Land('iutland')) as x:
+        yield start
+        for daemon in world.mtas:
+            daemon.stop()
+        assert not (x.centre and x.centre.faults), x.centre.faults

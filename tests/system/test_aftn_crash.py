@@ -1,0 +1,24 @@
+# SPDX-License-Identifier: Apache-2.0
+"""x400aftn or x400d is killed at each step at which one of them becomes responsible for a message."""
+import math
+
+import pytest
+
+from harness import circuit_kills
+
+pytestmark = [pytest.mark.unrecorded('transfers are cut off'), pytest.mark.needs('minutes')]
+
+
+@pytest.mark.parametrize('who, kind', [('gateway', 'ack'), ('gateway', 'plain'), ('gateway', 'files'),
+                                       ('mta', 'ack')])
+def test_nothing_is_lost_and_only_what_was_being_written_comes_twice(circuit, form, who, kind):
+    x = circuit(kind, tapped=True)
+    victim, steps, twice = getattr(x, who), circuit_kills.steps(kind), 0
+    for step in steps:
+        count = form.pick(2, math.ceil(1000 / len(steps)))
+        doubles = circuit_kills.Round(x, count).run(step, victim.kill, victim.start)
+        was_writing = who == 'gateway' and step.place == 'centre' and not step.is_inward
+        assert doubles <= was_writing, step
+        twice += doubles
+    x.nothing_more()
+    form.figure(f'messages that the centre got twice after {len(steps)} kills', twice)
