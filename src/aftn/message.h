@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The message of the AFTN, the teleprinter network of air navigation (ICAO Annex 10 Volume II, whose
- * clauses are cited as A4.4.15). This folder has no I/O and knows nothing of X.400.
+/* The message of the AFTN, the teleprinter network of air navigation (ICAO Annex 10 Volume II,
+ * whose clauses are cited as A4.4.15). This folder has no I/O and knows nothing of X.400.
  *
  * Read this file first. framer.h finds messages in a stream, text.h makes a text fit for the line,
  * service.h reads and writes the texts with which stations speak about messages, and procedure.h is
@@ -54,10 +54,10 @@ struct aftn_message {
 /* What the reader has found. Of a faulty message the parts before the fault are filled in. */
 enum aftn_form {
     AFTN_WHOLE,
-    AFTN_CHECK,     /* a channel check, which has only an identification and a text */
-    AFTN_LINE_TEST, /* QJH */
+    AFTN_CHECK,           /* a channel check, which has only an identification and a text */
+    AFTN_LINE_TEST,       /* QJH */
     AFTN_ACKNOWLEDGEMENT, /* of the link: SOH ACK, the identification of our message, ETX */
-    AFTN_CANCELLED, /* It ends with QTA QTA. */
+    AFTN_CANCELLED,       /* It ends with QTA QTA. */
     AFTN_INCOMPLETE,
     AFTN_BAD_ADDRESS,
     AFTN_BAD_ORIGIN,
@@ -71,7 +71,8 @@ int aftn_read(struct slice octets, struct arena *arena, struct aftn_message *out
 
 /* Appends the message, with the priority alarm if it is SS. Without an identification it has no
  * heading line, and without a priority it is a channel check. The text must have passed
- * aftn_text_fit(). A message that aftn_read() would not give back fails the buffer with X4_EINVAL. */
+ * aftn_text_fit(). A message that aftn_read() would not give back fails the buffer with X4_EINVAL.
+ */
 void aftn_write(const struct aftn_message *m, enum aftn_format format, struct buf *out);
 void aftn_write_acknowledgement(struct aftn_id id, struct buf *out);
 

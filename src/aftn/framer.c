@@ -1,0 +1,61 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* Finds the start and end signals of AFTN messages in a stream; framer.h has the rules. */
+#include "aftn/framer.h"
+
+#define ZCZC    UINT64_C(0x5a435a43)
+#define LF_NNNN UINT64_C(0x0a4e4e4e4e)
+
+static bool ends_with(uint64_t recent, uint64_t signal, unsigned len)
+{
+    return (recent & ((UINT64_C(1) << 8 * len) - 1)) == signal;
+}
+
+struct slice aftn_framer_end(struct aftn_framer *f)
+{
+    const bool has_begun = f->state != AFTN_OUTSIDE;
+
+    f->state = AFTN_OUTSIDE;
+    return has_begun ? slice_make(f->frame, f->len) : SLICE_NONE;
+}
+
+static void begin(struct aftn_framer *f, bool is_ia5)
+{
+    const struct slice passed = is_ia5 ? SLICE_LIT("") : SLICE_LIT("ZCZ");
+
+    f->state = is_ia5 ? AFTN_IN_IA5 : AFTN_IN_ITA2;
+    memcpy(f->frame, passed.p, passed.len);
+    f->len = passed.len;
+    f->recent = 0;
+}
+
+struct slice aftn_framer_take(struct aftn_framer *f, struct slice *input)
+{
+    const struct slice in = *input;
+
+    for (size_t i = 0; i < in.len; i++) {
+        const uint8_t c = aftn_character(in.p[i]);
+        const uint64_t recent = c ? f->recent << 8 | c : f->recent;
+        const bool starts = c == AFTN_SOH || (c == 'C' && ends_with(recent, ZCZC, 4) &&
+                                              (f->state != AFTN_IN_IA5 || f->format == AFTN_ITA2));
+
+        if (starts && f->state != AFTN_OUTSIDE) { /* The next call finds this start again. */
+            *input = slice_from(in, i);
+            return aftn_framer_end(f);
+        }
+        f->recent = recent;
+        if (starts)
+            begin(f, c == AFTN_SOH);
+        if (f->state == AFTN_OUTSIDE) {
+            f->dropped += c > ' ' && c != 'Z' && c != 'C';
+            continue;
+        }
+        f->frame[f->len++] = in.p[i];
+        if (f->len == sizeof(f->frame) ||
+            (f->state == AFTN_IN_IA5 ? c == AFTN_ETX : ends_with(recent, LF_NNNN, 5))) {
+            *input = slice_from(in, i + 1);
+            return aftn_framer_end(f);
+        }
+    }
+    *input = slice_from(in, in.len);
+    return SLICE_NONE;
+}

@@ -1,0 +1,29 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* Cuts the stream of a line into frames for aftn_read(). A frame runs from a start signal to the
+ * end signal of its format. The next start cuts it short, and so does the length AFTN_OCTETS, so a
+ * lost end never takes the next message with it. */
+#pragma once
+
+#include "aftn/message.h"
+
+/* The owner sets format, and leaves the rest zero. */
+struct aftn_framer {
+    enum aftn_format format; /* On an IA-5 line, ZCZC within an IA-5 message is only text. */
+    int64_t dropped;         /* printing characters outside of frames, but for those of ZCZC */
+    enum { AFTN_OUTSIDE, AFTN_IN_IA5, AFTN_IN_ITA2 } state;
+    uint64_t recent; /* the last characters, the newest lowest */
+    size_t len;
+    uint8_t frame[AFTN_OCTETS];
+};
+
+/* Takes octets from *input up to the end of the next frame, and returns that frame as it was
+ * received. It is valid until the next call, and absent if the input has run out. */
+struct slice aftn_framer_take(struct aftn_framer *f, struct slice *input);
+/* The line has ended. Returns the frame that had begun, if there is one. */
+struct slice aftn_framer_end(struct aftn_framer *f);
+
+/* The character in an octet, without its parity bit; 0 for the fillers NUL and DEL. */
+static inline uint8_t aftn_character(uint8_t octet)
+{
+    return (octet & 0x7f) == 0x7f ? 0 : octet & 0x7f;
+}

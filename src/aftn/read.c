@@ -1,0 +1,174 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* Reads an AFTN message (A4.4.15, and A4.4.2 to 4.4.6 for ITA-2). It forgives what lines and
+ * stations do to blanks and line ends, but changes nothing in the text or the optional data, over
+ * which the computers of air traffic control compute checksums. */
+#include "aftn/framer.h"
+
+#include "base/scan.h"
+
+enum { PAGE_FEED = 7 };
+
+static struct slice characters_of(struct slice octets, struct arena *arena)
+{
+    uint8_t *characters = arena_alloc(arena, octets.len);
+    size_t len = 0;
+
+    for (size_t i = 0; characters && i < octets.len; i++) {
+        characters[len] = aftn_character(octets.p[i]);
+        len += characters[len] != 0;
+    }
+    return slice_make(characters, len);
+}
+
+static bool drop_end(struct slice *s, const char *end)
+{
+    const size_t len = strlen(end);
+
+    if (s->len < len || !slice_eq(slice_from(*s, s->len - len), slice_str(end)))
+        return false;
+    s->len -= len;
+    return true;
+}
+
+/* Leaves what lies between the start signal and the ending, and says whether there is an ending. */
+static bool unwrap(struct slice *s)
+{
+    struct slice after_soh = *s;
+
+    slice_take_until(&after_soh, AFTN_SOH);
+    if (after_soh.p) {
+        *s = slice_take_until(&after_soh, AFTN_ETX);
+        drop_end(s, "\v");
+        return slice_present(after_soh);
+    }
+    while (s->len && !scan_skip(s, "ZCZC"))
+        *s = slice_from(*s, 1);
+    if (!drop_end(s, "\nNNNN"))
+        return false;
+    s->len++;
+    for (int i = 0; i < PAGE_FEED && drop_end(s, "\n\n"); i++)
+        s->len++;
+    return true;
+}
+
+/* Takes the next line that is not empty. STX ends the lines, and stays in *rest. */
+static struct slice take_line(struct slice *rest)
+{
+    const struct slice from = slice_from(*rest, scan_span(*rest, " \r\n"));
+    size_t len = 0;
+
+    while (len < from.len && from.p[len] != '\n' && from.p[len] != AFTN_STX)
+        len++;
+    *rest = slice_from(from, len);
+    scan_skip(rest, "\n");
+    return slice_trim(slice_sub(from, 0, len), " \r");
+}
+
+static struct slice text_of(struct slice rest)
+{
+    struct slice after_blanks = slice_from(rest, scan_span(rest, " \r\n"));
+
+    if (scan_skip(&after_blanks, "\2"))
+        rest = after_blanks;
+    if (!drop_end(&rest, "\r\r\n") && !drop_end(&rest, "\r\n"))
+        drop_end(&rest, "\n");
+    return rest;
+}
+
+/* A heading that is garbled is passed over. One that breaks off may lack a digit. */
+static void read_heading(struct slice *rest, struct aftn_message *m)
+{
+    struct slice after = *rest, line = take_line(&after);
+    const struct slice word = aftn_take_word(&line);
+
+    if (aftn_is_priority(word))
+        return;
+    if (after.len || line.len || scan_has_any(*rest, "\r\n"))
+        aftn_id_parse(word, &m->id);
+    *rest = after;
+}
+
+/* Returns AFTN_WHOLE, AFTN_BAD_ADDRESS or X4_ENOMEM. */
+static int read_address(struct slice *rest, struct arena *arena, struct aftn_message *m)
+{
+    struct slice words = *rest, priority, *addressees;
+    size_t count = 0;
+
+    m->first_address_line = take_line(rest);
+    for (struct slice after = *rest, line;
+         (line = take_line(&after)).len && !ascii_is_digit(line.p[0]);)
+        *rest = after;
+    words.len -= rest->len;
+    priority = aftn_take_word(&words);
+    if (!aftn_is_priority(priority))
+        return AFTN_BAD_ADDRESS;
+    m->priority = priority;
+    for (struct slice counted = words; aftn_take_word(&counted).len;)
+        count++;
+    if (count == 0 || count > AFTN_ADDRESSEES_READ)
+        return AFTN_BAD_ADDRESS;
+    m->addressees = addressees = arena_array(arena, count, sizeof(*addressees));
+    if (!addressees)
+        return X4_ENOMEM;
+    while (m->addressee_count < count)
+        addressees[m->addressee_count++] = aftn_take_word(&words);
+    return AFTN_WHOLE;
+}
+
+static bool read_origin(struct slice line, struct aftn_message *m)
+{
+    const struct slice time = aftn_take_word(&line);
+    const struct slice originator = slice_trim(aftn_take_word(&line), "\a");
+
+    if (!aftn_is_filing_time(time) || !aftn_is_address(originator))
+        return false;
+    m->filing_time = time;
+    m->originator = originator;
+    m->optional_data = slice_trim(line, " \a");
+    return true;
+}
+
+static int read_parts(struct slice rest, struct arena *arena, struct aftn_message *m)
+{
+    struct slice bare;
+    int form;
+
+    read_heading(&rest, m);
+    bare = slice_trim(rest, " \r\n\2");
+    if (slice_eq(bare, SLICE_LIT("CH")) || slice_has_prefix(bare, "CH LR")) {
+        m->text = bare;
+        return AFTN_CHECK;
+    }
+    if (slice_has_prefix(bare, "QJH"))
+        return AFTN_LINE_TEST;
+    form = read_address(&rest, arena, m);
+    if (form == AFTN_WHOLE && !read_origin(take_line(&rest), m))
+        form = AFTN_BAD_ORIGIN;
+    if (form == AFTN_WHOLE)
+        m->text = text_of(rest);
+    return form >= 0 && drop_end(&bare, "QTA QTA") ? AFTN_CANCELLED : form;
+}
+
+int aftn_read(struct slice octets, struct arena *arena, struct aftn_message *out)
+{
+    struct slice inside = characters_of(octets, arena);
+    bool has_end;
+    int form;
+
+    *out = (struct aftn_message){.addressee_count = 0};
+    if (!inside.p)
+        return X4_ENOMEM;
+    has_end = unwrap(&inside);
+    if (scan_skip(&inside, "\6"))
+        return has_end && aftn_id_parse(aftn_take_word(&inside), &out->id) ? AFTN_ACKNOWLEDGEMENT
+                                                                           : AFTN_NOISE;
+    if (has_end && slice_has_prefix(slice_trim(inside, " "), "QJH "))
+        return AFTN_LINE_TEST;
+    form = read_parts(inside, arena, out);
+    if (form < 0)
+        return form;
+    if (!out->id.digits && !out->originator.len &&
+        !(out->addressee_count && aftn_is_address(out->addressees[0])))
+        return AFTN_NOISE;
+    return has_end ? form : AFTN_INCOMPLETE;
+}

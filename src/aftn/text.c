@@ -1,0 +1,163 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* Replaces what an AFTN text must not contain, folds its lines, and splits it into parts. */
+#include "aftn/text.h"
+
+#include "base/scan.h"
+
+enum { PARTS = 99, SIGNAL = 4 };
+
+/* ---- characters and lines -------------------------------------------------------------------- */
+
+/* The last two are the first two in figure shift. */
+static bool begins_with_signal(struct slice s)
+{
+    return slice_has_prefix(s, "ZCZC") || slice_has_prefix(s, "NNNN") ||
+           slice_has_prefix(s, "+:+:") || slice_has_prefix(s, ",,,,");
+}
+
+/* The signs of A4.1.2 happen to be those of ASN.1's PrintableString. */
+static bool is_allowed(uint8_t c, bool full_ia5)
+{
+    return full_ia5 ? (c >= ' ' && c <= '~') || c == '\t' : ascii_is_printablestring(c);
+}
+
+static unsigned fit_characters(struct slice text, bool full_ia5, bool has_lines, struct buf *out)
+{
+    uint8_t *to = text.len ? buf_grow(out, text.len) : NULL;
+    unsigned loss = 0;
+
+    for (size_t i = 0; to && i < text.len; i++) {
+        const uint8_t c = to[i] = text.p[i];
+
+        if (c == '\r' || c == '\n' ? !has_lines : !is_allowed(c, full_ia5)) {
+            to[i] = '?';
+            loss |= AFTN_LOSS_SIGN;
+        } else if (!full_ia5 && c >= 'a' && c <= 'z') {
+            to[i] = (uint8_t)(c - 'a' + 'A');
+            loss |= AFTN_LOSS_LETTER;
+        }
+    }
+    for (size_t i = 0; to && i + SIGNAL <= text.len; i++) {
+        if (to[i] == to[i + 2] && begins_with_signal(slice_make(to + i, SIGNAL))) {
+            memset(to + i, '?', SIGNAL);
+            loss |= AFTN_LOSS_SIGN;
+        }
+    }
+    return loss;
+}
+
+/* Appends a line without its LF, and says whether it had to be folded. */
+static bool fold(struct slice line, size_t line_max, struct buf *out)
+{
+    size_t returns = 0;
+    bool folded = false;
+
+    while (returns < 2 && returns < line.len && line.p[line.len - returns - 1] == '\r')
+        returns++;
+    for (; line.len - returns > line_max; folded = true) {
+        size_t blank = line_max;
+
+        while (blank > 0 && line.p[blank] != ' ')
+            blank--;
+        buf_slice(out, slice_sub(line, 0, blank ? blank : line_max));
+        buf_text(out, "\r\n");
+        line = slice_from(line, blank ? blank + 1 : line_max);
+    }
+    buf_slice(out, line);
+    return folded;
+}
+
+/* A text that ends with QTA QTA would be thrown away by the centre as cancelled. */
+static unsigned defuse_cancellation(struct buf *text)
+{
+    const struct slice mark = SLICE_LIT("QTA QTA");
+    size_t end = text->len;
+
+    while (end && scan_has_only(slice_sub(buf_view(text), end - 1, 1), " \r\n"))
+        end--;
+    if (end < mark.len || !slice_starts_with(slice_from(buf_view(text), end - mark.len), mark))
+        return 0;
+    text->p[end - sizeof("QTA")] = '?';
+    return AFTN_LOSS_SIGN;
+}
+
+unsigned aftn_text_fit(struct slice text, const struct aftn_text_rules *rules, struct buf *out)
+{
+    struct buf fitted;
+    unsigned loss;
+
+    buf_init(&fitted, text.len + BUF_MIN);
+    loss = fit_characters(text, rules->full_ia5, true, &fitted);
+    loss |= defuse_cancellation(&fitted);
+    buf_fail(out, fitted.error);
+    for (struct slice rest = buf_view(&fitted); rest.p;) {
+        if (fold(slice_take_until(&rest, '\n'), rules->line_max ? rules->line_max : AFTN_LINE, out))
+            loss |= AFTN_LOSS_LINE;
+        if (rest.p)
+            buf_u8(out, '\n');
+    }
+    buf_free(&fitted);
+    return loss;
+}
+
+unsigned aftn_optional_data_fit(struct slice data, const struct aftn_text_rules *rules,
+                                struct buf *out)
+{
+    return fit_characters(data, rules->full_ia5, false, out);
+}
+
+/* ---- parts ----------------------------------------------------------------------------------- */
+
+/* Returns the number of parts, or an error. The mark that closes a part counts as text. */
+static int cut(struct slice text, size_t text_max, struct arena *arena, struct slice texts[PARTS])
+{
+    const size_t room = text_max - strlen("// END PART 01 //");
+    const size_t last_room = text_max - strlen("\r\n// END PART 02/02 //");
+
+    texts[0] = text;
+    if (text.len <= text_max)
+        return 1;
+    for (int n = 1; n <= PARTS; n++) {
+        size_t len = room < text.len ? room : text.len - 1;
+
+        if (text.len <= last_room) {
+            texts[n - 1] = slice_str(
+                arena_printf(arena, "%.*s\r\n// END PART %02d/%02d //", SLICE_ARG(text), n, n));
+            return texts[n - 1].p ? n : X4_ENOMEM;
+        }
+        while (len && text.p[len - 1] != '\n')
+            len--;
+        texts[n - 1] = slice_str(
+            arena_printf(arena, "%.*s// END PART %02d //", SLICE_ARG(slice_sub(text, 0, len)), n));
+        if (!texts[n - 1].p)
+            return X4_ENOMEM;
+        text = slice_from(text, len);
+    }
+    return X4_ELIMIT;
+}
+
+int aftn_split(const struct aftn_message *whole, const struct aftn_text_rules *rules,
+               struct arena *arena, struct aftn_message **parts)
+{
+    const size_t groups = (whole->addressee_count + AFTN_ADDRESSEES - 1) / AFTN_ADDRESSEES;
+    struct slice texts[PARTS];
+    const int count = cut(whole->text, rules->text_max ? rules->text_max : AFTN_TEXT, arena, texts);
+    struct aftn_message *part;
+
+    if (count < 0)
+        return count;
+    part = *parts = arena_array(arena, groups * (size_t)count, sizeof(*part));
+    if (!part)
+        return X4_ENOMEM;
+    for (size_t first = 0; first < whole->addressee_count; first += AFTN_ADDRESSEES) {
+        const size_t left = whole->addressee_count - first;
+
+        for (int i = 0; i < count; i++, part++) {
+            *part = *whole;
+            part->addressees += first;
+            part->addressee_count = left < AFTN_ADDRESSEES ? left : AFTN_ADDRESSEES;
+            part->text = texts[i];
+        }
+    }
+    return (int)groups * count;
+}

@@ -1,0 +1,84 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* Writes an AFTN message in either format. */
+#include "aftn/message.h"
+
+#include "base/scan.h"
+
+static const struct signals {
+    const char *start, *before_id, *after_id, *alignment, *before_text, *page_feed, *end;
+} formats[] = {
+    [AFTN_IA5] = {"\1", "", "", "\r\n", "\2", "\v", "\3"},
+    [AFTN_ITA2] = {"ZCZC", " ", "     ", "\r\r\n", "", "\n\n\n\n\n\n\n", "NNNN"},
+};
+
+static bool has_valid_head(const struct aftn_message *m)
+{
+    for (size_t i = 0; i < m->addressee_count; i++) {
+        if (!aftn_is_address(m->addressees[i]))
+            return false;
+    }
+    return m->addressee_count && aftn_is_priority(m->priority) &&
+           aftn_is_filing_time(m->filing_time) && aftn_is_address(m->originator) &&
+           !scan_has_any(m->optional_data, "\r\n\2");
+}
+
+static void write_head(const struct aftn_message *m, const char *alignment, struct buf *out)
+{
+    if (!has_valid_head(m))
+        buf_fail(out, X4_EINVAL);
+    buf_slice(out, m->priority);
+    for (size_t i = 0; i < m->addressee_count; i++) {
+        buf_text(out, i && i % AFTN_ADDRESSEES_IN_LINE == 0 ? alignment : " ");
+        buf_slice(out, m->addressees[i]);
+    }
+    buf_text(out, alignment);
+    buf_slice(out, m->filing_time);
+    buf_u8(out, ' ');
+    buf_slice(out, m->originator);
+    if (aftn_is_distress(m))
+        buf_text(out, "\a\a\a\a\a");
+    if (m->optional_data.len)
+        buf_u8(out, ' ');
+    buf_slice(out, m->optional_data);
+    buf_text(out, alignment);
+}
+
+/* Would a receiver find the start or the end of a message in it? */
+static bool has_signal(struct slice inside, enum aftn_format format)
+{
+    return scan_has_any(inside, "\1\3") ||
+           (format == AFTN_ITA2 &&
+            (slice_find(inside, SLICE_LIT("ZCZC")) || slice_find(inside, SLICE_LIT("\nNNNN"))));
+}
+
+void aftn_write(const struct aftn_message *m, enum aftn_format format, struct buf *out)
+{
+    const struct signals *s = &formats[format];
+    const bool ends_with_cr = m->text.len && m->text.p[m->text.len - 1] == '\r';
+    char id[AFTN_ID_TEXT];
+    size_t inside;
+
+    buf_text(out, s->start);
+    inside = out->len;
+    if (m->id.digits)
+        buf_printf(out, "%s%s%s", s->before_id, aftn_id_print(m->id, id), s->after_id);
+    buf_text(out, s->alignment);
+    if (m->priority.len)
+        write_head(m, s->alignment, out);
+    buf_text(out, s->before_text);
+    buf_slice(out, m->text);
+    /* The text's own CR must not be taken for the first of CR CR LF. */
+    buf_text(out, ends_with_cr ? "\r\r\n" : s->alignment);
+    if (has_signal(slice_from(buf_view(out), inside), format))
+        buf_fail(out, X4_EINVAL);
+    if (m->priority.len)
+        buf_text(out, s->page_feed);
+    buf_text(out, s->end);
+}
+
+void aftn_write_acknowledgement(struct aftn_id id, struct buf *out)
+{
+    char text[AFTN_ID_TEXT];
+
+    buf_printf(out, "%c%c%s%c", AFTN_SOH, AFTN_ACK, aftn_id_print(id, text), AFTN_ETX);
+}

@@ -1,0 +1,84 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* The gateway's one channel to its AFTN centre. It carries out aftn/procedure.h with the journal
+ * and a medium, which is a TCP connection (tcp.c) or two folders (files.c). It knows nothing of
+ * X.400: messages that arrive go to a struct channel_user.
+ *
+ * One thread reads (receive.c), and one sends what the channel owes to the line. That one and the
+ * threads of the MTA's associations take turns at sending (send.c). Any thread may call these
+ * functions. */
+#pragma once
+
+#include "aftn/text.h"
+#include "prog/x400aftn/journal/journal.h"
+
+struct channel;
+
+enum channel_trouble {
+    CHANNEL_UNREADABLE,     /* an incomplete or unreadable message */
+    CHANNEL_FOR_OPERATOR,   /* a service message that only a person can deal with */
+    CHANNEL_NOT_IN_JOURNAL, /* A repetition was asked for, and cannot be made. */
+    CHANNEL_SILENCE,        /* A channel check is missing. */
+    CHANNEL_MTA_AWAY,
+};
+
+struct channel_user {
+    /* Gives the gateway's own AFTN address. While it returns false, the centre is held back. */
+    bool (*address)(const struct gateway *g, char out[AFTN_ADDRESS + 1]);
+    /* These two are called within a transaction of the journal. The first fills in the rest of the
+     * entry, from the arena. The entry of a trouble may be NULL. */
+    int (*convert)(const struct gateway *g, const struct aftn_message *m,
+                   struct journal_entry *entry, struct arena *arena);
+    int (*trouble)(const struct gateway *g, enum channel_trouble trouble,
+                   const struct journal_entry *entry, const char *words);
+};
+
+/* Checks the keys of the node file against each other. */
+int channel_check_keys(const struct gateway *g, struct why *why);
+struct aftn_agreement channel_agreement(const struct gateway *g);
+struct aftn_text_rules channel_text_rules(const struct gateway *g);
+
+int channel_open(const struct gateway *g, struct journal *journal, const struct channel_user *user,
+                 struct channel **out, struct why *why);
+void channel_close(struct channel **channel);
+/* The two threads, which run until g->stop becomes readable. */
+void channel_keep_receiving(struct channel *c);
+void channel_keep_sending(struct channel *c);
+/* Takes over a call at the key "listen". If it is the centre's, it replaces the present one. */
+void channel_take_call(struct channel *c, int fd);
+/* Says that the MTA has taken an APDU, so that there may be room for the next message. */
+void channel_note_payment(struct channel *c);
+
+/* ---- messages from the MTA ------------------------------------------------------------------- */
+
+/* Waits until the caller alone may send. After X4_OK channel_end_turn() must follow. */
+int channel_take_turn(struct channel *c, struct why *why);
+void channel_end_turn(struct channel *c);
+/* How many messages the centre has taken of the APDU with this digest, or an error. */
+int64_t channel_parts_taken(struct channel *c, struct slice apdu);
+/* Within a turn and a transaction: numbers the next message of that APDU, and journals it. */
+int channel_prepare(struct channel *c, struct journal_entry entry, struct slice apdu);
+/* After that transaction: flushes it, and returns X4_OK when the centre has taken the message. */
+int channel_transmit(struct channel *c, struct why *why);
+
+/* ---- for operators; the numbers are in journal_head() ---------------------------------------- */
+
+struct channel_status {
+    bool is_up;
+    bool is_held;       /* The centre is held back, because the MTA takes nothing. */
+    int64_t since_ms;   /* when is_up last changed */
+    struct why problem; /* why it is not up */
+    int64_t received, sent, noise_octets; /* since the start */
+};
+struct channel_status channel_status(struct channel *c);
+
+/* These two are durable when they return. A negative number stays as it is. */
+int channel_set_numbers(struct channel *c, int next_in, int next_out, struct why *why);
+int channel_set_closed(struct channel *c, bool is_closed, struct why *why);
+/* Makes a message a debt to the line, where it gets a new number. cause is the entry that it
+ * answers or repeats, or 0. Returns X4_EINVAL if it cannot be written. journal_flush() must follow.
+ */
+int channel_owe(struct channel *c, const struct aftn_message *m, int64_t cause, const char *action);
+/* Converts a message as if it had arrived, but without a number. Returns the serial of its entry,
+ * which is durable, or an error. */
+int64_t channel_inject(struct channel *c, const struct aftn_message *m, int64_t cause,
+                       struct why *why);

@@ -1,0 +1,101 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* The journal: a copy of everything that has come from the line or gone to it, with what was done
+ * and the identifiers of both worlds (Doc 9880 4.2.1.8 to 4.2.1.11, and 4.3.1). Its entries are
+ * rows of state.db, numbered from 1 without gaps, and expire after journal-retention.
+ *
+ * A message and all that follows from it are written in one transaction: its entry, the channel's
+ * numbers, and the debts, which are what the MTA and the line have still to get because of it. So a
+ * crash leaves all of that or nothing. Any thread may call these functions. */
+#pragma once
+
+#include "aftn/procedure.h"
+#include "gateway/state/state.h"
+
+/* The values of these two are stored. */
+enum journal_direction {
+    JOURNAL_IN,   /* from the line, or from an operator in its place */
+    JOURNAL_OUT,  /* to the line */
+    JOURNAL_AMHS, /* an object from the MTA of which nothing goes to the line; it has no octets */
+};
+enum journal_state {
+    JOURNAL_DONE,
+    JOURNAL_OPEN,   /* The MTA or the centre has not taken it yet. */
+    JOURNAL_BROKEN, /* The line failed while it was written; it goes again as another entry. */
+};
+
+struct journal_entry {
+    int64_t serial, time_ms;
+    enum journal_direction direction;
+    enum journal_state state;
+    struct aftn_id id;
+    struct slice octets; /* as on the line, for aftn_read() */
+    struct slice action; /* in words */
+    struct slice mts_id, ipm_id;
+    int64_t cause; /* the entry that it answers, repeats or corrects, or 0 */
+};
+
+enum journal_creditor { JOURNAL_MTA, JOURNAL_LINE, JOURNAL_CREDITORS };
+
+struct journal_debt {
+    int64_t serial; /* of the entry that has caused it, or 0 */
+    int64_t time_ms;
+    struct slice octets; /* an APDU, or an AFTN message without its number */
+    struct slice action; /* for the entry that a message gets when it is sent */
+};
+
+/* What is stored beside the entries. A transaction that fails leaves it as it was. */
+struct journal_head {
+    int64_t last; /* the serial of the newest entry */
+    struct aftn_procedure procedure;
+    bool is_closed; /* by an operator */
+    struct {
+        int64_t paid, made;
+    } debts[JOURNAL_CREDITORS];
+    int64_t unconfirmed; /* the entry that is being written or waits for its ACK, or 0 */
+    /* That entry is a part of the APDU with this digest. With zeros it is the line's oldest debt.
+     */
+    uint8_t unconfirmed_apdu[32];
+};
+
+struct journal;
+
+int journal_open(const struct gateway *g, const struct aftn_agreement *agreed, struct journal **out,
+                 struct why *why);
+void journal_close(struct journal **journal);
+
+/* ---- reading --------------------------------------------------------------------------------- */
+
+struct journal_head journal_head(struct journal *j);
+/* X4_ENOTFOUND means that it has expired, so a walk from the newest entry backwards ends there. */
+int journal_get(struct journal *j, int64_t serial, struct arena *arena, struct journal_entry *out);
+/* Finds the newest entry of the last 24 hours that has this number. */
+int journal_find(struct journal *j, enum journal_direction direction, unsigned number,
+                 struct arena *arena, struct journal_entry *out);
+/* Returns X4_ENOTFOUND if there is none. */
+int journal_oldest_debt(struct journal *j, enum journal_creditor to, struct arena *arena,
+                        struct journal_debt *out);
+int64_t journal_debts(struct journal *j, enum journal_creditor to);
+/* Waits up to a second for a debt that has been flushed, and says whether there is one. */
+bool journal_await_debt(struct journal *j, enum journal_creditor to);
+/* Ends all such waits. */
+void journal_wake(struct journal *j);
+
+/* ---- writing --------------------------------------------------------------------------------- */
+
+/* Begins a transaction, which includes this thread's state_put() and holds up all other users of
+ * the state. The head may be changed until its end. Transactions may be nested. */
+struct journal_head *journal_begin(struct journal *j);
+/* Commits, unless error is set or a write has failed; returns that error then. What is committed
+ * survives the process. */
+int journal_end(struct journal *j, int error);
+/* Makes it survive the machine, and lets its debts be paid. It is called outside a transaction. */
+int journal_flush(struct journal *j);
+
+/* These need a transaction, at whose end their errors appear. An entry without a serial is new, and
+ * gets the next one. */
+void journal_put(struct journal *j, struct journal_entry *entry);
+/* Lets journal_find() find the entry. */
+void journal_index(struct journal *j, const struct journal_entry *entry);
+void journal_owe(struct journal *j, enum journal_creditor to, struct journal_debt debt);
+/* Removes the oldest debt. */
+void journal_pay(struct journal *j, enum journal_creditor to);
