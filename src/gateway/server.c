@@ -44,12 +44,21 @@ struct listener {
     struct worker workers[CONNECTIONS];
 };
 
+/* One of the program's own threads. */
+struct own_thread {
+    const struct gateway *gateway;
+    void (*run)(const struct gateway *g);
+    pthread_t thread;
+};
+
 struct server {
     struct gateway *gateway;
     struct listener listeners[GATEWAY_LISTENERS + 1]; /* the program's, and the one for the MTA */
     size_t count;                                     /* of listeners that are open */
     struct pollfd fds[GATEWAY_LISTENERS + 2]; /* one for each of them, and one for the signals */
     pthread_t keeper;
+    struct own_thread own[GATEWAY_THREADS];
+    size_t own_count;
     struct observer *observer;
     atomic_bool reload;
 };
@@ -65,6 +74,28 @@ static void *work(void *ctx)
     return NULL;
 }
 
+static void *run_own(void *ctx)
+{
+    const struct own_thread *t = ctx;
+
+    t->run(t->gateway);
+    return NULL;
+}
+
+static int start_own(struct server *s, struct why *why)
+{
+    const struct gateway_program *program = s->gateway->program;
+
+    for (; s->own_count < GATEWAY_THREADS && program->threads[s->own_count]; s->own_count++) {
+        struct own_thread *t = &s->own[s->own_count];
+
+        *t = (struct own_thread){s->gateway, program->threads[s->own_count]};
+        if (pthread_create(&t->thread, NULL, run_own, t))
+            return why_no_memory(why);
+    }
+    return X4_OK;
+}
+
 static void *keep_house(void *ctx)
 {
     struct server *s = ctx;
@@ -73,7 +104,8 @@ static void *keep_house(void *ctx)
     while (connection_is_quiet(g->stop, clock_ms() + SECOND_MS)) {
         const bool reload = atomic_exchange(&s->reload, false);
 
-        g->program->keep_house(g);
+        if (g->program->keep_house)
+            g->program->keep_house(g);
         credentials_renew(g, reload);
         in_force_renew(g, reload);
         p1_pool_release(g->pool, ASSOCIATION_IDLE_MS);
@@ -135,6 +167,10 @@ static bool join_all(struct server *s)
             if (w->serve && pthread_timedjoin_np(w->thread, NULL, &until))
                 return false;
         }
+    }
+    for (size_t i = 0; i < s->own_count; i++) {
+        if (pthread_timedjoin_np(s->own[i].thread, NULL, &until))
+            return false;
     }
     return pthread_timedjoin_np(s->keeper, NULL, &until) == 0;
 }
@@ -218,6 +254,8 @@ static int open_parts(struct gateway *g, struct why *why)
         error = in_force_open(g, why);
     if (!error && !(g->pool = p1_pool_new(g)))
         error = why_no_memory(why);
+    if (!error && g->program->open)
+        error = g->program->open(g, why);
     return error;
 }
 
@@ -237,6 +275,8 @@ int gateway_run(struct gateway *g, const struct gateway_listener *listeners, str
     started = !error;
     if (started)
         error = observer_start(g, &s.observer, why);
+    if (!error)
+        error = start_own(&s, why);
     /* SIGCHLD means that the fork server of the sandboxes has ended. A confined process cannot
      * start a new one, so the gateway stops, and leaves the restart to the service manager. */
     if (!error && accept_connections(&s) == SIGCHLD)

@@ -460,16 +460,16 @@ EVENT(GATEWAY_CONFIGURED, 20502, INFO, CONFIG,
       "the gateway {domain} has its settings from {source}", "")
 EVENT(GATEWAY_NOT_CONFIGURED, 20503, WARNING, CONFIG,
       "the gateway cannot get its settings: {detail}; {effect}",
-      "Start x400d, and let the user of x400gw open its control socket; x400gw -t checks the settings.")
+      "Start x400d, and let the gateway's user open its control socket; x400gw -t or x400aftn -t checks the settings.")
 EVENT(GATEWAY_STATE_FAILED, 20504, ERROR, SYSTEM,
       "the gateway's state.db cannot be used: {detail}",
-      "Mail waits. Make room on the disk; if the file is damaged, stop x400gw and move it away.")
+      "Mail waits. Make room on the disk; if the file is damaged, stop the gateway and move it away.")
 EVENT(GATEWAY_BIND_REFUSED, 20505, WARNING, SECURITY,
       "the gateway refuses the bind from {peer}: {detail}",
       "Compare the gateway's node file with the name and password of the MTA.")
 EVENT(GATEWAY_BUSY, 20506, WARNING, X400,
       "the gateway takes no mail from X.400: {detail}",
-      "Mail waits in the MTA. Start the mail server, and check smtp in the node file.")
+      "Mail waits in the MTA. Start the mail server, and check smtp in the node file; for x400aftn, bring its channel up.")
 EVENT(GATEWAY_NO_POLICY, 20507, WARNING, CONFIG,
       "Postfix cannot ask about recipients: {detail}",
       "Postfix defers mail for X.400 from outside. The gateway's user must own the socket's "
@@ -503,6 +503,37 @@ EVENT(GATEWAY_QUARANTINED, 20530, ERROR, INTERNAL,
 EVENT(GATEWAY_NOT_QUARANTINED, 20531, ERROR, INTERNAL,
       "{detail}; no copy can be kept in {directory}: {cause}",
       "Delete old files there: it holds 1000 files or 1 GiB.")
+EVENT(AFTN_STARTED, 20540, INFO, X400,
+      "x400aftn {version} has started: circuit {circuit}, P1 on {local}", "")
+EVENT(AFTN_STOPPED, 20541, INFO, X400,
+      "x400aftn {version} has stopped", "")
+EVENT(AFTN_CHANNEL_UP, 20542, INFO, X400,
+      "the AFTN channel {circuit} is up", "")
+EVENT(AFTN_CHANNEL_DOWN, 20543, WARNING, X400,
+      "the AFTN channel {circuit} is down: {detail}",
+      "Messages wait in the MTA, or take another gateway. Check the line, and ask the centre.")
+EVENT(AFTN_TO_AMHS, 20544, INFO, X400,
+      "{id} ({origin}) from the AFTN: {action} {mts-id}", "")
+EVENT(AFTN_FROM_AMHS, 20545, INFO, X400,
+      "{mts-id} for the AFTN: {action}", "")
+EVENT(AFTN_NUMBERS, 20546, WARNING, X400,
+      "AFTN message {id}: {detail}",
+      "The two ends settle this themselves. If it goes on, compare circuit letters and numbers with the centre.")
+EVENT(AFTN_UNREADABLE, 20547, WARNING, X400,
+      "the AFTN channel {circuit} has received something faulty: {detail}",
+      "The journal has the octets. If this happens often, have the line checked.")
+EVENT(AFTN_NO_CHECK, 20548, ERROR, X400,
+      "nothing has arrived on the AFTN channel {circuit}, not even the channel check",
+      "Call the centre. If it sends no checks by agreement, set check-interval to 0.")
+EVENT(AFTN_MTA_AWAY, 20549, ERROR, X400,
+      "the MTA has taken nothing from the AFTN channel {circuit} for {seconds} s",
+      "The centre is held back. Start x400d, or ask the centre to divert the traffic.")
+EVENT(AFTN_DEFERRED, 20550, WARNING, X400,
+      "messages from the AFTN have to wait: {detail}",
+      "The gateway tries again every second, and holds the centre back meanwhile.")
+EVENT(AFTN_CALL_REFUSED, 20551, WARNING, SECURITY,
+      "the AFTN channel {circuit} refuses the call from {peer}",
+      "If that is the centre, add its address to peer in the node file.")
 EVENT(DATABASE_UNREACHABLE, 20600, ERROR, RESOURCE,
       "cannot connect to {store}: {detail}",
       "Check the database, the network and the password; x400d goes on trying.")

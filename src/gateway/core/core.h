@@ -37,20 +37,28 @@ struct why {
 
 struct settings;
 
-/* What makes one gateway differ from another, apart from its listeners. All members are needed. */
+enum { GATEWAY_THREADS = 6 };
+
+/* What makes one gateway differ from another, apart from its listeners.  */
 struct gateway_program {
     const char *name, *version;
     const struct conf_class *node_keys; /* its own and those of node_keys.inc */
     const struct node_socket *sockets;  /* its own keys that name a socket; the last has no key */
     const struct p1_receiver *receiver; /* takes the APDUs of the MTA */
     const struct settings_type *settings;
-    /* Is called before new settings come into force. If it returns an error, they are not used. */
+    /* If set, it is called before new settings come into force. After an error they are not used.
+     */
     int (*adopt)(const struct gateway *g, const struct settings *settings, struct why *why);
     /* These two log the program's events. */
     void (*started)(const struct gateway *g);
     void (*stopped)(const struct gateway *g);
-    /* Is called once a second, always on the same thread. */
+    /* If set, it is called once a second, always on the same thread. */
     void (*keep_house)(const struct gateway *g);
+
+    /* The rest may be NULL. This is called when state and settings are there, before any thread. */
+    int (*open)(const struct gateway *g, struct why *why);
+    /* Each runs on a thread of its own until g->stop becomes readable. */
+    void (*threads[GATEWAY_THREADS])(const struct gateway *g);
 };
 
 /* These set the text, and return the error. */

@@ -18,6 +18,8 @@ static void check_sockets(struct conf_spot file, const struct conf_object *node,
         const bool tcp_only = s->rule == NODE_TCP_SOCKET;
         struct conf_listener at;
 
+        if (!text)
+            continue;
         if (!conf_parse_listener(text, &at) || (*text == '/' ? tcp_only : at.port == 0))
             conf_error_add(&spot, "must be like 127.0.0.1:10024 or \"[::1]:10024\"%s",
                            tcp_only ? "" : ", or the path of a Unix socket");

@@ -42,6 +42,10 @@ struct p1_receiver {
     /* The association has been idle for two seconds, or has ended: release what the session holds.
      * Further APDUs may follow. */
     void (*idle)(void *session);
+    /* ready() is also asked before each APDU and after a failure, and its error aborts the
+     * association. Unlike a refused transfer, that makes the MTA keep its queue in order, or take
+     * another gateway at once. */
+    bool aborts_unless_ready;
 };
 
 /* Serves one connection from the MTA to its end, and closes it. */

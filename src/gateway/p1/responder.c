@@ -80,6 +80,10 @@ static void forget_apdu(struct responder *r)
 /* An association can stay open for days, and must not outlast the trust in its peer. */
 static int on_start(struct responder *r)
 {
+    struct why why;
+
+    if (r->receiver->aborts_unless_ready && get_ready(r->gateway, r->session, &why))
+        return X4_ENET;
     if (!p1_association_is_trusted(r->association))
         return X4_EDENIED;
     forget_apdu(r);
@@ -94,8 +98,11 @@ static int on_start(struct responder *r)
 static int on_end(struct responder *r, struct stack *stack)
 {
     const int error = r->receiver->pass(r->gateway, r->session, &r->apdu, &r->content);
+    struct why why;
 
     forget_apdu(r);
+    if (error && r->receiver->aborts_unless_ready && get_ready(r->gateway, r->session, &why))
+        return X4_ENET;
     return error ? stack_receive_failed(stack, true, clock_ms())
                  : stack_receive_secured(stack, clock_ms());
 }

@@ -50,7 +50,7 @@ static int adopt(const struct gateway *g, json_t *extract, const char *source, s
     struct settings *s = NULL;
     int error = text ? settings_make(g->program->settings, extract, &s, why) : why_no_memory(why);
 
-    if (s && (error = g->program->adopt(g, s, why)) != X4_OK)
+    if (s && g->program->adopt && (error = g->program->adopt(g, s, why)) != X4_OK)
         settings_unref(&s);
     /* An operator who deletes the gateway's object in x400d means to stop the mail. */
     if (s || (error == X4_ENOTFOUND && g->api)) {

@@ -32,6 +32,8 @@ enum parameter { NOW = 1, KIND, KEY, EXPIRES, VALUE };
 enum statement {
     GET,
     PUT,
+    DELETE,
+    SCAN,
     APPEND,
     WITHDRAW,
     LIST,
@@ -45,6 +47,9 @@ enum statement {
 static const char *const texts[STATEMENTS] = {
     [GET] = "SELECT value FROM kept WHERE kind = ?2 AND key = ?3 AND expires_ms > ?1",
     [PUT] = "REPLACE INTO kept VALUES (?2, ?3, ?4, ?5)",
+    [DELETE] = "DELETE FROM kept WHERE kind = ?2 AND key = ?3",
+    [SCAN] = ("SELECT key, value FROM kept WHERE kind = ?2 AND key >= ?3"
+              " AND key < CAST(?3 || x'ff' AS BLOB) AND expires_ms > ?1 ORDER BY key DESC"),
     [APPEND] = ("INSERT INTO kept VALUES (?2, CAST(?3 ||"
                 " printf('%016x', (SELECT max(rowid) FROM kept)) AS BLOB), ?4, ?5)"),
     [WITHDRAW] = "DELETE FROM kept WHERE rowid = ?5",
@@ -66,6 +71,8 @@ struct state {
     sqlite3 *db;
     int wal; /* the write-ahead log, which exists while db is open */
     sqlite3_stmt *statements[STATEMENTS];
+    unsigned depth;       /* of the transactions of the thread that has the lock */
+    int failure;          /* their first error */
     int64_t silent_until; /* No further failure is logged before this time. */
 };
 
@@ -122,7 +129,7 @@ int state_open(struct gateway *g, struct why *why)
 
     if (!s)
         return why_no_memory(why);
-    *s = (struct state){.gateway = g, .lock = PTHREAD_MUTEX_INITIALIZER, .wal = -1};
+    *s = (struct state){.gateway = g, .lock = PTHREAD_RECURSIVE_MUTEX_INITIALIZER_NP, .wal = -1};
     if (mkdir(directory, 0700) && errno != EEXIST)
         return why_errno(why, directory);
     snprintf(path, sizeof(path), "%s/state.db", directory);
@@ -210,15 +217,24 @@ static sqlite3_stmt *begin(struct state *s, enum statement which, const struct s
     return bound(s, which, table, key);
 }
 
-static int unlock(struct state *s, int result)
+static int check(struct state *s, int result)
 {
     if (result && clock_ms() >= s->silent_until) {
         GATEWAY_EVENT(s->gateway, EVENT_GATEWAY_STATE_FAILED,
                       EV_STR("detail", sqlite3_errstr(result)));
         s->silent_until = clock_ms() + (int64_t)60 * SECOND_MS;
     }
-    pthread_mutex_unlock(&s->lock);
+    if (result)
+        s->failure = X4_EIO;
     return result ? X4_EIO : X4_OK;
+}
+
+static int unlock(struct state *s, int result)
+{
+    const int error = check(s, result);
+
+    pthread_mutex_unlock(&s->lock);
+    return error;
 }
 
 /* Releases the lock, and returns the result of the statement's step. */
@@ -255,23 +271,66 @@ int state_put(struct state *s, const struct state_table *table, struct slice key
     return state_put_all(s, &(struct state_row){table, key, value}, 1);
 }
 
-int state_put_all(struct state *s, const struct state_row *rows, size_t count)
+void state_begin(struct state *s)
 {
-    int result;
-
     pthread_mutex_lock(&s->lock);
-    result = run(s->statements[BEGIN]);
-    for (size_t i = 0; !result && i < count; i++) {
-        sqlite3_stmt *q = bound(s, PUT, rows[i].table, rows[i].key);
+    if (s->depth++ == 0)
+        s->failure = check(s, run(s->statements[BEGIN]));
+}
+
+int state_end(struct state *s, int error)
+{
+    error = s->failure = s->failure ? s->failure : error;
+    if (--s->depth == 0) {
+        if (!error)
+            error = check(s, run(s->statements[COMMIT]));
+        if (!sqlite3_get_autocommit(s->db))
+            run(s->statements[ROLLBACK]);
+    }
+    pthread_mutex_unlock(&s->lock);
+    return error;
+}
+
+/* After some errors SQLite has rolled back itself, and would commit each further statement on its
+ * own. So nothing is written in a transaction that has failed. */
+static int write_rows(struct state *s, enum statement which, const struct state_row *rows,
+                      size_t count)
+{
+    state_begin(s);
+    for (size_t i = 0; !s->failure && i < count; i++) {
+        sqlite3_stmt *q = bound(s, which, rows[i].table, rows[i].key);
 
         bind_octets(q, VALUE, rows[i].value);
-        result = run(q);
+        check(s, run(q));
     }
-    if (!result)
-        result = run(s->statements[COMMIT]);
-    if (!sqlite3_get_autocommit(s->db)) /* After some errors SQLite has rolled back itself. */
-        run(s->statements[ROLLBACK]);
-    return unlock(s, result);
+    return state_end(s, X4_OK);
+}
+
+int state_put_all(struct state *s, const struct state_row *rows, size_t count)
+{
+    return write_rows(s, PUT, rows, count);
+}
+
+int state_delete(struct state *s, const struct state_table *table, struct slice key)
+{
+    return write_rows(s, DELETE, &(struct state_row){table, key}, 1);
+}
+
+static struct slice column(sqlite3_stmt *q, int n)
+{
+    const void *p = sqlite3_column_blob(q, n);
+
+    return p ? slice_make(p, (size_t)sqlite3_column_bytes(q, n)) : SLICE_LIT("");
+}
+
+int state_scan(struct state *s, const struct state_table *table, struct slice prefix,
+               bool (*visit)(void *ctx, struct slice key, struct slice value), void *ctx)
+{
+    sqlite3_stmt *q = begin(s, SCAN, table, prefix);
+
+    while (sqlite3_step(q) == SQLITE_ROW && visit(ctx, column(q, 0), column(q, 1)))
+        continue;
+    return end(s, q);
 }
 
 /* Flushing the write-ahead log is all that "synchronous = FULL" would add. It is done here without

@@ -45,7 +45,19 @@ int state_put(struct state *s, const struct state_table *table, struct slice key
               struct slice value);
 /* Puts all the rows or none, which also writes less to the disk than putting them one by one. */
 int state_put_all(struct state *s, const struct state_row *rows, size_t count);
+int state_delete(struct state *s, const struct state_table *table, struct slice key);
 int state_flush(struct state *s);
+
+/* All that this thread writes between these two calls is one transaction, and other threads wait
+ * meanwhile. They may be nested. The outermost end commits, unless any end was given an error or a
+ * statement has failed; that error is returned. */
+void state_begin(struct state *s);
+int state_end(struct state *s, int error);
+
+/* Gives visit() the rows whose keys begin with the prefix, the highest key first, while it returns
+ * true. It must not begin another scan. No key may go on with the octet 255 after the prefix. */
+int state_scan(struct state *s, const struct state_table *table, struct slice prefix,
+               bool (*visit)(void *ctx, struct slice key, struct slice value), void *ctx);
 
 /* A table can hold a list under each key, provided that all its keys have the same length. This
  * adds an entry, and returns its number for state_withdraw(), or an error. */

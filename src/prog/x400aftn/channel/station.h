@@ -4,9 +4,14 @@
 
 #include "prog/x400aftn/channel/channel.h"
 
+struct mtcu_result;
+
 struct station {
     struct journal *journal;
     struct channel *channel;
+    /* The control position learns of each conversion, once, within the journal's transaction. */
+    int (*converted)(const struct gateway *g, const struct journal_entry *entry,
+                     const struct mtcu_result *result);
 };
 
 static inline struct station *station_of(const struct gateway *g)

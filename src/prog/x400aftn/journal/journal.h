@@ -15,7 +15,8 @@
 enum journal_direction {
     JOURNAL_IN,   /* from the line, or from an operator in its place */
     JOURNAL_OUT,  /* to the line */
-    JOURNAL_AMHS, /* an object from the MTA of which nothing goes to the line; it has no octets */
+    JOURNAL_AMHS, /* an object from the MTA of which nothing goes to the line; its octets are the
+                     start of the APDU */
 };
 enum journal_state {
     JOURNAL_DONE,
@@ -31,7 +32,9 @@ struct journal_entry {
     struct slice octets; /* as on the line, for aftn_read() */
     struct slice action; /* in words */
     struct slice mts_id, ipm_id;
-    int64_t cause; /* the entry that it answers, repeats or corrects, or 0 */
+    struct slice subject_origin,
+        subject_mts_id; /* of the message that a receipt or report is about */
+    int64_t cause;      /* the entry that it answers, repeats or corrects, or 0 */
 };
 
 enum journal_creditor { JOURNAL_MTA, JOURNAL_LINE, JOURNAL_CREDITORS };
