@@ -82,6 +82,7 @@ enum ipm_auto_submitted {
     IPM_AUTO_REPLIED,
 };
 
+struct ats;
 struct ipm_extension;
 struct ipm_message;
 struct ipm_source;
@@ -160,6 +161,7 @@ struct ipm_message {
     enum ipm_sensitivity sensitivity;
     bool auto_forwarded;
     struct ipm_extensions extensions;
+    const struct ats *ats; /* makes it an ATS message (ipm/types/ats.h); NULL: it is none */
     const struct ipm_new_part *parts;
     size_t part_count;
 };

@@ -38,6 +38,7 @@ struct mtcu {
     /* What is agreed for the channel. */
     const char *centre; /* the service address of the station at its other end */
     size_t text_max;    /* characters of one message's text, usually 1800 */
+    size_t line_max;    /* characters in a line; 0 means 69 */
     bool splits;        /* A longer text goes in parts, and is not refused. */
     bool full_ia5;      /* Lower case and all signs of IA-5 pass. */
 
@@ -57,7 +58,7 @@ enum mtcu_case_kind {
     MTCU_UNKNOWN_ADDRESSEE,
     MTCU_ASYMMETRIC_MAPPING,
     MTCU_DISTRESS,           /* An SS message leaves for AFTN. */
-    MTCU_IRREGULAR_DISTRESS, /* It asks for no receipt, or is not urgent. */
+    MTCU_IRREGULAR_DISTRESS, /* It asks for no receipt, is not urgent, or has failed. */
     MTCU_OPTIONAL_DATA,      /* It had to be cut or changed. */
     MTCU_UNMATCHED_SERVICE,  /* An acknowledgement or "unknown" could only be passed on as text. */
     MTCU_MISROUTED,          /* A receipt or report is about a message that did not pass here. */
@@ -101,6 +102,9 @@ struct mtcu_arrival {
     /* From AFTN: the transmission identification or the like, up to 12 letters, digits and hyphens.
      * Identifiers are made of it, so it must differ among all that arrives in one second. */
     const char *label;
+    /* If a service message names its subject by our transmission identification, this is the origin
+     * that the journal has for it. Otherwise it is NULL. */
+    const char *subject_origin;
 };
 
 /* Both functions put the result into the arena, and it borrows from the input. What cannot be

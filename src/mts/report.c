@@ -72,7 +72,8 @@ const struct mts_recipient *mts_report_subject_of(const struct mts_report_params
         return NULL;
     r = BER_ITEM(env->recipients, struct mts_recipient, outcome->recipient);
     rule = mts_report_rule(&r->indicators);
-    if (!mts_responsible(r) || rule->subject_trace != (class == MTS_REPORT_AUDITED))
+    if (!mts_responsible(r) ||
+        (class != MTS_REPORT_JOINT && rule->subject_trace != (class == MTS_REPORT_AUDITED)))
         return NULL;
     return (outcome->delivered ? rule->on_success : rule->on_failure) ? r : NULL;
 }

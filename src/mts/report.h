@@ -40,6 +40,10 @@ enum mts_diagnostic {
     MTS_NO_BILATERAL_AGREEMENT = 17,
     MTS_UNSUPPORTED_CRITICAL_FUNCTION = 18,
     MTS_CONVERSION_WITH_LOSS_NOT_ALLOWED = 19,
+    MTS_LINE_TOO_LONG = 20,
+    MTS_PUNCTUATION_SYMBOL_LOSS = 23,
+    MTS_ALPHABETIC_CHARACTER_LOSS = 24,
+    MTS_MULTIPLE_INFORMATION_LOSS = 25,
     MTS_RECIPIENT_REASSIGNMENT_NOT_ALLOWED = 26,
     MTS_REDIRECTION_LOOP_DETECTED = 27,
     MTS_DL_EXPANSION_NOT_ALLOWED = 28,
@@ -100,8 +104,9 @@ struct mts_report_params {
 };
 
 /* Audited and other recipients go into separate reports, so that the two readings of when the
- * subject's trace is included agree (R4.5). */
-enum mts_report_class { MTS_REPORT_PLAIN, MTS_REPORT_AUDITED };
+ * subject's trace is included agree (R4.5). The AFTN gateway must put both into a joint one,
+ * which has no trace. */
+enum mts_report_class { MTS_REPORT_PLAIN, MTS_REPORT_AUDITED, MTS_REPORT_JOINT };
 
 /* The subject's recipient that an outcome puts into a report of this class; NULL: none. */
 const struct mts_recipient *mts_report_subject_of(const struct mts_report_params *p,

@@ -6,49 +6,15 @@
  * copies three of them as they are, and allocates nothing. */
 #include "ipm/open/excerpt.h"
 
-#include "base/error.h"
-#include "ber/ber.h"
-#include "ipm/types/names.h"
+#include "ipm/open/ats.h"
+#include "ipm/open/skim.h"
 
 enum {
-    MEMBERS_MOST = 32, /* no more members are looked at; X.420 has 17 */
-    FIELD_MAX = 1150,  /* octets; an extended subject has up to 1,024 of text */
+    FIELD_MAX = 1150, /* octets; an extended subject has up to 1,024 of text */
     TAG_IDENTIFIER = 11,
     TAG_SUBJECT = 8,
     TAG_EXTENSIONS = 15,
 };
-
-/* Moves *in into the constructed value at its front, of which the end may be missing. Returns false
- * if there is none with this tag. */
-static bool enter(struct slice *in, uint32_t tag)
-{
-    struct ber_header header;
-
-    if (ber_header(*in, &header) || header.tag != tag || !header.constructed)
-        return false;
-    *in = slice_from(*in, header.header_len);
-    if (!header.indefinite && header.len < in->len)
-        in->len = (size_t)header.len;
-    return true;
-}
-
-/* Takes the next member. Returns false at the end of the input or at the end-of-contents octets. */
-static bool next_member(struct slice *in, struct ber_tlv *member)
-{
-    return in->len > 0 && in->p[0] != 0 && ber_next(in, member) == X4_OK;
-}
-
-static struct slice find_extended_subject(struct slice extensions)
-{
-    struct ber_tlv extension, type;
-
-    for (int n = 0; n < MEMBERS_MOST && next_member(&extensions, &extension); n++) {
-        if (ber_next(&extension.value, &type) == X4_OK &&
-            slice_eq(type.value, ipm_oid_extended_subject))
-            return extension.raw;
-    }
-    return SLICE_NONE;
-}
 
 static bool is_kept(struct slice field)
 {
@@ -62,22 +28,33 @@ static size_t append(uint8_t *to, size_t len, struct slice octets)
     return is_kept(octets) ? len + octets.len : len;
 }
 
+/* Appends a body whose only text is a header of the basic service, which has 23 octets. */
+static size_t append_ats(uint8_t *to, size_t len, const struct ats *ats)
+{
+    len = append(to, len, SLICE_LIT("\x30\x1d\xa0\x1b\x31\x00\x16\x17\x01PRI: "));
+    len = append(to, len, slice_str(ats_priorities[ats->priority].indicator));
+    len = append(to, len, SLICE_LIT("\r\nFT: "));
+    len = append(to, len, slice_str(ats->filing_time));
+    return append(to, len, SLICE_LIT("\r\n\x02"));
+}
+
 size_t ipm_excerpt(struct slice beginning, uint8_t to[IPM_EXCERPT_MAX])
 {
     struct slice identifier = SLICE_NONE, subject = SLICE_NONE, extended = SLICE_NONE;
-    const bool is_message = enter(&beginning, BER_CONTEXT(0));
-    struct ber_tlv member;
+    const struct ats ats = ats_glance(beginning);
+    const bool is_message = skim_enter(&beginning, BER_CONTEXT(0));
+    struct ber_tlv member, value;
     size_t len;
 
-    if (!enter(&beginning, is_message ? BER_T_SET : BER_CONTEXT(1)))
+    if (!skim_enter(&beginning, is_message ? BER_T_SET : BER_CONTEXT(1)))
         return 0;
-    for (int n = 0; n < MEMBERS_MOST && next_member(&beginning, &member); n++) {
+    for (int n = 0; n < SKIM_MEMBERS && skim_next(&beginning, &member); n++) {
         if (member.tag == BER_APPLICATION(TAG_IDENTIFIER))
             identifier = member.raw;
         else if (is_message && member.tag == BER_CONTEXT(TAG_SUBJECT))
             subject = member.raw;
         else if (is_message && member.tag == BER_CONTEXT(TAG_EXTENSIONS))
-            extended = find_extended_subject(member.value);
+            extended = skim_extension(member.value, ipm_oid_extended_subject, &value);
     }
     if (!is_kept(identifier) && !is_kept(subject) && !is_kept(extended))
         return 0;
@@ -91,7 +68,10 @@ size_t ipm_excerpt(struct slice beginning, uint8_t to[IPM_EXCERPT_MAX])
         len = append(to, len, extended);
         len = append(to, len, SLICE_LIT("\0\0"));
     }
-    return append(to, len, SLICE_LIT("\0\0\0\0"));
+    len = append(to, len, SLICE_LIT("\0\0"));
+    if (ats.priority)
+        len = append_ats(to, len, &ats);
+    return append(to, len, SLICE_LIT("\0\0"));
 }
 
 size_t ipm_excerpt_of_identifier(struct slice local, uint8_t to[IPM_EXCERPT_MAX])

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* An excerpt is a tiny content with only the identifier and the subject of a message. The MTA
- * stores it with a tracking record, so that the message can be searched for after it has left. */
+ * stores it with a tracking record, so that the message can be searched for after it has left. Of
+ * an ATS message it also has the priority and the filing time, for ats_glance(). */
 #pragma once
 
 #include "base/slice.h"

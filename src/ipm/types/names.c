@@ -163,6 +163,10 @@ const struct slice ipm_oid_incomplete_copy = {extensions[0].oid, sizeof(extensio
 const struct slice ipm_oid_languages = {extensions[1].oid, sizeof(extensions[1].oid)};
 const struct slice ipm_oid_auto_submitted = {extensions[2].oid, sizeof(extensions[2].oid)};
 const struct slice ipm_oid_extended_subject = {extensions[8].oid, sizeof(extensions[8].oid)};
+const struct slice ipm_oid_authorization_time = {extensions[5].oid, sizeof(extensions[5].oid)};
+const struct slice ipm_oid_originators_reference = {extensions[11].oid, sizeof(extensions[11].oid)};
+const struct slice ipm_oid_precedence_policy = {extensions[12].oid, sizeof(extensions[12].oid)};
+const struct slice ipm_oid_precedence = {extensions[18].oid, sizeof(extensions[18].oid)};
 
 /* 1.0.8571.5.3, 1.0.8571.5.1, 1.0.8571.2.4 (ISO 8571-2) and 2.1.1 */
 const struct slice ipm_oid_unstructured_binary = {(const uint8_t *)"\x28\xc2\x7b\x05\x03", 5};

@@ -8,7 +8,7 @@
 #include "text/ascii_text.h"
 
 enum {
-    OWN_EXTENSIONS = 5, /* extended-subject, and the members of struct ipm_extensions */
+    OWN_EXTENSIONS = 8, /* extended-subject, and those of struct ipm_extensions and struct ats */
     DEPTH_MAX = 32,     /* of forwarded messages */
     SUPPLEMENTARY_MAX = 256,
     COMMENT_MAX = 256,
@@ -79,12 +79,25 @@ static void add_extension(struct ipm_heading *h, struct ipm_extension extension)
         items[h->extensions.count++] = extension;
 }
 
-static void add_value(struct composer *c, struct ipm_heading *h, struct slice type,
-                      const void *value)
+void compose_extension(struct composer *c, struct ipm_heading *h, struct slice type,
+                       const void *value)
 {
     const struct slice tlv = composer_encode(c, ipm_extension_find(type)->type, value);
 
     add_extension(h, (struct ipm_extension){.type = type, .value = tlv});
+}
+
+void compose_wide_extension(struct composer *c, struct ipm_heading *h, struct slice type,
+                            struct slice utf8)
+{
+    struct or_universal_string wide = {.raw = SLICE_NONE};
+    struct buf characters;
+
+    buf_init(&characters, IPM_EXTENDED_SUBJECT_MAX * 4);
+    wide.encoding.which =
+        charset_utf8_to_wide(utf8, IPM_EXTENDED_SUBJECT_MAX, &characters) == 2 ? 1 : 2;
+    wide.encoding.value = composer_keep(c, &characters);
+    compose_extension(c, h, type, &wide);
 }
 
 /* Absent: the subject is not the quoted one after a prefix, or that is too long. */
@@ -109,8 +122,6 @@ static struct slice repeat_subject(struct composer *c, struct slice subject, str
 static void set_subject(struct composer *c, const struct ipm_message *m, struct ipm_heading *h)
 {
     const char *subject = m->subject;
-    struct or_universal_string wide = {.raw = SLICE_NONE};
-    struct buf characters;
     bool lost = false;
 
     if (!subject)
@@ -121,14 +132,8 @@ static void set_subject(struct composer *c, const struct ipm_message *m, struct 
     if (slice_present(h->subject))
         return;
     h->subject = composer_text(c, slice_str(subject), CHARSET_T61, IPM_SUBJECT_MAX, &lost);
-    if (!lost)
-        return;
-    buf_init(&characters, IPM_EXTENDED_SUBJECT_MAX * 4);
-    wide.encoding.which =
-        charset_utf8_to_wide(slice_str(subject), IPM_EXTENDED_SUBJECT_MAX, &characters) == 2 ? 1
-                                                                                             : 2;
-    wide.encoding.value = composer_keep(c, &characters);
-    add_value(c, h, ipm_oid_extended_subject, &wide);
+    if (lost)
+        compose_wide_extension(c, h, ipm_oid_extended_subject, slice_str(subject));
 }
 
 static void add_languages(struct composer *c, const struct ipm_strings *languages,
@@ -141,7 +146,7 @@ static void add_languages(struct composer *c, const struct ipm_strings *language
         if (codes[i].len != 2 && codes[i].len != LANGUAGE_MAX)
             composer_fail(c, X4_EINVAL);
     }
-    add_value(c, h, ipm_oid_languages, &(struct ber_list){codes, languages->count});
+    compose_extension(c, h, ipm_oid_languages, &(struct ber_list){codes, languages->count});
 }
 
 static void add_extensions(struct composer *c, const struct ipm_extensions *x,
@@ -152,7 +157,8 @@ static void add_extensions(struct composer *c, const struct ipm_extensions *x,
     if (x->incomplete_copy) /* its value is the default, NULL */
         add_extension(h, (struct ipm_extension){.type = ipm_oid_incomplete_copy});
     if (x->auto_submitted)
-        add_value(c, h, ipm_oid_auto_submitted, &(int64_t){x->auto_submitted - IPM_AUTO_NO});
+        compose_extension(c, h, ipm_oid_auto_submitted,
+                          &(int64_t){x->auto_submitted - IPM_AUTO_NO});
     if (x->fields.count)
         add_extension(h, composer_fields(c, &x->fields));
     for (size_t i = 0; i < x->other_count; i++)
@@ -185,6 +191,8 @@ static void set_heading(struct composer *c, const struct ipm_message *m, struct 
         (struct ber_optint){m->sensitivity != IPM_SENSITIVITY_NONE, (int64_t)m->sensitivity};
     h->auto_forwarded = m->auto_forwarded;
     add_extensions(c, &m->extensions, h);
+    if (m->ats)
+        compose_ats_heading(c, m->ats, h);
     if (h->extensions.count)
         c->needs_p22 = true;
     else
@@ -219,7 +227,7 @@ void compose_ipm(struct composer *c, const struct ipm_message *message, uint32_t
     ipm_frame_value(&frame, &ipm_type_heading, &heading);
     ipm_frame_open(&frame, BER_T_SEQUENCE, true);
     c->depth++;
-    for (size_t i = 0; i < message->part_count && !c->error; i++)
+    for (size_t i = compose_ats_header(c, message); i < message->part_count && !c->error; i++)
         compose_part(c, &message->parts[i]);
     c->depth--;
     composer_fail(c, ipm_frame_close(&frame));

@@ -62,3 +62,14 @@ struct slice composer_inner(struct composer *c, struct slice in, uint32_t bare,
 void compose_ipm(struct composer *c, const struct ipm_message *message, uint32_t tag);
 void compose_part(struct composer *c, const struct ipm_new_part *part);
 void compose_text(struct composer *c, const struct ipm_new_part *part, struct ipm_source utf8);
+
+/* These add an extension to a heading: one with a value of its type, and one that is a text. */
+void compose_extension(struct composer *c, struct ipm_heading *h, struct slice type,
+                       const void *value);
+void compose_wide_extension(struct composer *c, struct ipm_heading *h, struct slice type,
+                            struct slice utf8);
+
+void compose_ats_heading(struct composer *c, const struct ats *ats, struct ipm_heading *h);
+/* Appends the text that begins with the header, if the message needs one. Returns how many of the
+ * message's parts that has used up. */
+size_t compose_ats_header(struct composer *c, const struct ipm_message *message);
