@@ -27,7 +27,7 @@ static void add_precedence(struct composer *c, enum ats_priority priority, struc
 
 void compose_ats_heading(struct composer *c, const struct ats *ats, struct ipm_heading *h)
 {
-    char iso[24], utctime[MTS_UTCTIME_LEN + 1], minute[sizeof("202612181030Z")];
+    char iso[24], utctime[MTS_UTCTIME_LEN + 1], minute[] = "YYYYMMDDhhmmZ";
     const struct slice time = slice_make(minute, sizeof(minute) - 1);
 
     c->needs_p22 = true;
