@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The form in which tables.c keeps the rows of the address tables, and map.c looks them up. */
+/* The fields of the rows of the address tables, and the indexes in which they are looked up. */
 #pragma once
 
 #include "amhs/address/address.h"

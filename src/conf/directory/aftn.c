@@ -178,6 +178,20 @@ const struct amhs_tables *conf_aftn_tables_now(const struct directory *directory
 
 #define CAPITALS "ABCDEFGHIJKLMNOPQRSTUVWXYZ"
 
+/* Doc 9880 has logs and messages kept for 30 days (2.7, 3.2.3). Centres in Europe have agreed on a
+ * lifetime of a week, so that nothing is returned while a neighbour is under maintenance. */
+enum { KEPT_DAYS = 30, LIFETIME_MINUTES = 7 * 24 * 60 };
+
+const struct conf_aftn_minimum conf_aftn_minimums[] = {
+    {"message-timeout-urgent", LIFETIME_MINUTES, "7 days"},
+    {"message-timeout-normal", LIFETIME_MINUTES, "7 days"},
+    {"message-timeout-non-urgent", LIFETIME_MINUTES, "7 days"},
+    {"tracking-retention", KEPT_DAYS, "30 days"},
+    {"event-retention", KEPT_DAYS, "30 days"},
+    {"archive-retention", KEPT_DAYS, "30 days"},
+    {NULL},
+};
+
 bool conf_aftn_is_extended(const struct conf_object *gateway, const char *letters)
 {
     const json_t *patterns = conf_value(gateway, "extended-recipients");

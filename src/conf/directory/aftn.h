@@ -23,3 +23,10 @@ const struct amhs_tables *conf_aftn_tables_now(const struct directory *directory
 
 /* Has this gateway the extended ATS service, and the recipient with these eight letters too? */
 bool conf_aftn_is_extended(const struct conf_object *gateway, const char *letters);
+
+/* The least values that the server of a centre needs, ending with one without an attribute. */
+extern const struct conf_aftn_minimum {
+    const char *attribute;
+    int value;
+    const char *words;
+} conf_aftn_minimums[];

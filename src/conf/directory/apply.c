@@ -16,7 +16,7 @@ struct run {
     bool loading; /* read from the store: what was valid once stays valid */
     /* The snapshot whose gateways map Internet addresses; see directory_apply(). */
     const struct directory *mapping;
-    bool *has_internet_addresses;
+    bool *has_addresses_to_map;
 };
 
 static const struct conf_class *class_of_shape(const char *dn)
@@ -106,11 +106,11 @@ static json_t *normal_object(struct run *run, const struct conf_spot *spot,
                              const struct conf_class *class_, json_t *object, const json_t *old)
 {
     json_t *mapped = run->loading ? json_incref(object)
-                                  : conf_map_internet_parties(run->mapping, spot, class_, object);
+                                  : conf_map_parties(run->from, run->mapping, spot, class_, object);
     json_t *json = mapped ? conf_normal_object(spot, class_, mapped, old, run->base) : NULL;
 
     if (mapped != object)
-        *run->has_internet_addresses = true;
+        *run->has_addresses_to_map = true;
     json_decref(mapped);
     return json;
 }
@@ -250,14 +250,14 @@ static int apply(struct run run, const struct conf_document *document, enum dire
     return result;
 }
 
-/* A document may have Internet addresses as members or deputies, and also the gateway that maps
+/* A document may have Internet or AFTN addresses as members or deputies, and also what maps
  * them. So it is first applied without those addresses, and then again with the gateways of that
  * result. */
 int directory_apply(const struct directory *from, const struct conf_document *document,
                     enum directory_mode mode, struct directory **out, struct conf_errors *errors)
 {
     bool again = false;
-    struct run run = {.from = from, .errors = errors, .has_internet_addresses = &again};
+    struct run run = {.from = from, .errors = errors, .has_addresses_to_map = &again};
     struct directory *without;
     int result = apply(run, document, mode, out);
 

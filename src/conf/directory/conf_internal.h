@@ -178,12 +178,13 @@ extern const struct sorted_kind conf_memberships; /* by text, members first, the
 int conf_index_memberships(const struct directory *before, struct directory *after);
 
 bool conf_class_receives(const struct conf_class *class_);
-/* Returns an object of a document with O/R addresses in place of the Internet addresses among its
- * parties, by the gateways of `mapping`. If that is NULL, they are left out or have a stand-in. The
- * result is a new reference, and is the object itself if it has no such address. NULL: out of
- * memory. */
-json_t *conf_map_internet_parties(const struct directory *mapping, const struct conf_spot *spot,
-                                  const struct conf_class *class_, json_t *object);
+/* Returns an object of a document with O/R addresses in place of the Internet and AFTN addresses
+ * among its parties, by the gateways and tables of `mapping`. If that is NULL, they are left out or
+ * have a stand-in. The result is a new reference, and is the object itself if it has no such
+ * address. NULL: out of memory. */
+json_t *conf_map_parties(const struct directory *before, const struct directory *mapping,
+                         const struct conf_spot *spot, const struct conf_class *class_,
+                         json_t *object);
 void conf_check_parties(const struct directory *before, const struct directory *directory,
                         const struct slot *slot, struct conf_errors *errors);
 

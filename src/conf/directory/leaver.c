@@ -75,9 +75,10 @@ static bool take_out(void *ctx, const struct conf_object *holder,
 
     /* A contact is somebody's own entry, and has no other target to fall back on. */
     if (holder == l->leaver || id == CONF_CONTACT ||
-        (l->is_forwarded && (id == CONF_ALIAS || id == CONF_GATEWAY)))
+        (l->is_forwarded && (id == CONF_ALIAS || id == CONF_GATEWAY || id == CONF_AFTN_USER ||
+                             id == CONF_AFTN_GATEWAY)))
         return true;
-    if (id == CONF_ALIAS) {
+    if (id == CONF_ALIAS || id == CONF_AFTN_USER) {
         put(l, l->objects, holder->dn, json_null());
         return !l->failed;
     }

@@ -6,6 +6,7 @@
 #include "base/limits.h"
 #include "base/words.h"
 #include "conf/directory/search.h"
+#include "conf/directory/typed_address.h"
 #include "conf/schema/values.h"
 #include "oraddr/attr.h"
 #include "oraddr/charset.h"
@@ -258,7 +259,8 @@ bool conf_naming_init(struct conf_naming *naming, const struct directory *direct
     struct arena arena;
     struct buf space;
 
-    *naming = (struct conf_naming){.site = find_site(directory, site, spot)};
+    *naming = (struct conf_naming){.site = find_site(directory, site, spot),
+                                   .aftn = conf_aftn_tables_now(directory)};
     if (!naming->site)
         return false;
     arena_init(&arena, NAMING_ARENA);
@@ -278,7 +280,8 @@ void conf_naming_init_like(struct conf_naming *naming, const struct directory *d
     struct arena arena;
     struct buf space;
 
-    *naming = (struct conf_naming){.site = directory_above(directory, recipient, CONF_SITE)};
+    *naming = (struct conf_naming){.site = directory_above(directory, recipient, CONF_SITE),
+                                   .aftn = conf_aftn_tables_now(directory)};
     arena_init(&arena, NAMING_ARENA);
     buf_init(&space, sizeof(naming->space) - 1);
     if (read_upper_attributes(recipient, &arena, &a) &&
@@ -436,8 +439,8 @@ static char *make_address(const struct conf_naming *naming, const struct conf_cl
     return address;
 }
 
-json_t *conf_naming_addresses(const struct conf_naming *naming, const struct conf_class *class_,
-                              const struct conf_person *person, const struct conf_spot *spot)
+static json_t *personal_addresses(const struct conf_naming *naming, const struct conf_class *class_,
+                                  const struct conf_person *person, const struct conf_spot *spot)
 {
     char why[CONF_WHY];
     char *plain = make_address(naming, class_, person, spelled, why), *accented;
@@ -454,4 +457,35 @@ json_t *conf_naming_addresses(const struct conf_naming *naming, const struct con
     free(plain);
     free(accented);
     return addresses;
+}
+
+/* Letters that the tables put into another domain are an ordinary name, such as ACCOUNTS. */
+static json_t *aftn_addresses(const struct conf_naming *naming, const char *letters)
+{
+    json_t *addresses = NULL;
+    struct amhs_mapped mapped;
+    struct or_address ours;
+    struct arena arena;
+    struct buf text;
+
+    arena_init(&arena, NAMING_ARENA);
+    buf_init(&text, NAMING_ARENA);
+    if (amhs_to_or(naming->aftn, slice_str(letters), &arena, &mapped) == X4_OK &&
+        or_address_parse(slice_str(naming->space), &arena, &ours, NULL) == X4_OK &&
+        or_domain_name_equal(&ours.standard.private_domain_name,
+                             &mapped.name.address.standard.private_domain_name) &&
+        or_address_print(&mapped.name.address, OR_TEXT_A, &text) == X4_OK)
+        addresses = json_pack("[s]", buf_cstr(&text));
+    buf_free(&text);
+    arena_free(&arena);
+    return addresses;
+}
+
+json_t *conf_naming_addresses(const struct conf_naming *naming, const struct conf_class *class_,
+                              const struct conf_person *person, const struct conf_spot *spot)
+{
+    json_t *mapped =
+        conf_is_aftn_address(person->name) ? aftn_addresses(naming, person->name) : NULL;
+
+    return mapped ? mapped : personal_addresses(naming, class_, person, spot);
 }

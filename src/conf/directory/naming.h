@@ -6,6 +6,7 @@
  * only read a snapshot, on any thread. */
 #pragma once
 
+#include "conf/directory/aftn.h"
 #include "conf/directory/directory.h"
 
 enum { CONF_NAMING_SPACE_MAX = 1024 };
@@ -14,6 +15,7 @@ enum { CONF_NAMING_SPACE_MAX = 1024 };
  * and is valid as long as the snapshot. */
 struct conf_naming {
     const struct conf_object *site;
+    const struct amhs_tables *aftn; /* in force; may be NULL */
     /* The attributes that follow the personal name: "O=London; P=ACME; A= ; C=GB". They are those
      * that most of the site's mailboxes have in its own domain. Without such mailboxes they are the
      * domain, and the site's name as O unless that repeats the domain's. "": it has no domain. */
@@ -48,7 +50,8 @@ struct conf_person {
 };
 /* The O/R addresses for a new mailbox or list, as an array of texts. In the first, letters with
  * accents are spelt without, so that every MTA can carry it and everybody can type it. A name that
- * has such letters gets a second address with them, for those who write the name as it is. NULL
- * after an error was added, or without memory. */
+ * has such letters gets a second address with them, for those who write the name as it is. A name
+ * that is an AFTN address of our own domain gets the address of the tables. NULL after an error was
+ * added, or without memory. */
 json_t *conf_naming_addresses(const struct conf_naming *naming, const struct conf_class *class_,
                               const struct conf_person *person, const struct conf_spot *spot);

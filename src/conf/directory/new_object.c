@@ -5,6 +5,7 @@
 #include "base/error.h"
 #include "base/json.h"
 #include "base/words.h"
+#include "conf/directory/aftn.h"
 #include "conf/directory/naming.h"
 #include "conf/directory/parties.h"
 #include "conf/directory/partner_sheet.h"
@@ -164,17 +165,15 @@ static json_t *gateway_address(const char *space)
                           : NULL;
 }
 
-static void add_gateway_connector(struct addition *a, const json_t *given)
+/* Takes over the connector, which has the attributes that hold unless others are given. */
+static void add_gateway_connector(struct addition *a, json_t *connector, const json_t *given)
 {
-    const char *space = x4_json_text(a->attributes, "or-address");
     char name[CONF_DN_MAX + 4], *dn;
-    json_t *connector;
 
     snprintf(name, sizeof(name), "to %s", conf_dn_leaf(a->spot.dn));
     dn = conf_naming_dn(&a->naming, conf_class(CONF_CONNECTOR), name, &a->spot);
     if (dn && directory_find(a->from, dn))
         conf_error_add(&a->spot, "there is a connector %s already", conf_dn_leaf(dn));
-    connector = json_pack("{s:[s*]}", "address-spaces", space);
     json_object_update_new(connector, json_deep_copy(given));
     json_object_set_new(a->objects, dn, connector);
     free(dn);
@@ -198,7 +197,62 @@ static void complete_gateway(struct addition *a, const json_t *connector)
     json_object_set_new(a->objects, dn,
                         json_pack("{s:O, s:s}", "domain", json_object_get(a->attributes, "domain"),
                                   "or-prefix", a->naming.space));
-    add_gateway_connector(a, connector);
+    add_gateway_connector(
+        a, json_pack("{s:[s*]}", "address-spaces", x4_json_text(a->attributes, "or-address")),
+        connector);
+}
+
+/* All AFTN gateways of a site share one mailbox. */
+static void add_control_position(struct addition *a)
+{
+    const struct conf_person person = {"AFTN control", .surname = "AFTN control"};
+    const struct conf_class *class_ = conf_class(CONF_MAILBOX);
+    const struct conf_object *there = conf_find_in_site(a->from, a->spot.dn, person.name, NULL);
+    json_t *addresses;
+    char *dn;
+
+    if (there) {
+        json_object_set_new(a->attributes, "control-position",
+                            json_string(conf_recipient_address(there)));
+        return;
+    }
+    addresses = conf_naming_addresses(&a->naming, class_, &person, &a->spot);
+    dn = conf_naming_dn(&a->naming, class_, person.name, &a->spot);
+    json_object_set(a->attributes, "control-position", json_array_get(addresses, 0));
+    json_object_set_new(a->objects, dn, json_pack("{s:o}", "addresses", addresses));
+    free(dn);
+}
+
+static void raise_to_aftn_minimums(struct addition *a, const struct conf_object *server)
+{
+    json_t *attributes = json_deep_copy(server->json);
+
+    json_object_set_new(attributes, "archive", json_true());
+    for (const struct conf_aftn_minimum *m = conf_aftn_minimums; m->attribute; m++) {
+        if (conf_int(server, m->attribute) < m->value)
+            json_object_set_new(attributes, m->attribute, json_integer(m->value));
+    }
+    json_object_set_new(a->objects, server->dn, attributes);
+}
+
+/* The gateway refuses calls while its channel is down, so it is tried again soon, and a transfer
+ * that breaks with the channel is no fault of its message. One association keeps the messages of a
+ * priority in their order. */
+static void complete_aftn_gateway(struct addition *a, const json_t *connector)
+{
+    enum { RETRY_S = 5, RETRIES = 1000 };
+    const struct conf_object *stack =
+        directory_find(a->from, x4_json_text_or(connector, "stack", ""));
+
+    if (!is_given(a, "control-position"))
+        add_control_position(a);
+    if (stack && stack->class_->id == CONF_STACK)
+        raise_to_aftn_minimums(a, directory_above(a->from, stack, CONF_SERVER));
+    add_gateway_connector(a,
+                          json_pack("{s:i, s:i, s:i, s:i}", "max-transfer-retries", RETRIES,
+                                    "open-interval", RETRY_S, "transfer-interval", RETRY_S,
+                                    "max-associations", 1),
+                          connector);
 }
 
 /* ---- any object ------------------------------------------------------------------------------ */
@@ -216,8 +270,10 @@ static void complete(struct addition *a, const char *dn)
     conf_spell_out_names(a->from, dn, a->class_, a->attributes);
     if (directory_find(a->from, dn))
         conf_error_add(&a->spot, "%s exists already", conf_dn_leaf(a->spot.dn));
-    else if (connector && (id != CONF_GATEWAY || !a->naming.site))
+    else if (connector && ((id != CONF_GATEWAY && id != CONF_AFTN_GATEWAY) || !a->naming.site))
         conf_error_add(&a->spot, "only a gateway of a site that exists is made with a connector");
+    else if (connector && id == CONF_AFTN_GATEWAY)
+        complete_aftn_gateway(a, connector);
     else if (connector)
         complete_gateway(a, connector);
     else if (a->class_ == conf_class(CONF_CONNECTOR))

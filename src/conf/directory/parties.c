@@ -196,6 +196,8 @@ static void index_target(struct entry *entry)
 {
     static const char *const names[CONF_CLASS_COUNT] = {[CONF_SERVER] = "dead-letter-mailbox",
                                                         [CONF_GATEWAY] = "postmaster",
+                                                        [CONF_AFTN_GATEWAY] = "control-position",
+                                                        [CONF_AFTN_USER] = "or-address",
                                                         [CONF_ALIAS] = "or-address"};
     const struct conf_class *class_ = entry->slot.object.class_;
     const char *name = names[class_->id];

@@ -97,6 +97,27 @@ int conf_map_internet_address(const struct directory *directory, struct conf_typ
     return X4_ESYNTAX;
 }
 
+/* ---- AFTN addresses -------------------------------------------------------------------------- */
+
+bool conf_is_aftn_address(const char *text)
+{
+    return text && strspn(text, "ABCDEFGHIJKLMNOPQRSTUVWXYZ") == AMHS_LETTERS &&
+           !text[AMHS_LETTERS];
+}
+
+int conf_map_aftn_address(const struct amhs_tables *tables, const char *text, struct arena *arena,
+                          struct conf_meant *out, struct buf *why)
+{
+    struct amhs_mapped mapped;
+    const int error = amhs_to_or(tables, slice_str(text), arena, &mapped);
+
+    *out = (struct conf_meant){.address = NULL};
+    if (error != X4_ENOTFOUND)
+        return error ? error : print_address(&mapped.name.address, arena, &out->address);
+    buf_printf(why, "the AFTN address %s cannot be mapped: %s", text, mapped.why);
+    return X4_ESYNTAX;
+}
+
 /* ---- names ----------------------------------------------------------------------------------- */
 
 /* A name of an object always wins over a display name, which need not be unique. */
@@ -205,6 +226,10 @@ static int explain_name(const struct directory *directory, const struct name_sea
     buf_printf(why, "there is no mailbox, list or contact '%.200s'", s->name);
     if (near)
         buf_printf(why, "; did you mean %s?", conf_dn_leaf(near->dn));
+    else if (conf_is_aftn_address(s->name))
+        buf_text(why, ", and an AFTN address needs tables (x400ctl aftn import)");
+    else if (directory->aftn && !strchr(s->name, ' '))
+        buf_text(why, "; an AFTN address is eight capital letters");
     return X4_ESYNTAX;
 }
 
@@ -263,6 +288,8 @@ int conf_meant_address(const struct directory *directory, struct conf_typed type
     s = search(directory, typed.text, note_fit);
     if (kind == CONF_TYPED_INTERNET && (s.count != 1 || s.fit == FIT_DISPLAY_NAME))
         return conf_map_internet_address(directory, typed, arena, out, why);
+    if (s.count == 0 && directory->aftn && conf_is_aftn_address(typed.text))
+        return conf_map_aftn_address(conf_aftn_tables_now(directory), typed.text, arena, out, why);
     if (s.count != 1)
         return explain_name(directory, &s, why);
     out->recipient = s.found[0];

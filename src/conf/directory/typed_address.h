@@ -1,8 +1,10 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Finds the O/R address that somebody means where an address is asked for. People may type the
- * address itself, the name of a recipient, or an Internet address that a gateway maps. */
+ * address itself, the name of a recipient, an Internet address that a gateway maps, or the eight
+ * letters of an AFTN address. */
 #pragma once
 
+#include "conf/directory/aftn.h"
 #include "conf/directory/directory.h"
 #include "mixer/address/address.h"
 
@@ -10,7 +12,7 @@
 enum conf_typed_kind {
     CONF_TYPED_OR_ADDRESS, /* or a failed attempt at one */
     CONF_TYPED_INTERNET,   /* "carol@example.org", or "Carol <carol@example.org>" */
-    CONF_TYPED_NAME,       /* "ann", "Ann Smith", or a DN */
+    CONF_TYPED_NAME,       /* "ann", "Ann Smith", a DN, or eight letters */
 };
 enum conf_typed_kind conf_typed_kind(const char *text);
 
@@ -34,6 +36,13 @@ struct conf_typed {
  * and `why` has the reason. X4_ENOMEM. */
 int conf_map_internet_address(const struct directory *directory, struct conf_typed typed,
                               struct arena *arena, struct conf_meant *out, struct buf *why);
+
+/* Is the text eight capital letters? Many names have eight letters, and the tables map nearly any.
+ * So those in lower case are no address, or a mistyped name would send mail across the world. */
+bool conf_is_aftn_address(const char *text);
+/* Maps such a text. X4_ESYNTAX: it cannot be mapped, and `why` has the reason. X4_ENOMEM. */
+int conf_map_aftn_address(const struct amhs_tables *tables, const char *text, struct arena *arena,
+                          struct conf_meant *out, struct buf *why);
 
 /* The same for a text of any kind. A name may be what x400ctl takes for an object, or a display
  * name. It is compared with all recipients, so this is for what one person types, not for the rows

@@ -2,6 +2,7 @@
 /* Sorts the addresses in a row by their type. It sets the O/R addresses of the recipient and the
  * target of a contact, makes an address for a new recipient that has none, and keeps the Internet
  * addresses for internet.c. */
+#include "conf/directory/typed_address.h"
 #include "conf/sheet/import.h"
 
 #include "base/json.h"
@@ -64,6 +65,7 @@ bool is_same_or_address(struct import *im, const char *a, const char *b)
 json_t *import_or_address(struct import *im, const char *text)
 {
     const bool is_simple = text_is_ascii(slice_str(text)) && !strpbrk(text, "*{");
+    struct conf_meant meant = {text};
     struct or_address address;
     struct arena scratch;
     json_t *json = NULL;
@@ -71,7 +73,10 @@ json_t *import_or_address(struct import *im, const char *text)
 
     arena_init(&scratch, SCRATCH_MAX);
     buf_init(&out, 2 * LIMIT_ORADDR_TEXT);
-    if (or_address_check(slice_str(text), &scratch, &address, &out))
+    if (conf_is_aftn_address(text) &&
+        conf_map_aftn_address(im->naming.aftn, text, &scratch, &meant, &out))
+        conf_error_at(im->errors, 0, 0, "%.*s", SLICE_ARG(buf_view(&out)));
+    else if (or_address_check(slice_str(meant.address), &scratch, &address, &out))
         conf_error_at(im->errors, 0, 0, "'%.100s' is not an O/R address: %.*s", text,
                       SLICE_ARG(buf_view(&out)));
     else if (is_simple && or_address_print(&address, OR_TEXT_A, &out) == X4_OK)

@@ -2,6 +2,7 @@
 /* Sets the attributes in which a row names other recipients: members, deputy, owner and
  * restrictions. A name may be that of a row further down. This file also follows the column "member
  * of", and takes deleted recipients out of their lists. */
+#include "conf/directory/typed_address.h"
 #include "conf/sheet/import.h"
 
 #include "base/json.h"
@@ -150,7 +151,8 @@ static json_t *party_of(struct import *im, const struct cell *cell, const char *
         return json_incref(had);
     if (words_find("SMTP|mailto", type) >= 0 || (strchr(address, '@') && !strchr(address, '=')))
         return internet_party(im, cell, address);
-    if (name == item && strpbrk(address, "=*"))
+    if (name == item &&
+        (strpbrk(address, "=*") || (im->naming.aftn && conf_is_aftn_address(address))))
         return address_party(im, cell, address);
     refuse_unknown(im, cell->row, cell->column, name, NULL);
     return NULL;

@@ -13,6 +13,9 @@ enum harm_kind {
     HARM_IDENTITY_CHANGED,
     HARM_ARCHIVE_CUT,
     HARM_UNDONE,
+    HARM_AFTN_UNREACHABLE,
+    HARM_AFTN_MOVED,
+    HARM_AFTN_DUTY,
     HARM_MEMBERS_LOST,
     HARM_FOREIGN_DOMAIN,
     HARM_LOOK_ALIKE,
@@ -79,5 +82,6 @@ harm_check_fn harm_check_security, harm_check_identity, harm_check_archive; /* s
 harm_check_fn harm_check_receipts;                                          /* settings.c */
 harm_check_fn harm_check_members, harm_check_parties, harm_check_deputies;  /* recipients.c */
 harm_check_fn harm_check_spelling;                                          /* spelling.c */
+harm_check_fn harm_check_aftn_tables, harm_check_aftn_duties;               /* aftn.c */
 /* Called once, after all objects. */
 void harm_check_lost_addresses(struct harms *h);

@@ -2,6 +2,7 @@
 /* Finds, reads, checks and writes the profile, and gets the password. */
 #include "prog/x400ua/profile.h"
 
+#include "conf/directory/typed_address.h"
 #include "conf/document/document.h"
 #include "conf/schema/values.h"
 #include "prog/x400ua/durable.h"
@@ -188,6 +189,8 @@ static int derive(struct profile *p)
                         "no %s is given, here or in %s; begin with x400ua setup --server HOST:PORT "
                         "--user ADDRESS",
                         p->server ? "user" : "server", p->path);
+    if (conf_is_aftn_address(p->address) && !(p->address = profile_map_aftn(p, p->address)))
+        return EXIT_CONFIG;
     if (or_name_check(slice_str(p->address), p->arena, &p->user, NULL))
         return complain(
             EXIT_CONFIG,
@@ -224,6 +227,7 @@ int profile_load(struct profile *p, const struct args *args, struct arena *arena
 void profile_free(struct profile *p)
 {
     json_decref(p->settings);
+    amhs_tables_free(&p->aftn);
     explicit_bzero(p->password, sizeof(p->password));
 }
 

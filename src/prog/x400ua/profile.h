@@ -19,6 +19,7 @@
     {"trust-anchors", "FILE", "authorities for the server's certificate (the system's)"}, \
     {"pinned-certificates", "FILE", "accept only these certificates"}, \
     {"certificate-name", "TEXT", "the name that the certificate must have (HOST)"}, \
+    {"aftn-tables", "FILE", "folder with the AMC's tables, by which eight letters are mapped"}, \
     {"timeout", "N", "seconds to wait for a server that makes no progress (120)"}
 /* clang-format on */
 
@@ -33,6 +34,7 @@ struct profile {
     uint16_t port;
     const char *address;
     struct or_name user;
+    struct amhs_tables *aftn; /* read when the first AFTN address needs them */
     enum agent_protocol protocol;
     struct stack_selectors called;
     uint32_t timeout_ms;
@@ -48,3 +50,8 @@ int profile_read_password(struct profile *p);
 int profile_save(struct profile *p);
 int profile_save_password(struct profile *p, const char *password);
 void profile_free(struct profile *p);
+
+/* Does the text stand for an AFTN address with this user? Outside the AMHS it is a name. */
+bool profile_means_aftn(const struct profile *p, const char *text);
+/* Returns the O/R address of eight letters, or NULL after a message. */
+const char *profile_map_aftn(struct profile *p, const char *letters);

@@ -55,6 +55,12 @@ static int complete_addresses(struct ctl *ctl)
 
         if (!o->spec->argument || strcmp(o->spec->argument, "ADDRESS") != 0 || strchr(typed, '='))
             continue;
+        if (profile_means_aftn(&ctl->profile, typed)) {
+            o->value = profile_map_aftn(&ctl->profile, typed);
+            if (!o->value)
+                return EXIT_USAGE;
+            continue;
+        }
         o->value = *typed && or_text_is_printable(slice_str(typed))
                        ? address_of_colleague(ctl, typed)
                        : NULL;

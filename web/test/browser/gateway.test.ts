@@ -72,3 +72,17 @@ test('job: find out why an Internet server has refused our mail', async (world) 
   const entries = () => london.ctl<{ kind: string }[]>('mailbox', 'list', 'ann');
   await until('ann has the report', async () => (await entries())[0]?.kind === 'report');
 });
+
+test('job: try an AFTN address', async (world) => {
+  const london = await world.mta('London');
+  const dn = `${london.base}/cn=Configuration/cn=AFTN Tables/cn=initial`;
+  const locations = Array.from({ length: 20000 }, (_, n) => `XX;ICAO;LAND-${n};NORTH;BA**`);
+  await london.seed(dn, { domains: ['BA;XX;ICAO;LAND-1;CAAS'], locations }).start();
+  const ada = await world.signIn(await world.console(london), 'ada', `/directory${dn}/locations`);
+  await ada.click(ada.link('Try an Address'));
+  await ada.page.getByLabel('Eight letters').fill('O=AFTN; OU=BAAAFTAA; P=LAND-1; A=ICAO; C=XX');
+  await ada.click('Map');
+  await ada.sees(ada.row(/And back.*CN=BAAAFTAA.*LAND-1;NORTH/));
+  await ada.sees(/Not symmetric/);
+  await ada.check('aftn-map');
+});

@@ -31,7 +31,7 @@ CALL(GET, "/v1/route", VIEW, NONE, JSON, route, HERE(ALWAYS),
             {"size", "integer", "as if its content had so many octets"}))
 CALL(GET, "/v1/address", VIEW, NONE, JSON, meant_address, HERE(ALWAYS),
      "The O/R address that a recipient's name or an Internet address stands for",
-     PARAMS({"text", "string", "name, Internet address or O/R address", .need = API_REQUIRED},
+     PARAMS({"text", "string", "name, or Internet, AFTN or O/R address", .need = API_REQUIRED},
             {"sender", "boolean", "as the originator of a message, not as a recipient"}))
 CALL(GET, "/v1/lists", VIEW, NONE, JSON, lists, HERE(ALWAYS),
      "The distribution lists")
@@ -48,6 +48,13 @@ CALL(GET, "/v1/gateway/map", VIEW, NONE, JSON, gateway_map, HERE(ALWAYS),
      "What a gateway to Internet mail makes of an address, and by which rule",
      PARAMS({"address", "string", "Internet address or O/R address"},
             {"gateway", "string", "its name or DN; default the only one"}))
+CALL(GET, "/v1/aftn/map", VIEW, NONE, JSON, aftn_map, HERE(ALWAYS),
+     "What the AFTN tables make of an address, and by which rows",
+     PARAMS({"address", "string", "eight letters, or anything that /v1/address takes",
+             .need = API_REQUIRED},
+            {"at", "string", "by the tables of this time, such as 2030-01-17; default now"}))
+CALL(GET, "/v1/aftn/tables", VIEW, NONE, JSON, aftn_tables, HERE(ALWAYS),
+     "The editions of the AFTN tables, and their domains with their routes")
 /* The test is made where the connector has its home, because that node has the calling address. */
 ROUTE(POST, "/v1/ping", OPERATE, JSON, JSON, admin_post_ping, AT(CONNECTOR_HOME, first, ALWAYS),
       "Open a test association to a connector, draft or host and return every step")

@@ -1,180 +1,10 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* "x400ctl add gateway" sets up Internet mail. x400d makes the gateway, its mapping and a connector
- * to it in one revision. This file writes the other end of that connector, which is the node file
- * of x400gw. The file comes first, because it is the one that can be taken back without a trace. */
-#include "prog/x400ctl/config/config.h"
-
+/* "x400ctl add gateway" sets up Internet mail: the gateway, its mapping, a connector to it, and the
+ * node file of x400gw. */
 #include "cli/output/answer.h"
-#include "conf/schema/dn.h"
-#include "prog/x400ctl/config/new_file.h"
+#include "prog/x400ctl/config/gateway_plan.h"
 
-#include <stdlib.h>
-#include <string.h>
-#include <sys/stat.h>
-#include <unistd.h>
-
-#define LOOPBACK "127.0.0.1"
-
-/* The first port leaves room for MTAs on this machine, which "init --directory" puts at 10102. */
-enum { FIRST_PORT = 10120, OPEN_INTERVAL_S = 30, HOST_SIZE = 128 };
-
-struct gateway_plan {
-    struct ctl *ctl;
-    struct place place;
-    char file[PLACE_PATH_SIZE];
-    json_t *status, *stack; /* of the MTA */
-    const char *stack_dn;
-    char mta_host[HOST_SIZE]; /* at which x400gw calls it */
-    int mta_port, port;
-    /* The connector has a password of its own, so x400gw never learns the one that partners get. */
-    json_t *mta_password, *password;
-};
-
-/* ---- the two ends ---------------------------------------------------------------------------- */
-
-/* local is "192.0.2.1:102" or "[::]:102". */
-static void take_listener(struct gateway_plan *p, const char *local)
-{
-    const char *colon = strrchr(local, ':');
-    const int bracket = *local == '[';
-
-    p->mta_port = colon ? (int)strtol(colon + 1, NULL, 10) : 0;
-    snprintf(p->mta_host, HOST_SIZE, "%.*s", colon ? (int)(colon - local) - 2 * bracket : 0,
-             local + bracket);
-    if (!p->mta_host[strspn(p->mta_host, "0.:")])
-        snprintf(p->mta_host, HOST_SIZE, LOOPBACK);
-}
-
-/* Adds the ports that the objects of a class have in this attribute. */
-static int add_ports(struct ctl *ctl, const char *class_name, const char *attribute, json_t *ports)
-{
-    struct request r = request_begin(ctl, "GET", "/v1/objects");
-    json_t *objects, *object;
-    const char *dn;
-
-    request_add(&r, "class", class_name);
-    objects = request_send(&r) ? json_object_get(r.json, "objects") : NULL;
-    json_object_foreach(objects, dn, object)
-        json_array_append(ports, json_object_get(object, attribute));
-    return request_end(&r);
-}
-
-static bool has_port(const json_t *ports, int port)
-{
-    for (size_t i = 0; i < json_array_size(ports); i++) {
-        if (json_integer_value(json_array_get(ports, i)) == port)
-            return true;
-    }
-    return false;
-}
-
-/* A port that the configuration names belongs to somebody, even if nothing listens there now. */
-static int choose_port(struct gateway_plan *p)
-{
-    json_t *named = json_pack("[i]", p->mta_port);
-    int status = add_ports(p->ctl, "stack", "port", named), port = FIRST_PORT;
-
-    if (status == EXIT_DONE)
-        status = add_ports(p->ctl, "connector", "remote-port", named);
-    while (has_port(named, port))
-        port++;
-    p->port = (int)args_int(&p->ctl->args, "port", port);
-    json_decref(named);
-    return status;
-}
-
-static int find_mta(struct gateway_plan *p)
-{
-    struct request r = request_begin(p->ctl, "GET", "/v1/status");
-    const json_t *listener;
-    size_t i = 0;
-
-    p->status = request_send(&r) ? json_incref(r.json) : NULL;
-    if (request_end(&r) != EXIT_DONE)
-        return r.status;
-    do
-        listener = json_array_get(json_object_get(p->status, "listeners"), i++);
-    while (x4_json_text_is(listener, "serves", "users"));
-    p->stack_dn = x4_json_text(listener, "stack");
-    if (!p->stack_dn)
-        return complain(EXIT_REFUSED, "this MTA listens nowhere, so a gateway could not call it; "
-                                      "see x400ctl status");
-    take_listener(p, x4_json_text_or(listener, "local", ""));
-    r = request_begin(p->ctl, "GET", "/v1/objects");
-    request_append_dn(&r, NULL, p->stack_dn);
-    p->stack = request_send(&r) ? json_incref(json_object_get(r.json, "object")) : NULL;
-    return request_end(&r);
-}
-
-/* A call to an address of this machine comes from that address, unless it is one of loopback. */
-static json_t *connector_attributes(const struct gateway_plan *p)
-{
-    const bool is_loopback = strncmp(p->mta_host, "127.", strlen("127.")) == 0;
-
-    return json_pack("{s:s, s:s, s:O, s:O, s:[s, s*], s:i, s:i}", "stack", p->stack_dn,
-                     "remote-mta-name", "X400GW", "remote-mta-password", p->password,
-                     "local-mta-password", p->mta_password, "remote-hosts", LOOPBACK,
-                     is_loopback ? NULL : p->mta_host, "remote-port", p->port, "open-interval",
-                     OPEN_INTERVAL_S);
-}
-
-/* What is left out has a default that fits the places of the system. */
-static json_t *node_attributes(const struct gateway_plan *p)
-{
-    const char *directory = p->place.directory;
-    char *socket = realpath(p->ctl->socket, NULL);
-    json_t *node = json_pack(
-        "{s:o, s:s*, s:s, s:O, s:o, s:O}", "mta",
-        json_sprintf(strchr(p->mta_host, ':') ? "[%s]:%d" : "%s:%d", p->mta_host, p->mta_port),
-        "mta-t-selector", x4_json_text(p->stack, "t-selector"), "remote-mta-name",
-        x4_json_text(p->status, "mta-name"), "remote-password", p->mta_password, "p1-listen",
-        json_sprintf(LOOPBACK ":%d", p->port), "password", p->password);
-    json_t *rest = place_is_private(&p->place)
-                       ? json_pack("{s:s, s:s+, s:s+}", "control", socket, "state", directory,
-                                   "/gateway", "lmtp", directory, "/lmtp")
-                       : json_pack("{s:[{s:s, s:s}]}", "log", "to", "system", "level", "info");
-
-    free(socket);
-    if (json_object_update_new(node, rest) == 0)
-        return node;
-    json_decref(node);
-    return NULL;
-}
-
-static int write_node_file(const struct gateway_plan *p)
-{
-    char *text = yaml_of_new(node_attributes(p));
-    const bool is_written =
-        text ? place_write(&p->place, p->file,
-                           "# Node file of x400gw: where its neighbours are (x400gw.conf(5)).\n",
-                           text)
-             : complain(false, "--directory is not in UTF-8");
-
-    free(text);
-    return is_written ? EXIT_DONE : EXIT_REFUSED;
-}
-
-/* ---- the answer ------------------------------------------------------------------------------ */
-
-static const json_t *added_of(const json_t *json, const char *class_name)
-{
-    json_t *change;
-    size_t i;
-
-    json_array_foreach(json_object_get(json, "changes"), i, change)
-    {
-        if (x4_json_text_is(change, "class", class_name))
-            return change;
-    }
-    return NULL;
-}
-
-static const char *added_text(const json_t *json, const char *class_name, const char *attribute)
-{
-    const char *text = json_string_value(new_value(added_of(json, class_name), attribute));
-
-    return text ? text : "";
-}
+enum { OPEN_INTERVAL_S = 30 };
 
 static void show_gateway(const json_t *json)
 {
@@ -203,66 +33,33 @@ static void tell_next_steps(const struct gateway_plan *p, const json_t *json)
     suggest_command("test it", "ping", changed_name(added_of(json, "connector")), NULL);
 }
 
-/* ---- the command ----------------------------------------------------------------------------- */
-
-static int send_order(const struct gateway_plan *p, json_t *attributes)
-{
-    const struct args *args = &p->ctl->args;
-    const char *name = args_option(args, "name");
-    const bool is_real = !args_option(args, "dry-run");
-    struct request r = request_begin(p->ctl, "POST", "/v1/objects");
-    json_t *order = json_pack("{s:s, s:s, s:s, s:O, s:o}", "class", "gateway", "name",
-                              name ? name : "Internet", "site", p->stack_dn, "attributes",
-                              attributes, "connector", connector_attributes(p));
-    bool has_file;
-
-    if (!order || json_object_set_new(attributes, "domain", json_string(args->word[0])) != 0)
-        r.status = complain(EXIT_USAGE, "an argument is not in UTF-8");
-    else if (is_real)
-        r.status = write_node_file(p);
-    has_file = is_real && r.status == EXIT_DONE;
-    request_set_json(&r, order);
-    if (!request_change(&r, show_gateway) && has_file)
-        unlink(p->file);
-    else if (has_file && !p->ctl->json)
-        tell_next_steps(p, r.json);
-    return request_end(&r);
-}
-
-static int find_file(struct gateway_plan *p)
-{
-    const int status = place_find(&p->place, args_option(&p->ctl->args, "directory"), "x400gw");
-    struct stat there;
-
-    snprintf(p->file, sizeof(p->file), "%s/gateway.yaml", p->place.directory);
-    if (status != EXIT_DONE || lstat(p->file, &there) != 0)
-        return status;
-    return complain(EXIT_REFUSED,
-                    "%s exists, so a gateway has been set up here; nothing was changed. See "
-                    "x400ctl gateway show",
-                    p->file);
-}
-
 int cmd_add_gateway(struct ctl *ctl)
 {
-    struct gateway_plan p = {ctl, .mta_password = new_password(), .password = new_password()};
+    const char *name = args_option(&ctl->args, "name");
+    struct gateway_plan p = {.ctl = ctl,
+                             .program = "x400gw",
+                             .stem = "gateway",
+                             .mta_name = "X400GW",
+                             .class_name = "gateway",
+                             .name = name ? name : "Internet",
+                             .if_there = "See x400ctl gateway show",
+                             .show = show_gateway,
+                             .tell_next_steps = tell_next_steps};
     int status;
     json_t *attributes = read_assignments(ctl, 1, &status);
 
-    if (status == EXIT_DONE && (!p.mta_password || !p.password))
-        status = complain(EXIT_TEMPORARY, "no password could be made");
+    if (status == EXIT_DONE &&
+        json_object_set_new(attributes, "domain", json_string(ctl->args.word[0])))
+        status = complain(EXIT_USAGE, "an argument is not in UTF-8");
     if (status == EXIT_DONE)
-        status = find_file(&p);
-    if (status == EXIT_DONE)
-        status = find_mta(&p);
-    if (status == EXIT_DONE)
-        status = choose_port(&p);
-    if (status == EXIT_DONE)
-        status = send_order(&p, attributes);
+        status = gateway_plan_begin(&p);
+    if (status == EXIT_DONE) {
+        json_object_set_new(p.connector, "open-interval", json_integer(OPEN_INTERVAL_S));
+        if (place_is_private(&p.place))
+            json_object_set_new(p.node, "lmtp", json_sprintf("%s/lmtp", p.place.directory));
+        status = gateway_plan_carry_out(&p, attributes);
+    }
     json_decref(attributes);
-    json_decref(p.status);
-    json_decref(p.stack);
-    json_decref(p.mta_password);
-    json_decref(p.password);
+    gateway_plan_free(&p);
     return status;
 }

@@ -18,6 +18,11 @@ command_fn cmd_init, cmd_add, cmd_add_contact, cmd_add_connector, cmd_add_gatewa
     cmd_partner;
 command_fn cmd_people, cmd_leave;
 command_fn cmd_user_listen, cmd_user_password, cmd_user_list;
+command_fn cmd_aftn_setup, cmd_aftn_import, cmd_aftn_map, cmd_aftn_tables, cmd_aftn_route,
+    cmd_aftn_user;
+
+/* Suggests how domains of the AFTN tables get a route over this connector, if some have none. */
+void offer_aftn_routes(struct ctl *ctl, const char *connector);
 
 /* The values of a mailbox's attribute access, and what each means: "P3 and P7". */
 #define ACCESS_WORDS "none|submit|p3|p7|both"
@@ -66,6 +71,9 @@ show_fn suggest_revert;
 show_fn show_changes;
 /* Prints the changed objects of an answer or a revision, but at most so many. */
 void show_difference(const json_t *json, size_t most);
+/* Prints at most so many items of a list that another one lacks, and returns how many it lacks. */
+size_t show_missing(const json_t *list, const json_t *other, const char *indent, char sign,
+                    size_t most);
 /* Prints the values that a change of an attribute adds to a list, and those that it removes. */
 void show_list_difference(const json_t *change, const char *indent);
 /* Prints the warnings of a change, what a revert has left, and the effect on queued messages. */

@@ -46,8 +46,8 @@ static const char *item_text(const json_t *item, struct buf *text)
     return buf_cstr(text) ? buf_cstr(text) : "...";
 }
 
-/* Prints the items of a list that another one lacks, and returns how many they are. */
-static size_t show_missing(const json_t *list, const json_t *other, const char *indent, char sign)
+size_t show_missing(const json_t *list, const json_t *other, const char *indent, char sign,
+                    size_t most)
 {
     json_t *there = json_object(), *item;
     size_t i, count = 0;
@@ -57,11 +57,11 @@ static size_t show_missing(const json_t *list, const json_t *other, const char *
     json_array_foreach(other, i, item) json_object_set(there, item_text(item, &text), item);
     json_array_foreach(list, i, item)
     {
-        if (!json_object_get(there, item_text(item, &text)) && count++ < VALUES_SHOWN)
+        if (!json_object_get(there, item_text(item, &text)) && count++ < most)
             print_line(stdout, "%s%c %s", indent, sign, item_text(item, &text));
     }
-    if (count > VALUES_SHOWN)
-        printf("%s%c ... and %zu more\n", indent, sign, count - VALUES_SHOWN);
+    if (count > most)
+        printf("%s%c ... and %zu more\n", indent, sign, count - most);
     buf_free(&text);
     json_decref(there);
     return count;
@@ -70,19 +70,20 @@ static size_t show_missing(const json_t *list, const json_t *other, const char *
 void show_list_difference(const json_t *change, const char *indent)
 {
     const json_t *from = json_object_get(change, "from"), *to = json_object_get(change, "to");
-    const size_t added = show_missing(to, from, indent, '+');
+    const size_t added = show_missing(to, from, indent, '+', VALUES_SHOWN);
 
-    if (show_missing(from, to, indent, '-') + added == 0)
+    if (show_missing(from, to, indent, '-', VALUES_SHOWN) + added == 0)
         printf("%s(in another order)\n", indent);
 }
 
-/* Nobody finds the one new member by comparing two long lists. A script gets them all the same. */
-static bool show_long_list(const char *name, const json_t *change)
+/* Nobody finds the one new member by comparing two long lists. A script gets them all the same, if
+ * they fit into a line. */
+static bool show_long_list(const char *name, const json_t *change, bool fits)
 {
     const size_t from = json_array_size(json_object_get(change, "from"));
     const size_t to = json_array_size(json_object_get(change, "to"));
 
-    if (!output_is_for_people() || (from <= SHORT_LIST && to <= SHORT_LIST) ||
+    if ((fits && !output_is_for_people()) || (from <= SHORT_LIST && to <= SHORT_LIST) ||
         json_array_size(json_object_get(change, "default")) > 0)
         return false;
     printf("    %s: %zu -> %zu\n", name, from, to);
@@ -109,16 +110,15 @@ static void show_attributes(const json_t *attributes)
     {
         struct buf from, to;
 
-        if (show_long_list(name, change))
-            continue;
         buf_init(&from, PATH_MAX_LEN);
         buf_init(&to, PATH_MAX_LEN);
         value_text(json_object_get(change, "from"), &from);
         value_text(json_object_get(change, "to"), &to);
-        print_line(stdout, "    %s: %s -> %s%s", name,
-                   from.len && buf_cstr(&from) ? buf_cstr(&from) : unset_text(change, "to"),
-                   to.len && buf_cstr(&to) ? buf_cstr(&to) : unset_text(change, "from"),
-                   x4_json_text_is(change, "reload", "restart") ? "   (after a restart)" : "");
+        if (!show_long_list(name, change, !from.error && !to.error))
+            print_line(stdout, "    %s: %s -> %s%s", name,
+                       from.len && buf_cstr(&from) ? buf_cstr(&from) : unset_text(change, "to"),
+                       to.len && buf_cstr(&to) ? buf_cstr(&to) : unset_text(change, "from"),
+                       x4_json_text_is(change, "reload", "restart") ? "   (after a restart)" : "");
         buf_free(&from);
         buf_free(&to);
     }

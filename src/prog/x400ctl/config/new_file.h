@@ -10,7 +10,7 @@
 #define SYSTEM_DIRECTORY X400D_SYSCONFDIR "/x400d"
 #define NO_GROUP         ((gid_t)-1)
 
-enum { PLACE_PATH_SIZE = PATH_MAX + 16 }; /* of a file in a place */
+enum { PLACE_PATH_SIZE = PATH_MAX + 32 }; /* of a file in a place */
 
 /* Where such files go: into the system's directory, or with --directory into one of the user's. */
 struct place {

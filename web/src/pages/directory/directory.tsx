@@ -11,6 +11,7 @@ import { Button, Empty, Loaded, Menu, PageHead, Text, type MenuItem } from '../.
 import { connectedSitesTab } from '../connectors/sites';
 import { TestConnection } from '../connectors/test';
 import { classOf, DeleteDialog, newItems, nodeItems } from './actions';
+import { AftnMap } from './aftn-map';
 import type { ExtraTab } from './form';
 import { TryAddress } from './gateway';
 import { isWithin, newHref, objectHref, parentOf, sameDn } from './names';
@@ -63,9 +64,14 @@ function ConnectorsOf({ stack }: { stack: Api.Dn }) {
   );
 }
 
+const aftnTabs = (): ExtraTab[] => [{ id: 'try', title: 'Try an Address', content: <AftnMap /> }];
+
 const EXTRA_TABS: Record<string, (dn: Api.Dn) => ExtraTab[]> = {
   connector: (dn) => [connectedSitesTab(dn)],
   gateway: (dn) => [{ id: 'try', title: 'Try an Address', content: <TryAddress gateway={dn} /> }],
+  'aftn-gateway': aftnTabs,
+  'aftn-tables': aftnTabs,
+  'aftn-user': aftnTabs,
   stack: (dn) => [{ id: 'connectors', title: 'Connectors', content: <ConnectorsOf stack={dn} /> }],
 };
 

@@ -42,6 +42,9 @@ const CLASS_WORDS: Record<string, string> = {
   gateway: 'Internet mail gateway',
   alias: 'Internet alias',
   mapping: 'domain mapping',
+  'aftn-user': 'AFTN user address',
+  'aftn-gateway': 'AFTN gateway',
+  'aftn-tables': 'edition of AFTN tables',
   stack: 'stack',
   'mta-defaults': 'set of connector defaults',
 };

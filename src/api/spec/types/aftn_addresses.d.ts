@@ -1,0 +1,55 @@
+// SPDX-License-Identifier: Apache-2.0
+// The tables of AFTN addresses, and what they make of an address.
+declare namespace Api {
+  interface AftnMapStep {
+    /** Absent if it cannot be mapped. */
+    address?: string;
+    rule: 'none' | 'user' | 'xf' | 'caas';
+    why: string;
+    /** The rows that decided. */
+    rows: { table: 'domains' | 'locations' | 'users' | 'own-users'; row: string }[];
+  }
+
+  interface AftnMap {
+    direction: 'to-amhs' | 'to-aftn';
+    /** The edition that was used. */
+    tables?: Dn;
+    there: AftnMapStep;
+    back?: AftnMapStep;
+    /** Mapping back gives the address that was asked for. */
+    symmetric: boolean;
+  }
+
+  interface AftnEdition {
+    object: Dn;
+    state: 'past' | 'in-force' | 'coming';
+    from?: Integer;
+    until?: Integer;
+    /** Numbers of rows. */
+    domains: Integer;
+    locations: Integer;
+    users: Integer;
+  }
+
+  interface AftnDomain {
+    name: string;
+    space: string;
+    letters: string[];
+    own: boolean;
+    connector?: Dn;
+  }
+
+  interface AftnTables {
+    site: Dn;
+    now: Integer;
+    /** In the order of time. */
+    editions: AftnEdition[];
+    /** Of the edition in force and those to come. */
+    domains: AftnDomain[];
+  }
+
+  interface Routes {
+    'GET /v1/aftn/map': { answer: AftnMap };
+    'GET /v1/aftn/tables': { answer: AftnTables };
+  }
+}

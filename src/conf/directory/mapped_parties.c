@@ -1,0 +1,143 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* Lets people write an Internet or AFTN address where the configuration asks for a recipient or a
+ * sender, such as a member or a deputy. It is replaced by the O/R address that it is mapped to,
+ * before the object is checked. So the directory itself has only names and O/R addresses. An AFTN
+ * address may also be that of a recipient itself, or a contact's target. */
+#include "base/limits.h"
+#include "conf/directory/conf_internal.h"
+#include "conf/directory/typed_address.h"
+
+#include <string.h>
+
+static bool is_internet(const json_t *item)
+{
+    const char *text = json_string_value(item);
+
+    return text && strchr(text, '@') && conf_typed_kind(text) == CONF_TYPED_INTERNET;
+}
+
+/* An item of the type ASSIGNMENTS has its recipient in a member. */
+static json_t *party_of(json_t *item)
+{
+    return json_is_object(item) ? json_object_get(item, "to") : item;
+}
+
+/* One attribute whose items are mapped. */
+struct mapping {
+    const struct directory *before, *by; /* `by` is NULL while the maps are not known yet. */
+    const struct conf_attribute *attribute;
+    struct conf_spot spot;
+};
+
+/* Eight capitals stay a name if they were one, even in a change that removes its holder. */
+static bool needs_mapping(const struct mapping *m, const json_t *item)
+{
+    const char *text = json_string_value(item);
+
+    if (!conf_type_names_parties(m->attribute->type))
+        return conf_is_aftn_address(text);
+    if (conf_is_aftn_address(text)
+            ? (m->by && !m->by->aftn) || conf_find_in_site(m->before, m->spot.dn, text, NULL)
+            : !is_internet(item))
+        return false;
+    return !m->by || !conf_find_in_site(m->by, m->spot.dn, text, NULL);
+}
+
+static bool has_item_to_map(const struct mapping *m, json_t *value)
+{
+    for (size_t i = 0; i < json_array_size(value); i++)
+        if (needs_mapping(m, party_of(json_array_get(value, i))))
+            return true;
+    return needs_mapping(m, value);
+}
+
+/* Changes the text of the party in place. False: the item is to be left out. */
+static bool map_party(const struct mapping *m, json_t *party)
+{
+    const struct conf_typed typed = {json_string_value(party), m->attribute->type == CONF_SENDERS
+                                                                   ? ADDRESS_ORIGINATOR
+                                                                   : ADDRESS_HEADING};
+    struct conf_meant meant;
+    struct arena arena;
+    struct buf why;
+    bool is_mapped;
+
+    if (!needs_mapping(m, party))
+        return true;
+    if (!m->by && m->attribute->type != CONF_ORADDRS)
+        return false;
+    arena_init(&arena, LIMIT_ENVELOPE_ARENA);
+    buf_init(&why, CONF_ERROR_TEXT);
+    if (!m->by) /* A recipient needs an address meanwhile, and one that nobody else has. */
+        meant.address = arena_printf(&arena, "S=%s; A= ; C=ZZ", typed.text);
+    else if (is_internet(party))
+        conf_map_internet_address(m->by, typed, &arena, &meant, &why);
+    else
+        conf_map_aftn_address(conf_aftn_tables_now(m->by), typed.text, &arena, &meant, &why);
+    is_mapped = meant.address && json_string_set(party, meant.address) == 0;
+    if (!is_mapped)
+        conf_error_add(&m->spot, "%.*s",
+                       SLICE_ARG(why.len ? buf_view(&why) : SLICE_LIT("out of memory")));
+    buf_free(&why);
+    arena_free(&arena);
+    return is_mapped;
+}
+
+/* Returns the new value. A single party cannot be left out while it is not mapped,
+ * because other attributes may depend on it. So an address that means nobody stands in for it. */
+static json_t *map_value(const struct mapping *m, const json_t *value)
+{
+    json_t *copy = json_deep_copy(value), *result, *item;
+    size_t i;
+
+    if (!json_is_array(copy)) {
+        result = !copy || map_party(m, copy) ? json_incref(copy)
+                                             : json_string("S=not yet mapped; A= ; C=ZZ");
+    } else {
+        result = json_array();
+        json_array_foreach(copy, i, item)
+        {
+            if (map_party(m, party_of(item)) && json_array_append(result, item)) {
+                json_decref(result);
+                result = NULL;
+                break;
+            }
+        }
+    }
+    json_decref(copy);
+    return result;
+}
+
+static bool has_addresses(const struct conf_class *class_, const struct conf_attribute *a)
+{
+    return conf_type_names_parties(a->type) || a->type == CONF_ORADDRS ||
+           (class_->id == CONF_CONTACT && strcmp(a->name, "target") == 0) ||
+           (class_->id == CONF_AFTN_GATEWAY && strcmp(a->name, "control-position") == 0);
+}
+
+json_t *conf_map_parties(const struct directory *before, const struct directory *mapping,
+                         const struct conf_spot *spot, const struct conf_class *class_,
+                         json_t *object)
+{
+    json_t *result = json_incref(object);
+
+    for (size_t i = 0; result && i < class_->count; i++) {
+        const struct conf_attribute *a = &class_->attributes[i];
+        json_t *value = has_addresses(class_, a) ? json_object_get(object, a->name) : NULL;
+        struct mapping m = {before, mapping, a, *spot};
+
+        if (!has_item_to_map(&m, value))
+            continue;
+        if (result == object) {
+            json_decref(result);
+            result = json_copy(object);
+        }
+        m.spot.attribute = a->name;
+        m.spot.where = conf_where_key(spot->where, a->name);
+        if (json_object_set_new(result, a->name, map_value(&m, value))) {
+            json_decref(result);
+            result = NULL;
+        }
+    }
+    return result;
+}

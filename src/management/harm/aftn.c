@@ -1,0 +1,149 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* The checks of air navigation: what an edition of the address tables breaks when it takes over,
+ * and what a centre must keep. */
+#include "conf/directory/aftn.h"
+
+#include "conf/directory/parties.h"
+#include "management/harm/checks.h"
+
+/* The tables at one time, before and after the change. */
+struct takeover {
+    struct harms *h;
+    const struct conf_object *edition;
+    const struct amhs_tables *before, *after;
+};
+
+static void tell_conflict(void *ctx, enum amhs_table table, const char *row, const char *other)
+{
+    const struct takeover *t = ctx;
+
+    arena_reset(&t->h->arena);
+    /* The conflicts of the old tables come first, without an edition, and are only noted. */
+    if (harm_is_first(t->h, HARM_AFTN_UNREACHABLE, slice_str(row)) && t->edition)
+        harm_report(t->h, HARM_AFTN_UNREACHABLE, t->edition,
+                    "the %s %s and %s contradict each other, so neither is used",
+                    amhs_table_name(table), row, other);
+}
+
+/* Tries one address of each row of the old domains or locations. */
+static void check_rows(const struct takeover *t, const struct conf_object *old,
+                       enum amhs_table table)
+{
+    struct harms *h = t->h;
+
+    for (size_t i = 0; i < conf_count(old, amhs_table_name(table)); i++) {
+        const char *row = conf_item(old, amhs_table_name(table), i);
+        const char *pattern = table == AMHS_DOMAINS ? row : strrchr(row, ';') + 1;
+        char letters[] = "AAAAYFYX";
+        struct amhs_mapped was, is;
+
+        pattern += strspn(pattern, " ");
+        for (size_t n = 0; n < AMHS_LETTERS && !strchr("; ", pattern[n]); n++)
+            letters[n] = (char)(pattern[n] == '*' ? letters[n] : pattern[n]);
+        arena_reset(&h->arena);
+        if (amhs_to_or(t->before, slice_str(letters), &h->arena, &was) ||
+            !harm_route(h, h->before, &was.name.address))
+            continue;
+        if (amhs_to_or(t->after, slice_str(letters), &h->arena, &is) == X4_OK &&
+            harm_route(h, h->after, &is.name.address))
+            continue;
+        if (!was.rows[AMHS_DOMAINS] ||
+            !harm_is_first(h, HARM_AFTN_UNREACHABLE, slice_str(was.rows[AMHS_DOMAINS])))
+            continue;
+        if (is.rule == AMHS_UNMAPPED)
+            harm_report(h, HARM_AFTN_UNREACHABLE, t->edition,
+                        "addresses such as %s can no longer be mapped: %s", letters, is.why);
+        else
+            harm_report(
+                h, HARM_AFTN_UNREACHABLE, t->edition,
+                "addresses such as %s become %s, which has no route; see x400ctl aftn route",
+                letters, harm_show_address(h, &is.name.address));
+    }
+}
+
+static void check_kept_address(const struct takeover *t, const struct conf_object *holder,
+                               const char *attribute, const char *text)
+{
+    struct harms *h = t->h;
+    struct harm_address kept, moved;
+    struct amhs_mapped was, is;
+    const char *now = "no address";
+
+    arena_reset(&h->arena);
+    if (!strchr(text, '=') || !harm_read_address(h, text, &kept) ||
+        amhs_to_letters(t->before, &kept.address, &was) || was.is_asymmetric)
+        return;
+    if (amhs_to_or(t->after, slice_str(was.letters), &h->arena, &is) == X4_OK)
+        now = harm_show_address(h, &is.name.address);
+    if (harm_read_address(h, now, &moved) &&
+        (strcmp(moved.key, kept.key) == 0 ||
+         directory_find_address(h->after->directory, moved.key)))
+        return;
+    harm_report(h, HARM_AFTN_MOVED, holder,
+                "%s keeps the old address of %s, which will stand for %s", attribute, was.letters,
+                now);
+}
+
+/* Recipients keep O/R addresses, even where eight letters were typed. */
+static void check_recipients(const struct takeover *t)
+{
+    static const char *const attributes[] = {"addresses", "members",     "target",     "deputy",
+                                             "owner",     "accept-from", "reject-from"};
+    const struct directory *d = t->h->after->directory;
+    const struct conf_object *site = directory_above(d, t->h->after->server, CONF_SITE);
+
+    for (enum conf_class_id id = CONF_MAILBOX; id <= CONF_CONTACT; id++) {
+        for (const struct conf_object *o = NULL; (o = directory_next_within(d, site, id, o));) {
+            for (size_t i = 0; i < sizeof(attributes) / sizeof(attributes[0]); i++) {
+                const json_t *value = json_object_get(o->json, attributes[i]);
+
+                for (size_t n = 0; value && conf_party_item(value, n); n++)
+                    check_kept_address(t, o, attributes[i], conf_party_item(value, n));
+            }
+        }
+    }
+}
+
+void harm_check_aftn_tables(struct harms *h, const struct conf_object *before,
+                            const struct conf_object *after)
+{
+    struct takeover t = {h};
+    struct conf_aftn_edition old, next;
+    int64_t at_ms;
+
+    if (!conf_time(after ? after : before, "from", false, &at_ms) || at_ms < h->now_ms)
+        at_ms = h->now_ms;
+    old = conf_aftn_edition(h->before->directory, at_ms);
+    next = conf_aftn_edition(h->after->directory, at_ms);
+    /* An edition that is past does nothing, and neither does the removal of one that is to come. */
+    if (after ? next.object != after : old.object != before || at_ms > h->now_ms)
+        return;
+    if (old.tables)
+        amhs_tables_conflicts(old.tables, tell_conflict, &t);
+    t = (struct takeover){h, after ? after : before, old.tables, next.tables};
+    if (next.tables)
+        amhs_tables_conflicts(next.tables, tell_conflict, &t);
+    if (!old.object)
+        return;
+    check_rows(&t, old.object, AMHS_DOMAINS);
+    check_rows(&t, old.object, AMHS_LOCATIONS);
+    check_recipients(&t);
+}
+
+void harm_check_aftn_duties(struct harms *h, const struct conf_object *before,
+                            const struct conf_object *after)
+{
+    const struct directory *d = h->after->directory;
+
+    if (!before || after != h->after->server ||
+        !directory_next_within(d, directory_above(d, after, CONF_SITE), CONF_AFTN_GATEWAY, NULL))
+        return;
+    if (conf_bool(before, "archive") && !conf_bool(after, "archive"))
+        harm_report(h, HARM_AFTN_DUTY, after,
+                    "the archive is switched off, but a centre must keep its users' messages");
+    for (const struct conf_aftn_minimum *m = conf_aftn_minimums; m->attribute; m++) {
+        if (conf_int(before, m->attribute) >= m->value && conf_int(after, m->attribute) < m->value)
+            harm_report(h, HARM_AFTN_DUTY, after, "%s falls below the %s that air navigation needs",
+                        m->attribute, m->words);
+    }
+}

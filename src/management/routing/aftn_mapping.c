@@ -1,0 +1,187 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* Answers the API's questions about AFTN addresses: how one is mapped, which editions of the tables
+ * there are, and where their domains are routed. The gateway need not be running for that. */
+#include "amhs/address/rows.h"
+#include "base/limits.h"
+#include "conf/directory/aftn.h"
+#include "conf/directory/typed_address.h"
+#include "conf/schema/values.h"
+#include "management/common/handlers.h"
+#include "mta/config/settings.h"
+
+/* ---- one address ----------------------------------------------------------------------------- */
+
+static json_t *address_json(const struct or_address *address)
+{
+    struct buf text;
+    json_t *json;
+
+    buf_init(&text, LIMIT_ENVELOPE_ARENA);
+    json = or_address_print(address, OR_TEXT_A, &text) ? NULL : json_string(buf_cstr(&text));
+    buf_free(&text);
+    return json;
+}
+
+static json_t *step_json(const struct amhs_mapped *m, bool to_amhs)
+{
+    static const char *const rules[] = {"none", "user", "xf", "caas"};
+    json_t *rows = json_array(), *address = NULL;
+
+    for (enum amhs_table table = 0; table < AMHS_TABLE_COUNT; table++) {
+        if (m->rows[table])
+            json_array_append_new(rows, json_pack("{s:s, s:s}", "table", amhs_table_name(table),
+                                                  "row", m->rows[table]));
+    }
+    if (m->rule != AMHS_UNMAPPED)
+        address = to_amhs ? address_json(&m->name.address) : json_string(m->letters);
+    return json_pack("{s:o*, s:s, s:s, s:o}", "address", address, "rule", rules[m->rule], "why",
+                     m->why, "rows", rows);
+}
+
+/* Maps the O/R address, or the letters if that is NULL, and the result back. */
+static json_t *round_trip(struct conf_aftn_edition edition, const char *letters,
+                          const struct or_address *address, struct arena *arena)
+{
+    struct amhs_mapped there, back = {AMHS_UNMAPPED};
+    int error = address ? amhs_to_letters(edition.tables, address, &there)
+                        : amhs_to_or(edition.tables, slice_str(letters), arena, &there);
+    const bool is_mapped = !error;
+
+    if (is_mapped)
+        error = address ? amhs_to_or(edition.tables, slice_str(there.letters), arena, &back)
+                        : amhs_to_letters(edition.tables, &there.name.address, &back);
+    if (error == X4_ENOMEM)
+        return NULL;
+    return json_pack("{s:s, s:s*, s:o, s:o*, s:b}", "direction", address ? "to-aftn" : "to-amhs",
+                     "tables", edition.object ? edition.object->dn : NULL, "there",
+                     step_json(&there, !address), "back",
+                     is_mapped ? step_json(&back, address != NULL) : NULL, "symmetric",
+                     !error && !there.is_asymmetric && strcmp(there.letters, back.letters) == 0);
+}
+
+void control_aftn_map(void *ctx, const struct admin_query *query, struct admin_reply *reply)
+{
+    const struct directory *directory = mta_directory(control_mta(ctx));
+    const char *text = admin_query_text(query, "address"), *at = admin_query_text(query, "at");
+    const bool is_letters = amhs_is_letters(slice_str(text));
+    int64_t at_ms = mta_wall(control_mta(ctx));
+    struct or_name name;
+    struct arena arena;
+    struct buf why;
+    int error = X4_OK;
+
+    if (at && !conf_parse_time(at, false, &at_ms)) {
+        admin_reply_error(reply, X4_ESYNTAX, "at: must be like 2030-01-17 or 2030-01-17 11:00");
+        return;
+    }
+    arena_init(&arena, LIMIT_ENVELOPE_ARENA);
+    buf_init(&why, LIMIT_EVENT_TEXT);
+    if (!is_letters)
+        error = conf_meant_name(directory, (struct conf_typed){text, ADDRESS_HEADING}, &arena,
+                                &name, &why);
+    if (error)
+        admin_reply_error(reply, error, "%s%.*s",
+                          strchr(text, '=') ? "" : "an AFTN address has eight letters, and ",
+                          SLICE_ARG(buf_view(&why)));
+    else
+        admin_reply_json(reply, round_trip(conf_aftn_edition(directory, at_ms), text,
+                                           is_letters ? NULL : &name.address, &arena));
+    buf_free(&why);
+    arena_free(&arena);
+}
+
+/* ---- editions and domains -------------------------------------------------------------------- */
+
+/* A connector that has only some organizations of the domain does not count as its route. */
+static json_t *domain_json(const struct mta_settings *settings, const struct slice *fields,
+                           const char *space, struct arena *arena)
+{
+    const struct conf_object *site =
+        directory_above(settings->directory, settings->server, CONF_SITE);
+    struct route_matches matches = {.count = 0};
+    struct or_address address;
+    struct conf_gdi own = {NULL};
+
+    if (!conf_gdi(settings->server, "gdi", &own))
+        conf_gdi(site, "gdi", &own);
+    if (or_address_parse(slice_str(space), arena, &address, NULL) == X4_OK &&
+        route_match(settings->routes, &address, arena, &matches))
+        return NULL;
+    return json_pack("{s:s%, s:s, s:[], s:b, s:s*}", "name", fields[DOMAIN_P].p,
+                     fields[DOMAIN_P].len, "space", space, "letters", "own",
+                     slice_eq_nocase(slice_str(own.prmd), fields[DOMAIN_P]), "connector",
+                     matches.count ? settings->next_hops[matches.items[0].rows[0].target].dn
+                                   : NULL);
+}
+
+/* `seen` has the domains by their keys, and also the key of each pattern with its domain. */
+static bool add_domains(const struct mta_settings *settings, const struct conf_object *edition,
+                        json_t *seen, json_t *domains)
+{
+    struct arena arena;
+    bool good = true;
+
+    arena_init(&arena, LIMIT_ENVELOPE_ARENA);
+    for (size_t i = 0; good && i < conf_count(edition, "domains"); i++) {
+        char key[AMHS_KEY_SIZE], space[AMHS_KEY_SIZE];
+        struct slice f[AMHS_FIELDS];
+        json_t *domain;
+
+        arena_reset(&arena);
+        amhs_row_split(AMHS_DOMAINS, slice_str(conf_item(edition, "domains", i)), f);
+        f[DOMAIN_PATTERN] = slice_trim(f[DOMAIN_PATTERN], "*");
+        snprintf(space, sizeof(space), "C=%.*s; A=%.*s; P=%.*s", SLICE_ARG(f[DOMAIN_C]),
+                 SLICE_ARG(f[DOMAIN_A]), SLICE_ARG(f[DOMAIN_P]));
+        amhs_key_join(&f[DOMAIN_C], DOMAIN_SCHEME - DOMAIN_C, key);
+        domain = json_object_get(seen, key);
+        if (!domain) {
+            domain = domain_json(settings, f, space, &arena);
+            good = !json_object_set_new(seen, key, domain) && !json_array_append(domains, domain);
+        }
+        amhs_key_join(f, DOMAIN_SCHEME, key);
+        if (good && !json_object_get(seen, key))
+            good = !json_object_set(seen, key, json_true()) &&
+                   !json_array_append_new(json_object_get(domain, "letters"),
+                                          json_stringn(key, f[DOMAIN_PATTERN].len));
+    }
+    arena_free(&arena);
+    return good;
+}
+
+static json_t *edition_json(struct conf_aftn_edition e, int64_t now_ms)
+{
+    const char *state = e.from_ms > now_ms ? "coming" : e.until_ms > now_ms ? "in-force" : "past";
+
+    return json_pack("{s:s, s:s, s:o*, s:o*, s:i, s:i, s:i}", "object", e.object->dn, "state",
+                     state, "from", e.from_ms == INT64_MIN ? NULL : json_integer(e.from_ms),
+                     "until", e.until_ms == INT64_MAX ? NULL : json_integer(e.until_ms), "domains",
+                     (int)conf_count(e.object, "domains"), "locations",
+                     (int)conf_count(e.object, "locations"), "users",
+                     (int)conf_count(e.object, "users"));
+}
+
+void control_aftn_tables(void *ctx, const struct admin_query *query, struct admin_reply *reply)
+{
+    const struct mta_settings *settings = mta_settings_in_force(control_mta(ctx));
+    const int64_t now_ms = mta_wall(control_mta(ctx));
+    json_t *editions = json_array(), *domains = json_array(), *seen = json_object();
+    struct conf_aftn_edition e = {.until_ms = INT64_MIN};
+    bool good = true;
+
+    (void)query;
+    while (good && e.until_ms != INT64_MAX) {
+        e = conf_aftn_edition(settings->directory, e.until_ms);
+        if (e.object)
+            good = !json_array_append_new(editions, edition_json(e, now_ms)) &&
+                   (e.until_ms <= now_ms || add_domains(settings, e.object, seen, domains));
+    }
+    json_decref(seen);
+    admin_reply_json(
+        reply,
+        good ? json_pack("{s:s, s:I, s:O, s:O}", "site",
+                         directory_above(settings->directory, settings->server, CONF_SITE)->dn,
+                         "now", (json_int_t)now_ms, "editions", editions, "domains", domains)
+             : NULL);
+    json_decref(editions);
+    json_decref(domains);
+}

@@ -1,0 +1,175 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* "x400ctl aftn import" makes an edition of the address tables from the AMC's files. It starts from
+ * the edition that would otherwise hold at that time, so a table whose file is not given stays as
+ * it is, and the difference shows what will change at that moment. */
+#include "prog/x400ctl/config/config.h"
+
+#include "base/units.h"
+#include "cli/mail/amc_files.h"
+#include "cli/output/answer.h"
+#include "conf/schema/dn.h"
+#include "conf/schema/values.h"
+#include "prog/x400ctl/config/new_file.h"
+
+#include <stdlib.h>
+
+enum { ROWS_SHOWN = 20 };
+
+struct import {
+    struct ctl *ctl;
+    const char *at; /* NULL: the edition in force is changed */
+    int64_t at_ms;
+    json_t *tables;  /* the rows of the files */
+    json_t *base;    /* the attributes of the edition from which it starts; may be NULL */
+    json_t *objects; /* of the document */
+};
+
+static bool has_ended_by(const json_t *edition, int64_t ms)
+{
+    return json_object_get(edition, "until") && x4_json_int(edition, "until") <= ms;
+}
+
+static int fetch_base(struct import *im, const char *dn)
+{
+    struct request r = request_begin(im->ctl, "GET", "/v1/objects");
+
+    request_append_dn(&r, NULL, dn);
+    im->base = request_send(&r) ? json_incref(json_object_get(r.json, "object")) : NULL;
+    json_object_del(im->base, "defaults");
+    return request_end(&r);
+}
+
+static int put_edition(struct import *im, const char *site, const json_t *base)
+{
+    const bool replaces = base && (!im->at || x4_json_int(base, "from") == im->at_ms);
+    const char *dn = replaces
+                         ? x4_json_text(base, "object")
+                         : arena_printf(&im->ctl->names, "%s/cn=Configuration/cn=AFTN Tables/cn=%s",
+                                        site, im->at ? im->at : "initial");
+    json_t *edition = im->base ? json_copy(im->base) : json_object();
+
+    if (json_object_set_new(im->objects, dn, edition) || json_object_update(edition, im->tables) ||
+        (!replaces && im->at && json_object_set_new(edition, "from", json_string(im->at))))
+        return complain(EXIT_TEMPORARY, "out of memory");
+    return EXIT_DONE;
+}
+
+/* Editions that ended more than a day ago are removed; the revisions still have them. */
+static int make_document(struct import *im)
+{
+    struct request r = request_begin(im->ctl, "GET", "/v1/aftn/tables");
+    json_t *editions = request_send(&r) ? json_object_get(r.json, "editions") : NULL;
+    const int64_t now_ms = x4_json_int(r.json, "now");
+    json_t *base = NULL, *edition;
+    size_t i;
+
+    if (!im->at)
+        im->at_ms = now_ms;
+    json_array_foreach(editions, i, edition)
+    {
+        const char *dn = x4_json_text_or(edition, "object", "");
+
+        if (x4_json_int(edition, "from") <= im->at_ms)
+            base = edition;
+        else if (x4_json_text_is(edition, "state", "in-force"))
+            r.status = complain(EXIT_REFUSED,
+                                "these tables would never hold: the later ones, %s, "
+                                "are in force; nothing was changed",
+                                conf_dn_leaf(dn));
+        else if (x4_json_text_is(edition, "state", "coming"))
+            complain(0, "the edition %s stays as it is, and takes over later", conf_dn_leaf(dn));
+        if (has_ended_by(edition, now_ms - DAY_MS))
+            json_object_set_new(im->objects, dn, json_null());
+    }
+    if (r.status == EXIT_DONE && base)
+        r.status = fetch_base(im, x4_json_text(base, "object"));
+    if (r.status == EXIT_DONE)
+        r.status = put_edition(im, x4_json_text_or(r.json, "site", ""), base);
+    return request_end(&r);
+}
+
+/* The rows come before the change is sent, so that they are on the screen if a question follows. */
+static void show_rows(const struct import *im)
+{
+    const size_t most = args_option(&im->ctl->args, "dry-run") ? SIZE_MAX : ROWS_SHOWN;
+    const char *name;
+    json_t *rows;
+
+    json_object_foreach(im->tables, name, rows)
+    {
+        const json_t *old = json_object_get(im->base, name);
+
+        printf("%s: %zu -> %zu rows\n", name, json_array_size(old), json_array_size(rows));
+        if (!old)
+            continue;
+        show_missing(old, rows, "    ", '-', most);
+        show_missing(rows, old, "    ", '+', most);
+    }
+}
+
+static void show_import(const json_t *json)
+{
+    const json_t *changes = json_object_get(json, "changes");
+    json_t *change;
+    size_t i;
+
+    if (!json_array_size(changes))
+        print_no_change("");
+    json_array_foreach(changes, i, change)
+    {
+        const char *from = json_string_value(new_value(change, "from"));
+
+        if (x4_json_text_is(change, "change", "removed"))
+            print_change_verdict(json, "Removed", "remove", "the past edition '%s'",
+                                 changed_name(change));
+        else if (from)
+            print_change_verdict(json, "Imported", "import", "tables that hold from %s%s", from,
+                                 strchr(from, ':') ? "" : ", 0000 UTC");
+        else
+            print_change_verdict(json, "Imported", "import", "the tables as the edition '%s'",
+                                 changed_name(change));
+    }
+    show_consequences(json);
+    suggest_revert(json);
+}
+
+static int send_document(const struct import *im)
+{
+    char *text = yaml_of_new(json_pack("{s:O}", "objects", im->objects));
+    struct request r = request_begin(im->ctl, "POST", "/v1/apply");
+
+    if (!text)
+        r.status = complain(EXIT_TEMPORARY, "out of memory");
+    if (!im->ctl->json)
+        show_rows(im);
+    request_add(&r, "file", im->ctl->args.word[0]);
+    r.upload = (struct upload){.content_type = "application/yaml", .body = slice_str(text)};
+    if (request_change(&r, show_import) && !im->ctl->json && !x4_json_flag(r.json, "dry-run"))
+        offer_aftn_routes(im->ctl, "CONNECTOR");
+    free(text);
+    return request_end(&r);
+}
+
+int cmd_aftn_import(struct ctl *ctl)
+{
+    struct import im = {ctl, args_option(&ctl->args, "at")};
+    int status = EXIT_DONE;
+
+    if (im.at && !conf_parse_time(im.at, false, &im.at_ms))
+        return complain(EXIT_USAGE, "--at: '%s' is not like 2030-01-17 or '2030-01-17 11:00' (UTC)",
+                        im.at);
+    im.tables = json_object();
+    im.objects = json_object();
+    for (size_t i = 0; i < ctl->args.word_count; i++) {
+        const int result = amc_files_read(ctl->args.word[i], im.tables);
+
+        status = status == EXIT_DONE ? result : status;
+    }
+    status = status == EXIT_DONE ? make_document(&im) : complain(status, "nothing was changed");
+    if (status == EXIT_DONE)
+        status = send_document(&im);
+    json_decref(im.tables);
+    json_decref(im.base);
+    json_decref(im.objects);
+    return status;
+}

@@ -1,0 +1,114 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* "x400ctl aftn setup" sets up a gateway to one AFTN circuit: its object, its connector, the
+ * mailbox of the control position, and the node file of x400aftn. */
+#include "cli/output/answer.h"
+#include "conf/schema/schema.h"
+#include "prog/x400ctl/config/gateway_plan.h"
+
+#define FIRST_STEM "aftn"
+
+/* The name becomes part of message identifiers, of an MTA's name, of files and of a unit. */
+enum { GATEWAY_NAME_MAX = 8 };
+#define NAME_CHARACTERS "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789-"
+
+static void show_gateway(const json_t *json)
+{
+    json_t *raised = json_object_get(added_of(json, "server"), "attributes"), *change;
+    const char *name;
+
+    print_change_verdict(json, "Added", "add", "the AFTN gateway %s",
+                         changed_name(added_of(json, "aftn-gateway")));
+    print_fact("Address", "%s", added_text(json, "aftn-gateway", "aftn-address"));
+    print_fact("Connector", "%s", changed_name(added_of(json, "connector")));
+    print_fact("Cases go to", "%s", added_text(json, "aftn-gateway", "control-position"));
+    json_object_foreach(raised, name, change)
+    {
+        const struct conf_attribute *a = conf_attribute_find(conf_class(CONF_SERVER), name);
+
+        if (x4_json_flag(change, "to"))
+            print_fact("Server", "%s is switched on", name);
+        else
+            print_fact("Server", "%s is raised to %lld %s", name, x4_json_int(change, "to"),
+                       a ? a->unit : "");
+    }
+    show_consequences(json);
+}
+
+static void tell_next_steps(const struct gateway_plan *p, const json_t *json)
+{
+    print_fact("File", "%s", p->file);
+    offer_aftn_routes(p->ctl, changed_name(added_of(json, "connector")));
+    if (place_is_private(&p->place))
+        suggest_shell("x400aftn -c ", p->file, " &");
+    else if (strcmp(p->stem, FIRST_STEM) == 0)
+        suggest_shell("systemctl enable --now ", "x400aftn", "");
+    else
+        suggest_shell("systemctl enable --now x400aftn@", p->name, "");
+}
+
+/* A further circuit is an instance of the unit, with a file, a state and an MTA name of its own. */
+static int choose_names(struct gateway_plan *p)
+{
+    struct request r = request_begin(p->ctl, "GET", "/v1/objects?class=aftn-gateway");
+    const bool is_first = request_send(&r) && !json_object_size(json_object_get(r.json, "objects"));
+    const char *name = args_option(&p->ctl->args, "name");
+
+    p->name = name ? name : "G1";
+    p->stem = is_first ? FIRST_STEM : arena_printf(&p->ctl->names, FIRST_STEM "-%s", p->name);
+    p->mta_name = is_first ? "X400AFTN" : arena_printf(&p->ctl->names, "X400AFTN-%s", p->name);
+    if (r.status != EXIT_DONE)
+        return request_end(&r);
+    if (!is_first && !name)
+        r.status = complain(EXIT_REFUSED, "there is an AFTN gateway already. %s", p->if_there);
+    else if (!*p->name || strlen(p->name) > GATEWAY_NAME_MAX ||
+             p->name[strspn(p->name, NAME_CHARACTERS)])
+        r.status = complain(EXIT_USAGE, "--name: must be 1 to %d letters, digits or hyphens",
+                            GATEWAY_NAME_MAX);
+    else if (!p->stem || !p->mta_name)
+        r.status = complain(EXIT_TEMPORARY, "out of memory");
+    return request_end(&r);
+}
+
+/* A setting is either an attribute of the gateway's object or a key of its node file. */
+static int take_settings(struct gateway_plan *p, json_t *attributes)
+{
+    const struct args *args = &p->ctl->args;
+
+    json_object_set_new(attributes, "aftn-address", json_string(args->word[0]));
+    json_object_set_new(p->node, "gateway", json_string(p->name));
+    json_object_set_new(p->node, "mta-name", json_string(p->mta_name));
+    if (!place_is_private(&p->place) && strcmp(p->stem, FIRST_STEM) != 0)
+        json_object_set_new(p->node, "state", json_sprintf("/var/lib/x400aftn-%s", p->name));
+    for (size_t i = 1; i < args->word_count; i++) {
+        struct slice value = slice_str(args->word[i]);
+        const char *key = arena_str(&p->ctl->names, slice_take_until(&value, '='));
+        const bool is_attribute = key && conf_attribute_find(conf_class(CONF_AFTN_GATEWAY), key);
+
+        if (json_object_set_new(is_attribute ? attributes : p->node, key,
+                                json_string((const char *)value.p)))
+            return complain(EXIT_USAGE, "%s is not KEY=VALUE", args->word[i]);
+    }
+    return EXIT_DONE;
+}
+
+int cmd_aftn_setup(struct ctl *ctl)
+{
+    struct gateway_plan p = {.ctl = ctl,
+                             .program = "x400aftn",
+                             .class_name = "aftn-gateway",
+                             .if_there = "For another circuit, give a new --name",
+                             .show = show_gateway,
+                             .tell_next_steps = tell_next_steps};
+    json_t *attributes = json_object();
+    int status = choose_names(&p);
+
+    if (status == EXIT_DONE)
+        status = gateway_plan_begin(&p);
+    if (status == EXIT_DONE)
+        status = take_settings(&p, attributes);
+    if (status == EXIT_DONE)
+        status = gateway_plan_carry_out(&p, attributes);
+    json_decref(attributes);
+    gateway_plan_free(&p);
+    return status;
+}

@@ -1,0 +1,226 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* Works out both ends of the connector to a new gateway, and makes them. The node file comes first,
+ * because it is the one that can be taken back without a trace. */
+#include "prog/x400ctl/config/gateway_plan.h"
+
+#include <stdlib.h>
+#include <string.h>
+#include <sys/stat.h>
+#include <unistd.h>
+
+#define LOOPBACK "127.0.0.1"
+
+/* The first port leaves room for MTAs on this machine, which "init --directory" puts at 10102. */
+enum { FIRST_PORT = 10120 };
+
+/* ---- the two ends ---------------------------------------------------------------------------- */
+
+/* local is "192.0.2.1:102" or "[::]:102". */
+static void take_listener(struct gateway_plan *p, const char *local)
+{
+    const char *colon = strrchr(local, ':');
+    const int bracket = *local == '[';
+
+    p->mta_port = colon ? (int)strtol(colon + 1, NULL, 10) : 0;
+    snprintf(p->mta_host, PLAN_HOST_SIZE, "%.*s", colon ? (int)(colon - local) - 2 * bracket : 0,
+             local + bracket);
+    if (!p->mta_host[strspn(p->mta_host, "0.:")])
+        snprintf(p->mta_host, PLAN_HOST_SIZE, LOOPBACK);
+}
+
+/* Adds the ports that the objects of a class have in this attribute. */
+static int add_ports(struct ctl *ctl, const char *class_name, const char *attribute, json_t *ports)
+{
+    struct request r = request_begin(ctl, "GET", "/v1/objects");
+    json_t *objects, *object;
+    const char *dn;
+
+    request_add(&r, "class", class_name);
+    objects = request_send(&r) ? json_object_get(r.json, "objects") : NULL;
+    json_object_foreach(objects, dn, object)
+        json_array_append(ports, json_object_get(object, attribute));
+    return request_end(&r);
+}
+
+static bool has_port(const json_t *ports, int port)
+{
+    for (size_t i = 0; i < json_array_size(ports); i++) {
+        if (json_integer_value(json_array_get(ports, i)) == port)
+            return true;
+    }
+    return false;
+}
+
+/* A port that the configuration names belongs to somebody, even if nothing listens there now. */
+static int choose_port(struct gateway_plan *p)
+{
+    json_t *named = json_pack("[i]", p->mta_port);
+    int status = add_ports(p->ctl, "stack", "port", named), port = FIRST_PORT;
+
+    if (status == EXIT_DONE)
+        status = add_ports(p->ctl, "connector", "remote-port", named);
+    while (has_port(named, port))
+        port++;
+    p->port = (int)args_int(&p->ctl->args, "port", port);
+    json_decref(named);
+    return status;
+}
+
+static int find_mta(struct gateway_plan *p)
+{
+    struct request r = request_begin(p->ctl, "GET", "/v1/status");
+    const json_t *listener;
+    size_t i = 0;
+
+    p->status = request_send(&r) ? json_incref(r.json) : NULL;
+    if (request_end(&r) != EXIT_DONE)
+        return r.status;
+    do
+        listener = json_array_get(json_object_get(p->status, "listeners"), i++);
+    while (x4_json_text_is(listener, "serves", "users"));
+    p->stack_dn = x4_json_text(listener, "stack");
+    if (!p->stack_dn)
+        return complain(EXIT_REFUSED, "this MTA listens nowhere, so a gateway could not call it; "
+                                      "see x400ctl status");
+    take_listener(p, x4_json_text_or(listener, "local", ""));
+    r = request_begin(p->ctl, "GET", "/v1/objects");
+    request_append_dn(&r, NULL, p->stack_dn);
+    p->stack = request_send(&r) ? json_incref(json_object_get(r.json, "object")) : NULL;
+    return request_end(&r);
+}
+
+/* A call to an address of this machine comes from that address, unless it is one of loopback. */
+static json_t *connector_attributes(const struct gateway_plan *p)
+{
+    const bool is_loopback = strncmp(p->mta_host, "127.", strlen("127.")) == 0;
+
+    return json_pack("{s:s, s:s, s:O, s:O, s:[s, s*], s:i}", "stack", p->stack_dn,
+                     "remote-mta-name", p->mta_name, "remote-mta-password", p->password,
+                     "local-mta-password", p->mta_password, "remote-hosts", LOOPBACK,
+                     is_loopback ? NULL : p->mta_host, "remote-port", p->port);
+}
+
+/* What is left out has a default that fits the places of the system. */
+static json_t *node_attributes(const struct gateway_plan *p)
+{
+    const char *directory = p->place.directory;
+    char *socket = realpath(p->ctl->socket, NULL);
+    json_t *node = json_pack(
+        "{s:o, s:s*, s:s, s:O, s:o, s:O}", "mta",
+        json_sprintf(strchr(p->mta_host, ':') ? "[%s]:%d" : "%s:%d", p->mta_host, p->mta_port),
+        "mta-t-selector", x4_json_text(p->stack, "t-selector"), "remote-mta-name",
+        x4_json_text(p->status, "mta-name"), "remote-password", p->mta_password, "p1-listen",
+        json_sprintf(LOOPBACK ":%d", p->port), "password", p->password);
+    json_t *rest =
+        place_is_private(&p->place)
+            ? json_pack("{s:s, s:s++}", "control", socket, "state", directory, "/", p->stem)
+            : json_pack("{s:[{s:s, s:s}]}", "log", "to", "system", "level", "info");
+
+    free(socket);
+    if (json_object_update_new(node, rest) == 0)
+        return node;
+    json_decref(node);
+    return NULL;
+}
+
+static int write_node_file(const struct gateway_plan *p)
+{
+    const char *head =
+        arena_printf(&p->ctl->names, "# Node file of %s: where its neighbours are (%s.conf(5)).\n",
+                     p->program, p->program);
+    char *text = yaml_of_new(json_incref(p->node));
+    const bool is_written = head && text ? place_write(&p->place, p->file, head, text)
+                                         : complain(false, "out of memory");
+
+    free(text);
+    return is_written ? EXIT_DONE : EXIT_REFUSED;
+}
+
+/* ---- the answer ------------------------------------------------------------------------------ */
+
+const json_t *added_of(const json_t *json, const char *class_name)
+{
+    json_t *change;
+    size_t i;
+
+    json_array_foreach(json_object_get(json, "changes"), i, change)
+    {
+        if (x4_json_text_is(change, "class", class_name))
+            return change;
+    }
+    return NULL;
+}
+
+const char *added_text(const json_t *json, const char *class_name, const char *attribute)
+{
+    const char *text = json_string_value(new_value(added_of(json, class_name), attribute));
+
+    return text ? text : "";
+}
+
+/* ---- the plan -------------------------------------------------------------------------------- */
+
+static int find_file(struct gateway_plan *p)
+{
+    const int status = place_find(&p->place, args_option(&p->ctl->args, "directory"), p->program);
+    struct stat there;
+
+    snprintf(p->file, sizeof(p->file), "%s/%.16s.yaml", p->place.directory, p->stem);
+    if (status != EXIT_DONE || lstat(p->file, &there) != 0)
+        return status;
+    return complain(EXIT_REFUSED,
+                    "%s exists, so a gateway has been set up here; nothing was changed. %s",
+                    p->file, p->if_there);
+}
+
+int gateway_plan_begin(struct gateway_plan *p)
+{
+    int status;
+
+    p->mta_password = new_password();
+    p->password = new_password();
+    if (!p->mta_password || !p->password)
+        return complain(EXIT_TEMPORARY, "no password could be made");
+    status = find_file(p);
+    if (status == EXIT_DONE)
+        status = find_mta(p);
+    if (status == EXIT_DONE)
+        status = choose_port(p);
+    if (status != EXIT_DONE)
+        return status;
+    p->connector = connector_attributes(p);
+    p->node = node_attributes(p);
+    return p->node ? EXIT_DONE : complain(EXIT_REFUSED, "--directory is not in UTF-8");
+}
+
+int gateway_plan_carry_out(const struct gateway_plan *p, json_t *attributes)
+{
+    const bool is_real = !args_option(&p->ctl->args, "dry-run");
+    struct request r = request_begin(p->ctl, "POST", "/v1/objects");
+    json_t *order =
+        json_pack("{s:s, s:s, s:s, s:O, s:O}", "class", p->class_name, "name", p->name, "site",
+                  p->stack_dn, "attributes", attributes, "connector", p->connector);
+    bool has_file;
+
+    if (!order)
+        r.status = complain(EXIT_USAGE, "an argument is not in UTF-8");
+    else if (is_real)
+        r.status = write_node_file(p);
+    has_file = is_real && r.status == EXIT_DONE;
+    request_set_json(&r, order);
+    if (!request_change(&r, p->show) && has_file)
+        unlink(p->file);
+    else if (has_file && !p->ctl->json)
+        p->tell_next_steps(p, r.json);
+    return request_end(&r);
+}
+
+void gateway_plan_free(struct gateway_plan *p)
+{
+    json_decref(p->connector);
+    json_decref(p->node);
+    json_decref(p->status);
+    json_decref(p->stack);
+    json_decref(p->mta_password);
+    json_decref(p->password);
+}

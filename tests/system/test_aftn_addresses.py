@@ -1,0 +1,206 @@
+# SPDX-License-Identifier: Apache-2.0
+"""The tables of AFTN addresses: mapping, import, editions, typed letters, and setting up a gateway."""
+import itertools
+import os
+import string
+import subprocess
+import time
+from pathlib import Path
+
+import pytest
+from harness.api import Api
+from harness.mta import BUILD, HANGS
+from test_saved_files import SAVED
+from test_setup import new_site, say, wait_subject
+from upgrade.clock import Calendar
+
+VECTORS = Path(__file__).parents[1] / 'interop/aftn'
+TABLES = VECTORS / 'tables'
+REGISTER = (TABLES / 'AmhsMdRegister.csv').read_text()
+REFUSED, USAGE, CONFIG = 1, 2, 5
+CIRCUIT = ['call=127.0.0.1:1', 'circuit-in=BIA', 'circuit-out=IBA', 'centre-address=BAAAYFYX']
+XF = 'O=AFTN; OU1=BCAAFTAA; P=AFTNLAND-3; A=ICAO; C=XX'
+
+
+@pytest.fixture(scope='module')
+def centre(tmp_path_factory):
+    root = tmp_path_factory.mktemp('aftn')
+    mta = new_site(root / 'centre', 'P=IUTLAND; A=ICAO; C=XX')
+    mta.calendar = Calendar(root / 'calendar')
+    mta.prefix = mta.calendar.prefix
+    try:
+        mta.start()
+        assert '6 domains have no route' in say(mta, 'aftn', 'import', TABLES)
+        say(mta, 'aftn', 'setup', 'IUTAYFYG', '--directory', mta.config.parent, *CIRCUIT)
+        say(mta, 'aftn', 'route', 'to G1', 'BA', 'aftnland-3')
+        say(mta, 'add', 'mailbox', 'IUTAMHAA')
+        yield mta
+        mta.stop()
+    finally:
+        mta.kill()
+
+
+def mapped(mta, address, **more):
+    return Api(mta).get('/v1/aftn/map', address=address, **more)
+
+
+def attributes(mta, kind, name):
+    objects = Api(mta).get('/v1/objects', **{'class': kind})['objects']
+    return next(o for dn, o in objects.items() if dn.endswith(name))
+
+
+def refused(mta, code, *arguments):
+    status, _, err = mta.run(*arguments)
+    assert status == code, err
+    return err
+
+
+def test_the_vectors_both_ways(centre):
+    rows = [line.split('\t') for line in (VECTORS / 'addresses.tsv').read_text().splitlines() if line[0] != '#']
+    assert len(rows) == 19
+    for letters, address, way, _, remark in rows:
+        if '>' in way:
+            spelt = address.replace('OU=', 'OU1=').replace('PRMD', 'P').replace('ADMD', 'A').strip('/').split('/')
+            assert set(mapped(centre, letters)['there'].get('address', '!unknown').split('; ')) == set(spelt)
+        if '<' in way:
+            answer = mapped(centre, address)
+            assert answer['there'].get('address', '!unknown') == letters
+            assert answer['symmetric'] == (letters != '!unknown' and 'asymmetric' not in remark)
+    for more in 'S=X; ', 'OU2=X; ', 'CN=SMITH; ', 'DDA:A=B; ':
+        assert mapped(centre, more + XF)['there']['rule'] == 'none'
+    assert 'locations: XX;ICAO;AMHSLAND-2;AB-CENTRE;ABSC' in say(centre, 'aftn', 'map', 'abscmhaa')
+    refused(centre, REFUSED, 'aftn', 'map', 'QQAAMHAA')
+
+
+def test_files_however_they_were_saved(centre, tmp_path):
+    lines = REGISTER.splitlines()
+    titles = 'sep=;\nRegister of 2030\nCountry;Addressing scheme;PRMD-name;ADMD-name;country-name;Prefix;ATNDir\n'
+    texts = [REGISTER.replace(';', ','), REGISTER.replace(';', ' \t'), REGISTER.replace('\n', ';;\n;;;;;;\n'),
+             ''.join(f'"{line}"\n' for line in lines), 'Von;Land;Netz;Name;Art\n' + REGISTER,
+             titles + ''.join(f'"Côte; d";{";".join(line.split(";")[::-1])};c=AA\n' for line in lines)]
+    for saved in [text.encode() for text in texts] + [save(texts[-1]) for save in SAVED.values()]:
+        (tmp_path / 'Book1.csv').write_bytes(saved)
+        assert centre.ctl('aftn', 'import', tmp_path)['changes'] == [], saved
+
+
+@pytest.mark.parametrize('name, text, told', [
+    ('Register', 'B4;XX;ICAO;X;XF\n' + REGISTER, ":1: 'B4' is no beginning"),
+    ('Register', REGISTER + '\nCA;XX;ICAO;X;CASS', ":12: 'CASS' is no addressing scheme"),
+    ('Register', REGISTER + 'CA;XX;ICAO;LA', ':11: a row must have five fields'),
+    ('Register', 'CA;XX;ICAO;' + 'P' * 900 + ';XF', 'is no PRMD'),
+    ('Register', '', 'no row of domains'),
+    ('Caas', 'XX;ICAO;X;Y;AA*', ":1: 'AA*' is no location"),
+    ('UserAddresses', 'AAAATWRX;S=Duty', 'C is missing'),
+    ('Notes', 'Dear colleagues', 'has neither domains'),
+], ids=range(8))
+def test_a_wrong_row_is_named(centre, tmp_path, name, text, told):
+    (tmp_path / name).write_text(text)
+    err = refused(centre, CONFIG, 'aftn', 'import', tmp_path / name)
+    assert told in err and name in err and 'nothing was changed' in err
+
+
+def test_rows_that_disagree_and_own_users(centre, tmp_path):
+    (tmp_path / 'a.csv').write_text(REGISTER + 'BC;XX;ICAO;OTHER;XF\nAC**;XX;ICAO;amhsland-3;\nK;XX;ICAO;K;CAAS')
+    (tmp_path / 'b.csv').write_text('XX;ICAO;K;ONE;KA**\nXX;ICAO;K;TWO;K*B*\nXX;ICAO;OTHER;THREE;KAAA')
+    (tmp_path / 'c.csv').write_text('KAAATWRX;S=Duty; P=K; A=ICAO; C=XX;remark')
+    done = centre.ctl('aftn', 'import', tmp_path)
+    assert 'contradict each other' in done['harms'][0]['text']
+    rules = {'BCAAFTAA': 'none', 'ACAAFTAA': 'xf', 'KABAFTAA': 'none', 'KAAATWRX': 'user'}
+    assert {letters: mapped(centre, letters)['there']['rule'] for letters in rules} == rules
+    assert 'O=ONE' in mapped(centre, 'KAAAFTAA')['there']['address']
+    say(centre, 'aftn', 'user', 'KAAATWRX', 'S=Own; P=K; A=ICAO; C=XX')
+    assert 'S=Own' in mapped(centre, 'KAAATWRX')['there']['address']
+    say(centre, 'revision', 'revert', str(done['revision']))
+    assert 'S=Own' in mapped(centre, 'KAAATWRX')['there']['address']
+    assert mapped(centre, 'BCAAFTAA')['there']['address'] == XF
+
+
+def test_a_later_edition_takes_over_by_itself(centre, tmp_path):
+    day = time.strftime('%F', time.gmtime(centre.calendar.now() + 2 * 86400))
+    (tmp_path / 'new.csv').write_text(REGISTER.replace('AFTNLAND-3', 'NEWLAND'))
+    say(centre, 'add', 'contact', 'Tower', 'BCAAFTAA')
+    out = say(centre, 'aftn', 'import', '--dry-run', '--at', day, tmp_path)
+    assert '- BC;XX;ICAO;AFTNLAND-3;XF\n    + BC;XX;ICAO;NEWLAND;XF' in out
+    done = centre.ctl('aftn', 'import', '--at', day, tmp_path)
+    assert {harm['kind'] for harm in done['harms']} == {'aftn-unreachable', 'aftn-moved'}
+    assert 'NEWLAND' in mapped(centre, 'BCAAFTAA', at=day)['there']['address']
+    assert mapped(centre, 'BCAAFTAA', at=f'{day} 00:59+01:00')['there']['address'] == XF
+    centre.restart()
+    assert Api(centre).get('/v1/address', text='BCAAFTAA')['address'] == XF
+    centre.calendar.advance(2 * 86400)
+    assert 'NEWLAND' in Api(centre).get('/v1/address', text='BCAAFTAA')['address']
+    assert [e['state'] for e in Api(centre).get('/v1/aftn/tables')['editions']] == ['past', 'in-force']
+    assert mapped(centre, 'BAAAFTAA')['symmetric']
+    assert 'never hold' in refused(centre, REFUSED, 'aftn', 'import', '--at', '2020-01-02', tmp_path)
+    say(centre, 'revision', 'revert', str(done['revision']))
+    assert mapped(centre, 'BCAAFTAA')['there']['address'] == XF
+
+
+def test_a_world_wide_set_is_imported_and_reverted(centre, tmp_path):
+    pairs = [a + b for a, b in itertools.product(string.ascii_uppercase, repeat=2)]
+    places = [state + place for state in pairs[:300] for place in pairs[:100]]
+    (tmp_path / 'a.csv').write_text(''.join(f'{p};XX;ICAO;LAND-{p};CAAS\n' for p in pairs[:300]))
+    (tmp_path / 'b.csv').write_text(''.join(f'XX;ICAO;LAND-{p[:2]};{p * 15};{p}\n' for p in places))
+    (tmp_path / 'c.csv').write_text(''.join(f'{p}TWRX;/S={p}/P=LAND/A=ICAO/C=XX/\n' for p in places[::10]))
+    done = centre.ctl('aftn', 'import', tmp_path)
+    assert f'O={places[-1] * 15};' in mapped(centre, places[-1] + 'ZPZX')['there']['address']
+    routed = centre.ctl('aftn', 'route', 'to G1', '--rest', '--cost', '5', '--dry-run')
+    assert len(routed['changes'][0]['attributes']['address-spaces']['to']) == 302
+    say(centre, 'revision', 'revert', str(done['revision']))
+    assert mapped(centre, 'BCAAFTAA')['there']['address'] == XF
+
+
+def test_eight_capitals_are_an_address(centre, tmp_path):
+    say(centre, 'add', 'mailbox', 'Briefing', 'addresses=IUTAZPZX')
+    say(centre, 'add', 'mailbox', 'ACCOUNTS')
+    assert 'S=ACCOUNTS' in Api(centre).get('/v1/address', text='ACCOUNTS')['address']
+    assert mapped(centre, attributes(centre, 'mailbox', 'IUTAMHAA')['addresses'][0])['symmetric']
+    say(centre, 'send', '--from', 'IUTAMHAA', '--to', 'IUTAZPZX', '--subject', 'plan', '--text', 'x')
+    wait_subject(centre, 'Briefing', 'plan')
+    assert 'to G1' in say(centre, 'route', 'BAAAFTAA')
+    say(centre, 'add', 'list', 'IUZZNABX', 'members=BAAAFTAA,ACCOUNTS')
+    say(centre, 'member', 'add', 'IUZZNABX', 'BCAAFTAA')
+    say(centre, 'member', 'remove', 'IUZZNABX', 'BAAAFTAA')
+    assert attributes(centre, 'list', 'IUZZNABX')['members'] == ['ACCOUNTS', XF]
+    assert 'no domain has' in refused(centre, CONFIG, 'set', 'IUZZNABX', 'members=QQAAMHAA')
+    assert 'capital' in refused(centre, USAGE, 'send', '--from', 'IUTAMHAA', '--to', 'barbaras', '--text', 'x')
+    (tmp_path / 'people.csv').write_text('name,class,address,members\nMet,list,IUTAYMYX,BCAAFTAA\n')
+    say(centre, 'import', tmp_path / 'people.csv')
+    met = attributes(centre, 'list', 'Met')
+    assert met['members'] == [XF] and 'CN=IUTAYMYX' in met['addresses'][0]
+
+
+def test_x400ua_takes_letters(centre, tmp_path):
+    say(centre, 'user', 'listen', '--port', '0')
+    say(centre, 'user', 'password', 'IUTAMHAA', text='a long password\n')
+    server = next(one['local'] for one in Api(centre).get('/v1/status')['listeners'] if one.get('serves') == 'users')
+
+    def send(user, to, *more):
+        return subprocess.run([BUILD / 'src/prog/x400ua/x400ua', 'send', '--profile', tmp_path / 'none', '--server', server,
+                               '--user', user, '--to', to, '--text', 'x', *more], capture_output=True, text=True,
+                              timeout=HANGS, check=False, env={**os.environ, 'X400UA_PASSWORD': 'a long password'})
+
+    own = mapped(centre, 'IUTAMHAA')['there']['address']
+    assert send('IUTAMHAA', 'IUTAMHAA', '--subject', 'tables', '--aftn-tables', TABLES).returncode == 0
+    wait_subject(centre, 'IUTAMHAA', 'tables')
+    assert send(own, 'IUTAMHAA', '--subject', 'location').returncode == 0
+    wait_subject(centre, 'IUTAMHAA', 'location')
+    assert '--aftn-tables' in send(own, 'BAAAFTAA').stderr
+
+
+def test_what_setup_makes(centre):
+    connector, server = attributes(centre, 'connector', 'to G1'), attributes(centre, 'server', '')
+    assert [connector[name] for name in ('open-interval', 'transfer-interval', 'max-associations')] == [5, 5, 1]
+    assert server['archive'] and server['message-timeout-urgent'] == 7 * 1440
+    assert 'message-timeout-non-urgent' not in server
+    for days, kinds in (29, ['aftn-duty']), (30, []):
+        done = centre.ctl('set', '--dry-run', connector['stack'].rsplit('/', 1)[0], f'tracking-retention={days}')
+        assert [harm['kind'] for harm in done.get('harms', [])] == kinds
+    folder = centre.config.parent
+    again = ['aftn', 'setup', 'IUTAYFYH', '--directory', folder, *CIRCUIT]
+    assert '--name' in refused(centre, REFUSED, *again)
+    assert 'did you mean' in refused(centre, CONFIG, *again, '--name', 'G2', 'digts=3')
+    say(centre, *again, '--name', 'G2', 'digits=3', 'convert-latin1=false')
+    second = attributes(centre, 'aftn-gateway', 'G2')
+    assert [second['control-position']] == attributes(centre, 'mailbox', 'AFTN control')['addresses']
+    assert second['convert-latin1'] is False and 'X400AFTN-G2' in (folder / 'aftn-G2.yaml').read_text()

@@ -1,0 +1,87 @@
+// SPDX-License-Identifier: Apache-2.0
+// What the AFTN tables make of an address, there and back, with the rows that decide.
+import { useState } from 'preact/hooks';
+import { nameOf } from '../../format';
+import { live } from '../../live';
+import { useApi } from '../../resource';
+import { Button, Loaded, State, Text, TextField } from '../../ui';
+import { objectHref } from './names';
+import './directory.css';
+
+function Step({ title, step }: { title: string; step: Api.AftnMapStep }) {
+  return (
+    <tr>
+      <th scope="row">{title}</th>
+      <td>
+        <div>
+          {step.address ? <Text>{step.address}</Text> : <State tone="bad">cannot be mapped</State>}
+        </div>
+        <small>{step.why}</small>
+      </td>
+      <td>
+        {step.rows.map(({ table, row }) => (
+          <div key={table}>
+            {table}: <Text>{row}</Text>
+          </div>
+        ))}
+      </td>
+    </tr>
+  );
+}
+
+function Result({ direction, tables, there, back, symmetric }: Api.AftnMap) {
+  return (
+    <>
+      <table class="directory-mapped" aria-label="Result">
+        <thead>
+          <tr>
+            <th>Direction</th>
+            <th>Address</th>
+            <th>Deciding rows {tables && <a href={objectHref(tables)}>({nameOf(tables)})</a>}</th>
+          </tr>
+        </thead>
+        <tbody>
+          <Step title={direction === 'to-amhs' ? 'To AMHS' : 'To AFTN'} step={there} />
+          {back && <Step title="And back" step={back} />}
+        </tbody>
+      </table>
+      {back && !symmetric && (
+        <State tone="warn">Not symmetric: an answer would not come back to this address.</State>
+      )}
+    </>
+  );
+}
+
+export function AftnMap() {
+  const [address, setAddress] = useState('');
+  const [day, setDay] = useState('');
+  const [query, setQuery] = useState<{ address: string; at?: string }>();
+  const mapped = useApi('GET /v1/aftn/map', query?.address ? { query } : null, {
+    on: [live.revision.value],
+  });
+  const wrong = mapped.error?.status === 400 ? mapped.error.message : undefined;
+  const wrongDay = wrong?.match(/^at: (.*)/)?.[1];
+  function submit(event: Event) {
+    event.preventDefault();
+    setQuery({ address: address.trim(), ...(day.trim() ? { at: day.trim() } : {}) });
+  }
+  return (
+    <>
+      <form class="route-question" onSubmit={submit}>
+        <TextField
+          label="Eight letters or O/R address"
+          placeholder="BAAAFTAA"
+          spellcheck={false}
+          error={wrongDay ? undefined : wrong}
+          value={address}
+          onChange={setAddress}
+        />
+        <TextField label="On the day" placeholder="today" error={wrongDay} value={day} onChange={setDay} />
+        <Button type="submit" kind="primary">
+          Map
+        </Button>
+      </form>
+      {query?.address && !wrong && <Loaded resource={mapped}>{(map) => <Result {...map} />}</Loaded>}
+    </>
+  );
+}
