@@ -6,6 +6,7 @@
 #include "base/limits.h"
 #include "conf/directory/conf_internal.h"
 #include "conf/directory/typed_address.h"
+#include "conf/schema/values.h"
 
 #include <string.h>
 
@@ -115,6 +116,14 @@ static bool has_addresses(const struct conf_class *class_, const struct conf_att
            (class_->id == CONF_AFTN_GATEWAY && strcmp(a->name, "control-position") == 0);
 }
 
+/* A list may have been typed as one text, "BAAAFTAA, BCAAFTAA". Returns a new reference. */
+static json_t *items_of(enum conf_type type, json_t *value)
+{
+    return json_is_string(value) && conf_type_is_list(type) && !is_internet(value)
+               ? conf_list_items(type, value)
+               : json_incref(value);
+}
+
 json_t *conf_map_parties(const struct directory *before, const struct directory *mapping,
                          const struct conf_spot *spot, const struct conf_class *class_,
                          json_t *object)
@@ -123,11 +132,14 @@ json_t *conf_map_parties(const struct directory *before, const struct directory 
 
     for (size_t i = 0; result && i < class_->count; i++) {
         const struct conf_attribute *a = &class_->attributes[i];
-        json_t *value = has_addresses(class_, a) ? json_object_get(object, a->name) : NULL;
+        json_t *value =
+            has_addresses(class_, a) ? items_of(a->type, json_object_get(object, a->name)) : NULL;
         struct mapping m = {before, mapping, a, *spot};
 
-        if (!has_item_to_map(&m, value))
+        if (!has_item_to_map(&m, value)) {
+            json_decref(value);
             continue;
+        }
         if (result == object) {
             json_decref(result);
             result = json_copy(object);
@@ -138,6 +150,7 @@ json_t *conf_map_parties(const struct directory *before, const struct directory 
             json_decref(result);
             result = NULL;
         }
+        json_decref(value);
     }
     return result;
 }
