@@ -92,17 +92,33 @@ static unsigned number_before(unsigned number, unsigned digits)
     return digits == 3 ? (number + 999) % 1000 : (number + 9997) % 9999 + 1;
 }
 
+static unsigned circle_of(struct aftn_id id)
+{
+    return id.digits == 3 ? 1000 : 9999;
+}
+
 /* Numbers run in a circle. In doubt one is too high, because asking costs less than a loss. Some
  * stations put 0000 between 9999 and 0001. */
 static enum order order_of(struct aftn_id id, unsigned expected)
 {
-    const unsigned circle = id.digits == 3 ? 1000 : 9999;
+    const unsigned circle = circle_of(id);
 
     if (id.number == expected || (id.digits == 4 && id.number == 0 && expected == 1))
         return IN_ORDER;
     if (id.number > expected)
         return expected + circle - id.number <= STEP_BACK ? TOO_LOW : TOO_HIGH;
     return id.number + circle - expected <= circle / 4 ? TOO_HIGH : TOO_LOW;
+}
+
+int aftn_range_length(struct aftn_id first, struct aftn_id last)
+{
+    if (!last.digits)
+        return 1;
+    if (last.number >= first.number)
+        return (int)(last.number - first.number + 1);
+    if (last.digits != first.digits || order_of(last, first.number) != TOO_HIGH)
+        return 0;
+    return (int)(last.number + circle_of(first) - first.number + 1);
 }
 
 static void use(struct aftn_series *s, struct aftn_id id, int64_t now_ms)

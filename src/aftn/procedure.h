@@ -75,3 +75,5 @@ struct aftn_id aftn_procedure_id_in(const struct aftn_procedure *p, unsigned num
 struct aftn_id aftn_procedure_id_out(const struct aftn_procedure *p, unsigned number);
 /* 999 is followed by 000 and then 001, but 9999 by 0001. */
 unsigned aftn_number_after(unsigned number, unsigned digits);
+/* How many numbers there are from first to last, which may be absent; 0 if it runs backwards. */
+int aftn_range_length(struct aftn_id first, struct aftn_id last);

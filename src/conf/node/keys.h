@@ -12,6 +12,8 @@
         .name = (n), .type = CONF_##t, .min = (lo), .max = (hi), .def = (d), .unit = (u)           \
     }
 #define PATH(n, d) KEY(n, PATH, 1, 4000, d, "")
+/* An IP address with a port, or the path of a Unix socket. */
+#define NODE_SOCKET(n, d) KEY(n, IA5, 1, 107, d, "")
 #define NEEDED(n, t, hi, text)                                                                     \
     {                                                                                              \
         .name = (n), .type = CONF_##t, .min = 1, .max = (hi), .flags = CONF_REQUIRED,              \

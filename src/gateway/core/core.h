@@ -42,7 +42,7 @@ enum { GATEWAY_THREADS = 6 };
 /* What makes one gateway differ from another, apart from its listeners.  */
 struct gateway_program {
     const char *name, *version;
-    const struct conf_class *node_keys; /* its own and those of node_keys.inc */
+    const struct conf_class *node_keys; /* its own and those of gateway_keys.inc */
     const struct node_socket *sockets;  /* its own keys that name a socket; the last has no key */
     const struct p1_receiver *receiver; /* takes the APDUs of the MTA */
     const struct settings_type *settings;

@@ -1,15 +1,11 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Reads and checks a gateway's node file, the local configuration file that says where its
  * neighbours are and how it binds to the MTA. The file is read once, at the start. Its keys are
- * those of node_keys.inc and the program's own. */
+ * those of gateway_keys.inc and the program's own. */
 #pragma once
 
 #include "conf/node/node.h"
 #include "gateway/core/core.h"
-
-/* Like the macros of conf/node/keys.h, this makes the row of a key whose value is an IP address
- * with a port, or the path of a Unix socket. */
-#define NODE_SOCKET(name, default_) KEY(name, IA5, 1, 107, default_, "")
 
 /* A key whose value names a socket, and the kinds of socket that are allowed there. */
 struct node_socket {

@@ -44,7 +44,7 @@ static const struct conf_attribute keys[] = {
     KEY("rate-limit", INT, 0, 1000000, "0", ""),
     KEY("partial-timeout", INT, 1, 604800, "86400", "s"),
     KEY("messages-per-converter", INT, 1, 10000, "100", ""),
-#include "gateway/core/node_keys.inc"
+#include "conf/node/gateway_keys.inc"
 };
 static const struct conf_class node_keys = CLASS("x400gw", keys);
 

@@ -23,7 +23,7 @@
 #define NODE_STATE    NULL
 static const struct conf_attribute keys[] = {
     KEY("messages-per-converter", INT, 1, 10000, NULL, ""),
-#include "gateway/core/node_keys.inc"
+#include "conf/node/gateway_keys.inc"
 };
 static const struct gateway_program program = {
     .name = "test",

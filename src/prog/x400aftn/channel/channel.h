@@ -32,8 +32,6 @@ struct channel_user {
                    const struct journal_entry *entry, const char *words);
 };
 
-/* Checks the keys of the node file against each other. */
-int channel_check_keys(const struct gateway *g, struct why *why);
 struct aftn_agreement channel_agreement(const struct gateway *g);
 struct aftn_text_rules channel_text_rules(const struct gateway *g);
 
@@ -45,19 +43,26 @@ void channel_keep_receiving(struct channel *c);
 void channel_keep_sending(struct channel *c);
 /* Takes over a call at the key "listen". If it is the centre's, it replaces the present one. */
 void channel_take_call(struct channel *c, int fd);
-/* Says that the MTA has taken an APDU, so that there may be room for the next message. */
-void channel_note_payment(struct channel *c);
+/* Says whether the MTA has taken an APDU, so that there may be room for the next message. */
+void channel_note_payment(struct channel *c, bool is_paid);
 
 /* ---- messages from the MTA ------------------------------------------------------------------- */
 
+enum { CHANNEL_APDU_DAYS = 14 }; /* An MTA does not go on repeating an APDU for so long. */
+
+int channel_check_up(struct channel *c, struct why *why);
+/* Writes a message without its number into an empty buffer, as debts and channel_prepare() have it.
+ */
+void channel_print(const struct channel *c, const struct aftn_message *m, struct buf *out);
 /* Waits until the caller alone may send. After X4_OK channel_end_turn() must follow. */
 int channel_take_turn(struct channel *c, struct why *why);
 void channel_end_turn(struct channel *c);
 /* How many messages the centre has taken of the APDU with this digest, or an error. */
 int64_t channel_parts_taken(struct channel *c, struct slice apdu);
-/* Within a turn and a transaction: numbers the next message of that APDU, and journals it. */
+/* Within a turn: numbers the next message of that APDU, and journals it. */
 int channel_prepare(struct channel *c, struct journal_entry entry, struct slice apdu);
-/* After that transaction: flushes it, and returns X4_OK when the centre has taken the message. */
+/* Outside of any transaction: flushes that, and returns X4_OK when the centre has taken the
+ * message. */
 int channel_transmit(struct channel *c, struct why *why);
 
 /* ---- for operators; the numbers are in journal_head() ---------------------------------------- */
@@ -79,6 +84,6 @@ int channel_set_closed(struct channel *c, bool is_closed, struct why *why);
  */
 int channel_owe(struct channel *c, const struct aftn_message *m, int64_t cause, const char *action);
 /* Converts a message as if it had arrived, but without a number. Returns the serial of its entry,
- * which is durable, or an error. */
+ * whose action begins with the given one, or an error. journal_flush() must follow. */
 int64_t channel_inject(struct channel *c, const struct aftn_message *m, int64_t cause,
-                       struct why *why);
+                       const char *action, struct why *why);

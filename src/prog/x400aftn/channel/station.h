@@ -9,6 +9,7 @@ struct mtcu_result;
 struct station {
     struct journal *journal;
     struct channel *channel;
+    const struct channel_user *user;
     /* The control position learns of each conversion, once, within the journal's transaction. */
     int (*converted)(const struct gateway *g, const struct journal_entry *entry,
                      const struct mtcu_result *result);

@@ -9,6 +9,7 @@
 #pragma once
 
 #include "aftn/procedure.h"
+#include "base/cursor.h"
 #include "gateway/state/state.h"
 
 /* The values of these two are stored. */
@@ -31,6 +32,7 @@ struct journal_entry {
     struct aftn_id id;
     struct slice octets; /* as on the line, for aftn_read() */
     struct slice action; /* in words */
+    struct slice origin; /* "181030 AAAAMHAA" */
     struct slice mts_id, ipm_id;
     struct slice subject_origin,
         subject_mts_id; /* of the message that a receipt or report is about */
@@ -50,7 +52,8 @@ struct journal_debt {
 struct journal_head {
     int64_t last; /* the serial of the newest entry */
     struct aftn_procedure procedure;
-    bool is_closed; /* by an operator */
+    bool is_closed;   /* by an operator */
+    bool is_mta_away; /* The alarm has been given. */
     struct {
         int64_t paid, made;
     } debts[JOURNAL_CREDITORS];
@@ -60,33 +63,50 @@ struct journal_head {
     uint8_t unconfirmed_apdu[32];
 };
 
+enum {
+    JOURNAL_MEMORY = 16 * MIB, /* for an arena in which one message is read and converted */
+    JOURNAL_SERIALS = 200,
+};
+
+struct journal_serials {
+    int64_t serials[JOURNAL_SERIALS];
+    size_t count;
+};
+
 struct journal;
 
 int journal_open(const struct gateway *g, const struct aftn_agreement *agreed, struct journal **out,
                  struct why *why);
 void journal_close(struct journal **journal);
 
+/* The stored form of an entry, without its serial. */
+void journal_pack(struct buf *out, const struct journal_entry *e);
+struct journal_entry journal_unpack(struct cursor *in);
+
 /* ---- reading --------------------------------------------------------------------------------- */
 
 struct journal_head journal_head(struct journal *j);
 /* X4_ENOTFOUND means that it has expired, so a walk from the newest entry backwards ends there. */
 int journal_get(struct journal *j, int64_t serial, struct arena *arena, struct journal_entry *out);
-/* Finds the newest entry of the last 24 hours that has this number. */
+/* Finds the newest entry that has this number. */
 int journal_find(struct journal *j, enum journal_direction direction, unsigned number,
                  struct arena *arena, struct journal_entry *out);
+/* Finds what was sent with this origin and has no cause, the newest first. */
+int journal_find_origin(struct journal *j, struct slice origin, struct journal_serials *out);
 /* Returns X4_ENOTFOUND if there is none. */
 int journal_oldest_debt(struct journal *j, enum journal_creditor to, struct arena *arena,
                         struct journal_debt *out);
 int64_t journal_debts(struct journal *j, enum journal_creditor to);
-/* Waits up to a second for a debt that has been flushed, and says whether there is one. */
-bool journal_await_debt(struct journal *j, enum journal_creditor to);
+/* Waits for a debt that has been flushed, and says whether there is one. */
+bool journal_await_debt(struct journal *j, enum journal_creditor to, int64_t wait_ms);
 /* Ends all such waits. */
 void journal_wake(struct journal *j);
 
 /* ---- writing --------------------------------------------------------------------------------- */
 
 /* Begins a transaction, which includes this thread's state_put() and holds up all other users of
- * the state. The head may be changed until its end. Transactions may be nested. */
+ * the state. The head may be changed until its end. Transactions may be nested, but not within
+ * state_begin(). */
 struct journal_head *journal_begin(struct journal *j);
 /* Commits, unless error is set or a write has failed; returns that error then. What is committed
  * survives the process. */
@@ -97,7 +117,7 @@ int journal_flush(struct journal *j);
 /* These need a transaction, at whose end their errors appear. An entry without a serial is new, and
  * gets the next one. */
 void journal_put(struct journal *j, struct journal_entry *entry);
-/* Lets journal_find() find the entry. */
+/* Lets journal_find() and journal_find_origin() find the entry. */
 void journal_index(struct journal *j, const struct journal_entry *entry);
 void journal_owe(struct journal *j, enum journal_creditor to, struct journal_debt debt);
 /* Removes the oldest debt. */

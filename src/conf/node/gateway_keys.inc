@@ -2,9 +2,12 @@
 /* The keys that the node file (the local configuration file) of every gateway has; x400gw.conf(5)
  * describes them. A program includes these rows in its own table of keys, after it has defined two
  * defaults as JSON strings: NODE_MTA_NAME and NODE_STATE. */
+#ifndef NODE_P1_LISTEN
+#define NODE_P1_LISTEN "\"127.0.0.1:10102\""
+#endif
 
 /* clang-format off */
-NODE_SOCKET("p1-listen", "\"127.0.0.1:10102\""),
+NODE_SOCKET("p1-listen", NODE_P1_LISTEN),
 NODE_SOCKET("mta", "\"127.0.0.1:102\""),
 KEY("mta-t-selector", SELECTOR, 0, 32, NULL, "octets"),
 KEY("mta-name", IA5, 1, 32, NODE_MTA_NAME, ""),

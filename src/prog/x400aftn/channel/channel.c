@@ -1,0 +1,233 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* Makes the channel from the node file, keeps its state, and carries out an operator's orders. */
+#include "prog/x400aftn/channel/internal.h"
+
+#include "gateway/core/observations.h"
+
+#include <stdio.h>
+#include <stdlib.h>
+#include <sys/eventfd.h>
+#include <unistd.h>
+
+struct aftn_agreement channel_agreement(const struct gateway *g)
+{
+    struct aftn_agreement a = {
+        .digits = (unsigned)conf_int(&g->node, "digits"),
+        .check_interval_ms = conf_int(&g->node, "check-interval") * SECOND_MS,
+        .check_tolerance_ms = conf_int(&g->node, "check-tolerance") * SECOND_MS};
+
+    snprintf(a.circuit_in, sizeof(a.circuit_in), "%s", conf_str(&g->node, "circuit-in"));
+    snprintf(a.circuit_out, sizeof(a.circuit_out), "%s", conf_str(&g->node, "circuit-out"));
+    return a;
+}
+
+struct aftn_text_rules channel_text_rules(const struct gateway *g)
+{
+    return (struct aftn_text_rules){conf_bool(&g->node, "full-ia5"),
+                                    (size_t)conf_int(&g->node, "line-max"),
+                                    (size_t)conf_int(&g->node, "text-max")};
+}
+
+int channel_open(const struct gateway *g, struct journal *journal, const struct channel_user *user,
+                 struct channel **out, struct why *why)
+{
+    const struct medium *medium = conf_str(&g->node, "files-in") ? &files_medium : &tcp_medium;
+    struct channel *c = *out = malloc(sizeof(*c));
+
+    if (!c)
+        return why_no_memory(why);
+    *c = (struct channel){
+        g,
+        journal,
+        user,
+        medium,
+        calloc(1, medium->size),
+        .format = (enum aftn_format)conf_enum(&g->node, "format"),
+        .has_ack = conf_bool(&g->node, "ack"),
+        .patience_ms = conf_int(&g->node, "ack-timeout") * SECOND_MS,
+        .wake = eventfd(0, EFD_CLOEXEC | EFD_NONBLOCK),
+        .call = -1,
+        .writing = PTHREAD_MUTEX_INITIALIZER,
+        .lock = PTHREAD_MUTEX_INITIALIZER,
+        .changed = PTHREAD_COND_INITIALIZER,
+        .status = {.since_ms = clock_wall_ms(), .problem = {"it is being opened"}}};
+    snprintf(c->name, sizeof(c->name), "%s/%s", conf_str(&g->node, "circuit-in"),
+             conf_str(&g->node, "circuit-out"));
+    return c->line && c->wake >= 0 ? X4_OK : why_no_memory(why);
+}
+
+void channel_close(struct channel **channel)
+{
+    struct channel *c = *channel;
+
+    *channel = NULL;
+    if (!c)
+        return;
+    if (c->call >= 0)
+        close(c->call);
+    if (c->wake >= 0)
+        close(c->wake);
+    free(c->line);
+    free(c);
+}
+
+struct channel_status channel_status(struct channel *c)
+{
+    struct channel_status status;
+
+    pthread_mutex_lock(&c->lock);
+    status = c->status;
+    pthread_mutex_unlock(&c->lock);
+    return status;
+}
+
+int channel_check_up(struct channel *c, struct why *why)
+{
+    const struct channel_status status = channel_status(c);
+
+    if (status.is_up)
+        return X4_OK;
+    return why_set(why, X4_ENET, "the AFTN channel %s is down: %s", c->name, status.problem.text);
+}
+
+void channel_set_state(struct channel *c, const char *problem)
+{
+    const struct gateway *g = c->gateway;
+    struct why why;
+    bool is_news;
+
+    pthread_mutex_lock(&c->lock);
+    is_news = strcmp(c->status.problem.text, problem ? problem : "") != 0;
+    if (c->status.is_up != !problem)
+        c->status.since_ms = clock_wall_ms();
+    c->status.is_up = !problem;
+    c->openings += !problem;
+    why_set(&c->status.problem, X4_OK, "%s", problem ? problem : "");
+    pthread_cond_broadcast(&c->changed);
+    pthread_mutex_unlock(&c->lock);
+    if (!is_news || !connection_is_quiet(g->stop, 0))
+        return;
+    observe_other_side(g, channel_check_up(c, &why) ? why.text : NULL);
+    if (problem)
+        GATEWAY_EVENT(g, EVENT_AFTN_CHANNEL_DOWN, EV_STR("circuit", c->name),
+                      EV_STR("detail", problem));
+    else
+        GATEWAY_EVENT(g, EVENT_AFTN_CHANNEL_UP, EV_STR("circuit", c->name));
+}
+
+void channel_note_payment(struct channel *c, bool is_paid)
+{
+    c->paid_ms = is_paid ? clock_ms() : 0;
+    if (c->wants_room)
+        eventfd_write(c->wake, 1);
+}
+
+struct slice channel_origin(struct slice filing_time, struct slice originator, struct arena *arena)
+{
+    if (!originator.len)
+        return SLICE_LIT("");
+    return slice_str(
+        arena_printf(arena, "%.*s %.*s", SLICE_ARG(filing_time), SLICE_ARG(originator)));
+}
+
+void channel_print(const struct channel *c, const struct aftn_message *m, struct buf *out)
+{
+    struct aftn_message unnumbered = *m;
+
+    /* A check is only recognized with a number. This one is replaced when it is sent. */
+    unnumbered.id = (struct aftn_id){"XXX", 0, m->priority.len ? 0 : 4};
+    aftn_write(&unnumbered, c->format, out);
+    if (out->len > AFTN_OCTETS - AFTN_LINE)
+        buf_fail(out, X4_EINVAL);
+}
+
+/* ---- orders ---------------------------------------------------------------------------------- */
+
+static int end_durably(struct channel *c, struct why *why)
+{
+    return journal_end(c->journal, X4_OK) || journal_flush(c->journal) ? why_no_state(why) : X4_OK;
+}
+
+static void set_next(struct aftn_series *series, int next)
+{
+    if (next >= 0) {
+        series->next = (unsigned)next;
+        series->day = clock_wall_ms() / DAY_MS;
+    }
+}
+
+int channel_set_numbers(struct channel *c, int next_in, int next_out, struct why *why)
+{
+    const unsigned digits = channel_agreement(c->gateway).digits;
+    const int highest = digits == 3 ? 999 : 9999;
+    struct journal_head *head;
+
+    if (!digits)
+        return why_set(why, X4_EINVAL, "this channel has no numbers");
+    if (next_in > highest || next_out > highest || (digits == 4 && (!next_in || !next_out)))
+        return why_set(why, X4_EINVAL, "the numbers of this channel run from %d to %d", digits == 4,
+                       highest);
+    head = journal_begin(c->journal);
+    set_next(&head->procedure.in, next_in);
+    set_next(&head->procedure.out, next_out);
+    return end_durably(c, why);
+}
+
+int channel_set_closed(struct channel *c, bool is_closed, struct why *why)
+{
+    int error;
+
+    journal_begin(c->journal)->is_closed = is_closed;
+    error = end_durably(c, why);
+    if (!error && is_closed)
+        channel_set_state(c, CHANNEL_IS_CLOSED);
+    eventfd_write(c->wake, 1);
+    return error;
+}
+
+int channel_owe(struct channel *c, const struct aftn_message *m, int64_t cause, const char *action)
+{
+    struct buf octets;
+    int error;
+
+    buf_init(&octets, JOURNAL_MEMORY);
+    channel_print(c, m, &octets);
+    error = octets.error;
+    if (!error) {
+        journal_begin(c->journal);
+        journal_owe(
+            c->journal, JOURNAL_LINE,
+            (struct journal_debt){cause, clock_wall_ms(), buf_view(&octets), slice_str(action)});
+        error = journal_end(c->journal, X4_OK);
+    }
+    buf_free(&octets);
+    return error;
+}
+
+int64_t channel_inject(struct channel *c, const struct aftn_message *m, int64_t cause,
+                       const char *action, struct why *why)
+{
+    struct journal_entry entry = {.time_ms = clock_wall_ms(), .cause = cause};
+    struct aftn_message read;
+    struct arena arena;
+    struct buf octets;
+    int error;
+
+    arena_init(&arena, JOURNAL_MEMORY);
+    buf_init(&octets, JOURNAL_MEMORY);
+    channel_print(c, m, &octets);
+    entry.octets = arena_keep(&arena, &octets);
+    if (aftn_read(entry.octets, &arena, &read) != AFTN_WHOLE) {
+        arena_free(&arena);
+        return why_set(why, X4_EINVAL, "that is not a valid AFTN message");
+    }
+    entry.serial = ++journal_begin(c->journal)->last;
+    error = c->user->convert(c->gateway, &read, &entry, &arena);
+    if (!error)
+        entry.action = slice_str(arena_printf(&arena, "%s: %.*s", action, SLICE_ARG(entry.action)));
+    journal_put(c->journal, &entry);
+    error = journal_end(c->journal, error);
+    arena_free(&arena);
+    return error ? why_set(why, error, "it cannot be converted now: %s", x4_strerror(error))
+                 : entry.serial;
+}

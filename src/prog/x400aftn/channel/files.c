@@ -1,0 +1,231 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* A channel of two folders, in which each message is a file that its receiver removes.
+ *
+ * An outgoing file is written under a hidden name before its entry is committed, and renamed
+ * afterwards. So after a crash the hidden file tells whether the centre can have seen it. */
+#include "prog/x400aftn/channel/internal.h"
+
+#include <dirent.h>
+#include <errno.h>
+#include <fcntl.h>
+#include <limits.h>
+#include <stdio.h>
+#include <sys/stat.h>
+#include <unistd.h>
+
+enum {
+    LOOK_MS = 50,
+    LISTED = 128, /* So many names are taken from one look into the folder. */
+    UNTAKEN = 50, /* Further messages wait in the MTA, where urgent ones overtake. */
+};
+
+struct name {
+    char text[NAME_MAX + 1];
+};
+
+struct files_line {
+    DIR *in;
+    int file; /* the one of names[next], or -1 */
+    struct name names[LISTED];
+    size_t count, next;
+    bool is_taken; /* names[next] is in the journal, but not removed yet. */
+
+    int64_t written[UNTAKEN]; /* the serials of the last files; guarded by channel.writing */
+    size_t oldest;
+};
+
+/* ---- writing --------------------------------------------------------------------------------- */
+
+static const char *out_folder(const struct channel *c)
+{
+    return conf_str(&c->gateway->node, "files-out");
+}
+
+static const char *hidden_path(const struct channel *c, char path[PATH_MAX])
+{
+    snprintf(path, PATH_MAX, "%s/.%.3s.tmp", out_folder(c), c->name);
+    return path;
+}
+
+static const char *final_path(const struct channel *c, int64_t serial, char path[PATH_MAX])
+{
+    snprintf(path, PATH_MAX, "%s/%012lld.aftn", out_folder(c), (long long)serial);
+    return path;
+}
+
+static int check_taken(const struct channel *c, int64_t serial, struct why *why)
+{
+    char path[PATH_MAX];
+
+    if (access(final_path(c, serial, path), F_OK))
+        return X4_OK;
+    return why_set(why, X4_EBUSY, "the centre has not taken %s", path);
+}
+
+static int flush_names(const struct channel *c, struct why *why)
+{
+    const int fd = open(out_folder(c), O_RDONLY | O_DIRECTORY | O_CLOEXEC);
+    const int error = fd < 0 || fsync(fd) ? why_errno(why, out_folder(c)) : X4_OK;
+
+    if (fd >= 0)
+        close(fd);
+    return error;
+}
+
+static int files_stage(struct channel *c, struct slice octets, struct why *why)
+{
+    char path[PATH_MAX];
+    FILE *file;
+    int error = X4_OK;
+
+    unlink(hidden_path(c, path));
+    file = fopen(path, "wxe");
+    if (!file || fwrite(octets.p, 1, octets.len, file) < octets.len || fflush(file) ||
+        fsync(fileno(file)))
+        error = why_errno(why, path);
+    if (file)
+        fclose(file);
+    return error ? error : flush_names(c, why);
+}
+
+static int files_write(struct channel *c, int64_t serial, struct slice octets, struct why *why)
+{
+    const int64_t deadline = clock_ms() + c->patience_ms;
+    struct files_line *f = c->line;
+    char from[PATH_MAX], to[PATH_MAX];
+
+    (void)octets;
+    if (access(hidden_path(c, from), F_OK) && errno == ENOENT)
+        return flush_names(c, why);
+    while (check_taken(c, f->written[f->oldest], why) || check_taken(c, serial, why)) {
+        if (clock_ms() > deadline || !connection_is_quiet(c->gateway->stop, clock_ms() + LOOK_MS))
+            return X4_EBUSY;
+    }
+    if (rename(from, final_path(c, serial, to)))
+        return why_errno(why, to);
+    f->written[f->oldest] = serial;
+    f->oldest = (f->oldest + 1) % UNTAKEN;
+    return flush_names(c, why);
+}
+
+/* ---- reading --------------------------------------------------------------------------------- */
+
+/* An empty file may still be written to. */
+static bool is_offered(DIR *folder, const char *name)
+{
+    const char *extension = strrchr(name, '.');
+    struct stat about;
+
+    return *name != '.' && !(extension && strcmp(extension, ".tmp") == 0) &&
+           fstatat(dirfd(folder), name, &about, AT_SYMLINK_NOFOLLOW) == 0 &&
+           S_ISREG(about.st_mode) && about.st_size > 0;
+}
+
+/* Lists the first names in their order, in which 9 comes before 10. */
+static void list(struct files_line *f, const char *up_to)
+{
+    f->count = f->next = 0;
+    rewinddir(f->in);
+    for (const struct dirent *entry; (entry = readdir(f->in)) != NULL;) {
+        size_t at = f->count;
+
+        while (at > 0 && strverscmp(entry->d_name, f->names[at - 1].text) < 0)
+            at--;
+        if (at == LISTED || (up_to && strverscmp(entry->d_name, up_to) > 0) ||
+            !is_offered(f->in, entry->d_name))
+            continue;
+        f->count += f->count < LISTED;
+        memmove(f->names + at + 1, f->names + at, (f->count - 1 - at) * sizeof(*f->names));
+        snprintf(f->names[at].text, sizeof(f->names[at].text), "%s", entry->d_name);
+    }
+}
+
+/* A pass can miss a file that arrives meanwhile and yet see the next, which would look like a gap
+ * in the numbers. A second pass sees all that came before the last name of the first. */
+static int look(struct channel *c, struct why *why)
+{
+    const char *folder = conf_str(&c->gateway->node, "files-in");
+    struct files_line *f = c->line;
+
+    if (f->in)
+        closedir(f->in);
+    f->in = access(folder, W_OK) ? NULL : opendir(folder);
+    if (!f->in)
+        return why_errno(why, folder);
+    list(f, NULL);
+    if (f->count) {
+        const struct name last = f->names[f->count - 1];
+
+        list(f, last.text);
+    }
+    return X4_OK;
+}
+
+static int files_read(struct channel *c, uint8_t to[PIECE], struct why *why)
+{
+    struct files_line *f = c->line;
+    ssize_t got;
+
+    if (to && f->next == f->count && look(c, why))
+        return X4_EIO;
+    if (!to || f->next == f->count) {
+        channel_wait(c, -1, 0, LOOK_MS);
+        return X4_EAGAIN;
+    }
+    if (f->file < 0)
+        f->file = openat(dirfd(f->in), f->names[f->next].text,
+                         O_RDONLY | O_NOFOLLOW | O_NONBLOCK | O_CLOEXEC);
+    got = f->file < 0 ? -1 : read(f->file, to, PIECE);
+    return got < 0 ? why_errno(why, f->names[f->next].text) : (int)got;
+}
+
+/* A file that cannot be removed must not be read again, so the channel stays down until it goes. */
+static int remove_taken(struct files_line *f, struct why *why)
+{
+    if (f->is_taken && ((unlinkat(dirfd(f->in), f->names[f->next].text, 0) && errno != ENOENT) ||
+                        fsync(dirfd(f->in))))
+        return why_errno(why, f->names[f->next].text);
+    f->next += f->is_taken;
+    f->is_taken = false;
+    return X4_OK;
+}
+
+static int files_release(struct channel *c, struct why *why)
+{
+    struct files_line *f = c->line;
+
+    close(f->file);
+    f->file = -1;
+    f->is_taken = true;
+    return remove_taken(f, why);
+}
+
+static int files_open(struct channel *c, struct why *why)
+{
+    struct files_line *f = c->line;
+    int error;
+
+    f->file = -1;
+    if (access(out_folder(c), W_OK))
+        return why_errno(why, out_folder(c));
+    pthread_mutex_lock(&c->writing);
+    error = check_taken(c, f->written[f->oldest], why);
+    pthread_mutex_unlock(&c->writing);
+    return error || remove_taken(f, why) ? X4_EIO : look(c, why);
+}
+
+static void files_close(struct channel *c)
+{
+    struct files_line *f = c->line;
+
+    if (f->file >= 0)
+        close(f->file);
+    if (f->in && !f->is_taken) {
+        closedir(f->in);
+        f->in = NULL;
+    }
+}
+
+const struct medium files_medium = {
+    sizeof(struct files_line), files_open, files_read, files_release, files_stage, files_write,
+    .close = files_close};

@@ -1,0 +1,82 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* What the files of the channel share. */
+#pragma once
+
+#include "aftn/framer.h"
+#include "gateway/core/connection.h"
+#include "prog/x400aftn/channel/channel.h"
+
+#include <poll.h>
+#include <stdatomic.h>
+
+enum { CHANNEL_TICK_MS = 250 };
+#define CHANNEL_IS_CLOSED "an operator has closed it"
+
+/* What carries the octets. The receiving thread calls all but stage() and write(). */
+struct medium {
+    size_t size; /* of its own state, c->line, which is zero at first */
+    int (*open)(struct channel *c, struct why *why);
+    /* Waits up to a tick, or until c->wake is readable. Returns a number of octets, X4_EAGAIN, 0 at
+     * the end of a file, or an error if the line is down. If to is NULL it only watches the line.
+     */
+    int (*read)(struct channel *c, uint8_t to[PIECE], struct why *why);
+    /* Only a medium of files has this: all of the file that has ended is durable. */
+    int (*release)(struct channel *c, struct why *why);
+    /* If set, it is called before an entry is committed, and write() may then be repeated without
+     * making a second copy. */
+    int (*stage)(struct channel *c, struct slice octets, struct why *why);
+    int (*write)(struct channel *c, int64_t serial, struct slice octets, struct why *why);
+    /* If set, it gives the octets that have arrived and would be lost by close(), until there are
+     * none. */
+    int (*drain)(struct channel *c, uint8_t to[PIECE]);
+    void (*close)(struct channel *c);
+};
+extern const struct medium tcp_medium, files_medium;
+
+struct channel {
+    const struct gateway *gateway;
+    struct journal *journal;
+    const struct channel_user *user;
+    const struct medium *medium;
+    void *line;
+    char name[sizeof("BIA/IBA")];
+    enum aftn_format format;
+    bool has_ack;
+    int64_t patience_ms;
+
+    int wake;                /* an eventfd that ends a wait of the receiving thread */
+    atomic_int call;         /* a connection that the centre has opened, or -1 */
+    atomic_bool wants_room;  /* The receiving thread has a message that waits for the MTA. */
+    _Atomic int64_t paid_ms; /* when the MTA last took something */
+    pthread_mutex_t writing; /* is held while the medium is written to or closed */
+
+    pthread_mutex_t lock; /* guards the rest */
+    pthread_cond_t changed;
+    struct channel_status status;
+    unsigned openings;
+    unsigned tickets, turn; /* Senders take their turns in the order of their arrival. */
+    struct aftn_id awaited; /* It becomes absent when its ACK arrives. */
+    int64_t refusal_ms;     /* for base/throttle.h */
+};
+
+/* channel.c: problem is NULL when the line has come up. */
+void channel_set_state(struct channel *c, const char *problem);
+/* The text "181030 AAAAMHAA"; it is empty without an originator. */
+struct slice channel_origin(struct slice filing_time, struct slice originator, struct arena *arena);
+
+/* receive.c: waits like poll(), but ends when the thread is woken or the gateway stops. */
+bool channel_wait(struct channel *c, int fd, short events, int wait_ms);
+
+/* send.c */
+void channel_note_acknowledgement(struct channel *c, struct aftn_id id);
+int channel_write(struct channel *c, int64_t serial, struct slice octets, struct why *why);
+
+/* react.c: both are called within a transaction. The first appends the ACK that is due. */
+struct reception {
+    struct channel *channel;
+    struct journal_head *head;
+    struct arena arena;
+    char own[AFTN_ADDRESS + 1];
+};
+int channel_react(struct reception *r, struct slice frame, bool is_file, struct buf *acks);
+int channel_tick(struct reception *r, bool in_use);

@@ -1,0 +1,266 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* Carries out what aftn/procedure.h decides about a frame or a moment: the entry, the conversion,
+ * answers, repetitions and alarms. It only writes to the journal; the other threads do the rest. */
+#include "prog/x400aftn/channel/internal.h"
+
+enum {
+    NOISE_SAMPLE = 256,
+    FRAGMENT = 8 * KIB, /* So much is kept of a message that has never ended. */
+    DEBTS_MAX = 10000,  /* While the line is owed more, it cannot ask for repetitions. */
+};
+
+static int tell_operator(struct reception *r, enum channel_trouble trouble,
+                         const struct journal_entry *entry, const char *words)
+{
+    if (!r->channel->user->trouble)
+        return X4_OK;
+    return words ? r->channel->user->trouble(r->channel->gateway, trouble, entry, words)
+                 : X4_ENOMEM;
+}
+
+/* A service message has the priority of what it is about (A4.4.1.1.9). SS is the exception, because
+ * it would ring the centre's alarm and ask for an acknowledgement. */
+static int tell_centre(struct reception *r, const struct aftn_service *s, struct slice priority,
+                       int64_t cause)
+{
+    const struct slice centre = slice_str(conf_str(&r->channel->gateway->node, "centre-address"));
+    char now[AFTN_TIME + 1];
+    struct aftn_message m = {.priority = priority.len ? priority : SLICE_LIT("FF"),
+                             .addressees = &centre,
+                             .addressee_count = 1,
+                             .filing_time = aftn_filing_time(clock_wall_ms(), now),
+                             .originator = slice_str(r->own)};
+    struct buf text;
+
+    if (aftn_is_distress(&m))
+        m.priority = SLICE_LIT("DD");
+    buf_init(&text, AFTN_TEXT);
+    aftn_service_write(s, &text);
+    m.text = arena_keep(&r->arena, &text);
+    return m.text.p ? channel_owe(r->channel, &m, cause, "service message") : X4_ENOMEM;
+}
+
+static int answer(struct reception *r, const struct aftn_reaction *reaction, struct slice priority,
+                  int64_t cause)
+{
+    int error = X4_OK;
+
+    for (size_t i = 0; !error && i < reaction->answer_count; i++)
+        error = tell_centre(r, &reaction->answers[i], priority, cause);
+    if (!error && reaction->send_check)
+        error = channel_owe(r->channel, &(struct aftn_message){.text = SLICE_LIT("CH")}, cause,
+                            "channel check");
+    return error;
+}
+
+/* ---- repetitions; X4_ENOTFOUND means that not all can be made -------------------------------- */
+
+/* A broken entry has gone again already, and an old check would say nothing. */
+static int repeat(struct reception *r, const struct journal_entry *entry, bool as_duplicate,
+                  struct arena *arena)
+{
+    struct aftn_message m;
+    int error;
+
+    if (aftn_read(entry->octets, arena, &m) < 0)
+        return X4_ENOMEM;
+    if (entry->state == JOURNAL_BROKEN || !m.priority.len)
+        return X4_OK;
+    if (r->head->debts[JOURNAL_LINE].made - r->head->debts[JOURNAL_LINE].paid > DEBTS_MAX)
+        return X4_ENOTFOUND;
+    if (as_duplicate) /* A4.4.11.3 */
+        m.text = slice_str(arena_printf(arena, "%.*s\r\nDUPE", SLICE_ARG(m.text)));
+    error =
+        m.text.p ? channel_owe(r->channel, &m, entry->serial, "repeated on request") : X4_ENOMEM;
+    return error == X4_EINVAL ? X4_ENOTFOUND : error;
+}
+
+/* Yesterday's number is meant only if today's series has not come so far. */
+static bool is_current(const struct aftn_series *out, const struct journal_entry *entry)
+{
+    const int64_t day = entry->time_ms / DAY_MS;
+
+    return day >= out->day || (day == out->day - 1 && entry->id.number >= out->next);
+}
+
+static int repeat_numbers(struct reception *r, const struct aftn_service *s, struct arena *arena)
+{
+    const int count = aftn_range_length(s->id, s->second);
+    int result = count ? X4_OK : X4_ENOTFOUND;
+    unsigned number = s->id.number;
+
+    for (int i = 0; i < count; i++, number = aftn_number_after(number, s->id.digits)) {
+        struct journal_entry entry;
+        int error = journal_find(r->channel->journal, JOURNAL_OUT, number, arena, &entry);
+
+        if (!error)
+            error = is_current(&r->head->procedure.out, &entry) ? repeat(r, &entry, false, arena)
+                                                                : X4_ENOTFOUND;
+        if (error == X4_ENOTFOUND)
+            result = error;
+        else if (error)
+            return error;
+        arena_reset(arena);
+    }
+    return result;
+}
+
+/* An origin comes again each month, so only the messages of its latest day are meant. */
+static int repeat_origin(struct reception *r, const struct aftn_service *s, struct arena *arena)
+{
+    const struct slice origin = channel_origin(s->filing_time, s->originator, arena);
+    struct journal *journal = r->channel->journal;
+    struct journal_serials found = {.count = 0};
+    struct journal_entry newest, entry;
+    int error = origin.p ? journal_find_origin(journal, origin, &found) : X4_ENOMEM;
+
+    if (error || found.count == 0 || found.count == JOURNAL_SERIALS)
+        return error ? error : X4_ENOTFOUND;
+    error = journal_get(journal, found.serials[0], arena, &newest);
+    while (!error && found.count) {
+        arena_reset(arena);
+        error = journal_get(journal, found.serials[--found.count], arena, &entry);
+        if (!error && newest.time_ms - entry.time_ms < DAY_MS)
+            error = repeat(r, &entry, true, arena);
+    }
+    return error;
+}
+
+static int serve_request(struct reception *r, const struct aftn_service *s,
+                         const struct journal_entry *request)
+{
+    struct arena arena;
+    int error;
+
+    arena_init(&arena, JOURNAL_MEMORY);
+    error = s->id.digits ? repeat_numbers(r, s, &arena) : repeat_origin(r, s, &arena);
+    arena_free(&arena);
+    if (error != X4_ENOTFOUND)
+        return error;
+    return tell_operator(r, CHANNEL_NOT_IN_JOURNAL, request,
+                         "A repetition is asked for, but the journal cannot give all of it.");
+}
+
+/* ---- a frame --------------------------------------------------------------------------------- */
+
+static int report(struct reception *r, const struct aftn_reaction *reaction,
+                  const struct journal_entry *entry)
+{
+    const struct channel *c = r->channel;
+    char text[AFTN_ID_TEXT];
+    const char *id = entry->id.digits ? aftn_id_print(entry->id, text) : "without a number";
+
+    if (reaction->remark)
+        GATEWAY_EVENT(c->gateway, EVENT_AFTN_NUMBERS, EV_STR("id", id),
+                      EV_STR("detail", reaction->remark));
+    if (reaction->trouble == AFTN_FOR_OPERATOR)
+        return tell_operator(r, CHANNEL_FOR_OPERATOR, entry,
+                             "The gateway cannot act on this service message by itself.");
+    if (reaction->trouble != AFTN_UNREADABLE)
+        return X4_OK;
+    GATEWAY_EVENT(c->gateway, EVENT_AFTN_UNREADABLE, EV_STR("circuit", c->name),
+                  EV_STR("detail", reaction->action));
+    return tell_operator(
+        r, CHANNEL_UNREADABLE, entry,
+        arena_printf(&r->arena, "Message %s was not passed on: %s.%s", id, reaction->action,
+                     reaction->is_counted ? " The centre is asked to repeat it." : ""));
+}
+
+static int record(struct reception *r, const struct aftn_arrival *a,
+                  const struct aftn_reaction *reaction, struct slice frame)
+{
+    const struct aftn_message *m = a->message;
+    struct channel *c = r->channel;
+    struct journal_entry entry = {++r->head->last,
+                                  a->now_ms,
+                                  JOURNAL_IN,
+                                  JOURNAL_DONE,
+                                  m->id,
+                                  frame,
+                                  slice_str(reaction->action),
+                                  .origin =
+                                      channel_origin(m->filing_time, m->originator, &r->arena)};
+    int error = answer(r, reaction, m->priority, entry.serial);
+
+    if (!a->is_file && a->form == AFTN_NOISE)
+        entry.octets = slice_sub(frame, 0, NOISE_SAMPLE);
+    else if (!a->is_file && a->form == AFTN_INCOMPLETE)
+        entry.octets = slice_sub(frame, 0, FRAGMENT);
+    if (!error && reaction->convert)
+        error = c->user->convert(c->gateway, m, &entry, &r->arena);
+    journal_put(c->journal, &entry);
+    if (reaction->is_counted || reaction->convert)
+        journal_index(c->journal, &entry);
+    if (!error && reaction->repeat.kind != AFTN_NO_SERVICE)
+        error = serve_request(r, &reaction->repeat, &entry);
+    return error ? error : report(r, reaction, &entry);
+}
+
+int channel_react(struct reception *r, struct slice frame, bool is_file, struct buf *acks)
+{
+    struct channel *c = r->channel;
+    struct aftn_message m;
+    const int form = aftn_read(frame, &r->arena, &m);
+    struct aftn_arrival a = {(enum aftn_form)form, &m, clock_wall_ms(), .is_file = is_file};
+    struct aftn_reaction reaction;
+    struct journal_entry before;
+
+    if (form < 0)
+        return form;
+    a.is_in_journal = m.id.digits && m.id.number != r->head->procedure.in.next &&
+                      !journal_find(c->journal, JOURNAL_IN, m.id.number, &r->arena, &before) &&
+                      slice_eq(before.octets, frame);
+    reaction = aftn_procedure_receive(&r->head->procedure, &a);
+    if (reaction.acknowledge && c->has_ack)
+        aftn_write_acknowledgement(m.id, acks);
+    pthread_mutex_lock(&c->lock);
+    if (reaction.action && form != AFTN_NOISE)
+        c->status.received++;
+    else
+        c->status.noise_octets += (int64_t)frame.len;
+    pthread_mutex_unlock(&c->lock);
+    return reaction.action ? record(r, &a, &reaction, frame) : X4_OK;
+}
+
+/* ---- a moment -------------------------------------------------------------------------------- */
+
+/* A4.4.1.5.2.3, and Doc 9880 4.2.1.13. */
+static int watch_mta(struct reception *r)
+{
+    const struct gateway *g = r->channel->gateway;
+    const int64_t limit_s = conf_int(&g->node, "mta-alarm");
+    struct journal_debt debt;
+    const bool is_away = !journal_oldest_debt(r->channel->journal, JOURNAL_MTA, &r->arena, &debt) &&
+                         clock_wall_ms() - debt.time_ms >= limit_s * SECOND_MS;
+    int error = X4_OK;
+
+    if (is_away == r->head->is_mta_away)
+        return X4_OK;
+    r->head->is_mta_away = is_away;
+    if (conf_bool(&g->node, "request-diversion"))
+        error =
+            tell_centre(r, &(struct aftn_service){is_away ? AFTN_SVC_DIVERT : AFTN_SVC_DIVERT_END},
+                        SLICE_NONE, 0);
+    if (error || !is_away)
+        return error;
+    GATEWAY_EVENT(g, EVENT_AFTN_MTA_AWAY, EV_STR("circuit", r->channel->name),
+                  EV_INT("seconds", limit_s));
+    return tell_operator(r, CHANNEL_MTA_AWAY, NULL,
+                         "The MTA took no messages for too long, so the centre was held back.");
+}
+
+int channel_tick(struct reception *r, bool in_use)
+{
+    const struct aftn_reaction reaction =
+        aftn_procedure_tick(&r->head->procedure, in_use, clock_wall_ms());
+    int error = answer(r, &reaction, SLICE_NONE, 0);
+
+    if (!error && reaction.trouble == AFTN_SILENCE) {
+        GATEWAY_EVENT(r->channel->gateway, EVENT_AFTN_NO_CHECK,
+                      EV_STR("circuit", r->channel->name));
+        error =
+            tell_operator(r, CHANNEL_SILENCE, NULL,
+                          "The centre's channel check has not arrived. The centre has been told.");
+    }
+    return error ? error : watch_mta(r);
+}

@@ -1,0 +1,283 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* The thread that opens the line, reads it, and journals what arrives before it is acknowledged.
+ *
+ * While the MTA takes messages, the journal may be a few ahead of it, so that the two flush at the
+ * same time and frames that arrive together share a flush. When the MTA takes none, one is accepted
+ * and the centre is then held back: by TCP, by the missing ACK, or because its files stay. */
+#include "prog/x400aftn/channel/internal.h"
+
+#include "gateway/state/pack.h"
+
+#include <sys/eventfd.h>
+
+enum {
+    AHEAD = 32,
+    WAITING_MAX = 4 * MIB,
+    STALLED_MS = MINUTE_MS, /* After such a pause within a message, its end is taken as lost. */
+};
+
+struct receiver {
+    struct reception r;
+    struct channel *channel;
+    bool is_open, is_stopping;
+    bool has_failed; /* The journal could not be written, or there are no settings. */
+    int64_t open_at, tick_at, read_ms;
+    struct aftn_framer framer;
+    struct buf waiting; /* frames that are not in the journal yet */
+    struct buf acks;
+    /* Of a file: how many frames it has had, its first octets, and whether it is read to its end.
+     */
+    size_t frames;
+    struct buf start;
+    bool has_ended;
+    uint8_t piece[PIECE];
+};
+
+/* ---- from octets to frames ------------------------------------------------------------------- */
+
+/* An ACK is noted at once, because sending goes on while the centre is held back. */
+static void add_frame(struct receiver *v, struct slice frame)
+{
+    struct channel *c = v->channel;
+    struct aftn_message m;
+
+    if (!frame.len)
+        return;
+    arena_reset(&v->r.arena);
+    if (c->has_ack && frame.len < AFTN_LINE &&
+        aftn_read(frame, &v->r.arena, &m) == AFTN_ACKNOWLEDGEMENT) {
+        channel_note_acknowledgement(c, m.id);
+    } else if (buf_reserve(&v->waiting, 1 + sizeof(int64_t) + frame.len)) {
+        buf_u8(&v->waiting, c->medium->release && v->frames++ == 0);
+        pack_octets(&v->waiting, frame);
+    }
+}
+
+/* A centre that misses the ACK for a message whose end was lost sends it again by itself. */
+static bool is_repeated_by(struct slice frame, struct slice rest)
+{
+    return frame.len > AFTN_ID_TEXT && aftn_character(frame.p[frame.len - 1]) != AFTN_ETX &&
+           slice_starts_with(rest, slice_sub(frame, 0, strlen("ZCZC BIA0001")));
+}
+
+static void add_piece(struct receiver *v, int len)
+{
+    struct slice rest = slice_make(v->piece, (size_t)len);
+
+    v->read_ms = clock_ms();
+    if (v->channel->medium->release && !v->start.len)
+        buf_slice(&v->start, rest);
+    while (rest.len) {
+        const struct slice frame = aftn_framer_take(&v->framer, &rest);
+
+        if (!v->channel->has_ack || !is_repeated_by(frame, rest))
+            add_frame(v, frame);
+    }
+}
+
+/* ---- from frames to the journal -------------------------------------------------------------- */
+
+static bool begin(struct receiver *v)
+{
+    struct channel *c = v->channel;
+
+    v->has_failed = !c->user->address(c->gateway, v->r.own);
+    if (!v->has_failed)
+        v->r.head = journal_begin(c->journal);
+    return !v->has_failed;
+}
+
+/* Returns whether it is committed. It is also durable unless has_failed is set. */
+static bool end(struct receiver *v, int error)
+{
+    struct journal *journal = v->channel->journal;
+    const struct journal_head before = journal_head(journal), *now = v->r.head;
+    const bool has_news =
+        now->last != before.last || memcmp(now->debts, before.debts, sizeof(before.debts)) != 0;
+
+    error = journal_end(journal, error);
+    v->has_failed = error || (has_news && journal_flush(journal));
+    return !error;
+}
+
+static bool has_room(const struct receiver *v, const struct journal_head *head, int64_t ahead)
+{
+    const int64_t owed = head->debts[JOURNAL_MTA].made - head->debts[JOURNAL_MTA].paid;
+
+    return v->is_stopping || owed < (clock_ms() - v->channel->paid_ms < SECOND_MS ? ahead : 1);
+}
+
+static void take_waiting(struct receiver *v)
+{
+    struct channel *c = v->channel;
+    struct cursor in = cursor_make(buf_view(&v->waiting));
+    struct journal_head head;
+    struct why why;
+    int error = X4_OK;
+
+    c->wants_room = v->waiting.len > 0;
+    head = journal_head(c->journal);
+    if (!v->waiting.len || !has_room(v, &head, AHEAD / 2) || !begin(v))
+        return;
+    buf_reset(&v->acks);
+    while (!error && cursor_left(&in) && has_room(v, v->r.head, AHEAD)) {
+        const bool is_file = cursor_u8(&in);
+
+        arena_reset(&v->r.arena);
+        error = channel_react(&v->r, unpack_octets(&in), is_file, &v->acks);
+    }
+    if (end(v, error))
+        buf_consume(&v->waiting, in.pos);
+    if (!v->has_failed && v->acks.len)
+        channel_write(c, 0, buf_view(&v->acks), &why);
+    c->wants_room = v->waiting.len > 0;
+}
+
+static void tick(struct receiver *v)
+{
+    struct channel *c = v->channel;
+    const bool is_held = v->waiting.len && clock_ms() - c->paid_ms >= SECOND_MS;
+
+    v->tick_at = clock_ms() + CHANNEL_TICK_MS;
+    if (v->waiting.len)
+        v->read_ms = clock_ms();
+    else if (clock_ms() - v->read_ms > STALLED_MS)
+        add_frame(v, aftn_framer_end(&v->framer));
+    pthread_mutex_lock(&c->lock);
+    c->status.is_held = is_held;
+    c->status.noise_octets += v->framer.dropped;
+    pthread_mutex_unlock(&c->lock);
+    v->framer.dropped = 0;
+    arena_reset(&v->r.arena);
+    if (!begin(v))
+        return;
+    if (is_held) /* The centre's checks wait with the rest. */
+        v->r.head->procedure.heard_ms = clock_wall_ms();
+    end(v, channel_tick(&v->r, v->is_open));
+}
+
+/* ---- the line -------------------------------------------------------------------------------- */
+
+static void forget_file(struct receiver *v)
+{
+    v->frames = 0;
+    v->has_ended = false;
+    buf_reset(&v->start);
+}
+
+/* What was not acknowledged comes again, except on a plain connection. */
+static void close_line(struct receiver *v, const char *problem)
+{
+    struct channel *c = v->channel;
+
+    if (problem)
+        channel_set_state(c, problem);
+    for (int len; c->medium->drain && (len = c->medium->drain(c, v->piece)) > 0;)
+        add_piece(v, len);
+    c->medium->close(c);
+    add_frame(v, aftn_framer_end(&v->framer));
+    if (c->has_ack || c->medium->release)
+        buf_reset(&v->waiting);
+    v->waiting.error = X4_OK;
+    forget_file(v);
+    v->is_open = false;
+}
+
+/* Only our next number shows the centre that the end of a plain connection has swallowed something,
+ * so a check goes at once. */
+static void open_line(struct receiver *v)
+{
+    struct channel *c = v->channel;
+    const struct aftn_procedure p = journal_head(c->journal).procedure;
+    struct why why;
+
+    v->open_at = clock_ms() + SECOND_MS;
+    v->is_open = c->medium->open(c, &why) == X4_OK;
+    channel_set_state(c, v->is_open ? NULL : why.text);
+    if (v->is_open && !c->has_ack && !c->medium->release && p.agreed.check_interval_ms &&
+        p.agreed.digits && p.out.last_ms && !journal_debts(c->journal, JOURNAL_LINE) &&
+        !channel_owe(c, &(struct aftn_message){.text = SLICE_LIT("CH")}, 0, "channel check"))
+        journal_flush(c->journal);
+    journal_wake(c->journal);
+}
+
+static int read_line(struct receiver *v, struct why *why)
+{
+    struct channel *c = v->channel;
+    const bool may_read = v->waiting.len <= (c->has_ack ? PIECE : 0) && !v->has_ended;
+    int len;
+
+    if (v->waiting.error)
+        return why_no_memory(why);
+    if (v->has_ended && !v->waiting.len) {
+        forget_file(v);
+        return journal_flush(c->journal) ? why_no_state(why) : c->medium->release(c, why);
+    }
+    len = c->medium->read(c, may_read ? v->piece : NULL, why);
+    if (len > 0)
+        add_piece(v, len);
+    if (len == 0) {
+        add_frame(v, aftn_framer_end(&v->framer));
+        if (!v->frames)
+            add_frame(v, buf_view(&v->start));
+        v->has_ended = true;
+    }
+    return len >= 0 || len == X4_EAGAIN ? X4_OK : len;
+}
+
+static void attend(struct receiver *v)
+{
+    struct channel *c = v->channel;
+    const bool is_closed = journal_head(c->journal).is_closed;
+    struct why why;
+
+    if (is_closed)
+        channel_set_state(c, CHANNEL_IS_CLOSED);
+    if (v->is_open && !channel_status(c).is_up)
+        close_line(v, NULL);
+    else if (v->is_open && read_line(v, &why))
+        close_line(v, why.text);
+    if (v->is_open)
+        return;
+    if (!is_closed && !v->waiting.len && (c->call >= 0 || clock_ms() >= v->open_at))
+        open_line(v);
+    else
+        channel_wait(c, -1, 0, CHANNEL_TICK_MS);
+}
+
+bool channel_wait(struct channel *c, int fd, short events, int wait_ms)
+{
+    struct pollfd fds[] = {{fd, events}, {c->wake, POLLIN}, {c->gateway->stop, POLLIN}};
+    eventfd_t count;
+
+    poll(fds, sizeof(fds) / sizeof(*fds), wait_ms);
+    if (fds[1].revents)
+        eventfd_read(c->wake, &count);
+    return fds[0].revents != 0;
+}
+
+void channel_keep_receiving(struct channel *c)
+{
+    struct receiver v = {.r.channel = c, .channel = c, .framer.format = c->format};
+
+    arena_init(&v.r.arena, JOURNAL_MEMORY);
+    buf_init(&v.waiting, WAITING_MAX);
+    buf_init(&v.acks, WAITING_MAX);
+    buf_init(&v.start, PIECE);
+    while (connection_is_quiet(c->gateway->stop, 0)) {
+        attend(&v);
+        if (clock_ms() >= v.tick_at)
+            tick(&v);
+        if (!v.has_failed)
+            take_waiting(&v);
+    }
+    if (v.is_open)
+        close_line(&v, "the gateway stops");
+    v.is_stopping = true;
+    take_waiting(&v);
+    journal_wake(c->journal);
+    buf_free(&v.start);
+    buf_free(&v.acks);
+    buf_free(&v.waiting);
+    arena_free(&v.r.arena);
+}

@@ -1,0 +1,144 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* A channel over one TCP connection, which either end may open. */
+#include "prog/x400aftn/channel/internal.h"
+
+#include "base/throttle.h"
+#include "gateway/core/node.h"
+#include "io/server_socket.h"
+
+#include <errno.h>
+#include <netinet/tcp.h>
+#include <sys/eventfd.h>
+#include <unistd.h>
+
+enum {
+    CALL_MS = 5 * SECOND_MS,
+    KEEPALIVE_S = 30,
+    PROBES = 3,
+    /* What lies in the kernel can be lost with the connection, and no distress message can overtake
+     * it. So it is kept to a few messages. */
+    UNSENT = 2 * KIB,
+    UNREAD = 64 * KIB,
+    REFUSALS_LOGGED = 5,
+};
+
+struct tcp_line {
+    int fd;
+};
+
+static int fd_of(const struct channel *c)
+{
+    return ((const struct tcp_line *)c->line)->fd;
+}
+
+static bool is_centre(const struct conf_object *node, const struct io_addr *caller)
+{
+    struct io_addr peer;
+
+    for (size_t i = 0; i < conf_count(node, "peer"); i++) {
+        if (!io_addr_parse(conf_item(node, "peer", i), 0, &peer) &&
+            io_addr_same_host(&peer, caller))
+            return true;
+    }
+    return conf_count(node, "peer") == 0;
+}
+
+static void log_refusal(struct channel *c, const struct io_addr *caller)
+{
+    char text[IO_ADDR_TEXT];
+    bool is_logged;
+
+    pthread_mutex_lock(&c->lock);
+    is_logged = c->refusal_ms <= clock_ms();
+    c->refusal_ms = throttle_count(c->refusal_ms, clock_ms(), MINUTE_MS, REFUSALS_LOGGED);
+    pthread_mutex_unlock(&c->lock);
+    io_addr_print(caller, false, text);
+    if (is_logged)
+        GATEWAY_EVENT(c->gateway, EVENT_AFTN_CALL_REFUSED, EV_STR("circuit", c->name),
+                      EV_STR("peer", text));
+}
+
+void channel_take_call(struct channel *c, int fd)
+{
+    struct io_addr caller;
+    socklen_t len = sizeof(caller.u);
+
+    if (getpeername(fd, &caller.u.any, &len) == 0 && !journal_head(c->journal).is_closed) {
+        if (is_centre(&c->gateway->node, &caller))
+            fd = atomic_exchange(&c->call, fd);
+        else
+            log_refusal(c, &caller);
+        eventfd_write(c->wake, 1);
+    }
+    if (fd >= 0)
+        close(fd);
+}
+
+static int tcp_open(struct channel *c, struct why *why)
+{
+    const struct gateway *g = c->gateway;
+    int fd = atomic_exchange(&c->call, -1);
+
+    why_set(why, X4_ENET, "the centre has not called");
+    if (conf_str(&g->node, "call"))
+        fd = connection_open(node_address(g, "call"), NULL, g->stop, clock_ms() + CALL_MS, why);
+    if (fd < 0)
+        return X4_ENET;
+    io_socket_set(fd, IPPROTO_TCP, TCP_KEEPIDLE, KEEPALIVE_S);
+    io_socket_set(fd, IPPROTO_TCP, TCP_KEEPINTVL, KEEPALIVE_S / PROBES);
+    io_socket_set(fd, IPPROTO_TCP, TCP_KEEPCNT, PROBES);
+    io_socket_set(fd, IPPROTO_TCP, TCP_NOTSENT_LOWAT, UNSENT);
+    io_socket_set(fd, SOL_SOCKET, SO_RCVBUF, UNREAD);
+    ((struct tcp_line *)c->line)->fd = fd;
+    return X4_OK;
+}
+
+static int tcp_read(struct channel *c, uint8_t to[PIECE], struct why *why)
+{
+    ssize_t got;
+
+    if (c->call >= 0)
+        return why_set(why, X4_ENET, "the centre has called anew");
+    if (!channel_wait(c, fd_of(c), to ? POLLIN : POLLRDHUP, CHANNEL_TICK_MS))
+        return X4_EAGAIN;
+    got = to ? read(fd_of(c), to, PIECE) : 0;
+    if (got < 0)
+        return errno == EAGAIN ? X4_EAGAIN : why_errno(why, "the connection");
+    return got ? (int)got : why_set(why, X4_ENET, "the centre has closed the connection");
+}
+
+/* The kernel would take octets for a connection that the centre has closed, and more than UNSENT,
+ * unless it is asked first. */
+static int tcp_write(struct channel *c, int64_t serial, struct slice octets, struct why *why)
+{
+    struct pollfd line = {fd_of(c), POLLOUT | POLLRDHUP};
+    int error = X4_ETIMEOUT;
+
+    (void)serial;
+    if (poll(&line, 1, (int)c->patience_ms) > 0)
+        error = line.revents == POLLOUT
+                    ? connection_write(line.fd, octets, clock_ms() + c->patience_ms)
+                    : X4_ENET;
+    if (error)
+        why_set(why, error,
+                error == X4_ETIMEOUT ? "the centre takes nothing"
+                                     : "the centre has closed the connection");
+    return error;
+}
+
+/* The shutdown also ends a write that waits. */
+static int tcp_drain(struct channel *c, uint8_t to[PIECE])
+{
+    shutdown(fd_of(c), SHUT_RDWR);
+    return (int)read(fd_of(c), to, PIECE);
+}
+
+static void tcp_close(struct channel *c)
+{
+    pthread_mutex_lock(&c->writing);
+    close(fd_of(c));
+    pthread_mutex_unlock(&c->writing);
+}
+
+const struct medium tcp_medium = {sizeof(struct tcp_line), tcp_open,           tcp_read,
+                                  .write = tcp_write,      .drain = tcp_drain, .close = tcp_close};

@@ -1,0 +1,117 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* The main() of x400aftn, the gateway between AMHS and one AFTN circuit. It joins the rooms, which
+ * are from the bottom journal/, channel/, passage/ and position/, and lets gateway/ run them. */
+#include "conf/node/aftn.h"
+#include "daemon/daemon.h"
+#include "gateway/core/node.h"
+#include "gateway/gateway.h"
+#include "prog/x400aftn/passage/passage.h"
+#include "prog/x400aftn/passage/settings.h"
+
+#include <sys/stat.h>
+
+enum { OPEN_FILES = 1024 };
+
+static const char usage[] =
+    "usage: x400aftn [-c FILE] [-t]\n"
+    "       x400aftn --help | --version\n"
+    "\n"
+    "The gateway between X.400 (AMHS) and a circuit of the AFTN.\n"
+    "\n"
+    "  -c, --config FILE  see x400aftn.conf(5); default " DEFAULT_CONFIG "\n"
+    "  -t, --test         check the configuration, and exit\n"
+    "  -h, --help         this text\n"
+    "  -V, --version      the version\n"
+    "\n"
+    "x400aftn stays in the foreground. SIGTERM stops it; SIGHUP reopens the log files\n"
+    "and reads its objects and the certificates again.\n"
+    "Exit status: 0 success, 1 failure, 2 wrong usage, 78 wrong configuration.\n";
+
+static void log_started(const struct gateway *g)
+{
+    GATEWAY_EVENT(g, EVENT_AFTN_STARTED, EV_STR("version", X400D_VERSION),
+                  EV_STR("circuit", conf_str(&g->node, "circuit-out")),
+                  EV_STR("local", conf_str(&g->node, "p1-listen")));
+}
+
+static void log_stopped(const struct gateway *g)
+{
+    GATEWAY_EVENT(g, EVENT_AFTN_STOPPED, EV_STR("version", X400D_VERSION));
+}
+
+static int open_station(const struct gateway *g, struct why *why)
+{
+    const struct aftn_agreement agreed = channel_agreement(g);
+    struct station *s = station_of(g);
+    const int error = journal_open(g, &agreed, &s->journal, why);
+
+    return error ? error : channel_open(g, s->journal, s->user, &s->channel, why);
+}
+
+static void keep_receiving(const struct gateway *g)
+{
+    channel_keep_receiving(station_of(g)->channel);
+}
+
+static void keep_sending(const struct gateway *g)
+{
+    channel_keep_sending(station_of(g)->channel);
+}
+
+static void take_call(const struct gateway *g, int fd)
+{
+    channel_take_call(station_of(g)->channel, fd);
+}
+
+static const struct gateway_program program = {
+    .name = "x400aftn",
+    .version = X400D_VERSION,
+    .node_keys = &conf_aftn_node_keys,
+    .sockets = (const struct node_socket[]){{"call", NODE_TCP_SOCKET},
+                                            {"listen", NODE_TCP_SOCKET},
+                                            {NULL}},
+    .receiver = &passage_to_aftn,
+    .settings = &aftn_settings_type,
+    .started = log_started,
+    .stopped = log_stopped,
+    .open = open_station,
+    .threads = {keep_receiving, keep_sending, passage_keep_paying},
+};
+
+static int test_or_run(struct gateway *g, const struct daemon_command *command, struct why *why)
+{
+    const char *problem = conf_aftn_node_check(&g->node);
+    struct gateway_listener listeners[2] = {{.serve = NULL}};
+
+    if (problem)
+        return why_set(why, X4_ECONFIG, "%s: %s", command->config, problem);
+    if (conf_str(&g->node, "listen"))
+        listeners[0] =
+            (struct gateway_listener){{node_address(g, "listen"), IO_DUAL_STACK}, take_call};
+    return command->test ? gateway_test(g, listeners, why) : gateway_run(g, listeners, why);
+}
+
+int main(int argc, char **argv)
+{
+    static const struct channel_user user = {passage_own_address, passage_to_amhs};
+    struct daemon_command command = {
+        .program = "x400aftn", .usage = usage, .config = DEFAULT_CONFIG};
+    struct station station = {.user = &user};
+    struct gateway g = {.program = &program, .context = &station};
+    struct why why = {""};
+    int error;
+
+    daemon_begin(&command, argc, argv);
+    umask(0027);
+    if (!command.test)
+        daemon_prepare_threads(OPEN_FILES, NULL);
+    error = gateway_load(&g, command.config, &why);
+    if (!error)
+        error = test_or_run(&g, &command, &why);
+    channel_close(&station.channel);
+    journal_close(&station.journal);
+    gateway_free(&g);
+    if (error)
+        fprintf(stderr, "x400aftn: %s\n", why.text);
+    return daemon_exit_status(daemon_blame_configuration(error));
+}

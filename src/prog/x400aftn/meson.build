@@ -1,0 +1,10 @@
+x400aftn = executable('x400aftn',
+  ['main.c',
+   'channel/channel.c', 'channel/files.c', 'channel/react.c', 'channel/receive.c', 'channel/send.c',
+   'channel/tcp.c',
+   'journal/journal.c',
+   'passage/conversion.c', 'passage/settings.c', 'passage/to_aftn.c', 'passage/to_amhs.c'],
+  c_args: ['-DX400D_VERSION="@0@"'.format(meson.project_version()),
+    '-DDEFAULT_CONFIG="@0@"'.format(get_option('prefix') / get_option('sysconfdir') / 'x400d/aftn.yaml')],
+  dependencies: [dep_lib_aftn, dep_lib_gateway, dep_lib_mtcu],
+  install: true, install_dir: get_option('sbindir'))

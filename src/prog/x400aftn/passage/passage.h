@@ -1,0 +1,19 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* Passes messages between the channel and the MTA, through the conversion of mtcu/.
+ *
+ * Each message is converted once, and the result is stored in the same transaction as the subjects
+ * and cases that follow from it. After a crash the stored octets are sent, so the other side knows
+ * the repetition even if the tables have changed. Read to_amhs.c first. */
+#pragma once
+
+#include "gateway/p1/p1.h"
+#include "prog/x400aftn/channel/station.h"
+
+/* These two are for struct channel_user. */
+bool passage_own_address(const struct gateway *g, char out[AFTN_ADDRESS + 1]);
+int passage_to_amhs(const struct gateway *g, const struct aftn_message *m,
+                    struct journal_entry *entry, struct arena *arena);
+/* The thread that gives the MTA the APDUs that the journal owes it. */
+void passage_keep_paying(const struct gateway *g);
+
+extern const struct p1_receiver passage_to_aftn;

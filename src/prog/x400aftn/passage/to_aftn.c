@@ -1,0 +1,276 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* Takes an APDU from the MTA, and acknowledges it when the centre has all its messages and the
+ * journal has its reports.
+ *
+ * The result of the conversion is stored under the APDU's digest as a plan: the number of messages,
+ * an entry for each, and the reports. When the MTA repeats the APDU, the plan goes on after the
+ * last message that the centre has taken. */
+#include "prog/x400aftn/passage/conversion.h"
+
+#include "gateway/core/observations.h"
+#include "gateway/state/pack.h"
+#include "gateway/state/quarantine.h"
+#include "p1/p1_unedited.h"
+
+enum {
+    CONTENT_MAX = 256 * KIB, /* It is more than 99 parts can hold. */
+    DEBTS_MAX = 1000,        /* An MTA that does not take its reports must wait. */
+};
+
+static const struct state_table plans_table = {"plans", STATE_DAYS(CHANNEL_APDU_DAYS)};
+
+struct passage {
+    const struct gateway *gateway;
+    const struct station *station;
+    struct p1_in *in;
+    struct spool *content;
+    struct p1_in_result received;
+    struct mts_apdu apdu;
+    struct digest digest;
+    struct conversion conversion;
+    struct journal_entry entry; /* what all its entries have in common */
+    struct cursor plan;
+    int64_t left; /* messages in the rest of the plan */
+    bool is_sent;
+    struct arena arena;
+    struct why why;
+};
+
+/* ---- making the plan ------------------------------------------------------------------------- */
+
+static struct slice read_content(struct passage *p, size_t max)
+{
+    const struct ipm_source source = spool_source(p->content);
+    uint8_t *octets = arena_alloc(&p->arena, source.len < max ? (size_t)source.len : max);
+
+    return octets ? run_take(&(struct run){&source, 0, source.len}, octets, max) : SLICE_NONE;
+}
+
+static int convert(struct passage *p, int64_t serial)
+{
+    const struct mtcu_arrival arrival = {p->entry.time_ms,
+                                         arena_printf(&p->arena, "J%lld", (long long)serial)};
+    struct conversion *c = &p->conversion;
+    int error = arrival.label ? p1_in_finish(p->in, &p->received) : X4_ENOMEM;
+
+    if (!error)
+        error = mts_apdu_decode(p->received.stored, &p->arena, &p->apdu, NULL);
+    if (!error && p->received.kind == MTS_MESSAGE && p->content->len == p->received.content_len &&
+        p->content->len <= CONTENT_MAX) {
+        p->apdu.message.content = read_content(p, CONTENT_MAX);
+        error = p->apdu.message.content.p ? X4_OK : X4_ENOMEM;
+    }
+    if (error)
+        return error;
+    error = mtcu_to_aftn(&c->mtcu, &p->apdu, arrival, &p->arena, &c->result);
+    if (error == X4_ELIMIT && p->received.kind == MTS_MESSAGE) {
+        p->apdu.message.content = SLICE_NONE; /* It is then refused as too long. */
+        error = mtcu_to_aftn(&c->mtcu, &p->apdu, arrival, &p->arena, &c->result);
+    }
+    if (!error)
+        conversion_describe(&p->conversion, &p->entry);
+    return error;
+}
+
+static int pack_plan(struct passage *p)
+{
+    const struct mtcu_result *result = &p->conversion.result;
+    struct journal_entry entry = p->entry;
+    struct buf plan, octets;
+    int error;
+
+    buf_init(&plan, JOURNAL_MEMORY);
+    buf_init(&octets, JOURNAL_MEMORY);
+    pack_number(&plan, (int64_t)result->message_count);
+    for (size_t i = 0; i < result->message_count; i++) {
+        buf_reset(&octets);
+        channel_print(p->station->channel, &result->messages[i], &octets);
+        buf_fail(&plan, octets.error);
+        entry.octets = buf_view(&octets);
+        journal_pack(&plan, &entry);
+    }
+    for (size_t i = 0; i < result->apdu_count; i++)
+        pack_octets(&plan, result->apdus[i]);
+    error = plan.error;
+    p->plan = cursor_make(arena_keep(&p->arena, &plan));
+    buf_free(&octets);
+    return error || p->plan.in.p ? error : X4_ENOMEM;
+}
+
+/* Journals an APDU of which nothing goes to the line. fault is why it is given up, or 0. */
+static int journal_apdu(struct passage *p, struct journal_head *head, int fault)
+{
+    struct buf octets;
+    int error = X4_OK;
+
+    buf_init(&octets, PACKED_MAX);
+    if (!p->received.stored.p || p1_unedited_prefix(p->received.stored, p->content->len, &octets))
+        buf_slice(&octets, p1_in_head(p->in));
+    if (fault)
+        quarantine(p->gateway,
+                   &(struct quarantine_copy){&p->digest, ".p1", buf_view(&octets), p->content},
+                   x4_strerror(fault));
+    buf_slice(&octets, read_content(p, AFTN_OCTETS));
+    p->entry.serial = ++head->last;
+    p->entry.octets = slice_sub(buf_view(&octets), 0, AFTN_OCTETS);
+    error = fault ? conversion_give_up(p->gateway, &p->entry, fault)
+                  : conversion_keep(&p->conversion, &p->entry);
+    journal_put(p->station->journal, &p->entry);
+    buf_free(&octets);
+    return error;
+}
+
+static int prepare_next(struct passage *p)
+{
+    p->entry = journal_unpack(&p->plan);
+    return p->plan.error ? p->plan.error
+                         : channel_prepare(p->station->channel, p->entry, digest_view(&p->digest));
+}
+
+static int store_plan(const struct passage *p, struct slice plan)
+{
+    return state_put(p->gateway->state, &plans_table, digest_view(&p->digest), plan);
+}
+
+static int begin_plan(struct passage *p, struct journal_head *head)
+{
+    struct journal_entry first;
+    int error = convert(p, head->last + 1);
+
+    if (!error)
+        error = pack_plan(p);
+    if (conversion_is_hopeless(error, &p->arena))
+        return store_plan(p, SLICE_NONE) ? X4_EIO : journal_apdu(p, head, error);
+    if (error || (error = store_plan(p, p->plan.in)) != X4_OK)
+        return error;
+    p->left = unpack_number(&p->plan, 0, INT32_MAX);
+    if (!p->left)
+        return journal_apdu(p, head, X4_OK);
+    error = prepare_next(p);
+    if (!error)
+        error = journal_get(p->station->journal, head->unconfirmed, &p->arena, &first);
+    return error ? error : conversion_keep(&p->conversion, &first);
+}
+
+/* ---- carrying it out ------------------------------------------------------------------------- */
+
+/* A plan whose reports are made is empty. */
+static int resume_plan(struct passage *p)
+{
+    int64_t taken = channel_parts_taken(p->station->channel, digest_view(&p->digest));
+
+    if (taken < 0 || !cursor_left(&p->plan))
+        return taken < 0 ? X4_EIO : X4_OK;
+    for (p->left = unpack_number(&p->plan, 0, INT32_MAX); p->left && taken; p->left--, taken--)
+        p->entry = journal_unpack(&p->plan);
+    return p->left ? prepare_next(p) : p->plan.error;
+}
+
+static int owe_reports(struct passage *p)
+{
+    struct journal *journal = p->station->journal;
+
+    journal_begin(journal);
+    while (cursor_left(&p->plan))
+        journal_owe(journal, JOURNAL_MTA, (struct journal_debt){.octets = unpack_octets(&p->plan)});
+    if (journal_end(journal, p->plan.error ? p->plan.error : store_plan(p, SLICE_NONE)) ||
+        journal_flush(journal))
+        return why_no_state(&p->why);
+    return X4_OK;
+}
+
+static int carry_out(struct passage *p)
+{
+    struct journal *journal = p->station->journal;
+    struct journal_head *head = journal_begin(journal);
+    int error =
+        state_get(p->gateway->state, &plans_table, digest_view(&p->digest), &p->arena, &p->plan.in);
+
+    if (!error)
+        error = resume_plan(p);
+    else if (error == X4_ENOTFOUND)
+        error = begin_plan(p, head);
+    if ((error = journal_end(journal, error)) != X4_OK)
+        return why_set(&p->why, error, "it cannot be journalled: %s", x4_strerror(error));
+    if (!p->left)
+        return owe_reports(p);
+    while ((error = channel_transmit(p->station->channel, &p->why)) == X4_OK && --p->left) {
+        if (prepare_next(p))
+            return why_no_state(&p->why);
+    }
+    p->is_sent = !error;
+    return error || !cursor_left(&p->plan) ? error : owe_reports(p);
+}
+
+/* It is called within the turn, while the channel's last number is still this message's. */
+static void tell(const struct passage *p, int error)
+{
+    const struct aftn_procedure procedure = journal_head(p->station->journal).procedure;
+    const struct gateway *g = p->gateway;
+    const struct slice mts_id = p->entry.mts_id;
+    char id[AFTN_ID_TEXT];
+    struct why words;
+
+    if (error) {
+        GATEWAY_EVENT(g, EVENT_GATEWAY_DEFERRED, EV_SLICE("mts-id", mts_id),
+                      EV_STR("detail", p->why.text));
+        observe_reply(g, (struct observed_reply){mts_id, REPLY_DEFERRED, p->why.text});
+        return;
+    }
+    aftn_id_print(aftn_procedure_id_out(&procedure, procedure.out.last), id);
+    why_set(&words, X4_OK, "%.*s%s%s", SLICE_ARG(p->entry.action),
+            p->is_sent && *id ? ", sent to the AFTN as " : "", p->is_sent ? id : "");
+    GATEWAY_EVENT(g, EVENT_AFTN_FROM_AMHS, EV_SLICE("mts-id", mts_id),
+                  EV_STR("action", words.text));
+    if (p->conversion.result.is_refused && !p->is_sent)
+        observe_reply(g, (struct observed_reply){mts_id, REPLY_REFUSED, words.text});
+    else if (p->is_sent)
+        observe_reply(g, (struct observed_reply){mts_id, REPLY_PASSED, words.text});
+}
+
+/* ---- what gateway/ calls --------------------------------------------------------------------- */
+
+static int on_bind(const struct gateway *g, void *session, struct why *why)
+{
+    struct settings *settings = in_force_get(g, why);
+
+    (void)session;
+    if (!settings)
+        return X4_ECONFIG;
+    settings_unref(&settings);
+    if (journal_debts(station_of(g)->journal, JOURNAL_MTA) > DEBTS_MAX)
+        return why_set(why, X4_EBUSY, "the MTA has not taken the gateway's reports");
+    return channel_check_up(station_of(g)->channel, why);
+}
+
+static int on_apdu(const struct gateway *g, void *session, struct p1_in *apdu,
+                   struct spool *content)
+{
+    struct passage p = {g, station_of(g), apdu, content,
+                        .entry = {.time_ms = clock_wall_ms(),
+                                  .direction = JOURNAL_AMHS,
+                                  .action = SLICE_LIT("repeated by the MTA")}};
+    int error = conversion_begin(&p.conversion, g, p.entry.time_ms);
+
+    (void)session;
+    arena_init(&p.arena, LIMIT_ENVELOPE_ARENA);
+    if (!error && (error = digest_make(p1_in_head(apdu), content, &p.digest, &p.why)) != X4_OK)
+        tell(&p, error);
+    if (!error && (error = channel_take_turn(p.station->channel, &p.why)) == X4_OK) {
+        error = carry_out(&p);
+        tell(&p, error);
+        channel_end_turn(p.station->channel);
+    }
+    conversion_end(&p.conversion);
+    arena_free(&p.arena);
+    return error;
+}
+
+/* An association holds nothing between two APDUs. */
+static void on_idle(void *session)
+{
+    (void)session;
+}
+
+const struct p1_receiver passage_to_aftn = {1, on_bind, on_apdu, on_idle,
+                                            .aborts_unless_ready = true};

@@ -1,0 +1,131 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* Converts what the channel has received, and gives the APDUs to the MTA in their order. */
+#include "prog/x400aftn/passage/conversion.h"
+
+#include "gateway/core/connection.h"
+
+bool passage_own_address(const struct gateway *g, char out[AFTN_ADDRESS + 1])
+{
+    struct why why;
+    struct settings *s = in_force_get(g, &why);
+
+    if (!s)
+        return false;
+    snprintf(out, AFTN_ADDRESS + 1, "%s",
+             conf_str(((const struct aftn_settings *)s->derived)->object, "aftn-address"));
+    settings_unref(&s);
+    return true;
+}
+
+/* Identifiers are made of the second and this label. It is the transmission identification, unless
+ * there is none or it has come before in the same second. */
+static const char *label_of(struct journal *journal, const struct journal_entry *entry,
+                            struct arena *arena)
+{
+    struct journal_entry before;
+    char id[AFTN_ID_TEXT];
+
+    if (entry->id.digits && (journal_find(journal, JOURNAL_IN, entry->id.number, arena, &before) ||
+                             before.time_ms / SECOND_MS < entry->time_ms / SECOND_MS))
+        return arena_str(arena, slice_str(aftn_id_print(entry->id, id)));
+    return arena_printf(arena, "J%lld", (long long)entry->serial);
+}
+
+/* A centre may name the message with an unknown address by our number instead of its origin. */
+static const char *subject_of(struct journal *journal, const struct aftn_message *m,
+                              struct arena *arena)
+{
+    const struct aftn_id id = aftn_service_read(m->text).id;
+    struct journal_entry sent;
+
+    if (!id.digits || journal_find(journal, JOURNAL_OUT, id.number, arena, &sent) ||
+        strcmp(id.circuit, sent.id.circuit) != 0)
+        return NULL;
+    return arena_str(arena, sent.origin);
+}
+
+/* An answer that cannot be written is left out, because the operator has a case about the same. */
+static int owe(const struct conversion *c, struct journal_entry *entry)
+{
+    const struct station *station = station_of(c->gateway);
+
+    entry->state = c->result.apdu_count ? JOURNAL_OPEN : JOURNAL_DONE;
+    for (size_t i = 0; i < c->result.apdu_count; i++)
+        journal_owe(station->journal, JOURNAL_MTA,
+                    (struct journal_debt){entry->serial, entry->time_ms, c->result.apdus[i]});
+    for (size_t i = 0; i < c->result.message_count; i++) {
+        const int error =
+            channel_owe(station->channel, &c->result.messages[i], entry->serial, "service message");
+
+        if (error && error != X4_EINVAL)
+            return error;
+    }
+    return conversion_keep(c, entry);
+}
+
+int passage_to_amhs(const struct gateway *g, const struct aftn_message *m,
+                    struct journal_entry *entry, struct arena *arena)
+{
+    const struct station *station = station_of(g);
+    const struct mtcu_arrival arrival = {entry->time_ms, label_of(station->journal, entry, arena),
+                                         subject_of(station->journal, m, arena)};
+    struct conversion c;
+    int error = conversion_begin(&c, g, entry->time_ms);
+
+    if (!error)
+        error = arrival.label ? mtcu_to_amhs(&c.mtcu, m, arrival, arena, &c.result) : X4_ENOMEM;
+    if (!error) {
+        conversion_describe(&c, entry);
+        error = owe(&c, entry);
+    } else if (conversion_is_hopeless(error, arena)) {
+        error = conversion_give_up(g, entry, error);
+    }
+    if (!error)
+        GATEWAY_EVENT(g, EVENT_AFTN_TO_AMHS, EV_STR("id", arrival.label),
+                      EV_SLICE("origin", entry->origin), EV_SLICE("action", entry->action),
+                      EV_SLICE("mts-id", entry->mts_id));
+    conversion_end(&c);
+    return error;
+}
+
+/* The payment needs no flush, because the MTA knows an APDU that comes again. */
+static int pay(const struct gateway *g, struct arena *arena, struct why *why)
+{
+    struct journal *journal = station_of(g)->journal;
+    struct journal_entry entry;
+    struct journal_debt debt;
+
+    if (journal_oldest_debt(journal, JOURNAL_MTA, arena, &debt))
+        return why_no_state(why);
+    if (p1_pool_send(g->pool, debt.octets, (struct run){NULL}, gateway_deadline(g), why))
+        return X4_ENET;
+    journal_begin(journal);
+    journal_pay(journal, JOURNAL_MTA);
+    if (journal_get(journal, debt.serial, arena, &entry) == X4_OK &&
+        entry.direction == JOURNAL_IN && entry.state == JOURNAL_OPEN) {
+        entry.state = JOURNAL_DONE;
+        journal_put(journal, &entry);
+    }
+    return journal_end(journal, X4_OK) ? why_no_state(why) : X4_OK;
+}
+
+void passage_keep_paying(const struct gateway *g)
+{
+    const struct station *station = station_of(g);
+    struct arena arena;
+    struct why why;
+
+    arena_init(&arena, JOURNAL_MEMORY);
+    for (int error = X4_OK; connection_is_quiet(g->stop, error ? clock_ms() + SECOND_MS : 0);) {
+        const bool is_logged = error != X4_OK;
+
+        if (!journal_await_debt(station->journal, JOURNAL_MTA, SECOND_MS))
+            continue;
+        error = pay(g, &arena, &why);
+        channel_note_payment(station->channel, !error);
+        if (error && !is_logged)
+            GATEWAY_EVENT(g, EVENT_AFTN_DEFERRED, EV_STR("detail", why.text));
+        arena_reset(&arena);
+    }
+    arena_free(&arena);
+}
