@@ -26,15 +26,20 @@ static bool is_tail(const char *dn, const char *name)
            slice_eq_nocase(slice_str(dn + len - tail), slice_str(name));
 }
 
+bool conf_is_loose_name(struct slice name, struct slice typed)
+{
+    size_t at = 0;
+
+    if (name.len != typed.len)
+        return false;
+    while (at < name.len && loose(name.p[at]) == loose(typed.p[at]))
+        at++;
+    return at == name.len;
+}
+
 static bool is_loose_leaf(const char *dn, const char *name)
 {
-    const char *leaf = conf_dn_leaf(dn);
-
-    while (*leaf && loose((uint8_t)*leaf) == loose((uint8_t)*name)) {
-        leaf++;
-        name++;
-    }
-    return !*leaf && !*name;
+    return conf_is_loose_name(slice_str(conf_dn_leaf(dn)), slice_str(name));
 }
 
 enum conf_fit conf_name_fit(const char *dn, const char *name)

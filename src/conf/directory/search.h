@@ -14,6 +14,8 @@ enum conf_fit {
     CONF_FIT_LEAF,  /* "to paris" */
 };
 enum conf_fit conf_name_fit(const char *dn, const char *name);
+/* Are they the same but for case, and for hyphens or underscores in place of blanks? */
+bool conf_is_loose_name(struct slice name, struct slice typed);
 
 /* Is each of the words part of the object's name or of one of its texts? Case is ignored (ASCII);
  * secrets and the names of other objects are not searched. */

@@ -128,7 +128,8 @@ static bool fits_connector(const struct filter_term *term, struct slice dn)
 
     while (name > 0 && dn.p[name - 1] != '=')
         name--;
-    return slice_present(dn) && (filter_text(term, slice_from(dn, name)) || fits_whole(term, dn));
+    return slice_present(dn) &&
+           (search_name_fits(term, slice_from(dn, name)) || fits_whole(term, dn));
 }
 
 static bool fits_text(struct search *s, struct row *row, const struct filter_term *term)

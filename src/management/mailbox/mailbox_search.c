@@ -50,7 +50,7 @@ static bool test(struct search *s, void *ctx, size_t field, const struct filter_
     const char *address;
 
     if (field == NAME)
-        return search_text_fits(term, conf_dn_leaf(mailbox->dn)) ||
+        return search_name_fits(term, slice_str(conf_dn_leaf(mailbox->dn))) ||
                search_text_fits(term, conf_str(mailbox, "display-name"));
     if (field != ADDRESS)
         return row->tally.complete

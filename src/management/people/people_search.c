@@ -51,7 +51,7 @@ static struct people_search *people_of(struct search *s)
 
 static bool has_name(const struct conf_object *o, const struct filter_term *term)
 {
-    return search_text_fits(term, conf_dn_leaf(o->dn)) ||
+    return search_name_fits(term, slice_str(conf_dn_leaf(o->dn))) ||
            search_text_fits(term, conf_str(o, "display-name"));
 }
 

@@ -102,8 +102,9 @@ static bool test(struct search *s, void *ctx, size_t field, const struct filter_
     case SIZE: return filter_number(term, row->content_len);
     case ATTEMPTS: return filter_number(term, row->attempts);
     case CONNECTOR:
-        return search_text_fits(term, *row->connector == '/' ? conf_dn_leaf(row->connector)
-                                                             : row->connector);
+        return search_name_fits(
+            term,
+            slice_str(*row->connector == '/' ? conf_dn_leaf(row->connector) : row->connector));
     default: return test_texts(s, row, field, term);
     }
 }

@@ -2,13 +2,15 @@
 /* Decides whether a value that a user has typed in a search filter matches an O/R address. All
  * searches use this file, so they agree. A value matches if it is a substring of one of the
  * address's spellings, or if it denotes that address in another way: by some of its attributes, as
- * an Internet address, or as the name of a mailbox. A value with accents is also tried without
+ * an Internet address, or as the name of a recipient. A value with accents is also tried without
  * them. These readings of a value are worked out once
  * for each search. */
 #include "base/ascii.h"
 #include "base/error.h"
 #include "base/limits.h"
 #include "conf/directory/gateway.h"
+#include "conf/directory/parties.h"
+#include "conf/directory/search.h"
 #include "conf/directory/typed_address.h"
 #include "management/search/search.h"
 #include "oraddr/attr.h"
@@ -217,23 +219,26 @@ static void add_internet(struct search *s, struct address_pattern **list, struct
     }
 }
 
-static bool is_called(const struct conf_object *mailbox, const struct filter_value *name)
+static bool is_called(const struct conf_object *recipient, const struct filter_value *name)
 {
-    return filter_value_is(name, slice_str(conf_dn_leaf(mailbox->dn))) ||
-           filter_value_is(name, slice_str(mailbox->dn)) ||
-           filter_value_is(name, slice_str(conf_str(mailbox, "display-name")));
+    return conf_is_loose_name(slice_str(conf_dn_leaf(recipient->dn)), name->text) ||
+           filter_value_is(name, slice_str(conf_dn_leaf(recipient->dn))) ||
+           filter_value_is(name, slice_str(recipient->dn)) ||
+           filter_value_is(name, slice_str(conf_str(recipient, "display-name")));
 }
 
-static void add_mailboxes(struct search *s, struct address_pattern **list,
-                          const struct filter_value *name)
+static void add_recipients(struct search *s, struct address_pattern **list, enum conf_class_id id,
+                           const struct filter_value *name)
 {
-    const struct conf_object *mailbox = NULL;
     const char *address;
 
-    while ((mailbox = directory_next(s->directory, CONF_MAILBOX, mailbox))) {
-        for (size_t i = 0;
-             is_called(mailbox, name) && (address = conf_item(mailbox, "addresses", i)); i++)
+    for (const struct conf_object *o = NULL; (o = directory_next(s->directory, id, o));) {
+        if (!is_called(o, name))
+            continue;
+        for (size_t i = 0; (address = conf_item(o, "addresses", i)); i++)
             add_attributes(s, list, slice_str(address), true);
+        if (id == CONF_CONTACT)
+            add_attributes(s, list, slice_str(conf_recipient_address(o)), true);
     }
 }
 
@@ -255,7 +260,9 @@ static const struct address_pattern *patterns_of(const struct candidate *a,
         add_dotted_name(s, list, value->text);
     if (slice_find(value->text, SLICE_LIT("@")))
         add_internet(s, list, conf_bare_internet_address(value->text));
-    add_mailboxes(s, list, value);
+    add_recipients(s, list, CONF_MAILBOX, value);
+    add_recipients(s, list, CONF_LIST, value);
+    add_recipients(s, list, CONF_CONTACT, value);
     return *list;
 }
 

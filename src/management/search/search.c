@@ -6,6 +6,8 @@
 #include "management/search/search.h"
 
 #include "base/error.h"
+#include "conf/directory/search.h"
+#include "filter/term.h"
 #include "management/common/printing.h"
 #include "management/common/task.h"
 #include "mta/spool/damage.h"
@@ -448,4 +450,13 @@ void *search_new(struct control *c, const struct search_source *source, const ch
         return s;
     task_free(s);
     return NULL;
+}
+
+bool search_name_fits(const struct filter_term *term, struct slice name)
+{
+    for (const struct filter_value *v = term->values; v && !term->whole; v = v->next) {
+        if (conf_is_loose_name(name, v->text))
+            return true;
+    }
+    return filter_text(term, name);
 }

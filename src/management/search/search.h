@@ -191,6 +191,11 @@ static inline bool search_text_fits(const struct filter_term *term, const char *
     return text && filter_text(term, slice_str(text));
 }
 
+/* Like filter_text(), for the name of an object, which may also be typed as "ann-smith". A term
+ * with
+ * "=" stays exact, because it may choose what an order acts on. */
+bool search_name_fits(const struct filter_term *term, struct slice name);
+
 /* ---- address.c ------------------------------------------------------------------------------- */
 
 /* Like filter_text(), for an O/R address in text form, which may be NULL. It knows every way in

@@ -215,7 +215,7 @@ static bool test_mailbox(struct search *s, struct row *row, size_t field,
 
     if (dn && !row->is_loaded && directory_was_renamed(s->directory, dn))
         return search_undecided(s);
-    if (!dn || !search_text_fits(term, conf_dn_leaf(dn)))
+    if (!dn || !search_name_fits(term, slice_str(conf_dn_leaf(dn))))
         return false;
     if (!row->is_loaded)
         return search_undecided(s);

@@ -41,6 +41,14 @@ static void show_queue(const json_t *json)
         printf("(%zu of %lld; more with --limit)\n", json_array_size(items), total);
 }
 
+static void show_matching(const json_t *json)
+{
+    if (output_is_for_people() && !x4_json_int(json, "total"))
+        printf("nothing in the queue matches\n");
+    else
+        show_queue(json);
+}
+
 static const struct {
     const char *name, *placeholder;
 } filters[] = {
@@ -64,11 +72,14 @@ static void put_filters(struct request *r)
 int cmd_queue_list(struct ctl *ctl)
 {
     struct request r = request_begin(ctl, "GET", "/v1/queue");
+    const size_t unfiltered = r.target.len;
+    show_fn *show;
 
     put_filters(&r);
+    show = r.target.len > unfiltered ? show_matching : show_queue;
     request_add_option(&r, "sort");
     request_add_option(&r, "limit");
-    return request_show(&r, show_queue);
+    return request_show(&r, show);
 }
 
 bool check_item_number(const char *text)
