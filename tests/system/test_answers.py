@@ -122,6 +122,15 @@ def test_a_peer_that_is_down(world):
     assert told[0] == 'The message is held until it is released' and f'To {BOB}' in told
     assert paste(london, told) == f'{item} released\n'
 
+    paris.start()
+    london.ctl('ping', 'to-paris')
+    london.wait_idle()
+    told = brief(london, 'status')
+    assert re.search(r'over now: connection .* could not be opened.*at [-\d :]+\)', ' '.join(told))
+    assert not london.events(1294) and 'events ack' in ' '.join(told) and '/cn=' not in ' '.join(told)
+    paste(london, [line for line in told if 'events --filter' not in line])
+    wait_for(lambda: 'over now' not in ' '.join(brief(london, 'status')), 'it is acknowledged')
+
 
 @pytest.mark.parametrize('typed, hint', [('stauts', 'did you mean status?'), ('hold', 'mean queue hold?'),
                                          ('queue hodl', 'mean queue hold?'), ('help trak', 'mean track?'),

@@ -85,6 +85,23 @@ def test_a_suggested_command_has_a_strangers_address_as_one_word(x):
         assert shlex.split(told.splitlines()[-1], comments=True)[-2:] == ['map', address], told
 
 
+def test_a_stopped_gateway_is_one_matter_that_outlasts_a_restart(x):
+    x.send(['eve'])
+    x.mta.wait_idle()
+    x.gateway.stop()
+    wait_for(lambda: x.mta.run('health')[0] == 2, 'it is critical', every=0.2)
+    assert not x.mta.events(1294)
+    x.mta.stop()
+    x.mta.start()
+    code, told, _ = x.mta.run('health')
+    assert code == 2 and 'stopped: The gateway Internet does not run: it was stopped. Start it' in told
+    x.gateway.start()
+    until(x, 'running')
+    x.mta.stop()
+    x.mta.start()
+    assert x.mta.run('health')[0] == 0
+
+
 def test_two_gateways_are_told_apart(x, world):
     here, place = x.here, Place('second', password='of-the-second')
     dn, at = gateway_dn(here).replace('Internet', 'Second'), f'/O=Second/PRMD={here.prmd}/ADMD= /C=GB/'

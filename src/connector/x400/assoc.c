@@ -243,6 +243,14 @@ static enum x400_loss loss_by(const struct x400_assoc *a, const struct stack_abo
     return ab->unconfirmed ? X400_DROPPED : ab->at_end ? X400_HUNG_UP : X400_LOST;
 }
 
+/* Only the initiator may release an association, so a peer that stops has to abort those that we
+ * have opened. With nothing on its way, that is no mishap. */
+static bool is_farewell(const struct x400_assoc *a, const struct stack_abort *ab)
+{
+    return a->state == X400_OPEN && !a->out && !a->in && !a->abort_why && ab->by_peer &&
+           ab->layer == STACK_LAYER_RTSE && ab->reason == RT_ABORT_TEMPORARY_PROBLEM;
+}
+
 static void aborted(struct x400_assoc *a, const struct stack_abort *ab)
 {
     if (a->ticket.unbound) {
@@ -251,6 +259,8 @@ static void aborted(struct x400_assoc *a, const struct stack_abort *ab)
     }
     if (a->done_with)
         tell_closed(a, a->abort_why);
+    else if (is_farewell(a, ab))
+        tell_closed(a, "idle, aborted by the peer, as when it stops");
     else
         LOG_EVENT(a->x->log, x400_wall(a->x), EVENT_ASSOCIATION_ABORTED,
                   EV_INT("association", a->number), EV_STR("connector", x400_assoc_dn(a)),

@@ -7,6 +7,7 @@
 #include "management/attention/rules.h"
 #include "management/common/context.h"
 #include "management/gateways/gateways.h"
+#include "mta/core/node.h"
 
 #include <stdio.h>
 #include <stdlib.h>
@@ -212,6 +213,16 @@ bool commits_lost(const struct subject *s, struct finding *f)
     return true;
 }
 
+/* A connector that has not tried since the start has no failure either, so its mail must move. */
+static bool has_recovered(const struct subject *s, const char *dn)
+{
+    const struct mta_queue *queue = mta_find_queue(s->c->p.mta, dn);
+    struct connector_figures connector;
+
+    return queue && mta_is_home(queue) && connector_figures(queue, &connector) &&
+           !connector.failure && (connector.sent || !queue->count);
+}
+
 /* Failed calls have the matter of their stopped connector, and come up only when that has ended. A
  * rejected change has done nothing, and its author has been told why. */
 bool not_acknowledged(const struct subject *s, struct finding *f)
@@ -224,5 +235,7 @@ bool not_acknowledged(const struct subject *s, struct finding *f)
         return false;
     describe_alert(s, f);
     f->headline = "Some events are not acknowledged";
+    if (f->summary && is_failed_call(a) && has_recovered(s, a->connector))
+        f->summary = TEXT("over now: %s", f->summary);
     return true;
 }

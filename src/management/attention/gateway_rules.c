@@ -46,6 +46,9 @@ static void describe(const struct subject *s, struct finding *f, const char *hea
                   ? TEXT("The gateway %s %s. %s%s", opening, x4_json_text_or(s->gateway, "why", ""),
                          waiting, x4_json_text_or(s->gateway, "advice", ""))
                   : NULL;
+    f->summary = waiting ? TEXT("%s. %s%s", x4_json_text_or(s->gateway, "summary", ""), waiting,
+                                x4_json_text_or(s->gateway, "advice", ""))
+                         : NULL;
     offer(f, "gateway", NULL);
     if (x4_json_text(s->gateway, "command"))
         offer(f, "command", TEXT("%s", x4_json_text_or(s->gateway, "command", "")));

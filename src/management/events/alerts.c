@@ -458,18 +458,27 @@ void control_each_alert(struct control *c,
     }
 }
 
+struct sums {
+    json_int_t by_severity[SEVERITY_ERROR + 1], rejected_changes;
+};
+
 static void add_up(void *ctx, const struct control_alert *alert)
 {
-    ((json_int_t *)ctx)[alert->entry->severity] += alert->count;
+    struct sums *sums = ctx;
+
+    sums->by_severity[alert->entry->severity] += alert->count;
+    if (alert->entry->number == EVENT_CONFIG_REJECTED)
+        sums->rejected_changes += alert->count;
 }
 
 json_t *control_unacknowledged(struct control *c)
 {
-    json_int_t counts[SEVERITY_ERROR + 1] = {0};
+    struct sums sums = {.rejected_changes = 0};
 
-    control_each_alert(c, add_up, counts);
-    return json_pack("{s:I, s:I}", "errors", counts[SEVERITY_ERROR], "warnings",
-                     counts[SEVERITY_WARNING]);
+    control_each_alert(c, add_up, &sums);
+    return json_pack("{s:I, s:I, s:o*}", "errors", sums.by_severity[SEVERITY_ERROR], "warnings",
+                     sums.by_severity[SEVERITY_WARNING], "rejected-changes",
+                     sums.rejected_changes ? json_integer(sums.rejected_changes) : NULL);
 }
 
 const char *control_alert_refusal(const struct control_alert *alert)

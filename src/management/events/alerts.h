@@ -24,7 +24,7 @@ struct control_alert {
  * returns to the event loop. */
 void control_each_alert(struct control *c,
                         void (*each)(void *ctx, const struct control_alert *alert), void *ctx);
-/* Returns {errors, warnings}, the numbers of events in all alerts. */
+/* Returns {errors, warnings, rejected-changes}, the numbers of events in all alerts. */
 json_t *control_unacknowledged(struct control *c);
 /* Whether the store knew of lost commits at the start, and their alert has not appeared yet. */
 bool control_awaits_loss_alert(const struct control *c);

@@ -7,8 +7,9 @@
  * records.c turns its observations into events and tracking records, and describe.c puts the state
  * into words. Read watch.c first.
  *
- * All is in memory and on the event loop. In a cluster each node publishes what it has learned
- * itself, so every node can answer for all gateways. Nothing here decides about mail. */
+ * All is on the event loop, and only trouble is stored (remembered.c). In a cluster each node
+ * publishes what it has learned itself, so every node can answer for all gateways. Nothing here
+ * decides about mail. */
 #pragma once
 
 #include "management/common/common.h"

@@ -49,9 +49,10 @@ struct gateways {
     int64_t revision; /* of the configuration that the list follows */
     struct known_gateway *known[GATEWAYS_MOST];
     size_t count;
-    json_t *deferrals; /* {records_deferral_key(): words}, the oldest first */
-    json_t *latest;    /* the few of those that this node has heard last */
-    json_t *tracked;   /* {hash of that key and the recipients: words}, as last tracked */
+    json_t *deferrals;  /* {records_deferral_key(): words}, the oldest first */
+    json_t *latest;     /* the few of those that this node has heard last */
+    json_t *tracked;    /* {hash of that key and the recipients: words}, as last tracked */
+    json_t *remembered; /* {DN: sighting}, as the store has them */
 };
 
 /* ---- watch.c --------------------------------------------------------------------------------- */
@@ -60,6 +61,12 @@ struct gateways {
 struct gateways *gateways_in_force(struct control *c);
 /* Returns the DN of the connector that leads to it, or NULL. */
 const char *gateway_connector(const struct control *c, const struct known_gateway *k);
+
+/* ---- remembered.c ---------------------------------------------------------------------------- */
+
+void remembered_load(struct gateways *all);
+/* Stores a sighting that tells of trouble. Any other, or NULL, ends what was stored. */
+void remembered_update(struct gateways *all, const char *dn, json_t *sighting);
 
 /* ---- records.c ------------------------------------------------------------------------------- */
 

@@ -54,7 +54,10 @@ static struct known_gateway *find_or_add(struct gateways *all, const char *dn)
     if (k || all->count == GATEWAYS_MOST || !(k = calloc(1, sizeof(*k))))
         return k;
     snprintf(k->dn, sizeof(k->dn), "%s", dn);
-    k->test_at = control_now(all->task.c) + SILENCE_MS;
+    k->own = json_incref(json_object_get(all->remembered, dn));
+    k->best = json_incref(k->own);
+    k->heard_at = control_now(all->task.c);
+    k->test_at = k->heard_at + SILENCE_MS;
     all->known[all->count++] = k;
     task_wake_in(all, TICK_MS);
     return k;
@@ -116,10 +119,12 @@ struct gateways *gateways_in_force(struct control *c)
         return all;
     all->revision = directory_revision(directory);
     for (size_t i = 0; i < all->count; i++) {
-        if (directory_find(directory, all->known[i]->dn))
+        if (directory_find(directory, all->known[i]->dn)) {
             all->known[kept++] = all->known[i];
-        else
+        } else {
+            remembered_update(all, all->known[i]->dn, NULL);
             free_known(all->known[i]);
+        }
     }
     all->count = kept;
     site = directory_above(directory, mta_server(c->p.mta), CONF_SITE);
@@ -179,6 +184,7 @@ static void sight(struct gateways *all, struct known_gateway *k, json_t *sightin
     json_decref(k->best);
     k->own = sighting;
     k->best = json_incref(sighting);
+    remembered_update(all, k->dn, sighting);
 }
 
 /* Takes the reference to the text, which may be NULL. */
@@ -557,6 +563,7 @@ struct gateways *gateways_new(struct control *c)
     all->deferrals = task_keep(all, json_object());
     all->latest = task_keep(all, json_object());
     all->tracked = task_keep(all, json_object());
+    remembered_load(all);
     task_wake_in(all, TICK_MS);
     return all;
 }

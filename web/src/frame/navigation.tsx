@@ -41,7 +41,9 @@ function Count({ path }: { path: string }) {
     }
     case 'events': {
       const { errors = 0, warnings = 0 } = live.status.value?.unacknowledged ?? {};
-      return <Alarm n={errors + warnings} bad={errors > 0} />;
+      // A rejected change has done nothing, and its author has been told why.
+      const rejected = live.status.value?.unacknowledged?.['rejected-changes'] ?? 0;
+      return <Alarm n={errors + warnings - rejected} bad={errors > 0} />;
     }
     default:
       return null;

@@ -190,7 +190,12 @@ declare namespace Api {
     'uptime-s': Integer;
     /** The revision of the configuration that is in force. */
     revision?: Integer;
-    unacknowledged?: { errors: Integer; warnings: Integer };
+    unacknowledged?: {
+      errors: Integer;
+      warnings: Integer;
+      /** Those of the warnings that only say that a change was refused (20001). */
+      'rejected-changes'?: Integer;
+    };
     problems: Problem[];
     /** Troubles of the database that do not stop the mail. */
     warnings?: Problem[];

@@ -114,6 +114,22 @@ static const struct offer_command {
     {"cluster", "see the nodes", {"node", "list"}, NOTHING},
 };
 
+/* Events stay on the list until they are acknowledged. Their filter has the connector's DN, of
+ * which the name is enough. */
+static void suggest_events(const char *filter, const char *dn)
+{
+    const char *at = dn ? strstr(filter, dn) : NULL;
+    char text[PATH_MAX_LEN];
+
+    if (at) {
+        snprintf(text, sizeof(text), "%.*s%s%s", (int)(at - filter), filter, conf_dn_leaf(dn),
+                 at + strlen(dn));
+        filter = text;
+    }
+    suggest_command("read the events", "events", "--filter", filter, NULL);
+    suggest_command("take them off this list", "events", "ack", "--filter", filter, NULL);
+}
+
 /* Returns false if there is no command for the offer. */
 static bool suggest_offer(const json_t *matter, const json_t *offer)
 {
@@ -121,6 +137,10 @@ static bool suggest_offer(const json_t *matter, const json_t *offer)
 
     if (x4_json_text_is(offer, "action", "command")) {
         print_advice(with);
+        return true;
+    }
+    if (with && x4_json_text_is(offer, "action", "events") && json_object_get(matter, "event")) {
+        suggest_events(with, dn);
         return true;
     }
     for (size_t i = 0; i < sizeof(offer_commands) / sizeof(offer_commands[0]); i++) {
@@ -183,6 +203,22 @@ static void judge(const json_t *status, struct verdict *v)
                     "%s", x4_json_text_or(verdict, "text", ""));
 }
 
+/* A matter of events is about the past, so it says when that was. */
+static void tell_matter(const json_t *m)
+{
+    const char *owner = x4_json_text_or(m, "owner", "");
+    char since[32], when[96] = "";
+
+    short_time_text(x4_json_int(m, "since-ms"), since);
+    if (json_object_get(m, "event") && x4_json_int(m, "count") > 1)
+        snprintf(when, sizeof(when), " (%lld times, first at %s)", x4_json_int(m, "count"), since);
+    else if (json_object_get(m, "event"))
+        snprintf(when, sizeof(when), " (at %s)", since);
+    print_fact(x4_json_text_or(m, "level", ""), "%s%s%s%s",
+               x4_json_text_or(m, "summary", x4_json_text_or(m, "text", "")), when,
+               *owner ? "; taken by " : "", owner);
+}
+
 static void tell_matters(const json_t *status)
 {
     long long shown = 0, more = 0;
@@ -191,16 +227,12 @@ static void tell_matters(const json_t *status)
 
     json_array_foreach(json_object_get(status, "matters"), i, m)
     {
-        const char *owner = x4_json_text_or(m, "owner", "");
-
         if (x4_json_text_is(m, "rule", "more"))
             more += x4_json_int(m, "count");
         else if (is_open(m) && shown++ >= MATTERS_SHOWN)
             more++;
         else if (is_open(m))
-            print_fact(x4_json_text_or(m, "level", ""), "%s%s%s",
-                       x4_json_text_or(m, "summary", x4_json_text_or(m, "text", "")),
-                       *owner ? "; taken by " : "", owner);
+            tell_matter(m);
     }
     if (more)
         print_fact("", "and %lld more, which x400ctl top shows", more);
