@@ -11,6 +11,7 @@ enum harm_kind {
     HARM_ROUTE_LOST,
     HARM_SECURITY_LOWERED,
     HARM_IDENTITY_CHANGED,
+    HARM_CALLS_ITSELF,
     HARM_ARCHIVE_CUT,
     HARM_UNDONE,
     HARM_AFTN_UNREACHABLE,
@@ -79,7 +80,7 @@ typedef void harm_check_fn(struct harms *h, const struct conf_object *before,
                            const struct conf_object *after);
 harm_check_fn harm_check_claims, harm_check_routes;                         /* spaces.c */
 harm_check_fn harm_check_security, harm_check_identity, harm_check_archive; /* settings.c */
-harm_check_fn harm_check_receipts;                                          /* settings.c */
+harm_check_fn harm_check_receipts, harm_check_partner;                      /* settings.c */
 harm_check_fn harm_check_members, harm_check_parties, harm_check_deputies;  /* recipients.c */
 harm_check_fn harm_check_spelling;                                          /* spelling.c */
 harm_check_fn harm_check_aftn_tables, harm_check_aftn_duties;               /* aftn.c */

@@ -166,8 +166,8 @@ static void note_if_lost(struct harms *h, const struct harm_value *value)
                                                              json_string(value->object->dn)) != 0;
 }
 
-static const char *const party_attributes[] = {"members", "deputy", "owner", "target",
-                                               "default-recipients"};
+static const char *const party_attributes[] = {
+    "members", "deputy", "owner", "target", "default-recipients", "postmaster", "or-address"};
 enum { PARTY_ATTRIBUTES = sizeof(party_attributes) / sizeof(party_attributes[0]) };
 
 void harm_check_parties(struct harms *h, const struct conf_object *before,

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The checks of single settings: those that protect the MTA and its mail, its name, the time
- * for which it keeps the archive, and who sends a mailbox's receipts. */
+/* The checks of single settings: those that protect the MTA and its mail, what partners know of it,
+ * the time for which it keeps the archive, and who sends a mailbox's receipts. */
 #include "management/harm/checks.h"
 
 #include "conf/directory/naming.h"
@@ -135,14 +135,13 @@ void harm_check_security(struct harms *h, const struct conf_object *before,
 /* ---- the server ------------------------------------------------------------------------------ */
 
 /* Partners compare the name in a bind with the one that they were given. */
-void harm_check_identity(struct harms *h, const struct conf_object *before,
-                         const struct conf_object *after)
+static void check_name(struct harms *h, const struct conf_object *before,
+                       const struct conf_object *after)
 {
     const struct mta_settings *s = h->after;
     size_t partners = 0;
 
-    if (!before || after != s->server ||
-        strcasecmp(conf_str(before, "mta-name"), conf_str(after, "mta-name")) == 0)
+    if (strcasecmp(conf_str(before, "mta-name"), conf_str(after, "mta-name")) == 0)
         return;
     for (size_t i = 0; i < s->next_hop_count; i++)
         partners += s->next_hops[i].mta_name && !s->next_hops[i].own_name &&
@@ -153,6 +152,84 @@ void harm_check_identity(struct harms *h, const struct conf_object *before,
                     "they are told; local-mta-name keeps the old name for a connector",
                     partners, partners == 1 ? "" : "s", conf_str(before, "mta-name"),
                     conf_str(after, "mta-name"));
+}
+
+/* The connector to the n-th next hop, if that is an MTA which we knew before the change. */
+static const struct conf_object *known_partner(const struct harms *h, size_t n)
+{
+    const char *dn = h->after->next_hops[n].dn;
+    const struct conf_object *o = directory_find(h->after->directory, dn);
+
+    return o && o->class_ == conf_class(CONF_CONNECTOR) && directory_find(h->before->directory, dn)
+               ? o
+               : NULL;
+}
+
+static void check_password(struct harms *h, const struct conf_object *server)
+{
+    size_t partners = 0;
+
+    for (size_t i = 0; i < h->after->next_hop_count; i++) {
+        const struct conf_object *o = known_partner(h, i);
+
+        partners += o && !conf_value(o, "local-mta-password") &&
+                    conf_enum(o, "authentication") != CONF_STRONG;
+    }
+    if (partners)
+        harm_report(h, HARM_IDENTITY_CHANGED, server,
+                    "the partners of %zu connector%s will refuse another mta-password until they "
+                    "are told; local-mta-password keeps the old one for a connector",
+                    partners, partners == 1 ? "" : "s");
+}
+
+static void check_port(struct harms *h, const struct conf_object *before,
+                       const struct conf_object *after)
+{
+    bool is_called = conf_serves_users(before);
+
+    for (size_t i = 0; i < h->after->next_hop_count && !is_called; i++) {
+        const struct conf_object *o = known_partner(h, i);
+
+        is_called = o && conf_dn_equal(conf_str(o, "stack"), after->dn);
+    }
+    if (is_called)
+        harm_report(
+            h, HARM_IDENTITY_CHANGED, after,
+            "%s call it on port %lld, and will not reach it until they are told of port %lld",
+            conf_serves_users(before) ? "user agents" : "partners and gateways",
+            (long long)conf_int(before, "port"), (long long)conf_int(after, "port"));
+}
+
+void harm_check_identity(struct harms *h, const struct conf_object *before,
+                         const struct conf_object *after)
+{
+    if (!before || !after)
+        return;
+    if (after->class_->id == CONF_STACK && conf_int(before, "port") != conf_int(after, "port"))
+        check_port(h, before, after);
+    if (after != h->after->server)
+        return;
+    check_name(h, before, after);
+    if (conf_differs(before, after, "mta-password"))
+        check_password(h, after);
+}
+
+static bool names_own_mta(const struct mta_settings *s, const struct conf_object *connector)
+{
+    return connector && connector->class_ == conf_class(CONF_CONNECTOR) &&
+           conf_dn_is_below(conf_str(connector, "stack"), s->server->dn) &&
+           slice_eq_nocase(slice_str(conf_str(connector, "remote-mta-name")),
+                           slice_str(conf_str(s->server, "mta-name")));
+}
+
+void harm_check_partner(struct harms *h, const struct conf_object *before,
+                        const struct conf_object *after)
+{
+    if (names_own_mta(h->after, after) && !names_own_mta(h->before, before))
+        harm_report(h, HARM_CALLS_ITSELF, after,
+                    "%s is the name of this MTA, so it may call itself. A partner's sheet is what "
+                    "x400ctl partner prints there, not here",
+                    conf_str(after, "remote-mta-name"));
 }
 
 void harm_check_archive(struct harms *h, const struct conf_object *before,
