@@ -22,17 +22,42 @@ static int is_unassigned(struct mta *mta, const struct or_address *to, bool *una
     return error;
 }
 
+/* Is the address in our own domain, and in no part of it that a connector has been given? Then
+ * nobody wonders why it is not routed. */
+static bool is_plainly_ours(const struct mta *mta, const struct or_address *to, struct arena *arena)
+{
+    const struct mts_gdi *own = &mta->settings->identity.gdi;
+    const struct or_standard_attributes *s = &to->standard;
+    const struct or_address domain = {
+        .standard = {.country_name = s->country_name,
+                     .administration_domain_name = s->administration_domain_name,
+                     .private_domain_name = s->private_domain_name}};
+    struct route_matches of_address, of_domain;
+
+    return or_domain_name_equal(&s->country_name, &own->country) &&
+           or_domain_name_equal(&s->private_domain_name, &own->prmd) &&
+           (own->prmd.which || or_domain_name_equal(&s->administration_domain_name, &own->admd)) &&
+           route_match(mta->settings->routes, to, arena, &of_address) == X4_OK &&
+           route_match(mta->settings->routes, &domain, arena, &of_domain) == X4_OK &&
+           of_address.count <= of_domain.count;
+}
+
 const char *mta_explain_unassigned(struct mta *mta, const struct or_address *to, const char *reason,
                                    struct arena *arena)
 {
     const struct conf_object *near = NULL;
     const char *text = NULL;
+    struct arena scratch;
 
-    if (mta->local.find_near(mta->local.ctx, to, &near) == X4_OK && near)
+    arena_init(&scratch, LOOKUP_ARENA);
+    if (is_plainly_ours(mta, to, &scratch))
+        text = arena_printf(arena, "%s: nobody here has this address", reason);
+    else if (mta->local.find_near(mta->local.ctx, to, &near) == X4_OK && near)
         text = arena_printf(arena,
                             "%s: nobody has exactly this address, and its address space is ours "
                             "because the %s %s has another address in it",
                             reason, near->class_->name, conf_dn_leaf(near->dn));
+    arena_free(&scratch);
     return text ? text : reason;
 }
 
