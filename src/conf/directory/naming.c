@@ -363,6 +363,22 @@ static void take_given(const struct slice *words, size_t count, struct personal_
             out->initials[initials++] = (char)words[i].p[0];
 }
 
+/* A title is no part of an address. */
+static struct slice without_titles(struct slice name)
+{
+    struct slice words[WORDS_MAX];
+    const size_t count = split_words(name, words);
+    size_t first = 0;
+
+    /* Capitals throughout, as in "MS Support", are an abbreviation of something else. */
+    while (first + 1 < count &&
+           words_find("Dr|Prof|Mr|Mrs|Ms|Mme|Dr.-Ing|Dipl.-Ing", slice_trim(words[first], ".")) >=
+               0 &&
+           is_lower(slice_from(words[first], 1)))
+        first++;
+    return first ? from_to(words[first], words[count - 1]) : name;
+}
+
 static void take_apart(struct slice name, struct personal_name *out)
 {
     struct slice words[WORDS_MAX];
@@ -377,7 +393,10 @@ static void take_apart(struct slice name, struct personal_name *out)
     comma = count ? memchr(name.p, ',', name.len) : NULL;
     if (comma) {
         out->surname = slice_trim(slice_sub(name, 0, (size_t)(comma - name.p)), " ");
-        take_given(words, split_words(slice_from(name, (size_t)(comma - name.p) + 1), words), out);
+        take_given(
+            words,
+            split_words(without_titles(slice_from(name, (size_t)(comma - name.p) + 1)), words),
+            out);
     } else if (count > 1) {
         /* A particle such as "van" begins the surname. */
         while (first + 1 < count && (is_lower(words[0]) || !is_lower(words[first])))
@@ -405,7 +424,7 @@ static void print_personal_name(const struct conf_class *class_, const struct co
     } else if (class_->id == CONF_LIST) {
         n.surname = spell(slice_str(person->name), arena);
     } else {
-        take_apart(spell(slice_str(person->name), arena), &n);
+        take_apart(without_titles(spell(slice_str(person->name), arena)), &n);
     }
     add(&attributes, OR_S, n.surname);
     add(&attributes, OR_G, n.given);
