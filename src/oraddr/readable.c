@@ -196,3 +196,31 @@ void or_text_person(struct slice address, struct buf *out)
     }
     arena_free(&arena);
 }
+
+/* An escape that stays would be taken for a part of the address. */
+static bool is_plain_internet(struct slice value)
+{
+    for (size_t i = 0; i < value.len; i++) {
+        if (value.p[i] == '(' && !escaped_at(slice_from(value, i)))
+            return false;
+    }
+    return slice_find(value, SLICE_LIT("(a)")) || slice_find(value, SLICE_LIT("@"));
+}
+
+bool or_text_internet(struct slice address, struct buf *out)
+{
+    struct or_attributes all = {.count = 0};
+    size_t personal = 0;
+    struct arena arena;
+    bool is;
+
+    arena_init(&arena, LIMIT_ENVELOPE_ARENA);
+    is = address.len && or_attributes_parse(address, OR_PARSE_ADDRESS, &arena, &all, NULL) == X4_OK;
+    for (size_t i = 0; is && i < all.count; i++)
+        personal += all.items[i].attr > OR_OU;
+    is = is && personal == 1 && is_plain_internet(text_of(&all, OR_DDA));
+    if (is)
+        put_unescaped(text_of(&all, OR_DDA), out);
+    arena_free(&arena);
+    return is;
+}

@@ -87,6 +87,9 @@ HARMFUL = [
     ('security-lowered', {TO_HUB: {'remote-mta-password': None}}, 'needs no password'),
     ('security-lowered', {TO_HUB: {'identify-by': ['mta-name']}}, 'asks for less'),
     ('identity-changed', {HERE.server: {'mta-name': 'EX2'}}, '2 connectors know this MTA as london'),
+    ('identity-changed', {HERE.server: {'mta-password': 'new'}}, '1 connector will refuse another'),
+    ('identity-changed', {HERE.stack: {'port': 1102}}, 'told of port 1102'),
+    ('calls-itself', {TO_HUB: {'remote-mta-name': 'LONDON'}}, 'name of this MTA'),
     ('archive-cut', {HERE.server: {'archive-retention': 3}}, 'from 30 to 3 days'),
     ('members-lost', {ALL: {'members': []}}, 'had 6 members'),
     ('members-lost', {ALL: {'members': ['ann']}}, 'loses 5 of its 6'),
@@ -113,6 +116,7 @@ HARMFUL = [
 ]
 
 ORDINARY = [
+    {HERE.server: {'mta-password': 'new'}, TO_HUB: {'local-mta-password': 'old'}},
     {ANN: {'access': 'submit', 'receipts': 'on-reading'}},
     {FOR_USERS: {'serves': 'users', 'local-addresses': ['127.0.0.1', '::1']}},
     {NEW: at(f'S=new; {OURS}')},
@@ -234,10 +238,10 @@ def test_a_file_that_undoes_later_changes(mta):
 class Terminal:
     """x400ctl as a person runs it."""
 
-    def __init__(self, mta, *arguments):
+    def __init__(self, mta, *arguments, stdout=None):
         self.master, slave = pty.openpty()
         self.process = subprocess.Popen([X400CTL, '--socket', mta.socket, *arguments],
-                                        stdin=slave, stdout=slave, stderr=slave,
+                                        stdin=slave, stdout=stdout or slave, stderr=slave,
                                         env={**os.environ, 'NO_COLOR': '1'})
         os.close(slave)
 
@@ -327,11 +331,20 @@ def test_looking_at_a_message_marks_nothing_and_sends_nothing(mta, tmp_path):
                     ['mailbox', 'reply', 'di', 'last', '--text', 'yes'],
                     ['send', '--from', 'di', '--to', 'cy', '--forward-entry', 'di:last']):
         assert mta.run(*command)[0] == 0, command
-    declined = Terminal(mta, 'mailbox', 'read', 'di', 'last')
-    assert re.search('(?s)hello.*receipt', declined.read())
-    assert 'unread' in declined.read('n') and declined.process.returncode == 0
+    assert re.search('(?s)hello.*stays unread', Terminal(mta, 'mailbox', 'read', 'di', 'last').read())
+    assert 'stays unread' in mta.run('--brief', 'mailbox', 'read', 'di', 'last')[1]
     seen = Api(mta).get(f'{path}/{entry}')
     assert not seen['read'] and 'sent-ms' not in seen['receipt']
 
-    mta.ctl('mailbox', 'read', 'di', 'last')
+    piped = Terminal(mta, 'mailbox', 'read', 'di', 'last', stdout=subprocess.DEVNULL)
+    assert 'marked as read, which sends a receipt' in piped.read()
     mta.wait_messages('ed', 2)  # the reply and the receipt
+    assert '(a receipt)' in mta.run('--brief', 'mailbox', 'list', 'ed')[1]
+    mta.run('--brief', 'mailbox', 'read', 'ed', 'first', '--mark')
+    mta.ctl('mailbox', 'read', 'ed', 'last')
+    assert [entry['read'] for entry in mta.entries('ed')] == [True, True]
+
+
+def test_an_unknown_name_in_our_own_domain_blames_nobody(unchanged):
+    why = Api(unchanged).get('/v1/route', address=f'S=anne; {OURS}')['no-route']
+    assert why.endswith('nobody here has this address')

@@ -77,3 +77,61 @@ def test_the_configuration_takes_internet_addresses(mta):
     no_gateway = "'dan@example.org' is an Internet address, and there is no gateway to Internet mail"
     assert f'deputy: {no_gateway}' in refusal(mta, 'set', 'bob', 'deputy=dan@example.org')[1]
     assert no_gateway in refusal(mta, 'send', '--from', 'ann', '--to', 'dan@example.org')[1]
+
+
+def brief(mta, *arguments):
+    code, out, err = mta.run('--brief', *arguments)
+    assert code == 0, out + err
+    return out
+
+
+def test_searches_take_a_name_with_hyphens(mta):
+    mta.ctl('set', HERE.server, 'archive=true')
+    mta.ctl('add', 'mailbox', 'Eva Lang')
+    mta.ctl('send', '--from', 'eva-lang', '--to', 'sales-team', '--text', 'now')
+    mta.wait_messages('ann', 1)
+    later = mta.ctl('send', '--from', 'eva-lang', '--to', 'bob', '--text', 'x', '--deferred', '+2h')['mts-id']
+    assert len(mta.ctl('track', '--from', 'eva-lang', '--to', 'sales-team')['messages']) == 1
+    for term in 'mailbox:eva-lang', 'from:eva-lang':
+        assert mta.ctl('archive', 'list', '--filter', term)
+    assert mta.ctl('queue', 'list', '--filter', 'from:eva-lang')['total'] == 1
+    assert brief(mta, 'queue', 'list', '--filter', 'from:bea') == 'nothing in the queue matches\n'
+    local = later.split(';')[1][:-1]
+    assert mta.ctl('queue', 'show', local)['mts-id'] == mta.ctl('queue', 'show', later)['mts-id'] == later
+    assert 'not in the queue' in refusal(mta, 'queue', 'show', local[:-1])[1]
+
+
+def test_a_mailbox_is_given_internet_addresses(mta):
+    assert 'add alias' in refusal(mta, 'set', 'bea', 'addresses+=info@example.com')[1]
+    assert 'add alias' in refusal(mta, 'add', 'mailbox', 'dan', '--address', 'dan@example.com')[1]
+    assert 'did you mean ann' in refusal(mta, 'add', 'alias', 'info@example.com', 'anne')[1]
+    assert 'under this address' in brief(mta, 'add', 'alias', 'info@example.com', 'bea')
+    assert 'as before' in brief(mta, 'add', 'alias', 'help@example.com', 'bea')
+    assert 'exists already' in refusal(mta, 'add', 'alias', 'help@example.com', 'bob')[1]
+    assert mta.ctl('people', 'help@example.com')['internet-address'] == 'info@example.com'
+    assert mta.ctl('mailbox', 'list', 'help@example.com') == []
+    assert refusal(mta, 'mailbox', 'list', 'carol@example.org')[0] == 1
+    assert brief(mta, 'gateway', 'map', 'bea').startswith('On the Internet it is info@example.com')
+    told = brief(mta, 'gateway', 'map', 'ann')
+    assert told.startswith('On the Internet it is') and 'refused' not in told, told
+
+    mta.ctl('delete', 'help@example.com')
+    mta.ctl('set', GATEWAY, f'postmaster={HERE.user("bea")}')
+    harms = str(mta.ctl('delete', 'bea', '--dry-run')['harms'])
+    assert 'its postmaster' in harms and 'alias info@example.com' in harms
+
+
+def test_people_are_shown_an_internet_address_as_such(mta):
+    mta.ctl('set', HERE.server, 'archive=true')
+    mta.ctl('send', '--from', 'ann', '--to', 'd_n@example.org', '--cc', 'bob', '--text', 'hello')
+    mta.wait_messages('bob', 1)
+    for command in (['member', 'add', 'sales-team', 'd_n@example.org'],
+                    ['set', 'bea', 'deputy=d_n@example.org'], ['people'], ['archive', 'list'],
+                    ['mailbox', 'read', 'bob', 'last'], ['export', '--format', 'csv']):
+        told = brief(mta, *command).partition('Warning')[0]
+        assert 'd_n@example.org' in told and 'RFC-822' not in told, told
+    assert 'ann' in brief(mta, 'mailbox', 'list', 'bob')  # The message has no subject.
+    assert 'DDA:RFC-822' in mta.run('mailbox', 'read', 'bob', 'last')[1]
+    for form in 'csv', 'exchange':
+        sheet = brief(mta, 'export', '--format', form).encode()
+        assert mta.ctl('import', '-', text_input=sheet)['changes'] == []

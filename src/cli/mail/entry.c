@@ -62,8 +62,8 @@ static void show_line(const char *label, const char *text)
 static void tell_result(const json_t *result)
 {
     const json_t *cause = json_object_get(result, "cause");
-    const char *address = x4_json_text_or(result, "address", "?");
-    char when[32];
+    char when[32], party[PERSON_MAX];
+    const char *address = party_text(x4_json_text_or(result, "address", "?"), party);
     struct verdict v;
 
     zoned_time_text(x4_json_int(result, "delivery-ms"), when);

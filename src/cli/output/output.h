@@ -45,6 +45,9 @@ size_t site_length(const char *dn);
 /* "Ann Smith", where only the person matters. address may be NULL. Returns text. */
 enum { PERSON_MAX = 512 };
 const char *person_text(const char *address, char text[PERSON_MAX]);
+/* For people, returns the Internet address that an O/R address carries, in text. Anything else is
+ * returned as it is. */
+const char *party_text(const char *address, char text[PERSON_MAX]);
 
 enum { TABLE_COLUMNS = 16 };
 /* What becomes of a column where a row is too long for the terminal. */

@@ -100,3 +100,17 @@ const char *person_text(const char *address, char text[PERSON_MAX])
     buf_free(&name);
     return text;
 }
+
+const char *party_text(const char *address, char text[PERSON_MAX])
+{
+    struct buf internet;
+
+    buf_init(&internet, PERSON_MAX - 1);
+    if (output_is_for_people() && or_text_internet(slice_str(address), &internet) &&
+        !internet.error) {
+        snprintf(text, PERSON_MAX, "%.*s", SLICE_ARG(buf_view(&internet)));
+        address = text;
+    }
+    buf_free(&internet);
+    return address;
+}

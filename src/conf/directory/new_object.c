@@ -4,8 +4,10 @@
 
 #include "base/error.h"
 #include "base/json.h"
+#include "base/limits.h"
 #include "base/words.h"
 #include "conf/directory/aftn.h"
+#include "conf/directory/gateway.h"
 #include "conf/directory/naming.h"
 #include "conf/directory/parties.h"
 #include "conf/directory/partner_sheet.h"
@@ -80,6 +82,32 @@ static void add_parents(struct addition *a, const char *dn)
     }
 }
 
+/* An alias is named after its Internet address. It goes to the site's gateway for that domain, or
+ * else to its first one. */
+static char *place_alias(struct addition *a, const char *internet)
+{
+    const struct conf_object *gateway = NULL, *o = NULL;
+    const char *at = strrchr(internet, '@');
+    char dn[3 * CONF_DN_MAX];
+
+    if (!at || strchr(internet, '/')) {
+        conf_error_add(&a->spot, "'%.100s' is not an Internet address such as info@example.com",
+                       internet);
+        return NULL;
+    }
+    while ((o = directory_next_within(a->from, a->naming.site, CONF_GATEWAY, o))) {
+        if (!gateway || strcasecmp(conf_str(o, "domain"), at + 1) == 0)
+            gateway = o;
+    }
+    if (!gateway) {
+        conf_error_add(&a->spot,
+                       "the site has no gateway to Internet mail; x400ctl add gateway makes one");
+        return NULL;
+    }
+    snprintf(dn, sizeof(dn), "%s/cn=Aliases/cn=%.*s", gateway->dn, CONF_DN_MAX, internet);
+    return conf_dn_normal(&a->spot, NULL, dn);
+}
+
 /* Returns the DN, or NULL after an error was added. */
 static char *place(struct addition *a)
 {
@@ -90,7 +118,8 @@ static char *place(struct addition *a)
         add_parents(a, dn);
     else if (*name != '/' &&
              conf_naming_init(&a->naming, a->from, x4_json_text(a->order, "site"), &a->spot))
-        dn = conf_naming_dn(&a->naming, a->class_, name, &a->spot);
+        dn = a->class_->id == CONF_ALIAS ? place_alias(a, name)
+                                         : conf_naming_dn(&a->naming, a->class_, name, &a->spot);
     return dn;
 }
 
@@ -255,6 +284,51 @@ static void complete_aftn_gateway(struct addition *a, const json_t *connector)
                           connector);
 }
 
+static bool sends_under_alias(const struct addition *a, const char *text, struct arena *arena)
+{
+    const struct conf_object *gateway = NULL;
+    struct address_result mapped;
+    struct or_address address;
+
+    if (!a->naming.site || or_address_parse(slice_str(text), arena, &address, NULL))
+        return false;
+    while ((gateway = directory_next_within(a->from, a->naming.site, CONF_GATEWAY, gateway))) {
+        const struct address_mapper mapper = {conf_gateway_map(a->from, gateway), NULL};
+
+        if (conf_dn_is_below(a->spot.dn, gateway->dn))
+            return !address_to_internet(&mapper, &address, ADDRESS_HEADING, arena, &mapped) &&
+                   mapped.rule == ADDRESS_BY_ALIAS;
+    }
+    return false;
+}
+
+/* The owner may be given by name. Mail can go out under only one alias, so further ones just
+ * receive. */
+static void complete_alias(struct addition *a, const char *name)
+{
+    const struct conf_typed owner = {x4_json_text(a->attributes, "or-address"), ADDRESS_HEADING};
+    struct conf_meant meant;
+    struct arena arena;
+    struct buf why;
+
+    if (!is_given(a, "internet-address"))
+        json_object_set_new(a->attributes, "internet-address", json_string(name));
+    if (!owner.text)
+        return;
+    arena_init(&arena, LIMIT_ENVELOPE_ARENA);
+    buf_init(&why, CONF_ERROR_TEXT);
+    if (conf_meant_address(a->from, owner, &arena, &meant, &why)) {
+        conf_error_add(&(struct conf_spot){a->spot.errors, NULL, a->spot.dn, "or-address"}, "%.*s",
+                       SLICE_ARG(buf_view(&why)));
+    } else {
+        json_object_set_new(a->attributes, "or-address", json_string(meant.address));
+        if (!is_given(a, "direction") && sends_under_alias(a, meant.address, &arena))
+            json_object_set_new(a->attributes, "direction", json_string("to-x400"));
+    }
+    buf_free(&why);
+    arena_free(&arena);
+}
+
 /* ---- any object ------------------------------------------------------------------------------ */
 
 static void complete(struct addition *a, const char *dn)
@@ -280,6 +354,8 @@ static void complete(struct addition *a, const char *dn)
         complete_connector(a, conf_dn_leaf(dn));
     else if (x4_json_text(a->order, "sheet"))
         conf_error_add(&a->spot, "only a connector can be made from a partner's sheet");
+    else if (id == CONF_ALIAS)
+        complete_alias(a, conf_dn_leaf(dn));
     else if (id == CONF_MAILBOX || id == CONF_LIST || id == CONF_CONTACT)
         complete_recipient(a, conf_dn_leaf(dn));
 }

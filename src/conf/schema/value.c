@@ -308,6 +308,11 @@ static json_t *normal_oraddr(const struct task *task, const json_t *value)
 
     if (!text)
         return REFUSE(task, "%s is not an O/R address", shown(task, value, buffer));
+    if (strchr(text, '@') && !strchr(text, '='))
+        return REFUSE(task,
+                      "%s is not an O/R address; an Internet address is given with x400ctl add "
+                      "alias ADDRESS NAME",
+                      shown(task, value, buffer));
     if (!is_good(task, text, conf_is_oraddr, why))
         return REFUSE(task, "%s is not an O/R address: %s", shown(task, value, buffer), why);
     return json_string(text);

@@ -8,10 +8,12 @@
 #include "base/json.h"
 #include "conf/directory/naming.h"
 #include "conf/directory/parties.h"
+#include "conf/directory/typed_address.h"
 #include "conf/schema/normal_form.h"
 #include "conf/sheet/aliases.h"
 #include "conf/sheet/columns.h"
 #include "oraddr/attr.h"
+#include "oraddr/readable.h"
 #include "text/text_file.h"
 
 #include <stdio.h>
@@ -140,6 +142,32 @@ static const char *party_text(struct export *e, const struct conf_object *party,
     return buf_cstr(&e->value) ? buf_cstr(&e->value) : "";
 }
 
+/* An Internet address is written as such only if an import would make the same O/R address of it.
+ */
+static const char *address_text(struct export *e, const char *address)
+{
+    struct conf_typed internet = {NULL, ADDRESS_HEADING};
+    struct conf_meant meant;
+    struct arena scratch;
+    bool is_same;
+
+    buf_reset(&e->value);
+    if (!strchr(address, '@') || !or_text_internet(slice_str(address), &e->value))
+        return typed(e, "X400", address);
+    arena_init(&scratch, SCRATCH_MAX);
+    internet.text = arena_str(&scratch, buf_view(&e->value));
+    is_same =
+        internet.text && !strpbrk(internet.text, "=/:") &&
+        !conf_find_in_site(e->directory, e->site->dn, internet.text, NULL) &&
+        conf_map_internet_address(e->directory, internet, &scratch, &meant, &e->value) == X4_OK &&
+        strcmp(meant.address, address) == 0;
+    buf_reset(&e->value);
+    if (is_same)
+        buf_printf(&e->value, "%s%s", e->is_plain ? "" : "SMTP:", internet.text);
+    arena_free(&scratch);
+    return is_same && buf_cstr(&e->value) ? buf_cstr(&e->value) : typed(e, "X400", address);
+}
+
 static void put_parties(struct export *e, const struct conf_object *o,
                         const struct export_column *column, enum conf_type type)
 {
@@ -156,7 +184,7 @@ static void put_parties(struct export *e, const struct conf_object *o,
             continue;
         text = party                  ? party_text(e, party, is_single)
                : type == CONF_SENDERS ? item
-                                      : typed(e, "X400", item);
+                                      : address_text(e, item);
         if (is_single)
             buf_text(&e->cell, text);
         else

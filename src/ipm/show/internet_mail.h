@@ -17,6 +17,8 @@
  * the originator as "Sender:", as a mail program would, and the parts as ipm_view_part() gives
  * them. */
 enum { IPM_SHOW_AS_MAIL = 4 };
+/* Another flag. An O/R address that only carries an Internet address is shown as the latter. */
+enum { IPM_SHOW_INTERNET = 8 };
 
 /* Tells whether the message was Internet mail, which shows in a field list or in an identifier that
  * was made of a Message-ID (RFC 2156 4.7.3.3). */

@@ -10,6 +10,7 @@
 #include "base/limits.h"
 #include "ipm/show/show.h"
 #include "mts/time.h"
+#include "oraddr/readable.h"
 #include "text/encoded_word.h"
 
 #include <inttypes.h>
@@ -43,6 +44,17 @@ static void put_text(struct show *s, struct slice utf8)
 
 /* ---- names ---------------------------------------------------------------------------------- */
 
+static void put_address(struct show *s, const struct or_address *address)
+{
+    struct buf text;
+
+    buf_init(&text, LIMIT_ORADDR_TEXT);
+    if (!(s->what & IPM_SHOW_INTERNET) || or_address_print(address, OR_TEXT_B, &text) ||
+        !or_text_internet(buf_view(&text), s->out))
+        or_address_print(address, OR_TEXT_A, s->out);
+    buf_free(&text);
+}
+
 static void put_descriptor(struct show *s, const struct ipm_or_descriptor *d)
 {
     bool named = slice_present(d->free_form_name);
@@ -51,7 +63,7 @@ static void put_descriptor(struct show *s, const struct ipm_or_descriptor *d)
         put_text(s, ipm_exact_name(d, &s->names, s->arena));
     if (d->formal_name) {
         buf_text(s->out, named ? " <" : "");
-        or_address_print(&d->formal_name->address, OR_TEXT_A, s->out);
+        put_address(s, &d->formal_name->address);
         buf_text(s->out, named ? ">" : "");
         if (slice_present(d->formal_name->directory_name))
             buf_text(s->out, " (with a directory name)");
@@ -102,7 +114,7 @@ static void show_id(struct show *s, const char *name, const struct ipm_identifie
     put_text(s, id->user_relative_identifier);
     if (id->user) {
         buf_text(s->out, " of ");
-        or_address_print(&id->user->address, OR_TEXT_A, s->out);
+        put_address(s, &id->user->address);
     }
     buf_u8(s->out, '\n');
 }

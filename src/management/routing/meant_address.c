@@ -3,7 +3,19 @@
  * write a message ask this first, because its heading needs the address too. */
 #include "base/limits.h"
 #include "conf/directory/typed_address.h"
+#include "conf/schema/values.h"
 #include "management/common/handlers.h"
+
+#include <stdlib.h>
+
+static const char *holder_of(const struct directory *directory, const struct conf_meant *meant)
+{
+    char *key = meant->recipient ? NULL : conf_oraddr_key(meant->address);
+    const struct conf_object *holder = key ? directory_find_address(directory, key) : NULL;
+
+    free(key);
+    return holder ? holder->dn : NULL;
+}
 
 void control_meant_address(void *ctx, const struct admin_query *query, struct admin_reply *reply)
 {
@@ -21,9 +33,11 @@ void control_meant_address(void *ctx, const struct admin_query *query, struct ad
     if (error)
         admin_reply_error(reply, error, "%.*s", SLICE_ARG(buf_view(&why)));
     else
-        admin_reply_json(reply, json_pack("{s:s, s:s*, s:s*}", "address", meant.address,
-                                          "recipient", meant.recipient ? meant.recipient->dn : NULL,
-                                          "gateway", meant.gateway ? meant.gateway->dn : NULL));
+        admin_reply_json(reply,
+                         json_pack("{s:s, s:s*, s:s*, s:s*}", "address", meant.address, "holder",
+                                   holder_of(mta_directory(control_mta(ctx)), &meant), "recipient",
+                                   meant.recipient ? meant.recipient->dn : NULL, "gateway",
+                                   meant.gateway ? meant.gateway->dn : NULL));
     buf_free(&why);
     arena_free(&arena);
 }

@@ -319,6 +319,8 @@ declare namespace Api {
     address: string;
     /** Whose name the text is. */
     recipient?: Dn;
+    /** Whose address here the text is, if it is no name. */
+    holder?: Dn;
     /** That has mapped an Internet address. */
     gateway?: Dn;
   }

@@ -245,7 +245,10 @@ declare namespace Api {
 
   interface NewObject {
     class: string;
-    /** "Ann Smith"; or a DN, whose organization and site are made if they are missing. */
+    /**
+     * "Ann Smith"; or a DN, whose organization and site are made if they are missing. An alias is
+     * named by its Internet address, and its or-address may be the name of a recipient.
+     */
     name: string;
     /** Its name or DN; default: the only site, or the only one with a server. */
     site?: string;

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* "x400ctl add" makes a mailbox, list, contact or connector, and "x400ctl rename" gives one another
- * name. x400d works out all that follows from the name; these commands only turn options into
- * attributes, and say what has been made and what to do next. */
+/* "x400ctl add" makes a mailbox, list, contact, alias or connector, and "x400ctl rename" gives one
+ * another name. x400d works out all that follows from the name; these commands only turn options
+ * into attributes, and say what has been made and what to do next. */
 #include "prog/x400ctl/config/config.h"
 
 #include "cli/output/answer.h"
@@ -55,6 +55,7 @@ static const json_t *added_object(const json_t *json)
 static void print_values(const char *label, const json_t *values)
 {
     enum { SHOWN = 5 };
+    char party[PERSON_MAX];
     const json_t *item;
     size_t i;
 
@@ -62,7 +63,7 @@ static void print_values(const char *label, const json_t *values)
     {
         if (i < SHOWN)
             print_fact(i ? "" : label, "%s",
-                       json_is_string(item) ? json_string_value(item)
+                       json_is_string(item) ? party_text(json_string_value(item), party)
                                             : x4_json_text_or(item, "space", ""));
     }
     if (i > SHOWN)
@@ -98,6 +99,17 @@ static void print_addresses(const json_t *addresses)
             "the main address has none, so that every MTA can carry it; mail to either arrives");
 }
 
+static void print_alias(const json_t *added)
+{
+    const char *direction = json_string_value(new_value(added, "direction"));
+
+    print_fact("Stands for", "%s", json_string_value(new_value(added, "or-address")));
+    print_fact("Sending", "%s",
+               direction && strcmp(direction, "to-x400") == 0
+                   ? "the owner's mail goes out as before"
+                   : "the owner's mail goes out under this address");
+}
+
 static void show_object(const json_t *json)
 {
     const json_t *added = added_object(json);
@@ -108,6 +120,8 @@ static void show_object(const json_t *json)
     print_values("Members", new_value(added, "members"));
     if (new_value(added, "target"))
         print_fact("Stands for", "%s", json_string_value(new_value(added, "target")));
+    if (x4_json_text_is(added, "class", "alias"))
+        print_alias(added);
     if (new_value(added, "remote-mta-name"))
         print_partner(added);
     show_consequences(json);
@@ -126,7 +140,7 @@ static void show_added(const json_t *json)
                         "--text", "Hello", NULL);
     else if (x4_json_text_is(added, "class", "list"))
         suggest_command("add members", "member", "add", name, "NAME", NULL);
-    else if (x4_json_text_is(added, "class", "contact"))
+    else if (x4_json_text_is(added, "class", "contact") || x4_json_text_is(added, "class", "alias"))
         suggest_command("see where its mail goes", "route", name, NULL);
     else if (new_value(added, "address-spaces"))
         suggest_command("test it, once the partner has a connector to us", "ping", name, NULL);
@@ -163,13 +177,24 @@ int cmd_add(struct ctl *ctl)
     return attributes ? add(ctl, attributes, NULL) : status;
 }
 
-int cmd_add_contact(struct ctl *ctl)
+/* The second word of the command is the value of this attribute. */
+static int add_with(struct ctl *ctl, const char *attribute)
 {
     int status;
     json_t *attributes = read_assignments(ctl, 2, &status);
 
-    json_object_set_new(attributes, "target", json_string(ctl->args.word[1]));
+    json_object_set_new(attributes, attribute, json_string(ctl->args.word[1]));
     return attributes ? add(ctl, attributes, NULL) : status;
+}
+
+int cmd_add_contact(struct ctl *ctl)
+{
+    return add_with(ctl, "target");
+}
+
+int cmd_add_alias(struct ctl *ctl)
+{
+    return add_with(ctl, "or-address");
 }
 
 /* Returns the text of a file, or only its first line. NULL after a message. */

@@ -3,6 +3,7 @@
  * script gets the difference with DNs. People get a verdict first, and names. */
 #include "prog/x400ctl/config/config.h"
 
+#include "base/words.h"
 #include "cli/output/answer.h"
 #include "conf/directory/directory.h"
 
@@ -51,6 +52,7 @@ size_t show_missing(const json_t *list, const json_t *other, const char *indent,
 {
     json_t *there = json_object(), *item;
     size_t i, count = 0;
+    char party[PERSON_MAX];
     struct buf text;
 
     buf_init(&text, PATH_MAX_LEN);
@@ -58,7 +60,7 @@ size_t show_missing(const json_t *list, const json_t *other, const char *indent,
     json_array_foreach(list, i, item)
     {
         if (!json_object_get(there, item_text(item, &text)) && count++ < most)
-            print_line(stdout, "%s%c %s", indent, sign, item_text(item, &text));
+            print_line(stdout, "%s%c %s", indent, sign, party_text(item_text(item, &text), party));
     }
     if (count > most)
         printf("%s%c ... and %zu more\n", indent, sign, count - most);
@@ -101,6 +103,23 @@ static const char *unset_text(const json_t *change, const char *other_side)
                : "(default)";
 }
 
+static void put_value(const char *attribute, const json_t *value, struct buf *out)
+{
+    char party[PERSON_MAX];
+    const bool names_parties = words_index("members|deputy|owner", attribute) >= 0;
+
+    if (names_parties && json_is_string(value)) {
+        buf_text(out, party_text(json_string_value(value), party));
+    } else if (names_parties && json_is_array(value)) {
+        for (size_t i = 0; i < json_array_size(value); i++) {
+            buf_text(out, i ? ", " : "");
+            put_value(attribute, json_array_get(value, i), out);
+        }
+    } else {
+        value_text(value, out);
+    }
+}
+
 static void show_attributes(const json_t *attributes)
 {
     const char *name;
@@ -112,8 +131,8 @@ static void show_attributes(const json_t *attributes)
 
         buf_init(&from, PATH_MAX_LEN);
         buf_init(&to, PATH_MAX_LEN);
-        value_text(json_object_get(change, "from"), &from);
-        value_text(json_object_get(change, "to"), &to);
+        put_value(name, json_object_get(change, "from"), &from);
+        put_value(name, json_object_get(change, "to"), &to);
         if (!show_long_list(name, change, !from.error && !to.error))
             print_line(stdout, "    %s: %s -> %s%s", name,
                        from.len && buf_cstr(&from) ? buf_cstr(&from) : unset_text(change, "to"),

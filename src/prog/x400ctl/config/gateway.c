@@ -5,6 +5,7 @@
 #include "prog/x400ctl/config/config.h"
 
 #include "base/limits.h"
+#include "cli/output/answer.h"
 #include "conf/directory/gateway.h"
 #include "mixer/address/map.h"
 #include "oraddr/charset.h"
@@ -36,12 +37,39 @@ static bool same_member(const json_t *a, const json_t *b, const char *name)
     return a == b || json_equal(a, b);
 }
 
+/* Somebody on one side is a sender towards the other, and no recipient there. So one role is
+ * refused for most good addresses, and the verdict goes by those that are not. Returns the role
+ * whose refusal only means that the address is one of X.400, or NULL. */
+static const json_t *tell_verdict(const json_t *roles, bool to_x400)
+{
+    const json_t *sender = json_object_get(json_array_get(roles, 0), "there");
+    const json_t *last = json_array_get(roles, json_array_size(roles) - 1);
+    const json_t *recipient = json_object_get(last, "there");
+    struct verdict v;
+
+    if (x4_json_text(recipient, "address"))
+        verdict_set(&v, "ok", "%s it is %s", to_x400 ? "In X.400" : "On the Internet",
+                    x4_json_text(recipient, "address"));
+    else if (!x4_json_text(sender, "address"))
+        verdict_set(&v, "warn", "It is not mapped: %s", x4_json_text_or(recipient, "why", ""));
+    else if (to_x400)
+        verdict_set(&v, "idle", "It can write to X.400, but is no recipient there");
+    else
+        verdict_set(&v, "ok", "On the Internet it is %s", x4_json_text(sender, "address"));
+    print_verdict(&v);
+    return !to_x400 && x4_json_text(sender, "address") &&
+                   x4_json_text_is(recipient, "refused", "5.1.1")
+               ? last
+               : NULL;
+}
+
 /* An address can be mapped differently in each role (recipient, originator or heading).
  * Neighbouring roles with the same result are shown together. */
 static void show_map(const json_t *json)
 {
     const bool to_x400 = x4_json_text_is(json, "direction", "to-x400");
     const json_t *roles = json_object_get(json, "roles");
+    const json_t *needless = output_is_for_people() ? tell_verdict(roles, to_x400) : NULL;
 
     for (size_t i = 0; i < json_array_size(roles); i++) {
         const json_t *role = json_array_get(roles, i), *next = json_array_get(roles, i + 1);
@@ -50,7 +78,10 @@ static void show_map(const json_t *json)
         printf("%s%s", x4_json_text(role, "role"), shared ? ", " : ":\n");
         if (shared)
             continue;
-        show_step(to_x400 ? "to X.400" : "to the Internet", json_object_get(role, "there"));
+        if (role == needless)
+            printf("  mail to it stays in X.400; the gateway would not take it\n");
+        else
+            show_step(to_x400 ? "to X.400" : "to the Internet", json_object_get(role, "there"));
         if (json_object_get(role, "back"))
             show_step("and back", json_object_get(role, "back"));
     }

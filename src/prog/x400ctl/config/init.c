@@ -257,7 +257,7 @@ static void tell(const struct plan *p, const char *postmaster)
                conf_count(stack, "local-addresses") ? conf_item(stack, "local-addresses", 0)
                                                     : "all addresses",
                (int)conf_int(stack, "port"));
-    print_fact("Mailbox", "%s", postmaster);
+    print_fact("Mailbox", "postmaster, with the address %s", postmaster);
     suggest_with_socket(NULL);
     if (place_is_private(&p->place)) {
         suggest_shell("x400d -c ", p->node_file, " &");

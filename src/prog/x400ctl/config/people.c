@@ -19,7 +19,8 @@ static const char *leaf_of(const json_t *object, const char *name)
 
 static void put_address(const char *text, struct buf *out)
 {
-    or_text_for_people(slice_str(text), out);
+    if (!or_text_internet(slice_str(text), out))
+        or_text_for_people(slice_str(text), out);
 }
 
 /* ---- what both the table and the sentences say ----------------------------------------------- */
@@ -224,25 +225,6 @@ void show_person(const json_t *person)
     say_some(json_object_get(person, "deputy-of"), "Deputy of", put_represented, &s);
     say_some(json_object_get(person, "named-in"), "Named as", put_naming, &s);
     buf_free(&s);
-}
-
-const char *resolve_person(struct ctl *ctl, const char *name, int *status)
-{
-    struct request r = request_begin(ctl, "GET", "/v1/address");
-    const char *dn = NULL;
-
-    r.status = *status;
-    request_add(&r, "text", name);
-    if (request_send(&r) && !x4_json_text(r.json, "recipient"))
-        r.status = complain(
-            EXIT_REFUSED, "%s is an address and no name; x400ctl people --search finds who has it",
-            name);
-    if (r.status == EXIT_DONE)
-        dn = arena_str(&ctl->names, slice_str(x4_json_text(r.json, "recipient")));
-    if (r.status == EXIT_DONE && !dn)
-        r.status = complain(EXIT_TEMPORARY, "out of memory");
-    *status = request_end(&r);
-    return dn;
 }
 
 /* ---- the command ----------------------------------------------------------------------------- */

@@ -28,7 +28,9 @@ static int each_entry(struct ctl *ctl, int64_t limit, search_row_fn *each, void 
 
 static void add_correspondent(struct table *table, const json_t *entry, const char *name)
 {
-    const char *to = json_string_value(json_array_get(json_object_get(entry, name), 0));
+    char party[PERSON_MAX];
+    const char *to =
+        party_text(json_string_value(json_array_get(json_object_get(entry, name), 0)), party);
     const long long others = x4_json_int(entry, "recipients") - 1;
     char text[PATH_MAX_LEN];
 
@@ -36,7 +38,7 @@ static void add_correspondent(struct table *table, const json_t *entry, const ch
     if (x4_json_text_is(entry, "direction", "sent"))
         table_add(table, others > 0 ? text : to ? to : "-");
     else
-        table_add_member(table, entry, "originator");
+        table_add(table, party_text(x4_json_text(entry, "originator"), party));
 }
 
 static void add_subject(struct table *table, const json_t *entry, const char *name)

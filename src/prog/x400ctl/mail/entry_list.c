@@ -5,6 +5,7 @@
 
 #include "base/error.h"
 #include "base/units.h"
+#include "ipm/ipm.h"
 #include "ipm/open/excerpt.h"
 #include "ipm/open/open.h"
 
@@ -57,6 +58,15 @@ void append_entry_by_short_number(struct request *r, const char *mailbox, const 
 
 /* ---- subjects -------------------------------------------------------------------------------- */
 
+static const char *notification_text(const struct ipm_ipn *ipn)
+{
+    switch (ipn->choice.which) {
+    case IPM_NOTIFY_RECEIPT: return "(a receipt)";
+    case IPM_NOTIFY_NON_RECEIPT: return "(a non-receipt)";
+    default: return "(a notification)";
+    }
+}
+
 static json_t *subject_of(const char *hex)
 {
     uint8_t head[HEAD_MAX], excerpt[IPM_EXCERPT_MAX];
@@ -72,8 +82,7 @@ static json_t *subject_of(const char *hex)
     if (ipm_open_beginning(slice_make(head, len), &arena, &ipm) == X4_OK ||
         ipm_open_beginning(slice_make(excerpt, ipm_excerpt(slice_make(head, len), excerpt)), &arena,
                            &ipm) == X4_OK)
-        subject = ipm.ipn ? json_string("(a receipt or non-receipt notification)")
-                          : json_string(ipm.subject);
+        subject = json_string(ipm.ipn ? notification_text(ipm.ipn) : ipm.subject);
     arena_free(&arena);
     return subject;
 }
@@ -142,7 +151,7 @@ static void add_row(struct table *table, const json_t *entry, const json_t *uses
     else if (x4_json_text(entry, "content-type-text") && !x4_json_text(entry, "subject"))
         buf_printf(&subject, "(%s)", x4_json_text(entry, "content-type-text"));
     else
-        buf_text(&subject, x4_json_text(entry, "subject"));
+        buf_text(&subject, x4_json_text_or(entry, "subject", ""));
     table_add(table, buf_cstr(&subject));
     buf_free(&subject);
 }

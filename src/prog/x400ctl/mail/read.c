@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* "x400ctl mailbox read": prints a message or report from a mailbox, either as a mail program would
- * or with its whole envelope, and marks it as read. */
+ * or with its whole envelope. For a script it also marks it as read. */
 #include "prog/x400ctl/mail/mail.h"
 
 #include "base/error.h"
@@ -11,16 +11,20 @@
 
 #include <string.h>
 #include <time.h>
+#include <unistd.h>
 
 enum { SHOWN_MAX = 64 * 1024 * 1024 };
 
 /* Writes the content as text. Of a content that a report has returned only the heading is shown,
- * which is enough to recognise the message. With for_program (--json), "From:" is always the
+ * which is enough to recognise the message. With --json, "From:" is always the
  * heading's originator, even if the message was Internet mail. */
-static void describe(const json_t *entry, struct slice content, bool for_program, struct buf *out)
+static void describe(const json_t *entry, struct slice content, const struct ctl *ctl,
+                     struct buf *out)
 {
+    const bool is_short =
+        !ctl->json && output_is_for_people() && !args_option(&ctl->args, "envelope");
     const unsigned what = (entry_is_report(entry) ? IPM_SHOW_HEADINGS : IPM_SHOW_ALL) |
-                          (for_program ? 0 : IPM_SHOW_AS_MAIL);
+                          (ctl->json ? 0 : IPM_SHOW_AS_MAIL) | (is_short ? IPM_SHOW_INTERNET : 0);
     const char *type = x4_json_text(entry, "content-type-text");
     int result;
 
@@ -44,22 +48,29 @@ static bool has_content(const json_t *entry)
            x4_json_int(entry, "content-length") <= SHOWN_MAX;
 }
 
-/* Whoever reads at a terminal is often not the owner of the mailbox, and a receipt cannot be called
- * back. So a person is told of the mark, and is asked if it would send one. */
-static void mark_as_read(struct request *mark, const json_t *entry)
+/* A person who reads is often not the owner of the mailbox, and a receipt cannot be called back, so
+ * a person only looks. Scripts rely on the mark. A pipe to a pager cannot be told from a script
+ * that was started at a terminal, so it marks too, and whoever sits there is told. */
+static void mark_if_wanted(struct request *mark, const json_t *entry)
 {
+    const struct ctl *ctl = mark->ctl;
     const json_t *receipt = json_object_get(entry, "receipt");
-    const bool tells = may_ask(mark->ctl) && !x4_json_flag(entry, "read");
+    const bool is_ordered = args_option(&ctl->args, "mark") != NULL;
+    const bool tells = !ctl->json && !x4_json_flag(entry, "read");
     const bool sends = x4_json_flag(receipt, "automatic") && !x4_json_int(receipt, "sent-ms");
 
-    if (tells && sends &&
-        !ask_yes("\nMark it as read? That sends a receipt in the name of the mailbox's owner."))
-        printf("It stays unread.\n");
-    else if (request_send(mark) && tells && !sends)
-        printf("\n(It is now marked as read; --peek only looks.)\n");
+    if (!is_ordered && !ctl->json && output_is_for_people()) {
+        if (tells)
+            printf("\n(It stays unread; --mark marks it%s.)\n",
+                   sends ? ", and sends the receipt" : "");
+    } else if (request_send(mark) && tells && !is_ordered && isatty(STDERR_FILENO)) {
+        fflush(stdout);
+        complain(0, "marked as read%s; in a pipe, add --brief or --peek to only look",
+                 sends ? ", which sends a receipt in the owner's name" : "");
+    }
 }
 
-int cmd_mailbox_read(struct ctl *ctl)
+static int read_entry(struct ctl *ctl)
 {
     struct request entry = mailbox_request(ctl, "GET", ctl->args.word[0], ctl->args.word[1]);
     struct request content = same_entry_request(&entry, "GET", "/content");
@@ -68,7 +79,7 @@ int cmd_mailbox_read(struct ctl *ctl)
 
     buf_init(&text, 4 * (size_t)SHOWN_MAX);
     if (request_send(&entry) && has_content(entry.json) && request_send(&content)) {
-        describe(entry.json, buf_view(&content.content), ctl->json, &text);
+        describe(entry.json, buf_view(&content.content), ctl, &text);
         json_object_set_new(entry.json, "text", json_string(buf_cstr(&text)));
     }
     buf_free(&text);
@@ -78,8 +89,15 @@ int cmd_mailbox_read(struct ctl *ctl)
     else if (mark.status == EXIT_DONE)
         show_entry(entry.json, buf_view(&content.content), args_option(&ctl->args, "envelope"));
     if (mark.status == EXIT_DONE && !args_option(&ctl->args, "peek"))
-        mark_as_read(&mark, entry.json);
+        mark_if_wanted(&mark, entry.json);
     request_end(&content);
     request_end(&entry);
     return request_end(&mark);
+}
+
+int cmd_mailbox_read(struct ctl *ctl)
+{
+    if (args_option(&ctl->args, "mark") && args_option(&ctl->args, "peek"))
+        return complain(EXIT_USAGE, "--mark cannot be used with --peek");
+    return read_entry(ctl);
 }

@@ -5,6 +5,7 @@
 #include "base/size_text.h"
 #include "conf/directory/directory.h"
 #include "mts/identifier_text.h"
+#include "prog/x400ctl/request/paging.h"
 
 static bool is_in(const json_t *item, const char *queue)
 {
@@ -106,12 +107,52 @@ static void list(const json_t *item)
     json_decref(rest);
 }
 
+/* Appends the number of the item that has an MTS identifier, or the local part of one. A message
+ * has several items if it goes several ways. */
+static void append_item_of(struct request *r, const char *id)
+{
+    struct request queue = request_begin(r->ctl, "GET", "/v1/queue");
+    size_t i, count = 0;
+    struct buf text;
+    json_t *item;
+
+    buf_init(&text, PATH_MAX_LEN);
+    filter_put_term("id", slice_str(id), &text);
+    request_add(&queue, "filter", buf_cstr(&text));
+    request_send(&queue);
+    buf_reset(&text);
+    json_array_foreach(json_object_get(queue.json, "items"), i, item)
+    {
+        const struct slice has = slice_str(x4_json_text(item, "mts-id"));
+
+        if (slice_eq(has, slice_str(id)) || slice_eq(mts_identifier_local_text(has), slice_str(id)))
+            buf_printf(&text, "%s%lld", count++ ? ", " : "", x4_json_int(item, "item"));
+    }
+    if (queue.is_incomplete)
+        complain_of_missing_nodes();
+    r->status = request_end(&queue);
+    if (r->status == EXIT_DONE && count == 0)
+        r->status = complain(EXIT_REFUSED,
+                             "%s is not in the queue; x400ctl track says what became of it", id);
+    else if (count > 1)
+        r->status = complain(EXIT_REFUSED, "%s has several items; name one of %.*s", id,
+                             SLICE_ARG(buf_view(&text)));
+    buf_slice(&r->target, buf_view(&text));
+    buf_free(&text);
+}
+
 int cmd_queue_show(struct ctl *ctl)
 {
     static const struct answer_form form = {judge, tell, list, .value_column = VALUE_COLUMN};
-    struct request r = request_begin(ctl, "GET", "/v1/queue/%s", ctl->args.word[0]);
+    struct request r = request_begin(ctl, "GET", "/v1/queue/");
+    const char *word = ctl->args.word[0];
 
-    r.status = check_item_number(ctl->args.word[0]) ? EXIT_DONE : EXIT_USAGE;
+    if (word[strspn(word, "-.0123456789")] && strpbrk(word, ".;-"))
+        append_item_of(&r, word);
+    else if (check_item_number(word))
+        buf_text(&r.target, word);
+    else
+        r.status = EXIT_USAGE;
     request_answer(&r, &form);
     if (r.is_incomplete)
         complain_of_missing_nodes();

@@ -130,6 +130,35 @@ static int not_found(struct ctl *ctl, const char *kind, const char *name)
     return EXIT_REFUSED;
 }
 
+const char *resolve_person(struct ctl *ctl, const char *name, int *status)
+{
+    struct request r = request_begin(ctl, "GET", "/v1/address");
+    const char *found = NULL, *dn = NULL;
+
+    r.status = *status;
+    request_add(&r, "text", name);
+    if (request_send(&r) &&
+        !(found = x4_json_text_or(r.json, "recipient", x4_json_text(r.json, "holder"))))
+        r.status = complain(
+            EXIT_REFUSED,
+            "nobody here has the address %s; x400ctl people --search finds contacts for it", name);
+    if (found && !(dn = arena_str(&ctl->names, slice_str(found))))
+        r.status = complain(EXIT_TEMPORARY, "out of memory");
+    *status = request_end(&r);
+    return dn;
+}
+
+static const char *resolve_by_address(struct ctl *ctl, const char *kind, const char *address,
+                                      int *status)
+{
+    const char *dn = resolve_person(ctl, address, status);
+
+    if (dn && !conf_dn_has_shape(dn, conf_class_find(kind)->shape))
+        *status = complain(EXIT_REFUSED, "%s is the address of %s, which is no %s", address,
+                           conf_dn_leaf(dn), kind);
+    return *status == EXIT_DONE ? dn : NULL;
+}
+
 const char *resolve(struct ctl *ctl, const char *kind, const char *name, int *status)
 {
     const char *dns[SHOWN] = {NULL}, *dn = NULL;
@@ -149,6 +178,9 @@ const char *resolve(struct ctl *ctl, const char *kind, const char *name, int *st
         *status = complain(EXIT_REFUSED, "%s is ambiguous; %smore of its name tells which:", name,
                            kind ? "" : "--class or ");
         list_candidates(objects, dns, found);
+    } else if (*status == EXIT_DONE && kind && words_index("mailbox|list", kind) >= 0 &&
+               conf_typed_kind(name) == CONF_TYPED_INTERNET) {
+        dn = resolve_by_address(ctl, kind, name, status);
     } else if (*status == EXIT_DONE) {
         *status = not_found(ctl, kind, name);
     }

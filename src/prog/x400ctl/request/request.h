@@ -99,6 +99,8 @@ void print_result(const struct ctl *ctl, const json_t *json, show_fn *show);
  * Returns NULL without asking if name is NULL or *status is not EXIT_DONE. Otherwise NULL means
  * that the user has been told the candidates, and *status is set. */
 const char *resolve(struct ctl *ctl, const char *kind, const char *name, int *status);
+/* Like resolve(), for a mailbox, list or contact, by any of its names or addresses. */
+const char *resolve_person(struct ctl *ctl, const char *name, int *status);
 /* Like resolve(), but searches objects that the caller has already, {DN: ...}. Returns NULL if none
  * fits, or several do. */
 const char *only_one_named(const json_t *objects, const char *name);
