@@ -55,6 +55,14 @@ export function shortAddress(address = ''): string {
     .join('; ');
 }
 
+/** The same, but an address that only carries an Internet address to a gateway is shown as that. */
+export function partyOf(address = ''): string {
+  const text = shortAddress(address);
+  return (
+    /^DDA:(?:RFC-822|SMTP)=([^;(]+@[^;(]+)(?:; (?:OU\d|[OPAC])=[^;]*)+$/i.exec(text)?.[1] ?? text
+  );
+}
+
 /** A text of the MTA, such as that of an event, with each address in it as people read it. */
 export function withAddresses(text = ''): string {
   // An MTS identifier, "[/PRMD=ACME/ADMD= /C=GB/;EX1.1]", is no address and keeps its form.

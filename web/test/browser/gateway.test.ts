@@ -31,6 +31,15 @@ test('job: try an address at the gateway', async (world) => {
       .first(),
   );
   await ada.sees('O/R prefix');
+
+  await ada.click(ada.link(/^People/));
+  await ada.click(ada.link(/^ann/i).first());
+  await ada.click('Add address…');
+  await ada.page.getByRole('textbox', { name: 'Internet address' }).fill('info@acme.example.com');
+  await ada.click('Review');
+  await ada.click('Apply');
+  await ada.sees(ada.page.getByRole('definition').getByText('info@acme.example.com'));
+  if (process.env.SHOTS) await ada.check('person-alias');
 });
 
 test('job: see what the gateway has refused, and that it has stopped', async (world) => {

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { domainOf, personOf, shortAddress, withAddresses } from '../../src/address';
+import { domainOf, partyOf, personOf, shortAddress, withAddresses } from '../../src/address';
 
 const ANN = '/G=Ann/S=Smith/O=London/PRMD=ACME/ADMD= /C=GB/';
 const SHOWN = 'G=Ann; S=Smith; O=London; P=ACME; A= ; C=GB';
@@ -29,4 +29,10 @@ void test('a person and a domain are taken from either form', () => {
 void test('in a text only the addresses change', () => {
   const rest = '[/PRMD=ACME/ADMD= /C=GB/;EX1.1] over /o=Acme/cn=to Paris, see /etc/x400d/';
   assert.equal(withAddresses(`${ANN} to ${ANN}: ${rest}`), `${SHOWN} to ${SHOWN}: ${rest}`);
+});
+
+void test('an address that only carries an Internet address is shown as that', () => {
+  assert.equal(partyOf('/DD.RFC-822=a(u)b(a)x.org/O=Gate/ADMD= /C=GB/'), 'a_b@x.org');
+  const named = 'DDA:RFC-822=a@x.org; S=Smith; A= ; C=GB';
+  assert.equal(partyOf(named), named);
 });

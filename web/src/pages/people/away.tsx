@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // The absence of a mailbox's owner: says who gets the mail until when, and sets or ends that.
 import { useState } from 'preact/hooks';
-import { shortAddress } from '../../address';
+import { partyOf } from '../../address';
 import { call, type ApiError } from '../../api';
 import { Button, Checkbox, Dialog, Field, Section, Text, TextField } from '../../ui';
 import { Review } from '../changes/review';
@@ -112,7 +112,7 @@ function AwayDialog({ person, onClose }: Props) {
 function Sentence({ person }: { person: Api.Person }) {
   const { away, deputy } = person;
   if (!deputy) return <p class="dim">Not away, and no deputy.</p>;
-  const who = deputy.dn ? <PersonLink dn={deputy.dn} /> : <Text>{shortAddress(deputy.name)}</Text>;
+  const who = deputy.dn ? <PersonLink dn={deputy.dn} /> : <Text>{partyOf(deputy.name)}</Text>;
   const others = deputy.when.filter((occasion) => occasion !== 'away').join(' or ');
   if (away === 'no')
     return (

@@ -12,6 +12,7 @@ import { RenameDialog } from '../directory/rename';
 import { mailboxHref } from '../mailboxes/names';
 import { Members } from '../route/members';
 import { Access } from './access';
+import { AliasDialog } from './alias';
 import { Away } from './away';
 import { LeaveDialog } from './leave';
 import { AddMember, MemberOf } from './memberships';
@@ -80,7 +81,7 @@ function NamedBy({
 }
 
 function Panel({ person }: { person: Api.Person }) {
-  const [dialog, setDialog] = useState<'rename' | 'leave'>();
+  const [dialog, setDialog] = useState<'alias' | 'rename' | 'leave'>();
   const { dn, kind } = person;
   const close = () => setDialog(undefined);
   return (
@@ -97,6 +98,11 @@ function Panel({ person }: { person: Api.Person }) {
           <a class="button quiet" href={objectHref(dn)}>
             Properties
           </a>
+          {kind !== 'contact' && person['internet-address'] && (
+            <Button need="configure" onClick={() => setDialog('alias')}>
+              Add address…
+            </Button>
+          )}
           <Button need="configure" onClick={() => setDialog('rename')}>
             Rename…
           </Button>
@@ -116,6 +122,7 @@ function Panel({ person }: { person: Api.Person }) {
       {kind === 'mailbox' && <Away person={person} />}
       {kind === 'mailbox' && <Access person={person} />}
       <NamedBy person={person} />
+      {dialog === 'alias' && <AliasDialog person={person} onClose={close} />}
       {dialog === 'rename' && (
         <RenameDialog
           dn={dn}

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // What the table and the panel of People both say of a person, and links to one.
-import { shortAddress } from '../../address';
+import { partyOf } from '../../address';
 import { encodePath, nameOf, withQuery } from '../../format';
 import { param } from '../../router';
 import { State, Text } from '../../ui';
@@ -25,7 +25,7 @@ export function periodOf({ away, deputy }: Api.Person): string {
 export function Absence({ person }: { person: Api.Person }) {
   if (person.away === 'no')
     return person.enabled === false ? <State tone="off">disabled</State> : null;
-  const deputy = shortAddress(person.deputy?.name);
+  const deputy = partyOf(person.deputy?.name);
   return (
     <State tone={person.away === 'now' ? 'busy' : 'idle'}>
       <Text>{`${periodOf(person) || 'away'}, to ${deputy}`}</Text>
