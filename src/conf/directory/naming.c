@@ -374,7 +374,7 @@ static struct slice without_titles(struct slice name)
     while (first + 1 < count &&
            words_find("Dr|Prof|Mr|Mrs|Ms|Mme|Dr.-Ing|Dipl.-Ing", slice_trim(words[first], ".")) >=
                0 &&
-           is_lower(slice_from(words[first], 1)))
+           ascii_lower(words[first].p[1]) == words[first].p[1])
         first++;
     return first ? from_to(words[first], words[count - 1]) : name;
 }

@@ -33,7 +33,7 @@ test('job: try an address at the gateway', async (world) => {
   await ada.sees('O/R prefix');
 
   await ada.click(ada.link(/^People/));
-  await ada.click(ada.link(/^ann/i).first());
+  await ada.click(ada.row(/^ann/));
   await ada.click('Add address…');
   await ada.page.getByRole('textbox', { name: 'Internet address' }).fill('info@acme.example.com');
   await ada.click('Review');
