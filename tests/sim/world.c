@@ -519,7 +519,7 @@ static void idle_with_cluster(struct sim_world *w)
 {
     enum { WHILE_MS = 15 * SECOND, UNDER_WAY = WHILE_MS / STORE_POLL_MS };
     unsigned late_work;
-    int64_t blocks;
+    int64_t blocks = 0;
 
     run_until(w, sim_now(w) + 2 * PUT_AWAY_MS, sim_is_put_away);
     if (w->has_probed)
