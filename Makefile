@@ -15,12 +15,13 @@ SIMULATOR = X400_STRICT_BER=1 X400_STRICT_READS=1 build/tests/sim/x400sim
 FILES ?=
 LINTED ?=
 
-.PHONY: help build page dist demo demo-access demo-cluster demo-mail demo-web test test-all test-cluster asan lint fuzz coverage bench sim sim-long install uninstall deb fresh deps clean
+.PHONY: help build page dist demo demo-access demo-aftn demo-cluster demo-mail demo-web test test-all test-cluster asan lint fuzz coverage bench sim sim-long install uninstall deb fresh deps clean
 
 help:
 	@echo "make demo     build, then two MTAs exchange a message, and one explains a refused call"
 	@echo "make demo-web three MTAs with traffic and their web consoles, until Ctrl-C"
 	@echo "make demo-access  a P7 terminal and a drop folder exchange an EDIFACT order"
+	@echo "make demo-aftn  a teleprinter and a P3 terminal exchange a flight plan and a distress message"
 	@echo "make demo-mail  Internet mail to X.400 and back, through a private Postfix; as root"
 	@echo "make demo-cluster  three nodes over a private PostgreSQL; one is killed under load"
 	@echo "make test     build, and run the tests that any user can run; a few minutes"
@@ -64,6 +65,10 @@ demo:
 demo-access:
 	$(call build_quietly,,$(foreach name,x400d x400ctl x400drop x400ua,$(call program,$(name))))
 	@examples/demo/access build
+
+demo-aftn:
+	$(call build_quietly,,$(foreach name,x400d x400ctl x400aftn x400ua,$(call program,$(name))))
+	@examples/demo/aftn build
 
 demo-cluster:
 	$(call build_quietly,cluster,$(CLUSTER_PROGRAMS))

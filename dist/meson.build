@@ -18,6 +18,7 @@ install_data('../examples/node.yaml', '../examples/site.yaml', '../examples/clus
   install_dir: prefix / get_option('datadir') / 'doc/x400d/examples')
 install_data('../examples/demo/run', '../examples/demo/web', '../examples/demo/mail',
   '../examples/demo/postfix', '../examples/demo/cluster', '../examples/demo/access',
+  '../examples/demo/aftn',
   install_mode: 'rwxr-xr-x',
   install_dir: prefix / get_option('datadir') / 'x400d/demo')
 install_data('../examples/demo/london.yaml', '../examples/demo/paris.yaml',

@@ -65,6 +65,12 @@ show() { # MTA COMMAND...
     ctl "$mta" --brief "$@" >"$scratch/shown"
     sed 's/^/    /' "$scratch/shown"
 }
+# The same for any line of the shell.
+types() { # WHO LINE
+    printf '%s$ %s\n' "$1" "$2"
+    eval "$2" >"$scratch/shown"
+    fold -s -w "$COLUMNS" "$scratch/shown" | sed '/^$/d; s/^/    /'
+}
 # Runs a command every tenth of a second until it succeeds.
 until_true() {
     tries=$patience

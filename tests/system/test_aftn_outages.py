@@ -13,7 +13,7 @@ from harness.mta import wait_for
 
 CHARACTERS = "ABCDEFGHIJKLMOPQRSTUVWXY0123456789-?().'=/+"  # They cannot form a start or an end signal.
 ORDER_ON_THE_LINE = {'SS': 1, 'DD': 2, 'FF': 2, 'GG': 3, 'KK': 3}
-MTA_AWAY = 20550
+MTA_AWAY = 20549
 HOUR = 3600
 
 

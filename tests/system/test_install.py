@@ -42,6 +42,7 @@ BELOW_PREFIX = {
     'share/x400d/prometheus/x400d.rules.yml': DATA,
     'share/x400d/demo/run': PROGRAM,
     'share/x400d/demo/access': PROGRAM,
+    'share/x400d/demo/aftn': PROGRAM,
     'share/x400d/demo/web': PROGRAM,
     'share/x400d/demo/cluster': PROGRAM,
     'share/x400d/demo/mail': PROGRAM,

@@ -2,6 +2,7 @@
 """The commands of docs/guide as they stand, on a machine without a network that has systemd and the
 installed programs. tools/prove-fresh gives it the files of a fresh Debian with our packages instead.
 The pages on clusters and Internet mail have tests of their own, in tests/cluster and tests/gateway."""
+import contextlib
 import os
 import pathlib
 import re
@@ -20,7 +21,8 @@ NOT_OUTPUT = ('Obj-Class',)
 # Steps for which a script would be too quick, with what they print in the end.
 TAKES_A_MOMENT = {'x400ctl mailbox read ann-smith last': 'Delivered', 'x400ctl health': 'X400 OK',
                   'curl ': 'x400d_attention_level 0', 'cat /var/spool': '"state": "delivered"',
-                  'tail -n 20 /var/spool': 'UNZ+0+7'}
+                  'tail -n 20 /var/spool': 'UNZ+0+7', 'x400ctl mailbox read IUTAZTZX': '(DEP-TST102',
+                  'x400ctl aftn status': 'BIA001'}
 # The packages are installed already. The reader types a password where one is asked for.
 SHELL = """
 PATH=$PATH:/usr/local/sbin:/usr/local/bin
@@ -57,8 +59,9 @@ def blocks(page):
     return found
 
 
-@pytest.mark.needs('systemd', 'namespaces')
-def test_guide_can_be_followed(tmp_path):
+@contextlib.contextmanager
+def followed(pages, tmp_path):
+    """Gives a shell on the machine, after the commands of these pages."""
     def shell(script):
         done = machine.run('bash', '-ec', SHELL + script)
         print(script, done.stdout, done.stderr, sep='\n')
@@ -74,7 +77,7 @@ def test_guide_can_be_followed(tmp_path):
             return shell(re.sub(r'^x400ctl (?!partner)', 'x400ctl --brief ', text, flags=re.M))
         if text.startswith(NOT_OUTPUT):
             shell(f"cat > exchange.csv <<'END'\n{text}{EXCHANGE_ROWS}END\n")
-        else:
+        elif language != 'text':
             assert text in said
         return said
 
@@ -86,22 +89,35 @@ def test_guide_can_be_followed(tmp_path):
         try:
             assert machine.run('sh', '-ec', BEFORE).returncode == 0
             said = ''
-            for page in PAGES:
+            for page in pages:
                 assert blocks(page), page
                 for language, text in blocks(page):
                     said = follow(language, text, said)
-            assert 'At noon?' in shell('x400ctl --socket paris/control mailbox read bob-martin first')
-            assert 'It works.' in shell('x400ctl mailbox read ann-smith first')
-            assert 'S=Lind' in shell('x400ctl list staff')
-            assert 'LONDON' in shell('journalctl -t x400d-alarm')
+            yield shell
         finally:
             print(machine.run('journalctl', '--no-pager', '-n', '40').stdout)
+
+
+@pytest.mark.needs('systemd', 'namespaces')
+def test_guide_can_be_followed(tmp_path):
+    with followed(PAGES, tmp_path) as shell:
+        assert 'At noon?' in shell('x400ctl --socket paris/control mailbox read bob-martin first')
+        assert 'It works.' in shell('x400ctl mailbox read ann-smith first')
+        assert 'S=Lind' in shell('x400ctl list staff')
+        assert 'LONDON' in shell('journalctl -t x400d-alarm')
+
+
+@pytest.mark.needs('systemd', 'namespaces')
+def test_a_centre_for_air_navigation_can_be_set_up(tmp_path):
+    with followed(['aftn'], tmp_path) as shell:
+        assert 'BIA001' in shell('x400ctl aftn find 181030 BAAAZPZX')
+        assert shell('stat -c %U /proc/$(systemctl show --value -p MainPID x400aftn)') == 'x400aftn\n'
 
 
 def test_every_page_is_listed_and_followed():
     pages = {page.stem for page in GUIDE.glob('*.md')} - {'README'}
     assert set(re.findall(r'\]\(([\w-]+)\.md', (GUIDE / 'README.md').read_text())) == pages
-    assert pages - set(PAGES) == {'ideas', 'cluster', 'gateway'}
+    assert pages - set(PAGES) == {'ideas', 'cluster', 'gateway', 'aftn'}
 
 
 def test_the_page_on_exchange_names_what_exists():

@@ -82,6 +82,7 @@ class Centre:
 
     With recovers set, the centre repeats what is asked for and asks for what it misses. Otherwise service
     messages are left to the test."""
+    ack, last_kept = False, None
 
     def __init__(self, form=IA5, digits=4, letters=('BIA', 'IBA')):
         self.form, self.digits, (self.our_letters, self.their_letters) = form, digits, letters
@@ -136,6 +137,9 @@ class Centre:
             self.faults.append((str(fault), octets))
             return ''
         self.reach('arrived')
+        if self.ack and octets == self.last_kept:  # Our ACK was lost.
+            return identification
+        self.last_kept = octets
         if not (self.recovers and self.recover(message)):
             (self.received if message.to else self.checks).append(message)
         self.expected = self.after(message.number)

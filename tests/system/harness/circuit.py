@@ -106,10 +106,10 @@ class Circuit(contextlib.ExitStack):
         return wait_for(answer, f'{path} is answered').body
 
     def cases(self):
-        return self.ask('/v1/aftn/cases')['rows']
+        return self.ask('/v1/aftn/cases')['items']
 
     def journal(self, words):
-        return self.ask('/v1/aftn/journal', filter=words)['rows']
+        return self.ask('/v1/aftn/journal', filter=words)['items']
 
     @contextlib.contextmanager
     def new_case(self, words=''):
