@@ -92,7 +92,6 @@ def test_what_cannot_be_converted_is_reported(circuit):
             (ats(outward('A;'), NO_LOSS), (2, 23), None),
             (ats(outward('a'), NO_LOSS), (2, 24), None),
             (ats(outward('a;'), NO_LOSS), (2, 25), None),
-            (ats(outward('TEST', to=stations('BAAA', 513))), (1, 16), 'number of recipients'),
             (ats(outward('TEST', originator=x.tester.user('tess'))), (1, 11),
              'unrecognized originator O/R address')):
         sent = x.tester.transfer(octets)
@@ -100,6 +99,18 @@ def test_what_cannot_be_converted_is_reported(circuit):
         assert (report.subject, report.destination) == (sent.identifier, sent.originator)
         assert report.outcomes == dict.fromkeys(sent.responsible, codes)
         assert not cause or report.results[0].supplementary == f'unable to convert to AFTN due to {cause}'
+    x.nothing_more()
+
+
+@element('Refusals, with their codes and texts (4.5.1, 4.5.2.1)')
+@pytest.mark.unrecorded('tshark gives up after 500 common names in a packet')
+def test_512_recipients_are_the_limit(circuit):
+    x, to = circuit(), stations('BAAA', 513)
+    x.tester.file(outward('TEST', to=to[:512]))
+    assert sum((part.to for part in x.centre.take(25)), ()) == to[:512]
+    x.tester.file(outward('TEST', to=to))
+    assert [(result.outcome, result.supplementary) for result in x.tester.wait()[0].results] == [
+        ((1, 16), 'unable to convert to AFTN due to number of recipients')] * 513
     x.nothing_more()
 
 

@@ -82,8 +82,9 @@ def test_numbers_begin_again_at_midnight(circuit, stopped):
     x.mta.wait_idle()
     if stopped:
         x.gateway.stop()
-    x.calendar.advance_to(9 if stopped else 0, 1)
+    x.calendar.advance_to(0, 1)
     if stopped:
+        x.calendar.advance_to(9, 1)
         x.gateway.start()
     passes(x, 1)
     assert number_of_next(x) == 1

@@ -18,7 +18,7 @@ def test_nothing_is_lost_and_only_what_was_being_written_comes_twice(circuit, fo
         count = form.pick(2, math.ceil(1000 / len(steps)))
         doubles = circuit_kills.Round(x, count).run(step, victim.kill, victim.start)
         was_writing = who == 'gateway' and step.place == 'centre' and not step.is_inward
-        assert doubles <= (was_writing and kind != 'ack'), step
+        assert doubles <= (was_writing and kind == 'plain'), step
         twice += doubles
     x.nothing_more()
     form.figure(f'messages that the centre got twice after {len(steps)} kills', twice)

@@ -3,6 +3,8 @@
  * the file CLOCK_SHIFT_FILE, which may change while the process runs; see clock.py. */
 #include <dlfcn.h>
 #include <fcntl.h>
+#include <pthread.h>
+#include <stdbool.h>
 #include <stdlib.h>
 #include <sys/mman.h>
 #include <sys/time.h>
@@ -59,4 +61,32 @@ time_t time(time_t *out)
     if (out)
         *out = now.tv_sec;
     return now.tv_sec;
+}
+
+/* The kernel compares a deadline with the true calendar. One of the monotonic clock is known by
+ * being small, because no machine has been up for thirty years. */
+static struct timespec unshifted(const struct timespec *deadline)
+{
+    const bool is_of_calendar = deadline->tv_sec > 1000000000;
+
+    return (struct timespec){deadline->tv_sec - (is_of_calendar ? *shift_s : 0), deadline->tv_nsec};
+}
+
+int pthread_cond_timedwait(pthread_cond_t *restrict cond, pthread_mutex_t *restrict mutex,
+                           const struct timespec *restrict abstime)
+{
+    const struct timespec deadline = unshifted(abstime);
+    __typeof__(pthread_cond_timedwait) *true_wait;
+
+    *(void **)&true_wait = dlsym(RTLD_NEXT, __func__);
+    return true_wait(cond, mutex, &deadline);
+}
+
+int pthread_timedjoin_np(pthread_t th, void **thread_return, const struct timespec *abstime)
+{
+    const struct timespec deadline = unshifted(abstime);
+    __typeof__(pthread_timedjoin_np) *true_join;
+
+    *(void **)&true_join = dlsym(RTLD_NEXT, __func__);
+    return true_join(th, thread_return, &deadline);
 }

@@ -82,6 +82,10 @@ class Land(Place):
 
 
 class AtsTester(Tester):
+    def __init__(self, place, neighbour):
+        super().__init__(place, neighbour)
+        self.seen = set()
+
     def ats(self, message, *more, body=None, heading=(), types=IA5_TEXT, **options):
         """The APDU. A distress message asks for a receipt."""
         sender, to = address(message.originator), list(map(address, message.to))
@@ -106,7 +110,15 @@ class AtsTester(Tester):
     def wait(self, count=1):
         """The next APDUs."""
         wait_for(lambda: len(self.received) >= count, f'{count} APDUs at {self.place.name}')
+        self.seen.update(self.received[:count])
         return [Received(self.received.pop(0)) for _ in range(count)]
+
+    def take_new(self):
+        """An MTA that was killed may repeat its last transfers in the same octets, which P1 leaves to the
+        receiver to drop."""
+        new = {got.octets: got for got in self.take() if got.octets not in self.seen}
+        self.seen.update(new)
+        return list(new.values())
 
     def messages(self, count=1):
         return list(map(read, self.wait(count)))

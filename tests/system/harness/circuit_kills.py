@@ -37,7 +37,7 @@ class Round:
         self.inward = [aftn.Message(f'IN {next(serials)}') for _ in range(count)]
         self.outward = [amhs.outward(('OUT {}' if n else LONG).format(next(serials))) for n in range(count)]
         self.apdus = [x.tester.ats(message, report=not n) for n, message in enumerate(self.outward)]
-        self.at_tester = {}
+        self.at_tester = []
 
     def send(self, is_inward):
         if is_inward:
@@ -70,8 +70,8 @@ class Round:
         return [message for message in self.x.centre.received if not message.text.startswith('SVC')]
 
     def collect(self):
-        """An MTA that is killed may repeat a transfer, which its neighbour knows by the identifier."""
-        self.at_tester |= {got.identifier: got for got in self.x.tester.take()}
+        """Gives how much has arrived at both ends."""
+        self.at_tester += self.x.tester.take_new()
         return len(self.at_tester) + len({message.text for message in self.at_centre()})
 
     def settle(self):
@@ -86,8 +86,8 @@ class Round:
         self.collect()
 
     def judge(self, step):
-        reports = [got for got in self.at_tester.values() if got.kind == REPORT]
-        inward = [amhs.read(got) for got in self.at_tester.values() if got.kind != REPORT]
+        reports = [got for got in self.at_tester if got.kind == REPORT]
+        inward = [amhs.read(got) for got in self.at_tester if got.kind != REPORT]
         assert sorted(inward, key=lambda message: message.text) == self.inward, step
         assert [list(report.outcomes.values()) for report in reports] == [[DELIVERED]], step
         got = self.at_centre()
