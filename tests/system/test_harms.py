@@ -12,7 +12,7 @@ import subprocess
 import pytest
 from harness.api import Api
 from harness.console import trust
-from harness.mta import HANGS, X400CTL, CtlError, Mta
+from harness.mta import HANGS, X400CTL, CtlError, Mta, wait_for
 from harness.site import Place, connector, site
 
 HERE, PARIS, HUB = Place('london'), Place('paris', country='FR'), Place('hub')
@@ -348,3 +348,8 @@ def test_looking_at_a_message_marks_nothing_and_sends_nothing(mta, tmp_path):
 def test_an_unknown_name_in_our_own_domain_blames_nobody(unchanged):
     why = Api(unchanged).get('/v1/route', address=f'S=anne; {OURS}')['no-route']
     assert why.endswith('nobody here has this address')
+
+
+def test_rejected_changes_are_counted_apart(mta):
+    assert mta.run('set', 'ann', 'deputy=nobody')[0] == 5
+    wait_for(lambda: mta.ctl('status')['unacknowledged'].get('rejected-changes') == 1, 'it is counted')

@@ -247,7 +247,7 @@ static void print_space(const struct directory *directory, const struct conf_obj
         add(&space, OR_C, slice_str(gdi.country));
         add(&space, OR_ADMD, slice_str(gdi.admd && *gdi.admd ? gdi.admd : " "));
         add(&space, OR_PRMD, slice_str(gdi.prmd ? gdi.prmd : ""));
-        if (!is_same(name, space.items[space.count - 1].text))
+        if (space.count && !is_same(name, space.items[space.count - 1].text))
             add(&space, OR_O, name);
     }
     or_attributes_print(&space, OR_TEXT_A, out);

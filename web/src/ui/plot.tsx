@@ -117,7 +117,7 @@ export function Plot({ title, fromMs, stepMs, lines, marks = [] }: PlotProps) {
     <figure class="plot">
       <figcaption>
         <strong>{title}</strong>
-        <span>at {when}:</span>
+        <span>{index === points - 1 ? 'latest' : 'then'}:</span>
         {lines.map(({ label, values }, i) => (
           <span key={label} class={`plot-key-${i}`}>
             {label} <b>{valueText(values[index])}</b>
