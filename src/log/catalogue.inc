@@ -534,6 +534,11 @@ EVENT(AFTN_DEFERRED, 20550, WARNING, X400,
 EVENT(AFTN_CALL_REFUSED, 20551, WARNING, SECURITY,
       "the AFTN channel {circuit} refuses the call from {peer}",
       "If that is the centre, add its address to peer in the node file.")
+EVENT(AFTN_CASE_OPENED, 20580, INFO, X400,
+      "case {case} ({kind}): {detail}", "")
+EVENT(AFTN_POSITION_FAILED, 20581, WARNING, X400,
+      "the control position cannot {what}: {detail}",
+      "The cases stay in the journal. Check aftn-user in x400d's node file, control-position of the gateway, and its disk.")
 EVENT(DATABASE_UNREACHABLE, 20600, ERROR, RESOURCE,
       "cannot connect to {store}: {detail}",
       "Check the database, the network and the password; x400d goes on trying.")
@@ -680,4 +685,13 @@ EVENT(DROP_TROUBLE_OVER, 20806, INFO, RESOURCE, "this is over: {detail}", "")
 EVENT(DROP_WRITERS_UNSEEN, 20807, WARNING, RESOURCE,
       "the system does not tell whether {partner}/out/{file} is open for writing, so such files wait until they have not changed for {seconds} s",
       "Use a local file system and the capability CAP_LEASE; or move only whole files into out, and lower settle-unseen.")
+EVENT(AFTN_ORDER_DONE, 20920, INFO, ADMIN,
+      "{user} at {gateway} has {done}", "")
+EVENT(AFTN_ORDER_REPEATED, 20921, INFO, ADMIN,
+      "{user} at {gateway} has repeated an order; it was not carried out again: {done}", "")
+EVENT(AFTN_ORDER_IN_DOUBT, 20922, WARNING, ADMIN,
+      "the order '{action}' of {user} at {gateway} may have been carried out or not: {detail}",
+      "Repeat the order unchanged, which sends nothing twice, or look into the journal with x400ctl aftn find.")
+EVENT(AFTN_JOURNAL_EXPORTED, 20923, INFO, SECURITY,
+      "{user} has exported {count} entries of the journal of {gateway}", "")
 /* clang-format on */

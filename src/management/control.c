@@ -119,6 +119,7 @@ void control_set_admin(struct control *c, struct admin *admin)
         return;
     notify_stop(c);
     control_end_submissions(c);
+    gateways_end_requests(c);
     control_end_jobs(c);
     control_end_change(c);
     control_flush_events(c);

@@ -15,6 +15,7 @@
 #include "base/json.h"
 #include "management/common/cluster_view.h"
 #include "management/common/task.h"
+#include "management/gateways/gateways.h"
 #include "management/queue/queue.h"
 #include "mta/core/node.h"
 #include "mta/spool/row_fetch.h"
@@ -233,6 +234,8 @@ static const char *choose_nodes(struct client_request *q)
                         x4_json_text_or(body, "connector", ""));
     case TO_SERIES_HOME: return ask_home(q, x4_json_text_or(params, "connector", ""), "(upkeep)");
     case TO_NAMED_NODE: return ask_named(q, x4_json_text_or(params, "node", ""));
+    case TO_GATEWAY_NODE:
+        return ask_named(q, gateways_aftn_node(q->fw->control, x4_json_text(params, "gateway")));
     default: return ask_all(q);
     }
 }

@@ -15,6 +15,7 @@ enum audience {
     TO_CONNECTOR_HOME,  /* the home of the connector {dn}; this node if it has none */
     TO_SERIES_HOME,     /* the node that records the series of a connector, or of the whole MTA */
     TO_NAMED_NODE,      /* the one in the parameter "node" */
+    TO_GATEWAY_NODE,    /* the one to which the AFTN gateway in the parameter "gateway" speaks */
     TO_ALL_QUEUES,      /* all nodes; together their answers must cover each queue exactly once */
     TO_ALL_NODES,       /* those that have nothing to do with the request answer 404 or 409 */
     TO_AVAILABLE_NODES, /* all that answer soon: for a view that is better incomplete than late */

@@ -45,12 +45,15 @@ static struct peer peer_of(const struct admin *admin, struct MHD_Connection *con
     peer.console = params->has_console && ids.uid == params->console;
     member = params->group != (gid_t)-1 &&
              (ids.gid == params->group || has_group(info->connect_fd, params->group));
-    /* Console, gateway and x400drop are in the group only to open the socket. */
+    /* Console, gateways and x400drop are in the group only to open the socket. */
     if (ids.uid == 0 || ids.uid == params->owner ||
-        (member && !peer.console && ids.uid != params->gateway && ids.uid != params->drop))
-        peer.rights = API_EVERYTHING | API_OBSERVE;
+        (member && !peer.console && ids.uid != params->gateway && ids.uid != params->drop &&
+         ids.uid != params->aftn))
+        peer.rights = API_EVERYTHING | API_OBSERVE | API_AFTN;
     else if (peer.console)
         peer.rights = 0;
+    else if (ids.uid == params->aftn)
+        peer.rights = API_VIEW | API_OBSERVE | API_AFTN;
     else if (ids.uid == params->gateway)
         peer.rights = API_VIEW | API_OBSERVE;
     else if (ids.uid == params->drop)

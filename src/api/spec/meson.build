@@ -5,6 +5,7 @@ dep_lib_api = declare_dependency(link_with: lib_api, include_directories: src_in
   dependencies: [dep_lib_base, dep_jansson])
 
 api_types = files('types/accounts.d.ts', 'types/common.d.ts', 'types/connectors.d.ts', 'types/gateways.d.ts',
+  'types/position.d.ts',
   'types/directory.d.ts', 'types/events.d.ts', 'types/mail.d.ts', 'types/people.d.ts',
   'types/queue.d.ts',
   'types/status.d.ts', 'types/aftn_addresses.d.ts')

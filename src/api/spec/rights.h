@@ -13,6 +13,7 @@ enum api_right {
     API_CONSOLE = 16,  /* x400-admin itself: read the accounts, write the audit */
     API_OBSERVE = 32,  /* x400-admin and gateways: hand in what they observe */
     API_DROP = 64,     /* x400drop: no route names it, see api/server/drop_user.c */
+    API_AFTN = 128,    /* x400aftn: no route names it, see management/gateways/relay.c */
     API_MAILBOX = API_CONTENTS | API_OPERATE,
     API_EVERYTHING = API_VIEW | API_CONTENTS | API_OPERATE | API_CONFIGURE,
 };

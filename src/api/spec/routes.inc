@@ -37,6 +37,7 @@
 #include "api/spec/routes/mail.inc"
 #include "api/spec/routes/people.inc"
 #include "api/spec/routes/events.inc"
+#include "api/spec/routes/position.inc"
 
 #undef ROUTE
 #undef CALL

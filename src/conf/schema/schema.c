@@ -468,6 +468,9 @@ static const struct conf_attribute node_attributes[] = {
       "User of x400gw, who may only view and tell its state, even as a member of socket-group; "
       "absent = x400gw, if "
       "that user exists"),
+    A("aftn-user", TEXT, 1, 64, NULL, "", RESTART, 0,
+      "User of x400aftn, who may only view, tell its state and take orders, even as a member of "
+      "socket-group; absent = x400aftn, if that user exists"),
     A("drop-user", TEXT, 1, 64, NULL, "", RESTART, 0,
       "User of x400drop, who may only use the mailboxes that have drop-folders, even as a member "
       "of socket-group; absent = x400drop, if that user exists"),

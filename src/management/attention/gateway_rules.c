@@ -1,7 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* The rules that put gateways on the list of what needs an operator: one does not run, it runs but
  * passes no mail, or its certificate ends. The first two hold even if nothing is queued, because
- * mail from the other side then waits where the MTA cannot see it. */
+ * mail from the other side then waits where the MTA cannot see it. An AFTN gateway also has cases
+ * and channel checks. */
 #include "base/units.h"
 #include "management/attention/certificates.h"
 #include "management/attention/rules.h"
@@ -49,7 +50,7 @@ static void describe(const struct subject *s, struct finding *f, const char *hea
     f->summary = waiting ? TEXT("%s. %s%s", x4_json_text_or(s->gateway, "summary", ""), waiting,
                                 x4_json_text_or(s->gateway, "advice", ""))
                          : NULL;
-    offer(f, "gateway", NULL);
+    offer(f, x4_json_text(s->gateway, "aftn-address") ? "aftn-channel" : "gateway", NULL);
     if (x4_json_text(s->gateway, "command"))
         offer(f, "command", TEXT("%s", x4_json_text_or(s->gateway, "command", "")));
 }
@@ -94,5 +95,61 @@ bool gateway_certificate_ends(const struct subject *s, struct finding *f)
                    "restart",
                    x4_json_text_or(certificate, "file", ""), when);
     offer(f, "gateway", NULL);
+    return true;
+}
+
+/* ---- the control position of an AFTN gateway ------------------------------------------------- */
+
+/* The matter is named after the newest alarm, so a further one rings even if somebody has taken the
+ * one before. */
+bool aftn_has_alarm(const struct subject *s, struct finding *f)
+{
+    const json_t *channel = json_object_get(s->gateway, "channel");
+    const json_t *alarm = json_object_get(channel, "alarm");
+    const char *origin = x4_json_text(alarm, "origin");
+
+    if (!alarm)
+        return false;
+    f->object = TEXT("%s", x4_json_text_or(s->gateway, "gateway", ""));
+    f->part = TEXT("%s", x4_json_text_or(alarm, "case", ""));
+    f->since_ms = x4_json_int(alarm, "time-ms");
+    f->count = (size_t)x4_json_int(channel, "alarms");
+    f->urgent = true;
+    f->headline = TEXT("%s%s%s", x4_json_text_or(alarm, "title", ""), origin ? ": " : "",
+                       origin ? origin : "");
+    f->text = TEXT("%zu alarm%s at the control position, until somebody confirms %s", f->count,
+                   f->count == 1 ? " stands" : "s stand", f->count == 1 ? "it" : "them");
+    offer(f, "aftn-cases", f->part);
+    return true;
+}
+
+bool aftn_has_cases(const struct subject *s, struct finding *f)
+{
+    const json_t *channel = json_object_get(s->gateway, "channel");
+    const json_int_t count = x4_json_int(channel, "cases") - x4_json_int(channel, "alarms");
+
+    if (count <= 0)
+        return false;
+    f->object = TEXT("%s", x4_json_text_or(s->gateway, "gateway", ""));
+    f->count = (size_t)count;
+    f->headline = TEXT("The gateway %s has %zu open case%s",
+                       x4_json_text_or(s->gateway, "name", ""), f->count, plural(f->count));
+    f->text = TEXT("%zu case%s for a person at the control position", f->count,
+                   count == 1 ? " waits" : "s wait");
+    offer(f, "aftn-cases", NULL);
+    return true;
+}
+
+bool aftn_misses_check(const struct subject *s, struct finding *f)
+{
+    const json_t *channel = json_object_get(s->gateway, "channel");
+
+    if (!x4_json_text_is(s->gateway, "state", "running") || !x4_json_flag(channel, "check-missing"))
+        return false;
+    f->object = TEXT("%s", x4_json_text_or(s->gateway, "gateway", ""));
+    f->headline = TEXT("The channel of %s is silent", x4_json_text_or(s->gateway, "name", ""));
+    f->text = TEXT("Neither a message nor a channel check has come from %s. Ask that centre",
+                   x4_json_text_or(channel, "centre", ""));
+    offer(f, "aftn-channel", NULL);
     return true;
 }

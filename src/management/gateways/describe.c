@@ -42,6 +42,10 @@ static void add_words(json_t *row, const char *program, const char *remedy)
         summary = json_sprintf("The gateway %s runs, but %s", name, why);
         if (remedy) {
             advice = remedy;
+        } else if (x4_json_text_is(json_object_get(row, "channel"), "state", "closed")) {
+            advice = "Open the channel when it may carry traffic again";
+        } else if (json_object_get(row, "channel")) {
+            advice = "Check the line, and ask the centre at its other end";
         } else if (is_denied) {
             advice = "Add the gateway's user to the group that may open that socket (with "
                      "Postfix: usermod -aG postdrop x400gw), and restart the gateway";
@@ -73,30 +77,33 @@ static void add_words(json_t *row, const char *program, const char *remedy)
 }
 
 /* The program's name goes into a command that operators paste, so it must be a plain word. */
-static const char *program_of(const json_t *told)
+static const char *program_of(const json_t *told, const char *otherwise)
 {
     const char *name = x4_json_text_or(told, "program", "");
 
-    return *name && !name[strspn(name, "abcdefghijklmnopqrstuvwxyz0123456789-")] ? name : "x400gw";
+    return *name && !name[strspn(name, "abcdefghijklmnopqrstuvwxyz0123456789-")] ? name : otherwise;
 }
 
 static json_t *row_of(struct control *c, const struct known_gateway *k)
 {
     static const char *const of_sighting[] = {"state",  "why",  "since-ms",
                                               "source", "node", "other-answers"};
-    static const char *const of_told[] = {"program",     "version",    "started-ms",
-                                          "certificate", "other-side", "counts"};
+    static const char *const of_told[] = {"program",    "version", "started-ms", "certificate",
+                                          "other-side", "counts",  "channel"};
     const struct directory *directory = mta_directory(c->p.mta);
     const struct conf_object *object = directory_find(directory, k->dn);
     const char *dn = gateway_connector(c, k), *mismatch = NULL, *remedy = NULL;
     const struct conf_object *connector = dn ? directory_find(directory, dn) : NULL;
     const struct mta_queue *queue = connector ? mta_find_queue(c->p.mta, connector->dn) : NULL;
     const json_t *told = json_object_get(k->best, "told");
-    json_t *row = json_pack(
-        "{s:s, s:s, s:s*, s:s*, s:I, s:s}", "gateway", k->dn, "name", conf_dn_leaf(k->dn), "domain",
-        object ? conf_str(object, "domain") : NULL, "connector", connector ? connector->dn : NULL,
-        "queued", (json_int_t)(queue ? mta_queue_length(queue) : 0), "state", "unknown");
+    json_t *row =
+        json_pack("{s:s, s:s, s:s*, s:s*, s:I, s:s}", "gateway", k->dn, "name", conf_dn_leaf(k->dn),
+                  "domain", object && !k->is_aftn ? conf_str(object, "domain") : NULL, "connector",
+                  connector ? connector->dn : NULL, "queued",
+                  (json_int_t)(queue ? mta_queue_length(queue) : 0), "state", "unknown");
 
+    if (object && k->is_aftn)
+        json_object_set_new(row, "aftn-address", json_string(conf_str(object, "aftn-address")));
     for (size_t i = 0; i < sizeof(of_sighting) / sizeof(*of_sighting); i++)
         json_object_set(row, of_sighting[i], json_object_get(k->best, of_sighting[i]));
     for (size_t i = 0; i < sizeof(of_told) / sizeof(*of_told); i++)
@@ -113,7 +120,7 @@ static json_t *row_of(struct control *c, const struct known_gateway *k)
         json_object_del(row, "since-ms");
     }
     if (row)
-        add_words(row, program_of(told), remedy);
+        add_words(row, program_of(told, k->is_aftn ? "x400aftn" : "x400gw"), remedy);
     return row;
 }
 
@@ -133,6 +140,18 @@ void control_gateways(void *ctx, const struct admin_query *query, struct admin_r
 {
     (void)query;
     admin_reply_json(reply, gateways_list(ctx));
+}
+
+void control_aftn_channels(void *ctx, const struct admin_query *query, struct admin_reply *reply)
+{
+    json_t *list = gateways_list(ctx);
+
+    (void)query;
+    for (size_t i = json_array_size(list); i-- > 0;) {
+        if (!x4_json_text(json_array_get(list, i), "aftn-address"))
+            json_array_remove(list, i);
+    }
+    admin_reply_json(reply, list);
 }
 
 /* ---- the gateway's words for what P1 cannot say ---------------------------------------------- */
@@ -246,6 +265,10 @@ void gateways_metrics(struct control *c, struct admin_metrics *out)
          "Attempts after which a message from X.400 had to wait at a gateway", 1},
         {ADMIN_GAUGE, "x400d_gateway_certificate_end_timestamp_seconds", "certificate", "ends-ms",
          "When the certificate of a gateway ends", SECOND_MS},
+        {ADMIN_GAUGE, "x400d_aftn_cases", "channel", "cases",
+         "Open cases at the control position of an AFTN gateway", 1},
+        {ADMIN_GAUGE, "x400d_aftn_alarms", "channel", "alarms",
+         "Those of the open cases that are alarms", 1},
     };
     json_t *list = gateways_list(c);
     const json_t *row;

@@ -5,7 +5,8 @@
  * A gateway tells this with POST /v1/observations (gateway/observer.c). watch.c keeps its state,
  * and calls a gateway that says nothing, because it may be of release 0.2.0 or on another machine.
  * records.c turns its observations into events and tracking records, and describe.c puts the state
- * into words. Read watch.c first.
+ * into words. relay.c passes the requests of the control position to an AFTN gateway. Read watch.c
+ * first.
  *
  * All is on the event loop, and only trouble is stored (remembered.c). In a cluster each node
  * publishes what it has learned itself, so every node can answer for all gateways. Nothing here
@@ -34,6 +35,12 @@ json_t *gateways_explain_item(struct control *c, const char *connector, const ch
                               struct slice reason);
 /* Whether a text of the MTA stands for RTSE's exception, by which a gateway puts a message off. */
 bool gateways_is_exception(struct slice text);
+
+/* Returns the name of the node that has last heard an AFTN gateway, or "". name is its name or DN,
+ * or NULL for the only one. */
+const char *gateways_aftn_node(struct control *c, const char *name);
+/* Answers all that waits for an AFTN gateway, because the API closes. */
+void gateways_end_requests(struct control *c);
 
 /* What this node adds to its row in a cluster, as the member "gateways"; NULL if it is nothing. */
 json_t *gateways_published(const struct control *c);

@@ -42,6 +42,8 @@ struct known_gateway {
     int64_t started_ms, serial; /* of the last observations that were recorded */
     json_t *last_deferral;      /* the words, or NULL */
     struct allowance allowance;
+    bool is_aftn;
+    json_t *channel; /* the AftnChannel of its last poll at this node; it goes into "told" */
 };
 
 struct gateways {
@@ -53,6 +55,7 @@ struct gateways {
     json_t *latest;     /* the few of those that this node has heard last */
     json_t *tracked;    /* {hash of that key and the recipients: words}, as last tracked */
     json_t *remembered; /* {DN: sighting}, as the store has them */
+    struct list waiters; /* of relay.c, the oldest first */
 };
 
 /* ---- watch.c --------------------------------------------------------------------------------- */

@@ -70,6 +70,7 @@ static void free_known(struct known_gateway *k)
     json_decref(k->last_deferral);
     json_decref(k->own_unreached);
     json_decref(k->unreached);
+    json_decref(k->channel);
     free(k);
 }
 
@@ -108,6 +109,23 @@ static void find_connector(struct mta *mta, const struct conf_object *gateway,
     arena_free(&arena);
 }
 
+/* Several AFTN gateways may serve the same addresses, so routing cannot tell their connectors
+ * apart. Until one has spoken, its connector is taken to have the name that its setup gives. */
+static void find_aftn_connector(const struct directory *directory, const struct conf_object *site,
+                                struct known_gateway *k)
+{
+    const struct conf_object *o = NULL;
+
+    *k->routed = '\0';
+    while ((o = directory_next(directory, CONF_CONNECTOR, o))) {
+        const struct slice name = slice_str(conf_dn_leaf(o->dn));
+
+        if (conf_dn_is_below(o->dn, site->dn) && slice_has_prefix(name, "to ") &&
+            slice_eq_nocase(slice_from(name, strlen("to ")), slice_str(conf_dn_leaf(k->dn))))
+            snprintf(k->routed, sizeof(k->routed), "%s", o->dn);
+    }
+}
+
 struct gateways *gateways_in_force(struct control *c)
 {
     const struct directory *directory = mta_directory(c->p.mta);
@@ -134,6 +152,16 @@ struct gateways *gateways_in_force(struct control *c)
 
         if (k) {
             find_connector(c->p.mta, o, k);
+            k->doubt_at = 0;
+        }
+    }
+    while (site && (o = directory_next(directory, CONF_AFTN_GATEWAY, o))) {
+        struct known_gateway *k =
+            conf_dn_is_below(o->dn, site->dn) ? find_or_add(all, o->dn) : NULL;
+
+        if (k) {
+            find_aftn_connector(directory, site, k);
+            k->is_aftn = true;
             k->doubt_at = 0;
         }
     }
@@ -391,8 +419,11 @@ static void test_if_due(struct gateways *all, struct known_gateway *k)
     k->test_at = control_now(c) + TEST_AGAIN_MS;
     if (!gateway_connector(c, k))
         sight(all, k,
-              json_pack("{s:s, s:s}", "state", "stopped", "why",
-                        "it has not been heard from, and no connector leads to its O/R address"));
+              json_pack(
+                  "{s:s, s:s}", "state", "stopped", "why",
+                  k->is_aftn
+                      ? "it has not been heard from"
+                      : "it has not been heard from, and no connector leads to its O/R address"));
     call(all, k);
 }
 
@@ -482,7 +513,7 @@ static struct known_gateway *who_tells(struct gateways *all, const json_t *given
     const char *dn = x4_json_text(given, "object");
     const struct conf_object *object = dn ? directory_find(directory, dn) : NULL;
 
-    if (object && object->class_->id == CONF_GATEWAY)
+    if (object && (object->class_->id == CONF_GATEWAY || object->class_->id == CONF_AFTN_GATEWAY))
         return find_or_add(all, object->dn);
     for (size_t i = 0; i < all->count; i++) {
         const struct conf_object *connector = directory_find(directory, all->known[i]->routed);
@@ -514,6 +545,7 @@ static void hear(struct gateways *all, struct known_gateway *k, json_t *told, co
     const int64_t started_ms = x4_json_int(told, "started-ms"),
                   serial = x4_json_int(body, "serial");
 
+    json_object_set(told, "channel", k->channel);
     sight(all, k, sighting_of_told(told));
     k->heard_at = control_now(all->task.c);
     k->test_at = k->heard_at + SILENCE_MS;
@@ -560,6 +592,7 @@ struct gateways *gateways_new(struct control *c)
     if (!all)
         return NULL;
     all->revision = -1;
+    list_init(&all->waiters);
     all->deferrals = task_keep(all, json_object());
     all->latest = task_keep(all, json_object());
     all->tracked = task_keep(all, json_object());

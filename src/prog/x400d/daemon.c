@@ -49,17 +49,19 @@ static bool find_accounts(struct daemon *d)
     const char *group = conf_str(&d->node, "socket-group");
     const char *console = conf_str(&d->node, "admin-user");
     const char *gateway = conf_str(&d->node, "gateway-user");
+    const char *aftn = conf_str(&d->node, "aftn-user");
     const char *drop = conf_str(&d->node, "drop-user");
 
     d->gateway = privileges_user(gateway ? gateway : "x400gw");
+    d->aftn = privileges_user(aftn ? aftn : "x400aftn");
     d->drop = privileges_user(drop ? drop : "x400drop");
     d->console = privileges_user(console ? console : "x400-admin");
     d->group = privileges_group(group);
     if (group && d->group == (gid_t)-1)
         fprintf(stderr, "%s: socket-group: this machine has no group %s\n", d->config, group);
     return user_exists(d, "user") && user_exists(d, "admin-user") &&
-           user_exists(d, "gateway-user") && user_exists(d, "drop-user") &&
-           (!group || d->group != (gid_t)-1);
+           user_exists(d, "gateway-user") && user_exists(d, "aftn-user") &&
+           user_exists(d, "drop-user") && (!group || d->group != (gid_t)-1);
 }
 
 int x400d_load(struct daemon *d, const char *path)
@@ -136,6 +138,7 @@ static int open_admin(struct daemon *d)
         .has_console = d->console != (uid_t)-1,
         .console = d->console,
         .gateway = d->gateway,
+        .aftn = d->aftn,
         .drop = d->drop,
         .version = X400D_VERSION,
         .backend = &control_backend,

@@ -21,6 +21,7 @@ struct daemon {
     gid_t group;        /* of the control socket; (gid_t)-1: none */
     uid_t console;      /* the user of x400-admin; (uid_t)-1: none */
     uid_t gateway;      /* that of x400gw, likewise */
+    uid_t aftn;         /* that of x400aftn, likewise */
     uid_t drop;         /* that of x400drop, likewise */
     struct log *log;
     struct io *io;

@@ -60,6 +60,8 @@ declare namespace Api {
     gateway: Dn;
     name: string;
     domain?: string;
+    /** Instead of the domain, if it is a gateway to the AFTN. */
+    'aftn-address'?: string;
     /** Absent: no connector leads to it. */
     connector?: Dn;
     /** Messages that wait for it. */
@@ -86,6 +88,7 @@ declare namespace Api {
     certificate?: GatewayCertificate;
     'other-side'?: { 'since-ms': Instant; problem?: string };
     counts?: GatewayCounts;
+    channel?: AftnChannel;
   }
 
   interface Routes {

@@ -259,10 +259,12 @@ declare namespace Api {
       | 'acknowledge'
       | 'mailbox'
       | 'gateway'
+      | 'aftn-channel'
+      | 'aftn-cases'
       | 'cluster'
       | 'certificates'
       | 'command';
-    /** A filter, an attribute of the object, a host, a file, the seq of an event, or a shell command. */
+    /** A filter, an attribute of the object, a host, a file, the seq of an event, a case, or a shell command. */
     with?: string;
   }
 

@@ -111,6 +111,8 @@ static const struct offer_command {
     {"track", "see the messages", {"track", "--filter"}, WITH},
     {"mailbox", "see its entries", {"mailbox", "list"}, OBJECT},
     {"certificates", "see the certificates", {"certificates"}, NOTHING},
+    {"aftn-cases", "see the cases", {"aftn", "cases", "--gateway"}, OBJECT},
+    {"aftn-channel", "see the channel", {"aftn", "status"}, NOTHING},
     {"cluster", "see the nodes", {"node", "list"}, NOTHING},
 };
 

@@ -1,0 +1,165 @@
+// SPDX-License-Identifier: Apache-2.0
+// The types of the API for the control position of an AFTN gateway. Whatever has come from the line
+// is in printable ASCII here. common.d.ts says how these files are used.
+declare namespace Api {
+  /** One direction of a channel. Identifications are absent on a channel without numbers. */
+  interface AftnCircuit {
+    last?: string;
+    next?: string;
+    /** The last channel check. */
+    'check-ms'?: Instant;
+  }
+
+  interface AftnChannel {
+    /** closed: by an operator. */
+    state: 'up' | 'down' | 'closed';
+    problem?: string;
+    /** The eight letters of the gateway, and the service address of the other end. */
+    address: string;
+    centre: string;
+    in: AftnCircuit;
+    out: AftnCircuit;
+    'check-missing': boolean;
+    /** The oldest entry of the journal that the other world has not taken yet. */
+    'oldest-open'?: { entry: Id; 'time-ms': Instant };
+    /** The name of the edition of the tables that it uses. */
+    tables?: string;
+    /** The open cases, those of them that are alarms, and the newest alarm. */
+    cases: Integer;
+    alarms: Integer;
+    alarm?: { case: Id; title: string; origin?: string; 'time-ms': Instant };
+  }
+
+  /** An entry of the journal, with its identifiers in both worlds. */
+  interface AftnEntry {
+    entry: Id;
+    'time-ms': Instant;
+    direction: 'from-aftn' | 'to-aftn';
+    /** The other world has not taken it yet. */
+    open: boolean;
+    /** The transmission identification. */
+    number?: string;
+    priority?: string;
+    /** Filing time and originator. */
+    origin?: string;
+    /** With blanks between them. */
+    addressees?: string;
+    'mts-id'?: string;
+    /** Of the message that this one answers. */
+    'subject-origin'?: string;
+    'subject-mts-id'?: string;
+    /** What the gateway has done with it. */
+    action?: string;
+    /** These two are only in the answer about one entry or case, for those who may read contents. */
+    'ipm-id'?: string;
+    /** CR LF is a line feed here; other control characters are written as <SOH> or <1B>. */
+    octets?: string;
+  }
+
+  /** A message that an operator writes or corrects. */
+  interface AftnDraft {
+    /** Into which world it goes; default aftn. */
+    into?: 'aftn' | 'amhs';
+    /** Default: GG, to the centre, from the gateway, filed now. */
+    priority?: string;
+    addressees?: string;
+    originator?: string;
+    'filing-time'?: string;
+    'optional-data'?: string;
+    text?: string;
+  }
+
+  interface AftnAction {
+    action: string;
+    label: string;
+    /** What it sends, unless the order changes that. */
+    draft?: AftnDraft;
+  }
+
+  interface AftnCase {
+    case: Id;
+    'time-ms': Instant;
+    /** See docs/control-position.md. */
+    kind: string;
+    title: string;
+    text: string;
+    /** The eight letters that it is about. */
+    address?: string;
+    alarm: boolean;
+    message?: AftnEntry;
+    closed?: { 'time-ms': Instant; by: string; how: string };
+  }
+
+  interface AftnWholeCase extends AftnCase {
+    /** The message that its own message answers, if that has passed here. */
+    subject?: AftnEntry;
+    actions: AftnAction[];
+  }
+
+  interface AftnWholeEntry extends AftnEntry {
+    /** Its parts, repetitions and answers, and what it answers itself, oldest first. */
+    related: AftnEntry[];
+    cases: AftnCase[];
+    actions: AftnAction[];
+  }
+
+  interface AftnOrder {
+    /** One that the case or entry offers; without these write, numbers, open or close-channel. */
+    action: string;
+    case?: Id;
+    entry?: Id;
+    draft?: AftnDraft;
+    /** For numbers: the one that is expected next, and the one that is sent next. */
+    'next-in'?: Integer;
+    'next-out'?: Integer;
+    comment?: string;
+    /**
+     * An order that sends is a repetition if its user has given the same one within an hour, or
+     * with a key within a day. Another key makes it another order.
+     */
+    key?: string;
+  }
+
+  interface AftnDone {
+    /** As a clause: "sent GG 181030 IUTAYFYG to BAAAYFYX". */
+    done: string;
+    /** It was done at this time, and not again now. */
+    'already-ms'?: Instant;
+  }
+
+  /** A request of one of the routes below, as the gateway gets it. */
+  interface AftnRequest {
+    serial: Id;
+    what: 'cases' | 'case' | 'journal' | 'entry' | 'export' | 'order';
+    id: Integer;
+    params: Record<string, unknown>;
+    body?: AftnOrder;
+    user: string;
+    contents: boolean;
+  }
+
+  interface AftnAnswer {
+    serial: Id;
+    body?: Record<string, unknown>;
+    /** Without a body. */
+    refusal?: 'invalid' | 'not-found' | 'state' | 'denied' | 'busy' | 'in-doubt';
+    message?: string;
+  }
+
+  interface Routes {
+    'GET /v1/aftn/channels': { answer: Gateway[] };
+    'GET /v1/aftn/cases': { answer: { items: AftnCase[]; next: Id | null } };
+    'GET /v1/aftn/cases/{id}': { answer: AftnWholeCase };
+    /** tracking: the same search as a filter of the MTA's tracking, if it can be one. */
+    'GET /v1/aftn/journal': { answer: { items: AftnEntry[]; next: Id | null; tracking?: string } };
+    'GET /v1/aftn/journal/fields': { answer: FilterField[] };
+    'GET /v1/aftn/journal/{id}': { answer: AftnWholeEntry };
+    /** An item for each entry, with its day in UTC. */
+    'GET /v1/aftn/export': { answer: { items: { day: string; text: string }[]; next: Id | null } };
+    'POST /v1/aftn/orders': { body: AftnOrder; answer: AftnDone };
+    'POST /v1/aftn/poll': {
+      body: { channel: AftnChannel; answer?: AftnAnswer };
+      answer: { request?: AftnRequest };
+    };
+  }
+}

@@ -1,0 +1,309 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* Passes the requests of the control position to an AFTN gateway, and its answers back. Journal and
+ * cases are on the gateway's disk, while rights, names and events are x400d's.
+ *
+ * The gateway has no socket for this. It polls: each POST /v1/aftn/poll brings its state and its
+ * last answer, and is kept waiting until there is a request for it, or for a second. A request is
+ * handed over at most once. */
+#include "management/gateways/known.h"
+
+#include "api/spec/journal_fields.h"
+#include "api/spec/rights.h"
+#include "base/units.h"
+#include "base/words.h"
+#include "management/common/handlers.h"
+#include "management/search/search.h"
+
+enum {
+    POLL_MS = SECOND_MS,
+    PICK_UP_MS = 5 * SECOND_MS,
+    ANSWER_MS = 20 * SECOND_MS,
+    ORDER_MAX = 256 * KIB,
+    CHANNEL_MAX = 8 * KIB,
+};
+
+static const struct filter_field journal_fields[] = {JOURNAL_FIELDS(JOURNAL_FIELD_ROW){NULL}};
+
+enum stage { POLLING, ASKING, HANDED_OVER };
+
+/* A poll of a gateway, or a request for one. */
+struct waiter {
+    struct task task;
+    struct list link;
+    enum stage stage;
+    char dn[CONF_DN_MAX + 1];
+    json_t *request; /* an AftnRequest; NULL for a poll */
+};
+
+static void clear(void *ctx)
+{
+    struct waiter *w = ctx;
+
+    list_remove(&w->link);
+    json_decref(w->request);
+}
+
+static const json_t *order_of(const struct waiter *w)
+{
+    return json_object_get(w->request, "body");
+}
+
+static void refuse_in_doubt(struct waiter *w, const char *why)
+{
+    CONTROL_EVENT(w->task.c, EVENT_AFTN_ORDER_IN_DOUBT,
+                  EV_STR("user", admin_reply_user(w->task.reply)), EV_STR("gateway", w->dn),
+                  EV_STR("action", x4_json_text(order_of(w), "action")), EV_STR("detail", why));
+    task_refuse(w, X4_EBUSY,
+                "%s. The order may have been carried out; repeating it sends nothing twice", why);
+}
+
+static void stop_waiting(void *ctx)
+{
+    struct waiter *w = ctx;
+
+    if (w->stage == POLLING)
+        task_answer(w, json_object());
+    else if (w->stage == HANDED_OVER && order_of(w))
+        refuse_in_doubt(w, "the gateway has not answered");
+    else
+        task_refuse(w, X4_EBUSY, "the gateway %s does not answer%s", conf_dn_leaf(w->dn),
+                    order_of(w) ? "; nothing was done" : "");
+}
+
+void gateways_end_requests(struct control *c)
+{
+    if (!c->gateways)
+        return;
+    LIST_FOR_SAFE(struct waiter, w, &c->gateways->waiters, link)
+        stop_waiting(w);
+}
+
+/* The oldest request goes to the newest poll, because an older one may be that of a gateway which
+ * has been killed. */
+static void hand_over(struct gateways *all, const char *dn)
+{
+    struct waiter *poll = NULL, *asking = NULL;
+
+    LIST_FOR(struct waiter, w, &all->waiters, link) {
+        if (w->stage == POLLING && conf_dn_equal(w->dn, dn))
+            poll = w;
+        else if (w->stage == ASKING && !asking && conf_dn_equal(w->dn, dn))
+            asking = w;
+    }
+    if (!poll || !asking)
+        return;
+    asking->stage = HANDED_OVER;
+    task_wake_in(asking, ANSWER_MS);
+    task_answer(poll, json_pack("{s:O}", "request", asking->request));
+}
+
+static void begin_waiting(struct control *c, const struct known_gateway *k, json_t *request,
+                          struct admin_reply *reply)
+{
+    struct waiter *w = task_new_with_timer(c, reply, sizeof(*w), clear, stop_waiting);
+
+    if (!w)
+        return;
+    w->stage = request ? ASKING : POLLING;
+    w->request = json_incref(request);
+    memcpy(w->dn, k->dn, sizeof(w->dn));
+    list_push_back(&c->gateways->waiters, &w->link);
+    task_wake_in(w, request ? PICK_UP_MS : POLL_MS);
+    hand_over(c->gateways, k->dn);
+}
+
+/* ---- which gateway is meant ------------------------------------------------------------------ */
+
+/* Returns how many AFTN gateways the name fits, and one of them. NULL fits all. */
+static size_t find_named(struct control *c, const char *name, struct known_gateway **found)
+{
+    const struct gateways *all = gateways_in_force(c);
+    size_t count = 0;
+
+    for (size_t i = 0; all && i < all->count; i++) {
+        struct known_gateway *k = all->known[i];
+
+        if (k->is_aftn && (!name || conf_dn_equal(k->dn, name) ||
+                           slice_eq_nocase(slice_str(conf_dn_leaf(k->dn)), slice_str(name)))) {
+            *found = k;
+            count++;
+        }
+    }
+    return count;
+}
+
+const char *gateways_aftn_node(struct control *c, const char *name)
+{
+    struct known_gateway *k = NULL;
+
+    return find_named(c, name, &k) == 1 ? x4_json_text_or(k->best, "node", "") : "";
+}
+
+/* Returns NULL after an error reply. */
+static struct known_gateway *meant(struct control *c, const struct admin_query *query,
+                                   struct admin_reply *reply)
+{
+    const char *name = admin_query_text(query, "gateway");
+    struct known_gateway *k = NULL;
+    const size_t count = find_named(c, name, &k);
+
+    if (!count && name)
+        admin_reply_error(reply, X4_ENOTFOUND, "there is no AFTN gateway '%s'", name);
+    else if (!count)
+        admin_reply_error(reply, X4_ENOTFOUND,
+                          "this MTA has no AFTN gateway; x400ctl aftn setup makes one");
+    else if (count > 1)
+        admin_reply_error(reply, X4_EINVAL, "gateway: there are several, such as %s; name one",
+                          conf_dn_leaf(k->dn));
+    else if (!c->admin)
+        admin_reply_error(reply, X4_EBUSY, "the MTA is stopping");
+    else
+        return k;
+    return NULL;
+}
+
+/* ---- the gateway's side ---------------------------------------------------------------------- */
+
+static void log_done(const struct waiter *w, const json_t *body)
+{
+    const char *user = admin_reply_user(w->task.reply);
+    const size_t exported = json_array_size(json_object_get(body, "items"));
+
+    if (order_of(w) && json_object_get(body, "already-ms"))
+        CONTROL_EVENT(w->task.c, EVENT_AFTN_ORDER_REPEATED, EV_STR("user", user),
+                      EV_STR("gateway", w->dn), EV_STR("done", x4_json_text(body, "done")));
+    else if (order_of(w))
+        CONTROL_EVENT(w->task.c, EVENT_AFTN_ORDER_DONE, EV_STR("user", user),
+                      EV_STR("gateway", w->dn), EV_STR("done", x4_json_text(body, "done")),
+                      EV_STR("action", x4_json_text(order_of(w), "action")),
+                      EV_STR("comment", x4_json_text(order_of(w), "comment")));
+    else if (exported && x4_json_text_is(w->request, "what", "export"))
+        CONTROL_EVENT(w->task.c, EVENT_AFTN_JOURNAL_EXPORTED, EV_STR("user", user),
+                      EV_STR("gateway", w->dn), EV_INT("count", (int64_t)exported));
+}
+
+static void pass_answer(struct waiter *w, const json_t *answer)
+{
+    static const int errors[] = {X4_EINVAL, X4_ENOTFOUND, X4_ESTATE, X4_EDENIED};
+    const int refusal =
+        words_index("invalid|not-found|state|denied", x4_json_text_or(answer, "refusal", ""));
+    const char *why = x4_json_text_or(answer, "message", "");
+    json_t *body = json_object_get(answer, "body");
+
+    if (json_is_object(body)) {
+        log_done(w, body);
+        task_answer(w, json_incref(body));
+    } else if (x4_json_text_is(answer, "refusal", "in-doubt")) {
+        refuse_in_doubt(w, why);
+    } else {
+        task_refuse(w, refusal < 0 ? X4_EBUSY : errors[refusal], "%s", why);
+    }
+}
+
+void control_aftn_poll(void *ctx, const struct admin_query *query, struct admin_reply *reply)
+{
+    const json_t *answer = json_object_get(query->body, "answer");
+    json_t *channel = json_object_get(query->body, "channel");
+    struct known_gateway *k = NULL;
+    struct control *c = ctx;
+
+    if (!(admin_reply_rights(reply) & API_AFTN))
+        admin_reply_error(reply, X4_EDENIED, "only the aftn-user of the node file may do this");
+    else if (!json_is_object(channel) || json_dumpb(channel, NULL, 0, JSON_COMPACT) > CHANNEL_MAX)
+        admin_reply_error(reply, X4_EINVAL, "channel: must be an AftnChannel");
+    else
+        k = meant(c, query, reply);
+    if (!k)
+        return;
+    json_decref(k->channel);
+    k->channel = json_deep_copy(channel);
+    json_object_set(json_object_get(k->own, "told"), "channel", k->channel);
+    LIST_FOR(struct waiter, w, &c->gateways->waiters, link) {
+        if (w->stage == HANDED_OVER && conf_dn_equal(w->dn, k->dn) &&
+            json_equal(json_object_get(w->request, "serial"), json_object_get(answer, "serial"))) {
+            pass_answer(w, answer);
+            break;
+        }
+    }
+    begin_waiting(c, k, NULL, reply);
+}
+
+/* ---- the operator's side --------------------------------------------------------------------- */
+
+static void relay(struct control *c, const char *what, const struct admin_query *query,
+                  struct admin_reply *reply)
+{
+    const struct known_gateway *k = meant(c, query, reply);
+    json_t *request;
+
+    if (!k)
+        return;
+    request = json_pack("{s:o, s:s, s:I, s:O, s:O*, s:s, s:b}", "serial",
+                        control_id(store_new_id(control_store(c))), "what", what, "id",
+                        (json_int_t)query->id, "params", query->params, "body", query->body, "user",
+                        admin_reply_user(reply), "contents",
+                        (admin_reply_rights(reply) & API_CONTENTS) != 0);
+    if (!request)
+        admin_reply_error(reply, X4_ENOMEM, "out of memory");
+    else if (x4_json_text_is(k->best, "state", "stopped"))
+        admin_reply_error(reply, X4_EBUSY,
+                          "the gateway %s does not run; the mailbox of its control position has a "
+                          "copy of each case",
+                          conf_dn_leaf(k->dn));
+    else
+        begin_waiting(c, k, request, reply);
+    json_decref(request);
+}
+
+/* Mistakes in the filter and missing rights are answered as in every other search. */
+static void relay_search(struct control *c, const char *what, const struct admin_query *query,
+                         struct admin_reply *reply)
+{
+    static const struct search_source journal = {.fields = journal_fields};
+    struct search s = {.source = &journal, .now_ms = mta_wall(control_mta(c))};
+
+    arena_init(&s.task.arena, CONTROL_ARENA);
+    if (search_read_filter(&s, admin_query_text(query, "filter"), reply))
+        relay(c, what, query, reply);
+    arena_free(&s.task.arena);
+}
+
+void control_aftn_cases(void *ctx, const struct admin_query *query, struct admin_reply *reply)
+{
+    relay(ctx, "cases", query, reply);
+}
+
+void control_aftn_case(void *ctx, const struct admin_query *query, struct admin_reply *reply)
+{
+    relay(ctx, "case", query, reply);
+}
+
+void control_aftn_entry(void *ctx, const struct admin_query *query, struct admin_reply *reply)
+{
+    relay(ctx, "entry", query, reply);
+}
+
+void control_aftn_journal(void *ctx, const struct admin_query *query, struct admin_reply *reply)
+{
+    relay_search(ctx, "journal", query, reply);
+}
+
+void control_aftn_export(void *ctx, const struct admin_query *query, struct admin_reply *reply)
+{
+    relay_search(ctx, "export", query, reply);
+}
+
+void control_aftn_fields(void *ctx, const struct admin_query *query, struct admin_reply *reply)
+{
+    (void)ctx;
+    (void)query;
+    search_answer_fields(journal_fields, reply);
+}
+
+void control_aftn_order(void *ctx, const struct admin_query *query, struct admin_reply *reply)
+{
+    if (json_dumpb(query->body, NULL, 0, JSON_COMPACT) > ORDER_MAX)
+        admin_reply_error(reply, X4_ELIMIT, "the order is longer than %d KiB", ORDER_MAX / KIB);
+    else
+        relay(ctx, "order", query, reply);
+}

@@ -1,0 +1,26 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* The gateway's half of the control position (Doc 9880 4.2.6): the cases that need a person, the
+ * search and export of the journal, and the operator's orders.
+ *
+ * People never speak to the gateway. x400d checks their rights, and hands their requests to
+ * requests.c, which polls for them. cases.c keeps the cases beside the journal, actions.c says what
+ * can be done about each, and orders.c does it in one transaction with the note that it is done.
+ * Read cases.h first. */
+#pragma once
+
+#include "prog/x400aftn/channel/channel.h"
+
+struct mtcu_result;
+
+/* These two are called within the journal's transaction for the entry, which has its serial. The
+ * first is for every conversion in either direction, also one without cases, because it follows
+ * distress messages and their acknowledgements. The second is for struct channel_user. */
+int position_note(const struct gateway *g, const struct mtcu_result *result,
+                  const struct journal_entry *entry);
+int position_trouble(const struct gateway *g, enum channel_trouble trouble,
+                     const struct journal_entry *entry, const char *words);
+
+/* Once a second: opens a case for each distress message that stays without acknowledgement. */
+void position_keep_house(const struct gateway *g);
+/* A thread that answers x400d's requests until g->stop becomes readable. */
+void position_keep_answering(const struct gateway *g);
