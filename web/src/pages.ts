@@ -42,6 +42,7 @@ export const PAGES: Page[] = [
   page('now', 'Now', 'n', () => import('./pages/now/now')),
   page('connectors', 'Connectors', 'c', () => import('./pages/connectors/connectors')),
   page('gateways', 'Gateways', 'w', () => import('./pages/gateways/gateways')),
+  page('aftn', 'AFTN', 'o', () => import('./pages/aftn/aftn')),
   page('queue', 'Queues', 'q', () => import('./pages/queue/queue')),
   page('events', 'Events', 'e', () => import('./pages/events/events')),
   page('track', 'Track', 't', () => import('./pages/track/track')),

@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* The rules that put gateways on the list of what needs an operator: one does not run, it runs but
  * passes no mail, or its certificate ends. The first two hold even if nothing is queued, because
- * mail from the other side then waits where the MTA cannot see it. An AFTN gateway also has cases
- * and channel checks. */
+ * mail from the other side then waits where the MTA cannot see it. An AFTN gateway also has cases.
+ */
 #include "base/units.h"
 #include "management/attention/certificates.h"
 #include "management/attention/rules.h"
@@ -137,19 +137,5 @@ bool aftn_has_cases(const struct subject *s, struct finding *f)
     f->text = TEXT("%zu case%s for a person at the control position", f->count,
                    count == 1 ? " waits" : "s wait");
     offer(f, "aftn-cases", NULL);
-    return true;
-}
-
-bool aftn_misses_check(const struct subject *s, struct finding *f)
-{
-    const json_t *channel = json_object_get(s->gateway, "channel");
-
-    if (!x4_json_text_is(s->gateway, "state", "running") || !x4_json_flag(channel, "check-missing"))
-        return false;
-    f->object = TEXT("%s", x4_json_text_or(s->gateway, "gateway", ""));
-    f->headline = TEXT("The channel of %s is silent", x4_json_text_or(s->gateway, "name", ""));
-    f->text = TEXT("Neither a message nor a channel check has come from %s. Ask that centre",
-                   x4_json_text_or(channel, "centre", ""));
-    offer(f, "aftn-channel", NULL);
     return true;
 }

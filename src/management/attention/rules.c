@@ -428,7 +428,6 @@ static const struct rule {
     {"gateway-blocked", EACH_GATEWAY, ATTENTION_STOPPED, true, gateway_is_blocked},
     {"folders-stopped", EACH_DROP, ATTENTION_STOPPED, true, drop_is_stopped},
     {"late-urgent", EACH_QUEUE, ATTENTION_LATE, true, is_late},
-    {"aftn-check", EACH_GATEWAY, ATTENTION_LATE, true, aftn_misses_check},
     {"late-normal", EACH_QUEUE, ATTENTION_LATE, false, is_late},
     {"late-non-urgent", EACH_QUEUE, ATTENTION_LATE, false, is_late},
     {"expiring", EACH_QUEUE, ATTENTION_LATE, false, expires_soon},

@@ -51,10 +51,10 @@ struct gateways {
     int64_t revision; /* of the configuration that the list follows */
     struct known_gateway *known[GATEWAYS_MOST];
     size_t count;
-    json_t *deferrals;  /* {records_deferral_key(): words}, the oldest first */
-    json_t *latest;     /* the few of those that this node has heard last */
-    json_t *tracked;    /* {hash of that key and the recipients: words}, as last tracked */
-    json_t *remembered; /* {DN: sighting}, as the store has them */
+    json_t *deferrals;   /* {records_deferral_key(): words}, the oldest first */
+    json_t *latest;      /* the few of those that this node has heard last */
+    json_t *tracked;     /* {hash of that key and the recipients: words}, as last tracked */
+    json_t *remembered;  /* {DN: sighting}, as the store has them */
     struct list waiters; /* of relay.c, the oldest first */
 };
 

@@ -3,7 +3,7 @@
  * cases are on the gateway's disk, while rights, names and events are x400d's.
  *
  * The gateway has no socket for this. It polls: each POST /v1/aftn/poll brings its state and its
- * last answer, and is kept waiting until there is a request for it, or for a second. A request is
+ * last answer, and is kept waiting until there is a request for it, or for a moment. A request is
  * handed over at most once. */
 #include "management/gateways/known.h"
 
@@ -15,7 +15,7 @@
 #include "management/search/search.h"
 
 enum {
-    POLL_MS = SECOND_MS,
+    POLL_MS = 250, /* So long an alarm takes to show, and the gateway to stop. */
     PICK_UP_MS = 5 * SECOND_MS,
     ANSWER_MS = 20 * SECOND_MS,
     ORDER_MAX = 256 * KIB,

@@ -7,6 +7,7 @@
 #include "gateway/gateway.h"
 #include "prog/x400aftn/passage/passage.h"
 #include "prog/x400aftn/passage/settings.h"
+#include "prog/x400aftn/position/position.h"
 
 #include <sys/stat.h>
 
@@ -74,8 +75,9 @@ static const struct gateway_program program = {
     .settings = &aftn_settings_type,
     .started = log_started,
     .stopped = log_stopped,
+    .keep_house = position_keep_house,
     .open = open_station,
-    .threads = {keep_receiving, keep_sending, passage_keep_paying},
+    .threads = {keep_receiving, keep_sending, passage_keep_paying, position_keep_answering},
 };
 
 static int test_or_run(struct gateway *g, const struct daemon_command *command, struct why *why)
@@ -93,10 +95,11 @@ static int test_or_run(struct gateway *g, const struct daemon_command *command, 
 
 int main(int argc, char **argv)
 {
-    static const struct channel_user user = {passage_own_address, passage_to_amhs};
+    static const struct channel_user user = {passage_own_address, passage_to_amhs,
+                                             position_trouble};
     struct daemon_command command = {
         .program = "x400aftn", .usage = usage, .config = DEFAULT_CONFIG};
-    struct station station = {.user = &user};
+    struct station station = {.user = &user, .converted = position_note};
     struct gateway g = {.program = &program, .context = &station};
     struct why why = {""};
     int error;

@@ -8,6 +8,7 @@
 #include "prog/x400ctl/config/config.h"
 #include "prog/x400ctl/mail/mail.h"
 #include "prog/x400ctl/operate/operate.h"
+#include "prog/x400ctl/position/position.h"
 
 /* clang-format off */
 /* Makes "|organization|site|...", whose first character is then skipped. */
@@ -352,6 +353,7 @@ const struct command commands[] = {
     {"aftn map", "ADDRESS", cmd_aftn_map, "Show how eight letters or an O/R address are mapped",
      "x400ctl aftn map BAAAFTAA",
      {{"at", "DATE", "by the tables of this day"}}},
+#include "prog/x400ctl/position/commands.inc"
     {"send", "", cmd_send, "Compose a message and submit it",
      send_example,
      {ENVELOPE_OPTIONS,

@@ -256,6 +256,18 @@ static void ask_as_the_console(void)
     post("/v1/observations", "{'certificate':'x','ends-ms':1,'peers':[]}");
 }
 
+/* These are passed on to a gateway, and this MTA has none. */
+static void ask_the_control_position(void)
+{
+    static const char *const paths[] = {"cases", "cases/1", "journal", "journal/1", "export"};
+
+    for (size_t i = 0; i < sizeof(paths) / sizeof(*paths); i++)
+        ask(TEXT("GET /v1/aftn/%s", paths[i]), NULL, 404);
+    ask("POST /v1/aftn/orders", "{'action':'open-channel'}", 404);
+    trio_role = "console";
+    ask("POST /v1/aftn/poll", "{'channel':{}}", 403);
+}
+
 static void ask_about_nodes(void)
 {
     ask("DELETE /v1/node?node=ex7", NULL, 404);
@@ -284,6 +296,7 @@ static void test_every_route(void **state)
     ask_about_the_directory();
     ask_about_connectors();
     ask_as_the_console();
+    ask_the_control_position();
     ask_about_nodes();
     for (size_t i = 0; i < count; i++) {
         if (!asked[i] && needs_nothing(&routes[i]))

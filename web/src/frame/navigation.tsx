@@ -35,6 +35,10 @@ function Count({ path }: { path: string }) {
       const matters = unsolved.value.filter(({ rule }) => rule.startsWith('gateway-'));
       return <Alarm n={matters.length} bad={anyStopped(matters)} />;
     }
+    case 'aftn': {
+      const matters = unsolved.value.filter(({ rule }) => rule.startsWith('aftn-'));
+      return <Alarm n={matters.reduce((sum, m) => sum + m.count, 0)} bad={anyStopped(matters)} />;
+    }
     case 'queue': {
       const queued = live.status.value?.queued;
       return queued ? <span class="dim">{count(queued)}</span> : null;

@@ -6,6 +6,7 @@ import type { BrowserContext } from 'playwright-core';
 import { newProfile } from './browser';
 import { AdminConsole } from './console';
 import { startDatabase, type Database } from './database';
+import { AftnGateway } from './aftn';
 import { Gateway } from './gateway';
 import { freePort, freshAddress, Mta, PASSWORD, type ACCOUNTS, type Attributes } from './mta';
 import { Operator } from './operator';
@@ -34,6 +35,16 @@ export class World {
     await london.start();
     await gateway.start();
     return { london, gateway, admin: await this.console(london) };
+  }
+
+  /** An MTA with a gateway to the AFTN. */
+  async aftn() {
+    const london = await this.mta('London');
+    const gateway = await new AftnGateway(london).seed();
+    this.daemons.push(gateway);
+    await london.start();
+    await gateway.start();
+    return { gateway, admin: await this.console(london) };
   }
 
   /** An empty one, for several nodes to share. */

@@ -30,7 +30,7 @@ CALL(POST, "/v1/aftn/orders", OPERATE, JSON, JSON, aftn_order, AT(GATEWAY_NODE, 
      "Act on a case, send a message, or steer the channel; a repeated order sends nothing twice",
      PARAMS(AFTN_GATEWAY))
 CALL(POST, "/v1/aftn/poll", OBSERVE, JSON, JSON, aftn_poll, HERE(ALWAYS),
-     "For x400aftn: hand in its state and an answer, and wait a second for the next request",
+     "For x400aftn: hand in its state and an answer, and wait a moment for the next request",
      PARAMS(AFTN_GATEWAY))
 
 #undef AFTN_GATEWAY

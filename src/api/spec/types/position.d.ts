@@ -19,7 +19,6 @@ declare namespace Api {
     centre: string;
     in: AftnCircuit;
     out: AftnCircuit;
-    'check-missing': boolean;
     /** The oldest entry of the journal that the other world has not taken yet. */
     'oldest-open'?: { entry: Id; 'time-ms': Instant };
     /** The name of the edition of the tables that it uses. */
@@ -93,6 +92,8 @@ declare namespace Api {
   interface AftnWholeCase extends AftnCase {
     /** The message that its own message answers, if that has passed here. */
     subject?: AftnEntry;
+    /** The object of the class aftn-user that the client puts before the action add-user. */
+    'user-row'?: Dn;
     actions: AftnAction[];
   }
 
@@ -104,7 +105,7 @@ declare namespace Api {
   }
 
   interface AftnOrder {
-    /** One that the case or entry offers; without these write, numbers, open or close-channel. */
+    /** One that the case or entry offers; else write, numbers, open-channel or close-channel. */
     action: string;
     case?: Id;
     entry?: Id;

@@ -12,8 +12,6 @@ enum {
 static int tell_operator(struct reception *r, enum channel_trouble trouble,
                          const struct journal_entry *entry, const char *words)
 {
-    if (!r->channel->user->trouble)
-        return X4_OK;
     return words ? r->channel->user->trouble(r->channel->gateway, trouble, entry, words)
                  : X4_ENOMEM;
 }

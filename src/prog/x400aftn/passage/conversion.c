@@ -126,9 +126,7 @@ int conversion_keep(const struct conversion *c, const struct journal_entry *entr
 
     for (size_t i = 0; !error && i < c->result.memo_count; i++)
         error = remember(c->gateway->state, &c->result.memos[i]);
-    return error || !station_of(c->gateway)->converted
-               ? error
-               : station_of(c->gateway)->converted(c->gateway, entry, &c->result);
+    return error ? error : station_of(c->gateway)->converted(c->gateway, entry, &c->result);
 }
 
 void conversion_end(struct conversion *c)

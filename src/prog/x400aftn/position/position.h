@@ -15,8 +15,8 @@ struct mtcu_result;
 /* These two are called within the journal's transaction for the entry, which has its serial. The
  * first is for every conversion in either direction, also one without cases, because it follows
  * distress messages and their acknowledgements. The second is for struct channel_user. */
-int position_note(const struct gateway *g, const struct mtcu_result *result,
-                  const struct journal_entry *entry);
+int position_note(const struct gateway *g, const struct journal_entry *entry,
+                  const struct mtcu_result *r);
 int position_trouble(const struct gateway *g, enum channel_trouble trouble,
                      const struct journal_entry *entry, const char *words);
 

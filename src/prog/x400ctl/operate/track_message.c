@@ -425,6 +425,23 @@ static bool is_address(const char *text)
     return is;
 }
 
+void track_tell(struct ctl *ctl, const char *mts_id)
+{
+    struct request r = request_begin(ctl, "GET", "/v1/track");
+    struct verdict v;
+
+    request_add(&r, "mts-id", mts_id);
+    if (request_send(&r)) {
+        json_t *story = story_of(ctl, r.json);
+
+        judge(story, &v);
+        print_verdict(&v);
+        tell(story);
+        json_decref(story);
+    }
+    request_end(&r);
+}
+
 int track_one_message(struct ctl *ctl)
 {
     static const struct answer_form form = {judge, tell, list};

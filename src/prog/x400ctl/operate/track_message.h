@@ -7,6 +7,8 @@
 
 /* Shows the message whose identifier is the command's argument, and returns the exit status. */
 int track_one_message(struct ctl *ctl);
+/* Tells in sentences what has become of a message, as a part of another answer. */
+void track_tell(struct ctl *ctl, const char *mts_id);
 
 enum { OUTCOMES = 14 };
 struct outcome {

@@ -52,11 +52,11 @@ function Result({ direction, tables, there, back, symmetric }: Api.AftnMap) {
   );
 }
 
-export function AftnMap() {
-  const [address, setAddress] = useState('');
+export function AftnMap({ first = '' }: { first?: string }) {
+  const [address, setAddress] = useState(first);
   const [day, setDay] = useState('');
-  const [query, setQuery] = useState<{ address: string; at?: string }>();
-  const mapped = useApi('GET /v1/aftn/map', query?.address ? { query } : null, {
+  const [query, setQuery] = useState<{ address: string; at?: string }>({ address: first });
+  const mapped = useApi('GET /v1/aftn/map', query.address ? { query } : null, {
     on: [live.revision.value],
   });
   const wrong = mapped.error?.status === 400 ? mapped.error.message : undefined;
@@ -76,12 +76,20 @@ export function AftnMap() {
           value={address}
           onChange={setAddress}
         />
-        <TextField label="On the day" placeholder="today" error={wrongDay} value={day} onChange={setDay} />
+        <TextField
+          label="On the day"
+          placeholder="today"
+          error={wrongDay}
+          value={day}
+          onChange={setDay}
+        />
         <Button type="submit" kind="primary">
           Map
         </Button>
       </form>
-      {query?.address && !wrong && <Loaded resource={mapped}>{(map) => <Result {...map} />}</Loaded>}
+      {query?.address && !wrong && (
+        <Loaded resource={mapped}>{(map) => <Result {...map} />}</Loaded>
+      )}
     </>
   );
 }

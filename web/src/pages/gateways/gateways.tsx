@@ -168,10 +168,16 @@ function Gateway({ gateway }: Props) {
       <Verdict gateway={gateway} />
       <Figures gateway={gateway} />
       <About gateway={gateway} />
-      {connector && <Refusals gateway={gateway} />}
-      <Section title="Try an address">
-        <TryAddress gateway={gateway.gateway} />
-      </Section>
+      {gateway['aftn-address'] ? (
+        <a href={`/aftn/${encodeURIComponent(gateway.name)}`}>Its channel, cases and journal</a>
+      ) : (
+        <>
+          {connector && <Refusals gateway={gateway} />}
+          <Section title="Try an address">
+            <TryAddress gateway={gateway.gateway} />
+          </Section>
+        </>
+      )}
       {connector && (
         <Section title="Events">
           <RecentEvents filter={`${eventFilter(connector)} -number:${MAIL_REFUSED}`} />
@@ -192,7 +198,11 @@ export default function Gateways({ path: [name] }: PageProps) {
   return (
     <>
       <PageHead title="Gateways">
-        {shown && <CopyAsCtl args={['gateway', 'show', shown.name]} />}
+        {shown && (
+          <CopyAsCtl
+            args={shown['aftn-address'] ? ['aftn', 'status'] : ['gateway', 'show', shown.name]}
+          />
+        )}
         {shown && (
           <a class="button" href={objectHref(shown.gateway)}>
             Settings

@@ -21,7 +21,7 @@ export function usePaging<T>(
   { filter, sort }: { filter: string; sort: string },
   load: (query: Query, signal: AbortSignal) => Promise<Page<T>>,
   on: readonly unknown[],
-  { audited = false } = {},
+  { audited = false, countable = true } = {},
 ) {
   const view = JSON.stringify([filter, sort]);
   const [turned, setTurned] = useState({ view, cursors: [] as string[] });
@@ -46,7 +46,7 @@ export function usePaging<T>(
   const paged = Boolean(next) || cursors.length > 0;
   // Asked for apart, so that the rows do not wait for it.
   const counted = useLoad(
-    paged && !audited ? `total ${filter}` : null,
+    paged && countable && !audited ? `total ${filter}` : null,
     async (signal) => ({ filter, ...(await load({ filter, total: true, limit: 1 }, signal)) }),
     { on },
   ).data;

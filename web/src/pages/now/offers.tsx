@@ -61,6 +61,9 @@ export function Offer({
       return link('Check certificate', withQuery('/certificates', { file: text }));
     case 'gateway':
       return link('Show', `/gateways/${encodeURIComponent(nameOf(dn))}`);
+    case 'aftn-channel':
+    case 'aftn-cases':
+      return link('Show', `/aftn/${encodeURIComponent(nameOf(dn))}/cases/${text}`);
     case 'cluster':
       return link('Show', '/cluster');
     case 'mailbox':

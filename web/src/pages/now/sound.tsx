@@ -19,7 +19,8 @@ const ringing = computed(() => {
   if (!preferences.value.sound) return false;
   if (!signedIn.value) return endedUnnoticed.value;
   if (stale.value) return !lossSilenced.value;
-  return live.attention.value.some((matter) => matter.alarm && !matter.owner);
+  // An alarm of the control position rings until it is confirmed there.
+  return live.attention.value.some((m) => m.alarm && (!m.owner || m.rule === 'aftn-alarm'));
 });
 
 function ring(): void {

@@ -1,0 +1,233 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* What can be done about a case or an entry, and the message that each action proposes. Shell and
+ * console only show this table, so they cannot disagree. */
+#include "prog/x400aftn/position/request.h"
+
+int topic_of_case(struct request *r, int64_t id, struct topic *out)
+{
+    int error;
+
+    *out = (struct topic){.entry.form = AFTN_NOISE, .subject.form = AFTN_NOISE};
+    error = case_get(r->g, id, &r->arena, &out->c);
+    if (error == X4_ENOTFOUND)
+        return why_set(&r->why, error, "there is no case %lld", (long long)id);
+    if (!error)
+        error = case_get_entry(r->g, &out->c, &r->arena, &out->entry);
+    if (!error && entry_get_subject(r->g, &out->entry, &r->arena, &out->subject))
+        out->subject = (struct entry){.form = AFTN_NOISE};
+    return error == X4_ENOTFOUND ? X4_OK : error;
+}
+
+int topic_of_entry(struct request *r, int64_t serial, struct topic *out)
+{
+    int error;
+
+    *out = (struct topic){.subject.form = AFTN_NOISE};
+    error = entry_get(r->g, serial, &r->arena, &out->entry);
+    if (error == X4_ENOTFOUND)
+        why_set(&r->why, error, "the journal has no entry %lld", (long long)serial);
+    return error;
+}
+
+/* ---- messages that have passed --------------------------------------------------------------- */
+
+static const struct entry *acted_on(const struct topic *t)
+{
+    return t->c.id && case_kind_of(&t->c)->acts_on_subject ? &t->subject : &t->entry;
+}
+
+static bool address_to(struct request *r, struct draft *d, struct slice letters)
+{
+    struct slice *to = letters.len ? arena_alloc(&r->arena, sizeof(*to)) : NULL;
+
+    if (to)
+        *to = letters;
+    d->m.addressees = to;
+    d->m.addressee_count = to ? 1 : 0;
+    return to != NULL;
+}
+
+/* The other addressees have the message already, and must not get it twice. */
+static bool correct(struct request *r, const struct topic *t, struct draft *d)
+{
+    const struct entry *e = acted_on(t);
+
+    *d = (struct draft){e->kept.direction == JOURNAL_IN, e->message, e};
+    d->m.id = (struct aftn_id){.digits = 0};
+    if (e->form != AFTN_WHOLE && !d->m.text.len) { /* The reader has stopped before the text. */
+        d->m.text = e->kept.octets;
+        slice_take_until(&d->m.text, AFTN_STX);
+        d->m.text = slice_trim(d->m.text.p ? d->m.text : e->kept.octets, "\1\3\v\r\n");
+    }
+    if (t->c.id && case_kind_of(&t->c)->is_of_addressee)
+        address_to(r, d, slice_str(t->c.address));
+    return e->kept.serial && e->kept.direction != JOURNAL_AMHS && e->form != AFTN_CHECK;
+}
+
+/* Service messages about the channel never go into the AMHS (Doc 9880 4.2.1.4). */
+static bool again(struct request *r, const struct topic *t, struct draft *d)
+{
+    const enum aftn_service_kind kind = aftn_service_read(acted_on(t)->message.text).kind;
+
+    return correct(r, t, d) && d->cause->form == AFTN_WHOLE && d->m.addressee_count &&
+           (!d->into_amhs || kind == AFTN_NO_SERVICE || kind == AFTN_SVC_RECEIPT ||
+            kind == AFTN_SVC_UNKNOWN);
+}
+
+/* ---- messages of the gateway's own ----------------------------------------------------------- */
+
+/* It has the priority of the message that it is about, but is itself no distress message. */
+static bool begin_own(struct request *r, const struct entry *about, struct draft *d)
+{
+    const struct slice priority = about->message.priority;
+
+    *d = (struct draft){.m.priority = aftn_is_priority(priority) ? priority : SLICE_LIT("GG"),
+                        .m.originator = slice_str(conf_str(r->settings->object, "aftn-address")),
+                        .cause = about->kept.serial ? about : NULL};
+    if (aftn_is_distress(&d->m))
+        d->m.priority = SLICE_LIT("DD");
+    return address_to(r, d, slice_str(conf_str(&r->g->node, "centre-address")));
+}
+
+static bool write_freely(struct request *r, const struct topic *t, struct draft *d)
+{
+    return !t->c.id && !t->entry.kept.serial && begin_own(r, &t->entry, d);
+}
+
+static bool answer(struct request *r, const struct topic *t, struct draft *d)
+{
+    const struct entry *e = acted_on(t);
+
+    begin_own(r, e, d);
+    d->into_amhs = e->kept.direction != JOURNAL_IN;
+    return e->form == AFTN_WHOLE && address_to(r, d, e->message.originator);
+}
+
+static bool tell_originator(struct request *r, const struct topic *t, struct draft *d)
+{
+    const bool names_addressee = case_kind_of(&t->c)->is_of_addressee && t->c.address;
+    const bool fits = answer(r, t, d);
+
+    d->m.text =
+        slice_str(arena_printf(&r->arena, "SVC YOUR %s NOT DELIVERED%s%s\r\n%s",
+                               acted_on(t)->origin, names_addressee ? " TO " : "",
+                               names_addressee ? t->c.address : "", case_kind_of(&t->c)->title));
+    return fits;
+}
+
+static bool ask_originator(struct request *r, const struct topic *t, struct draft *d)
+{
+    const struct aftn_service asked = aftn_service_read(t->entry.message.text);
+
+    begin_own(r, &t->entry, d);
+    if (!address_to(r, d, asked.originator))
+        return false;
+    d->into_amhs = true;
+    d->m.text = slice_str(arena_printf(&r->arena, "PLEASE REPEAT YOUR %.*s %.*s FOR %.*s",
+                                       SLICE_ARG(asked.filing_time), SLICE_ARG(asked.originator),
+                                       SLICE_ARG(t->entry.message.originator)));
+    return true;
+}
+
+static bool ask_repetition(struct request *r, const struct topic *t, struct draft *d)
+{
+    const char *reference = *t->entry.number ? t->entry.number : t->entry.origin;
+
+    begin_own(r, &t->entry, d);
+    d->m.text = slice_str(arena_printf(&r->arena, "SVC QTA RPT %s", reference));
+    return *reference != '\0';
+}
+
+/* ---- the table ------------------------------------------------------------------------------- */
+
+static const struct action actions[] = {
+    {"add-user", "Add to the user table and convert", "converted again", SENDS_AGAIN,
+     OFFER_ADD_USER, again},
+    {"again", "Send again", "sent again", SENDS_AGAIN, OFFER_AGAIN, again},
+    {"correct", "Correct and send", "corrected and sent", SENDS_CORRECTED, OFFER_CORRECT, correct},
+    {"tell-originator", "Tell the originator", "sent", SENDS_NEW, OFFER_TELL_ORIGINATOR,
+     tell_originator},
+    {"ask-originator", "Ask the originator", "sent", SENDS_NEW, OFFER_ASK_ORIGINATOR,
+     ask_originator},
+    {"ask-repetition", "Ask for repetition", "sent", SENDS_NEW, OFFER_ASK_REPETITION,
+     ask_repetition},
+    {"answer", "Write to its originator", "sent", SENDS_NEW, OFFER_ANSWER, answer},
+    {"write", "Write", "sent", SENDS_NEW, .prepare = write_freely},
+    {"confirm", "Confirm", "confirmed", CLOSES},
+    {"close", "Close", "closed", CLOSES},
+    {"close-alike", "Close all like it", "closed", CLOSES_ALIKE},
+    {NULL},
+};
+
+static bool is_offered(struct request *r, const struct topic *t, const struct action *a,
+                       struct draft *d)
+{
+    const unsigned offers = t->c.id ? case_kind_of(&t->c)->offers : OFFER_AGAIN | OFFER_CORRECT;
+
+    if (t->c.closed_ms || (a->offer & ~offers))
+        return false;
+    if (a->effect == CLOSES)
+        return t->c.id && t->c.is_alarm == (strcmp(a->name, "confirm") == 0);
+    if (a->effect == CLOSES_ALIKE)
+        return t->c.id && !t->c.is_distress && (t->c.address || !t->c.is_alarm);
+    return a->prepare(r, t, d);
+}
+
+const struct action *action_find(struct request *r, const struct topic *t, const char *name,
+                                 struct draft *d)
+{
+    const char *others = "";
+
+    for (const struct action *a = actions; a->name && others; a++) {
+        if (!is_offered(r, t, a, d))
+            continue;
+        if (strcmp(a->name, name) == 0)
+            return a;
+        others = arena_printf(&r->arena, "%s%s%s", others, *others ? ", " : "", a->name);
+    }
+    why_set(&r->why, X4_EINVAL, "that action is not possible here; possible: %s",
+            others && *others ? others : "none");
+    return NULL;
+}
+
+/* For an editor: lines end with a line feed, and other control characters are question marks. */
+static json_t *editable(struct request *r, struct slice text)
+{
+    char *plain = arena_alloc(&r->arena, text.len + 1);
+    size_t len = 0;
+
+    for (size_t i = 0; plain && i < text.len; i++) {
+        const uint8_t c = text.p[i];
+
+        if (c != '\r')
+            plain[len++] = (char)(c == '\n' || (c >= ' ' && c <= '~') ? c : '?');
+    }
+    return json_string(plain);
+}
+
+static json_t *draft_json(struct request *r, const struct action *a, const struct draft *d)
+{
+    const bool has_text =
+        a->effect == SENDS_NEW || (a->effect == SENDS_CORRECTED && r->sees_contents);
+
+    return json_pack("{s:s, s:o*, s:o*, s:o*, s:o*, s:o*, s:o*}", "into",
+                     d->into_amhs ? "amhs" : "aftn", "priority", spell_text(d->m.priority),
+                     "addressees", spell_addressees(&d->m), "originator",
+                     spell_text(d->m.originator), "filing-time", spell_text(d->m.filing_time),
+                     "optional-data", has_text ? editable(r, d->m.optional_data) : NULL, "text",
+                     has_text ? editable(r, d->m.text) : NULL);
+}
+
+json_t *actions_json(struct request *r, const struct topic *t)
+{
+    json_t *list = json_array();
+    struct draft d = {.cause = NULL};
+
+    for (const struct action *a = actions; a->name; a++) {
+        if (is_offered(r, t, a, &d))
+            json_array_append_new(list, json_pack("{s:s, s:s, s:o*}", "action", a->name, "label",
+                                                  a->label, "draft",
+                                                  a->prepare ? draft_json(r, a, &d) : NULL));
+    }
+    return list;
+}

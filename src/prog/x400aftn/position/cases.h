@@ -1,0 +1,67 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* The cases of the control position. A case is opened in the transaction of the message that causes
+ * it, and stays, with a copy of that message, until somebody closes it. From then on it is kept as
+ * long as an entry of the journal. Any thread may call these functions. */
+#pragma once
+
+#include "prog/x400aftn/position/entries.h"
+
+struct position_case {
+    int64_t id, time_ms;
+    int64_t serial; /* of its entry, or 0 */
+    const char *kind, *text;
+    const char *address; /* or NULL */
+    bool is_alarm;
+    bool is_distress;  /* Its message has the priority SS. */
+    int64_t closed_ms; /* 0 while it is open */
+    const char *closed_by, *closed_how;
+};
+
+/* What a case offers beside being closed; see actions.c. */
+enum case_offer {
+    OFFER_ADD_USER = 1,
+    OFFER_AGAIN = 2,
+    OFFER_CORRECT = 4,
+    OFFER_TELL_ORIGINATOR = 8,
+    OFFER_ASK_ORIGINATOR = 16,
+    OFFER_ASK_REPETITION = 32,
+    OFFER_ANSWER = 64,
+};
+
+struct case_kind {
+    const char *name, *title;
+    unsigned offers;
+    bool acts_on_subject; /* and not on the report or receipt that has caused it */
+    bool is_of_addressee; /* Only its address lacks the message. */
+};
+const struct case_kind *case_kind_of(const struct position_case *c);
+
+struct case_counts {
+    int64_t last, open, alarms;
+};
+int cases_count(const struct gateway *g, struct case_counts *out);
+
+/* These three need a transaction. The first gives the case its id; entry may be NULL. */
+int case_open(const struct gateway *g, struct position_case *c, const struct journal_entry *entry);
+int case_close(const struct gateway *g, struct position_case c, const char *by, const char *how);
+/* Closes up to CASE_IDS open cases of this one's kind and address, but none about distress.
+ * Returns their number or an error. */
+int cases_close_alike(const struct gateway *g, const struct position_case *c, const char *by,
+                      const char *how);
+
+int case_get(const struct gateway *g, int64_t id, struct arena *arena, struct position_case *out);
+int case_get_entry(const struct gateway *g, const struct position_case *c, struct arena *arena,
+                   struct entry *out);
+/* Returns the API's type AftnCase, without its message. */
+json_t *case_json(const struct position_case *c);
+
+enum { CASE_IDS = 1000 };
+struct case_page {
+    int64_t cursor; /* 0 for the first page; afterwards that of the next one, or 0 at the end */
+    size_t limit, count;
+    int64_t ids[CASE_IDS];
+};
+/* Open cases come with the alarms first, and otherwise the newest come first. */
+int cases_list(const struct gateway *g, bool closed, struct case_page *page);
+/* Returns a list of AftnCase, or NULL after an error. */
+json_t *cases_of_entry(const struct gateway *g, int64_t serial);

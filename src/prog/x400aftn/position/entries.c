@@ -1,0 +1,269 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* Puts entries of the journal into JSON and into lines for people, and finds those that belong
+ * together. Whatever has come from the line is made printable here, before anybody sees it. */
+#include "prog/x400aftn/position/entries.h"
+
+#include "gateway/state/pack.h"
+
+#include <stdio.h>
+#include <stdlib.h>
+#include <time.h>
+
+enum {
+    MARKS_READ = 256,
+    AFTER_MARK = 128, /* entries; enough for the 99 parts of a text */
+    RELATED_MOST = 200,
+};
+
+/* ---- spelling -------------------------------------------------------------------------------- */
+
+/* The octets can be told from the result, because "<" is written as a number too. */
+static void put_printable(struct slice octets, bool has_lines, struct buf *out)
+{
+    static const char *const names[' '] = {
+        [AFTN_SOH] = "SOH", [AFTN_STX] = "STX", [AFTN_ETX] = "ETX", [AFTN_BEL] = "BEL",
+        [AFTN_VT] = "VT",   ['\r'] = "CR",      ['\n'] = "LF"};
+
+    for (size_t i = 0; i < octets.len; i++) {
+        const uint8_t c = octets.p[i];
+
+        if (has_lines && slice_has_prefix(slice_from(octets, i), "\r\n"))
+            buf_u8(out, octets.p[++i]);
+        else if (c >= ' ' && c <= '~' && c != '<')
+            buf_u8(out, c);
+        else if (c < ' ' && names[c])
+            buf_printf(out, "<%s>", names[c]);
+        else
+            buf_printf(out, "<%02X>", c);
+    }
+}
+
+static json_t *spell(const struct slice *words, size_t count, bool has_lines)
+{
+    struct buf text;
+    json_t *value;
+
+    buf_init(&text, POSITION_ARENA);
+    for (size_t i = 0; i < count; i++) {
+        buf_text(&text, i ? " " : "");
+        put_printable(words[i], has_lines, &text);
+    }
+    value = text.len ? json_string(buf_cstr(&text)) : NULL;
+    buf_free(&text);
+    return value;
+}
+
+json_t *spell_text(struct slice text)
+{
+    return spell(&text, 1, false);
+}
+
+json_t *spell_addressees(const struct aftn_message *m)
+{
+    return spell(m->addressees, m->addressee_count, false);
+}
+
+json_t *spell_id(int64_t id)
+{
+    return json_sprintf("%lld", (long long)id);
+}
+
+const char *spell_time(int64_t ms, char out[TIME_SIZE])
+{
+    const time_t seconds = (time_t)(ms / SECOND_MS);
+    struct tm utc;
+
+    if (!gmtime_r(&seconds, &utc) || !strftime(out, TIME_SIZE, "%Y-%m-%d %H:%M:%S UTC", &utc))
+        *out = '\0';
+    return out;
+}
+
+/* ---- one entry ------------------------------------------------------------------------------- */
+
+int entry_read(const struct journal_entry *kept, struct arena *arena, struct entry *out)
+{
+    struct aftn_message m = {.addressee_count = 0};
+    const int form =
+        kept->direction == JOURNAL_AMHS ? AFTN_NOISE : aftn_read(kept->octets, arena, &m);
+
+    if (form < 0)
+        return form;
+    *out = (struct entry){*kept, (enum aftn_form)form, m};
+    aftn_id_print(kept->id.digits ? kept->id : m.id, out->number);
+    if (m.filing_time.len && m.originator.len)
+        snprintf(out->origin, sizeof(out->origin), "%.*s %.*s", SLICE_ARG(m.filing_time),
+                 SLICE_ARG(m.originator));
+    return X4_OK;
+}
+
+int entry_get(const struct gateway *g, int64_t serial, struct arena *arena, struct entry *out)
+{
+    struct journal_entry kept;
+    const int error = journal_get(station_of(g)->journal, serial, arena, &kept);
+
+    return error ? error : entry_read(&kept, arena, out);
+}
+
+const char *entry_direction(const struct entry *e)
+{
+    return e->kept.direction == JOURNAL_IN ? "from-aftn" : "to-aftn";
+}
+
+json_t *entry_json(const struct entry *e, bool with_contents)
+{
+    const struct journal_entry *k = &e->kept;
+    json_t *row = json_pack("{s:o, s:I, s:s, s:b}", "entry", spell_id(k->serial), "time-ms",
+                            (json_int_t)k->time_ms, "direction", entry_direction(e), "open",
+                            k->state == JOURNAL_OPEN);
+
+    json_object_set_new(row, "number", spell_text(slice_str(e->number)));
+    json_object_set_new(row, "priority", spell_text(e->message.priority));
+    json_object_set_new(row, "origin", spell_text(slice_str(e->origin)));
+    json_object_set_new(row, "addressees", spell_addressees(&e->message));
+    json_object_set_new(row, "mts-id", spell_text(k->mts_id));
+    json_object_set_new(row, "subject-origin", spell_text(k->subject_origin));
+    json_object_set_new(row, "subject-mts-id", spell_text(k->subject_mts_id));
+    /* An action may name an operator, and so is UTF-8. */
+    if (json_object_set_new(row, "action", json_stringn((const char *)k->action.p, k->action.len)))
+        json_object_set_new(row, "action", spell_text(k->action));
+    if (k->state == JOURNAL_BROKEN)
+        json_object_set_new(row, "action",
+                            json_sprintf("%s; the line broke", x4_json_text_or(row, "action", "")));
+    if (with_contents)
+        json_object_set_new(row, "ipm-id", spell_text(k->ipm_id));
+    if (with_contents && k->direction != JOURNAL_AMHS)
+        json_object_set_new(row, "octets", spell(&k->octets, 1, true));
+    return row;
+}
+
+/* Each line of the message stands behind a bar, so that none can pass for an entry of its own. */
+void entry_print(const json_t *entry, struct buf *out)
+{
+    static const char *const labels[][2] = {
+        {"number", "Number"},   {"origin", "Origin"},          {"mts-id", "MTS id"},
+        {"ipm-id", "This-IPM"}, {"subject-origin", "Answers"}, {"subject-mts-id", "Answers"},
+        {"action", "Action"}};
+    struct slice rest = slice_str(x4_json_text(entry, "octets"));
+    char time[TIME_SIZE];
+
+    buf_printf(out, "Entry %s, %s, %s the AFTN\n", x4_json_text_or(entry, "entry", ""),
+               spell_time(x4_json_int(entry, "time-ms"), time),
+               x4_json_text_is(entry, "direction", "from-aftn") ? "from" : "for");
+    for (size_t i = 0; i < sizeof(labels) / sizeof(*labels); i++) {
+        if (x4_json_text(entry, labels[i][0]))
+            buf_printf(out, "  %-9s %s\n", labels[i][1], x4_json_text_or(entry, labels[i][0], ""));
+    }
+    while (rest.len) {
+        const struct slice line = slice_take_until(&rest, '\n');
+
+        buf_printf(out, "  | %.*s\n", SLICE_ARG(line));
+    }
+}
+
+/* ---- entries that belong together ------------------------------------------------------------ */
+
+int64_t entries_retention_ms(const struct gateway *g)
+{
+    return STATE_DAYS(conf_int(&g->node, "journal-retention"));
+}
+
+/* An answer may come days after its message, and the journal between them is not read. The key of a
+ * mark is an origin and a serial. */
+static struct state_table marks_table(const struct gateway *g)
+{
+    return (struct state_table){"origin-mark", entries_retention_ms(g)};
+}
+
+void entries_mark(const struct gateway *g, const char *origin, int64_t serial)
+{
+    const struct state_table table = marks_table(g);
+    struct buf key;
+
+    buf_init(&key, PACKED_MAX);
+    buf_text(&key, origin);
+    pack_number(&key, serial);
+    if (strlen(origin) == ORIGIN_SIZE - 1 && !key.error)
+        state_put(g->state, &table, buf_view(&key), SLICE_LIT(""));
+    buf_free(&key);
+}
+
+struct marks {
+    int64_t serials[MARKS_READ];
+    size_t count;
+};
+
+static bool add_mark(void *ctx, struct slice key, struct slice value)
+{
+    struct marks *m = ctx;
+
+    (void)value;
+    m->serials[m->count++] = (int64_t)slice_big_endian(slice_from(key, ORIGIN_SIZE - 1));
+    return m->count < MARKS_READ;
+}
+
+static void read_marks(const struct gateway *g, struct slice origin, struct marks *m)
+{
+    const struct state_table table = marks_table(g);
+
+    if (origin.len && m->count < MARKS_READ)
+        state_scan(g->state, &table, origin, add_mark, m);
+}
+
+/* An origin has only minutes, so it counts only where there is no MTS identifier. */
+static bool answers(const struct entry *answer, const struct entry *subject)
+{
+    if (answer->kept.subject_mts_id.len)
+        return slice_eq(answer->kept.subject_mts_id, subject->kept.mts_id);
+    return *subject->origin && slice_eq(answer->kept.subject_origin, slice_str(subject->origin));
+}
+
+static bool belong_together(const struct entry *a, const struct entry *b)
+{
+    return a->kept.cause == b->kept.serial || b->kept.cause == a->kept.serial || answers(a, b) ||
+           answers(b, a) || (a->kept.mts_id.len && slice_eq(a->kept.mts_id, b->kept.mts_id));
+}
+
+static int compare_serials(const void *first, const void *second)
+{
+    const int64_t a = *(const int64_t *)first, b = *(const int64_t *)second;
+
+    return (a > b) - (a < b);
+}
+
+json_t *entries_related(const struct gateway *g, const struct entry *e)
+{
+    struct marks m = {{e->kept.serial, e->kept.cause}, e->kept.cause ? 2 : 1};
+    json_t *list = json_array();
+    struct entry other;
+    struct arena arena;
+    int64_t at = 0;
+
+    read_marks(g, e->kept.subject_origin, &m);
+    read_marks(g, slice_str(e->origin), &m);
+    qsort(m.serials, m.count, sizeof(*m.serials), compare_serials);
+    arena_init(&arena, POSITION_ARENA);
+    for (size_t i = 0; i < m.count && json_array_size(list) < RELATED_MOST; i++) {
+        at = at > m.serials[i] ? at : m.serials[i];
+        for (; at < m.serials[i] + AFTER_MARK && !entry_get(g, at, &arena, &other); at++) {
+            if (at != e->kept.serial && belong_together(e, &other))
+                json_array_append_new(list, entry_json(&other, false));
+            arena_reset(&arena);
+        }
+    }
+    arena_free(&arena);
+    return list;
+}
+
+int entry_get_subject(const struct gateway *g, const struct entry *e, struct arena *arena,
+                      struct entry *out)
+{
+    struct marks m = {.count = 0};
+
+    read_marks(g, e->kept.subject_origin, &m);
+    for (size_t i = 0; i < m.count; i++) {
+        if (m.serials[i] < e->kept.serial && !entry_get(g, m.serials[i], arena, out) &&
+            answers(e, out))
+            return X4_OK;
+    }
+    return X4_ENOTFOUND;
+}

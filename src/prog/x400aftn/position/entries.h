@@ -1,0 +1,46 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* The entries of the journal as the control position shows them, and the links between them. */
+#pragma once
+
+#include "base/json.h"
+#include "prog/x400aftn/channel/station.h"
+
+enum { POSITION_ARENA = 16 * MIB, ORIGIN_SIZE = AFTN_TIME + 1 + AFTN_ADDRESS + 1 };
+
+/* An entry, with what can be read of its message. */
+struct entry {
+    struct journal_entry kept;
+    enum aftn_form form; /* AFTN_NOISE if it has no AFTN message */
+    struct aftn_message message;
+    char number[AFTN_ID_TEXT], origin[ORIGIN_SIZE];
+};
+
+int entry_read(const struct journal_entry *kept, struct arena *arena, struct entry *out);
+/* Returns X4_ENOTFOUND if it has expired or does not exist yet. */
+int entry_get(const struct gateway *g, int64_t serial, struct arena *arena, struct entry *out);
+const char *entry_direction(const struct entry *e);
+/* Returns the API's type AftnEntry. */
+json_t *entry_json(const struct entry *e, bool with_contents);
+/* Appends lines for people, made of an AftnEntry. */
+void entry_print(const json_t *entry, struct buf *out);
+
+/* Notes that entries about this origin lie at that serial or soon after it. */
+void entries_mark(const struct gateway *g, const char *origin, int64_t serial);
+/* Returns a list of AftnEntry: its parts, repetitions and answers, and what it answers itself. */
+json_t *entries_related(const struct gateway *g, const struct entry *e);
+/* Finds the message that a receipt or report is about. */
+int entry_get_subject(const struct gateway *g, const struct entry *e, struct arena *arena,
+                      struct entry *out);
+
+/* How long the journal keeps an entry. */
+int64_t entries_retention_ms(const struct gateway *g);
+
+/* ---- values as the API spells them ----------------------------------------------------------- */
+
+json_t *spell_id(int64_t id);
+/* One line of printable ASCII, or NULL if the text is empty. */
+json_t *spell_text(struct slice text);
+json_t *spell_addressees(const struct aftn_message *m);
+/* "2030-01-17 08:00:00 UTC" */
+enum { TIME_SIZE = 32 };
+const char *spell_time(int64_t ms, char out[TIME_SIZE]);

@@ -1,0 +1,420 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* Carries out an operator's order. The message that it sends, the closing of its case and its
+ * answer are stored in one transaction, the answer under the digest of the order. So whoever has
+ * got no answer repeats the order, and it is carried out exactly once. */
+#include "prog/x400aftn/position/request.h"
+
+#include "conf/directory/aftn.h"
+#include "gateway/core/connection.h"
+#include "gateway/settings/in_force.h"
+#include "text/control.h"
+#include "text/utf8.h"
+
+#include <ctype.h>
+#include <stdlib.h>
+
+enum { TABLES_FOLLOW_MS = 3 * SECOND_MS, LOOK_AGAIN_MS = 50, COMMENT_MAX = 500 };
+
+#define REFUSE(...) why_set(&r->why, X4_EINVAL, __VA_ARGS__)
+
+static bool has_control(struct slice text)
+{
+    while (text.len) {
+        if (text_is_control(utf8_next(&text)))
+            return true;
+    }
+    return false;
+}
+
+static int check_form(struct request *r)
+{
+    const char *comment = x4_json_text_or(r->order, "comment", "");
+    json_error_t wrong;
+
+    if (json_unpack_ex(r->order, &wrong, JSON_VALIDATE_ONLY | JSON_STRICT,
+                       "{s:s, s?s, s?s, s?I, s?I, s?s, s?s, s?{s?s, s?s, s?s, s?s, s?s, s?s, s?s}}",
+                       "action", "case", "entry", "next-in", "next-out", "comment", "key", "draft",
+                       "into", "priority", "addressees", "originator", "filing-time",
+                       "optional-data", "text"))
+        return REFUSE("this is no AftnOrder: %s", wrong.text);
+    if (strlen(comment) > COMMENT_MAX || has_control(slice_str(comment)))
+        return REFUSE("comment: must be one line of at most %d octets", COMMENT_MAX);
+    return X4_OK;
+}
+
+static int say_done(struct request *r, const char *words)
+{
+    r->answer = json_pack("{s:s}", "done", words);
+    return r->answer ? X4_OK : X4_ENOMEM;
+}
+
+/* ---- the channel ----------------------------------------------------------------------------- */
+
+static int set_numbers(struct request *r)
+{
+    static const char *const names[] = {"next-in", "next-out"};
+    const struct aftn_procedure was = journal_head(station_of(r->g)->journal).procedure;
+    const int least = was.agreed.digits == 3 ? 0 : 1, most = was.agreed.digits == 3 ? 999 : 9999;
+    const char *words = "set the next number";
+    int next[] = {-1, -1}, error;
+
+    if (!was.agreed.digits)
+        return why_set(&r->why, X4_ESTATE, "this channel has no numbers");
+    for (size_t i = 0; i < 2 && words; i++) {
+        const json_int_t number = x4_json_int(r->order, names[i]);
+
+        if (!json_object_get(r->order, names[i]))
+            continue;
+        if (number < least || number > most)
+            return REFUSE("%s: must be from %d to %d", names[i], least, most);
+        words = arena_printf(&r->arena, "%s%s %s from %u to %lld", words,
+                             next[0] < 0 ? "" : ", and the next", i ? "sent" : "expected",
+                             i ? was.out.next : was.in.next, number);
+        next[i] = (int)number;
+    }
+    if (next[0] < 0 && next[1] < 0)
+        return REFUSE("give next-in, next-out, or both");
+    error = channel_set_numbers(station_of(r->g)->channel, next[0], next[1], &r->why);
+    return error ? error : say_done(r, words);
+}
+
+static int set_closed(struct request *r, bool is_closed)
+{
+    const int error = channel_set_closed(station_of(r->g)->channel, is_closed, &r->why);
+
+    return error ? error : say_done(r, is_closed ? "closed the channel" : "opened the channel");
+}
+
+/* ---- the operator's changes to a draft ------------------------------------------------------- */
+
+static const char *typed(const struct request *r, const char *name)
+{
+    return x4_json_text(json_object_get(r->order, "draft"), name);
+}
+
+static void take_capitals(struct request *r, const char *name, struct slice *field)
+{
+    char *text = typed(r, name) ? arena_str(&r->arena, slice_str(typed(r, name))) : NULL;
+
+    for (char *c = text; c && *c; c++)
+        *c = (char)(*c == ',' ? ' ' : toupper((uint8_t)*c));
+    if (typed(r, name))
+        *field = slice_trim(slice_str(text), " \r\n");
+}
+
+static int take_addressees(struct request *r, struct aftn_message *m)
+{
+    struct slice *to = arena_array(&r->arena, AFTN_ADDRESSEES_READ, sizeof(*to));
+    struct slice rest = SLICE_NONE;
+
+    if (!to)
+        return X4_ENOMEM;
+    take_capitals(r, "addressees", &rest);
+    m->addressees = to;
+    for (m->addressee_count = 0; rest.len; m->addressee_count++) {
+        if (m->addressee_count == AFTN_ADDRESSEES_READ)
+            return REFUSE("addressees: more than %d", AFTN_ADDRESSEES_READ);
+        to[m->addressee_count] = aftn_take_word(&rest);
+    }
+    return X4_OK;
+}
+
+/* A person can still choose other words, so nothing that was typed becomes a question mark. */
+static int fit_texts(struct request *r, struct aftn_message *m, bool keeps_text)
+{
+    const struct aftn_text_rules rules = channel_text_rules(r->g);
+    struct slice rest = slice_trim(slice_str(typed(r, "text")), "\r\n");
+    struct buf lines, fitted;
+    unsigned loss = 0;
+
+    buf_init(&lines, AFTN_OCTETS / 2);
+    while (rest.len) {
+        buf_slice(&lines, slice_trim(slice_take_until(&rest, '\n'), "\r"));
+        buf_text(&lines, rest.len ? "\r\n" : "");
+    }
+    if (typed(r, "text") && !slice_present(m->text = arena_keep(&r->arena, &lines)))
+        return REFUSE("text: longer than %d characters", AFTN_OCTETS / 2);
+    if (!keeps_text) {
+        buf_init(&fitted, POSITION_ARENA);
+        loss = aftn_text_fit(m->text, &rules, &fitted);
+        m->text = arena_keep(&r->arena, &fitted);
+    }
+    if (typed(r, "optional-data")) {
+        buf_init(&fitted, POSITION_ARENA);
+        loss |= aftn_optional_data_fit(slice_str(typed(r, "optional-data")), &rules, &fitted);
+        m->optional_data = arena_keep(&r->arena, &fitted);
+        if (m->optional_data.len >
+            (aftn_is_distress(m) ? AFTN_OPTIONAL_DATA_SS : AFTN_OPTIONAL_DATA))
+            return REFUSE("optional-data: at most %d characters, with SS %d", AFTN_OPTIONAL_DATA,
+                          AFTN_OPTIONAL_DATA_SS);
+    }
+    if (loss & AFTN_LOSS_SIGN)
+        return REFUSE("text: this channel takes only %s, and neither ZCZC nor NNNN",
+                      rules.full_ia5 ? "ASCII" : "letters, digits and - ? : ( ) . , ' = / +");
+    return m->text.len || keeps_text ? X4_OK : REFUSE("text: missing");
+}
+
+static int check_heading(struct request *r, const struct aftn_message *m)
+{
+    if (!aftn_is_priority(m->priority))
+        return REFUSE("priority: must be SS, DD, FF, GG or KK");
+    if (!m->addressee_count)
+        return REFUSE("addressees: missing");
+    for (size_t i = 0; i < m->addressee_count; i++) {
+        if (!aftn_is_address(m->addressees[i]))
+            return REFUSE("addressees: '%.*s' is not eight letters",
+                          SLICE_ARG(slice_sub(m->addressees[i], 0, AFTN_LINE)));
+    }
+    if (!aftn_is_address(m->originator))
+        return REFUSE("originator: must be eight letters");
+    if (!aftn_is_filing_time(m->filing_time))
+        return REFUSE("filing-time: must be day, hour and minute, as in 181030");
+    return X4_OK;
+}
+
+/* Whoever may send a message to another address could read it there. */
+static int check_changes(struct request *r, const struct action *a)
+{
+    const size_t changes = json_object_size(json_object_get(r->order, "draft"));
+    const char *into = typed(r, "into");
+
+    if (a->effect != SENDS_NEW && changes && !r->sees_contents)
+        return why_set(&r->why, X4_EDENIED, "changing a message takes the right to read contents");
+    if (a->effect == SENDS_AGAIN && changes > (typed(r, "addressees") ? 1 : 0))
+        return REFUSE("only its addressees can be changed; for more there is the action correct");
+    if (a->effect == SENDS_CORRECTED && !changes)
+        return REFUSE("nothing is corrected: give other addressees, another origin or a text");
+    if (into && strcmp(into, "aftn") != 0 && strcmp(into, "amhs") != 0)
+        return REFUSE("into: must be aftn or amhs");
+    return X4_OK;
+}
+
+static int complete(struct request *r, const struct action *a, struct draft *d)
+{
+    const bool keeps_text = a->effect != SENDS_NEW && d->cause->form == AFTN_WHOLE &&
+                            !typed(r, "text") && !typed(r, "into");
+    int error = check_changes(r, a);
+    char now[AFTN_TIME + 1];
+
+    if (typed(r, "into"))
+        d->into_amhs = strcmp(typed(r, "into"), "amhs") == 0;
+    take_capitals(r, "priority", &d->m.priority);
+    take_capitals(r, "originator", &d->m.originator);
+    take_capitals(r, "filing-time", &d->m.filing_time);
+    if (!d->m.filing_time.len)
+        d->m.filing_time = arena_dup(&r->arena, aftn_filing_time(clock_wall_ms(), now));
+    if (!error && typed(r, "addressees"))
+        error = take_addressees(r, &d->m);
+    if (!error)
+        error = check_heading(r, &d->m);
+    return error ? error : fit_texts(r, &d->m, keeps_text);
+}
+
+/* Returns the address for want of which the message would reach nobody, or an absent slice. */
+static struct slice find_unmapped(struct request *r, const struct aftn_message *m)
+{
+    struct settings *now = in_force_get(r->g, &r->why);
+    const struct aftn_settings *s = now ? now->derived : r->settings;
+    const struct amhs_tables *tables = conf_aftn_edition(s->directory, clock_wall_ms()).tables;
+    struct slice unmapped = m->addressees[0];
+    struct amhs_mapped mapped;
+
+    for (size_t i = 0; unmapped.p && i < m->addressee_count; i++) {
+        if (!amhs_to_or(tables, m->addressees[i], &r->arena, &mapped))
+            unmapped = SLICE_NONE;
+    }
+    if (amhs_to_or(tables, m->originator, &r->arena, &mapped))
+        unmapped = m->originator;
+    settings_unref(&now);
+    return unmapped;
+}
+
+/* A row that has just been added to the tables takes a moment to reach the gateway. */
+static int check_mapping(struct request *r, const struct action *a, const struct aftn_message *m)
+{
+    const int64_t deadline = clock_ms() + (a->offer == OFFER_ADD_USER ? TABLES_FOLLOW_MS : 0);
+    struct slice unmapped;
+
+    while (slice_present(unmapped = find_unmapped(r, m))) {
+        if (clock_ms() >= deadline || !connection_is_quiet(r->g->stop, clock_ms() + LOOK_AGAIN_MS))
+            return why_set(&r->why, X4_ESTATE, "the tables do not map %.*s, so nothing was sent",
+                           SLICE_ARG(unmapped));
+    }
+    return X4_OK;
+}
+
+/* ---- within the transaction ------------------------------------------------------------------ */
+
+static int send_draft(struct request *r, const struct action *a, const struct draft *d)
+{
+    const struct station *station = station_of(r->g);
+    const struct aftn_text_rules rules = channel_text_rules(r->g);
+    const long long cause = d->cause ? d->cause->kept.serial : 0;
+    const char *action =
+        cause ? arena_printf(&r->arena, "%s by %s (see entry %lld)", a->done, r->user, cause)
+              : arena_printf(&r->arena, "%s by %s", a->done, r->user);
+    struct aftn_message *parts = NULL;
+    int64_t result;
+
+    if (!action)
+        return X4_ENOMEM;
+    if (d->cause)
+        entries_mark(r->g, d->cause->origin, journal_head(station->journal).last + 1);
+    if (d->into_amhs)
+        result = channel_inject(station->channel, &d->m, cause, action, &r->why);
+    else
+        result = aftn_split(&d->m, &rules, &r->arena, &parts);
+    for (int64_t i = 0, count = parts ? result : 0; i < count && result >= 0; i++)
+        result = channel_owe(station->channel, &parts[i], cause, action);
+    if (result == X4_EINVAL || result == X4_ELIMIT)
+        return REFUSE("this cannot be written as an AFTN message; correct its text");
+    return result < 0 ? (int)result : X4_OK;
+}
+
+static const char *words_for(struct request *r, const struct action *a, const struct draft *d)
+{
+    const bool waits = !d->into_amhs && !channel_status(station_of(r->g)->channel).is_up;
+
+    return arena_printf(&r->arena, "%s %.*s %.*s %.*s to %.*s%s in the %s%s", a->done,
+                        SLICE_ARG(d->m.priority), SLICE_ARG(d->m.filing_time),
+                        SLICE_ARG(d->m.originator), SLICE_ARG(d->m.addressees[0]),
+                        d->m.addressee_count > 1 ? " and others" : "",
+                        d->into_amhs ? "AMHS" : "AFTN", waits ? " (it waits for the channel)" : "");
+}
+
+/* sent says what has been sent for it, or is NULL. */
+static int close_case(struct request *r, const struct action *a, const struct position_case *c,
+                      const char *sent)
+{
+    const char *comment = x4_json_text_or(r->order, "comment", ""), *title = case_kind_of(c)->title;
+    const char *how = arena_printf(&r->arena, "%s%s%s%s", sent ? sent : a->done, sent ? "" : " it",
+                                   *comment ? ": " : "", comment);
+    int result;
+
+    if (!how)
+        return X4_ENOMEM;
+    result = a->effect == CLOSES_ALIKE ? cases_close_alike(r->g, c, r->user, how)
+                                       : case_close(r->g, *c, r->user, how);
+    if (result < 0)
+        return result;
+    if (result > 1)
+        return say_done(r, arena_printf(&r->arena, "closed %d cases like case %lld (%s)", result,
+                                        (long long)c->id, title));
+    return say_done(r, arena_printf(&r->arena, "%s%s case %lld (%s)", sent ? sent : "",
+                                    sent ? ", and closed" : a->done, (long long)c->id, title));
+}
+
+/* ---- exactly once ---------------------------------------------------------------------------- */
+
+static struct state_table answers_table(const struct request *r)
+{
+    return (struct state_table){"order", json_object_get(r->order, "key") ? DAY_MS : HOUR_MS};
+}
+
+static int digest_order(const struct request *r, struct digest *out)
+{
+    struct buf text;
+    int error;
+
+    buf_init(&text, POSITION_ARENA);
+    buf_text(&text, r->user);
+    error = json_dump_callback(r->order, x4_json_append, &text, JSON_SORT_KEYS)
+                ? X4_ENOMEM
+                : digest_of(buf_view(&text), out);
+    buf_free(&text);
+    return error;
+}
+
+static int remember_answer(struct request *r, const struct digest *digest)
+{
+    const struct state_table table = answers_table(r);
+    struct buf row;
+    int error;
+
+    buf_init(&row, POSITION_ARENA);
+    x4_json_print_new(json_pack("{s:O, s:I}", "done", json_object_get(r->answer, "done"),
+                                "already-ms", (json_int_t)clock_wall_ms()),
+                      &row);
+    error =
+        row.error ? row.error : state_put(r->g->state, &table, digest_view(digest), buf_view(&row));
+    buf_free(&row);
+    return error;
+}
+
+static int64_t number_of(const char *digits)
+{
+    return digits[strspn(digits, "0123456789")] ? 0 : strtoll(digits, NULL, 10);
+}
+
+static int find_topic(struct request *r, struct topic *t)
+{
+    const char *id = x4_json_text(r->order, "case"), *serial = x4_json_text(r->order, "entry");
+    int error = X4_OK;
+
+    *t = (struct topic){.entry.form = AFTN_NOISE};
+    if (id && serial)
+        return REFUSE("an order is about a case or about an entry, not both");
+    if (id || serial)
+        error = id ? topic_of_case(r, number_of(id), t) : topic_of_entry(r, number_of(serial), t);
+    if (!error && t->c.closed_ms)
+        return why_set(&r->why, X4_ESTATE, "case %s is closed: %s has %s", id, t->c.closed_by,
+                       t->c.closed_how);
+    return error;
+}
+
+/* Only this thread closes cases, so the topic can be read before the transaction. */
+static int carry_out(struct request *r, const struct digest *digest)
+{
+    struct journal *journal = station_of(r->g)->journal;
+    const struct action *a;
+    const char *sent = NULL;
+    struct draft d = {.cause = NULL};
+    struct topic t;
+    int error = find_topic(r, &t);
+
+    if (error)
+        return error;
+    a = action_find(r, &t, x4_json_text_or(r->order, "action", ""), &d);
+    if (!a)
+        return X4_EINVAL;
+    if (!a->prepare && json_object_size(json_object_get(r->order, "draft")))
+        return REFUSE("%s sends nothing, so it takes no text or address", a->name);
+    if (a->prepare) {
+        if ((error = complete(r, a, &d)) || (d.into_amhs && (error = check_mapping(r, a, &d.m))))
+            return error;
+        sent = words_for(r, a, &d);
+    }
+    journal_begin(journal);
+    if (a->prepare)
+        error = send_draft(r, a, &d);
+    if (!error)
+        error = t.c.id ? close_case(r, a, &t.c, sent) : say_done(r, sent);
+    if (!error && a->effect != CLOSES_ALIKE) /* That one is repeated if there are very many. */
+        error = remember_answer(r, digest);
+    return journal_end(journal, error);
+}
+
+int answer_order(struct request *r)
+{
+    const struct state_table answers = answers_table(r);
+    struct digest digest;
+    struct slice earlier;
+    int error = check_form(r);
+
+    if (error || (error = digest_order(r, &digest)))
+        return error;
+    if (x4_json_text_is(r->order, "action", "numbers"))
+        return set_numbers(r);
+    if (x4_json_text_is(r->order, "action", "open-channel"))
+        return set_closed(r, false);
+    if (x4_json_text_is(r->order, "action", "close-channel"))
+        return set_closed(r, true);
+    error = state_get(r->g->state, &answers, digest_view(&digest), &r->arena, &earlier);
+    if (!error)
+        r->answer = x4_json_parse(earlier);
+    else if (error == X4_ENOTFOUND)
+        error = carry_out(r, &digest);
+    if (!error && journal_flush(station_of(r->g)->journal))
+        return why_set(&r->why, X4_ETIMEOUT, "the gateway cannot flush its journal");
+    return error;
+}

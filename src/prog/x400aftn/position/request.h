@@ -1,0 +1,55 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* One request of an operator, as the files of this folder work on it. */
+#pragma once
+
+#include "prog/x400aftn/passage/settings.h"
+#include "prog/x400aftn/position/cases.h"
+
+struct request {
+    const struct gateway *g;
+    const struct aftn_settings *settings;
+    int64_t id;
+    json_t *params, *order;
+    const char *user;
+    bool sees_contents;
+    struct arena arena;
+
+    json_t *answer;
+    struct why why; /* after an error; empty if the error says it all */
+};
+
+/* Each sets the answer or returns an error. X4_ETIMEOUT means that an order is in doubt. */
+typedef int request_fn(struct request *r);
+request_fn answer_journal, answer_export; /* search.c */
+request_fn answer_order;                  /* orders.c */
+
+/* ---- actions.c ------------------------------------------------------------------------------- */
+
+/* What an order or an answer is about. Each of the three may be absent, and then has 0 as its id or
+ * serial. */
+struct topic {
+    struct position_case c;
+    struct entry entry, subject;
+};
+int topic_of_case(struct request *r, int64_t id, struct topic *out);
+int topic_of_entry(struct request *r, int64_t serial, struct topic *out);
+
+struct draft {
+    bool into_amhs;
+    struct aftn_message m;
+    const struct entry *cause; /* or NULL */
+};
+
+struct action {
+    const char *name, *label;
+    const char *done; /* in the past participle */
+    enum { SENDS_NEW, SENDS_AGAIN, SENDS_CORRECTED, CLOSES, CLOSES_ALIKE } effect;
+    enum case_offer offer;
+    /* Returns whether the action fits the topic, and fills in what it would send. */
+    bool (*prepare)(struct request *r, const struct topic *t, struct draft *d);
+};
+/* Returns NULL, and says in r->why what there is, if the topic does not offer that action. */
+const struct action *action_find(struct request *r, const struct topic *t, const char *name,
+                                 struct draft *d);
+/* Returns a list of the API's type AftnAction. */
+json_t *actions_json(struct request *r, const struct topic *t);

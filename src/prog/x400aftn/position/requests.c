@@ -1,0 +1,277 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* Polls x400d for the operators' requests, and answers them one after the other. Each poll also
+ * tells the state of the channel. management/gateways/relay.c is the other end. */
+#include "prog/x400aftn/position/position.h"
+
+#include "api/client/client.h"
+#include "conf/directory/aftn.h"
+#include "gateway/core/connection.h"
+#include "gateway/settings/in_force.h"
+#include "prog/x400aftn/position/request.h"
+
+enum { PATIENCE_S = 5, RETRY_MS = 500, CASE_ROWS = 100, HTTP_OK = 200, HTTP_FORBIDDEN = 403 };
+
+/* ---- cases and entries ----------------------------------------------------------------------- */
+
+static json_t *listed_case(const struct gateway *g, int64_t id)
+{
+    struct position_case c;
+    struct arena arena;
+    struct entry e;
+    json_t *row;
+
+    arena_init(&arena, POSITION_ARENA);
+    row = case_get(g, id, &arena, &c) ? NULL : case_json(&c);
+    if (row && !case_get_entry(g, &c, &arena, &e))
+        json_object_set_new(row, "message", entry_json(&e, false));
+    arena_free(&arena);
+    return row;
+}
+
+static int answer_cases(struct request *r)
+{
+    const json_int_t limit = x4_json_int(r->params, "limit");
+    struct case_page page = {x4_json_int(r->params, "cursor"),
+                             limit > 0 ? (size_t)limit : CASE_ROWS};
+    const int error = cases_list(r->g, x4_json_flag(r->params, "closed"), &page);
+    json_t *items = json_array();
+
+    for (size_t i = 0; i < page.count; i++)
+        json_array_append_new(items, listed_case(r->g, page.ids[i]));
+    r->answer = json_pack("{s:o, s:o?}", "items", items, "next",
+                          page.cursor ? spell_id(page.cursor) : NULL);
+    return error;
+}
+
+static int answer_case(struct request *r)
+{
+    const char *dn = r->settings->object->dn, *end_of_site = strstr(dn, "/cn=");
+    struct topic t;
+    const int error = topic_of_case(r, r->id, &t);
+
+    if (error)
+        return error;
+    r->answer = case_json(&t.c);
+    json_object_set_new(r->answer, "actions", actions_json(r, &t));
+    if (t.entry.kept.serial)
+        json_object_set_new(r->answer, "message", entry_json(&t.entry, r->sees_contents));
+    if (t.subject.kept.serial)
+        json_object_set_new(r->answer, "subject", entry_json(&t.subject, r->sees_contents));
+    if (end_of_site && t.c.address && !t.c.closed_ms &&
+        (case_kind_of(&t.c)->offers & OFFER_ADD_USER))
+        json_object_set_new(r->answer, "user-row",
+                            json_sprintf("%.*s/cn=Configuration/cn=AFTN Users/cn=%s",
+                                         (int)(end_of_site - dn), dn, t.c.address));
+    return X4_OK;
+}
+
+static int answer_entry(struct request *r)
+{
+    struct topic t;
+    const int error = topic_of_entry(r, r->id, &t);
+
+    if (error)
+        return error;
+    r->answer = entry_json(&t.entry, r->sees_contents);
+    return json_object_update_new(r->answer, json_pack("{s:o, s:o, s:o}", "related",
+                                                       entries_related(r->g, &t.entry), "cases",
+                                                       cases_of_entry(r->g, r->id), "actions",
+                                                       actions_json(r, &t)))
+               ? X4_EIO
+               : X4_OK;
+}
+
+static const char *refusal_of(int error)
+{
+    switch (error) {
+    case X4_EINVAL: return "invalid";
+    case X4_ENOTFOUND: return "not-found";
+    case X4_ESTATE: return "state";
+    case X4_EDENIED: return "denied";
+    case X4_ETIMEOUT: return "in-doubt";
+    default: return "busy";
+    }
+}
+
+/* Returns the AftnAnswer to an AftnRequest. */
+static json_t *answer_to(const struct gateway *g, const struct settings *s, const json_t *asked)
+{
+    static const struct {
+        const char *what;
+        request_fn *answer;
+    } handlers[] = {{"cases", answer_cases}, {"case", answer_case},     {"journal", answer_journal},
+                    {"entry", answer_entry}, {"export", answer_export}, {"order", answer_order}};
+    struct request r = {g,
+                        s->derived,
+                        x4_json_int(asked, "id"),
+                        json_object_get(asked, "params"),
+                        json_object_get(asked, "body"),
+                        x4_json_text_or(asked, "user", ""),
+                        x4_json_flag(asked, "contents")};
+    json_t *serial = json_object_get(asked, "serial"), *message;
+    int error = X4_EUNSUPP;
+
+    arena_init(&r.arena, POSITION_ARENA);
+    for (size_t i = 0; i < sizeof(handlers) / sizeof(*handlers); i++) {
+        if (x4_json_text_is(asked, "what", handlers[i].what))
+            error = handlers[i].answer(&r);
+    }
+    arena_free(&r.arena);
+    if (!error)
+        return json_pack("{s:O, s:o}", "serial", serial, "body", r.answer);
+    json_decref(r.answer);
+    if (!*r.why.text)
+        why_set(&r.why, error, "at the gateway: %s", x4_strerror(error));
+    message = json_string(r.why.text);
+    return json_pack("{s:O, s:s, s:o}", "serial", serial, "refusal", refusal_of(error), "message",
+                     message ? message : spell_text(slice_str(r.why.text)));
+}
+
+/* ---- the channel ----------------------------------------------------------------------------- */
+
+static json_t *circuit_json(const struct aftn_procedure *p, bool is_in)
+{
+    const struct aftn_series *series = is_in ? &p->in : &p->out;
+    struct aftn_id id =
+        is_in ? aftn_procedure_id_in(p, series->next) : aftn_procedure_id_out(p, series->next);
+    json_t *circuit = json_object();
+    char text[AFTN_ID_TEXT];
+
+    json_object_set_new(circuit, "next", spell_text(slice_str(aftn_id_print(id, text))));
+    id.number = series->last;
+    if (series->last_ms)
+        json_object_set_new(circuit, "last", spell_text(slice_str(aftn_id_print(id, text))));
+    if (is_in && p->check_received_ms)
+        json_object_set_new(circuit, "check-ms", json_integer(p->check_received_ms));
+    return circuit;
+}
+
+static json_t *oldest_open(struct journal *journal, int64_t unconfirmed)
+{
+    int64_t serial = unconfirmed;
+    struct journal_debt debt;
+    struct journal_entry e;
+    json_t *oldest = NULL;
+    struct arena arena;
+
+    arena_init(&arena, POSITION_ARENA);
+    if (!journal_oldest_debt(journal, JOURNAL_MTA, &arena, &debt) && debt.serial &&
+        (!serial || debt.serial < serial))
+        serial = debt.serial;
+    if (serial && !journal_get(journal, serial, &arena, &e))
+        oldest =
+            json_pack("{s:o, s:I}", "entry", spell_id(serial), "time-ms", (json_int_t)e.time_ms);
+    arena_free(&arena);
+    return oldest;
+}
+
+static void describe_cases(const struct gateway *g, json_t *channel)
+{
+    struct case_page first = {.limit = 1};
+    struct case_counts counts;
+    json_t *c = NULL;
+
+    if (!cases_count(g, &counts) && counts.alarms && !cases_list(g, false, &first) && first.count)
+        c = listed_case(g, first.ids[0]);
+    json_object_set_new(channel, "cases", json_integer(counts.open));
+    json_object_set_new(channel, "alarms", json_integer(counts.alarms));
+    if (c)
+        json_object_set_new(channel, "alarm",
+                            json_pack("{s:O, s:O, s:O, s:O*}", "case", json_object_get(c, "case"),
+                                      "title", json_object_get(c, "title"), "time-ms",
+                                      json_object_get(c, "time-ms"), "origin",
+                                      json_object_get(json_object_get(c, "message"), "origin")));
+    json_decref(c);
+}
+
+static const char *problem_of(const struct channel_status *status, const struct journal_head *head)
+{
+    if (head->is_closed)
+        return "";
+    if (!status->is_up)
+        return status->problem.text;
+    return head->procedure.is_silent ? "channel checks do not come" : "";
+}
+
+/* Returns the API's type AftnChannel. */
+static json_t *describe_channel(const struct gateway *g, const struct aftn_settings *s)
+{
+    const struct channel_status status = channel_status(station_of(g)->channel);
+    const struct journal_head head = journal_head(station_of(g)->journal);
+    const struct conf_object *edition = conf_aftn_edition(s->directory, clock_wall_ms()).object;
+    const char *line = status.is_up ? "up" : "down";
+    json_t *channel = json_pack(
+        "{s:s, s:o*, s:s, s:s, s:o, s:o, s:o*, s:s*}", "state", head.is_closed ? "closed" : line,
+        "problem", spell_text(slice_str(problem_of(&status, &head))), "address",
+        conf_str(s->object, "aftn-address"), "centre", conf_str(&g->node, "centre-address"), "in",
+        circuit_json(&head.procedure, true), "out", circuit_json(&head.procedure, false),
+        "oldest-open", oldest_open(station_of(g)->journal, head.unconfirmed), "tables",
+        edition ? conf_dn_leaf(edition->dn) : NULL);
+
+    describe_cases(g, channel);
+    return channel;
+}
+
+/* ---- polling --------------------------------------------------------------------------------- */
+
+/* Hands in *answer, and replaces it by the answer to the next request, or by NULL. Returns the HTTP
+ * status. An answer that does not get through is dropped, because its client has been told. */
+static unsigned poll_once(const struct gateway *g, struct api_connection *connection,
+                          const struct settings *s, json_t **answer)
+{
+    struct api_call *call = NULL;
+    struct buf target, body;
+    unsigned status = 0;
+    json_t *got = NULL;
+
+    buf_init(&target, POSITION_ARENA);
+    buf_text(&target, "/v1/aftn/poll");
+    api_add_parameter(&target, "gateway", s->object);
+    buf_init(&body, POSITION_ARENA);
+    x4_json_print_new(
+        json_pack("{s:o, s:o*}", "channel", describe_channel(g, s->derived), "answer", *answer),
+        &body);
+    if (!body.error && buf_cstr(&target))
+        call =
+            api_call_open(&(struct api_request){.socket = conf_str(&g->node, "control"),
+                                                .connection = connection,
+                                                .method = "POST",
+                                                .target = buf_cstr(&target),
+                                                .headers = {{"Content-Type", "application/json"}},
+                                                .length = (int64_t)body.len,
+                                                .patience_s = PATIENCE_S});
+    if (call) {
+        api_call_write(call, buf_view(&body));
+        status = api_call_status(call);
+        got = status ? api_call_read_json(call) : NULL;
+    }
+    api_call_close(&call);
+    buf_free(&target);
+    buf_free(&body);
+    if (status == HTTP_FORBIDDEN)
+        GATEWAY_EVENT(g, EVENT_AFTN_POSITION_FAILED, EV_STR("what", "take orders"),
+                      EV_STR("detail", x4_json_text(got, "message")));
+    *answer =
+        json_object_get(got, "request") ? answer_to(g, s, json_object_get(got, "request")) : NULL;
+    json_decref(got);
+    return status;
+}
+
+void position_keep_answering(const struct gateway *g)
+{
+    struct api_connection *connection = g->api ? api_connection_new() : NULL;
+    json_t *answer = NULL;
+    int64_t next_at = 0;
+
+    while (connection && connection_is_quiet(g->stop, next_at)) {
+        struct why why;
+        struct settings *s = in_force_get(g, &why);
+        const unsigned status = s ? poll_once(g, connection, s, &answer) : 0;
+
+        settings_unref(&s);
+        next_at =
+            status == HTTP_OK ? 0 : clock_ms() + (status == HTTP_FORBIDDEN ? MINUTE_MS : RETRY_MS);
+    }
+    json_decref(answer);
+    api_connection_free(&connection);
+}

@@ -1,0 +1,97 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* "x400ctl aftn cases" lists what needs a person, and "aftn case" shows one of them with its
+ * message and, as commands to paste, its actions. */
+#include "prog/x400ctl/position/position.h"
+
+static void add_of_message(struct table *table, const json_t *c, const char *name)
+{
+    table_add_member(table, json_object_get(c, "message"), name);
+}
+
+static void add_closer(struct table *table, const json_t *c, const char *name)
+{
+    table_add_member(table, json_object_get(c, name), "by");
+}
+
+static void add_title(struct table *table, const json_t *c, const char *name)
+{
+    const bool rings = x4_json_flag(c, "alarm") && !json_object_get(c, "closed");
+    json_t *text = json_sprintf("%s%s", rings ? "ALARM: " : "", x4_json_text_or(c, name, ""));
+
+    table_add(table, json_string_value(text));
+    json_decref(text);
+}
+
+static void list_cases(const json_t *items)
+{
+    static const struct column columns[] = {{"gateway", "?=GATEWAY", table_add_member},
+                                            {"case", ">CASE", table_add_member},
+                                            {"time-ms", "=TIME", table_add_time},
+                                            {"number", "=NUMBER", add_of_message},
+                                            {"origin", "=ORIGIN", add_of_message},
+                                            {"closed", "?CLOSED BY", add_closer},
+                                            {"title", "~WHAT", add_title},
+                                            {NULL}};
+    const json_t *first = json_array_get(items, 0);
+
+    show_list(items, columns, "No cases.");
+    if (first && output_is_for_people())
+        position_suggest("see the first, with its actions", "case", x4_json_text(first, "case"),
+                         NULL, x4_json_text(first, "gateway"));
+}
+
+int cmd_aftn_cases(struct ctl *ctl)
+{
+    int status;
+    json_t *found = position_gather(
+        ctl, args_option(&ctl->args, "closed") ? "/v1/aftn/cases?closed=1" : "/v1/aftn/cases", NULL,
+        &status);
+
+    if (!status || json_array_size(json_object_get(found, "items")))
+        print_result(ctl, json_object_get(found, "items"), list_cases);
+    json_decref(found);
+    return status;
+}
+
+static void tell_case(const json_t *c, const char *gateway)
+{
+    const json_t *closed = json_object_get(c, "closed"), *subject = json_object_get(c, "subject");
+    const json_t *message = json_object_get(c, "message"), *action;
+    const char *id = x4_json_text_or(c, "case", ""), *address = x4_json_text(c, "address");
+    const bool rings = x4_json_flag(c, "alarm") && !closed;
+    const char *tone = rings ? "bad" : "warn";
+    struct verdict v;
+
+    verdict_set(&v, closed ? "idle" : tone, "%s %s: %s", rings ? "ALARM, case" : "Case", id,
+                x4_json_text_or(c, "title", ""));
+    print_verdict(&v);
+    print_member_fact("What", c, "text");
+    print_time_fact("Opened", x4_json_int(c, "time-ms"));
+    print_time_fact("Closed", x4_json_int(closed, "time-ms"));
+    if (closed)
+        print_fact("", "%s has %s", x4_json_text_or(closed, "by", ""),
+                   x4_json_text_or(closed, "how", ""));
+    position_tell_entry(message);
+    if (subject) {
+        printf("\nThe message that it is about:\n");
+        position_tell_entry(subject);
+    }
+    for (size_t i = 0; (action = json_array_get(json_object_get(c, "actions"), i)) != NULL; i++)
+        position_suggest(x4_json_text(action, "label"), "act", id, x4_json_text(action, "action"),
+                         gateway);
+    if (address && !strchr(address, ' '))
+        suggest_command("See both mappings and their rows", "aftn", "map", address, NULL);
+    if (message)
+        position_suggest("Follow it through both worlds", "show", x4_json_text(message, "entry"),
+                         NULL, gateway);
+}
+
+int cmd_aftn_case(struct ctl *ctl)
+{
+    const char *gateway = args_option(&ctl->args, "gateway");
+    struct request r = position_get(ctl, "cases", ctl->args.word[0], gateway);
+
+    if (request_print(&r, NULL) && !ctl->json)
+        tell_case(r.json, gateway);
+    return request_end(&r);
+}

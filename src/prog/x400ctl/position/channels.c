@@ -1,0 +1,161 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* "x400ctl aftn status" shows each channel with its numbers. This file also has what the other
+ * commands need to ask one gateway or all of them. */
+#include "prog/x400ctl/position/position.h"
+
+#include "prog/x400ctl/request/paging.h"
+
+enum { ROWS = 100 };
+
+struct request position_get(struct ctl *ctl, const char *list, const char *id, const char *gateway)
+{
+    struct request r = request_begin(ctl, "GET", "/v1/aftn/%s/%s", list, id);
+
+    if (!value_is_id(id))
+        r.status = complain(EXIT_USAGE, "'%s' is not a number; aftn %s lists them", id,
+                            strcmp(list, "cases") == 0 ? "cases" : "find");
+    request_add(&r, "gateway", gateway);
+    return r;
+}
+
+/* Ends the request. label is the name that the items get, or NULL. */
+static int gather_from(struct request *r, const char *label, json_t *found)
+{
+    int64_t missing = args_int(&r->ctl->args, "limit", ROWS);
+    json_t *item;
+    size_t i;
+
+    while (missing > 0 && request_next_page(r, "cursor")) {
+        json_object_set(found, "tracking", json_object_get(r->json, "tracking"));
+        json_array_foreach(json_object_get(r->json, "items"), i, item)
+        {
+            json_object_set_new(item, "gateway", json_string(label));
+            if (missing-- > 0)
+                json_array_append(json_object_get(found, "items"), item);
+        }
+    }
+    if (missing < 0 || (!missing && x4_json_text(r->json, "next")))
+        complain(0, "there may be more; raise --limit");
+    return request_end(r);
+}
+
+/* A gateway that does not answer is reported, and does not hide what the others have. */
+json_t *position_gather(struct ctl *ctl, const char *path, const char *filter, int *status)
+{
+    const char *named = args_option(&ctl->args, "gateway");
+    struct request all = request_begin(ctl, "GET", "/v1/aftn/channels");
+    const bool are_several = !named && request_send(&all) && json_array_size(all.json) > 1;
+    json_t *found = json_pack("{s:[]}", "items");
+
+    *status = all.status;
+    for (size_t i = 0; !all.status && i < (are_several ? json_array_size(all.json) : 1); i++) {
+        const char *label = are_several ? x4_json_text(json_array_get(all.json, i), "name") : NULL;
+        struct request r = request_begin(ctl, "GET", "%s", path);
+        int result;
+
+        request_add(&r, "gateway", label ? label : named);
+        request_add(&r, "filter", filter);
+        result = gather_from(&r, label, found);
+        *status = *status ? *status : result;
+    }
+    request_end(&all);
+    return found;
+}
+
+void position_suggest(const char *why, const char *command, const char *id, const char *action,
+                      const char *gateway)
+{
+    if (gateway)
+        suggest_command(why, "aftn", command, "--gateway", gateway, id, action, NULL);
+    else
+        suggest_command(why, "aftn", command, id, action, NULL);
+}
+
+/* ---- aftn status ----------------------------------------------------------------------------- */
+
+static bool is_heard(const json_t *gateway)
+{
+    return json_object_get(gateway, "channel") && x4_json_text_is(gateway, "source", "told") &&
+           !x4_json_text_is(gateway, "state", "stopped");
+}
+
+static void judge(const json_t *gateway, struct verdict *v)
+{
+    const json_t *channel = json_object_get(gateway, "channel");
+    const char *problem = x4_json_text(channel, "problem");
+    const long long alarms = x4_json_int(channel, "alarms");
+    const bool is_well = x4_json_text_is(channel, "state", "up") && !problem && !alarms;
+
+    if (!is_heard(gateway))
+        verdict_set(v, "bad", "%s", x4_json_text_or(gateway, "summary", ""));
+    else
+        verdict_set(v, is_well ? "ok" : "bad", "The channel of %s to %s is %s%s%s%s",
+                    x4_json_text_or(gateway, "name", ""), x4_json_text_or(channel, "centre", ""),
+                    x4_json_text_or(channel, "state", ""), problem ? ": " : "",
+                    problem ? problem : "", alarms ? "; an ALARM waits to be confirmed" : "");
+}
+
+static void tell_circuit(const char *label, const json_t *circuit)
+{
+    if (x4_json_text(circuit, "next"))
+        print_fact(label, "last %s, next %s", x4_json_text_or(circuit, "last", "none"),
+                   x4_json_text_or(circuit, "next", ""));
+    print_time_fact("Last check", x4_json_int(circuit, "check-ms"));
+}
+
+static void tell_channel(const json_t *gateway)
+{
+    const json_t *channel = json_object_get(gateway, "channel");
+    const json_t *oldest = json_object_get(channel, "oldest-open");
+    const json_t *alarm = json_object_get(channel, "alarm");
+    const long long queued = x4_json_int(gateway, "queued");
+    struct verdict v;
+    char when[32];
+
+    judge(gateway, &v);
+    print_verdict(&v);
+    print_member_fact("Address", gateway, "aftn-address");
+    tell_circuit("Received", json_object_get(channel, "in"));
+    tell_circuit("Sent", json_object_get(channel, "out"));
+    print_fact("Waiting", "%lld message%s for the AFTN", queued, plural_s(queued));
+    short_time_text(x4_json_int(oldest, "time-ms"), when);
+    if (oldest)
+        print_fact("Oldest open", "entry %s, of %s", x4_json_text_or(oldest, "entry", ""), when);
+    if (channel) {
+        print_fact("Tables", "%s", x4_json_text_or(channel, "tables", "none hold now"));
+        print_fact("Cases", "%lld open", x4_json_int(channel, "cases"));
+    }
+    if (alarm)
+        print_fact("Alarms", "%lld; the newest is case %s: %s", x4_json_int(channel, "alarms"),
+                   x4_json_text_or(alarm, "case", ""), x4_json_text_or(alarm, "title", ""));
+}
+
+static void show_channels(const json_t *all)
+{
+    bool has_cases = false;
+    const json_t *g;
+
+    if (!json_array_size(all))
+        print_line(stdout, "This MTA has no AFTN gateway; x400ctl aftn setup makes one.");
+    for (size_t i = 0; (g = json_array_get(all, i)) != NULL; i++) {
+        printf("%s", i ? "\n" : "");
+        tell_channel(g);
+    }
+    for (size_t i = 0; (g = json_array_get(all, i)) != NULL; i++) {
+        const json_t *channel = json_object_get(g, "channel");
+
+        has_cases |= is_heard(g) && x4_json_int(channel, "cases") > 0;
+        if (!is_heard(g))
+            suggest_command("see why", "gateway", "list", NULL);
+        else if (x4_json_text_is(channel, "state", "closed"))
+            position_suggest("let traffic pass again", "open", NULL, NULL,
+                             json_array_size(all) > 1 ? x4_json_text(g, "name") : NULL);
+    }
+    if (has_cases)
+        suggest_command("see the cases", "aftn", "cases", NULL);
+}
+
+int cmd_aftn_status(struct ctl *ctl)
+{
+    return get_and_show(ctl, "/v1/aftn/channels", show_channels);
+}

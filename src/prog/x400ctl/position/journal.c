@@ -1,0 +1,250 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* "x400ctl aftn find" searches a gateway's journal and the MTA's tracking at once, "aftn show"
+ * follows one message through both, and "aftn export" writes the journal as text. */
+#include "prog/x400ctl/position/position.h"
+
+#include "prog/x400ctl/operate/track_message.h"
+#include "prog/x400ctl/request/paging.h"
+
+#include <errno.h>
+#include <limits.h>
+#include <sys/stat.h>
+#include <unistd.h>
+
+enum { TRACKED_SHOWN = 20 };
+
+/* Each line of a message stands behind a bar, so that none can pass for our own words. */
+void position_tell_entry(const json_t *e)
+{
+    struct slice rest = slice_str(x4_json_text(e, "octets"));
+    char when[32];
+
+    if (!e)
+        return;
+    begin_paragraph();
+    zoned_time_text(x4_json_int(e, "time-ms"), when);
+    print_fact("Entry", "%s, from the %s, %s", x4_json_text_or(e, "entry", ""),
+               x4_json_text_is(e, "direction", "from-aftn") ? "AFTN" : "AMHS or the gateway", when);
+    print_member_fact("Number", e, "number");
+    print_member_fact("Priority", e, "priority");
+    print_member_fact("Origin", e, "origin");
+    print_member_fact("Addressees", e, "addressees");
+    print_member_fact("MTS id", e, "mts-id");
+    print_member_fact("This-IPM", e, "ipm-id");
+    print_member_fact("Answers", e, "subject-origin");
+    print_member_fact(x4_json_text(e, "subject-origin") ? "" : "Answers", e, "subject-mts-id");
+    print_fact("Action", "%s%s", x4_json_text_or(e, "action", ""),
+               x4_json_flag(e, "open") ? "; the other side has not taken it yet" : "");
+    printf("%s", rest.len ? "\n" : "");
+    while (rest.len) {
+        const struct slice line = slice_take_until(&rest, '\n');
+
+        printf("  | %.*s\n", SLICE_ARG(line));
+    }
+}
+
+static void list_entries(const json_t *items)
+{
+    static const struct column columns[] = {
+        {"gateway", "?=GATEWAY", table_add_member}, {"entry", ">ENTRY", table_add_member},
+        {"time-ms", "=TIME", table_add_time},       {"direction", "=WAY", table_add_member},
+        {"number", "=NUMBER", table_add_member},    {"priority", "=PR", table_add_member},
+        {"origin", "=ORIGIN", table_add_member},    {"addressees", "TO", table_add_member},
+        {"action", "+ACTION", table_add_member},    {NULL}};
+
+    show_list(items, columns, "Nothing in the journal matches.");
+}
+
+static void tell_whole(struct ctl *ctl, const json_t *e, const char *gateway)
+{
+    const json_t *related = json_object_get(e, "related"), *c;
+
+    printf("At the gateway:\n");
+    position_tell_entry(e);
+    begin_paragraph();
+    for (size_t i = 0; (c = json_array_get(json_object_get(e, "cases"), i)) != NULL; i++)
+        print_fact("Case", "%s, %s: %s", x4_json_text_or(c, "case", ""),
+                   json_object_get(c, "closed") ? "closed" : "open",
+                   x4_json_text_or(c, "title", ""));
+    if (json_array_size(related)) {
+        printf("\nEntries that belong to it:\n");
+        list_entries(related);
+    }
+    if (x4_json_text(e, "mts-id")) {
+        printf("\nIn the AMHS: ");
+        track_tell(ctl, x4_json_text(e, "mts-id"));
+    }
+    if (x4_json_text_is(json_array_get(json_object_get(e, "actions"), 0), "action", "again"))
+        position_suggest("if it must go once more", "again", x4_json_text(e, "entry"), NULL,
+                         gateway);
+}
+
+static int show_entry(struct ctl *ctl, const char *id, const char *gateway)
+{
+    struct request r = position_get(ctl, "journal", id, gateway);
+
+    if (request_print(&r, NULL) && !ctl->json)
+        tell_whole(ctl, r.json, gateway);
+    return request_end(&r);
+}
+
+int cmd_aftn_show(struct ctl *ctl)
+{
+    return show_entry(ctl, ctl->args.word[0], args_option(&ctl->args, "gateway"));
+}
+
+/* ---- aftn find ------------------------------------------------------------------------------- */
+
+/* The words are terms of a filter. Returns NULL after a complaint. */
+static const char *filter_of(struct ctl *ctl)
+{
+    const char *text;
+    struct buf filter;
+
+    buf_init(&filter, FILTER_TEXT_MAX);
+    for (size_t i = 0; i < ctl->args.word_count; i++) {
+        if (*ctl->args.word[i] == '[') /* A whole MTS identifier looks like several terms. */
+            filter_put_term("id", slice_str(ctl->args.word[i]), &filter);
+        else
+            buf_printf(&filter, "%s%s", i ? " " : "", ctl->args.word[i]);
+    }
+    text = filter.error ? NULL : arena_str(&ctl->names, buf_view(&filter));
+    buf_free(&filter);
+    if (!text)
+        complain(0, "the search is too long");
+    return text;
+}
+
+static int keep_unless_journalled(struct ctl *ctl, json_t *message, void *found)
+{
+    const json_t *entry;
+
+    for (size_t i = 0; (entry = json_array_get(json_object_get(found, "items"), i)) != NULL; i++) {
+        if (json_equal(json_object_get(entry, "mts-id"), json_object_get(message, "mts-id")))
+            return EXIT_DONE;
+    }
+    return search_collect(ctl, message, json_object_get(found, "tracked"));
+}
+
+static void add_outcome(struct table *table, const json_t *message, const char *name)
+{
+    (void)name;
+    table_add(table, outcome_of(worst_recipient(message))->word);
+}
+
+static void list_found(const json_t *found)
+{
+    static const struct column columns[] = {{"time-ms", "=TIME", table_add_time},
+                                            {"mts-id", "=MTS-ID", table_add_mts_id},
+                                            {"originator", "FROM", table_add_person},
+                                            {"recipients", "=OUTCOME", add_outcome},
+                                            {NULL}};
+    const json_t *first = json_array_get(json_object_get(found, "items"), 0);
+
+    list_entries(json_object_get(found, "items"));
+    if (json_array_size(json_object_get(found, "tracked"))) {
+        printf("\nThe MTA's tracking also has:\n");
+        show_list(json_object_get(found, "tracked"), columns, NULL);
+    }
+    if (first && output_is_for_people())
+        position_suggest("follow the first through both worlds", "show",
+                         x4_json_text(first, "entry"), NULL, x4_json_text(first, "gateway"));
+}
+
+int cmd_aftn_find(struct ctl *ctl)
+{
+    const char *filter = filter_of(ctl);
+    int status = EXIT_USAGE;
+    json_t *found = filter ? position_gather(ctl, "/v1/aftn/journal", filter, &status) : NULL;
+    const json_t *items = json_object_get(found, "items"), *first = json_array_get(items, 0);
+    struct search tracking = {"/v1/track/search", x4_json_text(found, "tracking"),
+                              .limit = TRACKED_SHOWN};
+    size_t count;
+
+    json_object_set_new(found, "tracked", json_array());
+    if (!status && tracking.filter)
+        status = search_each(ctl, &tracking, keep_unless_journalled, found);
+    count = json_array_size(items) + json_array_size(json_object_get(found, "tracked"));
+    if (!status && first && count == 1 && !ctl->json && output_is_for_people())
+        status = show_entry(ctl, x4_json_text_or(first, "entry", ""),
+                            x4_json_text_or(first, "gateway", args_option(&ctl->args, "gateway")));
+    else if (!status || count)
+        print_result(ctl, found, list_found);
+    json_decref(found);
+    return status || count ? status : EXIT_REFUSED;
+}
+
+/* ---- aftn export ----------------------------------------------------------------------------- */
+
+struct day_files {
+    const char *directory; /* NULL: all goes to standard output */
+    char path[PATH_MAX];
+    FILE *file;
+    size_t entries;
+};
+
+static int end_file(struct day_files *d)
+{
+    bool has_failed = d->file && (fflush(d->file) || fsync(fileno(d->file)));
+
+    has_failed |= d->file && fclose(d->file);
+    d->file = NULL;
+    return has_failed ? complain(EXIT_REFUSED, "%s: %s", d->path, strerror(errno)) : EXIT_DONE;
+}
+
+/* A file is appended to, because a day comes again if the clock has been set back. */
+static int write_entry(struct ctl *ctl, json_t *item, void *ctx)
+{
+    const char *day = x4_json_text_or(item, "day", "");
+    struct day_files *d = ctx;
+    char path[PATH_MAX];
+
+    (void)ctl;
+    if (d->directory && !d->entries && mkdir(d->directory, 0700))
+        return complain(EXIT_REFUSED, "%s: %s", d->directory, strerror(errno));
+    d->entries++;
+    if (!d->directory)
+        return fputs(x4_json_text_or(item, "text", ""), stdout) < 0 ? EXIT_REFUSED : EXIT_DONE;
+    snprintf(path, sizeof(path), "%s/%.*s.txt", d->directory, (int)strspn(day, "0123456789-"), day);
+    if (strcmp(path, d->path) != 0) {
+        if (end_file(d))
+            return EXIT_REFUSED;
+        memcpy(d->path, path, sizeof(path));
+        d->file = fopen(path, "a");
+    }
+    if (!d->file || fputs(x4_json_text_or(item, "text", ""), d->file) < 0)
+        return complain(EXIT_REFUSED, "%s: %s", path, strerror(errno));
+    return EXIT_DONE;
+}
+
+int cmd_aftn_export(struct ctl *ctl)
+{
+    struct day_files d = {.directory = args_option(&ctl->args, "directory")};
+    struct request r = request_begin(ctl, "GET", "/v1/aftn/export");
+    const char *filter = filter_of(ctl);
+    json_t *result;
+
+    request_add_option(&r, "gateway");
+    if (!filter)
+        r.status = EXIT_USAGE;
+    else if (ctl->json && !d.directory)
+        r.status = complain(EXIT_USAGE, "the export is text, so --json needs --directory");
+    else if (request_target(&r))
+        r.status =
+            search_each(ctl, &(struct search){request_target(&r), filter, .limit = SEARCH_ALL},
+                        write_entry, &d);
+    if (end_file(&d))
+        r.status = EXIT_REFUSED;
+    result = json_pack("{s:I}", "entries", (json_int_t)d.entries);
+    if (r.status && d.entries)
+        complain(0, "the export is NOT complete");
+    else if (!r.status && !d.entries)
+        r.status = complain(EXIT_REFUSED, "nothing in the journal matches");
+    else if (!r.status && ctl->json)
+        print_result(ctl, result, NULL);
+    else if (!r.status && d.directory)
+        print_line(stdout, "Wrote %zu %s to %s, in a file for each day (UTC).", d.entries,
+                   d.entries == 1 ? "entry" : "entries", d.directory);
+    json_decref(result);
+    return request_end(&r);
+}

@@ -1,0 +1,154 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* The commands of "x400ctl aftn" that give an order to a gateway. The gateway recognises a command
+ * that is repeated, so after a failure the same line can be given again. */
+#include "prog/x400ctl/position/position.h"
+
+#include "base/units.h"
+#include "ua/submission.h"
+
+enum { TEXT_MAX = 64 * KIB };
+
+/* The value may be NULL. */
+static void put_text(struct request *r, json_t *object, const char *name, const char *value)
+{
+    if (value && json_object_set_new(object, name, json_string(value)))
+        r->status = complain(EXIT_USAGE, "%s: not UTF-8", name);
+}
+
+/* Returns an AftnDraft with what the options say. */
+static json_t *draft_of(struct request *r)
+{
+    static const char *const names[] = {"into", "priority", "filing-time", "optional-data", "text"};
+    const struct args *args = &r->ctl->args;
+    const char *file = args_option(args, "text-file"), *to;
+    json_t *draft = json_object();
+    struct buf text;
+
+    for (size_t i = 0; i < sizeof(names) / sizeof(*names); i++)
+        put_text(r, draft, names[i], args_option(args, names[i]));
+    put_text(r, draft, "originator", args_option(args, "from"));
+    buf_init(&text, TEXT_MAX);
+    for (size_t i = 0; (to = args_each(args, "to", i)) != NULL; i++)
+        buf_printf(&text, "%s ", to);
+    if (text.error)
+        r->status = complain(EXIT_USAGE, "--to: too many addressees");
+    put_text(r, draft, "addressees", text.len ? buf_cstr(&text) : NULL);
+    buf_reset(&text);
+    if (file && args_option(args, "text"))
+        r->status = complain(EXIT_USAGE, "give --text or --text-file, not both");
+    else if (file && (!read_text_file(file, &text) || !buf_cstr(&text)))
+        r->status = EXIT_USAGE;
+    else if (file)
+        put_text(r, draft, "text", buf_cstr(&text));
+    buf_free(&text);
+    return draft;
+}
+
+static void show_done(const json_t *answer)
+{
+    const int64_t already_ms = x4_json_int(answer, "already-ms");
+    struct verdict v;
+    char when[32];
+
+    short_time_text(already_ms, when);
+    if (already_ms)
+        verdict_set(&v, "warn", "Not done again: at %s you have %s", when,
+                    x4_json_text_or(answer, "done", ""));
+    else
+        verdict_set(&v, "ok", "You have %s", x4_json_text_or(answer, "done", ""));
+    print_verdict(&v);
+}
+
+/* about is "case" or "entry" if the command's first word is the number of one, and else NULL. */
+static int order(struct ctl *ctl, const char *action, const char *about)
+{
+    static const char *const numbers[] = {"next-in", "next-out"};
+    struct request r = request_begin(ctl, "POST", "/v1/aftn/orders");
+    json_t *body = json_pack("{s:o}", "draft", draft_of(&r));
+    char key[UA_IDENTIFIER_MAX + 1];
+
+    if (about && !value_check(about, "N", ctl->args.word[0]))
+        r.status = EXIT_USAGE;
+    else if (about)
+        put_text(&r, body, about, ctl->args.word[0]);
+    put_text(&r, body, "action", action);
+    put_text(&r, body, "comment", args_option(&ctl->args, "comment"));
+    ua_new_identifier(key);
+    put_text(&r, body, "key", args_option(&ctl->args, "force") ? key : NULL);
+    for (size_t i = 0; i < sizeof(numbers) / sizeof(*numbers); i++) {
+        if (args_option(&ctl->args, numbers[i]))
+            json_object_set_new(body, numbers[i],
+                                json_integer(args_int(&ctl->args, numbers[i], 0)));
+    }
+    request_add_option(&r, "gateway");
+    request_set_json(&r, json_incref(body));
+    if (request_print(&r, show_done) && !ctl->json && x4_json_int(r.json, "already-ms") &&
+        !x4_json_text(body, "case"))
+        print_advice("Add --force if it must go once more.");
+    json_decref(body);
+    return request_end(&r);
+}
+
+/* The row is a change of the configuration, which the gateway cannot make. */
+static int add_user(struct ctl *ctl, const char *address)
+{
+    struct request c =
+        position_get(ctl, "cases", ctl->args.word[0], args_option(&ctl->args, "gateway"));
+    struct request row = request_begin(ctl, "PUT", "/v1/objects");
+    const char *dn = request_send(&c) ? x4_json_text(c.json, "user-row") : NULL;
+
+    if (dn) {
+        request_append_dn(&row, NULL, dn);
+        request_set_json(&row,
+                         json_pack("{s:s, s:s}", "class", "aftn-user", "or-address", address));
+        request_send(&row);
+        c.status = row.status;
+    } else if (!c.status && !json_object_get(c.json, "closed")) {
+        c.status = complain(EXIT_REFUSED, "this case is not about an address that the tables lack");
+    }
+    request_end(&row);
+    return request_end(&c);
+}
+
+int cmd_aftn_act(struct ctl *ctl)
+{
+    const char *address = args_option(&ctl->args, "address"), *action = ctl->args.word[1];
+    int status = EXIT_DONE;
+
+    if ((strcmp(action, "add-user") == 0) != (address != NULL))
+        status = complain(EXIT_USAGE, "add-user and --address go together: give the O/R address "
+                                      "for which the eight letters stand");
+    else if (address)
+        status = add_user(ctl, address);
+    return status ? status : order(ctl, action, "case");
+}
+
+int cmd_aftn_again(struct ctl *ctl)
+{
+    return order(ctl, "again", "entry");
+}
+
+int cmd_aftn_correct(struct ctl *ctl)
+{
+    return order(ctl, "correct", "entry");
+}
+
+int cmd_aftn_write(struct ctl *ctl)
+{
+    return order(ctl, "write", NULL);
+}
+
+int cmd_aftn_numbers(struct ctl *ctl)
+{
+    return order(ctl, "numbers", NULL);
+}
+
+int cmd_aftn_open(struct ctl *ctl)
+{
+    return order(ctl, "open-channel", NULL);
+}
+
+int cmd_aftn_close(struct ctl *ctl)
+{
+    return order(ctl, "close-channel", NULL);
+}

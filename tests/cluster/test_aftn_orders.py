@@ -1,0 +1,35 @@
+# SPDX-License-Identifier: Apache-2.0
+"""The control position of an AFTN gateway is the same at every node."""
+from harness.aftn import Message
+from harness.amhs import Land
+from harness.api import Api
+from harness.circuit import Circuit
+from harness.lab import HOSTS, PORT
+from harness.mta import wait_for
+
+
+def test_any_node_shows_the_cases_and_takes_an_order_once(cold):
+    lab = cold
+    here = Land('iutland', lab.addresses[0], PORT)
+    with lab.network.inside('caller'), Circuit(lab.directory, here, address=HOSTS['caller']) as x:
+        for node, address in zip(lab.nodes, lab.addresses):
+            node.place = here
+            node.write_site(x.site(stack={'local-addresses': lab.addresses, 'freebind': True}))
+            lab.move(address, node)
+        lab.start(*lab.nodes)
+        x.mta = lab.nodes[0]
+        x.centre, x.gateway = x.attach(x.gate, 'ack', x.tap())
+        x.gateway.start()
+        x.centre.send(Message('FROM NOWHERE', originator='QQAAFTAA'))
+        apis = [Api(node) for node in reversed(lab.nodes)]
+        wait_for(lambda: all(api.get('/v1/aftn/channels')[0].get('channel', {}).get('alarms') for api in apis),
+                 'all nodes know of the alarm')
+        x.wait_attention('aftn-alarm')
+        for api in apis:
+            assert 'FROM NOWHERE' in api.get('/v1/aftn/cases/1')['message']['octets']
+            assert 'FROM NOWHERE' in api.get('/v1/aftn/export', filter='BIA0001')['items'][0]['text']
+        answers = [api.post('/v1/aftn/orders', {'case': '1', 'action': 'tell-originator'}) for api in apis]
+        assert ['already-ms' in answer for answer in answers] == [False, True, True]
+        assert x.centre.take()[0].to == ('QQAAFTAA',)
+        assert apis[1].get('/v1/aftn/cases', closed=1)['items'][0]['closed']['by'] == 'root'
+        x.nothing_more()

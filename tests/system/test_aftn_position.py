@@ -1,0 +1,329 @@
+# SPDX-License-Identifier: Apache-2.0
+"""The control position of an AFTN gateway, through x400ctl and the API."""
+import concurrent.futures
+import dataclasses
+import json
+import re
+import signal
+import subprocess
+import sys
+
+import pytest
+from harness.aftn import CENTRE, GATEWAY, Message, service
+from harness.amhs import outward
+from harness.api import Api
+from harness.console import trust
+from harness.mta import HANGS, wait_for
+from harness.site import Place, site
+
+DAY = 86400
+DONE, REPEATED, IN_DOUBT, EXPORTED = 20920, 20921, 20922, 20923
+ORDERS = '/v1/aftn/orders'
+
+
+def seen(x, kind):
+    """Waits for an open case of that kind, and gives all that is known of it."""
+    found = wait_for(lambda: [case for case in x.cases() if case['kind'] == kind], f'a case "{kind}"')
+    return Api(x.mta).get(f'/v1/aftn/cases/{found[0]["case"]}')
+
+
+def act(x, kind, action, **draft):
+    case = seen(x, kind)
+    assert action in [offered['action'] for offered in case['actions']]
+    Api(x.mta).post(ORDERS, {'case': case['case'], 'action': action, 'draft': draft})
+    assert case['case'] not in [still['case'] for still in x.cases()]
+    return case
+
+
+def shell(x, *words, status=0):
+    code, out, err = x.mta.run('--brief', 'aftn', *words)
+    print('$ x400ctl aftn', *words, f'\n{out}{err}')
+    assert code == status
+    return out + err
+
+
+def channel(x):
+    return Api(x.mta).get('/v1/aftn/channels')[0].get('channel', {})
+
+
+def alarms(x):
+    return [m for m in Api(x.mta).get('/v1/attention')['items']
+            if m['rule'] == 'aftn-alarm' and m['level'] != 'solved']
+
+
+def test_cases_about_addresses(circuit):
+    x = circuit()
+    stranger = Message('FROM NOWHERE', originator='QQAAFTAA', optional='1.ABC')
+    x.centre.send(stranger)
+    case = seen(x, 'unknown-originator')['case']
+    assert 'ALARM: Unknown originator' in shell(x, 'cases')
+    assert f'aftn act {case} add-user' in shell(x, 'case', case)
+    assert 'do not map QQAAFTAA' in shell(x, 'act', case, 'again', status=1)
+    assert 'tell-originator' in shell(x, 'act', case, 'forget', status=1)
+    shell(x, 'act', case, 'add-user', '--address', '/CN=QQAAFTAA/O=FAR/PRMD=AFTNLAND-1/ADMD=ICAO/C=XX/')
+    [got] = x.tester.wait()
+    assert '/O=FAR/' in got.originator and b'OHI: 1.ABC\r\n\x02FROM NOWHERE' in got.content
+    assert 'converted again' in shell(x, 'act', case, 'confirm', status=1)
+    assert f'Case {case}: Unknown originator' in x.mta.run('mailbox', 'list', 'control')[1]
+
+    x.centre.send(dataclasses.replace(stranger, originator='QQAAFTAB'))
+    act(x, 'unknown-originator', 'tell-originator')
+    [told] = x.centre.take()
+    assert (told.to, told.originator) == (('QQAAFTAB',), GATEWAY)
+    assert told.text == 'SVC YOUR 181030 QQAAFTAB NOT DELIVERED\r\nUNKNOWN ORIGINATOR'
+
+    x.centre.send(Message('MISTYPED', to=('AAAAMHAA', 'QAAAMHAB')))
+    assert x.tester.messages() == [Message('MISTYPED')] and 'UNKNOWN' in x.centre.texts()[0]
+    case = seen(x, 'unknown-addressee')
+    shell(x, 'act', case['case'], 'correct', '--to', 'aaaamhab')
+    assert x.tester.messages() == [Message('MISTYPED', to=('AAAAMHAB',))]
+    assert f'see entry {case["message"]["entry"]}' in x.journal('to:AAAAMHAB')[0]['action']
+
+    for letters in 'BAAAFTAB', 'BAAAFTAA', 'BAAAFTAA':
+        x.tester.file(outward('OLD', to=[f'/OU1={letters}/O=AFTN/PRMD=AFTNLAND-1/ADMD=ICAO/C=XX/']))
+        x.centre.take()
+    assert re.search('O=AFTN.*O=BA-REGION', act(x, 'asymmetric-mapping', 'close-alike')['text'])
+    assert act(x, 'asymmetric-mapping', 'close')['address'] == 'BAAAFTAB'
+
+    for action in 'again', 'tell-originator':
+        x.centre.send(Message('TOO LATE', to=('AAAAMHAA', 'ABNAMHAA')))
+        x.tester.wait()
+        x.testers[1].report(*x.testers[1].wait(), (1, 5))
+        assert 'TOO LATE' in act(x, 'not-delivered', action)['subject']['octets']
+        if action == 'again':
+            assert x.testers[1].messages() == [Message('TOO LATE', to=('ABNAMHAA',))]
+    assert 'NOT DELIVERED TO ABNAMHAA' in x.centre.texts()[0]
+    x.nothing_more()
+    assert not x.cases() and len(x.mta.ctl('aftn', 'cases', '--closed')) == 8
+    assert len(x.mta.events(DONE)) == 7
+
+
+def test_distress_is_an_alarm_until_somebody_confirms_it(circuit):
+    x = circuit()
+    for filed in '181040', '181041':
+        x.centre.send(Message('MAYDAY', 'SS', filed=filed))
+    first, second = x.tester.wait(2)
+    x.tester.notify(first)
+    x.centre.take()
+    x.tester.notify(second, when=None)
+    assert act(x, 'notification', 'confirm')['subject']['origin'] == '181041 BAAAFTAA'
+    wait_for(lambda: [(m['count'], m['alarm']) for m in alarms(x)] == [(2, True)], 'two alarms')
+    assert 'ALARM' in shell(x, 'status')
+    assert 'R 181040' not in shell(x, 'show', x.journal('number:BIA0002')[0]['entry'])
+    assert re.search(rb'x400d_aftn_alarms{.*} 2', Api(x.mta).get('/metrics'))
+
+    x.gateway.kill()
+    x.calendar.advance(5 * 60)
+    x.gateway.start()
+    assert act(x, 'unacknowledged', 'confirm')['message']['origin'] == '181041 BAAAFTAA'
+    assert [offered['action'] for offered in act(x, 'distress', 'confirm')['actions']] == ['confirm']
+    case = seen(x, 'distress')['case']
+    shell(x, 'act', case, 'confirm', '--comment', 'RCC knows')
+    assert 'has confirmed it: RCC knows' in shell(x, 'case', case)
+    assert 'has confirmed it: RCC knows' in shell(x, 'export', '181040')
+    assert not x.cases() and not alarms(x)
+
+    sent = x.tester.file(outward('MAYDAY', 'SS', to=['BAAAFTAA', '/S=NOBODY/PRMD=AFTNLAND-1/ADMD=ICAO/C=XX/']))
+    assert act(x, 'distress', 'confirm')['message']['direction'] == 'to-aftn'
+    act(x, 'irregular-distress', 'confirm')
+    second.content = sent.content
+    x.tester.notify(second)
+    act(x, 'misrouted', 'close')
+    x.centre.send(Message('R 010000 AAAAMHAA', 'SS'))
+    act(x, 'unmatched-service', 'confirm')
+    assert not x.cases()
+
+
+def test_cases_about_the_line(circuit):
+    x = circuit()
+    for action, draft in ('ask-repetition', {}), ('correct', {'originator': 'BAAAFTAA', 'filing-time': '181030'}):
+        number = x.centre.send(Message('GARBLED', filed='18Z030'))
+        x.centre.take()
+        assert '<STX>GARBLED' in act(x, 'unreadable', action, **draft)['message']['octets']
+        if not draft:
+            assert x.centre.texts() == [f'SVC QTA RPT {number}']
+    assert x.tester.messages() == [Message('GARBLED')]
+
+    x.centre.send(service('SVC QTA RPT 010203 AAAAMHAA'))
+    act(x, 'repetition-missing', 'ask-originator')
+    assert x.tester.messages()[0].text == f'PLEASE REPEAT YOUR 010203 AAAAMHAA FOR {CENTRE}'
+    x.centre.send(service('SVC WHO IS ON DUTY'))
+    act(x, 'service', 'answer', text='svc ann\nuntil noon\n')
+    assert x.centre.texts() == ['SVC ANN\r\nUNTIL NOON']
+    x.tester.file(outward('TEST', optional='A' * 60))
+    x.centre.take()
+    act(x, 'optional-data', 'close')
+    x.nothing_more()
+
+    for _ in range(2):
+        x.centre.send(Message('ROUND'))
+        x.tester.wait()
+        x.tester.file(outward('ROUND', originator='BAAAFTAA'))
+        wait_for(lambda: x.cases() or x.centre.received and x.centre.take(), 'the message comes round')
+    act(x, 'loop', 'confirm')
+
+
+def test_cases_about_silence(circuit):
+    x = circuit(node={'check-interval': 1200})
+    x.nothing_more()
+    x.calendar.advance(2 * 1200 + 200)
+    act(x, 'silence', 'confirm')
+    x.mta.stop()
+    x.centre.send(Message('HELD'))
+    x.gateway.wait_event(20550)
+    x.calendar.advance(601)
+    x.gateway.wait_event(20549)
+    x.mta.start()
+    act(x, 'mta-away', 'confirm')
+
+
+def test_search_and_export_after_30_days(circuit, tmp_path):
+    x = circuit()
+    x.centre.send(Message('HI \x1b[2J<B>\r\nEntry 99', originator='QQAAFTAA', filed='010101'))
+    x.centre.send(Message('INWARD', to=('IUTAMHAA',), filed='020202'))
+    x.centre.wait_taken()
+    x.tester.file(outward('OUTWARD', to=['BAAAFTAB'], filed='030303'))
+    x.centre.take()
+    x.nothing_more()
+    assert re.search(r'(?s)<STX>INWARD.*In the AMHS: Delivered', shell(x, 'find', 'BIA0002'))
+    x.calendar.advance(30 * DAY - 600)
+    for origin, to, number in ('020202 BAAAFTAA', 'IUTAMHAA', 'BIA0002'), ('030303 AAAAMHAA', 'BAAAFTAB', 'IBA0001'):
+        [entry] = x.journal(number)
+        assert (entry['origin'], entry['addressees']) == (origin, to)
+        assert x.journal(origin) == x.journal(to.lower()) == [entry]
+        assert x.mta.ctl('aftn', 'find', entry['mts-id'])['items'] == [entry]
+    assert not x.journal('INWARD') and len(x.journal('text:inward priority:GG')) == 1
+    assert 'origin' in shell(x, 'find', 'orign:1', status=1)
+    paged, cursor = [], None
+    while cursor or not paged:
+        page = Api(x.mta).get('/v1/aftn/journal', limit=2, cursor=cursor)
+        paged, cursor = paged + [entry['entry'] for entry in page['items']], page['next']
+    assert paged == list('54321')
+
+    shell(x, 'write', '--text', 'svc new day')
+    x.centre.take()
+    shell(x, 'export', '--directory', tmp_path / 'all')
+    old, new = (file.read_text() for file in sorted((tmp_path / 'all').iterdir()))
+    assert re.findall(r'(?m)^Entry (\d+)', old) == list('12345') and 'SVC NEW DAY' in new
+    assert '  | <STX>HI <1B>[2J<3C>B>\n  | Entry 99\n' in old
+    assert shell(x, 'export', 'since:-1d') == new
+    assert 'exists' in shell(x, 'export', '--directory', tmp_path / 'all', status=1)
+    assert x.mta.events(EXPORTED)
+
+    x.calendar.advance(DAY)
+    assert not x.journal('010101')
+    assert '<STX>HI <1B>' in shell(x, 'case', seen(x, 'unknown-originator')['case'])
+
+
+def test_orders_to_the_channel(circuit):
+    x = circuit()
+    x.tester.file(outward('ONCE MORE', optional='1.ABC'))
+    [sent] = x.centre.take()
+    entry = x.journal('IBA0001')[0]['entry']
+    for wrong, why in [(['numbers'], 'give next-in'), (['numbers', '--next-in', 10000], 'from 1 to 9999'),
+                       (['write'], 'text: missing'), (['write', '--text', 'A\nNNNN'], 'nor NNNN'),
+                       (['write', '--text', 'A', '--to', 'BAAA'], 'not eight letters'),
+                       (['correct', entry], 'nothing is corrected'), (['again', 99], 'no entry 99')]:
+        assert why in shell(x, *wrong, status=1)
+    shell(x, 'numbers', '--next-in', 500, '--next-out', 700)
+    x.centre.next_number, x.centre.expected = 500, 700
+    shell(x, 'again', entry)
+    assert 'Not done again' in shell(x, 'again', entry)
+    shell(x, 'again', entry, '--force')
+    assert [(again, again.number) for again in x.centre.take(2)] == [(sent, 700), (sent, 701)]
+    assert len(Api(x.mta).get(f'/v1/aftn/journal/{entry}')['related']) == 2
+
+    shell(x, 'close', '--comment', 'work on the line')
+    wait_for(lambda: channel(x).get('state') == 'closed', 'the channel is shown as closed')
+    x.tester.file(outward('WAITS', filed='040404'))
+    found = x.mta.ctl('aftn', 'find', '040404', 'AAAAMHAA')
+    assert not found['items'] and len(found['tracked']) == 1
+    assert 'tracking also has' in shell(x, 'find', 'AAAAMHAA')
+    assert 'aftn open' in shell(x, 'status')
+    shell(x, 'open')
+    assert x.centre.texts() == ['WAITS']
+    x.nothing_more()
+    wait_for(lambda: (channel(x)['in'].get('last'), channel(x)['out']['last']) == ('BIA0500', 'IBA0703'),
+             'the last numbers are shown')
+    assert [event['fields']['action'] for event in x.mta.events(DONE)] == [
+        'numbers', 'again', 'again', 'close-channel', 'open-channel']
+
+
+def test_an_order_that_is_repeated_after_a_failure_sends_once(circuit):
+    x = circuit()
+    order = {'action': 'write', 'draft': {'text': 'ONLY ONCE', 'into': 'amhs', 'addressees': 'AAAAMHAA'}}
+    x.cases()
+    assert 'already-ms' not in Api(x.mta).post(ORDERS, order)
+    x.gateway.kill()
+    x.mta.kill()
+    x.mta.start()
+    x.gateway.start()
+    x.cases()
+    assert 'already-ms' in Api(x.mta).post(ORDERS, order) and x.mta.events(REPEATED)
+    assert x.tester.messages()[0].text == 'ONLY ONCE'
+    x.nothing_more()
+
+    # The test takes the place of a gateway that gets an order, and says no more.
+    state = wait_for(lambda: channel(x), 'the state of the channel')
+    x.gateway.process.send_signal(signal.SIGSTOP)
+    Api(x.mta).post('/v1/aftn/poll', {'channel': state})
+    with concurrent.futures.ThreadPoolExecutor() as pool:
+        asked = pool.submit(x.mta.run, 'aftn', 'write', '--text', 'IN DOUBT')
+        wait_for(lambda: Api(x.mta).post('/v1/aftn/poll', {'channel': state}), 'the order is handed over')
+        x.gateway.kill()
+        x.mta.stop()
+        assert asked.result()[0] != 0
+    assert str(IN_DOUBT) in x.mta.log.read_text()
+
+
+def test_rights_and_names(circuit):
+    x = circuit()
+    x.mta.stop()
+    trust(x.mta)
+    x.mta.start()
+    x.centre.send(Message('SECRET', originator='QQAAFTAA'))
+    case = seen(x, 'unknown-originator')['case']
+    vera, otto = Api(x.mta, 'name=vera; role=viewer'), Api(x.mta, 'name=otto; role=operator')
+    for path in 'cases', f'cases/{case}', 'journal', 'journal/1':
+        answer = str(vera.get(f'/v1/aftn/{path}'))
+        assert 'QQAAFTAA' in answer and 'SECRET' not in answer
+    confirm = {'case': case, 'action': 'confirm'}
+    assert {answer.status for answer in (
+        vera.ask('POST', ORDERS, confirm), otto.ask('GET', '/v1/aftn/export'),
+        otto.ask('GET', '/v1/aftn/journal', filter='text:secret'), otto.ask('POST', '/v1/aftn/poll', {}),
+        otto.ask('POST', ORDERS, {'entry': '1', 'action': 'again', 'draft': {'addressees': 'IUTAMHAA'}}))} == {403}
+    for wrong in {}, {**confirm, 'case': 1}, {**confirm, 'user': 'ada'}, {**confirm, 'comment': 'a\nb'}:
+        assert otto.ask('POST', ORDERS, wrong).status == 400
+    otto.post(ORDERS, confirm)
+    assert vera.get('/v1/aftn/cases', closed=1)['items'][0]['closed']['by'] == 'otto'
+    assert [event['fields']['user'] for event in x.mta.events(DONE)] == ['otto']
+
+
+def test_one_list_for_two_gateways(circuit):
+    x = circuit(second=['C=XX; A=ICAO; P=FARLAND'])
+    for centre, name in (x.centre, 'G1'), (x.second_centre, 'G2'):
+        centre.send(Message('TEST', originator='QQAAFTAA'))
+        centre.wait_taken()
+        x.ask('/v1/aftn/cases', gateway=name)
+    assert 'several' in shell(x, 'act', 1, 'confirm', status=1)
+    shell(x, 'act', 1, 'confirm', '--gateway', 'g1')
+    assert 'aftn case --gateway G2 1' in shell(x, 'cases')
+    x.gateway.stop()
+    assert re.search('(?s)CIA0001.*G1 does not run', shell(x, 'find', 'QQAAFTAA', status=6))
+
+
+@pytest.mark.needs('root')
+def test_only_the_aftn_user_takes_orders_and_it_gives_none(world):
+    place = Place('london')
+    mta = world.mta(place, site(place))
+    mta.config.write_text(json.dumps({**json.loads(mta.config.read_text()), 'socket-group': 'nogroup',
+                                      'gateway-user': 'nobody', 'aftn-user': 'daemon'}))
+    mta.start().directory.chmod(0o755)
+    script = ('import socket\n'
+              'for path in b"poll", b"orders":\n'
+              ' s = socket.socket(socket.AF_UNIX); s.connect("control")\n'
+              ' s.sendall(b"POST /v1/aftn/%s HTTP/1.0\\r\\nContent-Length: 2\\r\\n\\r\\n{}" % path)\n'
+              ' print(int(s.recv(12)[9:]))')
+    for user, expected in ('nobody', ['403', '403']), ('daemon', ['400', '403']):
+        assert subprocess.check_output([sys.executable, '-I', '-c', script], cwd=mta.directory, user=user,
+                                       group='nogroup', text=True, timeout=HANGS).split() == expected

@@ -1,0 +1,123 @@
+// SPDX-License-Identifier: Apache-2.0
+// The cases that need a person. Their words and their actions come from the gateway.
+import { call } from '../../api';
+import { useApi } from '../../resource';
+import {
+  Empty,
+  Grid,
+  Loaded,
+  Notice,
+  Section,
+  Split,
+  State,
+  Text,
+  Time,
+  type Column,
+  type Tone,
+} from '../../ui';
+import { AftnMap } from '../directory/aftn-map';
+import { usePaging } from '../mailboxes/paging';
+import { aftnHref, Message } from './journal';
+import { Actions, ordersGiven } from './orders';
+
+interface Props {
+  gateway: Api.Gateway;
+  tab: string;
+  id?: Api.Id;
+}
+
+const toneOf = (c: Api.AftnCase): Tone => (c.closed ? 'off' : c.alarm ? 'bad' : 'warn');
+
+const COLUMNS: Column<Api.AftnCase>[] = [
+  { title: 'Case', width: 56, numeric: true, cell: (c) => c.case },
+  { title: 'Time', width: 100, cell: (c) => <Time ms={c['time-ms']} /> },
+  { title: 'What', width: 240, grow: 2, cell: (c) => <State tone={toneOf(c)}>{c.title}</State> },
+  { title: 'Origin', width: 150, cell: (c) => c.message?.origin },
+  { title: 'Number', width: 80, optional: true, cell: (c) => c.message?.number },
+];
+const OPEN: Column<Api.AftnCase>[] = [
+  ...COLUMNS,
+  { title: 'Address', width: 100, optional: true, cell: (c) => c.address },
+];
+const CLOSED: Column<Api.AftnCase>[] = [
+  ...COLUMNS,
+  { title: 'Closed by', width: 100, optional: true, cell: (c) => c.closed?.by },
+];
+
+function Case({ gateway: { name, channel }, tab, id }: Required<Props>) {
+  const found = useApi(
+    'GET /v1/aftn/cases/{id}',
+    { path: { id }, query: { gateway: name } },
+    { on: [ordersGiven.value, channel?.cases] },
+  );
+  const section = (title: string, entry?: Api.AftnEntry) =>
+    entry && (
+      <Section
+        title={title}
+        actions={<a href={aftnHref(name, 'journal', entry.entry)}>Follow entry {entry.entry}</a>}
+      >
+        <Message entry={entry} />
+      </Section>
+    );
+  return (
+    <Loaded resource={found}>
+      {(c) => (
+        <>
+          <Section
+            title={`Case ${id}: ${c.title}`}
+            actions={<a href={aftnHref(name, tab)}>Back to the list</a>}
+          >
+            <Notice tone={toneOf(c)}>
+              <Text>{c.text}</Text>
+              {c.closed && (
+                <p>
+                  <Time ms={c.closed['time-ms']} />{' '}
+                  <Text>{`${c.closed.by} has ${c.closed.how}.`}</Text>
+                </p>
+              )}
+            </Notice>
+            <Actions gateway={name} actions={c.actions} about={{ case: id }} row={c['user-row']} />
+          </Section>
+          {section('The message', c.message)}
+          {section('The message that it is about', c.subject)}
+          {c.kind === 'asymmetric-mapping' && (
+            <Section title="What the tables say">
+              <AftnMap first={c.address} />
+            </Section>
+          )}
+        </>
+      )}
+    </Loaded>
+  );
+}
+
+export function Cases({ gateway, tab, id }: Props) {
+  const closed = tab === 'closed';
+  const { list, pager } = usePaging(
+    { filter: '', sort: '' },
+    (query, signal) =>
+      call('GET /v1/aftn/cases', { query: { ...query, gateway: gateway.name, closed }, signal }),
+    [ordersGiven.value, gateway.channel?.cases],
+    { countable: false },
+  );
+  // The grid has no `view`, so that a new alarm comes to the top even under the pointer.
+  return (
+    <Split detail={id && <Case key={id} {...{ gateway, tab, id }} />}>
+      <Loaded resource={list}>
+        {({ items }) => (
+          <Grid
+            main
+            label="Cases"
+            columns={closed ? CLOSED : OPEN}
+            rows={items}
+            id={(c) => c.case}
+            href={(c) => aftnHref(gateway.name, tab, c.case)}
+            current={id}
+            empty={<Empty title={closed ? 'No case has been closed' : 'No case needs a person'} />}
+          />
+        )}
+      </Loaded>
+      {pager}
+    </Split>
+  );
+}

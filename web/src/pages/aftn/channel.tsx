@@ -1,0 +1,99 @@
+// SPDX-License-Identifier: Apache-2.0
+// What is always in view of a channel: its state, its last numbers, and the tables that it uses.
+import { useState } from 'preact/hooks';
+import { count } from '../../format';
+import { Button, Command, Notice, Text, Time } from '../../ui';
+import { queueHref } from '../connectors/links';
+import { aftnHref } from './journal';
+import { CloseDialog, DraftDialog, NumbersDialog, order } from './orders';
+
+/** Of a gateway that has stopped, the MTA still knows what it said last. */
+export const isHeard = (g: Api.Gateway) => g.source === 'told' && g.state !== 'stopped';
+
+function Figures({ gateway: g, channel }: { gateway: Api.Gateway; channel: Api.AftnChannel }) {
+  const oldest = channel['oldest-open'];
+  const check = channel.in['check-ms'];
+  const figures = {
+    'Last received': channel.in.last,
+    'Last sent': channel.out.last,
+    'Last check': check && <Time ms={check} />,
+    Waiting:
+      g.queued && g.connector ? <a href={queueHref(g.connector, '')}>{count(g.queued)}</a> : 0,
+    'Oldest open entry': oldest && (
+      <a href={aftnHref(g.name, 'journal', oldest.entry)}>
+        <Time ms={oldest['time-ms']} />
+      </a>
+    ),
+    Tables: channel.tables && <Text>{channel.tables}</Text>,
+  };
+  return (
+    <dl class="aftn-figures" aria-live="off">
+      {Object.entries(figures).map(([name, value]) => (
+        <div key={name}>
+          <dt>{name}</dt>
+          <dd>{value ?? 'none'}</dd>
+        </div>
+      ))}
+    </dl>
+  );
+}
+
+export function Channel({ gateway: g }: { gateway: Api.Gateway }) {
+  const channel = isHeard(g) ? g.channel : undefined;
+  const state = channel && `The channel of ${g.name} to ${channel.centre} is ${channel.state}`;
+  return (
+    <Notice tone={channel?.state === 'up' && !channel.problem ? 'ok' : 'bad'}>
+      <strong>
+        <Text>{[state ?? g.summary, channel?.problem].filter(Boolean).join(': ')}</Text>
+      </strong>{' '}
+      {!channel && g.command && <Command>{g.command}</Command>}
+      {g.channel && <Figures gateway={g} channel={g.channel} />}
+    </Notice>
+  );
+}
+
+export function ChannelButtons(props: { gateway: string; channel: Api.AftnChannel }) {
+  const { gateway, channel } = props;
+  const [dialog, show] = useState<'write' | 'numbers' | 'close'>();
+  const common = { gateway, onClose: () => show(undefined) };
+  const write: Api.AftnAction = {
+    action: 'write',
+    label: 'Write a message or SVC',
+    draft: {
+      into: 'aftn',
+      priority: 'GG',
+      addressees: channel.centre,
+      originator: channel.address,
+    },
+  };
+  return (
+    <>
+      <Button need="operate" onClick={() => show('write')}>
+        Write…
+      </Button>
+      <Button
+        need="operate"
+        disabled={!channel.in.next && 'This channel has no numbers'}
+        onClick={() => show('numbers')}
+      >
+        Set numbers…
+      </Button>
+      {channel.state === 'closed' ? (
+        <Button
+          kind="primary"
+          need="operate"
+          onClick={() => order(gateway, { action: 'open-channel' })}
+        >
+          Open channel
+        </Button>
+      ) : (
+        <Button need="operate" onClick={() => show('close')}>
+          Close channel…
+        </Button>
+      )}
+      {dialog === 'write' && <DraftDialog {...common} action={write} />}
+      {dialog === 'numbers' && <NumbersDialog {...common} channel={channel} />}
+      {dialog === 'close' && <CloseDialog {...common} />}
+    </>
+  );
+}

@@ -1,0 +1,238 @@
+// SPDX-License-Identifier: Apache-2.0
+// The journal of an AFTN gateway: one search through it and the MTA's tracking, a message's way
+// through both worlds, and the export.
+import { useState } from 'preact/hooks';
+import { call, type Answer } from '../../api';
+import { localId, plural, withQuery } from '../../format';
+import { useApi } from '../../resource';
+import { param } from '../../router';
+import {
+  Button,
+  download,
+  Empty,
+  Facts,
+  FilterBox,
+  Grid,
+  Loaded,
+  quoteValue,
+  Section,
+  Split,
+  State,
+  Text,
+  Time,
+  toast,
+  type Column,
+} from '../../ui';
+import { Correspondent } from '../correspondent';
+import { usePaging } from '../mailboxes/paging';
+import { TimeLine } from '../track/timeline';
+import { outcomeOf } from '../track/words';
+import { Actions, ordersGiven } from './orders';
+
+export const aftnHref = (...parts: string[]) => `/aftn/${parts.map(encodeURIComponent).join('/')}`;
+
+const WAYS = { 'from-aftn': 'from AFTN', 'to-aftn': 'to AFTN' };
+const CHIPS = {
+  Today: 'since:today',
+  'From AFTN': 'direction:from-aftn',
+  'To AFTN': 'direction:to-aftn',
+  Distress: 'priority:ss',
+};
+
+const COLUMNS: Column<Api.AftnEntry>[] = [
+  { title: 'Time', width: 100, cell: (e) => <Time ms={e['time-ms']} /> },
+  { title: 'Way', width: 90, cell: (e) => WAYS[e.direction] },
+  { title: 'Number', width: 80, cell: (e) => e.number },
+  {
+    title: 'Priority',
+    width: 64,
+    cell: (e) => (e.priority === 'SS' ? <State tone="bad">SS</State> : e.priority),
+  },
+  { title: 'Origin', width: 150, cell: (e) => e.origin },
+  { title: 'Addressees', width: 100, grow: 1, optional: true, cell: (e) => e.addressees },
+  { title: 'Action', width: 120, grow: 2, optional: true, cell: (e) => e.action },
+];
+
+const TRACKED_COLUMNS: Column<Api.TrackedMessage>[] = [
+  { title: 'Time', width: 100, cell: (m) => <Time ms={m['time-ms']} /> },
+  { title: 'From', cell: (m) => <Correspondent address={m.originator} /> },
+  { title: 'MTS identifier', cell: (m) => localId(m['mts-id']) },
+  {
+    title: 'Outcome',
+    cell: (m) => [...new Set(m.recipients.map((each) => outcomeOf(each)[1]))].join(', '),
+  },
+];
+
+/** Its identifiers in both worlds, and its octets if the account may read them. */
+export function Message({ entry: e }: { entry: Api.AftnEntry }) {
+  const tracked = (id?: string) =>
+    id && (
+      <a href={withQuery('/track', { id })}>
+        <Text>{id}</Text>
+      </a>
+    );
+  const facts = {
+    Passed: (
+      <>
+        <Time ms={e['time-ms']} />, {WAYS[e.direction]}
+      </>
+    ),
+    Number: e.number,
+    Address: [e.priority, e.addressees].filter(Boolean).join(' '),
+    Origin: e.origin,
+    'MTS identifier': tracked(e['mts-id']),
+    'This-IPM': e['ipm-id'],
+    Answers: e['subject-origin'],
+    'Answers in AMHS': tracked(e['subject-mts-id']),
+    Action: e.action,
+    State: e.open && <State tone="warn">not yet taken by the other side</State>,
+  };
+  return (
+    <>
+      <Facts facts={facts} />
+      {e.octets && <pre class="aftn-octets">{e.octets}</pre>}
+    </>
+  );
+}
+
+const entryHref = (gateway: string) => (e: Api.AftnEntry) =>
+  withQuery(aftnHref(gateway, 'journal', e.entry), { q: param('q') });
+
+function Entry({ gateway, id }: { gateway: string; id: Api.Id }) {
+  const found = useApi(
+    'GET /v1/aftn/journal/{id}',
+    { path: { id }, query: { gateway } },
+    { on: [ordersGiven.value] },
+  );
+  const back = (
+    <a href={withQuery(aftnHref(gateway, 'journal'), { q: param('q') })}>Back to the list</a>
+  );
+  return (
+    <Loaded resource={found}>
+      {(e) => (
+        <>
+          <Section title={`Entry ${id}`} actions={back}>
+            <Actions gateway={gateway} actions={e.actions} about={{ entry: id }} />
+            <Message entry={e} />
+            {e.cases.map((c) => (
+              <a key={c.case} href={aftnHref(gateway, c.closed ? 'closed' : 'cases', c.case)}>
+                Case {c.case} ({c.closed ? 'closed' : 'open'}): {c.title}
+              </a>
+            ))}
+          </Section>
+          {e.related.length > 0 && (
+            <Section title="Entries that belong to it">
+              <Grid
+                label="Related entries"
+                columns={COLUMNS}
+                rows={e.related}
+                id={(row) => row.entry}
+                href={entryHref(gateway)}
+              />
+            </Section>
+          )}
+          {e['mts-id'] && (
+            <Section title="In the AMHS">
+              <TimeLine mtsId={e['mts-id']} />
+            </Section>
+          )}
+        </>
+      )}
+    </Loaded>
+  );
+}
+
+/** Messages that fit the search and are not among the entries, such as those that still wait. */
+function Tracked({ filter, entries }: { filter: string; entries: Api.AftnEntry[] }) {
+  const found = useApi('GET /v1/track/search', { query: { filter, limit: 10 } }).data?.items ?? [];
+  const rows = found.filter((m) => !entries.some((e) => e['mts-id'] === m['mts-id']));
+  if (!rows.length) return null;
+  return (
+    <Section
+      title="Also in the MTA’s tracking"
+      actions={<a href={withQuery('/track', { q: filter })}>Show all</a>}
+    >
+      <Grid
+        label="Tracked messages"
+        columns={TRACKED_COLUMNS}
+        rows={rows}
+        id={(m) => m['mts-id']}
+        href={(m) => withQuery('/track', { id: m['mts-id'] })}
+      />
+    </Section>
+  );
+}
+
+/** Each page becomes a blob, which the browser may keep on its disk. A failure saves nothing. */
+async function exportJournal(gateway: string, filter: string): Promise<void> {
+  const pages: Blob[] = [];
+  let cursor: Api.Id | null = null;
+  let entries = 0;
+  do {
+    const page: Answer<'GET /v1/aftn/export'> = await call('GET /v1/aftn/export', {
+      query: { gateway, filter, cursor },
+    });
+    pages.push(new Blob(page.items.map(({ text }) => text)));
+    entries += page.items.length;
+    cursor = page.next;
+  } while (cursor);
+  download(`journal-${gateway}.txt`, new Blob(pages, { type: 'text/plain' }));
+  toast(`Exported ${plural(entries, 'entry', 'entries')}`);
+}
+
+export function Journal({ gateway, id }: { gateway: string; id?: Api.Id }) {
+  const q = param('q').trim();
+  const filter = /^\[.*\]$/.test(q) ? `id:${quoteValue(q)}` : q;
+  const [tracking, setTracking] = useState<string>();
+  const fields = useApi('GET /v1/aftn/journal/fields').data;
+  const { list, pager } = usePaging(
+    { filter, sort: '' },
+    async (query, signal) => {
+      const page = await call('GET /v1/aftn/journal', { query: { ...query, gateway }, signal });
+      setTracking(page.tracking);
+      return page;
+    },
+    [ordersGiven.value],
+    { countable: false },
+  );
+  return (
+    <Split detail={id && <Entry key={id} gateway={gateway} id={id} />}>
+      <FilterBox
+        fields={fields}
+        error={list.error}
+        chips={CHIPS}
+        placeholder="An origin, eight letters, a number such as BIA0123, or an MTS identifier"
+      />
+      <Loaded resource={list}>
+        {({ items }) => (
+          <>
+            {tracking && <Tracked filter={tracking} entries={items} />}
+            <Grid
+              main
+              label="Journal"
+              columns={COLUMNS}
+              rows={items}
+              id={(e) => e.entry}
+              href={entryHref(gateway)}
+              current={id}
+              view={list.view}
+              empty={
+                <Empty title={q ? 'Nothing in the journal matches' : 'The journal is empty'} />
+              }
+            />
+          </>
+        )}
+      </Loaded>
+      <div class="row">
+        {pager}
+        <Button
+          need="contents"
+          disabled={!list.data?.items.length && 'Nothing was found'}
+          onClick={() => exportJournal(gateway, filter)}
+        >
+          {filter ? 'Export what was found' : 'Export all'}
+        </Button>
+      </div>
+    </Split>
+  );
+}

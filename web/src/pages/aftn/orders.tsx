@@ -1,0 +1,190 @@
+// SPDX-License-Identifier: Apache-2.0
+// The operator's orders to an AFTN gateway, and the dialogs in which they are given.
+import { signal } from '@preact/signals';
+import { useState } from 'preact/hooks';
+import { call } from '../../api';
+import type { Need } from '../../session';
+import { Button, Dialog, Field, SelectField, TextField, toast } from '../../ui';
+
+/** Counts the orders of this browser, so that what is shown follows them at once. */
+export const ordersGiven = signal(0);
+
+export async function order(gateway: string, body: Api.AftnOrder): Promise<void> {
+  const answer = await call('POST /v1/aftn/orders', { query: { gateway }, body });
+  ordersGiven.value++;
+  toast(`You ${answer['already-ms'] ? 'had already' : 'have'} ${answer.done}`);
+}
+
+/** After a failure the key stays, also in a new dialog, so the same order is not sent twice. */
+const newKey = () => crypto.getRandomValues(new Uint32Array(4)).join('-');
+let key = newKey();
+
+type About = Pick<Api.AftnOrder, 'case' | 'entry'>;
+
+interface DialogProps {
+  gateway: string;
+  onClose: () => void;
+}
+
+type ActionProps = DialogProps & { action: Api.AftnAction; about?: About };
+
+const PRIORITIES = ['SS', 'DD', 'FF', 'GG', 'KK'].map((p) => [p, p] as const);
+const WORLDS = [
+  ['aftn', 'AFTN'],
+  ['amhs', 'AMHS'],
+] as const;
+
+export function DraftDialog({ gateway, action, about, onClose }: ActionProps) {
+  // Only changes are sent, so that all else stays as it was, octet for octet.
+  const [changes, setChanges] = useState<Api.AftnDraft>({});
+  const draft = { ...action.draft, ...changes };
+  const bind = (name: keyof Api.AftnDraft) => ({
+    value: draft[name] ?? '',
+    onChange: (value: string) => setChanges((before) => ({ ...before, [name]: value })),
+  });
+  async function run() {
+    await order(gateway, { ...about, action: action.action, draft: changes, key });
+    key = newKey();
+    onClose();
+  }
+  const isAgain = action.action === 'again';
+  return (
+    <Dialog wide={!isAgain} title={action.label} onClose={onClose} submit={{ label: 'Send', run }}>
+      <TextField label="Addressees" hint="Eight letters each" {...bind('addressees')} />
+      {isAgain ? (
+        <p>It goes into the {draft.into?.toUpperCase()} once more, with its origin and text.</p>
+      ) : (
+        <>
+          <div class="aftn-heading">
+            <SelectField label="Into" options={WORLDS} {...bind('into')} />
+            <SelectField label="Priority" options={PRIORITIES} {...bind('priority')} />
+            <TextField label="Filing time" placeholder="now" {...bind('filing-time')} />
+            <TextField label="Originator" {...bind('originator')} />
+            <TextField label="Optional data" {...bind('optional-data')} />
+          </div>
+          <Field label="Text" hint="It is sent in capitals, in lines of 69 characters">
+            {(control) => (
+              <textarea
+                {...control}
+                class="aftn-text"
+                rows={9}
+                value={draft.text}
+                onInput={(event) => bind('text').onChange(event.currentTarget.value)}
+              />
+            )}
+          </Field>
+        </>
+      )}
+    </Dialog>
+  );
+}
+
+function UserDialog({ gateway, action, about, row, onClose }: ActionProps & { row: Api.Dn }) {
+  const [text, setText] = useState('');
+  async function run() {
+    const { address } = await call('GET /v1/address', { query: { text } });
+    await call('PUT /v1/objects{dn}', {
+      path: { dn: row },
+      body: { class: 'aftn-user', 'or-address': address },
+    });
+    await order(gateway, { ...about, action: action.action });
+    onClose();
+  }
+  return (
+    <Dialog title={action.label} onClose={onClose} submit={{ label: 'Add and convert', run }}>
+      <TextField
+        label="O/R address"
+        hint={`For which ${row.slice(-8)} stands from now on; or the name of a mailbox`}
+        value={text}
+        onChange={setText}
+      />
+    </Dialog>
+  );
+}
+
+export function NumbersDialog(props: DialogProps & { channel: Api.AftnChannel }) {
+  const [typed, setTyped] = useState({ in: '', out: '' });
+  async function run() {
+    const number = (text: string) => (text ? Number(text) : undefined);
+    await order(props.gateway, {
+      action: 'numbers',
+      'next-in': number(typed.in),
+      'next-out': number(typed.out),
+    });
+    props.onClose();
+  }
+  const field = (way: 'in' | 'out', label: string) => (
+    <TextField
+      label={label}
+      hint={`Now ${props.channel[way].next}; leave it empty to keep that`}
+      inputMode="numeric"
+      pattern="[0-9]{1,4}"
+      value={typed[way]}
+      onChange={(value) => setTyped((before) => ({ ...before, [way]: value }))}
+    />
+  );
+  return (
+    <Dialog title="Set numbers" onClose={props.onClose} submit={{ label: 'Set', run }}>
+      {field('in', 'Next number expected')}
+      {field('out', 'Next number sent')}
+    </Dialog>
+  );
+}
+
+export function CloseDialog({ gateway, onClose }: DialogProps) {
+  const [comment, setComment] = useState('');
+  async function run() {
+    await order(gateway, { action: 'close-channel', comment: comment || undefined });
+    onClose();
+  }
+  return (
+    <Dialog
+      title="Close the channel"
+      onClose={onClose}
+      submit={{ label: 'Close channel', kind: 'danger', run }}
+    >
+      <p>
+        Nothing passes until it is opened again, not even distress messages. They wait here and at
+        the other centre, or take another way.
+      </p>
+      <TextField label="Reason" value={comment} onChange={setComment} />
+    </Dialog>
+  );
+}
+
+const NEEDS: Record<string, Need> = { 'add-user': 'configure', correct: ['operate', 'contents'] };
+
+/** What the gateway offers for a case or an entry. `row` is the case's row of the user table. */
+export function Actions(props: {
+  gateway: string;
+  actions: Api.AftnAction[];
+  about: About;
+  row?: Api.Dn;
+}) {
+  const { gateway, about, row } = props;
+  const [chosen, choose] = useState<Api.AftnAction>();
+  const common = { gateway, about, onClose: () => choose(undefined) };
+  return (
+    <div class="row">
+      {props.actions.map((action) => (
+        <Button
+          key={action.action}
+          kind={action.action === 'confirm' ? 'primary' : undefined}
+          need={NEEDS[action.action] ?? 'operate'}
+          onClick={() =>
+            action.draft ? choose(action) : order(gateway, { ...about, action: action.action })
+          }
+        >
+          {action.label}
+          {action.draft && '…'}
+        </Button>
+      ))}
+      {chosen &&
+        (chosen.action === 'add-user' && row ? (
+          <UserDialog {...common} action={chosen} row={row} />
+        ) : (
+          <DraftDialog {...common} action={chosen} />
+        ))}
+    </div>
+  );
+}

@@ -1,0 +1,69 @@
+// SPDX-License-Identifier: Apache-2.0
+// The control position of an AFTN gateway.
+import assert from 'node:assert/strict';
+import { readFileSync } from 'node:fs';
+import { test, until } from '../harness';
+
+const MARKUP = '<img src=x onerror=alert(1)>';
+
+test('job: keep a watch at the control position', async (world) => {
+  const { gateway, admin } = await world.aftn();
+  gateway.arrive('SS IUTAMHAA', '181030 BAAAFTAA', `MAYDAY ${MARKUP}`);
+  gateway.arrive('FF IUTAMHAB', '181031 BAAAFTAA', '(FPL-ABC123-IS\r\n-A320/M)');
+  gateway.arrive('GG IUTAOPSX', '181032 BAAAFTAA', 'METAR BAAA');
+  const ada = await world.signIn(admin, 'ada');
+  const look = async (name: string) => process.env.SHOTS && ada.check(name);
+  await ada.sees(/Distress message/);
+  await look('aftn-now');
+  await ada.click(ada.link(/^AFTN/));
+  await ada.sees('The channel of G1 to BAAAYFYX is up');
+  await ada.click(ada.row(/Distress message.*181030 BAAAFTAA/));
+  await ada.sees('MAYDAY <3C>img src=x');
+  await ada.check('aftn-case');
+  await ada.click('Confirm');
+  await ada.sees('ada has confirmed it');
+
+  await ada.click('Back to the list');
+  await ada.click(ada.row(/Unknown addressee.*181031/));
+  await ada.click('Correct and send…');
+  await ada.type('IUTAMH', ada.field('Addressees'));
+  await ada.click('Send');
+  await ada.sees('is not eight letters');
+  await look('aftn-correct');
+  await ada.type('IUTAMHAA', ada.field('Addressees'));
+  await ada.click('Send');
+  await ada.sees('ada has corrected and sent FF 181031 BAAAFTAA to IUTAMHAA');
+  await ada.click('Back to the list');
+  await ada.click(ada.row(/Unknown addressee.*181032/));
+  await ada.click('Add to the user table and convert…');
+  await ada.type('control');
+  await ada.click('Add and convert');
+  await ada.sees('ada has converted again');
+
+  await ada.click('Journal');
+  await ada.type('181031 IUTAMHAA', ada.field('Filter'));
+  await ada.press('Enter');
+  await ada.seesNo(ada.row(/181030/));
+  const saved = ada.page.waitForEvent('download');
+  await ada.click('Export what was found');
+  assert.match(readFileSync((await (await saved).path()) ?? '', 'utf8'), /by ada[^]*\| -A320\/M\)/);
+  await ada.click(ada.row(/from AFTN.*181031/));
+  await ada.sees(ada.role('region', 'In the AMHS').getByText(/delivered/i));
+  await ada.sees(ada.role('grid', 'Related entries').getByText('BIA0002'));
+  await ada.check('aftn-entry');
+
+  await ada.click('Set numbers…');
+  await ada.type('700', ada.field('Next number sent'));
+  await ada.click('Set');
+  await ada.click('Close channel…');
+  await ada.click('Close channel');
+  await ada.sees('The channel of G1 to BAAAYFYX is closed');
+  await ada.click('Write…');
+  await ada.type('svc back at noon', ada.field('Text'));
+  await ada.click('Send');
+  await ada.click('Open channel');
+  await until('the centre has it', () =>
+    /IBA0700\r\nGG BAAAYFYX[^]*SVC BACK AT NOON/.test(gateway.sent()),
+  );
+  await ada.sees('IBA0700');
+});

@@ -1,0 +1,89 @@
+// SPDX-License-Identifier: Apache-2.0
+// A real x400aftn beside an MTA. Its channel is two folders, so the test is the centre.
+import { mkdirSync, readdirSync, readFileSync, renameSync, writeFileSync } from 'node:fs';
+import { freePort, freshAddress, type Mta } from './mta';
+import { Daemon } from './process';
+
+export class AftnGateway {
+  private readonly address = freshAddress();
+  private port = 0;
+  private number = 0;
+  private daemon?: Daemon;
+
+  constructor(private readonly mta: Mta) {}
+
+  /** Before the MTA's first start. IUTAMHAA is then a mailbox, and BA... is in the AFTN. */
+  async seed(): Promise<this> {
+    const { mta } = this;
+    const configuration = `${mta.base}/cn=Configuration`;
+    const own = (name: string) => `${mta.space}; O=Centre; S=${name}`;
+    this.port = await freePort(this.address);
+    for (const name of ['control', 'tower'])
+      mta.seed(`${mta.base}/cn=Recipients/cn=${name}`, { addresses: [own(name)] });
+    mta.seed(`${configuration}/cn=AFTN Gateways/cn=G1`, {
+      'aftn-address': 'IUTAYFYG',
+      'control-position': own('control'),
+    });
+    mta.seed(`${configuration}/cn=AFTN Tables/cn=first`, {
+      domains: ['BA;XX;ICAO;AFTNLAND;XF'],
+      users: [`IUTAMHAA;${own('tower')}`],
+    });
+    mta.seed(mta.connector({ name: 'G1' }), {
+      stack: mta.stack,
+      'remote-mta-name': 'X400AFTN',
+      'remote-hosts': [this.address],
+      'remote-port': this.port,
+      'address-spaces': ['C=XX; A=ICAO; P=AFTNLAND'],
+    });
+    return this;
+  }
+
+  async start(): Promise<this> {
+    const { mta } = this;
+    const settings = {
+      state: `${mta.directory}/aftn`,
+      control: mta.socket,
+      'files-in': `${mta.directory}/in`,
+      'files-out': `${mta.directory}/out`,
+      'circuit-in': 'BIA',
+      'circuit-out': 'IBA',
+      'centre-address': 'BAAAYFYX',
+      'check-interval': 0,
+      'p1-listen': `${this.address}:${this.port}`,
+      mta: `${mta.address}:${mta.port}`,
+      'remote-mta-name': mta.mtaName,
+      'remote-password': mta.password,
+    };
+    mkdirSync(settings['files-in']);
+    mkdirSync(settings['files-out']);
+    writeFileSync(`${mta.directory}/aftn.yaml`, JSON.stringify(settings, null, 1));
+    this.daemon = new Daemon('x400aftn', `${mta.directory}/aftn.yaml`);
+    await this.daemon.ready(async () =>
+      (await mta.api<Api.Gateway[]>('GET /v1/aftn/channels')).some(
+        (g) => g.channel?.state === 'up',
+      ),
+    );
+    return this;
+  }
+
+  /** As the centre: `arrive('GG IUTAMHAA', '181030 BAAAFTAA', 'TEXT')`. */
+  arrive(address: string, origin: string, text: string): void {
+    const id = `BIA${String(++this.number).padStart(4, '0')}`;
+    const draft = `${this.mta.directory}/draft`;
+    writeFileSync(draft, `\x01${id}\r\n${address}\r\n${origin}\r\n\x02${text}\r\n\v\x03`);
+    renameSync(draft, `${this.mta.directory}/in/${id}`);
+  }
+
+  /** All that has gone to the centre. */
+  sent(): string {
+    const folder = `${this.mta.directory}/out`;
+    return readdirSync(folder)
+      .filter((name) => /^\d+\.aftn$/.test(name))
+      .map((name) => readFileSync(`${folder}/${name}`, 'latin1'))
+      .join('');
+  }
+
+  async kill(): Promise<void> {
+    await this.daemon?.end('SIGKILL');
+  }
+}
