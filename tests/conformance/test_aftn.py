@@ -223,7 +223,8 @@ def test_the_journal_has_both_identifiers_for_thirty_days(circuit):
     x.calendar.advance(30 * 86400 - 3600)
     x.gateway.restart()
     for identification, message in both.items():
-        [entry] = map(str, x.journal(identification))
+        [found] = x.journal(identification)
+        entry = str(x.ask(f'/v1/aftn/journal/{found["entry"]}'))
         assert amhs.read(message).origin in entry
         assert message.envelope.child(0x64).child(0x16).value.decode() in entry
         assert amhs.content(message).find(0x6b).child(0x13).value.decode() in entry

@@ -67,7 +67,7 @@ def test_a_gap_a_step_back_and_a_restart(circuit):
 def test_three_digits_go_from_999_to_000(circuit):
     x = circuit('ack', digits=3)
     x.cases()
-    x.mta.ctl('aftn', 'numbers', '--in', 998, '--out', 998)
+    x.mta.ctl('aftn', 'numbers', '--next-in', 998, '--next-out', 998)
     for number in 998, 999, 0, 1:
         passes(x, number)
         assert number_of_next(x) == number
