@@ -694,4 +694,6 @@ EVENT(AFTN_ORDER_IN_DOUBT, 20922, WARNING, ADMIN,
       "Repeat the order unchanged, which sends nothing twice, or look into the journal with x400ctl aftn find.")
 EVENT(AFTN_JOURNAL_EXPORTED, 20923, INFO, SECURITY,
       "{user} has exported {count} entries of the journal of {gateway}", "")
+EVENT(AFTN_TEXTS_SEARCHED, 20924, INFO, SECURITY,
+      "{user} is searching the texts in the journal of an AFTN gateway (filter: {filter})", "")
 /* clang-format on */

@@ -17,7 +17,7 @@ from harness.mta import HANGS, wait_for
 from harness.site import Place, site
 
 DAY = 86400
-DONE, REPEATED, IN_DOUBT, EXPORTED = 20920, 20921, 20922, 20923
+READ, DONE, REPEATED, IN_DOUBT, EXPORTED, SEARCHED = 20210, 20920, 20921, 20922, 20923, 20924
 ORDERS = '/v1/aftn/orders'
 
 
@@ -42,12 +42,20 @@ def shell(x, *words, status=0):
     return out + err
 
 
+def logged(x, number, count=1):
+    """Waits for so many events, and gives the fields of all, oldest first."""
+    def enough():
+        events = Api(x.mta).get('/v1/events/search', filter=f'number:{number}')['items']
+        return len(events) >= count and [event['fields'] for event in reversed(events)]
+    return wait_for(enough, f'{count} events {number}')
+
+
 def channel(x):
     return Api(x.mta).get('/v1/aftn/channels')[0].get('channel', {})
 
 
 def alarms(x):
-    return [m for m in Api(x.mta).get('/v1/attention')['items']
+    return [m for m in Api(x.mta).get('/v1/attention')
             if m['rule'] == 'aftn-alarm' and m['level'] != 'solved']
 
 
@@ -64,7 +72,7 @@ def test_cases_about_addresses(circuit):
     [got] = x.tester.wait()
     assert '/O=FAR/' in got.originator and b'OHI: 1.ABC\r\n\x02FROM NOWHERE' in got.content
     assert 'converted again' in shell(x, 'act', case, 'confirm', status=1)
-    assert f'Case {case}: Unknown originator' in x.mta.run('mailbox', 'list', 'control')[1]
+    assert f'Case {case}: Unknown originator' in x.mta.run('--brief', 'mailbox', 'list', 'control')[1]
 
     x.centre.send(dataclasses.replace(stranger, originator='QQAAFTAB'))
     act(x, 'unknown-originator', 'tell-originator')
@@ -95,7 +103,7 @@ def test_cases_about_addresses(circuit):
     assert 'NOT DELIVERED TO ABNAMHAA' in x.centre.texts()[0]
     x.nothing_more()
     assert not x.cases() and len(x.mta.ctl('aftn', 'cases', '--closed')) == 8
-    assert len(x.mta.events(DONE)) == 7
+    assert len(logged(x, DONE, 7)) == 7
 
 
 def test_distress_is_an_alarm_until_somebody_confirms_it(circuit):
@@ -109,7 +117,7 @@ def test_distress_is_an_alarm_until_somebody_confirms_it(circuit):
     assert act(x, 'notification', 'confirm')['subject']['origin'] == '181041 BAAAFTAA'
     wait_for(lambda: [(m['count'], m['alarm']) for m in alarms(x)] == [(2, True)], 'two alarms')
     assert 'ALARM' in shell(x, 'status')
-    assert 'R 181040' not in shell(x, 'show', x.journal('number:BIA0002')[0]['entry'])
+    assert ['181045 AAAAMHAA' in shell(x, 'show', entry) for entry in (1, 2)] == [True, False]
     assert re.search(rb'x400d_aftn_alarms{.*} 2', Api(x.mta).get('/metrics'))
 
     x.gateway.kill()
@@ -155,7 +163,7 @@ def test_cases_about_the_line(circuit):
     act(x, 'optional-data', 'close')
     x.nothing_more()
 
-    for _ in range(2):
+    for _ in range(3):
         x.centre.send(Message('ROUND'))
         x.tester.wait()
         x.tester.file(outward('ROUND', originator='BAAAFTAA'))
@@ -193,6 +201,8 @@ def test_search_and_export_after_30_days(circuit, tmp_path):
         assert x.journal(origin) == x.journal(to.lower()) == [entry]
         assert x.mta.ctl('aftn', 'find', entry['mts-id'])['items'] == [entry]
     assert not x.journal('INWARD') and len(x.journal('text:inward priority:GG')) == 1
+    assert logged(x, SEARCHED)[0]['filter'] == 'text:(withheld) priority:GG'
+    assert logged(x, READ)[0]['entry'] == '2'
     assert 'origin' in shell(x, 'find', 'orign:1', status=1)
     paged, cursor = [], None
     while cursor or not paged:
@@ -208,7 +218,7 @@ def test_search_and_export_after_30_days(circuit, tmp_path):
     assert '  | <STX>HI <1B>[2J<3C>B>\n  | Entry 99\n' in old
     assert shell(x, 'export', 'since:-1d') == new
     assert 'exists' in shell(x, 'export', '--directory', tmp_path / 'all', status=1)
-    assert x.mta.events(EXPORTED)
+    assert logged(x, EXPORTED)[0]['count'] > 0
 
     x.calendar.advance(DAY)
     assert not x.journal('010101')
@@ -245,7 +255,7 @@ def test_orders_to_the_channel(circuit):
     x.nothing_more()
     wait_for(lambda: (channel(x)['in'].get('last'), channel(x)['out']['last']) == ('BIA0500', 'IBA0703'),
              'the last numbers are shown')
-    assert [event['fields']['action'] for event in x.mta.events(DONE)] == [
+    assert [event['action'] for event in logged(x, DONE, 5)] == [
         'numbers', 'again', 'again', 'close-channel', 'open-channel']
 
 
@@ -259,7 +269,7 @@ def test_an_order_that_is_repeated_after_a_failure_sends_once(circuit):
     x.mta.start()
     x.gateway.start()
     x.cases()
-    assert 'already-ms' in Api(x.mta).post(ORDERS, order) and x.mta.events(REPEATED)
+    assert 'already-ms' in Api(x.mta).post(ORDERS, order) and logged(x, REPEATED)
     assert x.tester.messages()[0].text == 'ONLY ONCE'
     x.nothing_more()
 
@@ -296,7 +306,7 @@ def test_rights_and_names(circuit):
         assert otto.ask('POST', ORDERS, wrong).status == 400
     otto.post(ORDERS, confirm)
     assert vera.get('/v1/aftn/cases', closed=1)['items'][0]['closed']['by'] == 'otto'
-    assert [event['fields']['user'] for event in x.mta.events(DONE)] == ['otto']
+    assert [event['user'] for event in logged(x, DONE)] == ['otto']
 
 
 def test_one_list_for_two_gateways(circuit):

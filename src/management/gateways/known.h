@@ -71,6 +71,14 @@ void remembered_load(struct gateways *all);
 /* Stores a sighting that tells of trouble. Any other, or NULL, ends what was stored. */
 void remembered_update(struct gateways *all, const char *dn, json_t *sighting);
 
+/* ---- connector.c ----------------------------------------------------------------------------- */
+
+/* Both set k->routed. */
+void gateway_find_connector(struct mta *mta, const struct conf_object *gateway,
+                            struct known_gateway *k);
+void gateway_find_aftn_connector(const struct directory *directory, const struct conf_object *site,
+                                 struct known_gateway *k);
+
 /* ---- records.c ------------------------------------------------------------------------------- */
 
 /* Returns what is wrong with the events and replies in a body, or NULL. */

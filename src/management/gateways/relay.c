@@ -164,6 +164,17 @@ static struct known_gateway *meant(struct control *c, const struct admin_query *
 
 /* ---- the gateway's side ---------------------------------------------------------------------- */
 
+/* entry is an AftnEntry, or anything else. */
+static void log_reading(const struct waiter *w, const json_t *entry)
+{
+    if (json_object_get(entry, "octets"))
+        CONTROL_EVENT(w->task.c, EVENT_CONTENT_READ,
+                      EV_STR("mts-id", x4_json_text_or(entry, "mts-id",
+                                                       x4_json_text_or(entry, "origin", "-"))),
+                      EV_STR("user", admin_reply_user(w->task.reply)), EV_STR("part", "AFTN text"),
+                      EV_STR("where", w->dn), EV_STR("entry", x4_json_text(entry, "entry")));
+}
+
 static void log_done(const struct waiter *w, const json_t *body)
 {
     const char *user = admin_reply_user(w->task.reply);
@@ -192,6 +203,9 @@ static void pass_answer(struct waiter *w, const json_t *answer)
 
     if (json_is_object(body)) {
         log_done(w, body);
+        log_reading(w, body);
+        log_reading(w, json_object_get(body, "message"));
+        log_reading(w, json_object_get(body, "subject"));
         task_answer(w, json_incref(body));
     } else if (x4_json_text_is(answer, "refusal", "in-doubt")) {
         refuse_in_doubt(w, why);
@@ -263,8 +277,14 @@ static void relay_search(struct control *c, const char *what, const struct admin
     struct search s = {.source = &journal, .now_ms = mta_wall(control_mta(c))};
 
     arena_init(&s.task.arena, CONTROL_ARENA);
-    if (search_read_filter(&s, admin_query_text(query, "filter"), reply))
+    if (search_read_filter(&s, admin_query_text(query, "filter"), reply)) {
+        const char *logged = search_redacted_filter(&s);
+
+        if (strcmp(logged, s.filter_text) != 0)
+            CONTROL_EVENT(c, EVENT_AFTN_TEXTS_SEARCHED, EV_STR("user", admin_reply_user(reply)),
+                          EV_STR("filter", logged));
         relay(c, what, query, reply);
+    }
     arena_free(&s.task.arena);
 }
 

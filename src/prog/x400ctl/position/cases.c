@@ -53,6 +53,30 @@ int cmd_aftn_cases(struct ctl *ctl)
     return status;
 }
 
+/* Nobody should have to send a text before having seen it. */
+static void suggest_action(const json_t *action, const char *id, const char *gateway)
+{
+    const json_t *draft = json_object_get(action, "draft");
+    const char *text = x4_json_text(draft, "text"), *to = x4_json_text(draft, "addressees");
+    struct buf why;
+
+    buf_init(&why, PATH_MAX_LEN);
+    buf_text(&why, x4_json_text_or(action, "label", ""));
+    if (x4_json_text_is(action, "action", "add-user"))
+        buf_text(&why, "; give --address");
+    else if (x4_json_text_is(action, "action", "correct"))
+        buf_text(&why, "; give --to, --from or --text");
+    else if (text)
+        buf_printf(&why, *text ? ": %s" : "; give --text%s", text);
+    else if (to)
+        buf_printf(&why, " to %s", to);
+    for (size_t i = 0; i < why.len; i++)
+        why.p[i] = why.p[i] == '\n' ? ' ' : why.p[i];
+    position_suggest(why.error ? "" : buf_cstr(&why), "act", id, x4_json_text(action, "action"),
+                     gateway);
+    buf_free(&why);
+}
+
 static void tell_case(const json_t *c, const char *gateway)
 {
     const json_t *closed = json_object_get(c, "closed"), *subject = json_object_get(c, "subject");
@@ -77,9 +101,8 @@ static void tell_case(const json_t *c, const char *gateway)
         position_tell_entry(subject);
     }
     for (size_t i = 0; (action = json_array_get(json_object_get(c, "actions"), i)) != NULL; i++)
-        position_suggest(x4_json_text(action, "label"), "act", id, x4_json_text(action, "action"),
-                         gateway);
-    if (address && !strchr(address, ' '))
+        suggest_action(action, id, gateway);
+    if (address)
         suggest_command("See both mappings and their rows", "aftn", "map", address, NULL);
     if (message)
         position_suggest("Follow it through both worlds", "show", x4_json_text(message, "entry"),

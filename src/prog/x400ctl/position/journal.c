@@ -55,7 +55,7 @@ static void list_entries(const json_t *items)
     show_list(items, columns, "Nothing in the journal matches.");
 }
 
-static void tell_whole(struct ctl *ctl, const json_t *e, const char *gateway)
+static void tell_whole(struct ctl *ctl, const json_t *e)
 {
     const json_t *related = json_object_get(e, "related"), *c;
 
@@ -74,9 +74,6 @@ static void tell_whole(struct ctl *ctl, const json_t *e, const char *gateway)
         printf("\nIn the AMHS: ");
         track_tell(ctl, x4_json_text(e, "mts-id"));
     }
-    if (x4_json_text_is(json_array_get(json_object_get(e, "actions"), 0), "action", "again"))
-        position_suggest("if it must go once more", "again", x4_json_text(e, "entry"), NULL,
-                         gateway);
 }
 
 static int show_entry(struct ctl *ctl, const char *id, const char *gateway)
@@ -84,7 +81,7 @@ static int show_entry(struct ctl *ctl, const char *id, const char *gateway)
     struct request r = position_get(ctl, "journal", id, gateway);
 
     if (request_print(&r, NULL) && !ctl->json)
-        tell_whole(ctl, r.json, gateway);
+        tell_whole(ctl, r.json);
     return request_end(&r);
 }
 

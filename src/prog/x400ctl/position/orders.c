@@ -52,7 +52,7 @@ static void show_done(const json_t *answer)
 
     short_time_text(already_ms, when);
     if (already_ms)
-        verdict_set(&v, "warn", "Not done again: at %s you have %s", when,
+        verdict_set(&v, "warn", "Not done again: at %s you had already %s", when,
                     x4_json_text_or(answer, "done", ""));
     else
         verdict_set(&v, "ok", "You have %s", x4_json_text_or(answer, "done", ""));
