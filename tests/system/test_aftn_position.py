@@ -132,6 +132,15 @@ def test_distress_is_an_alarm_until_somebody_confirms_it(circuit):
     assert not x.cases() and not alarms(x)
 
     sent = x.tester.file(outward('MAYDAY', 'SS', to=['BAAAFTAA', '/S=NOBODY/PRMD=AFTNLAND-1/ADMD=ICAO/C=XX/']))
+    seen(x, 'distress')
+    x.centre.send(Message('LESS GRAVE', originator='QQAAFTAA'))
+    seen(x, 'unknown-originator')
+    assert x.cases()[-1]['kind'] == 'unknown-originator'
+    act(x, 'unknown-originator', 'confirm')
+    for action in 'again', 'confirm':
+        assert x.centre.texts() == ['MAYDAY']
+        x.calendar.advance(5 * 60)
+        act(x, 'unacknowledged', action)
     assert act(x, 'distress', 'confirm')['message']['direction'] == 'to-aftn'
     act(x, 'irregular-distress', 'confirm')
     second.content = sent.content
@@ -250,6 +259,7 @@ def test_orders_to_the_channel(circuit):
     assert not found['items'] and len(found['tracked']) == 1
     assert 'tracking also has' in shell(x, 'find', 'AAAAMHAA')
     assert 'aftn open' in shell(x, 'status')
+    assert x.mta.ctl('gateway', 'show', 'G1')['channel']['state'] == 'closed'
     shell(x, 'open')
     assert x.centre.texts() == ['WAITS']
     x.nothing_more()

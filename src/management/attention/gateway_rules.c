@@ -100,8 +100,8 @@ bool gateway_certificate_ends(const struct subject *s, struct finding *f)
 
 /* ---- the control position of an AFTN gateway ------------------------------------------------- */
 
-/* The matter is named after the newest alarm, so a further one rings even if somebody has taken the
- * one before. */
+/* The matter is named after the first alarm, so a further distress message notifies even if
+ * somebody has taken the one before. */
 bool aftn_has_alarm(const struct subject *s, struct finding *f)
 {
     const json_t *channel = json_object_get(s->gateway, "channel");

@@ -17,7 +17,7 @@ test('job: keep a watch at the control position', async (world) => {
   await look('aftn-now');
   await ada.click(ada.link(/^AFTN/));
   await ada.sees('The channel of G1 to BAAAYFYX is up');
-  await ada.click(ada.row(/Distress message.*181030 BAAAFTAA/));
+  await ada.click('Alarm: Distress message');
   await ada.sees('MAYDAY <3C>img src=x');
   await ada.check('aftn-case');
   await ada.click('Confirm');

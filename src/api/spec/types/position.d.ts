@@ -23,7 +23,7 @@ declare namespace Api {
     'oldest-open'?: { entry: Id; 'time-ms': Instant };
     /** The name of the edition of the tables that it uses. */
     tables?: string;
-    /** The open cases, those of them that are alarms, and the newest alarm. */
+    /** The open cases, those of them that are alarms, and the first alarm of the list. */
     cases: Integer;
     alarms: Integer;
     alarm?: { case: Id; title: string; origin?: string; 'time-ms': Instant };

@@ -11,7 +11,7 @@
 
 #include "gateway/state/pack.h"
 
-/* The rank of a case is its id, plus this for an alarm. */
+/* The rank of a case is its id, plus this for an alarm, and once more for distress. */
 #define ALARM_RANK (INT64_C(1) << 48)
 
 enum { SEND = OFFER_AGAIN | OFFER_CORRECT | OFFER_TELL_ORIGINATOR, KEY_NUMBER = 8 };
@@ -62,7 +62,7 @@ static struct slice key_of(int64_t number, uint8_t key[KEY_NUMBER])
 
 static int64_t rank_of(const struct position_case *c)
 {
-    return c->id + (c->is_alarm ? ALARM_RANK : 0);
+    return c->id + (c->is_alarm + c->is_distress) * ALARM_RANK;
 }
 
 /* Frees the value. */

@@ -61,7 +61,7 @@ struct case_page {
     size_t limit, count;
     int64_t ids[CASE_IDS];
 };
-/* Open cases come with the alarms first, and otherwise the newest come first. */
+/* Of open cases distress comes first, then other alarms; otherwise the newest come first. */
 int cases_list(const struct gateway *g, bool closed, struct case_page *page);
 /* Returns a list of AftnCase, or NULL after an error. */
 json_t *cases_of_entry(const struct gateway *g, int64_t serial);

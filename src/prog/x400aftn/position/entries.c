@@ -93,6 +93,8 @@ int entry_read(const struct journal_entry *kept, struct arena *arena, struct ent
     if (m.filing_time.len && m.originator.len)
         snprintf(out->origin, sizeof(out->origin), "%.*s %.*s", SLICE_ARG(m.filing_time),
                  SLICE_ARG(m.originator));
+    else if (kept->origin.len)
+        snprintf(out->origin, sizeof(out->origin), "%.*s", SLICE_ARG(kept->origin));
     return X4_OK;
 }
 

@@ -172,27 +172,22 @@ static bool find_due(void *ctx, struct slice key, struct slice value)
     return !s->is_found;
 }
 
-/* Ends the wait for one message that is due by then, of any origin if that is empty. Returns the
- * serial of its entry, or 0. */
-static int64_t take_awaited(const struct gateway *g, const char *origin, int64_t due_ms)
+/* Ends the wait for one message that is due, of any origin if that is empty. */
+static bool take_awaited(const struct gateway *g, const char *origin, struct awaited_search *s)
 {
-    struct awaited_search s = {due_ms};
-    const struct slice key = slice_make(s.key, sizeof(s.key));
-
-    if (state_scan(g->state, &awaited, slice_str(origin), find_due, &s) || !s.is_found ||
-        state_delete(g->state, &awaited, key))
-        return 0;
-    return (int64_t)slice_big_endian(slice_from(key, ORIGIN_SIZE - 1));
+    s->is_found = false;
+    return !state_scan(g->state, &awaited, slice_str(origin), find_due, s) && s->is_found &&
+           !state_delete(g->state, &awaited, slice_make(s->key, sizeof(s->key)));
 }
 
-static int await(const struct gateway *g, const char *origin, const struct journal_entry *entry)
+int position_await(const struct gateway *g, const char *origin, int64_t serial)
 {
     struct buf row;
     int error;
 
     buf_init(&row, PACKED_MAX);
     buf_printf(&row, "%*.*s", ORIGIN_SIZE - 1, ORIGIN_SIZE - 1, origin);
-    pack_number(&row, entry->serial);
+    pack_number(&row, serial);
     pack_number(&row, clock_wall_ms() + (int64_t)ACKNOWLEDGE_MINUTES * MINUTE_MS);
     error = row.error ? row.error
                       : state_put(g->state, &awaited, slice_sub(buf_view(&row), 0, AWAITED_KEY),
@@ -201,8 +196,9 @@ static int await(const struct gateway *g, const char *origin, const struct journ
     return error;
 }
 
-static int notice_unacknowledged(const struct gateway *g, int64_t serial)
+static int notice_unacknowledged(const struct gateway *g, struct slice key)
 {
+    const int64_t serial = (int64_t)slice_big_endian(slice_from(key, ORIGIN_SIZE - 1));
     char text[LINE_SIZE];
     struct arena arena;
     struct entry e;
@@ -212,9 +208,9 @@ static int notice_unacknowledged(const struct gateway *g, int64_t serial)
     arena_init(&arena, POSITION_ARENA);
     is_there = !entry_get(g, serial, &arena, &e);
     snprintf(text, sizeof(text),
-             "Nobody has acknowledged the distress message %s within %d minutes. Reach its "
+             "Nobody has acknowledged the distress message %.*s within %d minutes. Reach its "
              "addressees by other means.",
-             is_there ? e.origin : "of an expired entry", ACKNOWLEDGE_MINUTES);
+             SLICE_ARG(slice_sub(key, 0, ORIGIN_SIZE - 1)), ACKNOWLEDGE_MINUTES);
     error = notice(g, (struct position_case){.kind = "unacknowledged", text, .is_distress = true},
                    is_there ? &e.kept : NULL, true);
     arena_free(&arena);
@@ -226,13 +222,12 @@ void position_keep_house(const struct gateway *g)
     struct journal *journal = station_of(g)->journal;
     struct awaited_search s = {clock_wall_ms()};
     int error = state_scan(g->state, &awaited, SLICE_LIT(""), find_due, &s);
-    int64_t serial;
 
     if (error || !s.is_found)
         return;
     journal_begin(journal);
-    while (!error && (serial = take_awaited(g, "", s.due_ms)))
-        error = notice_unacknowledged(g, serial);
+    while (!error && take_awaited(g, "", &s))
+        error = notice_unacknowledged(g, slice_make(s.key, sizeof(s.key)));
     if (!journal_end(journal, error))
         journal_flush(journal);
 }
@@ -243,13 +238,13 @@ int position_note(const struct gateway *g, const struct journal_entry *entry,
                   const struct mtcu_result *r)
 {
     const bool has_passed = entry->direction == JOURNAL_IN ? r->apdu_count : r->message_count;
-    int error = r->is_distress && has_passed ? await(g, r->origin, entry) : X4_OK;
+    int error = r->is_distress && has_passed ? position_await(g, r->origin, entry->serial) : X4_OK;
     char text[LINE_SIZE];
 
     entries_mark(g, r->origin, entry->serial);
     entries_mark(g, r->subject_origin, entry->serial);
     if (r->is_acknowledgement && has_passed && *r->subject_origin)
-        take_awaited(g, r->subject_origin, INT64_MAX);
+        take_awaited(g, r->subject_origin, &(struct awaited_search){INT64_MAX});
     if (!error && r->is_distress && entry->direction == JOURNAL_IN) {
         snprintf(text, sizeof(text), "The distress message %s has come from the AFTN, and %s.",
                  r->origin, has_passed ? "goes on into the AMHS" : "could NOT be passed on");

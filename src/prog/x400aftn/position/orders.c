@@ -7,6 +7,7 @@
 #include "conf/directory/aftn.h"
 #include "gateway/core/connection.h"
 #include "gateway/settings/in_force.h"
+#include "prog/x400aftn/position/position.h"
 #include "text/control.h"
 #include "text/utf8.h"
 
@@ -245,6 +246,18 @@ static int check_mapping(struct request *r, const struct action *a, const struct
 
 /* ---- within the transaction ------------------------------------------------------------------ */
 
+/* What goes into the AMHS is converted, and so is watched like any other message. */
+static int watch_distress(struct request *r, const struct draft *d, int64_t cause)
+{
+    const char *origin = arena_printf(&r->arena, "%.*s %.*s", SLICE_ARG(d->m.filing_time),
+                                      SLICE_ARG(d->m.originator));
+
+    if (d->into_amhs || !aftn_is_distress(&d->m) ||
+        aftn_service_read(d->m.text).kind != AFTN_NO_SERVICE)
+        return X4_OK;
+    return origin ? position_await(r->g, origin, cause) : X4_ENOMEM;
+}
+
 static int send_draft(struct request *r, const struct action *a, const struct draft *d)
 {
     const struct station *station = station_of(r->g);
@@ -268,7 +281,7 @@ static int send_draft(struct request *r, const struct action *a, const struct dr
         result = channel_owe(station->channel, &parts[i], cause, action);
     if (result == X4_EINVAL || result == X4_ELIMIT)
         return REFUSE("this cannot be written as an AFTN message; correct its text");
-    return result < 0 ? (int)result : X4_OK;
+    return result < 0 ? (int)result : watch_distress(r, d, cause);
 }
 
 static const char *words_for(struct request *r, const struct action *a, const struct draft *d)

@@ -188,16 +188,29 @@ static json_t *pick(const json_t *all, const char *dn)
     return NULL;
 }
 
+/* The list is tried first, because a gateway to the AFTN is of another class. */
+static const char *dn_of_named(struct request *list)
+{
+    const char *name = list->ctl->args.word_count ? list->ctl->args.word[0] : NULL;
+    const json_t *g;
+
+    for (size_t i = 0; name && (g = json_array_get(list->json, i)) != NULL; i++) {
+        if (x4_json_text(g, "aftn-address") &&
+            slice_eq_nocase(slice_str(x4_json_text(g, "name")), slice_str(name)))
+            return x4_json_text(g, "gateway");
+    }
+    return resolve(list->ctl, "gateway", name, &list->status);
+}
+
 int cmd_gateway_show(struct ctl *ctl)
 {
     static const struct answer_form form = {judge_one, tell_one, list_one,
                                             .value_column = VALUE_COLUMN};
     struct request r = request_begin(ctl, "GET", "/v1/gateways");
-    const char *dn =
-        resolve(ctl, "gateway", ctl->args.word_count ? ctl->args.word[0] : NULL, &r.status);
+    const char *dn = request_send(&r) ? dn_of_named(&r) : NULL;
     json_t *gateway;
 
-    if (!request_send(&r))
+    if (r.status != EXIT_DONE)
         return request_end(&r);
     gateway = pick(r.json, dn);
     if (gateway) {

@@ -5,7 +5,10 @@
 
 static void add_of_message(struct table *table, const json_t *c, const char *name)
 {
-    table_add_member(table, json_object_get(c, "message"), name);
+    const json_t *message = json_object_get(c, "message");
+    const bool is_answer = strcmp(name, "origin") == 0 && !x4_json_text(message, name);
+
+    table_add_member(table, message, is_answer ? "subject-origin" : name);
 }
 
 static void add_closer(struct table *table, const json_t *c, const char *name)

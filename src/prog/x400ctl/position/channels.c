@@ -126,7 +126,7 @@ static void tell_channel(const json_t *gateway)
         print_fact("Cases", "%lld open", x4_json_int(channel, "cases"));
     }
     if (alarm)
-        print_fact("Alarms", "%lld; the newest is case %s: %s", x4_json_int(channel, "alarms"),
+        print_fact("Alarms", "%lld; first see case %s: %s", x4_json_int(channel, "alarms"),
                    x4_json_text_or(alarm, "case", ""), x4_json_text_or(alarm, "title", ""));
 }
 

@@ -4,6 +4,7 @@ import type { PageProps } from '../../pages';
 import { useApi } from '../../resource';
 import { Empty, Loaded, PageHead, Tabs } from '../../ui';
 import { AftnMap } from '../directory/aftn-map';
+import { SoundButton } from '../now/sound';
 import './aftn.css';
 import { Cases } from './cases';
 import { Channel, ChannelButtons, isHeard } from './channel';
@@ -51,6 +52,7 @@ export default function Aftn({ path: [name, tab = 'cases', id] }: PageProps) {
   return (
     <>
       <PageHead title="AFTN" note={shown && `control position of ${shown['aftn-address']}`}>
+        <SoundButton />
         {shown?.channel && isHeard(shown) && (
           <ChannelButtons gateway={shown.name} channel={shown.channel} />
         )}

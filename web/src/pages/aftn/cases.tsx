@@ -32,7 +32,7 @@ const COLUMNS: Column<Api.AftnCase>[] = [
   { title: 'Case', width: 56, numeric: true, cell: (c) => c.case },
   { title: 'Time', width: 100, cell: (c) => <Time ms={c['time-ms']} /> },
   { title: 'What', width: 240, grow: 2, cell: (c) => <State tone={toneOf(c)}>{c.title}</State> },
-  { title: 'Origin', width: 150, cell: (c) => c.message?.origin },
+  { title: 'Origin', width: 150, cell: (c) => c.message?.origin ?? c.message?.['subject-origin'] },
   { title: 'Number', width: 80, optional: true, cell: (c) => c.message?.number },
 ];
 const OPEN: Column<Api.AftnCase>[] = [
@@ -48,7 +48,7 @@ function Case({ gateway: { name, channel }, tab, id }: Required<Props>) {
   const found = useApi(
     'GET /v1/aftn/cases/{id}',
     { path: { id }, query: { gateway: name } },
-    { on: [ordersGiven.value, channel?.cases] },
+    { on: [ordersGiven.value, channel?.alarms] },
   );
   const section = (title: string, entry?: Api.AftnEntry) =>
     entry && (

@@ -40,9 +40,19 @@ function Figures({ gateway: g, channel }: { gateway: Api.Gateway; channel: Api.A
 
 export function Channel({ gateway: g }: { gateway: Api.Gateway }) {
   const channel = isHeard(g) ? g.channel : undefined;
+  const alarm = g.channel?.alarm;
   const state = channel && `The channel of ${g.name} to ${channel.centre} is ${channel.state}`;
   return (
-    <Notice tone={channel?.state === 'up' && !channel.problem ? 'ok' : 'bad'}>
+    <Notice
+      tone={channel?.state === 'up' && !channel.problem && !alarm ? 'ok' : 'bad'}
+      actions={
+        alarm && (
+          <a class="button danger" href={aftnHref(g.name, 'cases', alarm.case)}>
+            Alarm: {alarm.title}
+          </a>
+        )
+      }
+    >
       <strong>
         <Text>{[state ?? g.summary, channel?.problem].filter(Boolean).join(': ')}</Text>
       </strong>{' '}

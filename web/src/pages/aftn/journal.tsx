@@ -48,7 +48,7 @@ const COLUMNS: Column<Api.AftnEntry>[] = [
     width: 64,
     cell: (e) => (e.priority === 'SS' ? <State tone="bad">SS</State> : e.priority),
   },
-  { title: 'Origin', width: 150, cell: (e) => e.origin },
+  { title: 'Origin', width: 150, cell: (e) => e.origin ?? e['subject-origin'] },
   { title: 'Addressees', width: 100, grow: 1, optional: true, cell: (e) => e.addressees },
   { title: 'Action', width: 120, grow: 2, optional: true, cell: (e) => e.action },
 ];

@@ -15,9 +15,14 @@ export async function order(gateway: string, body: Api.AftnOrder): Promise<void>
   toast(`You ${answer['already-ms'] ? 'had already' : 'have'} ${answer.done}`);
 }
 
-/** After a failure the key stays, also in a new dialog, so the same order is not sent twice. */
-const newKey = () => crypto.getRandomValues(new Uint32Array(4)).join('-');
-let key = newKey();
+/** After a failure the key stays, also across a reload, so the same order is not sent twice. */
+async function send(gateway: string, body: Api.AftnOrder): Promise<void> {
+  const key =
+    sessionStorage.getItem('aftn-order') ?? crypto.getRandomValues(new Uint32Array(4)).join('-');
+  sessionStorage.setItem('aftn-order', key);
+  await order(gateway, { ...body, key });
+  sessionStorage.removeItem('aftn-order');
+}
 
 type About = Pick<Api.AftnOrder, 'case' | 'entry'>;
 
@@ -43,8 +48,7 @@ export function DraftDialog({ gateway, action, about, onClose }: ActionProps) {
     onChange: (value: string) => setChanges((before) => ({ ...before, [name]: value })),
   });
   async function run() {
-    await order(gateway, { ...about, action: action.action, draft: changes, key });
-    key = newKey();
+    await send(gateway, { ...about, action: action.action, draft: changes });
     onClose();
   }
   const isAgain = action.action === 'again';
