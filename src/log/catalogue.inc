@@ -685,6 +685,12 @@ EVENT(DROP_TROUBLE_OVER, 20806, INFO, RESOURCE, "this is over: {detail}", "")
 EVENT(DROP_WRITERS_UNSEEN, 20807, WARNING, RESOURCE,
       "the system does not tell whether {partner}/out/{file} is open for writing, so such files wait until they have not changed for {seconds} s",
       "Use a local file system and the capability CAP_LEASE; or move only whole files into out, and lower settle-unseen.")
+
+/* ---- air navigation ---------------------------------------------------------------------------- */
+
+EVENT(DISTRESS_ARRIVED, 20900, WARNING, X400,
+      "{mts-id}: a distress message (SS) from {originator} has arrived for {mailbox}",
+      "Make sure that its recipient acts on it and sends the receipt. Then acknowledge this event.")
 EVENT(AFTN_ORDER_DONE, 20920, INFO, ADMIN,
       "{user} at {gateway} has {done}", "")
 EVENT(AFTN_ORDER_REPEATED, 20921, INFO, ADMIN,

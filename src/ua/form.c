@@ -31,6 +31,10 @@ static const struct member {
     {"deferred-until-ms", JSON_INTEGER, {NULL}},
     {"in-reply-to", JSON_OBJECT, {NULL}},
     {"forward", JSON_OBJECT, {NULL}},
+    {"ats", JSON_STRING, {NULL}},
+    {"filing-time", JSON_STRING, {NULL}},
+    {"optional-data", JSON_STRING, {NULL}},
+    {"extended", JSON_TRUE, {NULL}},
     {"probe", JSON_TRUE, {NULL}},
     {0},
 };
@@ -181,6 +185,22 @@ static bool read_body(struct ua_form *f)
     return true;
 }
 
+static bool read_ats(struct ua_form *f)
+{
+    const struct ua_ats_request request = {.priority = x4_json_text(f->json, "ats"),
+                                           .filing_time = x4_json_text(f->json, "filing-time"),
+                                           .optional_data = x4_json_text(f->json, "optional-data"),
+                                           .is_extended = x4_json_flag(f->json, "extended"),
+                                           .transfer_priority = x4_json_text(f->json, "priority"),
+                                           .now_ms = f->now_ms};
+    const struct ua_ats_fault fault = ua_make_ats(&request, &f->message, &f->ats);
+
+    for (size_t i = 0; ats_is_distress(&f->ats) && i < UA_RECIPIENTS_MAX; i++)
+        f->to[i].requests = f->cc[i].requests = f->bcc[i].requests =
+            IPM_REQUEST_RN | IPM_REQUEST_NRN;
+    return !fault.field || refuse(f, fault.field, "%s", fault.why);
+}
+
 static bool check_deferral(struct ua_form *f)
 {
     static const char field[] = "deferred-until-ms";
@@ -216,7 +236,7 @@ bool ua_form_read(struct ua_form *f)
         if (!check_member(f, name, value))
             return false;
     }
-    return read_heading(f) && read_body(f) && check_deferral(f);
+    return read_heading(f) && read_body(f) && read_ats(f) && check_deferral(f);
 }
 
 /* ---- submissions ----------------------------------------------------------------------------- */

@@ -4,6 +4,7 @@
 #pragma once
 
 #include "mts/time.h"
+#include "ua/ats.h"
 #include "ua/submission.h"
 
 enum { UA_RECIPIENTS_MAX = 100 }; /* in each of to, cc and bcc */
@@ -21,6 +22,7 @@ struct ua_form {
     char why[512];
 
     struct ipm_message message;
+    struct ats ats;
     struct ipm_person from, to[UA_RECIPIENTS_MAX], cc[UA_RECIPIENTS_MAX], bcc[UA_RECIPIENTS_MAX];
     struct ipm_new_part parts[UA_PARTS_MAX];
     uint8_t quoted_subject[UA_SUBJECT_MAX];

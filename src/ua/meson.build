@@ -1,5 +1,5 @@
 lib_ua = static_library('ua',
-  ['ber_tree.c', 'envelope_json.c', 'envelope_reader.c', 'failure_cause.c',
+  ['ats.c', 'ber_tree.c', 'envelope_json.c', 'envelope_reader.c', 'failure_cause.c',
    'form.c', 'json_text.c', 'reading.c', 'reply_check.c', 'submission.c'],
   include_directories: src_inc,
   dependencies: [dep_lib_ipm, dep_jansson])

@@ -13,6 +13,7 @@
 #include "ipm/show/show.h"
 #include "text/spelling.h"
 #include "text/transfer.h"
+#include "ua/ats.h"
 #include "ua/json_text.h"
 #include "ua/reply_check.h"
 
@@ -221,14 +222,17 @@ static json_t *forwarded_json(struct reader *r, const struct ipm_opened_part *pa
     return out;
 }
 
-static json_t *part_json(struct reader *r, const struct ipm_opened *c, size_t i, const char *above)
+static json_t *part_json(struct reader *r, const struct ipm_opened *c, size_t i, const char *above,
+                         const struct ats *ats)
 {
     const struct ipm_opened_part *part = &c->parts[i];
-    const struct ipm_view view = ipm_view_part(c, i, &r->arena);
+    struct ipm_view view = ipm_view_part(c, i, &r->arena);
     const char *path = arena_printf(&r->arena, "%s%s%zu", above, *above ? "." : "", i + 1);
     struct ipm_source download;
     json_t *out = NULL;
 
+    if (i == 0 && ats->header_len)
+        r->shortened |= ats_text(c, ats, &r->arena, &view.part.data) != X4_OK;
     if (path && ipm_extract(part, IPM_EXTRACT_USUAL, &r->arena, &download) == X4_OK)
         out = json_pack("{s:s, s:s, s:s, s:I, s:o*, s:s*, s:s*, s:o*}", "path", path, "type",
                         part->about.type, "name", ipm_file_name(part, i, &r->arena), "length",
@@ -253,15 +257,17 @@ static json_t *content_json(struct reader *r, struct slice content, const char *
 {
     struct slice readable = content;
     struct ipm_opened c;
+    struct ats ats;
     json_t *out, *parts;
 
     if (open_readable(&readable, &r->arena, &c))
         return json_pack("{s:s, s:o*}", "kind", "other", "text",
                          is_plain_text(content) ? text_json(r, content) : NULL);
     r->shortened |= readable.p != content.p;
+    r->shortened |= ats_read(&c, &r->arena, &ats) != X4_OK;
     parts = json_array();
     for (size_t i = 0; i < c.part_count && take_row(r); i++)
-        json_array_append_new(parts, part_json(r, &c, i, path));
+        json_array_append_new(parts, part_json(r, &c, i, path, &ats));
     take_names(r, &c,
                c.heading && c.heading->authorizing_users.count && ipm_mail_field(&c, "Sender")
                    ? "Sender"
@@ -270,6 +276,7 @@ static json_t *content_json(struct reader *r, struct slice content, const char *
                     "subject", subject_json(&c), "from",
                     person_json(r, c.heading ? c.heading->originator : c.ipn->originator), "fields",
                     r->depth == 0 || !c.heading ? fields_json(r, readable) : NULL, "parts", parts);
+    json_object_set_new(out, "ats", ua_ats_json(&ats));
     if (c.heading)
         put_heading(r, &c, out);
     return out;
@@ -289,6 +296,7 @@ json_t *ua_reading(struct slice content, int64_t now_ms)
 
 json_t *ua_subject(struct slice content)
 {
+    const struct ats ats = ats_glance(content);
     struct ipm_opened c;
     struct arena arena;
     json_t *out;
@@ -296,6 +304,8 @@ json_t *ua_subject(struct slice content)
     arena_init(&arena, LIMIT_ENVELOPE_ARENA);
     out = open_readable(&content, &arena, &c) ? NULL : subject_json(&c);
     arena_free(&arena);
+    if (!out)
+        out = ua_ats_title(&ats);
     return out ? out : json_null();
 }
 

@@ -7,6 +7,7 @@
 #include "base/json.h"
 #include "ipm/open/interchange.h"
 #include "ipm/open/open.h"
+#include "ipm/types/ats.h"
 #include "ipm/write/write.h"
 #include "oraddr/charset.h"
 #include "text/ascii_text.h"
@@ -119,6 +120,8 @@ static void set_information_types(json_t *envelope, const struct ipm_source *con
 int ua_write(const struct ipm_message *message, const struct ipm_person *blind, json_t *envelope,
              struct arena *arena, struct ipm_source *content)
 {
+    static const char *const priorities[] = {
+        [MTS_NORMAL] = "normal", [MTS_NON_URGENT] = "non-urgent", [MTS_URGENT] = "urgent"};
     struct ipm_message copy = *message;
     struct ipm_written written;
     int error;
@@ -130,6 +133,9 @@ int ua_write(const struct ipm_message *message, const struct ipm_person *blind, 
     *content = written.content;
     json_object_set_new(envelope, "content-type",
                         json_string(ipm_content_type(&copy) == IPM_CONTENT_P22 ? "p22" : "p2"));
+    if (copy.ats)
+        json_object_set_new(envelope, "priority",
+                            json_string(priorities[ats_priorities[copy.ats->priority].transfer]));
     json_object_set_new(envelope, "composed", json_true());
     set_information_types(envelope, content);
     return X4_OK;

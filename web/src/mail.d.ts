@@ -48,6 +48,8 @@ declare namespace Console {
     problem?: string;
   }
 
+  type AtsPriority = 'SS' | 'DD' | 'FF' | 'GG' | 'KK';
+
   interface Reading {
     kind: 'message' | 'notification' | 'other';
     /** Something is left out, because the content is long or its end is malformed. */
@@ -71,6 +73,16 @@ declare namespace Console {
       'reply-problem'?: string;
       /** It would reach nobody whom it is for. */
       unanswerable: boolean;
+    };
+    /** Only of an ATS message, whose header is left out of its text. */
+    ats?: {
+      priority: AtsPriority;
+      meaning: string;
+      'filing-time': string;
+      'optional-data'?: string;
+      extended: boolean;
+      /** It is SS, and no acknowledgement. */
+      distress: boolean;
     };
     /** All fields, as x400ctl prints them. */
     fields?: string;
@@ -97,6 +109,11 @@ declare namespace Console {
     'in-reply-to'?: IpmId;
     forward?: { mailbox: Api.Dn; id: Api.Id };
     probe?: boolean;
+    /** Makes it an ATS message, and takes the place of priority. */
+    ats?: AtsPriority;
+    'filing-time'?: string;
+    'optional-data'?: string;
+    extended?: boolean;
   }
 
   interface Composed {

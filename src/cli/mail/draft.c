@@ -3,11 +3,13 @@
 #include "cli/mail/draft.h"
 
 #include "base/error.h"
+#include "clock/clock.h"
 #include "ipm/open/interchange.h"
 #include "mts/time.h"
 #include "oraddr/oraddr.h"
 #include "text/text_file.h"
 #include "text/utf8.h"
+#include "ua/ats.h"
 #include "ua/submission.h"
 
 #include <stdlib.h>
@@ -25,6 +27,7 @@ struct id_text {
 struct draft {
     const struct args *args;
     struct ipm_message message;
+    struct ats ats;
     struct ipm_person originator;
     struct ipm_person *people[2];
     struct ipm_new_part part[UA_PARTS_MAX];
@@ -41,34 +44,36 @@ struct draft {
 
 /* ---- heading --------------------------------------------------------------------------------- */
 
-static unsigned requests_of(const struct args *args)
+static unsigned requests_of(const struct draft *draft)
 {
+    const struct args *args = draft->args;
     unsigned requests = 0;
 
-    if (args_option(args, "receipt"))
+    if (args_option(args, "receipt") || ats_is_distress(&draft->ats))
         requests |= IPM_REQUEST_RN | IPM_REQUEST_NRN;
     if (args_option(args, "non-receipt"))
         requests |= IPM_REQUEST_NRN;
     return requests;
 }
 
-static struct ipm_person person_of(const struct args *args, const char *address)
+static struct ipm_person person_of(const struct draft *draft, const char *address)
 {
     return (struct ipm_person){.address = address,
-                               .requests = requests_of(args),
-                               .reply_requested = args_option(args, "reply-requested")};
+                               .requests = requests_of(draft),
+                               .reply_requested = args_option(draft->args, "reply-requested")};
 }
 
-static struct ipm_people people_of(const struct args *args, const char *option,
+static struct ipm_people people_of(const struct draft *draft, const char *option,
                                    struct ipm_person **items)
 {
+    const struct args *args = draft->args;
     size_t count = 0;
 
     while (args_each(args, option, count))
         count++;
     *items = calloc(count + 1, sizeof(**items));
     for (size_t i = 0; *items && i < count; i++)
-        (*items)[i] = person_of(args, args_each(args, option, i));
+        (*items)[i] = person_of(draft, args_each(args, option, i));
     return (struct ipm_people){.items = *items, .count = *items ? count : 0};
 }
 
@@ -156,8 +161,8 @@ static bool set_heading(struct draft *draft, const struct args *args)
     draft->originator.address = args_option(args, "from");
     m->originator = &draft->originator;
     m->this_ipm = (struct ipm_id){.address = draft->originator.address, .local = draft->identifier};
-    m->to = people_of(args, "to", &draft->people[0]);
-    m->cc = people_of(args, "cc", &draft->people[1]);
+    m->to = people_of(draft, "to", &draft->people[0]);
+    m->cc = people_of(draft, "cc", &draft->people[1]);
     m->subject = args_option(args, "subject");
     m->importance = (enum ipm_importance)args_word(args, "importance", IPM_IMPORTANCE_NORMAL);
     /* the first word, personal, is 1 */
@@ -303,6 +308,7 @@ static int add_parts(const struct submitter *submitter, struct draft *draft)
         enum ipm_part_kind kind;
     } files[] = {{"text-file", IPM_PART_TEXT},
                  {"attach", IPM_PART_FILE},
+                 {"bulletin", IPM_PART_FILE},
                  {"bilateral", IPM_PART_BILATERAL},
                  {"forward", IPM_PART_MESSAGE}};
     const struct args *args = submitter->args;
@@ -323,6 +329,26 @@ static int add_parts(const struct submitter *submitter, struct draft *draft)
 }
 
 /* ---- the message ----------------------------------------------------------------------------- */
+
+static bool set_ats(struct draft *draft, const struct args *args)
+{
+    const bool is_bulletin = args_option(args, "bulletin") != NULL;
+    const char *priority = args_option(args, "ats");
+    const struct ua_ats_request request = {.priority = !priority && is_bulletin ? "GG" : priority,
+                                           .filing_time = args_option(args, "filing-time"),
+                                           .optional_data = args_option(args, "optional-data"),
+                                           .is_extended =
+                                               is_bulletin || args_option(args, "extended"),
+                                           .transfer_priority = args_option(args, "priority"),
+                                           .now_ms = clock_wall_ms()};
+    struct ua_ats_fault fault = ua_make_ats(&request, &draft->message, &draft->ats);
+
+    if (is_bulletin && draft->message.part_count > 1)
+        fault = (struct ua_ats_fault){"bulletin", "the file must be the message's only body part"};
+    if (fault.field)
+        complain(0, "--%s: %s", fault.field, fault.why);
+    return !fault.field;
+}
 
 void draft_free(struct draft *draft)
 {
@@ -350,7 +376,9 @@ struct draft *draft_new(const struct submitter *submitter, int *status)
     arena_init(&draft->written, UA_ARENA_MAX);
     draft->args = submitter->args;
     draft->message.quoted_subject = submitter->quoted_subject;
-    *status = set_heading(draft, submitter->args) ? add_parts(submitter, draft) : EXIT_USAGE;
+    *status = add_parts(submitter, draft);
+    if (*status == EXIT_DONE && !(set_ats(draft, draft->args) && set_heading(draft, draft->args)))
+        *status = EXIT_USAGE;
     if (*status == EXIT_DONE)
         return draft;
     draft_free(draft);
@@ -359,12 +387,12 @@ struct draft *draft_new(const struct submitter *submitter, int *status)
 
 const char *draft_notified_as(const struct draft *draft)
 {
-    return requests_of(draft->args) ? draft->identifier : NULL;
+    return requests_of(draft) ? draft->identifier : NULL;
 }
 
 int draft_write(struct draft *draft, const char *blind, json_t *envelope, struct ipm_source *out)
 {
-    const struct ipm_person person = person_of(draft->args, blind);
+    const struct ipm_person person = person_of(draft, blind);
     int error;
 
     arena_reset(&draft->written);

@@ -42,6 +42,12 @@
     {"no-conversion", NULL, "prohibit implicit conversion"}, \
     {"no-loss", NULL, "prohibit conversion with loss"}, \
     {"return-content", NULL, "return the content with a non-delivery report"}, \
+    {"ats", "PRIORITY", "write an ATS message of air navigation: SS, DD, FF, GG or KK", \
+     "SS|DD|FF|GG|KK"}, \
+    {"filing-time", "TEXT", "its day, hour and minute in UTC, such as 181030 (default: now)"}, \
+    {"optional-data", "TEXT", "its optional heading information"}, \
+    {"extended", NULL, "put these into the extended heading, not in front of the text"}, \
+    {"bulletin", "FILE", "a weather bulletin, as a file with the extended heading (default: GG)"}, \
     {"content", "FILE", "submit this file unchanged as the content; needs --content-type"}
 #define PROBE_OPTIONS \
     {"length", "N", "content length to test"}, \

@@ -179,9 +179,10 @@ static int send_all(struct sending *s)
 /* A content as it is has a type, and nothing is composed; else it is the other way round. */
 static bool is_consistent(const struct args *args)
 {
-    static const char *const composing[] = {"subject",   "text",    "text-file",     "attach",
-                                            "bilateral", "forward", "forward-entry", "in-reply-to",
-                                            "obsoletes", "related"};
+    static const char *const composing[] = {
+        "subject", "text",          "text-file",     "attach",    "bilateral",
+        "forward", "forward-entry", "in-reply-to",   "obsoletes", "related",
+        "ats",     "filing-time",   "optional-data", "extended",  "bulletin"};
 
     if (!args_option(args, "content")) {
         if (args_option(args, "content-type"))

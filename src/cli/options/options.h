@@ -39,7 +39,7 @@ struct args {
 
 struct ctl; /* what a command works with; each program has its own */
 typedef int command_fn(struct ctl *ctl);
-enum { COMMAND_OPTIONS = 40 };
+enum { COMMAND_OPTIONS = 48 };
 struct command {
     const char *name;  /* "queue list" */
     const char *words; /* "MAILBOX [ENTRY...]": [ ] may be left out, ... may be repeated */

@@ -30,7 +30,7 @@ static struct slice take_field(struct slice *text, const char *prompt)
     return slice_from(value, slice_has_prefix(value, " ") ? 1 : 0);
 }
 
-static bool is_acknowledgement(struct slice text)
+bool ats_is_acknowledgement(struct slice text)
 {
     enum { TIME_AT = 2, ADDRESS = 8 };
 
@@ -134,7 +134,8 @@ static struct ats read_fields(struct slice heading, struct slice text)
         precedence = highest_precedence(heading);
     if (precedence)
         ats.priority = precedence;
-    ats.is_acknowledgement = is_acknowledgement(slice_from(text, ats.header_len));
+    ats.opening = slice_from(text, ats.header_len);
+    ats.is_acknowledgement = ats_is_acknowledgement(ats.opening);
     return ats.priority ? ats : (struct ats){.priority = ATS_NONE};
 }
 

@@ -11,6 +11,8 @@ int ats_read(const struct ipm_opened *message, struct arena *arena, struct ats *
 /* Gives what follows the header in the first body part, or else all of its data. */
 int ats_text(const struct ipm_opened *message, const struct ats *ats, struct arena *arena,
              struct ipm_source *out);
+/* Is the text "R" and the origin of a message? */
+bool ats_is_acknowledgement(struct slice text);
 /* Finds the priority and the filing time in the first octets of a content, or in its excerpt. They
  * must reach a little into the text. This allocates nothing, and is cheap enough for every message
  * that is relayed. */

@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Printing a content for people. */
+#include "ipm/open/ats.h"
 #include "ipm/open/part.h"
 #include "ipm/show/doubtful_strings.h"
 #include "ipm/show/extract.h"
@@ -27,6 +28,7 @@ struct show {
     const char *above;          /* what the numbers of its parts begin with: "", "2." */
     const char *subject;        /* of the heading that is being shown */
     struct ipm_mailboxes names; /* of the mail field that has the people who are being shown */
+    struct ats ats;             /* of the message that is being shown */
     struct buf *out;
 };
 
@@ -218,6 +220,25 @@ static bool show_strings(struct show *s, const char *name, const struct ber_type
     return true;
 }
 
+static bool is_of_ats(struct slice type)
+{
+    return slice_eq(type, ipm_oid_authorization_time) ||
+           slice_eq(type, ipm_oid_originators_reference) ||
+           slice_eq(type, ipm_oid_precedence_policy);
+}
+
+static void show_ats(struct show *s)
+{
+    const struct ats_priority_row *row = &ats_priorities[s->ats.priority];
+
+    label(s, "ATS priority:");
+    buf_printf(s->out, "%s (%s)%s\n", row->indicator, row->meaning,
+               s->ats.is_extended ? ", in the extended heading" : "");
+    show_text(s, "Filing time:", slice_str(s->ats.filing_time));
+    if (s->ats.optional_data.len)
+        show_text(s, "Optional:", s->ats.optional_data);
+}
+
 static void show_extensions(struct show *s, const struct ber_list *list)
 {
     for (size_t i = 0; i < list->count; i++) {
@@ -227,6 +248,8 @@ static void show_extensions(struct show *s, const struct ber_list *list)
 
         if (slice_eq(e->type, ipm_oid_extended_subject))
             continue; /* shown as the subject */
+        if (s->ats.priority && is_of_ats(e->type))
+            continue;
         if (slice_eq(e->type, ipm_oid_languages) &&
             show_strings(s, "Language:", &ipm_type_languages, e->value))
             continue;
@@ -319,6 +342,8 @@ static void show_heading(struct show *s, const struct ipm_opened *content)
     show_ids(s, "Obsoletes:", &h->obsoleted_ipms);
     show_ids(s, "Related to:", &h->related_ipms);
     show_text(s, "Subject:", slice_str(content->subject));
+    if (s->ats.priority)
+        show_ats(s);
     show_time(s, "Expires:", h->expiry_time);
     show_time(s, "Reply by:", h->reply_time);
     show_choices(s, h);
@@ -422,6 +447,8 @@ static void show_part(struct show *s, const struct ipm_opened *content, size_t n
     }
     if (s->what & IPM_SHOW_AS_MAIL && s->what & IPM_SHOW_TEXT)
         view = ipm_view_part(content, number - 1, s->arena);
+    if (number == 1 && s->ats.header_len && s->what & IPM_SHOW_HEADINGS)
+        buf_fail(s->out, ats_text(content, &s->ats, s->arena, &view.part.data));
     show_part_line(s, part, number, part->about.name, view.note);
     if (view.has_text && s->what & IPM_SHOW_TEXT) {
         struct slice text;
@@ -487,6 +514,7 @@ static void show_notification(struct show *s, const struct ipm_opened *content)
 
 static void show_content(struct show *s, const struct ipm_opened *content)
 {
+    (void)ats_read(content, s->arena, &s->ats); /* If that fails, the header shows in the text. */
     if (content->ipn) {
         show_notification(s, content);
         return;

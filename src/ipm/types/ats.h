@@ -19,7 +19,8 @@ struct ats {
     int64_t filed_ms; /* the filing time with its year and month, if it is extended */
 
     /* Of a message that was read. */
-    size_t header_len; /* octets before the text in its first body part */
+    struct slice opening; /* the beginning of the text */
+    size_t header_len;    /* octets before the text in its first body part */
     bool
         is_acknowledgement; /* The text is "R 181030 AAAAMHAA", the answer to a distress message. */
 };

@@ -37,9 +37,15 @@ static bool is_failed_call(const struct control_alert *a)
     }
 }
 
+static bool has_own_rule(const struct control_alert *a)
+{
+    return a->entry->number == EVENT_DATABASE_FORGETFUL ||
+           a->entry->number == EVENT_DISTRESS_ARRIVED;
+}
+
 static const char *about(const struct subject *s, const struct control_alert *a)
 {
-    if (control_alert_refusal(a) || a->entry->number == EVENT_DATABASE_FORGETFUL)
+    if (control_alert_refusal(a) || has_own_rule(a))
         return ""; /* These have rules of their own. */
     if (a->connector &&
         (a->entry->number == EVENT_GATEWAY_DEFERRED || gateways_is_exception(slice_str(a->text))))
@@ -213,6 +219,22 @@ bool commits_lost(const struct subject *s, struct finding *f)
     return true;
 }
 
+/* This rests on the event and not on the mailbox, from which a terminal takes a message at once.
+ * The matter is named after the last event, so that each further message is notified too. */
+bool distress_arrived(const struct subject *s, struct finding *f)
+{
+    const struct control_alert *a = s->incident->alerts;
+
+    if (a->entry->number != EVENT_DISTRESS_ARRIVED)
+        return false;
+    describe_alert(s, f);
+    f->part = TEXT("%lld", (long long)a->last_seq);
+    f->urgent = true;
+    f->headline = "A distress message has arrived";
+    offer(f, "track", "ats:SS");
+    return true;
+}
+
 /* A connector that has not tried since the start has no failure either, so its mail must move. */
 static bool has_recovered(const struct subject *s, const char *dn)
 {
@@ -229,8 +251,7 @@ bool not_acknowledged(const struct subject *s, struct finding *f)
 {
     const struct control_alert *a = s->incident->alerts;
 
-    if (lasting_refusal(s) || a->entry->number == EVENT_DATABASE_FORGETFUL ||
-        a->entry->number == EVENT_CONFIG_REJECTED ||
+    if (lasting_refusal(s) || has_own_rule(a) || a->entry->number == EVENT_CONFIG_REJECTED ||
         (is_failed_call(a) && connector_is_stopped(s, a->connector)))
         return false;
     describe_alert(s, f);

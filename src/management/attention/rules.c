@@ -20,7 +20,7 @@
 #include <stdio.h>
 
 enum { HOUR_MIN = 60 };
-enum { CLOCK_TOLERANCE_S = 30 };
+enum { CLOCK_TOLERANCE_S = 30, DISTRESS_PATIENCE_MS = 10 * SECOND_MS };
 
 const char *connector_filter(const struct subject *s, const char *connector, const char *more)
 {
@@ -332,6 +332,25 @@ static bool is_late(const struct subject *s, struct finding *f)
     return true;
 }
 
+/* Only a connector that works is given a moment to send it. */
+static bool distress_waits(const struct subject *s, struct finding *f)
+{
+    const struct mta_census *n = &s->queue->census;
+
+    if (!n->distress || (s->connector.activation == MTA_ACTIVE && !is_stopped(s) &&
+                         mta_wall(s->c->p.mta) - n->distress_ms < DISTRESS_PATIENCE_MS))
+        return false;
+    f->count = n->distress;
+    f->since_ms = n->distress_ms;
+    f->urgent = true;
+    f->headline = mail_is(s, "A distress message", "waits");
+    f->text = TEXT("%zu distress message%s (SS) not sent. Reroute, or use the telephone", f->count,
+                   plural(f->count));
+    offer(f, "track", "ats:SS outcome:on-its-way,held");
+    offer_items(s, f, "priority:urgent", "reroute");
+    return true;
+}
+
 static bool expires_soon(const struct subject *s, struct finding *f)
 {
     const int64_t left = s->queue->census.expiring_by_ms - mta_wall(s->c->p.mta);
@@ -421,6 +440,8 @@ static const struct rule {
     {"store", EACH_PROBLEM, ATTENTION_STOPPED, true, store_refuses},
     {"listener", EACH_PROBLEM, ATTENTION_STOPPED, true, does_not_listen},
     {"lost-commits", EACH_INCIDENT, ATTENTION_STOPPED, true, commits_lost},
+    {"distress", EACH_INCIDENT, ATTENTION_STOPPED, true, distress_arrived},
+    {"distress-waits", EACH_QUEUE, ATTENTION_STOPPED, true, distress_waits},
     {"cannot-open", EACH_QUEUE, ATTENTION_STOPPED, true, cannot_open},
     {"cannot-collect", EACH_CONNECTOR, ATTENTION_STOPPED, true, cannot_collect},
     {"aftn-alarm", EACH_GATEWAY, ATTENTION_STOPPED, true, aftn_has_alarm},

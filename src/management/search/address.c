@@ -8,6 +8,7 @@
 #include "base/ascii.h"
 #include "base/error.h"
 #include "base/limits.h"
+#include "conf/directory/aftn.h"
 #include "conf/directory/gateway.h"
 #include "conf/directory/parties.h"
 #include "conf/directory/search.h"
@@ -219,6 +220,19 @@ static void add_internet(struct search *s, struct address_pattern **list, struct
     }
 }
 
+/* Most O/R addresses contain their eight letters, but those of the user table need not. */
+static void add_letters(struct search *s, struct address_pattern **list, struct slice letters)
+{
+    struct or_attributes attributes;
+    struct amhs_mapped mapped;
+    const int error =
+        amhs_to_or(conf_aftn_tables_now(s->directory), letters, &s->task.arena, &mapped);
+
+    if (error != X4_ENOTFOUND && search_check(s, error) &&
+        search_check(s, or_address_attributes(&mapped.name.address, &s->task.arena, &attributes)))
+        add_pattern(s, list, attributes, true);
+}
+
 static bool is_called(const struct conf_object *recipient, const struct filter_value *name)
 {
     return conf_is_loose_name(slice_str(conf_dn_leaf(recipient->dn)), name->text) ||
@@ -260,6 +274,8 @@ static const struct address_pattern *patterns_of(const struct candidate *a,
         add_dotted_name(s, list, value->text);
     if (slice_find(value->text, SLICE_LIT("@")))
         add_internet(s, list, conf_bare_internet_address(value->text));
+    if (amhs_is_letters(value->text))
+        add_letters(s, list, value->text);
     add_recipients(s, list, CONF_MAILBOX, value);
     add_recipients(s, list, CONF_LIST, value);
     add_recipients(s, list, CONF_CONTACT, value);

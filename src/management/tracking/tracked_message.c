@@ -212,9 +212,9 @@ static void add_outcome(struct tracked_message *m, const struct meaning *meaning
 static void add_arrival(struct tracked_message *m, const struct store_track *t,
                         const json_t *detail)
 {
-    static const char *const copied[] = {"kind",       "originator",     "from",
-                                         "user",       "content-length", "priority",
-                                         "content-id", "content-type",   "last-trace"};
+    static const char *const copied[] = {
+        "kind",       "originator",   "from",       "user", "content-length", "priority",
+        "content-id", "content-type", "last-trace", "ats",  "filed"};
     const json_t *names = json_object_get(detail, "recipients");
     const json_t *each;
     size_t i;

@@ -2,6 +2,7 @@
 /* Receives objects. The content goes to the store in chunks while it arrives; at the end, one
  * transaction writes the object and everything that follows from it. */
 #include "conf/directory/rename.h"
+#include "ipm/open/ats.h"
 #include "mta/accept/reception.h"
 #include "mta/dedup/resend.h"
 #include "mta/retain/archive.h"
@@ -360,9 +361,14 @@ static void tell_mismatch(const struct mta_work *w)
 
 static void take_over(struct mta_in *in, struct mta_work *w)
 {
+    const struct slice beginning = buf_view(in->chunks ? &in->excerpt : &in->chunk);
+    const bool is_ipm = w->kind == STORE_MESSAGE && mts_is_interpersonal(mta_work_envelope(w));
+    const struct ats ats = ats_glance(is_ipm ? beginning : SLICE_NONE);
+
+    w->next_history.is_distress = ats_is_distress(&ats);
     put_object(in, w);
     mta_track_arrival(w, (struct mta_submitter){in->user, in->agent.mailbox, in->agent.protocol},
-                      buf_view(in->chunks ? &in->excerpt : &in->chunk));
+                      beginning, &ats);
     tell(in, w);
     if (!in->submission) {
         tell_mismatch(w);

@@ -209,6 +209,9 @@ static void delivered(struct mta_work *w, uint32_t i, const struct mta_verdict *
     w->deliveries++;
     w->root->counters->delivered++;
     mta_track_delivered(w, i, dn);
+    if (w->next_history.is_distress)
+        MTA_WORK_EVENT(w, EVENT_DISTRESS_ARRIVED, EV_STR("mts-id", w->mts_id),
+                       EV_STR("mailbox", dn), EV_STR("originator", mta_work_originator(w)));
     MTA_WORK_EVENT(w, EVENT_MAILBOX_DELIVERED, EV_STR("mts-id", w->mts_id), EV_STR("mailbox", dn),
                    EV_INT("recipient", mta_work_recipient_number(w, i)),
                    EV_STR("originator", mta_work_originator(w)),

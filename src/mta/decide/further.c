@@ -36,6 +36,7 @@ static int begin_further(struct mta_work *parent, struct further *f)
     if (error)
         return error;
     w->next_history.checksum = parent->next_history.checksum;
+    w->next_history.is_distress = parent->next_history.is_distress;
     w->next_history.composed = parent->next_history.composed;
     w->next_history.is_courtesy_copy = f->is_courtesy_copy;
     mta_derive_put(parent, w, true);

@@ -71,6 +71,7 @@ struct mta_item {
     bool interrupted;      /* a transfer that could be resumed has broken before */
     bool is_damage_logged; /* an event has said why it cannot expire */
     bool too_long_at_start; /* for the size limit of its connector */
+    bool is_distress;       /* an ATS message with the priority SS */
     bool is_announced;      /* it is being committed for another home */
     uint8_t form;           /* of the copy that it may have, see mta_peer_form(); 0: unknown */
     uint8_t denials;        /* how often the peer has refused that copy */
@@ -184,7 +185,9 @@ struct mta_census {
     struct {
         size_t count, late;
         int64_t oldest_ms;
-    } rank[MTA_RANKS]; /* without held items */
+    } rank[MTA_RANKS];   /* without held items */
+    size_t distress;     /* items with is_distress, held or not */
+    int64_t distress_ms; /* the arrival of the oldest of those */
     size_t held_long;
     size_t expiring;
     int64_t expiring_by_ms;     /* when the last of those expires */

@@ -234,7 +234,8 @@ static json_t *describe(const struct mta_work *w, json_t *detail)
 
 /* ---- what happens ---------------------------------------------------------------------------- */
 
-void mta_track_arrival(struct mta_work *w, struct mta_submitter by, struct slice beginning)
+void mta_track_arrival(struct mta_work *w, struct mta_submitter by, struct slice beginning,
+                       const struct ats *ats)
 {
     uint8_t excerpt[IPM_EXCERPT_MAX];
     const bool submitted = *w->source == '\0';
@@ -249,6 +250,10 @@ void mta_track_arrival(struct mta_work *w, struct mta_submitter by, struct slice
     if (by.protocol) {
         json_object_set_new(detail, "protocol", json_string(by.protocol));
         json_object_set_new(detail, "mailbox", json_string(by.mailbox));
+    }
+    if (ats->priority) {
+        json_object_set_new(detail, "ats", json_string(ats_priorities[ats->priority].indicator));
+        json_object_set_new(detail, "filed", json_string(ats->filing_time));
     }
     if (env && env->priority != MTS_NORMAL)
         json_object_set_new(detail, "priority", json_string(mta_priority_name((int)env->priority)));

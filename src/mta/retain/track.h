@@ -5,6 +5,7 @@
 #pragma once
 
 #include "ipm/open/excerpt.h"
+#include "ipm/types/ats.h"
 #include "mta/work/work.h"
 
 enum { MTA_TRACKED_NAMES = 100 }; /* in one tracking record; more recipients need more records */
@@ -20,7 +21,8 @@ struct mta_submitter {
 };
 /* Records that the object was received or submitted. Subject and
  * this-IPM are taken from the beginning of its content, which may be absent. */
-void mta_track_arrival(struct mta_work *work, struct mta_submitter by, struct slice beginning);
+void mta_track_arrival(struct mta_work *work, struct mta_submitter by, struct slice beginning,
+                       const struct ats *ats);
 /* Saves what mta_track_arrival() needs from the beginning of a long content, because the first
  * chunk is no longer in memory when that is called. */
 void mta_track_keep_excerpt(struct buf *kept, struct slice beginning);

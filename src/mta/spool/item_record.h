@@ -43,6 +43,7 @@ struct mta_history {
     int64_t rules;         /* by which the content is converted, see rules.h */
     int64_t traits;        /* of the next hop, by which copies are made; see mta_profile_traits() */
     bool composed;         /* by a user agent of this MTA */
+    bool is_distress;      /* an ATS message with the priority SS */
     bool is_courtesy_copy; /* for the deputy of a mailbox that has kept the message */
     struct ber_optint rank; /* enum mta_rank that an operator has given it */
     int64_t entered_ms;     /* when it came to its queue from another; 0: it has been in no other */

@@ -9,6 +9,7 @@
 #include "mts/identifier_text.h"
 #include "prog/x400ua/describe.h"
 #include "prog/x400ua/durable.h"
+#include "ua/ats.h"
 #include "ua/json_text.h"
 
 #include <ctype.h>
@@ -17,9 +18,6 @@
 #include <stdlib.h>
 #include <sys/stat.h>
 #include <unistd.h>
-
-#define CONTENT  "content.ber"
-#define ENVELOPE "envelope.ber"
 
 enum {
     TEXT_MAX = 1024 * 1024, /* that is shown of one message */
@@ -65,7 +63,7 @@ static bool begin(struct arrival *a)
     if (!a->folder)
         a->content = tmpfile();
     else if (make_hidden(a))
-        a->content = fopen(path_in(a, a->hidden, CONTENT), "w+xe");
+        a->content = fopen(path_in(a, a->hidden, ARRIVAL_CONTENT), "w+xe");
     return a->content || fail(a);
 }
 
@@ -147,7 +145,7 @@ static void tell_kept(const json_t *entry)
     const char *folder = x4_json_text_or(entry, "folder", "?"),
                *subject = x4_json_text(entry, "subject");
     const char *verb = x4_json_flag(entry, "repeated") ? "was already saved" : "is saved";
-    const json_t *result;
+    const json_t *result, *ats = json_object_get(entry, "ats");
     char person[PERSON_MAX];
     bool has_failure = false;
     size_t i;
@@ -157,6 +155,11 @@ static void tell_kept(const json_t *entry)
     person_text(x4_json_text(entry, "originator"), person);
     if (entry_is_report(entry))
         print_line(stdout, "A %sdelivery report %s in %s", has_failure ? "non-" : "", verb, folder);
+    else if (ats)
+        print_line(stdout, "%s%s %s from %s %s in %s",
+                   x4_json_flag(ats, "distress") ? "DISTRESS: " : "",
+                   x4_json_text_or(ats, "priority", ""), x4_json_text_or(ats, "filing-time", ""),
+                   person, verb, folder);
     else if (subject)
         print_line(stdout, "\"%s\" from %s %s in %s", subject, person, verb, folder);
     else
@@ -196,7 +199,8 @@ static bool write_part(struct arrival *a, const struct ipm_opened_part *part, si
 static bool write_files(struct arrival *a, const struct ipm_opened *opened, struct arena *arena)
 {
     json_t *files = json_array();
-    bool is_written = write_octets(a, ENVELOPE, a->envelope) && fsync(fileno(a->content)) == 0;
+    bool is_written =
+        write_octets(a, ARRIVAL_ENVELOPE, a->envelope) && fsync(fileno(a->content)) == 0;
     struct buf text;
 
     for (size_t i = 0; is_written && i < opened->part_count && i < FILES_MAX; i++)
@@ -258,7 +262,8 @@ static bool give_name(struct arrival *a)
             a->hidden = NULL;
         else if (errno != ENOTEMPTY && errno != EEXIST && errno != ENOTDIR)
             return false;
-        else if (!has_same_file(a, path, ENVELOPE) || !has_same_file(a, path, CONTENT))
+        else if (!has_same_file(a, path, ARRIVAL_ENVELOPE) ||
+                 !has_same_file(a, path, ARRIVAL_CONTENT))
             continue;
         json_object_set_new(a->entry, "folder", ua_text(slice_str(path)));
         json_object_set_new(a->entry, "repeated", json_boolean(a->hidden));
@@ -271,6 +276,7 @@ bool arrival_finish(struct arrival *a)
     struct ipm_source content;
     struct ipm_opened opened;
     struct arena parts; /* A content may fill this one, and must still be kept. */
+    struct ats ats;
     bool is_kept;
 
     if (!begin(a) || fflush(a->content) != 0 || !file_source(a->content, &content))
@@ -280,6 +286,8 @@ bool arrival_finish(struct arrival *a)
         opened = (struct ipm_opened){.heading = NULL};
     json_object_set_new(a->entry, "content-length", json_integer((json_int_t)content.len));
     json_object_set_new(a->entry, "subject", ua_text(slice_str(opened.subject)));
+    if (ats_read(&opened, &parts, &ats) == X4_OK)
+        json_object_set_new(a->entry, "ats", ua_ats_json(&ats));
     if (content.len)
         put_text(a, &content);
     is_kept = !a->folder || (write_files(a, &opened, &parts) && give_name(a)) || fail(a);

@@ -10,6 +10,9 @@
 
 #include <jansson.h>
 
+#define ARRIVAL_CONTENT  "content.ber"
+#define ARRIVAL_ENVELOPE "envelope.ber"
+
 struct arrival {
     const char *folder; /* NULL: it is only shown */
     bool json, shows_envelope;

@@ -9,7 +9,9 @@ enum { SILENCE_MS = 2000 };
 struct reception {
     struct session *session;
     struct arrival arrival;
-    int64_t count, wanted; /* -1: any number is wanted */
+    int64_t count, wanted;  /* -1: any number is wanted */
+    json_t *unacknowledged; /* the folders of distress messages; NULL without --acknowledge */
+    int receipt_status;     /* of the last receipt that has failed */
 };
 
 static bool keep(void *ctx, const struct agent_object *object)
@@ -19,20 +21,37 @@ static bool keep(void *ctx, const struct agent_object *object)
     arrival_set_envelope(&r->arrival, object);
     if (!arrival_finish(&r->arrival))
         return false;
+    if (x4_json_flag(json_object_get(r->arrival.entry, "ats"), "distress"))
+        json_array_append(r->unacknowledged, json_object_get(r->arrival.entry, "folder"));
     arrival_clear(&r->arrival);
     if (++r->count == r->wanted)
         agent_release(r->session->agent);
     return true;
 }
 
-static int take_deliveries(struct ctl *ctl, const struct reception *r)
+/* Deliveries go on while the receipt is submitted, and one that fails does not stop them. */
+static void acknowledge_next(struct ctl *ctl, struct reception *r)
+{
+    const char *folder = json_string_value(json_array_get(r->unacknowledged, 0));
+    const int status = acknowledge_saved(ctl, folder);
+
+    if (status != EXIT_DONE)
+        r->receipt_status =
+            complain(status, "the distress message in %s is not acknowledged", folder);
+    json_array_remove(r->unacknowledged, 0);
+}
+
+static int take_deliveries(struct ctl *ctl, struct reception *r)
 {
     struct session *s = &ctl->session;
     const bool is_patient = r->wanted > 0 || args_option(&ctl->args, "follow");
 
-    while (r->count != r->wanted &&
-           session_idle(s, wait_option_ms(ctl, is_patient ? -1 : SILENCE_MS)))
-        continue;
+    while (r->count != r->wanted) {
+        if (json_array_size(r->unacknowledged) && !s->has_ended && !s->is_interrupted)
+            acknowledge_next(ctl, r);
+        else if (!session_idle(s, wait_option_ms(ctl, is_patient ? -1 : SILENCE_MS)))
+            break;
+    }
     if (r->count == r->wanted)
         return EXIT_DONE;
     if (s->has_ended)
@@ -58,6 +77,7 @@ int cmd_receive(struct ctl *ctl)
         return complain(EXIT_USAGE, "--count: must be at least 1");
     if (!arrival_prepare(&r.arrival))
         return EXIT_USAGE;
+    r.unacknowledged = args_option(&ctl->args, "acknowledge") ? json_array() : NULL;
     s->arrival = &r.arrival;
     s->delivered = keep;
     s->ctx = &r;
@@ -67,6 +87,12 @@ int cmd_receive(struct ctl *ctl)
     session_close(s); /* A delivery that has begun is finished in here. */
     s->arrival = NULL;
     s->ctx = NULL;
+    s->delivered = NULL;
     arrival_clear(&r.arrival);
-    return status;
+    /* The last receipts go over a new association, which takes no further deliveries. */
+    ctl->profile.protocol = AGENT_P3;
+    while (json_array_size(r.unacknowledged))
+        acknowledge_next(ctl, &r);
+    json_decref(r.unacknowledged);
+    return status == EXIT_DONE ? r.receipt_status : status;
 }

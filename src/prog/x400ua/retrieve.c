@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The commands for a message store (P7): list, fetch, delete and wait. */
+/* The commands for a message store (P7): list, fetch, delete, acknowledge and wait. */
 #include "prog/x400ua/x400ua.h"
 
 #include "clock/clock.h"
@@ -242,6 +242,31 @@ int cmd_fetch(struct ctl *ctl)
         return EXIT_REFUSED;
     if (status == EXIT_DONE && !f.count && !ctl->json)
         puts(nothing_selected(ctl));
+    return status;
+}
+
+static int acknowledge_entry(struct ctl *ctl, const json_t *entry, void *ctx)
+{
+    struct fetching *f = ctx;
+    struct arrival *a = &f->arrival;
+    const int status = download(ctl, x4_json_int(entry, "number"), f);
+
+    if (status != EXIT_DONE)
+        return status;
+    if (a->has_failed || (a->content && fflush(a->content) != 0))
+        return complain(EXIT_TEMPORARY, "the entry cannot be kept in a temporary file");
+    return acknowledge(ctl, "the entry", a->envelope, a->content, &a->arena);
+}
+
+int cmd_acknowledge(struct ctl *ctl)
+{
+    struct fetching f = {.count = 0};
+    int status;
+
+    if (!value_is_id(ctl->args.word[0]))
+        return acknowledge_saved(ctl, ctl->args.word[0]);
+    status = visit_named(ctl, acknowledge_entry, &f);
+    arrival_clear(&f.arrival);
     return status;
 }
 

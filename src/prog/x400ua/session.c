@@ -285,4 +285,5 @@ void session_close(struct session *s)
     agent_free(&s->agent);
     tls_bundle_free(&s->trusted);
     io_uv_free(&s->io);
+    s->has_ended = s->is_interrupted = false; /* It may be opened again. */
 }

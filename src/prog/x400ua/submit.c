@@ -121,25 +121,32 @@ static void take_submitted(void *ctx, const struct agent_answer *outcome)
                                 "submitted-ms", ua_time(result->time, clock_wall_ms()));
 }
 
-static int submit_content(struct ctl *ctl, json_t *envelope, const struct ipm_source *content,
-                          json_t **submitted)
+int submit_message(struct ctl *ctl, const struct mts_envelope *envelope,
+                   const struct ipm_source *content, json_t **submitted)
 {
     struct session *s = &ctl->session;
-    struct mts_apdu apdu;
     struct buf prefix;
-    int error, status = make_envelope(ctl, envelope, MTS_MESSAGE, &apdu);
+    int error, status = session_open(s, ctl->profile.protocol);
 
-    if (status == EXIT_DONE)
-        status = session_open(s, ctl->profile.protocol);
     if (status != EXIT_DONE)
         return status;
     buf_init(&prefix, LIMIT_ENVELOPE);
-    error = p3_submission_prefix(&apdu.message.envelope, content->len, &prefix);
+    error = p3_submission_prefix(envelope, content->len, &prefix);
     if (!error)
         error = agent_submit(s->agent, buf_view(&prefix), content);
     buf_free(&prefix);
     status = session_await(s, error, take_submitted, submitted);
     return status == EXIT_DONE ? status : session_complain(s, status, "the message", "submitted");
+}
+
+static int submit_content(struct ctl *ctl, json_t *envelope, const struct ipm_source *content,
+                          json_t **submitted)
+{
+    struct mts_apdu apdu;
+    const int status = make_envelope(ctl, envelope, MTS_MESSAGE, &apdu);
+
+    return status == EXIT_DONE ? submit_message(ctl, &apdu.message.envelope, content, submitted)
+                               : status;
 }
 
 static int submit(struct ctl *ctl, json_t *envelope, const struct ipm_source *composed,

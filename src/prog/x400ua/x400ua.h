@@ -17,10 +17,10 @@ struct ctl {
     struct session session;
 };
 
-command_fn cmd_setup, cmd_status, cmd_password;       /* account.c */
-command_fn cmd_send, cmd_probe, cmd_cancel;           /* submit.c */
-command_fn cmd_receive;                               /* receive.c */
-command_fn cmd_list, cmd_fetch, cmd_delete, cmd_wait; /* retrieve.c */
+command_fn cmd_setup, cmd_status, cmd_password;                        /* account.c */
+command_fn cmd_send, cmd_probe, cmd_cancel;                            /* submit.c */
+command_fn cmd_receive;                                                /* receive.c */
+command_fn cmd_list, cmd_fetch, cmd_delete, cmd_wait, cmd_acknowledge; /* retrieve.c */
 
 /* Prints the sentence, or with --json the object in one line. It takes over the object. */
 void answer(const struct ctl *ctl, json_t *object, const char *format, ...)
@@ -28,5 +28,13 @@ void answer(const struct ctl *ctl, json_t *object, const char *format, ...)
 void print_json_line(const json_t *object);
 /* The option --wait in milliseconds. */
 int64_t wait_option_ms(const struct ctl *ctl, int64_t otherwise);
+/* Binds if need be, and submits. *submitted gets "mts-id" and "submitted-ms". */
+int submit_message(struct ctl *ctl, const struct mts_envelope *envelope,
+                   const struct ipm_source *content, json_t **submitted);
+/* Sends the receipt for a message, given its delivery envelope. name is for complaints. */
+int acknowledge(struct ctl *ctl, const char *name, struct slice envelope, FILE *content,
+                struct arena *arena);
+/* The same for the folder in which a message was saved. */
+int acknowledge_saved(struct ctl *ctl, const char *folder);
 /* Counts entries of the message store. */
 int count_entries(struct ctl *ctl, enum agent_status status, int64_t *count);

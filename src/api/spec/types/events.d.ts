@@ -156,6 +156,9 @@ declare namespace Api {
 
   interface TrackedMessage {
     'mts-id': string;
+    /** The priority and the filing time of an ATS message. */
+    ats?: string;
+    filed?: string;
     'time-ms': Instant;
     kind?: string;
     priority: Priority;

@@ -8,6 +8,7 @@
 #include "ipm/ipm.h"
 #include "ipm/open/excerpt.h"
 #include "ipm/open/open.h"
+#include "ua/ats.h"
 
 #include <stdlib.h>
 #include <string.h>
@@ -72,6 +73,7 @@ static json_t *subject_of(const char *hex)
     uint8_t head[HEAD_MAX], excerpt[IPM_EXCERPT_MAX];
     struct ipm_opened ipm;
     json_t *subject = NULL;
+    struct ats ats;
     struct arena arena;
     size_t len = 0;
 
@@ -84,7 +86,8 @@ static json_t *subject_of(const char *hex)
                            &ipm) == X4_OK)
         subject = json_string(ipm.ipn ? notification_text(ipm.ipn) : ipm.subject);
     arena_free(&arena);
-    return subject;
+    ats = ats_glance(slice_make(head, len));
+    return subject ? subject : ua_ats_title(&ats);
 }
 
 /* Gives the entries from this index on a member "subject". Returns false if that is refused, as it

@@ -324,6 +324,9 @@ static void tell(const json_t *story)
         suggest_command("list the messages of the last day", "track", NULL);
         return;
     }
+    if (x4_json_text(message, "ats"))
+        print_fact("ATS", "%s, filed %s", x4_json_text(message, "ats"),
+                   x4_json_text_or(message, "filed", ""));
     print_fact("Report on", "%.*s", SLICE_ARG(mts_identifier_local_text(subject)));
     print_member_fact("From", message, "originator");
     tell_recipients(message);

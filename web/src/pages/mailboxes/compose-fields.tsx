@@ -8,7 +8,8 @@ import { useApi } from '../../resource';
 import { visible } from '../../text';
 import { Button, Checkbox, Field, quoteValue, SelectField, Text, TextField } from '../../ui';
 import { REPORT_REQUESTS } from '../message/recipients';
-import type { Draft } from './draft';
+import { ATS_PRIORITIES, AtsFields } from './ats-fields';
+import { isAts, type Draft } from './draft';
 
 /** Those that can show a refusal. */
 export const FIELDS = [
@@ -20,6 +21,8 @@ export const FIELDS = [
   'text',
   'attachments',
   'deferred-until-ms',
+  'filing-time',
+  'optional-data',
 ];
 
 const PRIORITIES = (['urgent', 'normal', 'non-urgent'] as const).map(
@@ -170,7 +173,7 @@ export function ComposeFields(props: Props) {
       <div class="mailboxes-options">
         <SelectField
           label="Priority"
-          options={PRIORITIES}
+          options={[...PRIORITIES, ...ATS_PRIORITIES]}
           value={draft.priority}
           onChange={(priority) => edit({ priority })}
         />
@@ -188,10 +191,11 @@ export function ComposeFields(props: Props) {
           onChange={(deferred) => edit({ deferred })}
           error={errorOf(props, 'deferred-until-ms')}
         />
+{isAts(draft.priority) && <AtsFields draft={draft} edit={edit} errorOf={(field) => errorOf(props, field)} />}
       </div>
       <Checkbox
         label="Ask for a receipt when it is read"
-        value={draft.receipt}
+        value={draft.receipt || draft.priority === 'SS'}
         onChange={(receipt) => edit({ receipt })}
       />
     </div>

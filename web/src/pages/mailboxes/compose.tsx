@@ -38,7 +38,7 @@ function Form({ start }: { start: Draft }) {
     else unsent.delete(key);
     if (blind) toast(`${plural(blind, 'blind copy', 'blind copies')} sent.`);
     mailboxChanges.value++;
-    const awaited = draft.receipt && !probe;
+    const awaited = (draft.receipt || draft.priority === 'SS') && !probe;
     setParams({
       sent: sent[0]?.['mts-id'],
       receipt: awaited && ipm,

@@ -23,7 +23,11 @@ export interface Draft {
   subject: string;
   text: string;
   files: File[];
-  priority: Api.Priority;
+  /** One of air navigation makes it an ATS message, which alone has the next three. */
+  priority: Api.Priority | Console.AtsPriority;
+  filingTime: string;
+  optionalData: string;
+  extended: boolean;
   report: Api.ReportRequest;
   receipt: boolean;
   /** As <input type=datetime-local> has it, in UTC. */
@@ -47,6 +51,9 @@ export function writeNew(from: string, start?: Partial<Draft>): void {
     text: '',
     files: [],
     priority: 'normal',
+    filingTime: '',
+    optionalData: '',
+    extended: false,
     report: 'non-delivery',
     receipt: false,
     deferred: '',
@@ -103,6 +110,8 @@ export function writeReply(
     subject: prefixed('Re:', reading.subject),
     text: quoted ? `${visible(quoted, true)}\n\n` : '',
     about: { 'in-reply-to': isLegal(reading.id) ? reading.id : undefined },
+    // Teleprinters have no sign for a quotation, and the answer to distress is no distress itself.
+    ...(reading.ats && { priority: reading.ats.priority === 'SS' ? 'DD' : reading.ats.priority, extended: reading.ats.extended, subject: '', text: '' }),
   });
 }
 
@@ -137,11 +146,26 @@ async function recipients(draft: Draft, field: 'to' | 'cc' | 'bcc'): Promise<str
   return found;
 }
 
+export const isAts = (priority: Draft['priority']): priority is Console.AtsPriority => priority.length === 2;
+
+/** The basic service carries nothing but one text. */
+export const needsExtendedHeading = (draft: Draft): boolean => draft.files.length > 0 || Boolean(draft.about?.forward);
+
+function priorityFields(draft: Draft): Partial<Console.Form> {
+  if (!isAts(draft.priority)) return { priority: draft.priority };
+  return {
+    ats: draft.priority,
+    'filing-time': draft.filingTime.trim() || undefined,
+    'optional-data': draft.optionalData.trim() || undefined,
+    extended: draft.extended || needsExtendedHeading(draft),
+  };
+}
+
 /** An unchanged draft keeps its key, so pressing Send again after a lost answer sends nothing twice. */
 const keys = new WeakMap<Draft, string>();
 
 export async function submit(draft: Draft, probe: boolean): Promise<Console.Composed> {
-  const { files, priority } = draft;
+  const { files } = draft;
   if (new Blob(files).size > FILES_MAX) {
     const message = `At most ${size(FILES_MAX)} together; x400ctl send takes more.`;
     throw new ApiError(413, { error: 'too-large', message, where: 'attachments' }, 'POST /compose');
@@ -154,7 +178,7 @@ export async function submit(draft: Draft, probe: boolean): Promise<Console.Comp
     subject: draft.subject || undefined,
     text: draft.text.replace(/\r?\n/g, '\r\n'),
     attachments: files.map((file) => ({ name: file.name, length: file.size })),
-    priority,
+    ...priorityFields(draft),
     report: probe ? 'delivery' : draft.report,
     receipt: draft.receipt,
     'deferred-until-ms': draft.deferred ? Date.parse(`${draft.deferred}Z`) : undefined,

@@ -65,6 +65,16 @@ function Part({ part, source }: { part: Console.BodyPart; source: string }) {
   );
 }
 
+function atsFacts({ ats }: Console.Reading) {
+  if (!ats) return {};
+  const priority = `${ats.priority}, ${ats.meaning}`;
+  return {
+    'ATS priority': ats.distress ? <State tone="bad">{priority}</State> : <strong>{priority}</strong>,
+    'Filing time': ats['filing-time'],
+    'Optional data': ats['optional-data'] && <Text>{ats['optional-data']}</Text>,
+  };
+}
+
 interface Props {
   reading: Console.Reading;
   source: string;
@@ -83,6 +93,7 @@ export function Reading({ reading, source, originator, via, delivered, converted
   const sender = people(from && [from]);
   const authors = people(reading['authorized-by']);
   const facts = {
+    ...atsFacts(reading),
     Subject: reading.subject && (
       <strong>
         <Text>{reading.subject}</Text>

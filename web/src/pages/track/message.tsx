@@ -117,6 +117,7 @@ function Summary({ message, results }: { message: Api.TrackedMessage; results: R
     From: shortAddress(message.originator),
     'MTS identifier': message['mts-id'],
     'Content identifier': message['content-id'],
+    'ATS message': message.ats && `${message.ats}, filed ${message.filed}`,
     'Priority and size':
       message['content-length'] !== undefined &&
       `${message.priority} ${message.kind ?? ''}, ${size(message['content-length'] ?? 0)}`,

@@ -90,9 +90,9 @@ const COLUMNS: Column<Message>[] = [
   { title: 'Outcome', width: 144, cell: worstOutcome },
   {
     title: 'Priority',
-    width: 90,
+    width: 96,
     optional: true,
-    cell: (m) => (m.kind === 'probe' ? 'probe' : m.priority),
+    cell: (m) => (m.kind === 'probe' ? 'probe' : m.ats ? `${m.ats} ${m.filed}` : m.priority),
   },
   {
     title: 'Size',

@@ -1,0 +1,123 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* Sends the receipt notification that a message asks for. For a distress message this is its
+ * acknowledgement, which a gateway passes on to the AFTN. */
+#include "prog/x400ua/x400ua.h"
+
+#include "clock/clock.h"
+#include "ipm/write/notification.h"
+#include "mts/submit.h"
+#include "prog/x400ua/describe.h"
+
+#include <errno.h>
+
+/* The heading has the request under the name that the originator wrote, which a redirection or a
+ * list may have replaced since. */
+static const struct ipm_recipient_specifier *find_request(const struct ipm_heading *heading,
+                                                          const struct ipm_delivery_fields *f,
+                                                          struct arena *arena)
+{
+    const struct ipm_recipient_specifier *named =
+        ipm_find_recipient(heading, &f->this_recipient.address);
+    struct ber_list lists;
+
+    if (!named && f->originally_intended)
+        named = ipm_find_recipient(heading, &f->originally_intended->address);
+    if (!named && !mts_extension_get(&f->extensions, MTS_EXT_DL_EXPANSION_HISTORY, arena, &lists) &&
+        lists.count)
+        named =
+            ipm_find_recipient(heading, &BER_ITEM(lists, struct mts_dl_expansion, 0)->name.address);
+    return ipm_requests_of(named) & IPM_REQUEST_RN ? named : NULL;
+}
+
+/* A notification has the priority and content type of its subject, and allows neither reports nor
+ * conversion. */
+static int submit_receipt(struct ctl *ctl, const struct p3_message_delivery *subject,
+                          struct slice receipt)
+{
+    const struct ipm_delivery_fields *f = &subject->fields;
+    const uint8_t no_report = mts_submitted_indicators(MTS_NO_REPORT, false);
+    const uint8_t no_conversion = 0x80 >> MTS_IMPLICIT_CONVERSION_PROHIBITED;
+    struct mts_recipient to = {
+        .name = f->originator, .number = 1, .indicators = {slice_make(&no_report, 1), 0}};
+    const struct mts_envelope envelope = {
+        .originator = f->this_recipient,
+        .content_type = {.which = MTS_CONTENT_BUILT_IN,
+                         .built_in = f->content_type.built_in == MTS_CONTENT_P2 ? MTS_CONTENT_P2
+                                                                                : MTS_CONTENT_P22},
+        .priority =
+            f->priority == MTS_URGENT || f->priority == MTS_NON_URGENT ? f->priority : MTS_NORMAL,
+        .indicators = {slice_make(&no_conversion, 1), 6},
+        .recipients = {&to, 1}};
+    const struct ipm_source content = ipm_source_of(&receipt);
+    json_t *sent = NULL;
+    const int status = submit_message(ctl, &envelope, &content, &sent);
+
+    if (status != EXIT_DONE)
+        return status;
+    json_object_set_new(sent, "acknowledged", describe_identifier(&subject->identifier));
+    answer(ctl, sent, "Acknowledged; the receipt is submitted as %s",
+           x4_json_text_or(sent, "mts-id", "?"));
+    return EXIT_DONE;
+}
+
+int acknowledge(struct ctl *ctl, const char *name, struct slice envelope, FILE *content,
+                struct arena *arena)
+{
+    struct p3_message_delivery delivery;
+    struct ipm_source source;
+    struct ipm_opened ipm;
+    struct ipm_notice notice = {.kind = IPM_NOTIFY_RECEIPT,
+                                .message = &ipm,
+                                .recipient = &delivery.fields.this_recipient,
+                                .time_ms = clock_wall_ms(),
+                                .automatic = args_option(&ctl->args, "acknowledge") != NULL};
+    struct buf receipt;
+    int status;
+
+    if (ber_decode(&ber_type_message_delivery_argument, envelope, arena, &delivery, NULL, NULL) ||
+        !content || !file_source(content, &source) || ipm_open(&source, arena, &ipm) ||
+        !ipm.heading)
+        return complain(EXIT_REFUSED, "%s is no interpersonal message", name);
+    notice.specifier = find_request(ipm.heading, &delivery.fields, arena);
+    notice.converted = delivery.fields.converted_eits;
+    if (!notice.specifier)
+        return complain(EXIT_REFUSED, "%s asks you for no receipt", name);
+    buf_init(&receipt, LIMIT_ENVELOPE);
+    status = ipm_notify(&notice, &receipt)
+                 ? complain(EXIT_REFUSED, "the receipt for %s cannot be written", name)
+                 : submit_receipt(ctl, &delivery, buf_view(&receipt));
+    buf_free(&receipt);
+    return status;
+}
+
+static FILE *open_in(const char *folder, const char *name, struct arena *arena)
+{
+    const char *path = arena_printf(arena, "%s/%s", folder, name);
+
+    return path ? fopen(path, "rbe") : NULL;
+}
+
+int acknowledge_saved(struct ctl *ctl, const char *folder)
+{
+    FILE *envelope, *content;
+    struct ipm_source source;
+    struct slice octets;
+    struct arena arena;
+    int status;
+
+    arena_init(&arena, LIMIT_ENVELOPE_ARENA);
+    envelope = open_in(folder, ARRIVAL_ENVELOPE, &arena);
+    content = open_in(folder, ARRIVAL_CONTENT, &arena);
+    if (envelope && content && file_source(envelope, &source) &&
+        !ipm_source_load(&source, LIMIT_ENVELOPE, &arena, &octets))
+        status = acknowledge(ctl, folder, octets, content, &arena);
+    else
+        status = complain(EXIT_USAGE, "%s is not the folder of a saved message: %s", folder,
+                          strerror(errno));
+    if (envelope)
+        fclose(envelope);
+    if (content)
+        fclose(content);
+    arena_free(&arena);
+    return status;
+}

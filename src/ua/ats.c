@@ -1,0 +1,88 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* Checks what somebody has typed for an ATS message, and describes one that has come. */
+#include "ua/ats.h"
+
+#include "text/ascii_text.h"
+#include "ua/json_text.h"
+
+enum { TITLE_TEXT = 60 };
+
+static struct ua_ats_fault fault(const char *field, const char *why)
+{
+    return (struct ua_ats_fault){field, why};
+}
+
+static struct ua_ats_fault check_fields(const struct ua_ats_request *r, const struct ats *ats)
+{
+    if (!ats->priority)
+        return fault("ats", "an ATS message needs one of the priorities SS, DD, FF, GG and KK");
+    if (r->transfer_priority)
+        return fault("priority", "the priority of an ATS message decides that of its envelope");
+    if (r->filing_time && !ats_is_filing_time(slice_str(r->filing_time)))
+        return fault("filing-time", "must be day, hour and minute in UTC, such as 181030");
+    if (!slice_is_visible(ats->optional_data))
+        return fault("optional-data", "must be one line of ASCII");
+    if (ats->optional_data.len > ats_priorities[ats->priority].optional_data_max)
+        return fault("optional-data", "at most 53 characters, and 48 with the priority SS");
+    return fault(NULL, NULL);
+}
+
+static struct ua_ats_fault check_body(const struct ipm_message *m, bool is_extended)
+{
+    if (!m->part_count)
+        return fault("text", "an ATS message cannot be empty");
+    if (!is_extended && (m->part_count > 1 || m->parts[0].kind != IPM_PART_TEXT))
+        return fault("ats", "the basic service carries one text; more needs the extended heading");
+    if (!is_extended && !text_is_ascii(m->parts[0].data))
+        return fault("text",
+                     "the basic service carries only ASCII; more needs the extended heading");
+    return fault(NULL, NULL);
+}
+
+struct ua_ats_fault ua_make_ats(const struct ua_ats_request *r, struct ipm_message *m,
+                                struct ats *ats)
+{
+    struct ua_ats_fault found;
+
+    *ats = (struct ats){.priority = ats_priority_find(slice_str(r->priority)),
+                        .optional_data = slice_str(r->optional_data),
+                        .is_extended = r->is_extended};
+    if (!r->priority && !r->filing_time && !r->optional_data && !r->is_extended)
+        return fault(NULL, NULL);
+    found = check_fields(r, ats);
+    if (!found.field)
+        found = check_body(m, ats->is_extended);
+    if (found.field)
+        return found;
+    ats_file_at(ats, r->filing_time ? ats_filing_moment(slice_str(r->filing_time), r->now_ms)
+                                    : r->now_ms);
+    ats->is_acknowledgement =
+        m->parts[0].kind == IPM_PART_TEXT && ats_is_acknowledgement(m->parts[0].data);
+    m->ats = ats;
+    return found;
+}
+
+json_t *ua_ats_json(const struct ats *ats)
+{
+    const struct ats_priority_row *row = &ats_priorities[ats->priority];
+
+    if (!ats->priority)
+        return NULL;
+    return json_pack("{s:s, s:s, s:s, s:o*, s:b, s:b}", "priority", row->indicator, "meaning",
+                     row->meaning, "filing-time", ats->filing_time, "optional-data",
+                     ats->optional_data.len ? ua_text(ats->optional_data) : NULL, "extended",
+                     ats->is_extended, "distress", ats_is_distress(ats));
+}
+
+json_t *ua_ats_title(const struct ats *ats)
+{
+    const struct slice text = slice_sub(text_trim(ats->opening), 0, TITLE_TEXT);
+    size_t len = 0;
+
+    if (!ats->priority)
+        return NULL;
+    while (len < text.len && slice_is_visible(slice_sub(text, len, 1)))
+        len++;
+    return json_sprintf("%s %s%s%.*s", ats_priorities[ats->priority].indicator, ats->filing_time,
+                        len ? " " : "", (int)len, len ? (const char *)text.p : "");
+}

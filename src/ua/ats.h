@@ -1,0 +1,32 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* ATS messages (ipm/types/ats.h) as people write and see them, the same in every user agent. */
+#pragma once
+
+#include "ipm/ipm.h"
+#include "ipm/open/ats.h"
+
+#include <jansson.h>
+
+/* What has been typed. A string that is NULL was left out. */
+struct ua_ats_request {
+    const char *priority, *filing_time, *optional_data;
+    bool is_extended;
+    const char *transfer_priority; /* of the envelope */
+    int64_t now_ms;
+};
+
+struct ua_ats_fault {
+    const char
+        *field; /* "ats", "filing-time", "optional-data", "priority" or "text"; NULL: all is well */
+    const char *why;
+};
+
+/* Checks a request against the message, whose body is complete. If it asks for an ATS message, that
+ * is put into *ats, and the message then points to it. */
+struct ua_ats_fault ua_make_ats(const struct ua_ats_request *request, struct ipm_message *message,
+                                struct ats *ats);
+
+/* Both return NULL unless it is an ATS message. */
+json_t *ua_ats_json(const struct ats *ats);
+/* ATS messages seldom have a subject, so lists show this: "FF 181030 (FPL-ABC123-IS". */
+json_t *ua_ats_title(const struct ats *ats);
