@@ -7,7 +7,7 @@
 
 #define DUE_TO "unable to convert to AFTN due to "
 
-/* Doc 9880 prescribes these texts, but for the last two. */
+/* Doc 9880 prescribes these texts, but for the last. */
 static const char converted[] = "This report only indicates successful (potential) conversion to "
                                 "AFTN, not delivery to a recipient";
 static const struct {
@@ -44,8 +44,6 @@ static const struct {
     [REFUSE_RECIPIENT] = {MTS_UNABLE_TO_TRANSFER, MTS_UNRECOGNISED_OR_NAME, NULL},
     [REFUSE_MISROUTED] = {MTS_UNABLE_TO_TRANSFER, MTS_INVALID_ARGUMENTS,
                           "unable to convert RN to AFTN Ack service message due to misrouted RN"},
-    [REFUSE_UNWRITABLE] = {MTS_CONVERSION_NOT_PERFORMED, MTS_CONVERSION_IMPRACTICAL,
-                           DUE_TO "a sequence that would end or cancel the message"},
     [REFUSE_LOOP] = {MTS_UNABLE_TO_TRANSFER, MTS_LOOP_DETECTED,
                      "the message goes back and forth between AMHS and AFTN"},
 };

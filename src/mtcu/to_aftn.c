@@ -216,22 +216,6 @@ static void note_priority_ss(struct conversion *c, const struct ipm_heading *hea
 
 /* ---- the message ----------------------------------------------------------------------------- */
 
-/* A message that the channel could not write must be refused here, where it gets a report. */
-static bool are_writable(struct conversion *c, const struct aftn_message *messages, size_t count)
-{
-    struct buf octets;
-    int error = X4_OK;
-
-    buf_init(&octets, c->arena->max);
-    for (size_t i = 0; i < count && !error; i++) {
-        buf_reset(&octets);
-        aftn_write(&messages[i], AFTN_IA5, &octets);
-        error = octets.error;
-    }
-    buf_free(&octets);
-    return error == X4_EINVAL ? mtcu_refuse_all(c, REFUSE_UNWRITABLE) : mtcu_ok(c, error);
-}
-
 static bool make_messages(struct conversion *c, const struct subject *s, const struct ats *ats,
                           struct slice text)
 {
@@ -253,7 +237,7 @@ static bool make_messages(struct conversion *c, const struct subject *s, const s
     count = aftn_split(&whole, &rules, c->arena, &c->out->messages);
     if (count == X4_ELIMIT)
         return mtcu_refuse_all(c, REFUSE_TEXT_LENGTH);
-    if (!mtcu_ok(c, count) || !are_writable(c, c->out->messages, (size_t)count))
+    if (!mtcu_ok(c, count))
         return false;
     if (mtcu_is_looping(c, text))
         return mtcu_refuse_all(c, REFUSE_LOOP);

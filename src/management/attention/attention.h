@@ -53,6 +53,13 @@ struct finding {
     const struct mta_queue *duty;
 };
 
+/* Matters of distress come before all others, and are notified at once. rule may also be the id of
+ * a matter, which begins with it. */
+static inline bool attention_is_distress(const char *rule)
+{
+    return slice_has_prefix(slice_str(rule), "distress");
+}
+
 /* Tests all rules. consoles is the list of the latest observations of x400-admin. Texts are made in
  * the arena. */
 typedef void finding_fn(void *ctx, const struct finding *finding);

@@ -220,7 +220,7 @@ bool commits_lost(const struct subject *s, struct finding *f)
 }
 
 /* This rests on the event and not on the mailbox, from which a terminal takes a message at once.
- * The matter is named after the last event, so that each further message is notified too. */
+ * The matter is named after the last event, so that each further message rings and is notified. */
 bool distress_arrived(const struct subject *s, struct finding *f)
 {
     const struct control_alert *a = s->incident->alerts;
@@ -229,6 +229,7 @@ bool distress_arrived(const struct subject *s, struct finding *f)
         return false;
     describe_alert(s, f);
     f->part = TEXT("%lld", (long long)a->last_seq);
+    f->owner = f->comment = NULL;
     f->urgent = true;
     f->headline = "A distress message has arrived";
     offer(f, "track", "ats:SS");

@@ -210,7 +210,7 @@ static int severity_of(const json_t *record)
 static bool is_due(const struct notify *n, const struct watched *w)
 {
     const int64_t lasted = control_now(n->task.c) - w->changed_at;
-    const bool is_distress = w->is_open && slice_has_prefix(slice_str(w->id), "distress");
+    const bool is_distress = w->is_open && attention_is_distress(w->id);
 
     if (lasted < (is_distress ? 0 : n->params.delay_ms) + (w->is_settled ? 0 : READ_WAIT_MS))
         return false;

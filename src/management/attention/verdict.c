@@ -51,13 +51,15 @@ static json_t *digest_new(const struct control *c)
     return json_pack("{s:{s:I}}", "figures", "not-passing", not_passing);
 }
 
-/* The lower, the worse. A node that does not work comes first, because it tries nothing, and so its
- * connectors look well. */
+/* The lower, the worse. After distress comes a node that does not work, because it tries nothing,
+ * and so its connectors look well. */
 static int rank_of(const struct finding *f)
 {
     const bool halts = f->level == ATTENTION_STOPPED && strcmp(f->rule, "node-not-ready") == 0;
     const int gravity = VERDICT_CRITICAL - (int)verdict_level_of(f);
 
+    if (f->level == ATTENTION_STOPPED && attention_is_distress(f->rule))
+        return -2;
     return halts ? -1
                  : (gravity * ATTENTION_SOLVED + (int)f->level) * 4 + 2 * !!f->event + !f->urgent;
 }

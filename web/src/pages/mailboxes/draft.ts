@@ -3,6 +3,7 @@
 import { signal } from '@preact/signals';
 import { shortAddress } from '../../address';
 import { ApiError, call } from '../../api';
+import { now } from '../../clock';
 import { size } from '../../format';
 import { visible } from '../../text';
 import { loadMailbox } from './names';
@@ -151,11 +152,20 @@ export const isAts = (priority: Draft['priority']): priority is Console.AtsPrior
 /** The basic service carries nothing but one text. */
 export const needsExtendedHeading = (draft: Draft): boolean => draft.files.length > 0 || Boolean(draft.about?.forward);
 
+/** Sending an unchanged draft again must give the same message, even in another minute. */
+const filingTimes = new WeakMap<Draft, string>();
+
+function filingTime(draft: Draft): string {
+  const time = filingTimes.get(draft) ?? new Date(now.peek()).toISOString().slice(8, 16).replace(/\D/g, '');
+  filingTimes.set(draft, time);
+  return draft.filingTime.trim() || time;
+}
+
 function priorityFields(draft: Draft): Partial<Console.Form> {
   if (!isAts(draft.priority)) return { priority: draft.priority };
   return {
     ats: draft.priority,
-    'filing-time': draft.filingTime.trim() || undefined,
+    'filing-time': filingTime(draft),
     'optional-data': draft.optionalData.trim() || undefined,
     extended: draft.extended || needsExtendedHeading(draft),
   };

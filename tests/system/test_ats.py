@@ -1,0 +1,114 @@
+# SPDX-License-Identifier: Apache-2.0
+"""ATS messages for people: written, shown, tracked and acknowledged, and the alarms for distress."""
+import pytest
+from harness import amhs
+from harness.aftn import Message
+from harness.api import Api
+from harness.ber import bits, integer, tlv
+from harness.apdu import orname
+from harness.mta import wait_for
+from harness.tester import ipm
+from test_x400ua import Person
+
+DISTRESS_ARRIVED = 20900
+PLAN = '(FPL-TST101-IS\r\n-A320/M)'
+
+
+@pytest.fixture
+def bob(office, tmp_path):
+    person = Person(tmp_path / 'bob', f'{office.address}:{office.port}', office.user('bob'))
+    yield person
+    person.leave()
+
+
+def matters(mta, rule):
+    return [m for m in Api(mta).get('/v1/attention') if m['rule'] == rule and m['level'] != 'solved']
+
+
+def distress(office, text='MAYDAY'):
+    asks = tlv(0xa2, tlv(0x31, tlv(0xa0, orname(office.user('bob'))), bits('11', 0x81)))
+    return office.arrive('bob', integer(2, 0x47), content=ipm(amhs.basic_part(Message(text, 'SS')), heading=[asks]))
+
+
+def taken(peer):
+    wait_for(lambda: peer.received, 'an APDU at the neighbour')
+    return amhs.Received(peer.received.pop(0))
+
+
+def test_written_shown_and_tracked(office, bob, tmp_path):
+    row = f'{office.here.base}/cn=Configuration/cn=AFTN Users/cn=LFPGZTZX'
+    tess = office.peer.place.user('tess')
+    mta = office.start({row: {'or-address': tess}}).mta
+    send = 'send', '--from', 'ann', '--to', 'LFPGZTZX', '--cc', 'bob'
+    for priority, of_envelope in amhs.PRIORITIES.items():
+        mta.ctl(*send, '--ats', priority, '--filing-time', '181030', '--optional-data', 'REF 1', '--text', PLAN)
+        got = taken(office.peer)
+        heading, body = amhs.content(got).members
+        assert (got.envelope.child(0x46).number(), got.priority) == (22, of_envelope)
+        assert body.members[0].encoded() == amhs.basic_part(Message(PLAN, priority, optional='REF 1'))
+        assert bool(heading.child(0xa2).members[0].child(0x81)) == (priority == 'SS')
+    assert 'FF 181030 (FPL-TST101-IS' in mta.run('mailbox', 'list', 'bob')[1]
+    shown = bob('fetch', bob.json('list')[2]['number'])
+    assert 'FF (flight safety)' in shown and '181030' in shown and 'REF 1' in shown and 'PRI' not in shown
+
+    (tmp_path / 'metar.xml.gz').write_bytes(b'\x1f\x8b weather')
+    bob('send', '--to', tess, '--bulletin', tmp_path / 'metar.xml.gz', '--filing-time', '181100')
+    heading, body = amhs.content(taken(office.peer)).members
+    [precedence] = heading.child(0xa2).members[0].child(0xa3).members
+    assert precedence.encoded() == bytes.fromhex('3009 060456011401 02011c')
+    time, policy = (extension.members[1].value for extension in heading.child(0xaf).members)
+    assert (time[6:], policy) == (b'181100Z', bytes.fromhex('2b1b080000'))
+    assert len(body.members) == 1 and b'\x1f\x8b weather' in body.encoded()
+
+    for words, expected in (('filed:181100', ['GG']), ('to:LFPGZTZX ats:ss', ['SS']), ('181100 LFPGZTZX', ['GG']),
+                            ('from:LFPGZTZX', []), ('filed:181031', [])):
+        assert [m['ats'] for m in mta.ctl('track', '--filter', words)['messages']] == expected
+
+    for wrong, named in ((['--extended'], '--ats'), (['--ats', 'FF', '--filing-time', '321030'], '--filing-time'),
+                         (['--ats', 'SS', '--optional-data', 'X' * 49], '--optional-data'),
+                         (['--ats', 'SS', '--priority', 'normal'], '--priority'),
+                         (['--ats', 'GG', '--attach', __file__], 'extended'), (['--bulletin', __file__], 'only')):
+        status, _, complaint = mta.run(*send, '--text', 'A', *wrong)
+        assert status == 2 and named in complaint
+
+
+def test_distress_is_an_alarm_though_a_terminal_takes_and_acknowledges_it(office, bob):
+    mta = office.start().mta
+    bob.start('receive', 'inbox', '--acknowledge', '--count', 4)
+    office.arrive('bob', integer(2, 0x47))
+    distress(office, 'R 181020 BAAAFTAA')
+    for count, text in enumerate(['MAYDAY', 'MAYDAY\r\n' * 40000], 1):
+        sent = distress(office, text)
+        receipt = taken(office.peer)
+        assert (amhs.content(receipt).tag, receipt.priority, receipt.responsible) == (0xa1, 2, [sent.originator])
+        assert amhs.this_ipm(receipt) == amhs.this_ipm(sent)
+        wait_for(lambda count=count: [m['count'] for m in matters(mta, 'distress')] == [count], 'the alarm')
+        [matter] = matters(mta, 'distress')
+        assert matter['alarm'] and 'owner' not in matter
+        Api(mta).post('/v1/attention', {'id': matter['id'], 'take': True})
+    assert bob.end().count('DISTRESS: SS 181030') == len(mta.events(DISTRESS_ARRIVED)) == 2
+    mta.restart()
+    wait_for(lambda: matters(mta, 'distress'), 'the alarm outlasts a restart')
+    assert not mta.entries('bob') and not office.peer.received
+
+    distress(office)
+    office.arrive('bob')
+    asking, plain = bob.json('fetch', '--all', '--into', 'saved')
+    for name in 'number', 'folder':
+        assert bob.json('acknowledge', asking[name])[0]['acknowledged'] == asking['mts-id']
+        assert amhs.content(taken(office.peer)).tag == 0xa1
+        assert 'no receipt' in bob('acknowledge', plain[name], status=1)
+    assert 'not the folder' in bob('acknowledge', 'saved', status=2)
+
+
+def test_distress_that_waits_is_an_alarm(office):
+    mta = office.start().mta
+    connector = office.here.connector(office.peer.place)
+    send = 'send', '--from', 'ann', '--to', office.peer.place.user('tess'), '--text', 'MAYDAY'
+    mta.ctl('connector', 'pause', connector)
+    mta.ctl(*send, '--priority', 'urgent')
+    mta.ctl(*send, '--ats', 'SS', '--extended')
+    for then in mta.restart, lambda: mta.ctl('connector', 'resume', connector):
+        wait_for(lambda: [(m['count'], m['alarm']) for m in matters(mta, 'distress-waits')] == [(1, True)], 'the alarm')
+        then()
+    wait_for(lambda: not matters(mta, 'distress-waits'), 'the alarm ends')
