@@ -192,6 +192,22 @@ static void submit_ipm(struct conversion *c, const struct or_name *from,
     c->out->ipm_id = c->id;
 }
 
+/* The second CR of CR CR LF gives a teleprinter's carriage time to return. It belongs to the
+ * circuit, and not to the text. */
+static struct slice without_second_returns(struct conversion *c, struct slice text)
+{
+    const struct slice alignment = SLICE_LIT("\r\r\n");
+    struct buf plain;
+
+    if (!slice_find(text, alignment))
+        return text;
+    buf_init(&plain, text.len);
+    for (size_t i = 0; i < text.len; i++)
+        if (!slice_starts_with(slice_from(text, i), alignment))
+            buf_u8(&plain, text.p[i]);
+    return mtcu_keep(c, &plain);
+}
+
 void mtcu_send_ipm(struct conversion *c, struct slice text)
 {
     const struct or_name *from = mtcu_name_of(c, c->message->originator);
@@ -209,7 +225,7 @@ void mtcu_send_ipm(struct conversion *c, struct slice text)
     } else if (!map_addressees(c, &to)) {
         c->out->action = "refused: no addressee is known";
     } else if (!mtcu_is_looping(c, text)) {
-        submit_ipm(c, from, &to, text);
+        submit_ipm(c, from, &to, without_second_returns(c, text));
         c->out->action = is_service(c)        ? "converted to service information"
                          : c->out->is_refused ? "converted for the addressees that are known"
                                               : "converted";

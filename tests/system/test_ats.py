@@ -47,7 +47,7 @@ def test_written_shown_and_tracked(office, bob, tmp_path):
         assert (got.envelope.child(0x46).number(), got.priority) == (22, of_envelope)
         assert body.members[0].encoded() == amhs.basic_part(Message(PLAN, priority, optional='REF 1'))
         assert bool(heading.child(0xa2).members[0].child(0x81)) == (priority == 'SS')
-    assert 'FF 181030 (FPL-TST101-IS' in mta.run('mailbox', 'list', 'bob')[1]
+    assert 'FF 181030 (FPL-TST101-IS' in mta.run('--brief', 'mailbox', 'list', 'bob')[1]
     shown = bob('fetch', bob.json('list')[2]['number'])
     assert 'FF (flight safety)' in shown and '181030' in shown and 'REF 1' in shown and 'PRI' not in shown
 
@@ -105,10 +105,10 @@ def test_distress_that_waits_is_an_alarm(office):
     mta = office.start().mta
     connector = office.here.connector(office.peer.place)
     send = 'send', '--from', 'ann', '--to', office.peer.place.user('tess'), '--text', 'MAYDAY'
-    mta.ctl('connector', 'pause', connector)
+    mta.ctl('connector', 'disable', connector)
     mta.ctl(*send, '--priority', 'urgent')
     mta.ctl(*send, '--ats', 'SS', '--extended')
-    for then in mta.restart, lambda: mta.ctl('connector', 'resume', connector):
+    for then in mta.restart, lambda: mta.ctl('connector', 'enable', connector):
         wait_for(lambda: [(m['count'], m['alarm']) for m in matters(mta, 'distress-waits')] == [(1, True)], 'the alarm')
         then()
     wait_for(lambda: not matters(mta, 'distress-waits'), 'the alarm ends')

@@ -332,12 +332,14 @@ static bool is_late(const struct subject *s, struct finding *f)
     return true;
 }
 
-/* Only a connector that works is given a moment to send it. */
+/* A connector that may still send it is given a moment. A pause usually lets urgent mail pass. */
 static bool distress_waits(const struct subject *s, struct finding *f)
 {
     const struct mta_census *n = &s->queue->census;
+    const bool is_shut =
+        s->connector.activation == MTA_LATER || s->connector.activation == MTA_NEVER;
 
-    if (!n->distress || (s->connector.activation == MTA_ACTIVE && !is_stopped(s) &&
+    if (!n->distress || (!is_shut && !is_stopped(s) &&
                          mta_wall(s->c->p.mta) - n->distress_ms < DISTRESS_PATIENCE_MS))
         return false;
     f->count = n->distress;

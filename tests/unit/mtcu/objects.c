@@ -4,6 +4,7 @@
 #include "objects.h"
 
 #include "base/limits.h"
+#include "ipm/open/open.h"
 #include "ipm/open/part.h"
 #include "ipm/write/verbatim_text.h"
 #include "ipm/write/write.h"

@@ -203,7 +203,7 @@ static struct slice random_address(void)
 
 static struct aftn_message random_message(void)
 {
-    static const char *const ends[] = {"\r\n", "\r\n", "\r\r\n", "\n"};
+    static const char *const ends[] = {"\r\n", "\r\n", "\r\n", "\n"};
     const struct ats_priority_row *priority = &ats_priorities[1 + below(ATS_SS)];
     struct slice *to = arena_array(&arena, AFTN_ADDRESSEES, sizeof(*to));
     struct aftn_message m = {.priority = slice_str(priority->indicator), .addressees = to};

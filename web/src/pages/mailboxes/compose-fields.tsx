@@ -191,7 +191,9 @@ export function ComposeFields(props: Props) {
           onChange={(deferred) => edit({ deferred })}
           error={errorOf(props, 'deferred-until-ms')}
         />
-{isAts(draft.priority) && <AtsFields draft={draft} edit={edit} errorOf={(field) => errorOf(props, field)} />}
+        {isAts(draft.priority) && (
+          <AtsFields draft={draft} edit={edit} errorOf={(field) => errorOf(props, field)} />
+        )}
       </div>
       <Checkbox
         label="Ask for a receipt when it is read"

@@ -112,7 +112,12 @@ export function writeReply(
     text: quoted ? `${visible(quoted, true)}\n\n` : '',
     about: { 'in-reply-to': isLegal(reading.id) ? reading.id : undefined },
     // Teleprinters have no sign for a quotation, and the answer to distress is no distress itself.
-    ...(reading.ats && { priority: reading.ats.priority === 'SS' ? 'DD' : reading.ats.priority, extended: reading.ats.extended, subject: '', text: '' }),
+    ...(reading.ats && {
+      priority: reading.ats.priority === 'SS' ? 'DD' : reading.ats.priority,
+      extended: reading.ats.extended,
+      subject: '',
+      text: '',
+    }),
   });
 }
 
@@ -147,16 +152,19 @@ async function recipients(draft: Draft, field: 'to' | 'cc' | 'bcc'): Promise<str
   return found;
 }
 
-export const isAts = (priority: Draft['priority']): priority is Console.AtsPriority => priority.length === 2;
+export const isAts = (priority: Draft['priority']): priority is Console.AtsPriority =>
+  priority.length === 2;
 
 /** The basic service carries nothing but one text. */
-export const needsExtendedHeading = (draft: Draft): boolean => draft.files.length > 0 || Boolean(draft.about?.forward);
+export const needsExtendedHeading = (draft: Draft): boolean =>
+  draft.files.length > 0 || Boolean(draft.about?.forward);
 
 /** Sending an unchanged draft again must give the same message, even in another minute. */
 const filingTimes = new WeakMap<Draft, string>();
 
 function filingTime(draft: Draft): string {
-  const time = filingTimes.get(draft) ?? new Date(now.peek()).toISOString().slice(8, 16).replace(/\D/g, '');
+  const time =
+    filingTimes.get(draft) ?? new Date(now.peek()).toISOString().slice(8, 16).replace(/\D/g, '');
   filingTimes.set(draft, time);
   return draft.filingTime.trim() || time;
 }

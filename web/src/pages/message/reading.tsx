@@ -69,7 +69,11 @@ function atsFacts({ ats }: Console.Reading) {
   if (!ats) return {};
   const priority = `${ats.priority}, ${ats.meaning}`;
   return {
-    'ATS priority': ats.distress ? <State tone="bad">{priority}</State> : <strong>{priority}</strong>,
+    'ATS priority': ats.distress ? (
+      <State tone="bad">{priority}</State>
+    ) : (
+      <strong>{priority}</strong>
+    ),
     'Filing time': ats['filing-time'],
     'Optional data': ats['optional-data'] && <Text>{ats['optional-data']}</Text>,
   };
