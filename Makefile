@@ -95,7 +95,7 @@ test-all:
 test-cluster:
 	tools/deps build test-all
 	tools/setup build-release
-	ninja -C build-release $(CLUSTER_PROGRAMS) $(call program,x400gw) tests/cluster/next-postgresql.so
+	ninja -C build-release $(CLUSTER_PROGRAMS) $(call program,x400gw) $(call program,x400aftn) tests/cluster/next-postgresql.so
 	X400D_BUILD=build-release X400D_FULL=1 pytest-3 -v -rs -p no:cacheprovider tests/cluster
 
 asan:

@@ -19,7 +19,8 @@ NO_LETTERS = '/S=Smith/O=Office/PRMD=AFTNLAND-1/ADMD=ICAO/C=XX/'
 
 
 def stations(location, count):
-    return tuple(f'{location}F{a}{b}X' for a in string.ascii_uppercase for b in string.ascii_uppercase)[:count]
+    letters = string.ascii_uppercase
+    return tuple(f'{location}F{a}{b}X' for a in letters for b in letters)[:count]
 
 
 @element('AFTN message to IPM (4.4.2)', 'XF and CAAS addresses (2.5.1)', 'Basic ATS message (3.3.3)')

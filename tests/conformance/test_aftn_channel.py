@@ -27,7 +27,8 @@ def number_of_next(x):
 
 
 @pytest.mark.parametrize('kind, options', [
-    ('plain', {}), ('ack', {'calls': True}), ('files', {}), ('plain', {'form': ITA2, 'digits': 3, 'calls': True}),
+    ('plain', {}), ('ack', {'calls': True}), ('files', {}),
+    ('plain', {'form': ITA2, 'digits': 3, 'calls': True}),
 ], ids=['plain', 'ack', 'files', 'ita-2'])
 @pytest.mark.element('AFTN component (4.2.1)')
 def test_each_kind_of_channel_carries_both_ways_and_goes_on_after_a_restart(circuit, kind, options):

@@ -17,7 +17,8 @@ FROM_THE_AFTN = [('centre', 'half written'), ('centre', 'written'), ('centre', '
 TO_THE_AFTN = [('to_gateway', 'end'), ('centre', 'arrived'), ('centre', 'kept'), ('centre', 'acknowledged'),
                ('to_mta', 'end'), ('to_mta', 'acknowledgement'),  # of the report
                ('to_gateway', 'acknowledgement')]
-LACKING = {'ack': (), 'plain': ('confirmed', 'acknowledged'), 'files': ('half written', 'confirmed', 'arrived')}
+LACKING = {'ack': (), 'plain': ('confirmed', 'acknowledged'),
+           'files': ('half written', 'confirmed', 'arrived')}
 LONG = '\r\n'.join(['{0} ' + 'X' * 55] * 60)  # three parts
 
 Step = collections.namedtuple('Step', 'is_inward place name')
