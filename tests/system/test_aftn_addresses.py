@@ -8,7 +8,9 @@ import time
 from pathlib import Path
 
 import pytest
+from harness.aftn import Message
 from harness.api import Api
+from harness.circuit import AftnGateway
 from harness.mta import BUILD, HANGS
 from test_saved_files import SAVED
 from test_setup import new_site, say, wait_subject
@@ -18,6 +20,7 @@ VECTORS = Path(__file__).parents[1] / 'interop/aftn'
 TABLES = VECTORS / 'tables'
 REGISTER = (TABLES / 'AmhsMdRegister.csv').read_text()
 REFUSED, USAGE, CONFIG = 1, 2, 5
+CONFIGURED = 20502
 CIRCUIT = ['call=127.0.0.1:1', 'circuit-in=BIA', 'circuit-out=IBA', 'centre-address=BAAAYFYX']
 XF = 'O=AFTN; OU1=BCAAFTAA; P=AFTNLAND-3; A=ICAO; C=XX'
 
@@ -196,6 +199,7 @@ def test_what_setup_makes(centre):
     for days, kinds in (29, ['aftn-duty']), (30, []):
         done = centre.ctl('set', '--dry-run', connector['stack'].rsplit('/', 1)[0], f'tracking-retention={days}')
         assert [harm['kind'] for harm in done.get('harms', [])] == kinds
+    assert 'mailed to nobody' in say(centre, 'delete', '--dry-run', 'AFTN control')
     folder = centre.config.parent
     again = ['aftn', 'setup', 'IUTAYFYH', '--directory', folder, *CIRCUIT]
     assert '--name' in refused(centre, REFUSED, *again)
@@ -204,3 +208,21 @@ def test_what_setup_makes(centre):
     second = attributes(centre, 'aftn-gateway', 'G2')
     assert [second['control-position']] == attributes(centre, 'mailbox', 'AFTN control')['addresses']
     assert second['convert-latin1'] is False and 'X400AFTN-G2' in (folder / 'aftn-G2.yaml').read_text()
+    checked = subprocess.run([AftnGateway.program, '-t', '-c', folder / 'aftn-G2.yaml'], capture_output=True, text=True,
+                             timeout=HANGS, check=False)
+    assert checked.returncode == 0, checked.stderr
+
+
+def test_the_gateway_takes_a_later_edition_at_its_time(circuit, tmp_path):
+    x = circuit()
+    moment = time.strftime('%F %H:%M', time.gmtime(x.calendar.now() + 180))
+    (tmp_path / 'new.csv').write_text(REGISTER.replace('AMHSLAND-1;CAAS', 'AMHSLAND-3;XF'))
+    known = len(x.gateway.events(CONFIGURED))
+    x.mta.ctl('aftn', 'import', '--at', moment, tmp_path / 'new.csv')
+    x.gateway.wait_event(CONFIGURED, known + 1)
+    x.centre.send(Message('BEFORE'))
+    x.testers[0].wait()
+    x.calendar.advance(180)
+    x.centre.send(Message('AFTER'))
+    x.testers[2].wait()
+    assert not x.testers[0].received

@@ -130,6 +130,32 @@ void harm_check_aftn_tables(struct harms *h, const struct conf_object *before,
     check_recipients(&t);
 }
 
+static bool is_reached(struct harms *h, const struct mta_settings *settings,
+                       const struct conf_object *gateway)
+{
+    struct harm_address at;
+
+    return harm_read_address(h, conf_str(gateway, "control-position"), &at) &&
+           (directory_find_address(settings->directory, at.key) ||
+            (!directory_find_unit(h->before->directory, at.key) &&
+             harm_route(h, settings, &at.address)));
+}
+
+void harm_check_control_positions(struct harms *h)
+{
+    const struct directory *d = h->after->directory;
+    const struct conf_object *site = directory_above(d, h->after->server, CONF_SITE), *g = NULL;
+
+    while ((g = directory_next_within(d, site, CONF_AFTN_GATEWAY, g))) {
+        const struct conf_object *old = directory_find(h->before->directory, g->dn);
+
+        arena_reset(&h->arena);
+        if (!is_reached(h, h->after, g) && (!old || is_reached(h, h->before, old)))
+            harm_report(h, HARM_LEADS_NOWHERE, g,
+                        "its control-position has no mailbox, so its cases are mailed to nobody");
+    }
+}
+
 void harm_check_aftn_duties(struct harms *h, const struct conf_object *before,
                             const struct conf_object *after)
 {

@@ -86,3 +86,4 @@ harm_check_fn harm_check_spelling;                                          /* s
 harm_check_fn harm_check_aftn_tables, harm_check_aftn_duties;               /* aftn.c */
 /* Called once, after all objects. */
 void harm_check_lost_addresses(struct harms *h);
+void harm_check_control_positions(struct harms *h);

@@ -197,6 +197,7 @@ struct harms *harms_find(const struct mta_settings *before, const struct mta_set
     buf_init(&h->key, SCRATCH_MAX);
     directory_diff(before->directory, after->directory, check_object, h);
     harm_check_lost_addresses(h);
+    harm_check_control_positions(h);
     h->before = h->after = NULL;
     if (h->is_short_of_memory)
         harms_free(&h);

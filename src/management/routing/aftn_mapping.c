@@ -80,9 +80,7 @@ void control_aftn_map(void *ctx, const struct admin_query *query, struct admin_r
         error = conf_meant_name(directory, (struct conf_typed){text, ADDRESS_HEADING}, &arena,
                                 &name, &why);
     if (error)
-        admin_reply_error(reply, error, "%s%.*s",
-                          strchr(text, '=') ? "" : "an AFTN address has eight letters, and ",
-                          SLICE_ARG(buf_view(&why)));
+        admin_reply_error(reply, error, "%.*s", SLICE_ARG(buf_view(&why)));
     else
         admin_reply_json(reply, round_trip(conf_aftn_edition(directory, at_ms), text,
                                            is_letters ? NULL : &name.address, &arena));

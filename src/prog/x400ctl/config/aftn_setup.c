@@ -2,7 +2,8 @@
 /* "x400ctl aftn setup" sets up a gateway to one AFTN circuit: its object, its connector, the
  * mailbox of the control position, and the node file of x400aftn. */
 #include "cli/output/answer.h"
-#include "conf/schema/schema.h"
+#include "conf/node/aftn.h"
+#include "conf/node/keys.h"
 #include "prog/x400ctl/config/gateway_plan.h"
 
 #define FIRST_STEM "aftn"
@@ -91,6 +92,30 @@ static int take_settings(struct gateway_plan *p, json_t *attributes)
     return EXIT_DONE;
 }
 
+/* Nothing is made for a file with which x400aftn would not start. */
+static int check_node(json_t *keys)
+{
+    static const char *const sockets[] = {"call", "listen"};
+    struct conf_listener parsed;
+    struct conf_errors errors;
+    struct conf_object node;
+    const char *wrong;
+
+    conf_errors_init(&errors, NULL);
+    node = conf_read_mapping((struct conf_spot){&errors}, &conf_aftn_node_keys, keys);
+    wrong =
+        errors.count || !node.json ? "x400aftn.conf(5) has the keys" : conf_aftn_node_check(&node);
+    for (size_t i = 0; !wrong && i < sizeof(sockets) / sizeof(sockets[0]); i++) {
+        if (conf_str(&node, sockets[i]) &&
+            !conf_parse_listener(conf_str(&node, sockets[i]), &parsed))
+            wrong = "call and listen take an IP address and a port, such as 192.0.2.7:5000";
+    }
+    conf_errors_print(&errors);
+    conf_errors_free(&errors);
+    conf_node_free(&node);
+    return wrong ? complain(EXIT_CONFIG, "%s; nothing was changed", wrong) : EXIT_DONE;
+}
+
 int cmd_aftn_setup(struct ctl *ctl)
 {
     struct gateway_plan p = {.ctl = ctl,
@@ -106,6 +131,8 @@ int cmd_aftn_setup(struct ctl *ctl)
         status = gateway_plan_begin(&p);
     if (status == EXIT_DONE)
         status = take_settings(&p, attributes);
+    if (status == EXIT_DONE)
+        status = check_node(p.node);
     if (status == EXIT_DONE)
         status = gateway_plan_carry_out(&p, attributes);
     json_decref(attributes);
