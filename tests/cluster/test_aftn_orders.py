@@ -22,7 +22,7 @@ def test_any_node_shows_the_cases_and_takes_an_order_once(cold):
         x.gateway.start()
         x.centre.send(Message('FROM NOWHERE', originator='QQAAFTAA'))
         apis = [Api(node) for node in reversed(lab.nodes)]
-        wait_for(lambda: all(api.get('/v1/aftn/channels')[0].get('channel', {}).get('alarms') for api in apis),
+        wait_for(lambda: all('alarm' in api.get('/v1/aftn/channels')[0].get('channel', {}) for api in apis),
                  'all nodes know of the alarm')
         x.wait_attention('aftn-alarm')
         for api in apis:

@@ -131,7 +131,7 @@ def test_distress_is_an_alarm_until_somebody_confirms_it(circuit):
     assert 'has confirmed it: RCC knows' in shell(x, 'export', '181040')
     assert not x.cases() and not alarms(x)
 
-    sent = x.tester.file(outward('MAYDAY', 'SS', to=['BAAAFTAA', '/S=NOBODY/PRMD=AFTNLAND-1/ADMD=ICAO/C=XX/']))
+    sent = x.tester.file(outward('MAYDAY', 'SS', to=['BAAAFTAA', '/S=NONE/PRMD=AFTNLAND-1/ADMD=ICAO/C=XX/']))
     seen(x, 'distress')
     x.centre.send(Message('LESS GRAVE', originator='QQAAFTAA'))
     seen(x, 'unknown-originator')
@@ -153,7 +153,8 @@ def test_distress_is_an_alarm_until_somebody_confirms_it(circuit):
 
 def test_cases_about_the_line(circuit):
     x = circuit()
-    for action, draft in ('ask-repetition', {}), ('correct', {'originator': 'BAAAFTAA', 'filing-time': '181030'}):
+    origin = {'originator': 'BAAAFTAA', 'filing-time': '181030'}
+    for action, draft in ('ask-repetition', {}), ('correct', origin):
         number = x.centre.send(Message('GARBLED', filed='18Z030'))
         x.centre.take()
         assert '<STX>GARBLED' in act(x, 'unreadable', action, **draft)['message']['octets']
@@ -204,7 +205,8 @@ def test_search_and_export_after_30_days(circuit, tmp_path):
     x.nothing_more()
     assert re.search(r'(?s)<STX>INWARD.*In the AMHS: Delivered', shell(x, 'find', 'BIA0002'))
     x.calendar.advance(30 * DAY - 600)
-    for origin, to, number in ('020202 BAAAFTAA', 'IUTAMHAA', 'BIA0002'), ('030303 AAAAMHAA', 'BAAAFTAB', 'IBA0001'):
+    for origin, to, number in [('020202 BAAAFTAA', 'IUTAMHAA', 'BIA0002'),
+                               ('030303 AAAAMHAA', 'BAAAFTAB', 'IBA0001')]:
         [entry] = x.journal(number)
         assert (entry['origin'], entry['addressees']) == (origin, to)
         assert x.journal(origin) == x.journal(to.lower()) == [entry]
@@ -307,11 +309,12 @@ def test_rights_and_names(circuit):
     for path in 'cases', f'cases/{case}', 'journal', 'journal/1':
         answer = str(vera.get(f'/v1/aftn/{path}'))
         assert 'QQAAFTAA' in answer and 'SECRET' not in answer
+    divert = {'entry': '1', 'action': 'again', 'draft': {'addressees': 'IUTAMHAA'}}
     confirm = {'case': case, 'action': 'confirm'}
     assert {answer.status for answer in (
         vera.ask('POST', ORDERS, confirm), otto.ask('GET', '/v1/aftn/export'),
         otto.ask('GET', '/v1/aftn/journal', filter='text:secret'), otto.ask('POST', '/v1/aftn/poll', {}),
-        otto.ask('POST', ORDERS, {'entry': '1', 'action': 'again', 'draft': {'addressees': 'IUTAMHAA'}}))} == {403}
+        otto.ask('POST', ORDERS, divert))} == {403}
     for wrong in {}, {**confirm, 'case': 1}, {**confirm, 'user': 'ada'}, {**confirm, 'comment': 'a\nb'}:
         assert otto.ask('POST', ORDERS, wrong).status == 400
     otto.post(ORDERS, confirm)

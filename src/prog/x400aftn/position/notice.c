@@ -98,8 +98,8 @@ static int apdu_of(struct copy *copy, const struct settings *settings, struct sl
 
     copy->address = conf_str(s->object, "control-position");
     snprintf(copy->id, sizeof(copy->id), "case.%u.%016llx", (unsigned)copy->c->id,
-             (unsigned long long)(hash_octets(HASH_START, slice_str(settings->object)) +
-                                  (uint64_t)copy->c->time_ms));
+             (unsigned long long)hash_octets(HASH_START, slice_str(settings->object)) +
+                 (uint64_t)copy->c->time_ms);
     submission.identifier =
         (struct mts_identifier){.gdi = s->own.gdi, .local = slice_str(copy->id)};
     error = or_address_parse(slice_str(copy->address), copy->arena, &name.address, NULL);
