@@ -29,7 +29,6 @@ static const struct conf_attribute aftn_tables_attributes[] = {
     A("from", TIME, 0, 0, NULL, "", LIVE, 0,
       "Time from which this edition holds, until that of the next; absent = from the beginning",
       .example = "2030-01-17"),
-    NOTE,
     A("domains", TEXTS, 0, AFTN_ROWS_MAX, "[]", "", LIVE, 0,
       "Register of domains: the beginning of an AFTN address, C, A, P, and XF or CAAS",
       .page = "Domains", .example = "AA;XX;ICAO;AMHSLAND-1;CAAS"),
@@ -39,6 +38,7 @@ static const struct conf_attribute aftn_tables_attributes[] = {
     A("users", TEXTS, 0, AFTN_ROWS_MAX, "[]", "", LIVE, 0,
       "Addresses that follow no scheme: eight letters and an O/R address", .page = "Users",
       .example = "AAAATWRX;S=Duty; O=Tower; P=AMHSLAND-1; A=ICAO; C=XX"),
+    NOTE,
 };
 
 static const struct conf_attribute aftn_user_attributes[] = {
