@@ -68,7 +68,7 @@ show() { # MTA COMMAND...
 # The same for any line of the shell.
 types() { # WHO LINE
     printf '%s$ %s\n' "$1" "$2"
-    eval "$2" >"$scratch/shown"
+    eval "$2" >"$scratch/shown" 2>&1 || { cat "$scratch/shown" && false; }
     fold -s -w "$COLUMNS" "$scratch/shown" | sed '/^$/d; s/^/    /'
 }
 # Runs a command every tenth of a second until it succeeds.

@@ -104,17 +104,15 @@ void arrival_clear(struct arrival *a)
     }
     json_decref(a->entry);
     arena_free(&a->arena);
-    *a =
-        (struct arrival){.folder = a->folder, .json = a->json, .shows_envelope = a->shows_envelope};
+    *a = (struct arrival){a->folder, a->json, a->shows_envelope, .shows_kept = a->shows_kept};
     arena_init(&a->arena, LIMIT_ENVELOPE_ARENA);
 }
 
 /* ---- showing --------------------------------------------------------------------------------- */
 
-static void put_text(struct arrival *a, const struct ipm_source *content)
+static void put_text(struct arrival *a, const struct ipm_source *content, unsigned form)
 {
-    const unsigned what = (entry_is_report(a->entry) ? IPM_SHOW_HEADINGS : IPM_SHOW_ALL) |
-                          (a->json || a->folder ? 0 : IPM_SHOW_AS_MAIL);
+    const unsigned what = (entry_is_report(a->entry) ? IPM_SHOW_HEADINGS : IPM_SHOW_ALL) | form;
     struct buf text;
 
     buf_init(&text, LIMIT_ENVELOPE);
@@ -132,11 +130,14 @@ static void show(struct arrival *a, struct ipm_source content)
 {
     struct slice beginning;
 
+    if (content.len)
+        put_text(a, &content, IPM_SHOW_AS_MAIL);
     if (ipm_source_run(&content, 0, content.len < HEADING_MAX ? content.len : HEADING_MAX,
                        &a->arena, &content) ||
         ipm_source_load(&content, HEADING_MAX, &a->arena, &beginning))
         beginning = SLICE_LIT("");
-    printf("%-*s%lld\n", ENTRY_LABEL_WIDTH, "Entry:", x4_json_int(a->entry, "number"));
+    if (!a->folder)
+        printf("%-*s%lld\n", ENTRY_LABEL_WIDTH, "Entry:", x4_json_int(a->entry, "number"));
     show_entry(a->entry, beginning, a->shows_envelope);
 }
 
@@ -288,15 +289,15 @@ bool arrival_finish(struct arrival *a)
     json_object_set_new(a->entry, "subject", ua_text(slice_str(opened.subject)));
     if (ats_read(&opened, &parts, &ats) == X4_OK)
         json_object_set_new(a->entry, "ats", ua_ats_json(&ats));
-    if (content.len)
-        put_text(a, &content);
+    if (content.len && (a->json || a->folder))
+        put_text(a, &content, 0);
     is_kept = !a->folder || (write_files(a, &opened, &parts) && give_name(a)) || fail(a);
     arena_free(&parts);
     if (!is_kept)
         return false;
     if (a->json)
         print_json_line(a->entry);
-    else if (a->folder)
+    else if (a->folder && !a->shows_kept)
         tell_kept(a->entry);
     else
         show(a, content);

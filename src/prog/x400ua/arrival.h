@@ -16,6 +16,7 @@
 struct arrival {
     const char *folder; /* NULL: it is only shown */
     bool json, shows_envelope;
+    bool shows_kept; /* What is kept is then shown, and not only named. */
     struct arena arena;
     char *hidden;  /* the folder that is being filled, or NULL */
     FILE *content; /* NULL: nothing has come yet */
@@ -24,7 +25,7 @@ struct arrival {
     bool has_failed;
 };
 
-/* Prepares one whose first three members are set, and checks that its folder can be written. */
+/* Prepares one whose folder and flags are set, and checks that the folder can be written. */
 bool arrival_prepare(struct arrival *a);
 bool arrival_put(struct arrival *a, struct slice content);
 void arrival_set_envelope(struct arrival *a, const struct agent_object *object);

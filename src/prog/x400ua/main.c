@@ -68,6 +68,7 @@ static const struct command commands[] = {
     {"receive", "FOLDER", cmd_receive, "Take what the MTA delivers, and save it",
      "x400ua receive inbox --follow",
      {{"follow", NULL, "go on until a signal comes"},
+      {"show", NULL, "print each, instead of the name of its folder"},
       {"acknowledge", NULL, "send the receipt for each distress message (SS) at once"},
       {"count", "N", "end after N messages and reports"},
       {"wait", "N", "end when nothing has come for N seconds (2 without the other two)"}},
