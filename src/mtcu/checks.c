@@ -6,9 +6,9 @@
 /* Character sets by their numbers in the ISO register. */
 enum { IR_CONTROLS = 1, IR_ISO_646 = 2, IR_ASCII = 6, IR_LATIN1 = 100 };
 
-#define EIT_IA5_TEXT      SLICE_LIT("\x56\x03\x04\x02")         /* 2.6.3.4.2 */
-#define EIT_CHARACTER_SET SLICE_LIT("\x28\xce\x25\x07\x01\x00") /* 1.0.10021.7.1.0, and a number   \
-                                                                 */
+/* 2.6.3.4.2, and 1.0.10021.7.1.0, which the number of a set follows. */
+#define EIT_IA5_TEXT      SLICE_LIT("\x56\x03\x04\x02")
+#define EIT_CHARACTER_SET SLICE_LIT("\x28\xce\x25\x07\x01\x00")
 
 /* ---- extensions ------------------------------------------------------------------------------ */
 

@@ -76,12 +76,12 @@ json_t *ua_ats_json(const struct ats *ats)
 
 json_t *ua_ats_title(const struct ats *ats)
 {
-    const struct slice text = slice_sub(text_trim(ats->opening), 0, TITLE_TEXT);
+    const struct slice text = text_trim(ats->opening);
     size_t len = 0;
 
     if (!ats->priority)
         return NULL;
-    while (len < text.len && slice_is_visible(slice_sub(text, len, 1)))
+    while (len < text.len && len < TITLE_TEXT && text.p[len] >= ' ' && text.p[len] <= '~')
         len++;
     return json_sprintf("%s %s%s%.*s", ats_priorities[ats->priority].indicator, ats->filing_time,
                         len ? " " : "", (int)len, len ? (const char *)text.p : "");

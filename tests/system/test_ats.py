@@ -1,5 +1,7 @@
 # SPDX-License-Identifier: Apache-2.0
 """ATS messages for people: written, shown, tracked and acknowledged, and the alarms for distress."""
+import json
+
 import pytest
 from harness import amhs
 from harness.aftn import Message
@@ -62,7 +64,7 @@ def test_written_shown_and_tracked(office, bob, tmp_path):
 
     for words, expected in (('filed:181100', ['GG']), ('to:LFPGZTZX ats:ss', ['SS']), ('181100 LFPGZTZX', ['GG']),
                             ('from:LFPGZTZX', []), ('filed:181031', [])):
-        assert [m['ats'] for m in mta.ctl('track', '--filter', words)['messages']] == expected
+        assert [m['ats'] for m in json.loads(mta.run('--json', 'track', '--filter', words)[1])['messages']] == expected
 
     for wrong, named in ((['--extended'], '--ats'), (['--ats', 'FF', '--filing-time', '321030'], '--filing-time'),
                          (['--ats', 'SS', '--optional-data', 'X' * 49], '--optional-data'),
@@ -89,9 +91,15 @@ def test_distress_is_an_alarm_though_a_terminal_takes_and_acknowledges_it(office
     assert bob.end().count('DISTRESS: SS 181030') == len(mta.events(DISTRESS_ARRIVED)) == 2
     mta.restart()
     wait_for(lambda: matters(mta, 'distress'), 'the alarm outlasts a restart')
+    assert 'No mail flows' not in mta.run('health')[1]
     assert not mta.entries('bob') and not office.peer.received
 
+    [last] = (offer['with'] for offer in matters(mta, 'distress')[0]['offers']
+              if offer['action'] == 'acknowledge')
+    Api(mta).post('/v1/events/ack', {'events': [int(last)], 'quiet-s': 3600})
+    wait_for(lambda: not matters(mta, 'distress'), 'the alarm ends')
     distress(office)
+    wait_for(lambda: matters(mta, 'distress'), 'distress cannot be made quiet')
     office.arrive('bob')
     asking, plain = bob.json('fetch', '--all', '--into', 'saved')
     for name in 'number', 'folder':

@@ -232,7 +232,6 @@ bool distress_arrived(const struct subject *s, struct finding *f)
     f->owner = f->comment = NULL;
     f->urgent = true;
     f->headline = "A distress message has arrived";
-    offer(f, "track", "ats:SS");
     return true;
 }
 

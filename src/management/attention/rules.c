@@ -348,7 +348,6 @@ static bool distress_waits(const struct subject *s, struct finding *f)
     f->headline = mail_is(s, "A distress message", "waits");
     f->text = TEXT("%zu distress message%s (SS) not sent. Reroute, or use the telephone", f->count,
                    plural(f->count));
-    offer(f, "track", "ats:SS outcome:on-its-way,held");
     offer_items(s, f, "priority:urgent", "reroute");
     return true;
 }

@@ -51,6 +51,8 @@ static json_t *digest_new(const struct control *c)
     return json_pack("{s:{s:I}}", "figures", "not-passing", not_passing);
 }
 
+enum { RANK_DISTRESS = -2, RANK_HALTED = -1 };
+
 /* The lower, the worse. After distress comes a node that does not work, because it tries nothing,
  * and so its connectors look well. */
 static int rank_of(const struct finding *f)
@@ -59,8 +61,8 @@ static int rank_of(const struct finding *f)
     const int gravity = VERDICT_CRITICAL - (int)verdict_level_of(f);
 
     if (f->level == ATTENTION_STOPPED && attention_is_distress(f->rule))
-        return -2;
-    return halts ? -1
+        return RANK_DISTRESS;
+    return halts ? RANK_HALTED
                  : (gravity * ATTENTION_SOLVED + (int)f->level) * 4 + 2 * !!f->event + !f->urgent;
 }
 
@@ -204,7 +206,7 @@ static void say_what_is_wrong(struct buf *headline, struct buf *detail, const st
         buf_printf(headline, "Mail is stopped on %lld connectors", stopped);
     else
         buf_text(headline, x4_json_text_or(worst, "headline", ""));
-    if (x4_json_int(worst, "rank") < 0) {
+    if (x4_json_int(worst, "rank") == RANK_HALTED) {
         buf_printf(detail, "No mail flows on %s.", x4_json_text_or(worst, "node", ""));
     } else if (x4_json_text_is(worst, "rule", "store") ||
                x4_json_text_is(worst, "rule", "listener")) {

@@ -67,9 +67,11 @@ void event_group_give_back(struct store_txn *txn, const char *group)
     store_delete_note(txn, slice_str(topics[EVENT_NOTE_TAKEN]), key_of(group, 0, key));
 }
 
+/* A time of quiet is often set for many groups at once, and must never hide distress. */
 bool event_mark_covers(const struct event_mark *mark, const struct store_event *event)
 {
-    return event->seq <= mark->up_to || event->time_ms < mark->quiet_until_ms;
+    return event->seq <= mark->up_to ||
+           (event->time_ms < mark->quiet_until_ms && event->number != EVENT_DISTRESS_ARRIVED);
 }
 
 /* ---- the notes of many events ---------------------------------------------------------------- */

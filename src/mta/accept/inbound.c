@@ -2,7 +2,6 @@
 /* Receives objects. The content goes to the store in chunks while it arrives; at the end, one
  * transaction writes the object and everything that follows from it. */
 #include "conf/directory/rename.h"
-#include "ipm/open/ats.h"
 #include "mta/accept/reception.h"
 #include "mta/dedup/resend.h"
 #include "mta/retain/archive.h"
@@ -330,8 +329,7 @@ static int salvage(struct mta_in *in, struct mta_work *w, const struct ber_error
     w->apdu = apdu;
     w->kind = (enum store_kind)mts_apdu_kind(&w->apdu);
     w->is_retained = true;
-    mta_track_arrival(w, (struct mta_submitter){.user = NULL}, SLICE_NONE,
-                      &(struct ats){.priority = ATS_NONE});
+    mta_track_arrival(w, (struct mta_submitter){.user = NULL}, SLICE_NONE, &(struct ats){ATS_NONE});
     mta_peer_learn(w, in->queue); /* or it might not be able to read the report */
     mta_fail_all(w, MTS_UNABLE_TO_TRANSFER, MTS_PROTOCOL_VIOLATION,
                  "the envelope breaks the protocol");
@@ -362,14 +360,12 @@ static void tell_mismatch(const struct mta_work *w)
 
 static void take_over(struct mta_in *in, struct mta_work *w)
 {
-    const struct slice beginning = buf_view(in->chunks ? &in->excerpt : &in->chunk);
-    const bool is_ipm = w->kind == STORE_MESSAGE && mts_is_interpersonal(mta_work_envelope(w));
-    const struct ats ats = ats_glance(is_ipm ? beginning : SLICE_NONE);
+    const struct ats ats = mta_in_ats(in, &w->apdu);
 
     w->next_history.is_distress = ats_is_distress(&ats);
     put_object(in, w);
     mta_track_arrival(w, (struct mta_submitter){in->user, in->agent.mailbox, in->agent.protocol},
-                      beginning, &ats);
+                      mta_in_beginning(in), &ats);
     tell(in, w);
     if (!in->submission) {
         tell_mismatch(w);

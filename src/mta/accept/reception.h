@@ -5,6 +5,7 @@
  * reception goes on and ends. */
 #pragma once
 
+#include "ipm/open/ats.h"
 #include "mta/accept/accept.h"
 #include "mta/accept/partials.h"
 #include "mta/work/work.h"
@@ -83,3 +84,17 @@ void mta_resumable_accept(struct mta_in *in, struct store_txn *txn);
 void mta_resumable_leave(struct mta_in *in);
 void mta_resumable_drop(struct mta_in *in);
 void mta_resumable_free(struct mta_in *in);
+
+/* The first octets of the content, or their excerpt once they have gone to the store. */
+static inline struct slice mta_in_beginning(const struct mta_in *in)
+{
+    return buf_view(in->chunks ? &in->excerpt : &in->chunk);
+}
+
+static inline struct ats mta_in_ats(const struct mta_in *in, const struct mts_apdu *apdu)
+{
+    const bool is_ipm =
+        mts_apdu_kind(apdu) == MTS_MESSAGE && mts_is_interpersonal(&apdu->message.envelope);
+
+    return ats_glance(is_ipm ? mta_in_beginning(in) : SLICE_NONE);
+}

@@ -30,5 +30,7 @@ test('a distress message is written, raises the alarm, and is read and tracked',
   await otto.sees(/A distress message has arrived/);
   await otto.check('ats-alarm');
   await otto.click('Acknowledge');
+  await otto.sees(otto.role('dialog'));
+  await otto.click('Acknowledge');
   await otto.seesNo(otto.button('Acknowledge'));
 });

@@ -124,7 +124,9 @@ function Row({ matter, show, gone }: RowProps & { gone?: boolean }) {
         {event && level === 'look' ? (
           <State tone={isError(matter) ? 'bad' : 'warn'}>{event.severity}</State>
         ) : (
-          <State tone={LEVEL_TONES[level]}>{level}</State>
+          <State tone={LEVEL_TONES[level]}>
+            {level === 'stopped' && matter.rule.startsWith('distress') ? 'distress' : level}
+          </State>
         )}
       </td>
       <td>
