@@ -6,7 +6,7 @@ PREFIX ?= /usr/local
 FUZZ_SECONDS ?= 20
 # What is installed: tests need not be built for that.
 program = src/prog/$(1)/$(1)
-PROGRAMS = $(foreach name,x400d x400-admin x400ctl x400drop x400dump x400gw x400load x400ua,$(call program,$(name)))
+PROGRAMS = $(foreach name,x400d x400-admin x400aftn x400ctl x400drop x400dump x400gw x400load x400ua,$(call program,$(name)))
 CLUSTER_PROGRAMS = $(foreach name,x400d x400ctl x400load,$(call program,$(name)))
 FUZZ_TARGETS ?=
 SIM_FROM ?= 1

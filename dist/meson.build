@@ -8,6 +8,13 @@ foreach unit : ['x400d.service', 'x400-admin.service', 'x400drop.service', 'x400
   configure_file(input: unit + '.in', output: unit, configuration: paths,
     install: true, install_dir: prefix / 'lib/systemd/system')
 endforeach
+# The first AFTN circuit has a plain unit, and each further one an instance.
+foreach unit, suffix : {'x400aftn.service': '', 'x400aftn@.service': '-%i'}
+  values = configuration_data({'suffix': suffix})
+  values.merge_from(paths)
+  configure_file(input: 'x400aftn.service.in', output: unit, configuration: values,
+    install: true, install_dir: prefix / 'lib/systemd/system')
+endforeach
 install_data('x400d.sysusers', rename: 'x400d.conf', install_dir: prefix / 'lib/sysusers.d')
 install_data('x400d.tmpfiles', rename: 'x400d.conf', install_dir: prefix / 'lib/tmpfiles.d')
 install_data('x400d.logrotate', rename: 'x400d',

@@ -135,7 +135,7 @@ void channel_print(const struct channel *c, const struct aftn_message *m, struct
     struct aftn_message unnumbered = *m;
 
     /* A check is only recognized with a number. This one is replaced when it is sent. */
-    unnumbered.id = (struct aftn_id){"XXX", 0, m->priority.len ? 0 : 4};
+    unnumbered.id = (struct aftn_id){"AAA", 0, m->priority.len ? 0 : 4};
     aftn_write(&unnumbered, c->format, out);
     if (out->len > AFTN_OCTETS - AFTN_LINE)
         buf_fail(out, X4_EINVAL);
