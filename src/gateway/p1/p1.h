@@ -26,6 +26,10 @@ void p1_pool_release(struct p1_pool *pool, int64_t idle_ms);
 
 /* ---- receiving ------------------------------------------------------------------------------- */
 
+/* pass() returns this in place of an error if the other side may have the message. The MTA then
+ * gets an abort and no refusal, so that it does not send a second copy by another way. */
+enum { P1_IN_DOUBT = 2 };
+
 /* What the program does with the MTA's APDUs. The functions run on the association's thread, and
  * may wait. session is session_size octets for each association, which are zero at first. */
 struct p1_receiver {
@@ -42,9 +46,8 @@ struct p1_receiver {
     /* The association has been idle for two seconds, or has ended: release what the session holds.
      * Further APDUs may follow. */
     void (*idle)(void *session);
-    /* ready() is also asked before each APDU and after a failure, and its error aborts the
-     * association. Unlike a refused transfer, that makes the MTA keep its queue in order, or take
-     * another gateway at once. */
+    /* While an association is idle, ready() is asked many times a second, and its error aborts the
+     * association. The MTA then keeps its queue in order, or takes another gateway at once. */
     bool aborts_unless_ready;
 };
 

@@ -10,7 +10,7 @@
 
 #include <stdlib.h>
 
-enum { IDLE_MS = 2 * SECOND_MS, SILENCE_MS = DAY_MS };
+enum { IDLE_MS = 2 * SECOND_MS, WATCH_MS = 50, SILENCE_MS = DAY_MS };
 
 struct responder {
     const struct gateway *gateway;
@@ -80,10 +80,6 @@ static void forget_apdu(struct responder *r)
 /* An association can stay open for days, and must not outlast the trust in its peer. */
 static int on_start(struct responder *r)
 {
-    struct why why;
-
-    if (r->receiver->aborts_unless_ready && get_ready(r->gateway, r->session, &why))
-        return X4_ENET;
     if (!p1_association_is_trusted(r->association))
         return X4_EDENIED;
     forget_apdu(r);
@@ -98,10 +94,9 @@ static int on_start(struct responder *r)
 static int on_end(struct responder *r, struct stack *stack)
 {
     const int error = r->receiver->pass(r->gateway, r->session, &r->apdu, &r->content);
-    struct why why;
 
     forget_apdu(r);
-    if (error && r->receiver->aborts_unless_ready && get_ready(r->gateway, r->session, &why))
+    if (error == P1_IN_DOUBT)
         return X4_ENET;
     return error ? stack_receive_failed(stack, true, clock_ms())
                  : stack_receive_secured(stack, clock_ms());
@@ -126,14 +121,26 @@ static int handle(struct responder *r, const struct stack_event *event)
     return X4_OK;
 }
 
+static int64_t idle_deadline(const struct responder *r)
+{
+    return clock_ms() + (r->receiver->aborts_unless_ready ? WATCH_MS : IDLE_MS);
+}
+
+static bool may_stay(struct responder *r)
+{
+    struct why why;
+
+    return p1_association_is_trusted(r->association) &&
+           !(r->receiver->aborts_unless_ready && get_ready(r->gateway, r->session, &why));
+}
+
 static int on_event(void *ctx, const struct stack_event *event)
 {
     struct responder *r = ctx;
     const int error = handle(r, event);
 
     r->active = true;
-    r->association->io.deadline =
-        r->receiving ? gateway_deadline(r->gateway) : clock_ms() + IDLE_MS;
+    r->association->io.deadline = r->receiving ? gateway_deadline(r->gateway) : idle_deadline(r);
     return error;
 }
 
@@ -144,15 +151,16 @@ static bool run_until_idle(struct responder *r)
 {
     struct p1_association *a = r->association;
     const int64_t silence_ends = clock_ms() + SILENCE_MS;
-    const bool is_checked = a->link.tls && stack_is_open(a->link.stack);
+    const bool is_checked =
+        (a->link.tls || r->receiver->aborts_unless_ready) && stack_is_open(a->link.stack);
     int error;
 
     r->active = false;
     do {
-        a->io.deadline = is_checked ? clock_ms() + IDLE_MS : silence_ends;
+        a->io.deadline = is_checked ? idle_deadline(r) : silence_ends;
         error = p1_association_run(a, on_event, r);
     } while (error == X4_ETIMEOUT && !r->active && clock_ms() < silence_ends && is_checked &&
-             p1_association_is_trusted(a));
+             may_stay(r));
     return error == X4_ETIMEOUT && r->active && !r->receiving;
 }
 

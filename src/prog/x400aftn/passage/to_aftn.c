@@ -252,15 +252,22 @@ static int on_apdu(const struct gateway *g, void *session, struct p1_in *apdu,
                                   .action = SLICE_LIT("repeated by the MTA")}};
     int error = conversion_begin(&p.conversion, g, p.entry.time_ms);
 
-    (void)session;
     arena_init(&p.arena, LIMIT_ENVELOPE_ARENA);
-    if (!error && (error = digest_make(p1_in_head(apdu), content, &p.digest, &p.why)) != X4_OK)
+    if (digest_make(p1_in_head(apdu), content, &p.digest, &p.why)) {
+        error = P1_IN_DOUBT;
         tell(&p, error);
+    }
+    if (!error)
+        error = on_bind(g, session, &p.why);
     if (!error && (error = channel_take_turn(p.station->channel, &p.why)) == X4_OK) {
         error = carry_out(&p);
         tell(&p, error);
         channel_end_turn(p.station->channel);
     }
+    /* Only what has no plan is sure not to reach the centre from here. */
+    if (error && state_get(g->state, &plans_table, digest_view(&p.digest), &p.arena, &p.plan.in) !=
+                     X4_ENOTFOUND)
+        error = P1_IN_DOUBT;
     conversion_end(&p.conversion);
     arena_free(&p.arena);
     return error;
