@@ -181,6 +181,10 @@ def bench(arguments: argparse.Namespace, scratch: str,
         if arguments.only in part.__name__:
             say(part.__name__)
             figures += part(arguments, pathlib.Path(scratch, part.__name__))
+    return summary(figures)
+
+
+def summary(figures: list[Figure]) -> tuple[dict[str, Any], str]:
     rows = [[f.what, f'{f.value:,.0f}' if f.value >= 100 else f'{f.value:.3g}', f.bound()] for f in figures]
     return ({'figures': {f.what: f.value for f in figures},
              'missed': [f.what for f in figures if f.is_missed()]},
