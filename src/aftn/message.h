@@ -76,6 +76,9 @@ int aftn_read(struct slice octets, struct arena *arena, struct aftn_message *out
 void aftn_write(const struct aftn_message *m, enum aftn_format format, struct buf *out);
 void aftn_write_acknowledgement(struct aftn_id id, struct buf *out);
 
+/* The line end of a format. A teleprinter needs the time of a second CR to return its carriage. */
+const char *aftn_alignment(enum aftn_format format);
+
 bool aftn_is_address(struct slice word);
 bool aftn_is_priority(struct slice word);
 bool aftn_is_filing_time(struct slice word);

@@ -46,9 +46,11 @@ static unsigned fit_characters(struct slice text, bool full_ia5, bool has_lines,
     return loss;
 }
 
-/* Appends a line without its LF, and says whether it had to be folded. */
-static bool fold(struct slice line, size_t line_max, struct buf *out)
+/* Appends the next line with its end, and says whether it had to be folded. */
+static bool fold(struct slice *rest, const struct aftn_text_rules *rules, struct buf *out)
 {
+    const size_t line_max = rules->line_max ? rules->line_max : AFTN_LINE;
+    struct slice line = slice_take_until(rest, '\n');
     size_t returns = 0;
     bool folded = false;
 
@@ -60,10 +62,12 @@ static bool fold(struct slice line, size_t line_max, struct buf *out)
         while (blank > 0 && line.p[blank] != ' ')
             blank--;
         buf_slice(out, slice_sub(line, 0, blank ? blank : line_max));
-        buf_text(out, "\r\n");
+        buf_text(out, aftn_alignment(rules->format));
         line = slice_from(line, blank ? blank + 1 : line_max);
     }
     buf_slice(out, line);
+    if (rest->p)
+        buf_text(out, rules->format == AFTN_ITA2 ? aftn_alignment(AFTN_ITA2) + returns : "\n");
     return folded;
 }
 
@@ -91,10 +95,8 @@ unsigned aftn_text_fit(struct slice text, const struct aftn_text_rules *rules, s
     loss |= defuse_cancellation(&fitted);
     buf_fail(out, fitted.error);
     for (struct slice rest = buf_view(&fitted); rest.p;) {
-        if (fold(slice_take_until(&rest, '\n'), rules->line_max ? rules->line_max : AFTN_LINE, out))
+        if (fold(&rest, rules, out))
             loss |= AFTN_LOSS_LINE;
-        if (rest.p)
-            buf_u8(out, '\n');
     }
     buf_free(&fitted);
     return loss;
@@ -109,10 +111,13 @@ unsigned aftn_optional_data_fit(struct slice data, const struct aftn_text_rules 
 /* ---- parts ----------------------------------------------------------------------------------- */
 
 /* Returns the number of parts, or an error. The mark that closes a part counts as text. */
-static int cut(struct slice text, size_t text_max, struct arena *arena, struct slice texts[PARTS])
+static int cut(struct slice text, const struct aftn_text_rules *rules, struct arena *arena,
+               struct slice texts[PARTS])
 {
+    const size_t text_max = rules->text_max ? rules->text_max : AFTN_TEXT;
+    const char *alignment = aftn_alignment(rules->format);
     const size_t room = text_max - strlen("// END PART 01 //");
-    const size_t last_room = text_max - strlen("\r\n// END PART 02/02 //");
+    const size_t last_room = text_max - strlen(alignment) - strlen("// END PART 02/02 //");
 
     texts[0] = text;
     if (text.len <= text_max)
@@ -121,8 +126,8 @@ static int cut(struct slice text, size_t text_max, struct arena *arena, struct s
         size_t len = room < text.len ? room : text.len - 1;
 
         if (text.len <= last_room) {
-            texts[n - 1] = slice_str(
-                arena_printf(arena, "%.*s\r\n// END PART %02d/%02d //", SLICE_ARG(text), n, n));
+            texts[n - 1] = slice_str(arena_printf(arena, "%.*s%s// END PART %02d/%02d //",
+                                                  SLICE_ARG(text), alignment, n, n));
             return texts[n - 1].p ? n : X4_ENOMEM;
         }
         while (len && text.p[len - 1] != '\n')
@@ -141,7 +146,7 @@ int aftn_split(const struct aftn_message *whole, const struct aftn_text_rules *r
 {
     const size_t groups = (whole->addressee_count + AFTN_ADDRESSEES - 1) / AFTN_ADDRESSEES;
     struct slice texts[PARTS];
-    const int count = cut(whole->text, rules->text_max ? rules->text_max : AFTN_TEXT, arena, texts);
+    const int count = cut(whole->text, rules, arena, texts);
     struct aftn_message *part;
 
     if (count < 0)

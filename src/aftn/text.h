@@ -10,6 +10,7 @@ struct aftn_text_rules {
     bool full_ia5;   /* Lower case and all signs pass; else only those of A4.1.2. */
     size_t line_max; /* 0 means AFTN_LINE */
     size_t text_max; /* 0 means AFTN_TEXT; else at least 100 more than line_max */
+    enum aftn_format format;
 };
 
 enum aftn_loss {
@@ -19,7 +20,8 @@ enum aftn_loss {
 };
 
 /* Appends the text in upper case, with "?" for each forbidden character, and with its long lines
- * folded. Line ends stay as they are. Returns a set of enum aftn_loss. */
+ * folded. Line ends stay as they are in IA-5, and become CR CR LF in ITA-2. Returns a set of enum
+ * aftn_loss. */
 unsigned aftn_text_fit(struct slice text, const struct aftn_text_rules *rules, struct buf *out);
 /* The same for optional data, in which line ends are forbidden too. It is not cut or folded. */
 unsigned aftn_optional_data_fit(struct slice data, const struct aftn_text_rules *rules,

@@ -11,6 +11,26 @@ static const struct signals {
     [AFTN_ITA2] = {"ZCZC", " ", "     ", "\r\r\n", "", "\n\n\n\n\n\n\n", "NNNN"},
 };
 
+const char *aftn_alignment(enum aftn_format format)
+{
+    return formats[format].alignment;
+}
+
+/* Texts that were not fitted for this format, such as service messages, get its line ends here. */
+static void write_text(struct slice text, enum aftn_format format, struct buf *out)
+{
+    while (text.len) {
+        const struct slice line = slice_take_until(&text, '\n');
+
+        buf_slice(out, line);
+        while (text.p && format == AFTN_ITA2 && !out->error &&
+               !slice_has_prefix(slice_from(buf_view(out), out->len - 2), "\r\r"))
+            buf_u8(out, '\r');
+        if (text.p)
+            buf_u8(out, '\n');
+    }
+}
+
 static bool has_valid_head(const struct aftn_message *m)
 {
     for (size_t i = 0; i < m->addressee_count; i++) {
@@ -66,7 +86,7 @@ void aftn_write(const struct aftn_message *m, enum aftn_format format, struct bu
     if (m->priority.len)
         write_head(m, s->alignment, out);
     buf_text(out, s->before_text);
-    buf_slice(out, m->text);
+    write_text(m->text, format, out);
     /* The text's own CR must not be taken for the first of CR CR LF. */
     buf_text(out, ends_with_cr ? "\r\r\n" : s->alignment);
     if (has_signal(slice_from(buf_view(out), inside), format))

@@ -40,6 +40,7 @@ struct mtcu {
     size_t text_max;    /* characters of one message's text, usually 1800 */
     size_t line_max;    /* characters in a line; 0 means 69 */
     bool splits;        /* A longer text goes in parts, and is not refused. */
+    bool is_ita2;       /* Its longer line ends count as text. */
     bool full_ia5;      /* Lower case and all signs of IA-5 pass. */
 
     bool converts_latin1; /* A text in ISO 8859-1 loses its accents, and is not refused. */

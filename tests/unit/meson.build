@@ -1,6 +1,7 @@
 subdir('base')
 subdir('filter')
 subdir('smtp')
+subdir('aftn')
 subdir('ber')
 subdir('text')
 subdir('osi')

@@ -23,9 +23,9 @@ struct aftn_agreement channel_agreement(const struct gateway *g)
 
 struct aftn_text_rules channel_text_rules(const struct gateway *g)
 {
-    return (struct aftn_text_rules){conf_bool(&g->node, "full-ia5"),
-                                    (size_t)conf_int(&g->node, "line-max"),
-                                    (size_t)conf_int(&g->node, "text-max")};
+    return (struct aftn_text_rules){
+        conf_bool(&g->node, "full-ia5"), (size_t)conf_int(&g->node, "line-max"),
+        (size_t)conf_int(&g->node, "text-max"), (enum aftn_format)conf_enum(&g->node, "format")};
 }
 
 int channel_open(const struct gateway *g, struct journal *journal, const struct channel_user *user,
@@ -42,7 +42,7 @@ int channel_open(const struct gateway *g, struct journal *journal, const struct 
         user,
         medium,
         calloc(1, medium->size),
-        .format = (enum aftn_format)conf_enum(&g->node, "format"),
+        .format = channel_text_rules(g).format,
         .has_ack = conf_bool(&g->node, "ack"),
         .patience_ms = conf_int(&g->node, "ack-timeout") * SECOND_MS,
         .wake = eventfd(0, EFD_CLOEXEC | EFD_NONBLOCK),

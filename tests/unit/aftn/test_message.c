@@ -1,0 +1,105 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* Seeded properties: any text can be fitted and split, and what the writer writes the reader reads.
+ */
+#include "aftn/framer.h"
+#include "aftn/text.h"
+
+#include <setjmp.h>
+#include <stdio.h>
+#include <stdlib.h>
+
+#include <cmocka.h>
+
+static unsigned seed = 1;
+
+static size_t below(size_t limit)
+{
+    return (size_t)rand_r(&seed) % limit;
+}
+
+static struct slice any_text(const struct aftn_text_rules *rules, struct arena *arena)
+{
+    static const char *const pieces[] = {"WORD", "word", " ",  "NN", "ZC",   ",,",
+                                         "\1",   "\2",   "\3", "\v", "\xe4", "QTA QTA",
+                                         "@",    "\r\n", "\n", "\r"};
+    const size_t kinds = sizeof(pieces) / sizeof(*pieces) - below(4);
+    struct buf raw, text;
+
+    buf_init(&raw, AFTN_OCTETS);
+    buf_init(&text, AFTN_OCTETS);
+    for (size_t n = below(below(3) ? 8 : 2000); n > 0; n--)
+        buf_text(&raw, pieces[below(kinds)]);
+    aftn_text_fit(buf_view(&raw), rules, &text);
+    buf_free(&raw);
+    return arena_keep(arena, &text);
+}
+
+static void check_part(const struct aftn_message *m, enum aftn_format format, struct arena *arena)
+{
+    struct aftn_framer framer = {format};
+    struct aftn_message read;
+    struct slice first, rest;
+    struct buf line;
+
+    buf_init(&line, AFTN_OCTETS);
+    aftn_write(m, format, &line);
+    assert_int_equal(line.error, X4_OK);
+    first = slice_sub(buf_view(&line), 0, below(line.len));
+    rest = slice_from(buf_view(&line), first.len);
+    assert_null(aftn_framer_take(&framer, &first).p);
+    assert_int_equal(aftn_read(aftn_framer_take(&framer, &rest), arena, &read), AFTN_WHOLE);
+    assert_true(slice_eq(read.text, m->text) && read.text.len <= AFTN_TEXT);
+    assert_true(slice_eq(read.optional_data, m->optional_data) &&
+                slice_eq(read.priority, m->priority));
+    assert_true(slice_eq(read.originator, m->originator) && read.id.number == m->id.number);
+    assert_true(read.addressee_count == m->addressee_count &&
+                m->addressee_count <= AFTN_ADDRESSEES);
+    while (read.text.len)
+        assert_true(slice_trim(slice_take_until(&read.text, '\n'), "\r").len <= AFTN_LINE);
+    buf_free(&line);
+}
+
+static void what_is_written_is_read(void **state)
+{
+    struct slice addressees[30];
+    struct arena arena;
+
+    (void)state;
+    arena_init(&arena, 1 << 20);
+    for (size_t i = 0; i < 30; i++)
+        addressees[i] = SLICE_LIT("BAAAFTAA");
+    for (unsigned round = 0; round < 1000; round++) {
+        const struct aftn_text_rules rules = {round % 4 == 0,
+                                              .format = round % 2 ? AFTN_ITA2 : AFTN_IA5};
+        struct aftn_message *parts, m = {{"IBA", round, 3 + round / 2 % 2},
+                                         slice_str(round % 3 ? "GG" : "SS"),
+                                         addressees,
+                                         1 + round % 30,
+                                         .filing_time = SLICE_LIT("181030"),
+                                         .originator = SLICE_LIT("AAAAMHAA"),
+                                         .optional_data = slice_str(round % 5 ? "" : "2.1  3.A-"),
+                                         .text = any_text(&rules, &arena)};
+        const int count = aftn_split(&m, &rules, &arena, &parts);
+        struct slice rest = m.text;
+
+        assert_true(count > 0);
+        for (int i = 0; i < count; i++) {
+            struct slice marked = parts[i].text;
+            const struct slice text = slice_sub(slice_take_until(&marked, '/'), 0, rest.len);
+
+            check_part(&parts[i], rules.format, &arena);
+            assert_true(slice_starts_with(rest, text));
+            rest = slice_from(rest, text.len);
+        }
+        assert_int_equal(rest.len, 0);
+        arena_reset(&arena);
+    }
+    arena_free(&arena);
+}
+
+int main(void)
+{
+    const struct CMUnitTest tests[] = {cmocka_unit_test(what_is_written_is_read)};
+
+    return cmocka_run_group_tests(tests, NULL, NULL);
+}
