@@ -29,7 +29,8 @@ def matters(mta, rule):
 
 def distress(office, text='MAYDAY'):
     asks = tlv(0xa2, tlv(0x31, tlv(0xa0, orname(office.user('bob'))), bits('11', 0x81)))
-    return office.arrive('bob', integer(2, 0x47), content=ipm(amhs.basic_part(Message(text, 'SS')), heading=[asks]))
+    return office.arrive('bob', integer(2, 0x47),
+                         content=ipm(amhs.basic_part(Message(text, 'SS')), heading=[asks]))
 
 
 def taken(peer):
@@ -43,7 +44,8 @@ def test_written_shown_and_tracked(office, bob, tmp_path):
     mta = office.start({row: {'or-address': tess}}).mta
     send = 'send', '--from', 'ann', '--to', 'LFPGZTZX', '--cc', 'bob'
     for priority, of_envelope in amhs.PRIORITIES.items():
-        mta.ctl(*send, '--ats', priority, '--filing-time', '181030', '--optional-data', 'REF 1', '--text', PLAN)
+        mta.ctl(*send, '--ats', priority, '--filing-time', '181030', '--optional-data', 'REF 1',
+                '--text', PLAN)
         got = taken(office.peer)
         heading, body = amhs.content(got).members
         assert (got.envelope.child(0x46).number(), got.priority) == (22, of_envelope)
@@ -62,14 +64,17 @@ def test_written_shown_and_tracked(office, bob, tmp_path):
     assert (time[6:], policy) == (b'181100Z', bytes.fromhex('2b1b080000'))
     assert len(body.members) == 1 and b'\x1f\x8b weather' in body.encoded()
 
-    for words, expected in (('filed:181100', ['GG']), ('to:LFPGZTZX ats:ss', ['SS']), ('181100 LFPGZTZX', ['GG']),
-                            ('from:LFPGZTZX', []), ('filed:181031', [])):
-        assert [m['ats'] for m in json.loads(mta.run('--json', 'track', '--filter', words)[1])['messages']] == expected
+    for words, expected in (('filed:181100', ['GG']), ('to:LFPGZTZX ats:ss', ['SS']),
+                            ('181100 LFPGZTZX', ['GG']), ('from:LFPGZTZX', []), ('filed:181031', [])):
+        found = json.loads(mta.run('--json', 'track', '--filter', words)[1])
+        assert [m['ats'] for m in found['messages']] == expected
 
-    for wrong, named in ((['--extended'], '--ats'), (['--ats', 'FF', '--filing-time', '321030'], '--filing-time'),
+    for wrong, named in ((['--extended'], '--ats'),
+                         (['--ats', 'FF', '--filing-time', '321030'], '--filing-time'),
                          (['--ats', 'SS', '--optional-data', 'X' * 49], '--optional-data'),
                          (['--ats', 'SS', '--priority', 'normal'], '--priority'),
-                         (['--ats', 'GG', '--attach', __file__], 'extended'), (['--bulletin', __file__], 'only')):
+                         (['--ats', 'GG', '--attach', __file__], 'extended'),
+                         (['--bulletin', __file__], 'only')):
         status, _, complaint = mta.run(*send, '--text', 'A', *wrong)
         assert status == 2 and named in complaint
 
@@ -82,7 +87,8 @@ def test_distress_is_an_alarm_though_a_terminal_takes_and_acknowledges_it(office
     for count, text in enumerate(['MAYDAY', 'MAYDAY\r\n' * 40000], 1):
         sent = distress(office, text)
         receipt = taken(office.peer)
-        assert (amhs.content(receipt).tag, receipt.priority, receipt.responsible) == (0xa1, 2, [sent.originator])
+        assert (amhs.content(receipt).tag, receipt.priority) == (0xa1, 2)
+        assert receipt.responsible == [sent.originator]
         assert amhs.this_ipm(receipt) == amhs.this_ipm(sent)
         wait_for(lambda count=count: [m['count'] for m in matters(mta, 'distress')] == [count], 'the alarm')
         [matter] = matters(mta, 'distress')
@@ -117,6 +123,7 @@ def test_distress_that_waits_is_an_alarm(office):
     mta.ctl(*send, '--priority', 'urgent')
     mta.ctl(*send, '--ats', 'SS', '--extended')
     for then in mta.restart, lambda: mta.ctl('connector', 'enable', connector):
-        wait_for(lambda: [(m['count'], m['alarm']) for m in matters(mta, 'distress-waits')] == [(1, True)], 'the alarm')
+        wait_for(lambda: [(m['count'], m['alarm']) for m in matters(mta, 'distress-waits')] == [(1, True)],
+                 'the alarm')
         then()
     wait_for(lambda: not matters(mta, 'distress-waits'), 'the alarm ends')
