@@ -117,8 +117,10 @@ bool aftn_has_alarm(const struct subject *s, struct finding *f)
     f->urgent = true;
     f->headline = TEXT("%s%s%s", x4_json_text_or(alarm, "title", ""), origin ? ": " : "",
                        origin ? origin : "");
-    f->text = TEXT("%zu alarm%s at the control position, until somebody confirms %s", f->count,
-                   f->count == 1 ? " stands" : "s stand", f->count == 1 ? "it" : "them");
+    f->text = f->headline ? TEXT("%s. %zu alarm%s to be confirmed at the control position",
+                                 f->headline, f->count, f->count == 1 ? " waits" : "s wait")
+                          : NULL;
+    f->summary = f->text;
     offer(f, "aftn-cases", f->part);
     return true;
 }
