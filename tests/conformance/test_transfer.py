@@ -162,6 +162,7 @@ def test_unknown_extensions(bed):
 
 @element('A-T9', 'Grade of delivery selection')
 @pytest.mark.unrecorded('too many messages for tshark')
+@pytest.mark.needs('minutes')
 def test_urgent_overtakes_ten_thousand(bed):
     one, two, _ = bed.start({bed.connector(2): {'enabled': False, 'max-associations': 1,
                                                 'urgent-associations': 0}}, debug=False)

@@ -85,7 +85,7 @@ def test_two_way_alternate(world, mode):
 
 
 @pytest.mark.parametrize('size', [1, 1000, 32 * 1024, 30 * 1024 * 5 + 1, MIB,
-                                  16 * MIB, 64 * MIB])
+                                  16 * MIB, pytest.param(64 * MIB, marks=pytest.mark.needs('minutes'))])
 def test_contents_arrive_as_they_left(world, tmp_path, size):
     london, paris = world.pair()
     body = tmp_path / 'body'

@@ -207,6 +207,7 @@ def watch_converters(gateway, over):
 
 
 @unrecorded
+@pytest.mark.needs('minutes')
 def test_a_file_of_100_megabytes_passes_both_ways_in_50_of_memory(crossing, tmp_path):
     x = crossing()
     lines = base64.encodebytes(random.randbytes(57 * 17545)).replace(b'\n', b'\r\n') * 100

@@ -280,7 +280,9 @@ def test_packages_that_the_programs_need(tree):
     for program in PROGRAMS:  # a library that is loaded when it is needed is named only in a string
         named = re.findall(rb'\0(lib[\w-]+\.so\.\d+)(?=\0)', tree.path(program).read_bytes())
         needed |= {name.decode() for name in named}
-    owners = {run('dpkg', '-S', f'*/{library}').stdout.split(':')[0] for library in needed}
+    found = run('dpkg', '-S', *(f'*/{library}' for library in needed))
+    assert found.returncode == 0, found.stderr
+    owners = {line.split(':')[0] for line in found.stdout.splitlines()}
     assert owners - {'libc6'} == packages('run')
 
 
