@@ -13,7 +13,8 @@ static const char *const meanings[] = {
     [P3_RECIPIENT_IMPROPERLY_SPECIFIED] = "a recipient's address is not valid",
     [P3_ELEMENT_OF_SERVICE_NOT_SUBSCRIBED] = "this user may not use one of the options",
     [P3_OLD_CREDENTIALS_INCORRECTLY_SPECIFIED] = "the old password is wrong",
-    [P3_NEW_CREDENTIALS_UNACCEPTABLE] = "the new password is not accepted; it may be too short",
+    [P3_NEW_CREDENTIALS_UNACCEPTABLE] =
+        "the new password is not accepted; it may be too short, or have characters beyond ASCII",
     [P3_SUBMISSION_IDENTIFIER_INVALID] = "this user has no deferred message with that identifier",
     [P3_CANCELLATION_REJECTED] = "the message is on its way already",
     [P3_INCONSISTENT_REQUEST] = "the options contradict each other or the content",

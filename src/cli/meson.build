@@ -1,6 +1,7 @@
-cli_needs = [dep_lib_ua, dep_lib_conf, dep_lib_filter, dep_lib_clock, dep_lib_terminal, dep_jansson]
+cli_needs = [dep_lib_file, dep_lib_ua, dep_lib_conf, dep_lib_filter, dep_lib_clock, dep_lib_terminal,
+  dep_jansson]
 lib_cli = static_library('cli',
-  ['mail/draft.c', 'mail/entry.c', 'mail/file_source.c', 'mail/sending.c',
+  ['mail/draft.c', 'mail/entry.c', 'mail/sending.c',
    'mail/amc_files.c',
    'options/args.c', 'options/help.c', 'options/values.c',
    'output/answer.c', 'output/full_screen.c', 'output/out.c', 'output/prompt.c', 'output/reader.c',

@@ -677,7 +677,7 @@ EVENT(DROP_STARTED, 20800, INFO, X400,
 EVENT(DROP_STOPPED, 20801, INFO, X400, "x400drop {version} has stopped", "")
 EVENT(DROP_STATUS, 20802, INFO, X400, "{mts-id}: {partner}/out/{file} ({id}) is {state}", "")
 EVENT(DROP_FAILED, 20803, WARNING, X400, "{partner}/out/{file} ({id}) is {state}: {detail}",
-      "Read its status file. To send the file again, move it from the folder failed to out.")
+      "Read its status file. If the file is in the folder failed, move it to out to send it again.")
 EVENT(DROP_ARRIVED, 20804, INFO, X400, "{mts-id}: {partner}/in/{file} has arrived", "")
 EVENT(DROP_TROUBLE, 20805, WARNING, RESOURCE, "the drop folders need attention: {detail}",
       "Mend the cause; x400drop keeps trying.")
@@ -685,6 +685,8 @@ EVENT(DROP_TROUBLE_OVER, 20806, INFO, RESOURCE, "this is over: {detail}", "")
 EVENT(DROP_WRITERS_UNSEEN, 20807, WARNING, RESOURCE,
       "the system does not tell whether {partner}/out/{file} is open for writing, so such files wait until they have not changed for {seconds} s",
       "Use a local file system and the capability CAP_LEASE; or move only whole files into out, and lower settle-unseen.")
+EVENT(DROP_REPEATED, 20808, INFO, X400,
+      "{mts-id}: has come again, and is not put into {partner}/in a second time", "")
 
 /* ---- air navigation ---------------------------------------------------------------------------- */
 

@@ -8,6 +8,7 @@
 #include "mts/amend.h"
 
 #include <stdio.h>
+#include <stdlib.h>
 
 enum { INDICATOR = 0x80 };
 
@@ -219,6 +220,12 @@ static int read_content_type(struct ua_envelope_reader *r)
             r->s.content_type.built_in = built_in[i].value;
             return X4_OK;
         }
+    }
+    if (*text && !text[strspn(text, "0123456789")]) {
+        r->s.content_type.built_in = strtoll(text, NULL, 10);
+        return r->s.content_type.built_in > INT16_MAX
+                   ? problem(r, "content-type", text, "is above 32767")
+                   : X4_OK;
     }
     r->s.content_type.which = MTS_CONTENT_EXTENDED;
     if (ber_oid_parse(text, r->arena, &r->s.content_type.extended))

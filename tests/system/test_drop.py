@@ -4,7 +4,9 @@ import base64
 import json
 import os
 import pathlib
+import random
 import re
+import shutil
 import subprocess
 import sys
 
@@ -96,10 +98,11 @@ def test_the_same_file_twice_is_two_messages_and_old_records_go(mta, drop):
 
 def test_what_cannot_be_sent_comes_back(mta):
     drop = Drop(mta, 'ann', {'gone': mta.place.user('nobody')}, size_limit=1)
-    files = {'order.edi': ORDER, 'empty': b'', 'huge': bytes(2**20 + 1), 'escapes': b'\xe4\x1b-Ax'}
+    files = {'order.edi': ORDER, 'empty': b'', 'huge': bytes(2**20 + 1), 'escapes': b'\xe4\x1b-Ax',
+             'noise': random.Random(1).randbytes(50000)}
     for name, octets in files.items():
         drop.put('gone', name, octets)
-    assert drop.once().states('gone') == ['refused'] * 3 + ['not-delivered']
+    assert drop.once().states('gone') == ['refused'] * 4 + ['not-delivered']
     assert {p.name: p.read_bytes() for p in drop.folders.glob('gone/failed/*')} == files
     assert 'gone/failed' in matters(mta)['folders']
     drop.put('gone', 'order.edi', b'second')
@@ -107,6 +110,55 @@ def test_what_cannot_be_sent_comes_back(mta):
     assert (first['reason-code'], first['diagnostic-code']) == (1, 0)
     for status, octets in (first, ORDER), (second, b'second'):
         assert (drop.folders / 'gone/failed' / status['failed-file']).read_bytes() == octets
+
+
+@pytest.mark.parametrize('report', ['delivery', 'non-delivery'])
+def test_a_failed_member_is_named_and_the_file_does_not_come_back(mta, report):
+    mta.ctl('add', 'list', 'all', 'members=bob')
+    mta.ctl('member', 'add', 'all', mta.place.user('nobody'))
+    drop = Drop(mta, 'ann', {'all': {'addresses': [mta.place.user('all')], 'report': report}})
+    drop.put('all', 'order.edi')
+    wait_for(lambda: drop.once().states('all') == ['member-failed'], 'the report')
+    [warning] = drop.folders.glob('all/warnings/*')
+    [member] = json.loads(warning.read_text())['not-delivered-to']
+    assert 'S=nobody' in member and not drop.names('all/failed') and len(mta.messages('bob')) == 1
+    assert 'all/warnings' in matters(mta)['folders']
+    warning.unlink()
+    drop.once()
+    assert not matters(mta)
+
+
+def test_a_deputy_is_named_and_a_rename_stops_nothing(mta, drop):
+    mta.ctl('add', 'mailbox', 'stand-in')
+    mta.ctl('set', 'bob', 'deputy=stand-in', 'deputy-when=away')
+    drop.once().put('bob', 'order.edi')
+    mta.ctl('rename', 'ann', 'edi')
+    mta.ctl('set', 'edi', 'display-name=EDI')
+    assert drop.run('-t')[0] == 0
+    arrive(mta, ipm(ia5(b'x')))
+    [status], [(_, about)] = drop.once().statuses('bob'), drop.take('bob')
+    assert 'stand-in' in str(status['delivered-to'])
+    assert (status['from'], status['to']) == (about['to'], about['from'])
+
+
+def test_a_restored_store_repeats_no_file(mta, drop, tmp_path):
+    arrive(mta, ipm(ia5(b'x')))
+    assert mta.run('backup', tmp_path / 'backup')[0] == 0 and len(drop.once().take('bob')) == 1
+    mta.stop()
+    shutil.rmtree(mta.store)
+    assert mta.tool('--restore', tmp_path / 'backup')[0] == 0 and mta.start().entries('ann')
+    assert not drop.once().take('bob') and not mta.entries('ann')
+    arrive(mta, ipm(ia5(b'x')))
+    assert len(drop.once().take('bob')) == 1
+
+
+def test_a_large_file_lets_other_partners_go_first(mta):
+    drop = Drop(mta, 'ann', {'a': {'addresses': [mta.place.user('bob')], 'send-as': 'file'},
+                             'b': mta.place.user('ann')})
+    for partner, name, size in ('b', 'small', 1), ('a', 'large', 4 << 20), ('a', 'later', 1):
+        drop.put(partner, name, bytes(size))
+    news = [event['fields'] for event in drop.once().events(20802)]
+    assert [one['file'] for one in news if one['state'] == 'sent'] == ['small', 'large', 'later']
 
 
 def test_non_receipt(mta):
@@ -178,7 +230,8 @@ def test_names_from_outside_stay_in_the_folder(mta, drop, tmp_path):
     got = [about['file'] for octets, about in drop.once().take('bob') if octets == b'data']
     for file, expected in zip(got, [name for name in names.values() for _ in 'ab'], strict=True):
         assert re.fullmatch(rf'\d{{8}}T\d{{6}}Z-\d+-00[23]-{expected}', file)
-    assert sorted(p.name for p in drop.folders.rglob('*') if p.is_file()) == ['identity', 'lock']
+    left = [p.name for p in drop.folders.rglob('*') if p.is_file() and p.parent.name != 'seen']
+    assert sorted(left) == ['identity', 'lock', 'mailbox']
 
 
 def test_a_folder_that_is_a_link_holds_up_only_its_own_mail(mta, drop, tmp_path):

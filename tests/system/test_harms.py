@@ -70,6 +70,7 @@ def harms_of(mta, objects):
 
 
 HARMFUL = [
+    ('folders-shared', {ANN: {'access': 'p3', 'drop-folders': True}}, 'never reaches'),
     ('receipts-doubled', {ANN: {'access': 'p7', 'receipts': 'on-reading'}}, 'may get two'),
     ('security-lowered', {FOR_USERS: {'serves': 'users', 'tls': 'off'}}, 'passwords and the mail of users'),
     ('addresses-claimed', {NEW: at(f'S=Ola; {THEIRS}')}, f"{THEIRS} from .* 'to paris'.*a contact"),

@@ -95,9 +95,10 @@ def test_a_stack_for_users_is_never_taken_for_that_of_mtas(office):
     mta = office.mta = office.world.mta(here, site(here, [], ['ann'])).start()
     listen = 'user', 'listen', '--name', 'Access', '--address', here.address, '--port'
     assert 'needs its own' in said(mta, *listen, str(here.port), status=EXIT_CONFIG)
-    added = mta.ctl(*listen, str(office.port), '--certificate', str(own.path), '--private-key', str(own.key))
+    said(mta, *listen, str(office.port))
+    added = mta.ctl(*listen[:-1], '--certificate', str(own.path), '--private-key', str(own.key))
     assert added['warnings'] == []
-    said(mta, 'user', 'password', 'ann', text_input=CHOSEN)
+    assert f':{office.port}, TLS required' in said(mta, 'user', 'password', 'ann', text_input=CHOSEN)
     mta.restart()
     office.p7('ann', password=CHOSEN, tls=context(None, authority))
     assert [user['tls'] for user in mta.ctl('user', 'list')] == ['1.3']

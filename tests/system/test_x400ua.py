@@ -11,6 +11,7 @@ import pytest
 
 from harness import p3client as p3, p7client as p7, rose, vectors
 from harness.ber import ia5, integer, tlv
+from harness.drop import ORDER, Drop
 from harness.mta import BUILD, HANGS, X400LOAD, wait_for
 from harness.office import PASSWORD
 from harness.pki import AUTHORITY, Certificate
@@ -106,6 +107,40 @@ def test_mail_through_the_message_store(office, people):
     assert ann.json('delete', 1) == [{'deleted': 1}] and not office.mta.entries('ann')
 
 
+def test_texts_keep_their_octets_between_terminal_and_folder(office, people):
+    ann = people[0]
+    drop = Drop(office.start().mta, 'bob', {'ann': office.user('ann')})
+    (ann.home / 'order').write_bytes(ORDER)
+    ann('send', '--to', 'bob', '--text-file', 'order', '--receipt')
+    (ann.home / 'content').write_bytes(content := tlv(0xa0, tlv(4, ORDER)))
+    ann('send', '--to', 'bob', '--content', 'content', '--content-type', 35)
+    drop.put('ann', 'names', names := b'M\xfcller\r\nS\xf8ren\n')
+    got = [(octets, about['type'], about['content-type'].lower()) for octets, about in drop.once().take('ann')]
+    assert got == [(ORDER, 'general-text', 'p22'), (content, 'content', 'edi')]
+    wait_for(lambda: '(receipt notification)' in ann('list'), 'the receipt')
+    [kept] = [one for one in ann.json('fetch', '--all', '--into', 'in', '--delete') if one['files']]
+    [(name, charset)] = kept['charsets'].items()
+    assert ((ann.home / kept['folder'] / name).read_bytes(), charset.lower()) == (names, 'iso-8859-1')
+    assert not office.mta.entries('ann')
+    office.mta.ctl('set', 'ann', 'access=submit')
+    assert '--protocol p3' in ann('send', '--to', 'bob', status=DENIED)
+
+
+def test_entries_are_deleted_together_or_else_one_by_one(scripted):
+    server, alice = scripted
+    *envelope, content = (member.encoded() for member in value('p3-deliver').members)
+    attributes = tlv(0x31, tlv(0x30, p7.ENVELOPE, tlv(0x30, tlv(0x30, *envelope))),
+                     tlv(0x30, p7.CONTENT, tlv(0x30, content)))
+    alice.start('fetch', 1, 2, '--into', 'in', '--delete')
+    server.accept()
+    for number in 1, 2:
+        server.answer(p7.FETCH, tlv(0x31, tlv(0xa0, tlv(0x30, integer(number), attributes))))
+    server.refuse(p7.DELETE, 21, value('p7-error-attribute').encoded())
+    assert [server.answer(p7.DELETE, rose.NULL).find(2).number() for _ in 'ab'] == [1, 2]
+    server.release()
+    alice.end()
+
+
 def test_mail_over_p3(office, people):
     ann, bob = people
     office.start()
@@ -188,6 +223,7 @@ def test_mistakes_are_named(scripted):
             ('send --to bob --deferred +2h --latest +1h', USAGE, 'before'), ('lsit', USAGE, 'mean list'),
             ('list --server 127.0.0.1:99999', PROFILE, 'HOST:PORT'), ('list --user ann', PROFILE, 'whole'),
             ('list --s-selector 0x1', PROFILE, 'hex'), (f'receive {alice.profile}', USAGE, 'cannot write'),
+            ('list --protocol p3', USAGE, 'needs P7'), ('receive in --protocol p7', USAGE, 'needs P3'),
             ('list --timeout 1', UNREACHABLE, server.address)]:
         assert hint in alice(*words.split(), status=status)
     alice.profile.write_text('password: secret\n')

@@ -5,8 +5,10 @@
 #include "base/error.h"
 #include "clock/clock.h"
 #include "ipm/open/interchange.h"
+#include "ipm/write/verbatim_text.h"
 #include "mts/time.h"
 #include "oraddr/oraddr.h"
+#include "text/iso2022.h"
 #include "text/text_file.h"
 #include "text/utf8.h"
 #include "ua/ats.h"
@@ -35,6 +37,8 @@ struct draft {
     FILE *file[UA_PARTS_MAX]; /* in place of data, for a large one */
     struct ipm_source source[UA_PARTS_MAX];
     struct arena written;
+    struct arena verbatim; /* the body parts of set_verbatim() */
+    bool has_verbatim;
     char delivered[UA_PARTS_MAX][MTS_UTCTIME_LEN + 1];
     struct id_text reply, ids[IDS_MAX];
     struct ipm_id obsoletes[IDS_MAX], related[IDS_MAX];
@@ -247,6 +251,32 @@ static bool make_text(const char *path, struct buf *data)
     return !fault.why;
 }
 
+/* Tells whether this is an interchange in a set such as ISO 8859-1 that a general text can carry,
+ * where ESC, SO and SI would switch the set. */
+static bool is_eight_bit_interchange(struct slice octets)
+{
+    return ipm_begins_interchange(octets) && !utf8_valid(octets) &&
+           !memchr(octets.p, ESC, octets.len) && !memchr(octets.p, SHIFT_OUT, octets.len) &&
+           !memchr(octets.p, SHIFT_IN, octets.len);
+}
+
+/* Makes the part a general text with the same octets, as x400drop would. */
+static int set_verbatim(struct draft *draft, struct ipm_new_part *part, const char *path)
+{
+    struct ipm_source *octets = arena_alloc(&draft->verbatim, sizeof(*octets));
+    struct ipm_source *tlv = &draft->source[part - draft->part];
+    enum charset set;
+    int error = octets ? ipm_source_borrow(part->data, &draft->verbatim, octets) : X4_ENOMEM;
+
+    if (!error)
+        error = ipm_verbatim_set(octets, &set);
+    if (!error)
+        error = ipm_verbatim_text(octets, set, &draft->verbatim, tlv);
+    *part = (struct ipm_new_part){.kind = IPM_PART_OTHER, .source = tlv};
+    draft->has_verbatim = true;
+    return error ? complain(EXIT_USAGE, "%s: %s", path, x4_strerror(error)) : EXIT_DONE;
+}
+
 /* A large file is only read while it is sent. Any other is read to its end beforehand, because
  * pipes and the files of /proc do not know their length. Returns NULL for those. */
 static const struct ipm_source *open_if_large(struct draft *draft, const char *path)
@@ -278,6 +308,8 @@ static int add_file(struct draft *draft, enum ipm_part_kind kind, const char *pa
             complain(0,
                      "--attach: the file's name is not UTF-8; invalid characters are sent as '?'");
     }
+    if (kind == IPM_PART_TEXT && is_eight_bit_interchange(part->data))
+        return set_verbatim(draft, part, path);
     if (kind == IPM_PART_TEXT && !make_text(path, data))
         return EXIT_USAGE;
     if (kind == IPM_PART_TEXT)
@@ -362,6 +394,7 @@ void draft_free(struct draft *draft)
             fclose(draft->file[i]);
     }
     arena_free(&draft->written);
+    arena_free(&draft->verbatim);
     free(draft);
 }
 
@@ -373,6 +406,7 @@ struct draft *draft_new(const struct submitter *submitter, int *status)
         *status = complain(EXIT_TEMPORARY, "out of memory");
         return NULL;
     }
+    arena_init(&draft->verbatim, UA_ARENA_MAX);
     arena_init(&draft->written, UA_ARENA_MAX);
     draft->args = submitter->args;
     draft->message.quoted_subject = submitter->quoted_subject;
@@ -397,6 +431,8 @@ int draft_write(struct draft *draft, const char *blind, json_t *envelope, struct
 
     arena_reset(&draft->written);
     error = ua_write(&draft->message, blind ? &person : NULL, envelope, &draft->written, out);
+    if (draft->has_verbatim)
+        json_object_set_new(envelope, "content-type", json_string("p22"));
     if (!error)
         return EXIT_DONE;
     return complain(EXIT_USAGE, "the message cannot be composed: %s%s", x4_strerror(error),

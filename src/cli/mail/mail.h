@@ -6,7 +6,7 @@
 #pragma once
 
 #include "cli/options/options.h"
-#include "ipm/source/source.h"
+#include "file/source.h"
 #include "mts/time.h"
 
 /* ---- sending (sending.c) --------------------------------------------------------------------- */
@@ -39,8 +39,3 @@ bool entry_is_report(const json_t *entry);
 /* Prints a message or report as a mail program would, or with its whole envelope. Its member "text"
  * is the content as ipm_show() gives it, and beginning is enough of the content for its heading. */
 void show_entry(const json_t *entry, struct slice beginning, bool envelope);
-
-/* ---- files (file_source.c) ------------------------------------------------------------------- */
-
-/* Makes a source of a regular file, which must stay open. False: it is something else. */
-bool file_source(FILE *file, struct ipm_source *out);

@@ -16,7 +16,7 @@
     {"report", "KIND", \
      "report to request: none, non-delivery (default) or delivery (default of a probe)", \
      "none|non-delivery|delivery"}, \
-    {"content-type", "TYPE", "p2, p22, unidentified, or an object identifier"}, \
+    {"content-type", "TYPE", "p2, p22, edi, unidentified, a number, or an object identifier"}, \
     {"content-id", "TEXT", "content identifier, returned in reports"}
 #define MESSAGE_OPTIONS \
     {"cc", "ADDRESS", "copy recipient; may be repeated"}, \

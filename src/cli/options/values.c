@@ -113,10 +113,12 @@ static bool check_content_type(const char *what, const char *value)
 {
     size_t digits = strspn(value, "0123456789.");
 
-    if (words_index("p2|p22|unidentified", value) >= 0 ||
-        (digits && !value[digits] && strchr(value, '.')))
+    if (words_index("p2|p22|edi|voice|external|unidentified", value) >= 0 ||
+        (digits && !value[digits]))
         return true;
-    complain(0, "%s: '%s' is not p2, p22, unidentified or an object identifier such as 2.6.1.4.1",
+    complain(0,
+             "%s: '%s' is not p2, p22, edi, unidentified, a number or an object identifier such as "
+             "2.6.1.4.1",
              what, value);
     return false;
 }

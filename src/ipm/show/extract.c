@@ -151,6 +151,15 @@ int ipm_extract(const struct ipm_opened_part *part, enum ipm_extraction how, str
     return X4_OK;
 }
 
+int ipm_extract_verbatim(const struct ipm_opened_part *part, struct arena *arena,
+                         struct ipm_verbatim *out)
+{
+    *out = (struct ipm_verbatim){.charset = NULL};
+    return part->about.kind == IPM_PART_TEXT
+               ? ipm_verbatim(part, arena, out)
+               : ipm_extract(part, IPM_EXTRACT_ORIGINAL, arena, &out->octets);
+}
+
 static const char *suffix_of(const struct ipm_opened_part *part)
 {
     if (part->about.problem && part->undecoded.read)

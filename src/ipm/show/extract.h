@@ -3,7 +3,7 @@
  * with a safe file name for them, and a warning if the part could not be read in full. */
 #pragma once
 
-#include "ipm/open/open.h"
+#include "ipm/open/interchange.h"
 
 /* Tells whether the part has a text to display. That is a TEXT, or the file in which a mail gateway
  * has put the text of a mail that no text body part could hold. */
@@ -32,6 +32,10 @@ enum ipm_extraction {
  * that we do not understand, it returns as much as another program needs to make sense of it. */
 int ipm_extract(const struct ipm_opened_part *part, enum ipm_extraction how, struct arena *arena,
                 struct ipm_source *out);
+/* The same for a program, which needs the octets that the sender's program wrote: a text keeps its
+ * character set and line ends. For any other part out->charset is NULL. */
+int ipm_extract_verbatim(const struct ipm_opened_part *part, struct arena *arena,
+                         struct ipm_verbatim *out);
 
 /* Returns a name under which to save part i (from 0). That is its own name without path, control
  * characters and leading dots, or else one like "part-2.txt". Returns NULL if memory is short. */

@@ -109,6 +109,8 @@ static const struct conf_object *find_mailbox(struct drop_watch *watch, const ch
 
     arena_init(&arena, LIMIT_ENVELOPE_ARENA);
     buf_init(&why, LIMIT_EVENT_TEXT);
+    if (!meant.recipient)
+        meant.recipient = conf_drop_mailbox_at(directory, name);
     if (!meant.recipient &&
         conf_meant_address(directory, (struct conf_typed){name, ADDRESS_ORIGINATOR}, &arena, &meant,
                            &why))

@@ -17,6 +17,7 @@ enum harm_kind {
     HARM_AFTN_UNREACHABLE,
     HARM_AFTN_MOVED,
     HARM_AFTN_DUTY,
+    HARM_FOLDERS_SHARED,
     HARM_MEMBERS_LOST,
     HARM_FOREIGN_DOMAIN,
     HARM_LOOK_ALIKE,
@@ -81,6 +82,7 @@ typedef void harm_check_fn(struct harms *h, const struct conf_object *before,
 harm_check_fn harm_check_claims, harm_check_routes;                         /* spaces.c */
 harm_check_fn harm_check_security, harm_check_identity, harm_check_archive; /* settings.c */
 harm_check_fn harm_check_receipts, harm_check_partner;                      /* settings.c */
+harm_check_fn harm_check_folders;                                           /* settings.c */
 harm_check_fn harm_check_members, harm_check_parties, harm_check_deputies;  /* recipients.c */
 harm_check_fn harm_check_spelling;                                          /* spelling.c */
 harm_check_fn harm_check_aftn_tables, harm_check_aftn_duties;               /* aftn.c */

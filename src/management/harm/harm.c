@@ -37,6 +37,8 @@ static const struct {
     [HARM_AFTN_MOVED] = {"aftn-moved", "addresses are no longer those of their eight letters"},
     [HARM_AFTN_DUTY] = {"aftn-duty", "times are too short for air navigation", OF(SERVER),
                         harm_check_aftn_duties},
+    [HARM_FOLDERS_SHARED] = {"folders-shared", "drop folders share their mail with user agents",
+                             OF(MAILBOX), harm_check_folders},
     [HARM_MEMBERS_LOST] = {"members-lost", "lists lose all or most of their members", OF(LIST),
                            harm_check_members},
     [HARM_FOREIGN_DOMAIN] = {"foreign-domain", "domains of new addresses are not ours"},

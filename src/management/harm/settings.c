@@ -261,3 +261,18 @@ void harm_check_receipts(struct harms *h, const struct conf_object *before,
                     "get two; set it to manual",
                     conf_enum_name(after, "receipts"));
 }
+
+static bool shares_folders(const struct conf_object *mailbox)
+{
+    return mailbox && conf_bool(mailbox, "drop-folders") &&
+           conf_enum(mailbox, "access") > CONF_ACCESS_SUBMIT;
+}
+
+void harm_check_folders(struct harms *h, const struct conf_object *before,
+                        const struct conf_object *after)
+{
+    if (shares_folders(after) && !shares_folders(before))
+        harm_report(h, HARM_FOLDERS_SHARED, after,
+                    "what a user agent takes from it never reaches its drop folders; give the "
+                    "user agent a mailbox of its own, or only the access submit");
+}

@@ -51,10 +51,8 @@ int call_finish(struct drop *d, struct api_call **call, json_t **answer)
     return error;
 }
 
-int call_observe(struct drop *d, int64_t valid_s)
+static int observe_as(struct drop *d, const char *name, int64_t valid_s)
 {
-    /* A DN spares x400d the search for the name. */
-    const char *name = x4_json_text_or(d->mailbox, "mailbox", conf_str(&d->settings, "mailbox"));
     struct api_call *call = NULL;
     struct buf body;
     int error;
@@ -76,6 +74,29 @@ int call_observe(struct drop *d, int64_t valid_s)
     error = call_finish(d, &call, &d->mailbox);
     d->is_admitted = !error;
     buf_free(&body);
+    return error;
+}
+
+/* The address outlasts a change of the mailbox's name, so it is kept under the name that the
+ * settings have. If that cannot be written now, it is tried again with the next observation. */
+int call_observe(struct drop *d, int64_t valid_s)
+{
+    const struct path path = {WORK "/mailbox"};
+    const char *name = conf_str(&d->settings, "mailbox"), *address;
+    json_t *known, *found;
+    int error;
+
+    file_load_json(d, path, &known);
+    address = x4_json_text(known, name);
+    /* A DN spares x400d the search for the name. */
+    error = observe_as(d, x4_json_text_or(d->mailbox, "mailbox", name), valid_s);
+    if (error == X4_ENOTFOUND && address)
+        error = observe_as(d, address, valid_s);
+    found = json_pack("{s:s}", name, x4_json_text(d->mailbox, "address"));
+    if (found && d->folders_id && !json_equal(found, known))
+        file_save_json(d, path, found);
+    json_decref(found);
+    json_decref(known);
     return error;
 }
 

@@ -33,10 +33,11 @@ static int write_message(const json_t *shipment, const struct ipm_new_part *part
 }
 
 /* A reader removes escape sequences and shifts from a text. X4_EUNSUPP: it would take some of the
- * file's own octets for such. */
+ * file's own octets for such. Only an interchange that declares them (UNOX) may have its own. */
 static int check_reading(const struct ipm_source *content, uint64_t length, struct arena *arena)
 {
     struct ipm_opened opened;
+    struct ipm_interchange_head head;
     struct ipm_verbatim read;
     int error = ipm_open(content, arena, &opened);
 
@@ -44,6 +45,11 @@ static int check_reading(const struct ipm_source *content, uint64_t length, stru
         error = X4_EUNSUPP;
     if (!error)
         error = ipm_verbatim(&opened.parts[0], arena, &read);
+    if (!error)
+        error = ipm_interchange_head(&read.octets, &head);
+    if (!error && read.has_escapes && opened.parts[0].type == IPM_EXT_GENERAL_TEXT &&
+        head.level != 'X')
+        return X4_EUNSUPP;
     return !error && read.octets.len != length ? X4_EUNSUPP : error;
 }
 

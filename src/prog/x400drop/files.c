@@ -3,6 +3,7 @@
 #include "prog/x400drop/files.h"
 
 #include "base/ascii.h"
+#include "file/durable.h"
 #include "text/utf8.h"
 
 #include <dirent.h>
@@ -13,7 +14,7 @@
 #include <sys/file.h>
 #include <unistd.h>
 
-enum { PLAIN_MAX = 128, ENDING_MAX = 16, BLOCK = 64 * KIB, JSON_MAX = 16 * MIB };
+enum { PLAIN_MAX = 128, ENDING_MAX = 16, JSON_MAX = 16 * MIB };
 
 /* ---- names ----------------------------------------------------------------------------------- */
 
@@ -183,19 +184,6 @@ struct path file_version(const struct stat *about)
                    about->st_mtim.tv_nsec);
 }
 
-static int read_at(void *fd, uint64_t offset, void *to, size_t len, size_t *got)
-{
-    const ssize_t count = pread(*(int *)fd, to, len, (off_t)offset);
-
-    *got = count < 0 ? 0 : (size_t)count;
-    return count < 0 ? X4_EIO : X4_OK;
-}
-
-struct ipm_source file_source(int *fd, uint64_t length)
-{
-    return (struct ipm_source){read_at, fd, length};
-}
-
 int file_append(struct drop *d, int fd, struct slice octets)
 {
     while (octets.len > 0) {
@@ -208,23 +196,6 @@ int file_append(struct drop *d, int fd, struct slice octets)
     return X4_OK;
 }
 
-static int fill(struct drop *d, int fd, const struct ipm_source *octets)
-{
-    uint8_t block[BLOCK];
-
-    for (uint64_t at = 0; at < octets->len; at += BLOCK) {
-        const size_t len = octets->len - at < BLOCK ? (size_t)(octets->len - at) : BLOCK;
-        int error = ipm_source_read(octets, at, block, len);
-
-        if (error)
-            return drop_fail(d, error, "cannot read a body part: %s", x4_strerror(error));
-        error = file_append(d, fd, slice_make(block, len));
-        if (error)
-            return error;
-    }
-    return fsync(fd) ? fail_at(d, "write to", conf_str(&d->settings, "folders")) : X4_OK;
-}
-
 int file_save(struct drop *d, struct path path, const struct ipm_source *octets)
 {
     const struct path draft = {WORK "/draft"};
@@ -233,8 +204,8 @@ int file_save(struct drop *d, struct path path, const struct ipm_source *octets)
 
     if (fd < 0)
         return fd;
-    error = fill(d, fd, octets);
-    close(fd);
+    error = durable_fill(fd, octets) ? X4_OK
+                                     : fail_at(d, "write to", conf_str(&d->settings, "folders"));
     if (error) /* Half a file must not keep the disk full. */
         file_remove(d, draft);
     return error ? error : rename_and_flush(d, draft, path, false);
@@ -272,7 +243,7 @@ int file_load_json(struct drop *d, struct path path, json_t **out)
         return fd;
     buf_init(&text, JSON_MAX);
     if (fstat(fd, &about) == 0) {
-        const struct ipm_source source = file_source(&fd, (uint64_t)about.st_size);
+        const struct ipm_source source = descriptor_source(&fd, (uint64_t)about.st_size);
 
         if (ipm_source_append(&source, &text) == X4_OK)
             *out = x4_json_parse(buf_view(&text));
@@ -383,16 +354,20 @@ static int identify(struct drop *d)
     return error;
 }
 
+int folders_find(struct drop *d)
+{
+    const char *root = conf_str(&d->settings, "folders");
+
+    d->root = open(root, O_RDONLY | O_DIRECTORY | O_CLOEXEC);
+    return d->root < 0 ? fail_at(d, "open", root) : X4_OK;
+}
+
 int folders_open(struct drop *d)
 {
-    static const char *const own[] = {WORK, TAKEN, DUE, FOLLOWED, SUBMITTED, ARRIVED};
-    const char *root = conf_str(&d->settings, "folders");
-    int error = X4_OK;
+    static const char *const own[] = {WORK, TAKEN, DUE, FOLLOWED, SUBMITTED, ARRIVED, SEEN};
+    int error = folders_find(d);
 
     umask(0007);
-    d->root = open(root, O_RDONLY | O_DIRECTORY | O_CLOEXEC);
-    if (d->root < 0)
-        return fail_at(d, "open", root);
     for (size_t i = 0; !error && i < sizeof(own) / sizeof(*own); i++)
         error = folder_make(d, path_of("%s", own[i]), 0700);
     if (!error)

@@ -3,7 +3,7 @@
  * because other users write there. Whatever makes or moves a file returns when that is on disk. */
 #pragma once
 
-#include "ipm/source/source.h"
+#include "file/source.h"
 #include "prog/x400drop/drop.h"
 
 #include <sys/stat.h>
@@ -17,7 +17,10 @@
                                      */
 #define UNPACKING WORK "/unpacking" /* the files of one message, until all are there */
 #define ARRIVED                                                                                    \
-    WORK "/arrived" /* a folder for each unpacked message that is still in the mailbox */
+    WORK "/arrived"       /* a folder for each unpacked message that is still in the mailbox */
+#define SEEN WORK "/seen" /* an empty file for the fingerprint of each arrival */
+
+#define WARNINGS "warnings" /* of a partner; it is made when it is first needed */
 
 /* A path or a name, as a value. The longest has a partner, one of its folders and a file. */
 struct path {
@@ -32,6 +35,8 @@ struct path new_id(void);
 /* A time as in RFC 3339, in UTC; NULL for 0. */
 json_t *time_json(int64_t ms);
 
+/* Only opens drop.root. */
+int folders_find(struct drop *d);
 /* Opens drop.root, keeps other processes out, and makes the folders that are missing. */
 int folders_open(struct drop *d);
 /* Makes those of one partner: "in", and the others too if files are sent to it. */
@@ -50,8 +55,6 @@ int file_open(struct drop *d, struct path path, int flags);
 int file_stat(struct drop *d, struct path path, struct stat *out);
 /* A text that changes when the file is written to, but not when it is moved. */
 struct path file_version(const struct stat *about);
-/* The source borrows *fd. */
-struct ipm_source file_source(int *fd, uint64_t length);
 int file_append(struct drop *d, int fd, struct slice octets);
 /* These make or replace a file in one step. */
 int file_save(struct drop *d, struct path path, const struct ipm_source *octets);

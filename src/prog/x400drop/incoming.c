@@ -6,6 +6,7 @@
  * ARRIVED. From then on the entry is never unpacked again, and a file that is no longer in that
  * folder has been delivered. The folder is removed only after the entry. */
 #include "prog/x400drop/calls.h"
+#include "prog/x400drop/repetition.h"
 #include "prog/x400drop/shipment.h"
 #include "prog/x400drop/unpack.h"
 
@@ -44,6 +45,20 @@ static int unpack_and_commit(struct drop *d, const struct arrival *a)
     return error;
 }
 
+static int unpack_unless_repeated(struct drop *d, struct arrival *a)
+{
+    bool is_repeated = false;
+    const int error =
+        x4_json_text_is(a->entry, "kind", "message") ? repetition_check(d, a, &is_repeated) : X4_OK;
+
+    if (!is_repeated)
+        return error ? error : unpack_and_commit(d, a);
+    LOG_EVENT(d->log, clock_wall_ms(), EVENT_DROP_REPEATED,
+              EV_STR("partner", partner_at(d, x4_json_text(a->entry, "originator"))->name),
+              EV_STR("mts-id", x4_json_text(a->entry, "mts-id")));
+    return X4_OK;
+}
+
 static int take_content(struct drop *d, struct arrival *a)
 {
     bool is_ours = false;
@@ -60,7 +75,7 @@ static int take_content(struct drop *d, struct arrival *a)
     }
     error =
         a->opened.ipn ? shipment_take_notification(d, a->entry, a->opened.ipn, &is_ours) : X4_OK;
-    return error || is_ours ? error : unpack_and_commit(d, a);
+    return error || is_ours ? error : unpack_unless_repeated(d, a);
 }
 
 /* The content goes into a file without a name, which takes no room once it is closed. */
@@ -68,7 +83,7 @@ static int download(struct drop *d, const json_t *entry)
 {
     const struct path path = {WORK "/content"};
     int fd = file_open(d, path, O_RDWR | O_CREAT | O_TRUNC), error;
-    struct arrival arrival = {entry, key_of(entry), file_source(&fd, 0)};
+    struct arrival arrival = {entry, key_of(entry), descriptor_source(&fd, 0)};
 
     if (fd < 0)
         return fd;
@@ -139,6 +154,8 @@ static int publish(struct drop *d, const char *key)
     error = folders_make_for(d, x4_json_text_or(manifest, "partner", ""), false);
     for (size_t i = 0; !error && i < json_array_size(files); i++)
         error = publish_file(d, key, manifest, json_string_value(json_array_get(files, i)));
+    if (!error)
+        error = repetition_remember(d, x4_json_text_or(manifest, "fingerprint", ""));
     json_decref(manifest);
     return error;
 }

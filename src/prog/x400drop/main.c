@@ -141,8 +141,10 @@ static int serve(struct drop *d, bool once)
 
 static int test(struct drop *d)
 {
-    const int error = call_observe(d, 0);
+    int error = folders_find(d);
 
+    if (!error)
+        error = call_observe(d, 0);
     if (error)
         return error == X4_ENOTFOUND ? X4_ECONFIG : error;
     printf("the configuration is valid\nfiles are sent from %s\n",

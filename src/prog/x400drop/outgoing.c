@@ -83,7 +83,7 @@ static int submit(struct drop *d, json_t *shipment)
     if (fd < 0)
         return fd;
     arena_reset(&d->scratch);
-    file = file_source(&fd, (uint64_t)size);
+    file = descriptor_source(&fd, (uint64_t)size);
     error = check_closed(d, fd);
     if (!error)
         error = compose_submission(d, shipment, &file, &body);
@@ -207,5 +207,7 @@ void outgoing_turn(struct drop *d, struct partner *partner)
     trouble_set(d, &partner->stuck, error);
     partner->retry_ms = error ? clock_ms() + DROP_RETRY_MS : 0;
     error = folder_check_empty(d, path_of("%s/%s", partner->name, sends ? "failed" : "in"));
+    if (!error && folder_check_empty(d, path_of("%s/" WARNINGS, partner->name)) == X4_EEXIST)
+        error = X4_EEXIST;
     trouble_set(d, &partner->left_for_a_person, error);
 }

@@ -13,6 +13,7 @@
 
 enum {
     WATCHED_MAX = 100000, /* Further files wait until some of these have gone. */
+    LARGE_FILE = 4 * MIB,
     OPEN_TOO_LONG_MS = 15 * 60 * 1000,
 };
 
@@ -24,8 +25,9 @@ struct candidate {
 struct survey {
     int64_t now_ms; /* one time for all, so that files that came together are ready together */
     struct partner *partner;
-    json_t *watched; /* becomes partner.watched: {state, since-ms} by name */
+    json_t *watched; /* becomes partner.watched: {state, since-ms, gave-way} by name */
     struct buf candidates;
+    bool gives_way;        /* The turn ends here. */
     struct path complaint; /* about the first file that cannot be taken */
 };
 
@@ -137,6 +139,19 @@ static bool is_complete(struct drop *d, struct survey *s, const char *name, int 
     return has_rested(d, s, seen, "settle-unseen");
 }
 
+/* Nothing else moves while a file is submitted, so before a large one all others get a turn. */
+static bool gives_way(struct drop *d, struct survey *s, const char *name, int fd)
+{
+    json_t *seen = json_object_get(s->watched, name);
+    struct stat about;
+
+    s->gives_way = fstat(fd, &about) == 0 && about.st_size >= LARGE_FILE &&
+                   !x4_json_flag(seen, "gave-way") &&
+                   json_object_set_new(seen, "gave-way", json_true()) == 0;
+    d->has_more |= s->gives_way;
+    return s->gives_way;
+}
+
 static int offer(struct drop *d, struct survey *s, const char *name, pick_fn *take)
 {
     const int fd = file_open(d, path_of("%s/out/%s", s->partner->name, name), O_RDONLY);
@@ -148,7 +163,7 @@ static int offer(struct drop *d, struct survey *s, const char *name, pick_fn *ta
             complain(s, name, fd == X4_EDENIED ? "x400drop may not read it" : d->why);
         return X4_OK;
     }
-    is_ready = is_complete(d, s, name, fd);
+    is_ready = is_complete(d, s, name, fd) && !gives_way(d, s, name, fd);
     /* Its writer may not have flushed it, and a repetition after a power failure needs all of it.
      */
     if (is_ready && (fsync(fd) || fstat(fd, &about))) {
@@ -190,7 +205,7 @@ int pick_files(struct drop *d, struct partner *partner, pick_fn *take)
     if (count)
         qsort(candidates, count, sizeof(*candidates), oldest_first);
     until_ms = clock_ms() + DROP_TURN_MS;
-    while (!error && done < count && clock_ms() < until_ms)
+    while (!error && !s.gives_way && done < count && clock_ms() < until_ms)
         error = offer(d, &s, candidates[done++].name, take);
     buf_free(&s.candidates);
     if (error)

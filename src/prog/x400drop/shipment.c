@@ -3,11 +3,13 @@
 #include "prog/x400drop/shipment.h"
 
 #include "base/hash.h"
+#include "prog/x400drop/repetition.h"
+#include "ua/envelope_json.h"
 #include "ua/json_text.h"
 
 #include <fcntl.h>
 
-enum { DAY_SECONDS = 24 * 3600 };
+enum { DAY_SECONDS = 24 * 3600, RECIPIENTS_NAMED = 1000 };
 
 enum whereabouts { KEPT, GIVEN_BACK, DELETED };
 
@@ -23,6 +25,7 @@ static const struct {
     [SHIPMENT_NOT_DELIVERED] = {"not-delivered", GIVEN_BACK},
     [SHIPMENT_NOT_READ] = {"not-read", DELETED},
     [SHIPMENT_READ] = {"read", DELETED},
+    [SHIPMENT_MEMBER_FAILED] = {"member-failed", KEPT},
 };
 
 static const char *member(const json_t *shipment, const char *name)
@@ -55,9 +58,9 @@ struct path shipment_path(const json_t *shipment, const char *folder)
     return path_of("%s/%s", folder, member(shipment, "id"));
 }
 
-static struct path status_path(const json_t *shipment)
+static struct path status_path(const json_t *shipment, const char *folder)
 {
-    return path_of("%s/status/%s.%s.json", member(shipment, "partner"),
+    return path_of("%s/%s/%s.%s.json", member(shipment, "partner"), folder,
                    plain_name(member(shipment, "file")).text, member(shipment, "id"));
 }
 
@@ -75,7 +78,7 @@ static struct path submitted_path(const char *mts_id)
 
 enum shipment_state shipment_state(const json_t *shipment)
 {
-    enum shipment_state state = SHIPMENT_READ;
+    enum shipment_state state = SHIPMENT_MEMBER_FAILED;
 
     while (state > SHIPMENT_WAITING && !x4_json_text_is(shipment, "state", states[state].name))
         state--;
@@ -176,13 +179,24 @@ static int index_by_mts_id(struct drop *d, const json_t *shipment)
     return error;
 }
 
-static int write_status(struct drop *d, json_t *shipment)
+/* Gives an address of the configuration the form that addresses have in all that arrives. */
+static void respell(struct drop *d, json_t *status, const char *key)
+{
+    struct or_name name;
+
+    if (or_name_parse(slice_str(member(status, key)), &d->scratch, &name, NULL) == X4_OK)
+        json_object_set_new(status, key, ua_address(&name));
+}
+
+static int write_status(struct drop *d, json_t *shipment, const char *folder)
 {
     json_t *status = json_copy(shipment);
     int error;
 
     json_object_del(status, "own");
-    error = file_save_json(d, status_path(shipment), status);
+    respell(d, status, "from");
+    respell(d, status, "to");
+    error = file_save_json(d, status_path(shipment, folder), status);
     json_decref(status);
     return error;
 }
@@ -214,7 +228,7 @@ int shipment_settle(struct drop *d, json_t *shipment)
     if (!error)
         error = place_file(d, shipment);
     if (!error)
-        error = write_status(d, shipment);
+        error = write_status(d, shipment, "status");
     if (error || state == SHIPMENT_WAITING)
         return error;
     log_state(d, shipment);
@@ -247,26 +261,52 @@ static int find_reported(struct drop *d, const json_t *report, json_t **out)
     return error;
 }
 
-static void apply_result(json_t *shipment, const json_t *result, int64_t reported_ms)
+/* Adds a member to the object with this key. It takes over the value. */
+static void name_recipient(json_t *shipment, const char *key, const json_t *result, json_t *value)
+{
+    json_object_update_missing_new(shipment, json_pack("{s:{}}", key));
+    if (json_object_size(json_object_get(shipment, key)) < RECIPIENTS_NAMED)
+        json_object_set(json_object_get(shipment, key), member(result, "address"), value);
+    json_decref(value);
+}
+
+static void apply_result(json_t *shipment, const json_t *report, const json_t *result)
 {
     const int64_t delivery_ms = x4_json_int(result, "delivery-ms");
+    const int64_t ms = delivery_ms ? delivery_ms : x4_json_int(report, "delivered-ms");
+    const char *reason =
+        x4_json_text_or(json_object_get(result, "cause"), "text", member(result, "reason-text"));
 
     if (x4_json_flag(result, "delivered")) {
-        advance_at(shipment, SHIPMENT_DELIVERED, NULL, delivery_ms ? delivery_ms : reported_ms);
+        name_recipient(shipment, "delivered-to", result, time_json(ms));
+        advance_at(shipment, SHIPMENT_DELIVERED, NULL, ms);
         return;
     }
-    advance_at(
-        shipment, SHIPMENT_NOT_DELIVERED,
-        x4_json_text_or(json_object_get(result, "cause"), "text", member(result, "reason-text")),
-        reported_ms);
+    name_recipient(shipment, "not-delivered-to", result, json_string(reason));
+    if (json_array_size(json_object_get(report, "expansion-history")) > 0) {
+        advance_at(shipment, SHIPMENT_MEMBER_FAILED,
+                   "the list has passed it on, but not all its members have got it", ms);
+        return;
+    }
+    advance_at(shipment, SHIPMENT_NOT_DELIVERED, reason, ms);
     json_object_set(shipment, "reason-code", json_object_get(result, "reason"));
     json_object_set(shipment, "diagnostic-code", json_object_get(result, "diagnostic"));
     json_object_set(shipment, "supplementary", json_object_get(result, "supplementary"));
 }
 
+/* A failure that puts no file into "failed" needs a person all the same. The warning is not put
+ * there, because people move all of that folder to "out". */
+static int leave_warning(struct drop *d, json_t *shipment)
+{
+    const int error = folder_make(d, path_of("%s/" WARNINGS, member(shipment, "partner")), 0770);
+
+    return error ? error : write_status(d, shipment, WARNINGS);
+}
+
 int shipment_take_report(struct drop *d, const json_t *entry, bool *is_ours)
 {
     const json_t *results = json_object_get(entry, "results");
+    bool has_failure = false;
     json_t *shipment;
     int error = find_reported(d, entry, &shipment);
 
@@ -275,9 +315,13 @@ int shipment_take_report(struct drop *d, const json_t *entry, bool *is_ours)
         return error;
     if (!*member(shipment, "mts-id"))
         json_object_set(shipment, "mts-id", json_object_get(entry, "subject-mts-id"));
-    for (size_t i = 0; i < json_array_size(results); i++)
-        apply_result(shipment, json_array_get(results, i), x4_json_int(entry, "delivered-ms"));
+    for (size_t i = 0; i < json_array_size(results); i++) {
+        apply_result(shipment, entry, json_array_get(results, i));
+        has_failure |= !x4_json_flag(json_array_get(results, i), "delivered");
+    }
     error = shipment_settle(d, shipment);
+    if (!error && has_failure && !*member(shipment, "failed-file"))
+        error = leave_warning(d, shipment);
     json_decref(shipment);
     return error;
 }
@@ -312,7 +356,7 @@ int shipment_take_notification(struct drop *d, const json_t *entry, const struct
 
 static int forget(struct drop *d, const json_t *shipment)
 {
-    const struct path paths[] = {shipment_path(shipment, TAKEN), status_path(shipment),
+    const struct path paths[] = {shipment_path(shipment, TAKEN), status_path(shipment, "status"),
                                  submitted_path(member(shipment, "mts-id")),
                                  shipment_path(shipment, FOLLOWED)};
     int error = X4_OK;
@@ -342,6 +386,7 @@ static int expire(struct drop *d, int folder, const char *id, void *before_s)
 int shipments_expire(struct drop *d)
 {
     int64_t before_s = clock_wall_ms() / SECOND_MS - conf_int(&d->settings, "keep") * DAY_SECONDS;
+    const int error = repetitions_expire(d, before_s);
 
-    return folder_each(d, path_of(FOLLOWED), expire, &before_s);
+    return error ? error : folder_each(d, path_of(FOLLOWED), expire, &before_s);
 }

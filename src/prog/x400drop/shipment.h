@@ -20,9 +20,10 @@ enum shipment_state {
     SHIPMENT_UNCERTAIN,
     SHIPMENT_SENT,
     SHIPMENT_DELIVERED,
-    SHIPMENT_NOT_DELIVERED, /* A gateway or a list may say this after "delivered". */
+    SHIPMENT_NOT_DELIVERED, /* A gateway may say this after "delivered". */
     SHIPMENT_NOT_READ,
     SHIPMENT_READ,
+    SHIPMENT_MEMBER_FAILED, /* of a list. The receipt of another member must not hide that. */
 };
 
 /* NULL: out of memory. */
@@ -45,5 +46,6 @@ int shipment_take_report(struct drop *d, const json_t *entry, bool *is_ours);
 int shipment_take_notification(struct drop *d, const json_t *entry, const struct ipm_ipn *ipn,
                                bool *is_ours);
 
-/* Forgets the shipments of which nothing has been heard for the time "keep". */
+/* Forgets the shipments of which nothing has been heard for the time "keep", and arrivals of that
+ * age. */
 int shipments_expire(struct drop *d);

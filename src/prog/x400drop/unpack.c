@@ -28,10 +28,7 @@ static int add_part(struct pieces *all, const struct ipm_opened_part *part, stru
 
     if (all->count == FILES_MAX || !name)
         return name ? X4_ELIMIT : arena_error(arena);
-    if (part->about.kind == IPM_PART_TEXT)
-        error = ipm_verbatim(part, arena, &text);
-    else
-        error = ipm_extract(part, IPM_EXTRACT_ORIGINAL, arena, &text.octets);
+    error = ipm_extract_verbatim(part, arena, &text);
     all->items[all->count++] = (struct piece){
         text.octets, name, part->about.type, text.charset, part->about.problem, part->about.name};
     return error;
@@ -121,7 +118,8 @@ int unpack(struct drop *d, const struct arrival *arrival)
     const char *partner =
         partner_at(d, is_message(arrival) ? x4_json_text(arrival->entry, "originator") : NULL)
             ->name;
-    json_t *manifest = json_pack("{s:s, s:s*, s:[]}", "partner", partner, "mts-id",
+    json_t *manifest = json_pack("{s:s, s:s, s:s*, s:[]}", "partner", partner, "fingerprint",
+                                 arrival->fingerprint.text, "mts-id",
                                  x4_json_text(arrival->entry, "mts-id"), "files");
     struct pieces all = {.count = 0};
     int error = find_pieces(d, arrival, &all);

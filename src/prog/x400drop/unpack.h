@@ -5,7 +5,8 @@
 #include "ipm/open/open.h"
 #include "prog/x400drop/files.h"
 
-/* The file that lists the others: {partner, mts-id, files}. No other name begins with a letter. */
+/* The file that lists the others: {partner, fingerprint, mts-id, files}. No other name begins with
+ * a letter. */
 #define MANIFEST "manifest"
 
 struct arrival {
@@ -13,6 +14,7 @@ struct arrival {
     struct path key;     /* begins the name of each file, and is never used for another entry */
     struct ipm_source content;
     struct ipm_opened opened; /* all zero unless the content is interpersonal and can be read */
+    struct path fingerprint;  /* see repetition.h; empty for a report */
 };
 
 /* Fills the folder UNPACKING with a file for each body part, its JSON file, and the MANIFEST. */

@@ -3,12 +3,12 @@
 #include "prog/x400ua/x400ua.h"
 
 #include "clock/clock.h"
+#include "file/durable.h"
 #include "ipm/show/extract.h"
 #include "ipm/show/internet_mail.h"
 #include "ipm/show/show.h"
 #include "mts/identifier_text.h"
 #include "prog/x400ua/describe.h"
-#include "prog/x400ua/durable.h"
 #include "ua/ats.h"
 #include "ua/json_text.h"
 
@@ -178,35 +178,36 @@ static bool write_octets(struct arrival *a, const char *name, struct slice octet
 
 /* The number in front keeps a sender's names apart from each other and from ours. */
 static bool write_part(struct arrival *a, const struct ipm_opened_part *part, size_t i,
-                       struct arena *arena, json_t *files)
+                       struct arena *arena)
 {
     const char *own = ipm_file_name(part, i, arena);
     const char *name = own ? arena_printf(&a->arena, "%zu-%s", i + 1, own) : NULL;
-    struct ipm_source octets;
+    struct ipm_verbatim saved;
 
-    if (!name || ipm_extract(part, IPM_EXTRACT_USUAL, arena, &octets))
+    if (!name || ipm_extract_verbatim(part, arena, &saved))
         return true; /* It is in the content, and must not hold up the mail behind it. */
-    if (!durable_write(path_in(a, a->hidden, name), &octets, 0666)) {
+    if (!durable_write(path_in(a, a->hidden, name), &saved.octets, 0666)) {
         if (errno != ENAMETOOLONG && errno != EINVAL && errno != EILSEQ)
             return false;
         name = arena_printf(&a->arena, "%zu-part", i + 1);
-        if (!durable_write(path_in(a, a->hidden, name), &octets, 0666))
+        if (!durable_write(path_in(a, a->hidden, name), &saved.octets, 0666))
             return false;
     }
-    json_array_append_new(files, json_string(name));
+    json_array_append_new(json_object_get(a->entry, "files"), json_string(name));
+    json_object_set_new(json_object_get(a->entry, "charsets"), name, json_string(saved.charset));
     return true;
 }
 
 static bool write_files(struct arrival *a, const struct ipm_opened *opened, struct arena *arena)
 {
-    json_t *files = json_array();
     bool is_written =
         write_octets(a, ARRIVAL_ENVELOPE, a->envelope) && fsync(fileno(a->content)) == 0;
     struct buf text;
 
+    json_object_set_new(a->entry, "files", json_array());
+    json_object_set_new(a->entry, "charsets", json_object());
     for (size_t i = 0; is_written && i < opened->part_count && i < FILES_MAX; i++)
-        is_written = write_part(a, &opened->parts[i], i, arena, files);
-    json_object_set_new(a->entry, "files", files);
+        is_written = write_part(a, &opened->parts[i], i, arena);
     buf_init(&text, LIMIT_ENVELOPE_ARENA);
     json_dump_callback(a->entry, x4_json_append, &text, JSON_INDENT(2));
     buf_u8(&text, '\n');

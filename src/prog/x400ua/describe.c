@@ -11,6 +11,7 @@
 enum { WORDS = 3 };
 static const char *const priorities[WORDS] = {"normal", "non-urgent", "urgent"};
 static const char *const kinds[WORDS] = {"message", "report", "returned-content"};
+static const char *const notifications[WORDS] = {"receipt", "non-receipt", "other"};
 static const char *const statuses[WORDS] = {"new", "listed", "fetched"};
 
 static json_t *word_for(int64_t value, const char *const words[WORDS])
@@ -110,7 +111,8 @@ const enum ms_attribute_id listed_attributes[LISTED_ATTRIBUTES] = {
     MS_ATTR_ORIGINATOR_NAME,
     MS_ATTR_MESSAGE_IDENTIFIER,
     MS_ATTR_SUBJECT_SUBMISSION_IDENTIFIER,
-    MS_ATTR_SUBJECT};
+    MS_ATTR_SUBJECT,
+    MS_ATTR_IPM_ENTRY_TYPE};
 
 json_t *describe_listed(const struct ms_entry_information *entry)
 {
@@ -138,6 +140,8 @@ json_t *describe_listed(const struct ms_entry_information *entry)
         json_object_set_new(out, "mts-id", describe_identifier(&identifier));
     if (agent_attribute(entry, MS_ATTR_SUBJECT_SUBMISSION_IDENTIFIER, &arena, &identifier))
         json_object_set_new(out, "subject-mts-id", describe_identifier(&identifier));
+    if (agent_attribute(entry, MS_ATTR_IPM_ENTRY_TYPE, &arena, &value) && value > 0)
+        json_object_set_new(out, "notification", word_for(value - 1, notifications));
     if (agent_attribute(entry, MS_ATTR_SUBJECT, &arena, &text))
         json_object_set_new(out, "subject", ua_text(ipm_text(text, CHARSET_T61, &arena)));
     arena_free(&arena);

@@ -111,6 +111,22 @@ int64_t wait_option_ms(const struct ctl *ctl, int64_t otherwise)
     return seconds < 0 ? otherwise : 1000 * (seconds < INT32_MAX ? seconds : INT32_MAX);
 }
 
+/* The protocol of a profile is for the commands that have a choice, but an option is meant for this
+ * one. */
+static int check_protocol(const struct args *args)
+{
+    const struct command *first = args->command;
+    const char *given = args_option(args, "protocol");
+
+    while (!first->group)
+        first--;
+    if (given && first->group == GROUP_P7 && strcmp(given, "p3") == 0)
+        return complain(EXIT_USAGE, "this command needs P7; over P3, use x400ua receive");
+    if (given && first->group == GROUP_P3 && strcmp(given, "p7") == 0)
+        return complain(EXIT_USAGE, "this command needs P3; over P7, use x400ua fetch");
+    return EXIT_DONE;
+}
+
 int main(int argc, char **argv)
 {
     static struct ctl ctl; /* its table of arguments is large */
@@ -121,6 +137,8 @@ int main(int argc, char **argv)
         return EXIT_USAGE;
     if (!ctl.args.command)
         return EXIT_DONE;
+    if (check_protocol(&ctl.args) != EXIT_DONE)
+        return EXIT_USAGE;
     ctl.json = args_option(&ctl.args, "json") != NULL;
     if (ctl.json)
         terminal_expect_json();

@@ -1,6 +1,6 @@
 x400ua = executable('x400ua',
   ['account.c', 'acknowledge.c',
-   'aftn_address.c', 'arrival.c', 'describe.c', 'durable.c', 'main.c', 'profile.c', 'receive.c',
+   'aftn_address.c', 'arrival.c', 'describe.c', 'main.c', 'profile.c', 'receive.c',
    'retrieve.c', 'session.c', 'submit.c'],
   include_directories: src_inc,
   c_args: [seldom_run],

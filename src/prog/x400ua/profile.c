@@ -5,9 +5,11 @@
 #include "conf/directory/typed_address.h"
 #include "conf/document/document.h"
 #include "conf/schema/values.h"
-#include "prog/x400ua/durable.h"
+#include "file/durable.h"
 
 #include <errno.h>
+#include <libgen.h>
+#include <limits.h>
 #include <stdlib.h>
 #include <unistd.h>
 
@@ -260,7 +262,11 @@ int profile_read_password(struct profile *p)
 
 static int save(const char *path, const char *text)
 {
-    if (text && durable_replace(path, slice_str(text)))
+    char folder[PATH_MAX];
+
+    snprintf(folder, sizeof(folder), "%s", path);
+    if (text && durable_make_folder(dirname(folder), 0700) &&
+        durable_replace(path, slice_str(text), 0600))
         return EXIT_DONE;
     return complain(EXIT_CONFIG, "%s cannot be written: %s", path, strerror(errno));
 }

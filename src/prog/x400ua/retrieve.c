@@ -10,6 +10,7 @@
 
 enum {
     PAGE = 250, /* entries of one list operation */
+    DELETED_AT_ONCE = 32,
     /* Other user agents keep their registrations, which have 1 by default. Some decoders take no
        more than 128. */
     ALERT_IDENTIFIER = 104,
@@ -46,9 +47,11 @@ static void take_page(void *ctx, const struct agent_answer *outcome)
 }
 
 typedef int visit_fn(struct ctl *ctl, const json_t *entry, void *ctx);
+typedef int page_end_fn(struct ctl *ctl, void *ctx);
 
 /* Visits the entries that the options select, with so many of listed_attributes. */
-static int visit_selected(struct ctl *ctl, size_t attributes, visit_fn *visit, void *ctx)
+static int visit_selected(struct ctl *ctl, size_t attributes, visit_fn *visit,
+                          page_end_fn *page_end, void *ctx)
 {
     struct session *s = &ctl->session;
     struct page page = {json_array(), args_int(&ctl->args, "after", 0) + 1, true};
@@ -64,7 +67,7 @@ static int visit_selected(struct ctl *ctl, size_t attributes, visit_fn *visit, v
         status = session_await(s, agent_list(s->agent, &selection, listed_attributes, attributes),
                                take_page, &page);
         if (s->error_code == MS_ATTRIBUTE_ERROR && attributes == LISTED_ATTRIBUTES) {
-            attributes--;
+            attributes = GENERAL_ATTRIBUTES;
             status = EXIT_DONE;
         } else if (status != EXIT_DONE) {
             complain(0, "the entries cannot be listed: %s", s->failure);
@@ -72,6 +75,8 @@ static int visit_selected(struct ctl *ctl, size_t attributes, visit_fn *visit, v
         for (size_t i = 0; status == EXIT_DONE && left > 0 && i < json_array_size(page.entries);
              i++, left--)
             status = visit(ctl, json_array_get(page.entries, i), ctx);
+        if (status == EXIT_DONE && page_end)
+            status = page_end(ctl, ctx);
     }
     json_decref(page.entries);
     return status;
@@ -108,20 +113,25 @@ static const char *nothing_selected(const struct ctl *ctl)
 static int list_entry(struct ctl *ctl, const json_t *entry, void *table)
 {
     const struct slice reported = slice_str(x4_json_text_or(entry, "subject-mts-id", "?"));
-    char report[ANSWER_SIZE];
+    const char *notification = x4_json_text(entry, "notification");
+    char remark[ANSWER_SIZE];
 
     if (ctl->json) {
         print_json_line(entry);
         return EXIT_DONE;
     }
-    snprintf(report, sizeof(report), "(report on %.*s)",
-             SLICE_ARG(mts_identifier_local_text(reported)));
+    if (notification)
+        snprintf(remark, sizeof(remark), "(%s notification)", notification);
+    else
+        snprintf(remark, sizeof(remark), "(report on %.*s)",
+                 SLICE_ARG(mts_identifier_local_text(reported)));
     table_add_member(table, entry, "number");
     table_add_member(table, entry, "status");
     table_add_time(table, entry, "delivered-ms");
     table_add_member(table, entry, "content-length");
     table_add_person(table, entry, "originator");
-    table_add(table, entry_is_report(entry) ? report : x4_json_text(entry, "subject"));
+    table_add(table,
+              notification || entry_is_report(entry) ? remark : x4_json_text(entry, "subject"));
     return EXIT_DONE;
 }
 
@@ -131,7 +141,7 @@ int cmd_list(struct ctl *ctl)
     int status;
 
     table_begin(&table, ">NUMBER|=STATUS|=ARRIVED|>SIZE|FROM|SUBJECT");
-    status = visit_selected(ctl, LISTED_ATTRIBUTES, list_entry, &table);
+    status = visit_selected(ctl, LISTED_ATTRIBUTES, list_entry, NULL, &table);
     table_end(&table, status == EXIT_DONE && !ctl->json ? nothing_selected(ctl) : NULL);
     return status;
 }
@@ -160,7 +170,9 @@ struct fetching {
     struct arrival arrival;
     int64_t returned; /* the child entry that has a report's returned content; 0: none */
     int64_t count;
-    bool has_skipped; /* an entry that the store would not give */
+    bool has_skipped;               /* an entry that the store would not give */
+    int64_t saved[DELETED_AT_ONCE]; /* the entries that are on disk, and still to be deleted */
+    size_t saved_count;
 };
 
 static void take_fetched(void *ctx, const struct agent_answer *outcome)
@@ -197,10 +209,35 @@ static int download(struct ctl *ctl, json_int_t number, struct fetching *f)
     return EXIT_DONE;
 }
 
+/* One operation for many entries saves round trips. It fails as a whole if somebody else has
+ * deleted one of them, so after a failure each is tried alone. */
+static int delete_saved(struct ctl *ctl, void *ctx)
+{
+    struct session *s = &ctl->session;
+    struct fetching *f = ctx;
+    const size_t count = f->saved_count;
+    const struct ms_delete_argument all = {
+        .items = {.which = MS_BY_NUMBER, .numbers = {f->saved, count}}};
+
+    f->saved_count = 0;
+    if (count > 0 && s->has_ended)
+        return complain(EXIT_TEMPORARY, "saved entries cannot be deleted: %s", s->end_text);
+    if (count > 1 &&
+        session_await(s, agent_invoke(s->agent, &ms_delete, &all), NULL, NULL) == EXIT_DONE)
+        return EXIT_DONE;
+    for (size_t i = 0; i < count; i++) {
+        const int status = session_await(s, agent_delete(s->agent, f->saved[i]), NULL, NULL);
+
+        if (status != EXIT_DONE && s->error_code != MS_SEQUENCE_NUMBER_ERROR)
+            return complain(status, "entry %lld is saved, but cannot be deleted: %s",
+                            (long long)f->saved[i], s->failure);
+    }
+    return EXIT_DONE;
+}
+
 static int fetch_entry(struct ctl *ctl, const json_t *entry, void *ctx)
 {
     const json_int_t number = x4_json_int(entry, "number");
-    struct session *s = &ctl->session;
     struct fetching *f = ctx;
     int status = download(ctl, number, f);
 
@@ -215,10 +252,8 @@ static int fetch_entry(struct ctl *ctl, const json_t *entry, void *ctx)
         return complain(EXIT_REFUSED, "writing to standard output failed");
     if (!args_option(&ctl->args, "delete"))
         return EXIT_DONE;
-    status = session_await(s, agent_delete(s->agent, number), NULL, NULL);
-    if (status == EXIT_DONE || s->error_code == MS_SEQUENCE_NUMBER_ERROR)
-        return EXIT_DONE;
-    return complain(status, "entry %lld is saved, but cannot be deleted: %s", number, s->failure);
+    f->saved[f->saved_count++] = number;
+    return f->saved_count == DELETED_AT_ONCE ? delete_saved(ctl, f) : EXIT_DONE;
 }
 
 int cmd_fetch(struct ctl *ctl)
@@ -236,7 +271,11 @@ int cmd_fetch(struct ctl *ctl)
     if (!arrival_prepare(&f.arrival))
         return EXIT_USAGE;
     status = args->word_count ? visit_named(ctl, fetch_entry, &f)
-                              : visit_selected(ctl, 1, fetch_entry, &f);
+                              : visit_selected(ctl, 1, fetch_entry, delete_saved, &f);
+    if (status == EXIT_DONE)
+        status = delete_saved(ctl, &f);
+    else if (!ctl->session.has_ended)
+        delete_saved(ctl, &f);
     arrival_clear(&f.arrival);
     if (status == EXIT_DONE && f.has_skipped)
         return EXIT_REFUSED;

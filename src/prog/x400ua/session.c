@@ -84,6 +84,7 @@ static void on_ended(void *ctx, enum agent_end end, const char *text)
     struct session *s = ctx;
 
     s->has_ended = true;
+    s->is_denied = end == AGENT_DENIED;
     s->end_status = statuses[end];
     snprintf(s->end_text, sizeof(s->end_text), "%s%s",
              end == AGENT_UNTRUSTED ? "TLS has failed: " : "", text);
@@ -273,6 +274,10 @@ int session_open(struct session *s, enum agent_protocol protocol)
     if (status != EXIT_DONE)
         complain(0, "cannot bind to %s over %s: %s", s->profile->server,
                  protocol == AGENT_P3 ? "P3" : "P7", s->failure);
+    if (s->is_denied && protocol == AGENT_P7)
+        complain(
+            0,
+            "if the mailbox admits only P3, or only sending, use --protocol p3 with setup or send");
     return status;
 }
 

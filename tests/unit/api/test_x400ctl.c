@@ -359,7 +359,8 @@ static void wrong_command_lines_are_explained(void **state)
         {{"send", "--importance", "huge"},
          "x400ctl: --importance: 'huge' is not low, normal or high\n"},
         {{"send", "--content-type", "p3"},
-         "x400ctl: --content-type: 'p3' is not p2, p22, unidentified or an object identifier such "
+         "x400ctl: --content-type: 'p3' is not p2, p22, edi, unidentified, a number or an "
+         "object identifier such "
          "as 2.6.1.4.1\n"},
         {{"send", "--content-type", "p2"},
          "x400ctl: --content-type needs --content; a composed message has its own type\n"},

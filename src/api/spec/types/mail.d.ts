@@ -255,7 +255,7 @@ declare namespace Api {
       alternate?: string;
     }[];
     priority?: Priority;
-    /** p2, p22, unidentified, external, edi, voice, or an object identifier. */
+    /** p2, p22, unidentified, external, edi, voice, a number, or an object identifier. */
     'content-type'?: string;
     'content-identifier'?: string;
     'encoded-information-types'?: string[];

@@ -1,11 +1,12 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Loads and saves state.json, which carries across a restart of x400-admin the accounts, the
  * sessions, and the audit events that x400d has not stored yet. A file that a later release has
- * written is left alone. The function that replaces a file atomically is here too. */
+ * written is left alone. */
 #include "prog/x400-admin/accounts/state_file.h"
 
 #include "base/error.h"
 #include "base/json.h"
+#include "file/durable.h"
 #include "prog/x400-admin/accounts/secret.h"
 #include "prog/x400-admin/accounts/sessions.h"
 #include "prog/x400-admin/common/audit.h"
@@ -20,24 +21,6 @@
 /* A file without the member "version" has version 1. */
 enum { STATE_VERSION = 1 };
 enum { WHY_MAX = 200 };
-
-bool state_write_file(const char *path, struct slice content, mode_t mode)
-{
-    char fresh[PATH_MAX + sizeof(".new")];
-    ssize_t written;
-    bool good;
-    int fd;
-
-    snprintf(fresh, sizeof(fresh), "%s.new", path);
-    unlink(fresh);
-    fd = open(fresh, O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC, mode);
-    if (fd < 0)
-        return false;
-    while (content.len > 0 && (written = write(fd, content.p, content.len)) > 0)
-        content = slice_from(content, (size_t)written);
-    good = content.len == 0 && fsync(fd) == 0;
-    return close(fd) == 0 && good && rename(fresh, path) == 0;
-}
 
 static const char *path_of(const struct console *c, char path[PATH_MAX])
 {
@@ -118,7 +101,7 @@ static enum saving save(struct console *c, const char *text, enum saving before)
             AUDIT(c, EVENT_CONSOLE_FILE, EV_STR("file", path), EV_STR("detail", why));
         return LEFT_ALONE;
     }
-    if (state_write_file(path, slice_str(text), 0600))
+    if (durable_replace(path, slice_str(text), 0600))
         return SAVED;
     if (before != FAILED) {
         AUDIT(c, EVENT_CONSOLE_FILE, EV_STR("file", path), EV_STR("detail", strerror(errno)));

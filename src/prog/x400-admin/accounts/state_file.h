@@ -16,6 +16,3 @@ void state_load(struct console *console);
 /* Writes the file if something has changed. If that fails, or if another console has put a file
  * there whose version we cannot read, an event says so and the service goes on. */
 void state_save(struct console *console);
-/* Replaces a file atomically; it need not be state.json. On failure it returns false and sets
- * errno. */
-bool state_write_file(const char *path, struct slice content, mode_t mode);

@@ -4,7 +4,7 @@
 #include "prog/x400-admin/https/self_signed.h"
 
 #include "base/units.h"
-#include "prog/x400-admin/accounts/state_file.h"
+#include "file/durable.h"
 
 #include <arpa/inet.h>
 #include <errno.h>
@@ -75,8 +75,8 @@ const char *self_signed_make(const struct console *c, const char *certificate_fi
         gnutls_x509_privkey_export2(key, GNUTLS_X509_FMT_PEM, &key_text) ||
         gnutls_x509_crt_export2(crt, GNUTLS_X509_FMT_PEM, &crt_text))
         why = "GnuTLS cannot make it";
-    else if (!state_write_file(key_file, slice_make(key_text.data, key_text.size), 0600) ||
-             !state_write_file(certificate_file, slice_make(crt_text.data, crt_text.size), 0644))
+    else if (!durable_replace(key_file, slice_make(key_text.data, key_text.size), 0600) ||
+             !durable_replace(certificate_file, slice_make(crt_text.data, crt_text.size), 0644))
         why = strerror(errno);
     gnutls_free(crt_text.data);
     gnutls_free(key_text.data);

@@ -5,6 +5,7 @@
 #include "prog/x400ctl/config/config.h"
 
 #include "cli/output/answer.h"
+#include "file/durable.h"
 #include "prog/x400ctl/request/paging.h"
 #include "terminal/terminal.h"
 
@@ -29,7 +30,7 @@ static bool commit_file(FILE *file, const char *part, const char *path)
 {
     const bool kept = fflush(file) == 0 && fsync(fileno(file)) == 0;
 
-    return fclose(file) == 0 && kept && rename(part, path) == 0;
+    return fclose(file) == 0 && kept && durable_rename(part, path);
 }
 
 static int download(struct ctl *ctl, FILE *to)

@@ -6,8 +6,10 @@
 #include "base/duration.h"
 #include "base/units.h"
 #include "base/words.h"
+#include "conf/schema/dn.h"
 #include "prog/x400ctl/request/answer.h"
 
+#include <limits.h>
 #include <unistd.h>
 
 enum { USUAL_PORT = 3001 };
@@ -53,25 +55,64 @@ static void add_defaults(const struct args *args, json_t *attributes)
                   args_option(args, "private-key")));
 }
 
+static void show_stack_secured(const json_t *json)
+{
+    const json_t *changed = json_array_get(json_object_get(json, "changes"), 0);
+
+    if (changed)
+        print_change_verdict(json, "Set", "set", "TLS and the addresses of the stack %s",
+                             changed_name(changed));
+    else
+        print_no_change("the stack is so already");
+    show_consequences(json);
+}
+
+/* Returns the DN of the stack for users that listens under this name, or NULL. */
+static const char *listening_stack(const json_t *status, const char *name)
+{
+    json_t *listener;
+    size_t i;
+
+    json_array_foreach(json_object_get(status, "listeners"), i, listener)
+    {
+        const char *dn = x4_json_text_or(listener, "stack", "");
+
+        if (x4_json_text_is(listener, "serves", "users") && strcasecmp(conf_dn_leaf(dn), name) == 0)
+            return dn;
+    }
+    return NULL;
+}
+
 int cmd_user_listen(struct ctl *ctl)
 {
-    const char *name = args_option(&ctl->args, "name");
+    const char *name = args_option(&ctl->args, "name"), *existing = NULL;
     struct request status = request_begin(ctl, "GET", "/v1/status"), r;
     json_t *attributes = read_assignments(ctl, 0, &status.status);
+    const bool has_port = args_option(&ctl->args, "port") || json_object_get(attributes, "port");
 
     if (!request_send(&status)) {
         json_decref(attributes);
         return request_end(&status);
     }
     add_defaults(&ctl->args, attributes);
-    r = request_begin(ctl, "POST", "/v1/objects");
+    name = name ? name : "Users";
+    if (args_option(&ctl->args, "certificate"))
+        existing = listening_stack(status.json, name);
+    r = request_begin(ctl, existing ? "PATCH" : "POST", "/v1/objects");
     if (!json_object_get(attributes, "serves"))
         r.status = complain(EXIT_USAGE, "the name of a file is not UTF-8 text");
-    request_set_json(&r, json_pack("{s:s, s:s++, s:o}", "class", "stack", "name",
-                                   x4_json_text_or(status.json, "server", ""),
-                                   "/cn=", name ? name : "Users", "attributes", attributes));
+    if (existing) {
+        if (!has_port)
+            json_object_del(attributes, "port");
+        request_append_dn(&r, NULL, existing);
+        request_set_json(&r, attributes);
+    } else {
+        request_set_json(&r, json_pack("{s:s, s:s++, s:o}", "class", "stack", "name",
+                                       x4_json_text_or(status.json, "server", ""), "/cn=", name,
+                                       "attributes", attributes));
+    }
+    request_change(&r, existing ? show_stack_secured : show_stack);
     request_end(&status);
-    request_change(&r, show_stack);
     return request_end(&r);
 }
 
@@ -109,11 +150,30 @@ static json_t *read_password(void)
     return password;
 }
 
+/* Nobody can call a wildcard, so the name of this machine takes its place. */
+static void describe_listener(struct ctl *ctl, const json_t *listener, char text[ANSWER_SIZE])
+{
+    const char *local = x4_json_text_or(listener, "local", ""), *tls = "off";
+    struct request r = request_begin(ctl, "GET", "/v1/objects");
+    char host[HOST_NAME_MAX + 1] = "";
+
+    if ((slice_has_prefix(slice_str(local), "0.0.0.0:") ||
+         slice_has_prefix(slice_str(local), "[::]:")) &&
+        gethostname(host, sizeof(host)) == 0)
+        local = strrchr(local, ':');
+    request_append_dn(&r, NULL, x4_json_text(listener, "stack"));
+    if (request_send(&r))
+        tls = x4_json_text_or(json_object_get(r.json, "object"), "tls", tls);
+    snprintf(text, ANSWER_SIZE, "%s%s, TLS %s", host, local, tls);
+    request_end(&r);
+}
+
 /* Prints what has to be entered in the user agent. */
 static void tell_how_to_bind(struct ctl *ctl, const char *mailbox)
 {
     struct request r = request_begin(ctl, "GET", "/v1/people");
     size_t i, count = 0;
+    char text[ANSWER_SIZE], last[ANSWER_SIZE] = "";
     json_t *listener;
 
     request_append_dn(&r, NULL, mailbox);
@@ -127,8 +187,12 @@ static void tell_how_to_bind(struct ctl *ctl, const char *mailbox)
     request_send(&r);
     json_array_foreach(json_object_get(r.json, "listeners"), i, listener)
     {
-        if (x4_json_text_is(listener, "serves", "users"))
-            print_member_fact(count++ ? "" : "Calls", listener, "local");
+        if (!x4_json_text_is(listener, "serves", "users"))
+            continue;
+        describe_listener(ctl, listener, text);
+        if (strcmp(text, last) != 0)
+            print_fact(count++ ? "" : "Calls", "%s", text);
+        memcpy(last, text, sizeof(last));
     }
     if (request_end(&r) == EXIT_DONE && count == 0)
         suggest_command("no stack listens for users yet", "user", "listen", NULL);

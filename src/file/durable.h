@@ -12,5 +12,9 @@ bool durable_make_folder(const char *path, mode_t mode);
 bool durable_flush_folder(const char *path);
 /* Writes a file that must not exist yet. Its folder still has to be flushed. */
 bool durable_write(const char *path, const struct ipm_source *octets, mode_t mode);
-/* Makes or replaces, in one step, a file that only its owner can read. */
-bool durable_replace(const char *path, struct slice octets);
+/* The same for a file that the caller has opened. It is closed in any case. */
+bool durable_fill(int fd, const struct ipm_source *octets);
+/* Makes or replaces a file in one step, by way of PATH.new. */
+bool durable_replace(const char *path, struct slice octets, mode_t mode);
+/* Gives a flushed file another name in its folder. */
+bool durable_rename(const char *from, const char *to);

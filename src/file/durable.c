@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Writing with fsync(). */
-#include "prog/x400ua/durable.h"
+#include "file/durable.h"
 
 #include <errno.h>
 #include <fcntl.h>
@@ -63,26 +63,34 @@ static bool copy_to(int fd, const struct ipm_source *octets)
     return true;
 }
 
+bool durable_fill(int fd, const struct ipm_source *octets)
+{
+    return flush_and_close(fd, copy_to(fd, octets));
+}
+
 bool durable_write(const char *path, const struct ipm_source *octets, mode_t mode)
 {
     const int fd = open(path, O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC, mode);
 
-    return fd >= 0 && flush_and_close(fd, copy_to(fd, octets));
+    return fd >= 0 && durable_fill(fd, octets);
 }
 
-bool durable_replace(const char *path, struct slice octets)
+/* A folder cannot be flushed without the right to read it, or on some file systems, which is no
+ * reason to fail. */
+bool durable_rename(const char *from, const char *to)
+{
+    char room[PATH_MAX];
+
+    return rename(from, to) == 0 &&
+           (durable_flush_folder(parent_of(to, room)) || errno == EACCES || errno == EINVAL);
+}
+
+bool durable_replace(const char *path, struct slice octets, mode_t mode)
 {
     const struct ipm_source source = ipm_source_of(&octets);
-    char room[PATH_MAX], fresh[PATH_MAX];
-    const char *parent = parent_of(path, room);
-    int fd;
+    char fresh[PATH_MAX + sizeof(".new")];
 
-    snprintf(fresh, sizeof(fresh), "%s.XXXXXX", path);
-    fd = durable_make_folder(parent, 0700) ? mkostemp(fresh, O_CLOEXEC) : -1;
-    if (fd < 0)
-        return false;
-    if (flush_and_close(fd, copy_to(fd, &source)) && rename(fresh, path) == 0)
-        return durable_flush_folder(parent);
+    snprintf(fresh, sizeof(fresh), "%s.new", path);
     unlink(fresh);
-    return false;
+    return durable_write(fresh, &source, mode) && durable_rename(fresh, path);
 }
