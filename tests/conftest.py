@@ -16,7 +16,7 @@ os.environ.pop('COLUMNS', None)  # x400ctl would break its sentences there
 
 from differential.asn1ct import oracle  # noqa: E402,F401
 from harness import capture, needs, sanitizers  # noqa: E402
-from harness.circuit import circuit  # noqa: E402,F401
+from harness.circuit import circuits  # noqa: E402
 from harness.console import Console, trust  # noqa: E402
 from harness.crossing import crossing  # noqa: E402,F401
 from harness.form import Form  # noqa: E402
@@ -205,3 +205,8 @@ class World:
             print(f'---- {mta.log}')
             if mta.log.exists():
                 print(mta.log.read_text(errors='replace')[-6000:])
+
+
+@pytest.fixture
+def circuit(world):
+    yield from circuits(world)

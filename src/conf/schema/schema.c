@@ -77,6 +77,8 @@ static const char *const downgrade_values[] = {"auto", "always", "never", NULL};
           .group = "Retries"),                                                                     \
         A("max-transfer-retries", INT, 0, 1000, "2", "", LIVE, f,                                  \
           "Failed attempts to transfer a message over an open association before it is returned"), \
+        A("reroute-deferred", BOOL, 0, 0, "false", "", LIVE, f,                                    \
+          "The peer keeps nothing of a message that it defers, so that may take another route"),   \
         A("open-interval", INT, 1, SECONDS_MAX, "600", "s", LIVE, f,                               \
           "Time between attempts to open an association; unless it is set, further attempts "      \
           "within the first interval begin after 2 s, and do not count"),                          \

@@ -111,6 +111,7 @@ struct mta_failed {
     bool refused;   /* RETRY: the peer refused this item; not a broken connection */
     bool dropped;   /* RETRY: the peer ended the association at this item, and may have it */
     bool hung_up;   /* RETRY: the peer or the network ended it; a hint for the encoding */
+    bool not_kept;  /* RETRY: the peer has nothing from this attempt, so it adds no doubt */
     bool uncounted; /* RETRY: it is no attempt that counts towards max_attempts */
     bool broke;     /* RETRY: the association was lost within the transfer */
     bool early;     /* RETRY: the first ones come sooner than delay_ms, and do not count */

@@ -466,7 +466,7 @@ static void end_in_failure(struct mta_out **out, const struct mta_failed *f)
         mta_damage_hold(mta, item);
         return;
     }
-    if (f->what == MTA_FAIL_RETRY && whole) /* a broken transfer changes nothing */
+    if (f->what == MTA_FAIL_RETRY && whole && !f->not_kept) /* a broken transfer changes nothing */
         review_doubt(item, f->refused);
     if (!item->in_doubt) /* it may have been put off for the doubt */
         mta_ages_put(&mta->queues->ages, item, item->expires_ms);

@@ -5,7 +5,6 @@
 import contextlib
 import pathlib
 
-import pytest
 from upgrade.clock import Calendar
 
 from . import aftn
@@ -67,7 +66,8 @@ class Circuit(contextlib.ExitStack):
     def objects_of(self, gate, letters, spaces):
         return {self.dn(gate): {'aftn-address': letters, 'control-position': self.here.user('control')},
                 self.here.connector(gate): connector(self.here, gate, **{
-                    'address-spaces': spaces, 'max-associations': 1, 'max-transfer-retries': 1000})}
+                    'address-spaces': spaces, 'max-associations': 1, 'max-transfer-retries': 1000,
+                    'reroute-deferred': True})}
 
     def attach(self, gate, kind, node, **options):
         """A centre, and its gateway, which does not run yet. kind is "plain", "ack" or "files"."""
@@ -122,8 +122,7 @@ class Circuit(contextlib.ExitStack):
         wait_for(lambda: f"'{rule}'" in str(self.ask('/v1/attention')), f'{rule} needs attention')
 
 
-@pytest.fixture
-def circuit(world):
+def circuits(world):
     """Starts all. node: further keys of the gateway's node file; second: the address spaces of a gateway G2,
     which is then x.second with x.second_centre; options: those of the centre."""
     def start(kind='ack', node=(), tapped=False, second=None, **options):

@@ -80,6 +80,7 @@ static void load_times(struct x400_profile *p, const struct conf_object *o)
     p->max_transfer_retries = (int)conf_int(o, "max-transfer-retries");
     p->open_interval_ms = conf_int(o, "open-interval") * SECOND_MS;
     p->transfer_interval_ms = conf_int(o, "transfer-interval") * SECOND_MS;
+    p->reroutes_deferred = conf_bool(o, "reroute-deferred");
     p->opens_early = !conf_is_set(o, "open-interval");
     p->retries_early =
         !conf_is_set(o, "transfer-interval") && !conf_is_set(o, "max-transfer-retries");

@@ -259,6 +259,7 @@ void x400_send_lost(struct x400_assoc *a, enum x400_loss loss, const char *text)
     } else {
         failed.delay_ms = again_after(c, item);
     }
+    failed.not_kept = loss == X400_PUT_OFF && c->profile.reroutes_deferred;
     failed.broke = loss != X400_PUT_OFF;
     if (failed.broke) /* else the others go on; a peer that wants none refuses the bind */
         x400_connector_broke(c);
