@@ -13,7 +13,7 @@ from harness.mta import wait_for
 
 CHARACTERS = "ABCDEFGHIJKLMOPQRSTUVWXY0123456789-?().'=/+"  # They cannot form a start or an end signal.
 ORDER_ON_THE_LINE = {'SS': 1, 'DD': 2, 'FF': 2, 'GG': 3, 'KK': 3}
-MTA_AWAY = 20549
+CHANNEL_DOWN, MTA_AWAY = 20543, 20549
 HOUR = 3600
 
 
@@ -47,6 +47,7 @@ def test_mail_takes_the_second_gateway_while_the_channel_of_the_first_is_cut(cir
     x = circuit(second=[{'space': AFTNLANDS[0], 'cost': 50}])
     x.nothing_more()
     x.centre.close()
+    x.gateway.wait_event(CHANNEL_DOWN)  # What it writes before it knows has to wait for this channel.
     sent = [outward(f'TEST {n}') for n in range(5)]
     x.tester.transfer(*map(x.tester.ats, sent))
     assert sorted(x.second_centre.texts(5)) == [message.text for message in sent]
