@@ -8,10 +8,12 @@ import time
 from pathlib import Path
 
 import pytest
+from harness import sanitizers
 from harness.aftn import Message
 from harness.api import Api
 from harness.circuit import AftnGateway
-from harness.mta import BUILD, HANGS
+from harness.mta import BUILD, HANGS, wait_for
+from test_load import resident_mib
 from test_saved_files import SAVED
 from test_setup import new_site, say, wait_subject
 from upgrade.clock import Calendar
@@ -139,12 +141,17 @@ def test_a_later_edition_takes_over_by_itself(centre, tmp_path):
     assert mapped(centre, 'BCAAFTAA')['there']['address'] == XF
 
 
-def test_a_world_wide_set_is_imported_and_reverted(centre, tmp_path):
+def write_world(folder):
     pairs = [a + b for a, b in itertools.product(string.ascii_uppercase, repeat=2)]
     places = [state + place for state in pairs[:300] for place in pairs[:100]]
-    (tmp_path / 'a.csv').write_text(''.join(f'{p};XX;ICAO;LAND-{p};CAAS\n' for p in pairs[:300]))
-    (tmp_path / 'b.csv').write_text(''.join(f'XX;ICAO;LAND-{p[:2]};{p * 15};{p}\n' for p in places))
-    (tmp_path / 'c.csv').write_text(''.join(f'{p}TWRX;/S={p}/P=LAND/A=ICAO/C=XX/\n' for p in places[::10]))
+    (folder / 'a.csv').write_text(''.join(f'{p};XX;ICAO;LAND-{p};CAAS\n' for p in pairs[:300]))
+    (folder / 'b.csv').write_text(''.join(f'XX;ICAO;LAND-{p[:2]};{p * 15};{p}\n' for p in places))
+    (folder / 'c.csv').write_text(''.join(f'{p}TWRX;/S={p}/P=LAND/A=ICAO/C=XX/\n' for p in places[::10]))
+    return places
+
+
+def test_a_world_wide_set_is_imported_and_reverted(centre, tmp_path):
+    places = write_world(tmp_path)
     done = centre.ctl('aftn', 'import', tmp_path)
     assert f'O={places[-1] * 15};' in mapped(centre, places[-1] + 'ZPZX')['there']['address']
     routed = centre.ctl('aftn', 'route', 'to G1', '--rest', '--cost', '5', '--dry-run')
@@ -226,3 +233,19 @@ def test_the_gateway_takes_a_later_edition_at_its_time(circuit, tmp_path):
     x.centre.send(Message('AFTER'))
     x.testers[2].wait()
     assert not x.testers[0].received
+
+
+@pytest.mark.needs('minutes')
+def test_world_wide_editions_take_little_of_the_gateways_memory(circuit, tmp_path):
+    x = circuit()
+    before = resident_mib(x.gateway)
+    folder = tmp_path / 'world'
+    folder.mkdir()
+    write_world(folder)
+    for year in 2090, 2091:
+        known = len(x.gateway.events(CONFIGURED))
+        (folder / 'd.csv').write_text(f'XX;ICAO;LAND-AA;NEW IN {year};AAZZ\n')
+        x.mta.ctl('aftn', 'import', '--at', f'{year}-01-01', folder)
+        x.gateway.wait_event(CONFIGURED, known + 1)
+    wait_for(lambda: resident_mib(x.gateway) - before < 13 or sanitizers.active, 'the gateway keeps each row once')
+    x.nothing_more()

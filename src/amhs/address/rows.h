@@ -22,6 +22,8 @@ struct amhs_entry {
 /* Each index is an array of entries, sorted by key and then by result. */
 struct amhs_tables {
     struct arena texts;
+    struct arena scratch;             /* for the row that is being added */
+    const struct amhs_tables *lender; /* or NULL */
     struct buf by_letters[AMHS_TABLE_COUNT];
     struct buf by_address[AMHS_TABLE_COUNT]; /* of users; the key is that of or_address_key() */
 };

@@ -108,13 +108,13 @@ static int check_domain(const struct slice names[3], struct buf *why)
 
 /* ---- adding it ------------------------------------------------------------------------------- */
 
-/* Returns a copy that lives as long as the tables, or NULL. */
-static const char *keep_key(struct amhs_tables *tables, const struct slice *fields, size_t count)
+/* Returns a text that lives until the next row is added, or NULL. */
+static const char *make_key(struct amhs_tables *tables, const struct slice *fields, size_t count)
 {
     char key[AMHS_KEY_SIZE];
 
     amhs_key_join(fields, count, key);
-    return arena_str(&tables->texts, slice_str(key));
+    return arena_str(&tables->scratch, slice_str(key));
 }
 
 static int read_domain(struct amhs_tables *tables, const struct slice *fields,
@@ -135,10 +135,10 @@ static int read_domain(struct amhs_tables *tables, const struct slice *fields,
     if (!slice_eq_nocase(fields[DOMAIN_SCHEME], SLICE_LIT("XF")) &&
         !slice_eq_nocase(fields[DOMAIN_SCHEME], SLICE_LIT("CAAS")) && fields[DOMAIN_SCHEME].len)
         return refuse(why, fields[DOMAIN_SCHEME], "is no addressing scheme: that is XF or CAAS");
-    entry->key = keep_key(tables, &pattern, 1);
+    entry->key = make_key(tables, &pattern, 1);
     /* A domain that has declared no scheme uses XF (2.5.1.4.1.6), so the two are the same result.
      */
-    entry->result = keep_key(tables, &fields[DOMAIN_C],
+    entry->result = make_key(tables, &fields[DOMAIN_C],
                              slice_eq_nocase(fields[DOMAIN_SCHEME], SLICE_LIT("CAAS")) ? 4 : 3);
     return X4_OK;
 }
@@ -156,8 +156,8 @@ static int read_location(struct amhs_tables *tables, const struct slice *fields,
                       "is no organization: that has 1 to 64 letters, digits or '()+,-./:=?");
     if (!has_shape(fields[LOCATION_PATTERN], "????"))
         return refuse(why, fields[LOCATION_PATTERN], "is no location, such as BAAB or BA**");
-    entry->key = keep_key(tables, key, sizeof(key) / sizeof(key[0]));
-    entry->result = keep_key(tables, &fields[LOCATION_O], 1);
+    entry->key = make_key(tables, key, sizeof(key) / sizeof(key[0]));
+    entry->result = make_key(tables, &fields[LOCATION_O], 1);
     return X4_OK;
 }
 
@@ -175,12 +175,41 @@ static int read_user(struct amhs_tables *tables, const struct slice *fields,
     buf_init(&key, LIMIT_ENVELOPE_ARENA);
     error = or_address_check(fields[USER_ADDRESS], &arena, &address, why);
     if (!error && or_address_key(&address, &key) == X4_OK) {
-        entry->key = keep_key(tables, &fields[USER_LETTERS], 1);
-        entry->result = arena_str(&tables->texts, buf_view(&key));
+        entry->key = make_key(tables, &fields[USER_LETTERS], 1);
+        entry->result = arena_str(&tables->scratch, buf_view(&key));
     }
     buf_free(&key);
     arena_free(&arena);
     return error && error != X4_ENOMEM ? X4_ESYNTAX : error;
+}
+
+/* Gives the entry texts that live as long as the tables. */
+static bool keep_texts(struct amhs_tables *tables, enum amhs_table table, struct amhs_entry *entry)
+{
+    const char **texts[] = {&entry->key, &entry->result, &entry->row};
+    const struct amhs_entry *lent = NULL;
+    char *room;
+
+    if (tables->lender)
+        lent = amhs_index_find(&tables->lender->by_letters[table], entry->key).entry;
+    if (lent && strcmp(lent->row, entry->row) == 0) {
+        *entry = *lent;
+        return true;
+    }
+    room = arena_alloc(&tables->texts,
+                       strlen(entry->key) + 1 + strlen(entry->result) + 1 + strlen(entry->row) + 1);
+    for (size_t i = 0; room && i < sizeof(texts) / sizeof(texts[0]); i++) {
+        const size_t size = strlen(*texts[i]) + 1;
+
+        *texts[i] = memcpy(room, *texts[i], size);
+        room += size;
+    }
+    return room != NULL;
+}
+
+void amhs_tables_borrow(struct amhs_tables *tables, const struct amhs_tables *lender)
+{
+    tables->lender = lender;
 }
 
 int amhs_tables_add(struct amhs_tables *tables, enum amhs_table table, struct slice row,
@@ -203,11 +232,12 @@ int amhs_tables_add(struct amhs_tables *tables, enum amhs_table table, struct sl
         buf_printf(why, "a row must have %s", kinds[table].form);
         return X4_ESYNTAX;
     }
+    arena_reset(&tables->scratch);
     error = kinds[table].read(tables, fields, &entry, why);
     if (error)
         return error;
-    entry.row = arena_str(&tables->texts, row);
-    if (!entry.key || !entry.result || !entry.row)
+    entry.row = arena_str(&tables->scratch, row);
+    if (!entry.key || !entry.result || !entry.row || !keep_texts(tables, table, &entry))
         return X4_ENOMEM;
     buf_append(&tables->by_letters[table], &entry, sizeof(entry));
     if (table >= AMHS_USERS)
@@ -282,11 +312,12 @@ void amhs_tables_conflicts(const struct amhs_tables *tables, amhs_conflict_fn *e
 
 struct amhs_tables *amhs_tables_new(void)
 {
-    struct amhs_tables *tables = malloc(sizeof(*tables));
+    struct amhs_tables *tables = calloc(1, sizeof(*tables));
 
     if (!tables)
         return NULL;
     arena_init(&tables->texts, TABLES_MAX);
+    arena_init(&tables->scratch, TABLES_MAX);
     for (size_t i = 0; i < AMHS_TABLE_COUNT; i++) {
         buf_init(&tables->by_letters[i], TABLES_MAX);
         buf_init(&tables->by_address[i], TABLES_MAX);
@@ -311,6 +342,7 @@ void amhs_tables_free(struct amhs_tables **tables)
         buf_free(&(*tables)->by_address[i]);
     }
     arena_free(&(*tables)->texts);
+    arena_free(&(*tables)->scratch);
     free(*tables);
     *tables = NULL;
 }

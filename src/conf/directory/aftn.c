@@ -4,10 +4,12 @@
 #include "conf/directory/aftn.h"
 
 #include "base/ascii.h"
+#include "base/json.h"
 #include "clock/clock.h"
 #include "conf/directory/conf_internal.h"
 #include "conf/schema/values.h"
 
+#include <stdio.h>
 #include <stdlib.h>
 
 enum { EDITIONS = 1u << CONF_AFTN_TABLES, USERS = 1u << CONF_AFTN_USER, EDITIONS_MAX = 16 };
@@ -18,7 +20,7 @@ struct aftn_editions {
     atomic_uint refs;
     size_t count;
     struct edition {
-        struct entry *entry;
+        char dn[CONF_DN_MAX + 1]; /* empty for the first */
         struct amhs_tables *tables;
         int64_t from_ms;
     } items[EDITIONS_MAX + 1];
@@ -84,7 +86,7 @@ static bool has_place(const struct aftn_editions *all, const struct slot *slot, 
 
     for (size_t i = 1; i < all->count; i++) {
         if (all->items[i].from_ms == from_ms)
-            conf_error_add(&spot, "%s holds from the same time", all->items[i].entry->dn);
+            conf_error_add(&spot, "%s holds from the same time", all->items[i].dn);
     }
     if (all->count > EDITIONS_MAX)
         conf_error_add(&spot, "there are more than %d editions; remove old ones", EDITIONS_MAX);
@@ -96,7 +98,7 @@ static int add_edition(struct directory *directory, const struct slot *slot,
                        struct conf_errors *errors)
 {
     struct aftn_editions *all = directory->aftn;
-    struct edition made = {NULL};
+    struct edition made = {.tables = NULL};
     int error;
 
     if (!slot || !conf_time(&slot->object, "from", false, &made.from_ms))
@@ -106,7 +108,10 @@ static int add_edition(struct directory *directory, const struct slot *slot,
     made.tables = amhs_tables_new();
     if (!made.tables)
         return X4_ENOMEM;
-    made.entry = slot ? conf_entry_ref(slot->entry) : NULL;
+    if (slot) {
+        snprintf(made.dn, sizeof(made.dn), "%s", slot->object.dn);
+        amhs_tables_borrow(made.tables, all->items[all->count - 1].tables);
+    }
     all->items[all->count++] = made;
     error = add_own_users(directory, made.tables, errors);
     if (!error && slot)
@@ -143,12 +148,33 @@ void conf_aftn_unref(struct aftn_editions *editions)
 {
     if (!editions || --editions->refs > 0)
         return;
-    for (size_t i = 0; i < editions->count; i++) {
+    for (size_t i = 0; i < editions->count; i++)
         amhs_tables_free(&editions->items[i].tables);
-        if (editions->items[i].entry)
-            conf_entry_unref(editions->items[i].entry);
-    }
     free(editions);
+}
+
+struct directory *conf_aftn_without_rows(struct directory *directory)
+{
+    const struct conf_document document = {.root = json_pack("{s:{}}", "objects")};
+    json_t *objects = json_object_get(document.root, "objects");
+    struct directory *lean = NULL;
+    struct conf_errors errors;
+
+    for (const struct conf_object *o = NULL; (o = directory_next(directory, CONF_AFTN_TABLES, o));)
+        json_object_set_new(objects, o->dn,
+                            json_pack("{s:s*}", "from", x4_json_text(o->json, "from")));
+    conf_errors_init(&errors, NULL);
+    if (json_object_size(objects) &&
+        directory_apply(directory, &document, DIRECTORY_MERGE, &lean, &errors) == X4_OK) {
+        directory->aftn->refs++;
+        conf_aftn_unref(lean->aftn);
+        lean->aftn = directory->aftn;
+    } else {
+        lean = directory_ref(directory);
+    }
+    conf_errors_free(&errors);
+    json_decref(document.root);
+    return lean;
 }
 
 struct conf_aftn_edition conf_aftn_edition(const struct directory *directory, int64_t at_ms)
@@ -163,7 +189,7 @@ struct conf_aftn_edition conf_aftn_edition(const struct directory *directory, in
         if (e->from_ms > at_ms || e->from_ms < found.from_ms)
             continue;
         found.tables = e->tables;
-        found.object = e->entry ? &e->entry->slot.object : NULL;
+        found.object = *e->dn ? directory_find(directory, e->dn) : NULL;
         found.from_ms = e->from_ms;
     }
     return found;

@@ -21,6 +21,11 @@ struct conf_aftn_edition conf_aftn_edition(const struct directory *directory, in
 /* The tables that hold now, for an address that somebody has just typed or is looking at. */
 const struct amhs_tables *conf_aftn_tables_now(const struct directory *directory);
 
+/* Returns a reference to a snapshot that maps alike, but whose objects of the class aftn-tables
+ * have only their time, since their rows take more memory than the tables. No further snapshot may
+ * be made from it. If there is nothing to save, or no memory, it is the same snapshot. */
+struct directory *conf_aftn_without_rows(struct directory *directory);
+
 /* Has this gateway the extended ATS service, and the recipient with these eight letters too? */
 bool conf_aftn_is_extended(const struct conf_object *gateway, const char *letters);
 

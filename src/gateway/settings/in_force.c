@@ -4,6 +4,7 @@
  * last settings are also saved on the disk, so that the gateway can start while x400d is down. */
 #include "gateway/settings/in_force.h"
 
+#include "base/heap.h"
 #include "base/json.h"
 #include "gateway/core/observations.h"
 #include "gateway/settings/api.h"
@@ -16,8 +17,9 @@ static const struct state_table settings_table = {"settings", STATE_FOREVER};
 struct in_force {
     pthread_mutex_t lock; /* The lock guards settings. Only one thread uses the other members. */
     struct settings *settings;
-    json_t *version;   /* of x400d's directory when it was read last */
-    struct why logged; /* the present problem, so that it is logged only once */
+    struct digest meaning; /* of the extract from which the settings were made */
+    json_t *version;       /* of x400d's directory when it was read last */
+    struct why logged;     /* the present problem, so that it is logged only once */
 };
 
 struct settings *in_force_get(const struct gateway *g, struct why *why)
@@ -44,9 +46,28 @@ static void replace(struct in_force *f, struct settings *settings)
     settings_unref(&old);
 }
 
+/* Unlike the version of settings, this does not depend on the order of attributes. */
+static int meaning_of(const json_t *extract, struct digest *out)
+{
+    char *text = json_dumps(extract, JSON_COMPACT | JSON_SORT_KEYS);
+    const int error = text ? digest_of(slice_str(text), out) : X4_ENOMEM;
+
+    conf_json_text_free(text);
+    return error;
+}
+
+static bool is_in_force(const struct in_force *f, const json_t *extract)
+{
+    struct digest meaning;
+
+    return f->settings && meaning_of(extract, &meaning) == X4_OK &&
+           slice_eq(digest_view(&meaning), digest_view(&f->meaning));
+}
+
 static int adopt(const struct gateway *g, json_t *extract, const char *source, struct why *why)
 {
-    char *text = json_dumps(extract, JSON_COMPACT);
+    struct digest meaning = {{0}};
+    char *text = meaning_of(extract, &meaning) ? NULL : json_dumps(extract, JSON_COMPACT);
     struct settings *s = NULL;
     int error = text ? settings_make(g->program->settings, extract, &s, why) : why_no_memory(why);
 
@@ -55,6 +76,7 @@ static int adopt(const struct gateway *g, json_t *extract, const char *source, s
     /* An operator who deletes the gateway's object in x400d means to stop the mail. */
     if (s || (error == X4_ENOTFOUND && g->api)) {
         replace(g->in_force, s);
+        g->in_force->meaning = meaning;
         state_put(g->state, &settings_table, SLICE_NONE, slice_str(text));
     }
     if (s)
@@ -66,13 +88,13 @@ static int adopt(const struct gateway *g, json_t *extract, const char *source, s
 
 static int read_anew(const struct gateway *g, struct why *why)
 {
-    const struct settings *old = g->in_force->settings;
     json_t *extract;
     int error = settings_fetch(g, &extract, why);
 
-    if (!error && (!old || *g->in_force->logged.text || !json_equal(extract, old->extract)))
+    if (!error && (*g->in_force->logged.text || !is_in_force(g->in_force, extract)))
         error = adopt(g, extract, g->api ? "x400d" : conf_str(&g->node, "directory"), why);
     json_decref(extract);
+    heap_trim(); /* Reading takes several times the memory of what is kept. */
     return error;
 }
 
@@ -90,6 +112,7 @@ static void recall(const struct gateway *g)
         adopt(g, extract, "the last run", &why);
     json_decref(extract);
     arena_free(&arena);
+    heap_trim();
 }
 
 /* The version is read first, so that a change during the reading is noticed the next time. */

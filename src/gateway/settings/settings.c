@@ -140,16 +140,22 @@ int settings_make(const struct settings_type *type, json_t *extract, struct sett
 
     if (!s)
         return why_no_memory(why);
-    *s = (struct settings){1, type, json_incref(extract), x4_json_text(extract, "connector")};
+    *s = (struct settings){1, type, json_copy(extract), x4_json_text(extract, "connector")};
     s->text = json_dumps(extract, JSON_COMPACT);
     conf_errors_init(&errors, NULL);
-    if (!s->text || digest_of(slice_str(s->text), &s->version))
+    error = s->text ? digest_of(slice_str(s->text), &s->version) : X4_ENOMEM;
+    if (type->is_large) {
+        conf_json_text_free(s->text);
+        s->text = NULL;
+    }
+    if (error || json_object_size(s->extract) != json_object_size(extract))
         error = why_no_memory(why);
     else if (make_directory(&document, &directory, &errors))
         error = first_of(&errors, why);
     else
         error = type->derive(s, directory, why);
     directory_unref(&directory);
+    json_object_del(s->extract, "document");
     if (error)
         settings_unref(out);
     return error;

@@ -17,9 +17,9 @@
 struct settings {
     atomic_uint refs;
     const struct settings_type *type;
-    json_t *extract;
+    json_t *extract;           /* without its objects */
     const char *connector;     /* x400d's connector to the gateway; NULL if it is not known */
-    char *text;                /* of the extract */
+    char *text;                /* of the whole extract; NULL if the type is large */
     struct digest version;     /* of that text */
     void *derived;             /* the program's form */
     const char *name;          /* by which events call the gateway */
@@ -36,6 +36,7 @@ struct settings_type {
      * gateway's own object is missing, and X4_ECONFIG if the objects are wrong. */
     int (*derive)(struct settings *s, struct directory *objects, struct why *why);
     void (*release)(void *derived); /* It may get NULL. */
+    bool is_large; /* The text is not kept, so these settings cannot be passed on. */
 };
 
 /* Makes an extract of what x400d or the site file says now. */

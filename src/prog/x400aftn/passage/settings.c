@@ -3,6 +3,7 @@
 #include "prog/x400aftn/passage/settings.h"
 
 #include "base/json.h"
+#include "conf/directory/aftn.h"
 
 #include <stdlib.h>
 
@@ -42,12 +43,13 @@ static int derive(struct settings *s, struct directory *objects, struct why *why
     s->derived = derived = malloc(sizeof(*derived));
     if (!derived)
         return why_no_memory(why);
-    *derived = (struct aftn_settings){directory_ref(objects),
-                                      object,
+    *derived = (struct aftn_settings){conf_aftn_without_rows(objects),
+                                      NULL,
                                       {mts_gdi_make(gdi.country, gdi.admd, gdi.prmd),
                                        slice_str(x4_json_text(s->extract, "mta-name"))}};
-    s->name = conf_dn_leaf(object->dn);
-    s->object = object->dn;
+    derived->object = directory_find(derived->directory, object->dn);
+    s->name = conf_dn_leaf(derived->object->dn);
+    s->object = derived->object->dn;
     return X4_OK;
 }
 
@@ -60,4 +62,4 @@ static void release(void *derived)
 
 static const char *const classes[] = {
     "organization", "site", "aftn-gateway", "aftn-tables", "aftn-user", "connector", NULL};
-const struct settings_type aftn_settings_type = {classes, derive, release};
+const struct settings_type aftn_settings_type = {classes, derive, release, .is_large = true};
