@@ -350,3 +350,16 @@ def test_only_the_aftn_user_takes_orders_and_it_gives_none(world):
     for user, expected in ('nobody', ['403', '403']), ('daemon', ['400', '403']):
         assert subprocess.check_output([sys.executable, '-I', '-c', script], cwd=mta.directory, user=user,
                                        group='nogroup', text=True, timeout=HANGS).split() == expected
+
+
+def test_an_alarm_is_notified_without_delay(circuit, tmp_path):
+    x = circuit()
+    told, command = tmp_path / 'told', tmp_path / 'notify'
+    told.touch()
+    command.write_text(f'#!/bin/sh\ncat >> {told}\n')
+    command.chmod(0o755)
+    node = json.loads(x.mta.config.read_text())
+    x.mta.config.write_text(json.dumps(node | {'notify-command': str(command), 'notify-delay': 600}))
+    x.mta.restart()
+    x.centre.send(Message('MAYDAY', 'SS'))
+    wait_for(lambda: 'aftn-alarm' in told.read_text(), 'the notification')

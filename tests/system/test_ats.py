@@ -84,7 +84,7 @@ def test_distress_is_an_alarm_though_a_terminal_takes_and_acknowledges_it(office
     bob.start('receive', 'inbox', '--acknowledge', '--count', 4)
     office.arrive('bob', integer(2, 0x47))
     distress(office, 'R 181020 BAAAFTAA')
-    for count, text in enumerate(['MAYDAY', 'MAYDAY\r\n' * 40000], 1):
+    for count, text in enumerate(['R 181020 ON FIRE.', 'MAYDAY\r\n' * 40000], 1):
         sent = distress(office, text)
         receipt = taken(office.peer)
         assert (amhs.content(receipt).tag, receipt.priority) == (0xa1, 2)
@@ -127,3 +127,13 @@ def test_distress_that_waits_is_an_alarm(office):
                  'the alarm')
         then()
     wait_for(lambda: not matters(mta, 'distress-waits'), 'the alarm ends')
+
+
+def test_further_distress_that_waits_rings_though_the_first_is_taken(office):
+    mta = office.start().mta
+    mta.ctl('connector', 'disable', office.here.connector(office.peer.place))
+    for count in 1, 2:
+        mta.ctl('send', '--from', 'ann', '--to', office.peer.place.user('tess'), '--ats', 'SS', '--text', 'MAYDAY')
+        [matter] = wait_for(lambda n=count: [m for m in matters(mta, 'distress-waits') if m['count'] == n], 'the alarm')
+        assert 'owner' not in matter
+        Api(mta).post('/v1/attention', {'id': matter['id'], 'take': True})

@@ -32,10 +32,15 @@ static struct slice take_field(struct slice *text, const char *prompt)
 
 bool ats_is_acknowledgement(struct slice text)
 {
-    enum { TIME_AT = 2, ADDRESS = 8 };
+    enum { TIME_AT = 2, ADDRESS_AT = TIME_AT + ATS_TIME + 1, ADDRESS = 8 };
 
     text = slice_trim(text, " \r\n");
-    return text.len == TIME_AT + ATS_TIME + 1 + ADDRESS && slice_has_prefix(text, "R ") &&
+    if (text.len != ADDRESS_AT + ADDRESS)
+        return false;
+    for (size_t i = ADDRESS_AT; i < text.len; i++)
+        if (!ascii_is_alpha(text.p[i]))
+            return false;
+    return slice_has_prefix(text, "R ") && text.p[ADDRESS_AT - 1] == ' ' &&
            ats_is_filing_time(slice_sub(text, TIME_AT, ATS_TIME));
 }
 

@@ -4,7 +4,7 @@
  * Each review compares the open matters with those that have been told. A difference that has
  * lasted for the delay is due, and all that is due goes into one notification. A few notifications
  * may follow each other at once, and then one a minute. Nothing is lost by waiting, because the
- * difference is still there at the next review.
+ * difference is still there at the next review. Distress waits neither for the delay nor its turn.
  *
  * What has been told is kept in notes (small values in the store), so that a restart repeats
  * nothing. In a cluster each node tells of the matters that it reports. It reads the notes again
@@ -206,17 +206,35 @@ static int severity_of(const json_t *record)
     return level;
 }
 
+/* Each new alarm of a control position replaces the matter of the one before, so in a series of
+ * them none would last for the delay. */
+static bool is_immediate(const struct watched *w)
+{
+    return w->is_open &&
+           (attention_is_distress(w->id) || slice_has_prefix(slice_str(w->id), "aftn-alarm"));
+}
+
 /* A matter that has been told is told again if it gets worse, as when a certificate ends. */
 static bool is_due(const struct notify *n, const struct watched *w)
 {
     const int64_t lasted = control_now(n->task.c) - w->changed_at;
-    const bool is_distress = w->is_open && attention_is_distress(w->id);
 
-    if (lasted < (is_distress ? 0 : n->params.delay_ms) + (w->is_settled ? 0 : READ_WAIT_MS))
+    if (lasted < (is_immediate(w) ? 0 : n->params.delay_ms) + (w->is_settled ? 0 : READ_WAIT_MS))
         return false;
     if (w->is_open)
         return !w->told || severity_of(w->found) > severity_of(w->told);
     return w->told && (w->found || lasted >= RETURN_MS);
+}
+
+static bool is_distress_due(const struct notify *n)
+{
+    for (size_t i = 0; i < n->count; i++) {
+        const struct watched *w = n->by_id[i];
+
+        if (w->is_open && attention_is_distress(w->id) && is_due(n, w))
+            return true;
+    }
+    return false;
 }
 
 /* Returns the matter as the notification has it, and counts it as told. */
@@ -257,6 +275,7 @@ static json_t *take_due(struct notify *n)
 void notify_review(struct notify *n)
 {
     json_t *matters, *notification;
+    bool is_out_of_turn;
     int64_t now;
 
     if (!n)
@@ -264,7 +283,8 @@ void notify_review(struct notify *n)
     now = control_now(n->task.c);
     follow_matters(n);
     read_notes_if_needed(n);
-    if (n->paced_until - now > (BURST - 1) * PACE_MS)
+    is_out_of_turn = n->paced_until - now > (BURST - 1) * PACE_MS;
+    if (is_out_of_turn && !is_distress_due(n))
         return;
     matters = take_due(n);
     notification = json_array_size(matters) ? notification_new(n->task.c, matters) : NULL;
@@ -272,7 +292,7 @@ void notify_review(struct notify *n)
         if (n->outboxes[i])
             outbox_add(n->outboxes[i], notification);
     }
-    if (notification)
+    if (notification && !is_out_of_turn)
         n->paced_until = (n->paced_until > now ? n->paced_until : now) + PACE_MS;
     json_decref(notification);
     json_decref(matters);

@@ -332,7 +332,8 @@ static bool is_late(const struct subject *s, struct finding *f)
     return true;
 }
 
-/* A connector that may still send it is given a moment. A pause usually lets urgent mail pass. */
+/* A connector that may still send it is given a moment. A pause usually lets urgent mail pass. The
+ * matter is named after the newest message, so that each further one rings and is notified. */
 static bool distress_waits(const struct subject *s, struct finding *f)
 {
     const struct mta_census *n = &s->queue->census;
@@ -342,6 +343,7 @@ static bool distress_waits(const struct subject *s, struct finding *f)
     if (!n->distress || (!is_shut && !is_stopped(s) &&
                          mta_wall(s->c->p.mta) - n->distress_ms < DISTRESS_PATIENCE_MS))
         return false;
+    f->part = TEXT("%lld", (long long)n->newest_distress_ms);
     f->count = n->distress;
     f->since_ms = n->distress_ms;
     f->urgent = true;

@@ -60,6 +60,8 @@ static void count_item(void *ctx, const struct mta_item *item)
     if (item->is_distress) {
         n->distress++;
         n->distress_ms = earlier(n->distress_ms, item->arrival_ms);
+        if (item->arrival_ms > n->newest_distress_ms)
+            n->newest_distress_ms = item->arrival_ms;
     }
     if (item->place == MTA_PLACE_HELD) {
         n->held_long += s->held_ms && age > s->held_ms;

@@ -189,6 +189,7 @@ struct mta_census {
     } rank[MTA_RANKS];   /* without held items */
     size_t distress;     /* items with is_distress, held or not */
     int64_t distress_ms; /* the arrival of the oldest of those */
+    int64_t newest_distress_ms;
     size_t held_long;
     size_t expiring;
     int64_t expiring_by_ms;     /* when the last of those expires */

@@ -327,7 +327,7 @@ void site_send_to(struct site *s, const char *address, const struct parcel *parc
     in = mta_submit(s->mta, buf_view(&stored));
     assert(in);
     if (!parcel->probe)
-        mta_in_content(in, pattern(&arena, parcel->octets));
+        mta_in_content(in, parcel->content.p ? parcel->content : pattern(&arena, parcel->octets));
     mta_in_end(&in, accepted, s);
     buf_free(&stored);
     arena_free(&arena);

@@ -66,6 +66,7 @@ struct parcel {
     size_t octets;
     enum mts_priority priority;
     bool probe, report;
+    struct slice content; /* if absent, a pattern of so many octets */
 };
 void site_send(struct site *s, const struct parcel *parcel);
 /* Likewise, to somebody else. */

@@ -211,6 +211,25 @@ static void a_matter_that_comes_and_goes_makes_no_storm(void **state)
     assert_true(slice_eq(slice_from(buf_view(told), told->len - 10), SLICE_LIT("ended ok; ")));
 }
 
+static void distress_does_not_wait_for_its_turn(void **state)
+{
+    const struct parcel distress = {
+        .content = SLICE_LIT("\xa0\x27\x31\x04\x6b\x02\x13\x00\x30\x1f\xa0\x1d\x31\x00\x16\x19"
+                             "\x01PRI: SS\r\nFT: 181030\r\n\x02SO")};
+
+    (void)state;
+    run(VERDICT_WARNING, 0);
+    for (int i = 0; i < 6; i++) {
+        pass(4 * SECOND);
+        set_matter(i % 2);
+    }
+    assert_int_equal(channels[0].attempts, 5);
+    buf_reset(&channels[0].told);
+    site_send(&p->a, &distress);
+    pass(4 * SECOND);
+    assert_told_by(0, "open critical; ");
+}
+
 static void only_the_webhook_is_tried_again_and_in_order(void **state)
 {
     (void)state;
@@ -254,6 +273,7 @@ int main(void)
         T(what_does_not_last_is_not_told),
         T(a_restart_repeats_nothing_and_forgets_no_end),
         T(a_matter_that_comes_and_goes_makes_no_storm),
+        T(distress_does_not_wait_for_its_turn),
         T(only_the_webhook_is_tried_again_and_in_order),
         T(a_webhook_that_stays_down_is_given_up_and_its_queue_is_bounded),
     };
