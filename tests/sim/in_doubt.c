@@ -2,6 +2,7 @@
 #include "in_doubt.h"
 
 #include "mta/active/cluster.h"
+#include "mta/requeue/item_decision.h"
 #include "mta/work/decision.h"
 #include "world.h"
 
@@ -20,6 +21,22 @@ static size_t count;
 static const struct sim_moment *being_logged;
 static const struct sim_world *world;
 
+/* The decisions under way that return an expired item. */
+static struct expiry {
+    const struct mta_decision *decision;
+    int64_t wall_ms;
+} expiries[COMMITTING_MAX];
+static size_t expiry_count;
+static bool next_is_expiry;
+
+int __real_mta_item_return(struct mta *mta, struct mta_item *item, const struct mta_failed *why,
+                           struct mta_done done);
+int __wrap_mta_item_return(struct mta *mta, struct mta_item *item, const struct mta_failed *why,
+                           struct mta_done done);
+void __real_mta_decision_init(struct mta_decision *decision, struct mta *mta,
+                              const struct mta_decision_ops *ops, void *ctx);
+void __wrap_mta_decision_init(struct mta_decision *decision, struct mta *mta,
+                              const struct mta_decision_ops *ops, void *ctx);
 void __real_mta_decision_confirm(struct mta_decision *decision);
 void __wrap_mta_decision_confirm(struct mta_decision *decision);
 void __real_mta_lookups_write(struct mta_lookups *lookups, struct store_txn *txn);
@@ -72,12 +89,45 @@ static bool end_commit(const struct mta_decision *decision, struct commit *out)
     return false;
 }
 
+int __wrap_mta_item_return(struct mta *mta, struct mta_item *item, const struct mta_failed *why,
+                           struct mta_done done)
+{
+    int error;
+
+    next_is_expiry = why->expired;
+    error = __real_mta_item_return(mta, item, why, done);
+    next_is_expiry = false;
+    return error;
+}
+
+void __wrap_mta_decision_init(struct mta_decision *decision, struct mta *mta,
+                              const struct mta_decision_ops *ops, void *ctx)
+{
+    assert(expiry_count < COMMITTING_MAX);
+    if (next_is_expiry)
+        expiries[expiry_count++] = (struct expiry){decision, mta_wall(mta)};
+    next_is_expiry = false;
+    __real_mta_decision_init(decision, mta, ops, ctx);
+}
+
+static struct expiry *expiry_of(const struct mta_decision *decision)
+{
+    for (size_t i = 0; i < expiry_count; i++) {
+        if (expiries[i].decision == decision)
+            return &expiries[i];
+    }
+    return NULL;
+}
+
 void __wrap_mta_lookups_write(struct mta_lookups *lookups, struct store_txn *txn)
 {
+    struct commit c = {LIST_ITEM(&lookups->link, struct mta_decision, lookups.link),
+                       sim_moment_of(node_of(lookups->mta))};
+    const struct expiry *expiry = expiry_of(c.decision);
+
+    c.decided.expired_ms = expiry ? expiry->wall_ms : 0;
     assert(count < COMMITTING_MAX);
-    committing[count++] =
-        (struct commit){LIST_ITEM(&lookups->link, struct mta_decision, lookups.link),
-                        sim_moment_of(node_of(lookups->mta))};
+    committing[count++] = c;
     __real_mta_lookups_write(lookups, txn);
 }
 
@@ -100,8 +150,11 @@ void __wrap_mta_decision_confirm(struct mta_decision *decision)
 
 void __wrap_mta_decision_free(struct mta_decision *decision)
 {
+    struct expiry *expiry = expiry_of(decision);
     struct commit c;
 
+    if (expiry)
+        *expiry = expiries[--expiry_count];
     if (end_commit(decision, &c))
         log_events(c);
     __real_mta_decision_free(decision);

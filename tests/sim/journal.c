@@ -149,6 +149,15 @@ static bool concerns(const struct sim_node *n, const struct sim_note *note, int 
            (note->address && sim_site_leads(n->world->plan, n->number, peer, note->address / 100));
 }
 
+/* An item's age is checked once, before the first round of the decision that gives it up. The clock
+ * may have been set back by the last round. */
+static int64_t wall_of_decision(const struct sim_moment *m, enum sim_seen seen)
+{
+    const bool is_end = seen == SIM_GIVEN_UP || seen == SIM_DROPPED;
+
+    return is_end && m->expired_ms > m->wall_ms ? m->expired_ms : m->wall_ms;
+}
+
 /* A failure is judged by what held when it was decided, which is before its commit and its event.
  * An object's age counts from the decision too. */
 static void describe_node(const struct sim_node *n, struct sim_note *note)
@@ -158,7 +167,7 @@ static void describe_node(const struct sim_node *n, struct sim_note *note)
 
     note->node = n->number;
     note->decided_at = m.at;
-    note->wall_ms = sim_decided() ? sim_decided()->wall_ms : m.wall_ms;
+    note->wall_ms = sim_decided() ? wall_of_decision(sim_decided(), note->seen) : m.wall_ms;
     note->lags = note->seen == SIM_GIVEN_UP && m.lags;
     note->ia5_only = m.ia5_only;
     note->size_limit = m.size_limit;

@@ -61,6 +61,7 @@ struct sim_note {
 /* What held at a node at one moment, as far as notes need it. */
 struct sim_moment {
     int64_t at, wall_ms;
+    int64_t expired_ms; /* the wall clock when the decision's item was found expired, or 0 */
     bool lags, ia5_only;
     int64_t size_limit; /* the server's */
     struct sim_terms {

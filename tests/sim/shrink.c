@@ -31,9 +31,10 @@ static bool still_fails(struct shrinking *s)
     return r.failed && strcmp(r.invariant, s->invariant) == 0;
 }
 
+/* Without a link there may be no route, and the plan would fail for that reason instead. */
 static bool may_go(const struct sim_entry *e)
 {
-    return strcmp(e->kind->name, "world") != 0 && !e->off;
+    return strcmp(e->kind->name, "world") != 0 && strcmp(e->kind->name, "link") != 0 && !e->off;
 }
 
 static unsigned left(const struct sim_plan *plan)
