@@ -83,6 +83,8 @@ bool aftn_is_address(struct slice word);
 bool aftn_is_priority(struct slice word);
 bool aftn_is_filing_time(struct slice word);
 bool aftn_is_distress(const struct aftn_message *m);
+/* Does what stands before a message's ending close with QTA QTA? */
+bool aftn_is_cancelled(struct slice inside);
 /* Prints a time of the wall clock as a filing time, and returns a view of out. */
 struct slice aftn_filing_time(int64_t wall_ms, char out[AFTN_TIME + 1]);
 

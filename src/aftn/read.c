@@ -146,7 +146,7 @@ static int read_parts(struct slice rest, struct arena *arena, struct aftn_messag
         form = AFTN_BAD_ORIGIN;
     if (form == AFTN_WHOLE)
         m->text = text_of(rest);
-    return form >= 0 && drop_end(&bare, "QTA QTA") ? AFTN_CANCELLED : form;
+    return form >= 0 && aftn_is_cancelled(bare) ? AFTN_CANCELLED : form;
 }
 
 int aftn_read(struct slice octets, struct arena *arena, struct aftn_message *out)

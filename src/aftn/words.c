@@ -45,6 +45,13 @@ bool aftn_is_distress(const struct aftn_message *m)
     return slice_eq(m->priority, SLICE_LIT("SS"));
 }
 
+bool aftn_is_cancelled(struct slice inside)
+{
+    const struct slice mark = SLICE_LIT("QTA QTA"), bare = slice_trim(inside, " \r\n\2");
+
+    return bare.len >= mark.len && slice_eq(slice_from(bare, bare.len - mark.len), mark);
+}
+
 /* The end of a day may be written as 2400. */
 bool aftn_is_filing_time(struct slice word)
 {

@@ -63,10 +63,11 @@ static void write_head(const struct aftn_message *m, const char *alignment, stru
     buf_text(out, alignment);
 }
 
-/* Would a receiver find the start or the end of a message in it? */
+/* Would a receiver find the start or the end of a message in it, or a cancellation? A fitted text
+ * has none, but if it is empty, the origin line may read as one. */
 static bool has_signal(struct slice inside, enum aftn_format format)
 {
-    return scan_has_any(inside, "\1\3") ||
+    return scan_has_any(inside, "\1\3") || aftn_is_cancelled(inside) ||
            (format == AFTN_ITA2 &&
             (slice_find(inside, SLICE_LIT("ZCZC")) || slice_find(inside, SLICE_LIT("\nNNNN"))));
 }
