@@ -1,9 +1,9 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* needs: dep_lib_rose dep_lib_ms dep_mutate */
 /* An association for remote operations, fed as by TCP. First octet: bit 0 initiator, bit 1 it
- * proposes P7. Then a script (mutate.h), see enum step; the transport connection is open by then.
- * A streamed value that ends must be exactly one TLV, no invocation may have two outcomes, and the
- * association must end exactly once, at the latest when TCP does. */
+ * proposes P7, bit 2 it refuses a bind. Then a script (mutate.h), see enum step; the transport
+ * connection is open by then. A streamed value that ends must be exactly one TLV, no invocation may
+ * have two outcomes, and the association must end exactly once, at the latest when TCP does. */
 #include "base/error.h"
 #include "ms/operations.h"
 #include "mutate.h"
@@ -34,11 +34,14 @@ enum request {
     SEND_END,
     RELEASE,
     WAIT,
+    REJECT,
+    ABORT,
     REQUESTS
 };
 
 struct end {
     struct rose *r;
+    bool refuses;
     int64_t now;
     struct rose_invocation *unanswered[ROSE_INVOCATIONS];
     unsigned unanswered_count, awaited, ends;
@@ -65,7 +68,12 @@ static void take(struct end *e, const struct rose_event *event)
         e->unanswered[e->unanswered_count++] = event->invocation;
     }
     switch (event->type) {
-    case ROSE_EV_BIND: rose_accept(e->r, P3_NULL); break;
+    case ROSE_EV_BIND:
+        if (e->refuses)
+            rose_refuse(e->r, P3_NULL, false);
+        else
+            rose_accept(e->r, P3_NULL);
+        break;
     case ROSE_EV_INVOKE:
     case ROSE_EV_RESULT:
         require(!slice_present(event->value) || ber_single(event->value, &tlv) == X4_OK);
@@ -100,11 +108,12 @@ static void request(struct end *e, enum request what)
 {
     const struct rose_operation *operation =
         rose_has_syntax(e->r, &p3_mdse) ? &p3_message_delivery : &ms_fetch;
+    const bool answers = what <= ERROR || what == REJECT;
     struct rose_invocation *invocation = NULL;
 
-    if (what <= ERROR && e->unanswered_count == 0)
+    if (answers && e->unanswered_count == 0)
         return;
-    if (what <= ERROR)
+    if (answers)
         invocation = e->unanswered[--e->unanswered_count];
     switch (what) {
     case RESULT: rose_result(e->r, invocation, P3_NULL); break;
@@ -117,6 +126,8 @@ static void request(struct end *e, enum request what)
     case SEND: rose_send(e->r, P3_NULL); break;
     case SEND_END: rose_send_end(e->r); break;
     case RELEASE: rose_release(e->r); break;
+    case REJECT: rose_reject(e->r, invocation, ROSE_MISTYPED_ARGUMENT); break;
+    case ABORT: rose_abort(e->r, "the script says so"); break;
     default: e->now += TIMEOUT_MS / 2; break;
     }
     run(e);
@@ -155,7 +166,7 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
     const uint8_t cr_or_cc[] = {3, 0, 0, 11, 6, params.initiator ? 0xd0 : 0xe0, 0, params.initiator,
                                 0, 1, 0};
     struct slice script = slice_from(slice_make(data, size), 1);
-    struct end e = {.r = rose_new(&params)};
+    struct end e = {.r = rose_new(&params), .refuses = choice & 4};
     struct slice rest;
     unsigned kind;
 
