@@ -65,17 +65,6 @@ static bool may_be_refused(const struct aftn_message *m, enum aftn_format format
                                                    slice_find(m->optional_data, SLICE_LIT("QTA")));
 }
 
-/* ITA-2 has its own line ends. */
-static bool has_same_lines(struct slice a, struct slice b)
-{
-    while (a.len || b.len) {
-        if (!slice_eq(slice_trim(slice_take_until(&a, '\n'), "\r"),
-                      slice_trim(slice_take_until(&b, '\n'), "\r")))
-            return false;
-    }
-    return true;
-}
-
 static void check_part(struct station *s, const struct aftn_message *part)
 {
     struct aftn_framer framer = {s->format};
@@ -94,8 +83,7 @@ static void check_part(struct station *s, const struct aftn_message *part)
     rest = buf_view(&line);
     require(slice_eq(aftn_framer_take(&framer, &rest), buf_view(&line)));
     require(aftn_read(buf_view(&line), &s->arena, &back) == AFTN_WHOLE);
-    require(s->format == AFTN_ITA2 ? has_same_lines(back.text, part->text)
-                                   : slice_eq(back.text, part->text));
+    require(slice_eq(back.text, part->text));
     require(slice_eq(back.optional_data, slice_trim(part->optional_data, " ")));
     require(back.addressee_count == part->addressee_count && back.id.number == part->id.number);
     buf_free(&line);
@@ -198,6 +186,7 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
     struct aftn_framer at_once = {s.format}, by_octets = {s.format};
     struct slice stream = slice_make(data, size), copy = stream, frame;
 
+    s.rules.format = s.format;
     arena_init(&s.arena, SIZE_MAX);
     aftn_procedure_init(&s.procedure, &agreed, s.now_ms);
     do {
