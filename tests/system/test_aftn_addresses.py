@@ -61,11 +61,13 @@ def refused(mta, code, *arguments):
 
 
 def test_the_vectors_both_ways(centre):
-    rows = [line.split('\t') for line in (VECTORS / 'addresses.tsv').read_text().splitlines() if line[0] != '#']
+    rows = [line.split('\t') for line in (VECTORS / 'addresses.tsv').read_text().splitlines()
+            if line[0] != '#']
     assert len(rows) == 19
     for letters, address, way, _, remark in rows:
         if '>' in way:
-            spelt = address.replace('OU=', 'OU1=').replace('PRMD', 'P').replace('ADMD', 'A').strip('/').split('/')
+            spelt = address.replace('OU=', 'OU1=').replace('PRMD', 'P').replace('ADMD', 'A')
+            spelt = spelt.strip('/').split('/')
             assert set(mapped(centre, letters)['there'].get('address', '!unknown').split('; ')) == set(spelt)
         if '<' in way:
             answer = mapped(centre, address)
@@ -79,7 +81,8 @@ def test_the_vectors_both_ways(centre):
 
 def test_files_however_they_were_saved(centre, tmp_path):
     lines = REGISTER.splitlines()
-    titles = 'sep=;\nRegister of 2030\nCountry;Addressing scheme;PRMD-name;ADMD-name;country-name;Prefix;ATNDir\n'
+    titles = ('sep=;\nRegister of 2030\n'
+              'Country;Addressing scheme;PRMD-name;ADMD-name;country-name;Prefix;ATNDir\n')
     texts = [REGISTER.replace(';', ','), REGISTER.replace(';', ' \t'), REGISTER.replace('\n', ';;\n;;;;;;\n'),
              ''.join(f'"{line}"\n' for line in lines), 'Von;Land;Netz;Name;Art\n' + REGISTER,
              titles + ''.join(f'"Côte; d";{";".join(line.split(";")[::-1])};c=AA\n' for line in lines)]
@@ -105,7 +108,8 @@ def test_a_wrong_row_is_named(centre, tmp_path, name, text, told):
 
 
 def test_rows_that_disagree_and_own_users(centre, tmp_path):
-    (tmp_path / 'a.csv').write_text(REGISTER + 'BC;XX;ICAO;OTHER;XF\nAC**;XX;ICAO;amhsland-3;\nK;XX;ICAO;K;CAAS')
+    (tmp_path / 'a.csv').write_text(
+        REGISTER + 'BC;XX;ICAO;OTHER;XF\nAC**;XX;ICAO;amhsland-3;\nK;XX;ICAO;K;CAAS')
     (tmp_path / 'b.csv').write_text('XX;ICAO;K;ONE;KA**\nXX;ICAO;K;TWO;K*B*\nXX;ICAO;OTHER;THREE;KAAA')
     (tmp_path / 'c.csv').write_text('KAAATWRX;S=Duty; P=K; A=ICAO; C=XX;remark')
     done = centre.ctl('aftn', 'import', tmp_path)
@@ -173,7 +177,8 @@ def test_eight_capitals_are_an_address(centre, tmp_path):
     say(centre, 'member', 'remove', 'IUZZNABX', 'BAAAFTAA')
     assert attributes(centre, 'list', 'IUZZNABX')['members'] == ['ACCOUNTS', XF]
     assert 'no domain has' in refused(centre, CONFIG, 'set', 'IUZZNABX', 'members=QQAAMHAA')
-    assert 'capital' in refused(centre, USAGE, 'send', '--from', 'IUTAMHAA', '--to', 'barbaras', '--text', 'x')
+    assert 'capital' in refused(centre, USAGE, 'send', '--from', 'IUTAMHAA', '--to', 'barbaras', '--text',
+                                'x')
     (tmp_path / 'people.csv').write_text('name,class,address,members\nMet,list,IUTAYMYX,BCAAFTAA\n')
     say(centre, 'import', tmp_path / 'people.csv')
     met = attributes(centre, 'list', 'Met')
@@ -183,12 +188,14 @@ def test_eight_capitals_are_an_address(centre, tmp_path):
 def test_x400ua_takes_letters(centre, tmp_path):
     say(centre, 'user', 'listen', '--port', '0')
     say(centre, 'user', 'password', 'IUTAMHAA', text='a long password\n')
-    server = next(one['local'] for one in Api(centre).get('/v1/status')['listeners'] if one.get('serves') == 'users')
+    server = next(one['local'] for one in Api(centre).get('/v1/status')['listeners']
+                  if one.get('serves') == 'users')
 
     def send(user, to, *more):
-        return subprocess.run([BUILD / 'src/prog/x400ua/x400ua', 'send', '--profile', tmp_path / 'none', '--server', server,
-                               '--user', user, '--to', to, '--text', 'x', *more], capture_output=True, text=True,
-                              timeout=HANGS, check=False, env={**os.environ, 'X400UA_PASSWORD': 'a long password'})
+        return subprocess.run([BUILD / 'src/prog/x400ua/x400ua', 'send', '--profile', tmp_path / 'none',
+                               '--server', server, '--user', user, '--to', to, '--text', 'x', *more],
+                              capture_output=True, text=True, timeout=HANGS, check=False,
+                              env={**os.environ, 'X400UA_PASSWORD': 'a long password'})
 
     own = mapped(centre, 'IUTAMHAA')['there']['address']
     assert send('IUTAMHAA', 'IUTAMHAA', '--subject', 'tables', '--aftn-tables', TABLES).returncode == 0
@@ -200,11 +207,13 @@ def test_x400ua_takes_letters(centre, tmp_path):
 
 def test_what_setup_makes(centre):
     connector, server = attributes(centre, 'connector', 'to G1'), attributes(centre, 'server', '')
-    assert [connector[name] for name in ('open-interval', 'transfer-interval', 'max-associations')] == [5, 5, 1]
+    pace = [connector[name] for name in ('open-interval', 'transfer-interval', 'max-associations')]
+    assert pace == [5, 5, 1]
     assert server['archive'] and server['message-timeout-urgent'] == 7 * 1440
     assert 'message-timeout-non-urgent' not in server
     for days, kinds in (29, ['aftn-duty']), (30, []):
-        done = centre.ctl('set', '--dry-run', connector['stack'].rsplit('/', 1)[0], f'tracking-retention={days}')
+        done = centre.ctl('set', '--dry-run', connector['stack'].rsplit('/', 1)[0],
+                          f'tracking-retention={days}')
         assert [harm['kind'] for harm in done.get('harms', [])] == kinds
     assert 'mailed to nobody' in say(centre, 'delete', '--dry-run', 'AFTN control')
     folder = centre.config.parent
@@ -215,8 +224,8 @@ def test_what_setup_makes(centre):
     second = attributes(centre, 'aftn-gateway', 'G2')
     assert [second['control-position']] == attributes(centre, 'mailbox', 'AFTN control')['addresses']
     assert second['convert-latin1'] is False and 'X400AFTN-G2' in (folder / 'aftn-G2.yaml').read_text()
-    checked = subprocess.run([AftnGateway.program, '-t', '-c', folder / 'aftn-G2.yaml'], capture_output=True, text=True,
-                             timeout=HANGS, check=False)
+    checked = subprocess.run([AftnGateway.program, '-t', '-c', folder / 'aftn-G2.yaml'], capture_output=True,
+                             text=True, timeout=HANGS, check=False)
     assert checked.returncode == 0, checked.stderr
 
 
@@ -247,5 +256,6 @@ def test_world_wide_editions_take_little_of_the_gateways_memory(circuit, tmp_pat
         (folder / 'd.csv').write_text(f'XX;ICAO;LAND-AA;NEW IN {year};AAZZ\n')
         x.mta.ctl('aftn', 'import', '--at', f'{year}-01-01', folder)
         x.gateway.wait_event(CONFIGURED, known + 1)
-    wait_for(lambda: resident_mib(x.gateway) - before < 13 or sanitizers.active, 'the gateway keeps each row once')
+    wait_for(lambda: resident_mib(x.gateway) - before < 13 or sanitizers.active,
+             'the gateway keeps each row once')
     x.nothing_more()

@@ -133,7 +133,9 @@ def test_further_distress_that_waits_rings_though_the_first_is_taken(office):
     mta = office.start().mta
     mta.ctl('connector', 'disable', office.here.connector(office.peer.place))
     for count in 1, 2:
-        mta.ctl('send', '--from', 'ann', '--to', office.peer.place.user('tess'), '--ats', 'SS', '--text', 'MAYDAY')
-        [matter] = wait_for(lambda n=count: [m for m in matters(mta, 'distress-waits') if m['count'] == n], 'the alarm')
+        mta.ctl('send', '--from', 'ann', '--to', office.peer.place.user('tess'), '--ats', 'SS', '--text',
+                'MAYDAY')
+        [matter] = wait_for(lambda n=count: [m for m in matters(mta, 'distress-waits') if m['count'] == n],
+                            'the alarm')
         assert 'owner' not in matter
         Api(mta).post('/v1/attention', {'id': matter['id'], 'take': True})
