@@ -9,6 +9,7 @@
 #include "prog/x400aftn/passage/settings.h"
 #include "prog/x400aftn/position/position.h"
 
+#include <malloc.h>
 #include <sys/stat.h>
 
 enum { OPEN_FILES = 1024 };
@@ -108,6 +109,8 @@ int main(int argc, char **argv)
     umask(0027);
     if (!command.test)
         daemon_prepare_threads(OPEN_FILES, NULL);
+    /* Reading the tables needs much memory for a moment, and only the first heap gives all back. */
+    mallopt(M_ARENA_MAX, 1);
     error = gateway_load(&g, command.config, &why);
     if (!error)
         error = test_or_run(&g, &command, &why);

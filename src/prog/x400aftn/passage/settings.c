@@ -2,6 +2,7 @@
 /* Finds the gateway's own object and domain among the objects that come from the directory. */
 #include "prog/x400aftn/passage/settings.h"
 
+#include "base/heap.h"
 #include "base/json.h"
 #include "conf/directory/aftn.h"
 
@@ -58,6 +59,7 @@ static void release(void *derived)
     if (derived)
         directory_unref(&((struct aftn_settings *)derived)->directory);
     free(derived);
+    heap_trim(); /* The last user of the old tables may end after the new ones have been read. */
 }
 
 static const char *const classes[] = {
