@@ -119,3 +119,18 @@ def test_a_hundred_messages_a_second_each_way(circuit, form):
     form.figure('memory of the gateway, MiB', x.gateway.memory_kib() / 1024)
     assert x.gateway.memory_kib() < 30 * 1024
     x.nothing_more()
+
+
+def test_waiting_messages_keep_their_order_when_the_mta_learns_about_the_peer(circuit):
+    """The peer's first message shows what it understands, so the older half is stored anew."""
+    x = circuit()
+    x.mta.ctl('connector', 'pause', 'to amhsland-1')
+    for n in range(6):
+        if n == 3:
+            x.tester.file(outward('FIRST EVER'))
+            x.centre.take()
+            wait_for(lambda: len(x.mta.queue()) == 3, 'it has left the queue')
+        x.centre.send(Message(str(n)))
+        wait_for(lambda: len(x.mta.queue()) == n + 1, 'it is queued')
+    x.mta.ctl('connector', 'resume', 'to amhsland-1')
+    assert [message.text for message in x.tester.messages(6)] == list('012345')

@@ -215,6 +215,11 @@ struct mta_queue {
     struct mta_suspects suspects;
     struct mta_clearance clearance;
     unsigned pending_io; /* commits and reads after which more items can be sent */
+    /* So many items are being stored anew with what has been learnt about the peer, and will return
+     * to their places. Once an item that needs no such commit has come up behind them, the queue
+     * waits, so that they are not overtaken. */
+    unsigned adapting;
+    bool awaits_adapted;
     struct mta_prefetch prefetch;
     size_t waiting_count;
     size_t held_count;

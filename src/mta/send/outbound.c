@@ -180,13 +180,24 @@ static void came(void *ctx, int result)
     mta_kick(queue);
 }
 
+static void came_adapted(void *ctx, int result)
+{
+    struct mta_queue *queue = ctx;
+
+    if (--queue->adapting == 0)
+        queue->awaits_adapted = false;
+    came(queue, result);
+}
+
 /* Commits what happens to the item instead of a transfer. It may be ready again at once. */
-static int commit_instead(struct mta_work **w)
+static int commit_instead(struct mta_work **w, bool adapted)
 {
     struct mta_queue *queue = (*w)->replaced->queue;
-    int error = mta_item_commit(w, (struct mta_done){.fn = came, .ctx = queue});
+    int error =
+        mta_item_commit(w, (struct mta_done){.fn = adapted ? came_adapted : came, .ctx = queue});
 
     queue->pending_io += !error;
+    queue->adapting += adapted && !error;
     return error;
 }
 
@@ -196,7 +207,7 @@ enum mta_out_outcome mta_out_open(struct mta *mta, struct mta_item *item,
     struct mta_peer peer;
     struct mta_content *converted = NULL;
     struct mta_work *w = NULL;
-    bool decided = false;
+    bool adapted = false, decided = false;
     int error = mta_work_load(mta, item, &w);
 
     *out = NULL;
@@ -205,13 +216,16 @@ enum mta_out_outcome mta_out_open(struct mta *mta, struct mta_item *item,
         return MTA_OUT_FAILED;
     }
     if (!error) {
-        const bool adapted = mta_peer_adapt(asked, w);
-
+        adapted = mta_peer_adapt(asked, w);
         peer = mta_peer_for(asked, w);
         error = mta_peer_check(w, &peer, &converted, &decided);
         if (!error && !decided && adapted) {
             mta_enqueue_again(w);
             decided = true;
+        } else if (!error && !decided && item->queue->adapting) {
+            item->queue->awaits_adapted = true;
+            mta_content_free(&converted);
+            error = X4_EAGAIN;
         }
     }
     if (error == X4_EAGAIN) {
@@ -222,7 +236,7 @@ enum mta_out_outcome mta_out_open(struct mta *mta, struct mta_item *item,
     if (error || decided) {
         mta_content_free(&converted);
         if (!error)
-            return commit_instead(&w) == X4_OK ? MTA_OUT_DIVERTED : MTA_OUT_FAILED;
+            return commit_instead(&w, adapted) == X4_OK ? MTA_OUT_DIVERTED : MTA_OUT_FAILED;
         mta_work_free(&w);
         if (error == X4_EDAMAGED)
             mta_damage_hold(mta, item);

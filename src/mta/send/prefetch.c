@@ -81,8 +81,9 @@ bool mta_out_prefetch(struct mta *mta, struct mta_item *item)
 
 struct mta_item *mta_out_take(struct mta *mta, struct mta_item *item)
 {
-    if (!item || mta_is_stalled(mta) || mta_content_is_busy(item->content) ||
-        !mta_out_prefetch(mta, item) || !mta_clearance_obtain(mta, item))
+    if (!item || item->queue->awaits_adapted || mta_is_stalled(mta) ||
+        mta_content_is_busy(item->content) || !mta_out_prefetch(mta, item) ||
+        !mta_clearance_obtain(mta, item))
         return NULL;
     mta_suspects_step_aside(mta, item);
     mta_queue_move(item, MTA_PLACE_TAKEN);
@@ -102,6 +103,6 @@ bool mta_out_is_preparing(const struct mta_queue *queue)
 {
     const struct mta_item *item = mta_queue_first(queue, MTA_RANK_NON_URGENT);
 
-    return queue->clearance.clearing || queue->prefetch.request ||
+    return queue->awaits_adapted || queue->clearance.clearing || queue->prefetch.request ||
            (item && mta_content_is_busy(item->content));
 }
