@@ -193,3 +193,8 @@ def test_init_asks_at_a_terminal(tmp_path):
     os.close(keyboard)
     os.close(terminal)
     assert done.stderr.count('Domain:') == 2 and 'The MTA NORDWIND is set up' in done.stdout
+
+
+def test_init_names_the_address_of_the_postmaster(tmp_path):
+    done = init(tmp_path / 'site', 'P=ACME; A= ; C=GB', '--json')
+    assert '"S=postmaster; P=ACME; A= ; C=GB"' in done.stdout, done.stdout + done.stderr

@@ -271,10 +271,18 @@ static void tell(const struct plan *p, const char *postmaster)
     suggest_command("read that", "mailbox", "read", "Ann Smith", "last", NULL);
 }
 
+static const char *postmaster_address(const struct plan *p)
+{
+    char dn[CONF_DN_MAX + 1];
+
+    snprintf(dn, sizeof(dn), "%s/cn=Recipients/cn=postmaster",
+             directory_next(p->objects, CONF_SITE, NULL)->dn);
+    return conf_item(directory_find(p->objects, dn), "addresses", 0);
+}
+
 static void answer(const struct ctl *ctl, const struct plan *p)
 {
-    const char *postmaster =
-        conf_item(directory_next(p->objects, CONF_MAILBOX, NULL), "addresses", 0);
+    const char *postmaster = postmaster_address(p);
     json_t *json =
         json_pack("{s:s, s:s, s:s, s:s*, s:s}", "mta-name", p->mta_name, "node-file", p->node_file,
                   "site-file", p->site_file, "socket",
