@@ -272,9 +272,10 @@ struct aftn_reaction aftn_procedure_receive(struct aftn_procedure *p, const stru
     const bool is_ours =
         is_numbered && (is_of(id, p->agreed.circuit_in) || id.number == p->in.next);
     const bool is_fault = on_form[a->form].is_fault;
+    const bool has_head = a->message->priority.len || a->message->originator.len;
     struct aftn_reaction r = {.acknowledge = is_numbered};
 
-    if (!a->is_file && !is_ours && (a->form == AFTN_NOISE || !a->message->priority.len)) {
+    if (!a->is_file && !is_ours && (a->form == AFTN_NOISE || !has_head)) {
         if (is_within(&p->noise_ms, a->now_ms, NOISE_PERIOD_MS, NOISE_BURST))
             r.action = is_fault ? "noise" : on_form[a->form].action;
         return r;
@@ -293,7 +294,8 @@ struct aftn_reaction aftn_procedure_receive(struct aftn_procedure *p, const stru
         r.remark = "its heading does not name the circuit of circuit-in";
     if (is_ours && is_fault)
         answer(&r, (struct aftn_service){on_form[a->form].answer, id});
-    if (is_fault && is_within(&p->case_ms, a->now_ms, CASE_PERIOD_MS, CASE_BURST))
+    /* Only a message that is asked for again can do without its case. */
+    if (is_fault && (!is_ours || is_within(&p->case_ms, a->now_ms, CASE_PERIOD_MS, CASE_BURST)))
         r.trouble = AFTN_UNREADABLE;
     if (a->form == AFTN_CHECK)
         note_check(p, a, &r);

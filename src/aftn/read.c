@@ -142,11 +142,22 @@ static int read_parts(struct slice rest, struct arena *arena, struct aftn_messag
     if (slice_has_prefix(bare, "QJH"))
         return AFTN_LINE_TEST;
     form = read_address(&rest, arena, m);
+    /* The origin tells a garbled message from noise. Where there is no heading, the address has
+     * been passed over as one. */
+    if (form == AFTN_BAD_ADDRESS && !read_origin(m->first_address_line, m))
+        read_origin(take_line(&rest), m);
     if (form == AFTN_WHOLE && !read_origin(take_line(&rest), m))
         form = AFTN_BAD_ORIGIN;
     if (form == AFTN_WHOLE)
         m->text = text_of(rest);
     return form >= 0 && aftn_is_cancelled(bare) ? AFTN_CANCELLED : form;
+}
+
+/* A break in the line can take the end of one message together with the start of the next. */
+static bool has_two_texts(struct slice inside)
+{
+    slice_take_until(&inside, AFTN_STX);
+    return inside.len && slice_find(inside, SLICE_LIT("\n\2"));
 }
 
 int aftn_read(struct slice octets, struct arena *arena, struct aftn_message *out)
@@ -170,5 +181,5 @@ int aftn_read(struct slice octets, struct arena *arena, struct aftn_message *out
     if (!out->id.digits && !out->originator.len &&
         !(out->addressee_count && aftn_is_address(out->addressees[0])))
         return AFTN_NOISE;
-    return has_end ? form : AFTN_INCOMPLETE;
+    return has_end && !has_two_texts(inside) ? form : AFTN_INCOMPLETE;
 }

@@ -90,7 +90,8 @@ void aftn_write(const struct aftn_message *m, enum aftn_format format, struct bu
     write_text(m->text, format, out);
     /* The text's own CR must not be taken for the first of CR CR LF. */
     buf_text(out, ends_with_cr ? "\r\r\n" : s->alignment);
-    if (has_signal(slice_from(buf_view(out), inside), format))
+    if (has_signal(slice_from(buf_view(out), inside), format) ||
+        slice_find(m->text, SLICE_LIT("\n\2")))
         buf_fail(out, X4_EINVAL);
     if (m->priority.len)
         buf_text(out, s->page_feed);

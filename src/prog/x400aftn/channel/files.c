@@ -5,6 +5,8 @@
  * afterwards. So after a crash the hidden file tells whether the centre can have seen it. */
 #include "prog/x400aftn/channel/internal.h"
 
+#include "base/hash.h"
+
 #include <dirent.h>
 #include <errno.h>
 #include <fcntl.h>
@@ -28,7 +30,8 @@ struct files_line {
     int file; /* the one of names[next], or -1 */
     struct name names[LISTED];
     size_t count, next;
-    bool is_taken; /* names[next] is in the journal, but not removed yet. */
+    bool is_taken;     /* names[next] is in the journal, but not removed yet. */
+    int64_t denied_ns; /* when the newest file was changed that has a case for its permissions */
 
     int64_t written[UNTAKEN]; /* the serials of the last files; guarded by channel.writing */
     size_t oldest;
@@ -88,15 +91,32 @@ static int files_stage(struct channel *c, struct slice octets, struct why *why)
     return error ? error : flush_names(c, why);
 }
 
+/* A loss of power can take the confirmation of one message and the entry of the next, whose hidden
+ * file is then found in its place. Returns 1, 0 or an error. */
+static int is_staged(const char *path, struct slice octets, struct why *why)
+{
+    FILE *file = fopen(path, "re");
+    size_t same = 0;
+    int result;
+
+    if (!file)
+        return errno == ENOENT ? 0 : why_errno(why, path);
+    while (same < octets.len && getc(file) == octets.p[same])
+        same++;
+    result = ferror(file) ? why_errno(why, path) : same == octets.len;
+    fclose(file);
+    return result;
+}
+
 static int files_write(struct channel *c, int64_t serial, struct slice octets, struct why *why)
 {
     const int64_t deadline = clock_ms() + c->patience_ms;
     struct files_line *f = c->line;
     char from[PATH_MAX], to[PATH_MAX];
+    const int staged = is_staged(hidden_path(c, from), octets, why);
 
-    (void)octets;
-    if (access(hidden_path(c, from), F_OK) && errno == ENOENT)
-        return flush_names(c, why);
+    if (staged <= 0)
+        return staged ? staged : flush_names(c, why);
     while (check_taken(c, f->written[f->oldest], why) || check_taken(c, serial, why)) {
         if (clock_ms() > deadline || !connection_is_quiet(c->gateway->stop, clock_ms() + LOOK_MS))
             return X4_EBUSY;
@@ -110,20 +130,48 @@ static int files_write(struct channel *c, int64_t serial, struct slice octets, s
 
 /* ---- reading --------------------------------------------------------------------------------- */
 
-/* An empty file may still be written to. */
-static bool is_offered(DIR *folder, const char *name)
+static int64_t changed_ns(const struct stat *about)
 {
+    return about->st_ctim.tv_sec * INT64_C(1000000000) + about->st_ctim.tv_nsec;
+}
+
+static int tell_denied(struct channel *c, const char *name)
+{
+    struct why words;
+
+    why_set(&words, X4_OK,
+            "The gateway may not read %s in files-in. It passes over all such files until their "
+            "permissions are changed.",
+            name);
+    journal_begin(c->journal);
+    if (journal_end(c->journal, c->user->trouble(c->gateway, CHANNEL_UNREADABLE, NULL, words.text)))
+        return X4_EIO;
+    return journal_flush(c->journal);
+}
+
+/* An empty file may still be written to. One that we may not read must not hold up the others. */
+static bool is_offered(struct channel *c, const char *name)
+{
+    struct files_line *f = c->line;
     const char *extension = strrchr(name, '.');
     struct stat about;
 
-    return *name != '.' && !(extension && strcmp(extension, ".tmp") == 0) &&
-           fstatat(dirfd(folder), name, &about, AT_SYMLINK_NOFOLLOW) == 0 &&
-           S_ISREG(about.st_mode) && about.st_size > 0;
+    if (*name == '.' || (extension && strcmp(extension, ".tmp") == 0) ||
+        fstatat(dirfd(f->in), name, &about, AT_SYMLINK_NOFOLLOW) || !S_ISREG(about.st_mode) ||
+        about.st_size == 0)
+        return false;
+    if (faccessat(dirfd(f->in), name, R_OK, 0) == 0 || errno != EACCES)
+        return true;
+    if (changed_ns(&about) > f->denied_ns && tell_denied(c, name) == X4_OK)
+        f->denied_ns = changed_ns(&about);
+    return false;
 }
 
 /* Lists the first names in their order, in which 9 comes before 10. */
-static void list(struct files_line *f, const char *up_to)
+static void list(struct channel *c, const char *up_to)
 {
+    struct files_line *f = c->line;
+
     f->count = f->next = 0;
     rewinddir(f->in);
     for (const struct dirent *entry; (entry = readdir(f->in)) != NULL;) {
@@ -132,7 +180,7 @@ static void list(struct files_line *f, const char *up_to)
         while (at > 0 && strverscmp(entry->d_name, f->names[at - 1].text) < 0)
             at--;
         if (at == LISTED || (up_to && strverscmp(entry->d_name, up_to) > 0) ||
-            !is_offered(f->in, entry->d_name))
+            !is_offered(c, entry->d_name))
             continue;
         f->count += f->count < LISTED;
         memmove(f->names + at + 1, f->names + at, (f->count - 1 - at) * sizeof(*f->names));
@@ -152,12 +200,27 @@ static int look(struct channel *c, struct why *why)
     f->in = access(folder, W_OK) ? NULL : opendir(folder);
     if (!f->in)
         return why_errno(why, folder);
-    list(f, NULL);
+    list(c, NULL);
     if (f->count) {
         const struct name last = f->names[f->count - 1];
 
-        list(f, last.text);
+        list(c, last.text);
     }
+    return X4_OK;
+}
+
+static int open_next(struct channel *c, struct why *why)
+{
+    struct files_line *f = c->line;
+    const char *name = f->names[f->next].text;
+    struct stat about;
+    uint64_t mark;
+
+    f->file = openat(dirfd(f->in), name, O_RDONLY | O_NOFOLLOW | O_NONBLOCK | O_CLOEXEC);
+    if (f->file < 0 || fstat(f->file, &about))
+        return why_errno(why, name);
+    mark = hash_unit(hash_octets(HASH_START, slice_str(name)), about.st_ino);
+    c->file_mark = (int64_t)(hash_unit(mark, (uint64_t)changed_ns(&about)) & INT64_MAX);
     return X4_OK;
 }
 
@@ -172,22 +235,27 @@ static int files_read(struct channel *c, uint8_t to[PIECE], struct why *why)
         channel_wait(c, -1, 0, LOOK_MS);
         return X4_EAGAIN;
     }
-    if (f->file < 0)
-        f->file = openat(dirfd(f->in), f->names[f->next].text,
-                         O_RDONLY | O_NOFOLLOW | O_NONBLOCK | O_CLOEXEC);
-    got = f->file < 0 ? -1 : read(f->file, to, PIECE);
+    if (f->file < 0 && open_next(c, why))
+        return X4_EIO;
+    got = read(f->file, to, PIECE);
     return got < 0 ? why_errno(why, f->names[f->next].text) : (int)got;
 }
 
 /* A file that cannot be removed must not be read again, so the channel stays down until it goes. */
-static int remove_taken(struct files_line *f, struct why *why)
+static int remove_taken(struct channel *c, struct why *why)
 {
-    if (f->is_taken && ((unlinkat(dirfd(f->in), f->names[f->next].text, 0) && errno != ENOENT) ||
-                        fsync(dirfd(f->in))))
+    struct files_line *f = c->line;
+
+    if (!f->is_taken)
+        return X4_OK;
+    if ((unlinkat(dirfd(f->in), f->names[f->next].text, 0) && errno != ENOENT) ||
+        fsync(dirfd(f->in)))
         return why_errno(why, f->names[f->next].text);
-    f->next += f->is_taken;
+    f->next++;
     f->is_taken = false;
-    return X4_OK;
+    /* Within one tick of the clock, the next file can get the same name, inode and time. */
+    journal_begin(c->journal)->file_frames = 0;
+    return journal_end(c->journal, X4_OK) ? why_no_state(why) : X4_OK;
 }
 
 static int files_release(struct channel *c, struct why *why)
@@ -197,7 +265,7 @@ static int files_release(struct channel *c, struct why *why)
     close(f->file);
     f->file = -1;
     f->is_taken = true;
-    return remove_taken(f, why);
+    return remove_taken(c, why);
 }
 
 static int files_open(struct channel *c, struct why *why)
@@ -211,7 +279,7 @@ static int files_open(struct channel *c, struct why *why)
     pthread_mutex_lock(&c->writing);
     error = check_taken(c, f->written[f->oldest], why);
     pthread_mutex_unlock(&c->writing);
-    return error || remove_taken(f, why) ? X4_EIO : look(c, why);
+    return error || remove_taken(c, why) ? X4_EIO : look(c, why);
 }
 
 static void files_close(struct channel *c)

@@ -43,6 +43,7 @@ struct channel {
     enum aftn_format format;
     bool has_ack;
     int64_t patience_ms;
+    int64_t file_mark; /* tells the file that the receiving thread reads from any other */
 
     int wake;                /* an eventfd that ends a wait of the receiving thread */
     atomic_int call;         /* a connection that the centre has opened, or -1 */

@@ -7,7 +7,9 @@ enum {
     NOISE_SAMPLE = 256,
     FRAGMENT = 8 * KIB, /* So much is kept of a message that has never ended. */
     DEBTS_MAX = 10000,  /* While the line is owed more, it cannot ask for repetitions. */
+    REPETITIONS = 3,    /* of a message that the centre cannot read */
 };
+#define REPEATED "repeated on request"
 
 static int tell_operator(struct reception *r, enum channel_trouble trouble,
                          const struct journal_entry *entry, const char *words)
@@ -68,8 +70,7 @@ static int repeat(struct reception *r, const struct journal_entry *entry, bool a
         return X4_ENOTFOUND;
     if (as_duplicate) /* A4.4.11.3 */
         m.text = slice_str(arena_printf(arena, "%.*s\r\nDUPE", SLICE_ARG(m.text)));
-    error =
-        m.text.p ? channel_owe(r->channel, &m, entry->serial, "repeated on request") : X4_ENOMEM;
+    error = m.text.p ? channel_owe(r->channel, &m, entry->serial, REPEATED) : X4_ENOMEM;
     return error == X4_EINVAL ? X4_ENOTFOUND : error;
 }
 
@@ -79,6 +80,31 @@ static bool is_current(const struct aftn_series *out, const struct journal_entry
     const int64_t day = entry->time_ms / DAY_MS;
 
     return day >= out->day || (day == out->day - 1 && entry->id.number >= out->next);
+}
+
+/* If the fault is in the message and not in the line, complaint and repetition would follow each
+ * other for ever. */
+static bool is_repeated_in_vain(struct reception *r, struct journal_entry entry,
+                                struct arena *arena)
+{
+    for (int i = 0; i < REPETITIONS; i++) {
+        if (!slice_eq(entry.action, SLICE_LIT(REPEATED)) ||
+            journal_get(r->channel->journal, entry.cause, arena, &entry))
+            return false;
+    }
+    return true;
+}
+
+static int serve_number(struct reception *r, const struct aftn_service *s,
+                        const struct journal_entry *entry, struct arena *arena)
+{
+    if (!is_current(&r->head->procedure.out, entry))
+        return X4_ENOTFOUND;
+    if (s->kind == AFTN_SVC_MISSING || !is_repeated_in_vain(r, *entry, arena))
+        return repeat(r, entry, false, arena);
+    return tell_operator(r, CHANNEL_REJECTED, entry,
+                         "The centre still cannot read this message after several repetitions. Its "
+                         "originator has not been told.");
 }
 
 static int repeat_numbers(struct reception *r, const struct aftn_service *s, struct arena *arena)
@@ -92,8 +118,7 @@ static int repeat_numbers(struct reception *r, const struct aftn_service *s, str
         int error = journal_find(r->channel->journal, JOURNAL_OUT, number, arena, &entry);
 
         if (!error)
-            error = is_current(&r->head->procedure.out, &entry) ? repeat(r, &entry, false, arena)
-                                                                : X4_ENOTFOUND;
+            error = serve_number(r, s, &entry, arena);
         if (error == X4_ENOTFOUND)
             result = error;
         else if (error)

@@ -27,7 +27,7 @@ struct receiver {
     struct buf acks;
     /* Of a file: how many frames it has had, its first octets, and whether it is read to its end.
      */
-    size_t frames;
+    int64_t frames;
     struct buf start;
     bool has_ended;
     uint8_t piece[PIECE];
@@ -47,17 +47,20 @@ static void add_frame(struct receiver *v, struct slice frame)
     if (c->has_ack && frame.len < AFTN_LINE &&
         aftn_read(frame, &v->r.arena, &m) == AFTN_ACKNOWLEDGEMENT) {
         channel_note_acknowledgement(c, m.id);
-    } else if (buf_reserve(&v->waiting, 1 + sizeof(int64_t) + frame.len)) {
-        buf_u8(&v->waiting, c->medium->release && v->frames++ == 0);
+    } else if (buf_reserve(&v->waiting, 2 * sizeof(int64_t) + frame.len)) {
+        pack_number(&v->waiting, c->medium->release ? ++v->frames : 0);
         pack_octets(&v->waiting, frame);
     }
 }
 
 /* A centre that misses the ACK for a message whose end was lost sends it again by itself. */
-static bool is_repeated_by(struct slice frame, struct slice rest)
+static bool is_repeated_by(struct slice frame, struct slice rest, struct arena *arena)
 {
-    return frame.len > AFTN_ID_TEXT && aftn_character(frame.p[frame.len - 1]) != AFTN_ETX &&
-           slice_starts_with(rest, slice_sub(frame, 0, strlen("ZCZC BIA0001")));
+    struct aftn_message m;
+
+    return frame.len > AFTN_ID_TEXT &&
+           slice_starts_with(rest, slice_sub(frame, 0, strlen("ZCZC BIA0001"))) &&
+           aftn_read(frame, arena, &m) == AFTN_INCOMPLETE;
 }
 
 static void add_piece(struct receiver *v, int len)
@@ -70,7 +73,7 @@ static void add_piece(struct receiver *v, int len)
     while (rest.len) {
         const struct slice frame = aftn_framer_take(&v->framer, &rest);
 
-        if (!v->channel->has_ack || !is_repeated_by(frame, rest))
+        if (!v->channel->has_ack || !is_repeated_by(frame, rest, &v->r.arena))
             add_frame(v, frame);
     }
 }
@@ -107,6 +110,20 @@ static bool has_room(const struct receiver *v, const struct journal_head *head, 
     return v->is_stopping || owed < (clock_ms() - v->channel->paid_ms < SECOND_MS ? ahead : 1);
 }
 
+/* place counts the frames of a file from 1, and is 0 on a connection. A file is read from its start
+ * again after any interruption, and its messages may have no numbers by which to know them. */
+static int take_frame(struct receiver *v, int64_t place, struct slice frame)
+{
+    struct journal_head *head = v->r.head;
+
+    if (place && head->file_mark == v->channel->file_mark && place <= head->file_frames)
+        return X4_OK;
+    head->file_mark = v->channel->file_mark;
+    head->file_frames = place;
+    arena_reset(&v->r.arena);
+    return channel_react(&v->r, frame, place == 1, &v->acks);
+}
+
 static void take_waiting(struct receiver *v)
 {
     struct channel *c = v->channel;
@@ -121,10 +138,9 @@ static void take_waiting(struct receiver *v)
         return;
     buf_reset(&v->acks);
     while (!error && cursor_left(&in) && has_room(v, v->r.head, AHEAD)) {
-        const bool is_file = cursor_u8(&in);
+        const int64_t place = unpack_number(&in, 0, INT64_MAX);
 
-        arena_reset(&v->r.arena);
-        error = channel_react(&v->r, unpack_octets(&in), is_file, &v->acks);
+        error = take_frame(v, place, unpack_octets(&in));
     }
     if (end(v, error))
         buf_consume(&v->waiting, in.pos);

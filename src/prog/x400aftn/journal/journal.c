@@ -64,6 +64,8 @@ static void pack_head(struct buf *out, const struct journal_head *h)
         pack_number(out, h->debts[i].paid);
         pack_number(out, h->debts[i].made);
     }
+    pack_number(out, h->file_mark);
+    pack_number(out, h->file_frames);
     pack_number(out, h->unconfirmed);
     buf_append(out, h->unconfirmed_apdu, sizeof(h->unconfirmed_apdu));
 }
@@ -81,6 +83,8 @@ static int unpack_head(struct cursor in, struct journal_head *h)
         h->debts[i].paid = unpack_any(&in);
         h->debts[i].made = unpack_any(&in);
     }
+    h->file_mark = unpack_any(&in);
+    h->file_frames = unpack_any(&in);
     h->unconfirmed = unpack_any(&in);
     for (size_t i = 0; i < sizeof(h->unconfirmed_apdu); i++)
         h->unconfirmed_apdu[i] = (uint8_t)cursor_u8(&in);

@@ -61,6 +61,8 @@ struct journal_head {
     /* That entry is a part of the APDU with this digest. With zeros it is the line's oldest debt.
      */
     uint8_t unconfirmed_apdu[32];
+    /* Of the incoming file with this mark, so many frames are journalled. */
+    int64_t file_mark, file_frames;
 };
 
 enum {

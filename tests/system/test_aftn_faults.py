@@ -1,0 +1,95 @@
+# SPDX-License-Identifier: Apache-2.0
+"""Rare faults of an AFTN line or its folders, which must not garble, double or hide a message, or hold up others."""
+import os
+
+import pytest
+
+from harness.aftn import CHECK, ITA2, Message, service
+from harness.amhs import outward
+from harness.mta import wait_for
+
+pytestmark = pytest.mark.needs('minutes')
+DEFERRED = 20550
+
+
+def test_a_message_that_the_centre_can_never_read_ends_at_the_control_position(circuit):
+    x = circuit('ack')
+    x.tester.file(outward('ODD'))
+    with x.new_case('still cannot read'):
+        for _ in range(4):
+            [got] = x.centre.take()
+            assert got.text == 'ODD'
+            x.centre.send(service(f'SVC QTA OGN IBA{got.number:04} CORRUPT'))
+    x.nothing_more()
+
+
+def test_two_messages_that_have_run_together_are_both_asked_for(circuit):
+    x = circuit('plain')
+    x.centre.write(Message('CLIMB TO FL350').written('BIA0001')[:-6] + Message('OTHER').written('BIA0002')[3:])
+    x.centre.send(Message('THIRD'), 3)
+    assert x.tester.messages() == [Message('THIRD')]
+    assert x.centre.texts(2) == ['SVC QTA RPT BIA0001', 'SVC QTA MIS BIA0002']
+
+
+def test_a_whole_message_is_not_taken_for_the_fragment_of_the_next(circuit):
+    x = circuit('ack', form=ITA2)
+    x.centre.write(Message('ONE').written('BIA0001', ITA2) + Message('TWO').written('BIA0001', ITA2))
+    assert [x.tester.messages(), x.tester.messages()] == [[Message('ONE')], [Message('TWO')]]
+
+
+@pytest.mark.parametrize('old, new', [(b'GG ', b'G? '), (b'181030', b'189930')], ids=['address', 'origin'])
+def test_each_unreadable_message_that_cannot_be_asked_for_is_a_case(circuit, old, new):
+    x = circuit('plain', node={'digits': 0})
+    x.centre.write(Message('GARBLED').written('').replace(old, new) * 25 + Message('GOOD').written(''))
+    assert x.tester.messages() == [Message('GOOD')]
+    assert len(x.cases()) == 25
+
+
+def test_a_file_goes_on_after_a_crash_where_the_journal_ends(circuit):
+    x = circuit('files')
+    x.cases()
+    x.mta.stop()
+    x.centre.write(CHECK.written('BIA0001') + Message('ONE').written('BIA0002') + Message('TWO').written('BIA0003'))
+    x.centre.next_number = 4
+    x.gateway.wait_event(DEFERRED)
+    x.gateway.kill()
+    x.mta.start()
+    x.gateway.start()
+    assert [x.tester.messages(), x.tester.messages()] == [[Message('ONE')], [Message('TWO')]]
+    x.nothing_more()
+
+
+def test_a_file_that_may_not_be_read_holds_up_no_other(circuit):
+    x = circuit('files')
+    if os.geteuid() == 0:
+        x.gateway.prefix[:0] = ['setpriv', '--bounding-set=-dac_override,-dac_read_search']
+        x.gateway.restart()
+    draft = x.centre.directory / 'private'
+    draft.write_bytes(Message('PRIVATE').written(''))
+    draft.chmod(0)
+    with x.new_case('000000000.aftn'):
+        file = draft.rename(x.centre.to_gateway / '000000000.aftn')
+    x.nothing_more()
+    assert len(x.cases()) == 1
+    file.chmod(0o644)
+    assert x.tester.messages() == [Message('PRIVATE')]
+
+
+def test_a_hidden_file_whose_entry_was_lost_with_the_power_is_not_sent(circuit):
+    """The first message has gone and the second is staged, but the journal has flushed neither of the two facts."""
+    x = circuit('files')
+    x.gateway.stop()
+    out = x.centre.directory / 'unwatched'
+    x.gateway.config.write_text(x.gateway.config.read_text().replace(str(x.centre.from_gateway), str(out)))
+    first = out / '000000000001.aftn'
+    first.mkdir(parents=True)  # It keeps the first message unconfirmed.
+    x.gateway.start()
+    x.tester.file(outward('ONE'))
+    wait_for(lambda: x.journal('IBA0001'), 'the first message is journalled')
+    x.gateway.kill()
+    first.rmdir()
+    (out / '.BIA.tmp').write_bytes(outward('TWO').written('IBA0002'))
+    x.gateway.start()
+    x.tester.file(outward('TWO'))
+    wait_for((out / '000000000002.aftn').exists, 'the second message is sent')
+    assert not first.exists()
