@@ -172,6 +172,7 @@ static void count(struct aftn_procedure *p, struct aftn_id id, int64_t now_ms,
                                     .second = order == TOO_HIGH ? before : expected});
     r->remark = on_number[order].remark;
     r->is_counted = true;
+    r->may_hide_gap = order == TOO_LOW && id.digits == 3 && id.number + STEP_BACK < expected.number;
     use(&p->in, id, now_ms);
 }
 

@@ -93,3 +93,13 @@ def test_a_hidden_file_whose_entry_was_lost_with_the_power_is_not_sent(circuit):
     x.tester.file(outward('TWO'))
     wait_for((out / '000000000002.aftn').exists, 'the second message is sent')
     assert not first.exists()
+
+
+def test_a_long_gap_across_999_looks_like_a_step_back_and_is_a_case(circuit):
+    x = circuit('plain', digits=3)
+    x.cases()
+    x.mta.ctl('aftn', 'numbers', '--next-in', 800)
+    x.centre.send(Message('AFTER THE GAP'), 100)
+    assert x.tester.messages() == [Message('AFTER THE GAP')]
+    assert x.centre.texts() == ['SVC LR BIA100 EXP BIA800']
+    assert [case['kind'] for case in x.cases()] == ['numbers']

@@ -18,6 +18,7 @@ enum channel_trouble {
     CHANNEL_FOR_OPERATOR,   /* a service message that only a person can deal with */
     CHANNEL_NOT_IN_JOURNAL, /* A repetition was asked for, and cannot be made. */
     CHANNEL_REJECTED,       /* The centre cannot read a message of ours, however often it goes. */
+    CHANNEL_NUMBERS,        /* Only the centre can say whether messages are missing. */
     CHANNEL_SILENCE,        /* A channel check is missing. */
     CHANNEL_MTA_AWAY,
 };

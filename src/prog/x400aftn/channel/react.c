@@ -216,6 +216,11 @@ static int record(struct reception *r, const struct aftn_arrival *a,
         journal_index(c->journal, &entry);
     if (!error && reaction->repeat.kind != AFTN_NO_SERVICE)
         error = serve_request(r, &reaction->repeat, &entry);
+    if (!error && reaction->may_hide_gap)
+        error =
+            tell_operator(r, CHANNEL_NUMBERS, &entry,
+                          "This number is far below the expected one. Ask the centre whether it "
+                          "has set its numbers back, or hundreds of messages are missing.");
     return error ? error : report(r, reaction, &entry);
 }
 

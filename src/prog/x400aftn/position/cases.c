@@ -33,6 +33,7 @@ static const struct case_kind kinds[] = {
     {"service", "Service message for the operator", OFFER_ANSWER},
     {"repetition-missing", "Repetition is not in the journal", OFFER_ASK_ORIGINATOR | OFFER_ANSWER},
     {"rejected", "The centre cannot read a message", SEND},
+    {"numbers", "Messages may be missing"},
     {"silence", "No channel check"},
     {"mta-away", "The MTA has taken nothing"},
     {NULL, "Case of a later release"},

@@ -270,6 +270,7 @@ int position_trouble(const struct gateway *g, enum channel_trouble trouble,
         [CHANNEL_FOR_OPERATOR] = {.kind = "service"},
         [CHANNEL_NOT_IN_JOURNAL] = {.kind = "repetition-missing"},
         [CHANNEL_REJECTED] = {.kind = "rejected", .is_alarm = true},
+        [CHANNEL_NUMBERS] = {.kind = "numbers", .is_alarm = true},
         [CHANNEL_SILENCE] = {.kind = "silence", .is_alarm = true},
         [CHANNEL_MTA_AWAY] = {.kind = "mta-away", .is_alarm = true},
     };
