@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: Apache-2.0
-"""Rare faults of an AFTN line or its folders, which must not garble, double or hide a message, or hold up others."""
+"""Rare faults of an AFTN line or its folders, which must not garble, double, hide or hold up a message."""
 import os
 
 import pytest
@@ -25,7 +25,7 @@ def test_a_message_that_the_centre_can_never_read_ends_at_the_control_position(c
 
 def test_two_messages_that_have_run_together_are_both_asked_for(circuit):
     x = circuit('plain')
-    x.centre.write(Message('CLIMB TO FL350').written('BIA0001')[:-6] + Message('OTHER').written('BIA0002')[3:])
+    x.centre.write(Message('CLIMB FL350').written('BIA0001')[:-6] + Message('OTHER').written('BIA0002')[3:])
     x.centre.send(Message('THIRD'), 3)
     assert x.tester.messages() == [Message('THIRD')]
     assert x.centre.texts(2) == ['SVC QTA RPT BIA0001', 'SVC QTA MIS BIA0002']
@@ -49,7 +49,8 @@ def test_a_file_goes_on_after_a_crash_where_the_journal_ends(circuit):
     x = circuit('files')
     x.cases()
     x.mta.stop()
-    x.centre.write(CHECK.written('BIA0001') + Message('ONE').written('BIA0002') + Message('TWO').written('BIA0003'))
+    x.centre.write(CHECK.written('BIA0001') + Message('ONE').written('BIA0002')
+                   + Message('TWO').written('BIA0003'))
     x.centre.next_number = 4
     x.gateway.wait_event(DEFERRED)
     x.gateway.kill()
@@ -76,7 +77,7 @@ def test_a_file_that_may_not_be_read_holds_up_no_other(circuit):
 
 
 def test_a_hidden_file_whose_entry_was_lost_with_the_power_is_not_sent(circuit):
-    """The first message has gone and the second is staged, but the journal has flushed neither of the two facts."""
+    """The first message has gone and the second is staged, but the journal has flushed neither fact."""
     x = circuit('files')
     x.gateway.stop()
     out = x.centre.directory / 'unwatched'
