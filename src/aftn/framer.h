@@ -1,7 +1,10 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Cuts the stream of a line into frames for aftn_read(). A frame runs from a start signal to the
  * end signal of its format. The next start cuts it short, and so does the length AFTN_OCTETS, so a
- * lost end never takes the next message with it. */
+ * lost end never takes the next message with it.
+ *
+ * Some stations send no VT, so ETX alone ends a frame. If the text then goes on up to VT ETX, that
+ * ETX was noise, and the frame is given a second time with its rest. */
 #pragma once
 
 #include "aftn/message.h"
@@ -11,7 +14,10 @@ struct aftn_framer {
     enum aftn_format format; /* On an IA-5 line, ZCZC within an IA-5 message is only text. */
     int64_t dropped;         /* printing characters outside of frames, but for those of ZCZC */
     enum { AFTN_OUTSIDE, AFTN_IN_IA5, AFTN_IN_ITA2 } state;
-    uint64_t recent; /* the last characters, the newest lowest */
+    uint64_t recent;  /* the last characters, the newest lowest */
+    bool has_text;    /* The frame has had its STX. */
+    bool may_go_on;   /* Its text has ended without VT, so what follows is still kept. */
+    bool is_extended; /* The frame just returned is the one before it, with its rest. */
     size_t len;
     uint8_t frame[AFTN_OCTETS];
 };

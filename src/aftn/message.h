@@ -59,6 +59,7 @@ enum aftn_form {
     AFTN_ACKNOWLEDGEMENT, /* of the link: SOH ACK, the identification of our message, ETX */
     AFTN_CANCELLED,       /* It ends with QTA QTA. */
     AFTN_INCOMPLETE,
+    AFTN_FALSE_END, /* Its text goes on after an ETX, up to a true ending. */
     AFTN_BAD_ADDRESS,
     AFTN_BAD_ORIGIN,
     AFTN_NOISE, /* It has neither an identification nor an address. */
@@ -68,6 +69,11 @@ enum aftn_form {
 /* Reads one message of either format, from its start signal to its end signal; what stands before
  * the start is ignored. Returns an enum aftn_form or X4_ENOMEM. The result lies in the arena. */
 int aftn_read(struct slice octets, struct arena *arena, struct aftn_message *out);
+
+/* ITA-2 has no STX, so only the text shows that a message has lost its end together with the start
+ * of the next. An address and an origin in it may be a quotation, but not under the next number. */
+enum aftn_sequel { AFTN_NO_SEQUEL, AFTN_POSSIBLE_SEQUEL, AFTN_SEQUEL };
+enum aftn_sequel aftn_find_sequel(struct slice text, struct aftn_id next);
 
 /* Appends the message, with the priority alarm if it is SS. Without an identification it has no
  * heading line, and without a priority it is a channel check. The text must have passed

@@ -12,6 +12,7 @@
 enum {
     MIDNIGHT_MS = 15 * MINUTE_MS, /* The two ends may begin their days so far apart. */
     STEP_BACK = 50, /* So far behind, a number is too low even across the end of the series. */
+    SHORT_GAP = 50, /* A line is more likely to lose up to so many messages than more. */
     /* A bad line must fill neither the journal nor the control position. A faulty message beyond
      * its limit is not counted, so the next good one shows a gap, and it is asked for then. */
     NOISE_BURST = 10,
@@ -43,6 +44,7 @@ static const struct {
     [AFTN_ACKNOWLEDGEMENT] = {"acknowledgement of nothing", true},
     [AFTN_CANCELLED] = {"cancelled by the sender"},
     [AFTN_INCOMPLETE] = {"incomplete message", true, AFTN_SVC_REPEAT},
+    [AFTN_FALSE_END] = {"end signal within the text", true, AFTN_SVC_REPEAT},
     [AFTN_BAD_ADDRESS] = {"unreadable address", true, AFTN_SVC_BAD_ADDRESS},
     [AFTN_BAD_ORIGIN] = {"unreadable origin", true, AFTN_SVC_BAD_ORIGIN},
     [AFTN_NOISE] = {"unreadable message", true},
@@ -141,13 +143,18 @@ struct aftn_id aftn_procedure_number(struct aftn_procedure *p, int64_t now_ms)
 }
 
 /* Decides whether the centre has begun a new day (A4.4.2.1.1). Yesterday's series may go on long
- * after midnight, if the centre has been held back. */
-static void follow_day(struct aftn_procedure *p, struct aftn_id id, int64_t now_ms)
+ * after midnight, if the centre has been held back. A number that then skips ahead fits both days,
+ * so the likelier one is taken, and the doubt is returned. */
+static const char *follow_day(struct aftn_procedure *p, struct aftn_id id, int64_t now_ms)
 {
     const int64_t day = (now_ms + MIDNIGHT_MS) / DAY_MS;
     const bool is_midnight = day != (now_ms - MIDNIGHT_MS) / DAY_MS;
     const bool is_due = now_ms / DAY_MS > p->in.day;
-    const bool breaks_series = is_midnight ? id.number < p->in.next : id.number != p->in.next;
+    const bool skips = is_due && !is_midnight && id.number > p->in.next && p->in.next != 1;
+    const bool has_gone_on = p->in.last_ms >= day * DAY_MS + MIDNIGHT_MS;
+    const bool is_near = p->in.next > SHORT_GAP && id.number <= p->in.next + SHORT_GAP;
+    const bool breaks_series = id.number < p->in.next || (skips && !has_gone_on && !is_near) ||
+                               (!is_midnight && p->in.next == 1);
 
     if (p->in.day > day)
         p->in.day = day;
@@ -156,6 +163,12 @@ static void follow_day(struct aftn_procedure *p, struct aftn_id id, int64_t now_
         p->in.next = 1;
         p->in.day = day;
     }
+    if (!skips || has_gone_on || id.number == 1)
+        return NULL;
+    return is_near ? "This number was taken for one of yesterday's series. Ask the centre: if it "
+                     "is today's, all of today's messages before it are missing."
+                   : "This number was taken for one of today's series, and all before it are asked "
+                     "for. If it is yesterday's, messages may arrive twice.";
 }
 
 static void count(struct aftn_procedure *p, struct aftn_id id, int64_t now_ms,
@@ -164,7 +177,7 @@ static void count(struct aftn_procedure *p, struct aftn_id id, int64_t now_ms,
     struct aftn_id expected = id, before = id;
     enum order order;
 
-    follow_day(p, id, now_ms);
+    r->doubt = follow_day(p, id, now_ms);
     expected.number = p->in.next;
     before.number = number_before(id.number, id.digits);
     order = order_of(id, expected.number);
@@ -172,7 +185,9 @@ static void count(struct aftn_procedure *p, struct aftn_id id, int64_t now_ms,
                                     .second = order == TOO_HIGH ? before : expected});
     r->remark = on_number[order].remark;
     r->is_counted = true;
-    r->may_hide_gap = order == TOO_LOW && id.digits == 3 && id.number + STEP_BACK < expected.number;
+    if (order == TOO_LOW && id.digits == 3 && id.number + STEP_BACK < expected.number)
+        r->doubt = "This number is far below the expected one. Ask the centre whether it has set "
+                   "its numbers back, or hundreds of messages are missing.";
     use(&p->in, id, now_ms);
 }
 
@@ -274,14 +289,16 @@ struct aftn_reaction aftn_procedure_receive(struct aftn_procedure *p, const stru
         is_numbered && (is_of(id, p->agreed.circuit_in) || id.number == p->in.next);
     const bool is_fault = on_form[a->form].is_fault;
     const bool has_head = a->message->priority.len || a->message->originator.len;
-    struct aftn_reaction r = {.acknowledge = is_numbered};
+    /* What stood before a false end may have been counted and passed on already. */
+    const bool is_late = a->form == AFTN_FALSE_END && p->in.last_ms && id.number == p->in.last;
+    struct aftn_reaction r = {.acknowledge = is_numbered && !is_late};
 
     if (!a->is_file && !is_ours && (a->form == AFTN_NOISE || !has_head)) {
         if (is_within(&p->noise_ms, a->now_ms, NOISE_PERIOD_MS, NOISE_BURST))
             r.action = is_fault ? "noise" : on_form[a->form].action;
         return r;
     }
-    if (!a->is_file && is_fault &&
+    if (!a->is_file && is_fault && !is_late &&
         !is_within(&p->fault_ms, a->now_ms, FAULT_PERIOD_MS, FAULT_BURST))
         return r;
     p->heard_ms = a->now_ms;
@@ -289,14 +306,15 @@ struct aftn_reaction aftn_procedure_receive(struct aftn_procedure *p, const stru
     if (is_numbered && is_repetition(p, a))
         return (struct aftn_reaction){"repetition, not passed on again", .acknowledge = true};
     r.action = on_form[a->form].action;
-    if (is_ours)
+    if (is_ours && !is_late)
         count(p, id, a->now_ms, &r);
     if (p->agreed.digits && !is_fault && !is_of(id, p->agreed.circuit_in))
         r.remark = "its heading does not name the circuit of circuit-in";
     if (is_ours && is_fault)
         answer(&r, (struct aftn_service){on_form[a->form].answer, id});
     /* Only a message that is asked for again can do without its case. */
-    if (is_fault && (!is_ours || is_within(&p->case_ms, a->now_ms, CASE_PERIOD_MS, CASE_BURST)))
+    if (is_fault &&
+        (!r.is_counted || is_within(&p->case_ms, a->now_ms, CASE_PERIOD_MS, CASE_BURST)))
         r.trouble = AFTN_UNREADABLE;
     if (a->form == AFTN_CHECK)
         note_check(p, a, &r);

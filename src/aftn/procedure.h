@@ -45,7 +45,7 @@ struct aftn_reaction {
     const char *action; /* for the journal; NULL if the octets are only counted as noise */
     bool acknowledge;   /* on a link that has acknowledgements */
     bool is_counted;    /* Its number has been taken as the channel's. */
-    bool may_hide_gap;  /* The number is so low that it may have come round the circle. */
+    const char *doubt;  /* If the number can be read in two ways, this tells a person so. */
     bool convert;
     bool send_check;
     enum aftn_trouble trouble;

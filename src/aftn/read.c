@@ -160,9 +160,41 @@ static bool has_two_texts(struct slice inside)
     return inside.len && slice_find(inside, SLICE_LIT("\n\2"));
 }
 
+static bool has_false_end(struct slice characters)
+{
+    slice_take_until(&characters, AFTN_SOH);
+    slice_take_until(&characters, AFTN_ETX);
+    return drop_end(&characters, "\v\3") && !scan_has_any(characters, "\1");
+}
+
+enum aftn_sequel aftn_find_sequel(struct slice text, struct aftn_id next)
+{
+    enum aftn_sequel found = AFTN_NO_SEQUEL;
+    bool follows_heading = false, follows_address = false;
+    char id[AFTN_ID_TEXT];
+
+    aftn_id_print(next, id);
+    for (struct slice line; (line = take_line(&text)).len;) {
+        struct slice rest = line;
+        const struct slice word = aftn_take_word(&rest);
+        struct aftn_message second;
+
+        if (follows_heading && (aftn_is_priority(word) || slice_eq(word, SLICE_LIT("CH"))))
+            return AFTN_SEQUEL;
+        if (follows_address && read_origin(line, &second))
+            found = AFTN_POSSIBLE_SEQUEL;
+        follows_heading =
+            *id && slice_find(line, slice_str(id)) && !slice_eq(word, SLICE_LIT("SVC"));
+        follows_address =
+            line.len >= AFTN_ADDRESS && aftn_is_address(slice_from(line, line.len - AFTN_ADDRESS));
+    }
+    return found;
+}
+
 int aftn_read(struct slice octets, struct arena *arena, struct aftn_message *out)
 {
-    struct slice inside = characters_of(octets, arena);
+    const struct slice characters = characters_of(octets, arena);
+    struct slice inside = characters;
     bool has_end;
     int form;
 
@@ -181,5 +213,7 @@ int aftn_read(struct slice octets, struct arena *arena, struct aftn_message *out
     if (!out->id.digits && !out->originator.len &&
         !(out->addressee_count && aftn_is_address(out->addressees[0])))
         return AFTN_NOISE;
+    if (has_false_end(characters))
+        return AFTN_FALSE_END;
     return has_end && !has_two_texts(inside) ? form : AFTN_INCOMPLETE;
 }

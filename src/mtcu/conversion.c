@@ -184,6 +184,9 @@ const char *mtcu_letters_of(struct conversion *c, const struct or_name *name)
 
     if (error == X4_ENOTFOUND || !mtcu_ok(c, error))
         return NULL;
+    /* A teleprinter would take these letters for the start or the end of a message. */
+    if (c->mtcu->is_ita2 && (strstr(mapped.letters, "ZCZC") || strstr(mapped.letters, "NNNN")))
+        return NULL;
     letters = mtcu_text(c, "%s", mapped.letters);
     if (!mapped.is_asymmetric)
         return letters;
@@ -234,11 +237,34 @@ void mtcu_add_apdu(struct conversion *c, struct slice apdu)
     c->out->apdus = append(c, c->out->apdus, &c->out->apdu_count, &apdu, sizeof(apdu));
 }
 
+/* Takes as many addresses as surely fit into one text, in which any blank may become a line end.
+ * A word that is longer than a line is cut. */
+static struct slice take_addresses(const struct mtcu *m, struct slice *rest)
+{
+    const size_t line_end = strlen(aftn_alignment(AFTN_ITA2));
+    const size_t text_max = m->text_max ? m->text_max : AFTN_TEXT;
+    const struct slice first = aftn_take_word(rest);
+    struct slice taken = slice_sub(first, 0, AFTN_LINE), after = *rest, word;
+    size_t len = strlen("SVC ADS 181030 AAAAMHAA UNKNOWN") + AFTN_LINE + 3 * line_end + taken.len;
+
+    while ((word = aftn_take_word(&after)).len) {
+        len += line_end + word.len;
+        if (len > text_max || first.len > AFTN_LINE || word.len > AFTN_LINE)
+            return taken;
+        taken.len = (size_t)(word.p - first.p) + word.len;
+        *rest = after;
+    }
+    *rest = SLICE_NONE;
+    return taken;
+}
+
 void mtcu_add_service(struct conversion *c, struct aftn_message frame, struct slice addressee,
                       const struct aftn_service *service)
 {
     struct slice *to = mtcu_alloc(c, 1, sizeof(*to));
     char *now = mtcu_alloc(c, AFTN_TIME + 1, 1);
+    struct aftn_service part = *service;
+    struct slice rest = service->addresses;
     struct buf text;
 
     if (!to || !now)
@@ -250,10 +276,15 @@ void mtcu_add_service(struct conversion *c, struct aftn_message frame, struct sl
     *to = addressee;
     frame.addressees = to;
     frame.addressee_count = 1;
-    buf_init(&text, LIMIT_ENVELOPE);
-    aftn_service_write(service, &text);
-    frame.text = mtcu_keep(c, &text);
-    c->out->messages = append(c, c->out->messages, &c->out->message_count, &frame, sizeof(frame));
+    part.address_line = slice_sub(part.address_line, 0, AFTN_LINE);
+    do {
+        part.addresses = take_addresses(c->mtcu, &rest);
+        buf_init(&text, LIMIT_ENVELOPE);
+        aftn_service_write(&part, &text);
+        frame.text = mtcu_keep(c, &text);
+        c->out->messages =
+            append(c, c->out->messages, &c->out->message_count, &frame, sizeof(frame));
+    } while (rest.len && !c->error);
     if (!*c->out->origin)
         c->out->origin = mtcu_origin(c, frame.filing_time, frame.originator);
 }

@@ -1,15 +1,16 @@
 # SPDX-License-Identifier: Apache-2.0
 """Rare faults of an AFTN line or its folders, which must not garble, double, hide or hold up a message."""
 import os
+import socket
 
 import pytest
 
 from harness.aftn import CHECK, ITA2, Message, service
-from harness.amhs import outward
+from harness.amhs import address, outward
 from harness.mta import wait_for
 
 pytestmark = pytest.mark.needs('minutes')
-DEFERRED = 20550
+DEFERRED, CALL_REFUSED = 20550, 20551
 
 
 def test_a_message_that_the_centre_can_never_read_ends_at_the_control_position(circuit):
@@ -104,3 +105,86 @@ def test_a_long_gap_across_999_looks_like_a_step_back_and_is_a_case(circuit):
     assert x.tester.messages() == [Message('AFTER THE GAP')]
     assert x.centre.texts() == ['SVC LR BIA100 EXP BIA800']
     assert [case['kind'] for case in x.cases()] == ['numbers']
+
+
+def test_teleprinter_messages_that_have_run_together(circuit):
+    x = circuit('plain', form=ITA2)
+    first, second = Message('CLIMB FL350'), Message('OTHER')
+    x.centre.write(first.written('BIA0001', ITA2)[:-16] + second.written('BIA0002', ITA2)[3:])
+    x.centre.send(Message('THIRD'), 3)
+    assert x.tester.messages() == [Message('THIRD')]
+    assert x.centre.texts(2) == ['SVC QTA RPT BIA0001', 'SVC QTA MIS BIA0002']
+    with x.new_case('run together'):  # Without the second number it may be a quotation.
+        x.centre.write(first.written('BIA0004', ITA2)[:-16] + second.written('BIA0005', ITA2)[12:])
+    assert x.tester.messages()[0].text.endswith('OTHER')
+
+
+def test_a_stray_end_signal_has_the_message_asked_for(circuit):
+    x = circuit('plain')
+    garbled = Message('CLIMB FL3\x030')
+    with x.new_case('was not passed on'):
+        x.centre.send(garbled)
+    assert x.centre.texts() == ['SVC QTA RPT BIA0001']
+    x.centre.send(garbled, garble=lambda octets: octets[:-5])
+    assert x.tester.messages() == [Message('CLIMB FL3')]
+    with x.new_case('passed on shortened'):
+        x.centre.write(b'0\r\n\x0b\x03')
+    assert x.centre.texts() == ['SVC QTA RPT BIA0002']
+    x.nothing_more()
+
+
+def test_an_address_that_reads_as_a_signal_is_reported_and_stops_no_other(circuit):
+    x = circuit('plain', form=ITA2)
+    odd = ['BAAAZCZC', 'BAAANNNN']
+    x.tester.file(outward('TEST', to=['BAAAFTAA', *odd]))
+    assert x.centre.take() == [outward('TEST')]
+    assert x.tester.wait()[0].outcomes == dict.fromkeys(map(address, odd), (1, 0))
+    x.tester.file(outward('TEST', originator='AAAAZCZC'))
+    assert x.tester.wait()[0].outcomes == {address('BAAAFTAA'): (1, 11)}
+
+
+def test_a_message_that_would_read_as_cancelled_is_a_case_and_holds_up_no_other(circuit):
+    x = circuit('plain')
+    with x.new_case('cannot be converted'):
+        x.tester.file(outward('', optional='QTA QTA'))
+    for message in outward(''), outward('TEST', optional='QTA QTA'):
+        x.tester.file(message)
+        assert x.centre.take() == [message]
+
+
+def test_repetitions_and_service_messages_keep_to_text_max(circuit):
+    x = circuit('plain', node={'text-max': 200})
+    for length, mark in (194, '\r\nDUPE'), (195, ''):
+        full = outward((('A' * 60 + '\r\n') * 4)[:length], filed=f'18{length}0')
+        x.tester.file(full)
+        assert x.centre.take() == [full]
+        x.centre.send(service(f'SVC QTA RPT {full.origin}'))
+        assert x.centre.texts() == [full.text + mark]
+    unknown = [f'QQAAMHA{letter}' for letter in 'ABCDEFGHIJKLMNOPQRSTU']
+    x.centre.send(Message('TEST', to=(*unknown, 'Q' * 300)))
+    texts = x.centre.texts(4)
+    assert max(map(len, texts)) <= 200
+    assert [word for text in texts for word in text.partition('UNKNOWN')[2].split()] == unknown
+
+
+def test_without_numbers_no_heading_is_written_and_equal_messages_both_pass(circuit):
+    x = circuit('plain', node={'digits': 0})
+    written = []
+    x.centre.keep = written.append
+    x.centre.write(Message('SAME').written('') * 2)
+    assert x.tester.messages(2) == [Message('SAME')] * 2
+    x.tester.file(outward('TEST'))
+    wait_for(lambda: written, 'the message is at the centre')
+    assert written == [outward('TEST').written('')]
+
+
+def test_a_caller_that_is_no_peer_is_refused_and_the_centre_keeps_its_line(circuit):
+    x = circuit('ack', calls=True, node={'peer': ['127.0.0.1']})
+    x.nothing_more()
+    line = x.centre.connection
+    with socket.create_connection(x.centre.address, 30, (x.centre.address[0], 0)) as stranger:
+        assert stranger.recv(1) == b''
+    x.gateway.wait_event(CALL_REFUSED)
+    x.centre.send(Message('STILL HERE'))
+    assert x.tester.messages() == [Message('STILL HERE')]
+    assert x.centre.connection is line

@@ -119,6 +119,24 @@ static void numbers(void **state)
     assert_int_equal(aftn_procedure_number(&p, AT(1440)).number, 3);
 }
 
+static void a_gap_long_after_midnight(void **state)
+{
+    struct aftn_procedure p = expecting(815, 4);
+    struct aftn_reaction r = receive(&p, 817, AFTN_WHOLE, "TEST", 1500);
+
+    (void)state;
+    assert_answer(r, "SVC QTA MIS BIA0815-0816");
+    assert_non_null(r.doubt);
+    r = receive(&p, 990, AFTN_WHOLE, "TEST", 1501);
+    assert_answer(r, "SVC QTA MIS BIA0818-0989");
+    assert_null(r.doubt);
+    assert_answer(receive(&p, 2, AFTN_WHOLE, "TEST", 1502), "SVC QTA MIS BIA0001");
+    p = expecting(3, 4);
+    r = receive(&p, 5, AFTN_WHOLE, "TEST", 1500);
+    assert_answer(r, "SVC QTA MIS BIA0001-0004");
+    assert_non_null(r.doubt);
+}
+
 static void checks_are_sent_and_missed(void **state)
 {
     struct aftn_procedure p = expecting(1, 4);
@@ -153,7 +171,7 @@ int main(void)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(vectors), cmocka_unit_test(numbers),
-        cmocka_unit_test(checks_are_sent_and_missed),
+        cmocka_unit_test(a_gap_long_after_midnight), cmocka_unit_test(checks_are_sent_and_missed),
         cmocka_unit_test(a_flood_of_faults_is_bounded_and_asked_for_later)};
 
     return cmocka_run_group_tests(tests, NULL, NULL);

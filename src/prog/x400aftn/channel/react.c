@@ -68,7 +68,9 @@ static int repeat(struct reception *r, const struct journal_entry *entry, bool a
         return X4_OK;
     if (r->head->debts[JOURNAL_LINE].made - r->head->debts[JOURNAL_LINE].paid > DEBTS_MAX)
         return X4_ENOTFOUND;
-    if (as_duplicate) /* A4.4.11.3 */
+    /* A4.4.11.3. A full text goes without the mark, because it may itself be a numbered part. */
+    if (as_duplicate && m.text.len + strlen(aftn_alignment(r->channel->format)) + strlen("DUPE") <=
+                            channel_text_rules(r->channel->gateway).text_max)
         m.text = slice_str(arena_printf(arena, "%.*s\r\nDUPE", SLICE_ARG(m.text)));
     error = m.text.p ? channel_owe(r->channel, &m, entry->serial, REPEATED) : X4_ENOMEM;
     return error == X4_EINVAL ? X4_ENOTFOUND : error;
@@ -166,7 +168,7 @@ static int serve_request(struct reception *r, const struct aftn_service *s,
 
 /* ---- a frame --------------------------------------------------------------------------------- */
 
-static int report(struct reception *r, const struct aftn_reaction *reaction,
+static int report(struct reception *r, enum aftn_form form, const struct aftn_reaction *reaction,
                   const struct journal_entry *entry)
 {
     const struct channel *c = r->channel;
@@ -185,8 +187,19 @@ static int report(struct reception *r, const struct aftn_reaction *reaction,
                   EV_STR("detail", reaction->action));
     return tell_operator(
         r, CHANNEL_UNREADABLE, entry,
-        arena_printf(&r->arena, "Message %s was not passed on: %s.%s", id, reaction->action,
-                     reaction->is_counted ? " The centre is asked to repeat it." : ""));
+        arena_printf(
+            &r->arena, "Message %s %s: %s.%s", id,
+            form == AFTN_FALSE_END && !reaction->is_counted ? "may have been passed on shortened"
+                                                            : "was not passed on",
+            reaction->action, reaction->answer_count ? " The centre is asked to repeat it." : ""));
+}
+
+static enum aftn_sequel sequel_of(struct slice frame, const struct aftn_message *m)
+{
+    struct aftn_id next = m->id;
+
+    next.number = aftn_number_after(next.number, next.digits);
+    return slice_has_prefix(frame, "ZCZ") ? aftn_find_sequel(m->text, next) : AFTN_NO_SEQUEL;
 }
 
 static int record(struct reception *r, const struct aftn_arrival *a,
@@ -207,7 +220,7 @@ static int record(struct reception *r, const struct aftn_arrival *a,
 
     if (!a->is_file && a->form == AFTN_NOISE)
         entry.octets = slice_sub(frame, 0, NOISE_SAMPLE);
-    else if (!a->is_file && a->form == AFTN_INCOMPLETE)
+    else if (!a->is_file && (a->form == AFTN_INCOMPLETE || a->form == AFTN_FALSE_END))
         entry.octets = slice_sub(frame, 0, FRAGMENT);
     if (!error && reaction->convert)
         error = c->user->convert(c->gateway, m, &entry, &r->arena);
@@ -216,12 +229,13 @@ static int record(struct reception *r, const struct aftn_arrival *a,
         journal_index(c->journal, &entry);
     if (!error && reaction->repeat.kind != AFTN_NO_SERVICE)
         error = serve_request(r, &reaction->repeat, &entry);
-    if (!error && reaction->may_hide_gap)
-        error =
-            tell_operator(r, CHANNEL_NUMBERS, &entry,
-                          "This number is far below the expected one. Ask the centre whether it "
-                          "has set its numbers back, or hundreds of messages are missing.");
-    return error ? error : report(r, reaction, &entry);
+    if (!error && reaction->doubt)
+        error = tell_operator(r, CHANNEL_NUMBERS, &entry, reaction->doubt);
+    if (!error && reaction->convert && sequel_of(frame, m) == AFTN_POSSIBLE_SEQUEL)
+        error = tell_operator(r, CHANNEL_UNREADABLE, &entry,
+                              "This was taken as one message, but its text has an address and an "
+                              "origin. If two have run together, ask for both again.");
+    return error ? error : report(r, a->form, reaction, &entry);
 }
 
 int channel_react(struct reception *r, struct slice frame, bool is_file, struct buf *acks)
@@ -235,6 +249,8 @@ int channel_react(struct reception *r, struct slice frame, bool is_file, struct 
 
     if (form < 0)
         return form;
+    if (form == AFTN_WHOLE && sequel_of(frame, &m) == AFTN_SEQUEL)
+        a.form = AFTN_INCOMPLETE;
     a.is_in_journal = m.id.digits && m.id.number != r->head->procedure.in.next &&
                       !journal_find(c->journal, JOURNAL_IN, m.id.number, &r->arena, &before) &&
                       slice_eq(before.octets, frame);

@@ -66,6 +66,7 @@ static bool is_repeated_by(struct slice frame, struct slice rest, struct arena *
 static void add_piece(struct receiver *v, int len)
 {
     struct slice rest = slice_make(v->piece, (size_t)len);
+    size_t last_at = v->waiting.len;
 
     v->read_ms = clock_ms();
     if (v->channel->medium->release && !v->start.len)
@@ -73,6 +74,9 @@ static void add_piece(struct receiver *v, int len)
     while (rest.len) {
         const struct slice frame = aftn_framer_take(&v->framer, &rest);
 
+        if (v->framer.is_extended) /* The shortened frame is withdrawn if it is of this piece. */
+            v->waiting.len = last_at;
+        last_at = v->waiting.len;
         if (!v->channel->has_ack || !is_repeated_by(frame, rest, &v->r.arena))
             add_frame(v, frame);
     }
