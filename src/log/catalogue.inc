@@ -513,7 +513,7 @@ EVENT(AFTN_CHANNEL_DOWN, 20543, WARNING, X400,
       "the AFTN channel {circuit} is down: {detail}",
       "Messages wait in the MTA, or take another gateway. Check the line, and ask the centre.")
 EVENT(AFTN_TO_AMHS, 20544, INFO, X400,
-      "{id} ({origin}) from the AFTN: {action} {mts-id}", "")
+      "{mts-id} from the AFTN as {id} ({origin}): {action}", "")
 EVENT(AFTN_FROM_AMHS, 20545, INFO, X400,
       "{mts-id} for the AFTN: {action}", "")
 EVENT(AFTN_NUMBERS, 20546, WARNING, X400,

@@ -81,9 +81,9 @@ int passage_to_amhs(const struct gateway *g, const struct aftn_message *m,
         error = conversion_give_up(g, entry, error);
     }
     if (!error)
-        GATEWAY_EVENT(g, EVENT_AFTN_TO_AMHS, EV_STR("id", arrival.label),
-                      EV_SLICE("origin", entry->origin), EV_SLICE("action", entry->action),
-                      EV_SLICE("mts-id", entry->mts_id));
+        GATEWAY_EVENT(g, EVENT_AFTN_TO_AMHS, EV_SLICE("mts-id", entry->mts_id),
+                      EV_STR("id", arrival.label), EV_SLICE("origin", entry->origin),
+                      EV_SLICE("action", entry->action));
     conversion_end(&c);
     return error;
 }
