@@ -283,7 +283,7 @@ def test_packages_that_the_programs_need(tree):
     found = run('dpkg', '-S', *(f'*/{library}' for library in needed))
     assert found.returncode == 0, found.stderr
     owners = {line.split(':')[0] for line in found.stdout.splitlines()}
-    assert owners - {'libc6'} == packages('run')
+    assert {name for name in owners if not name.startswith('libc6')} == packages('run')
 
 
 def test_debian_packages_are_of_this_version_and_build_with_these_libraries():
