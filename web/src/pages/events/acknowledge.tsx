@@ -4,7 +4,7 @@ import { withAddresses } from '../../address';
 import { call } from '../../api';
 import { plural } from '../../format';
 import { Button, Dialog, SelectField, Text, TextField, toast } from '../../ui';
-import { notesChanged } from './follow';
+import { notesChanged } from './notes-changed';
 
 /** What the operator saw when deciding: the last event of each group. */
 export interface Seen {

@@ -20,7 +20,7 @@ import {
   Time,
 } from '../../ui';
 import { Acknowledge } from './acknowledge';
-import { notesChanged } from './follow';
+import { notesChanged } from './notes-changed';
 import { RecentEvents } from './recent';
 import { isDn, isGrave, listHref, sentence, Severity, similar, TONES, WhatToDo } from './words';
 

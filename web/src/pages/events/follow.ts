@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 // Keeps events up to date. The MTA is asked only for what is new, unless acknowledgements change.
-import { signal } from '@preact/signals';
 import { useEffect, useRef, useState } from 'preact/hooks';
 import { call, type Answer } from '../../api';
 import type { Query } from '../../format';
-import { eventListeners, recoveries, useLiveEvents } from '../../live';
+import { recoveries, useLiveEvents } from '../../live';
 import { useLoad } from '../../resource';
+import { notesChanged } from './notes-changed';
 import { collect, joinGroups } from './search';
 import { isOpen } from './words';
 
@@ -13,11 +13,6 @@ const PAGE = 200;
 const GATHER_MS = 500;
 /** So that a period such as since:-1h moves on, and an open page does not grow for ever. */
 const AFRESH_MS = 300_000;
-const NOTE_EVENTS = ['ACKNOWLEDGED', 'ALERT_SILENCED', 'ALERT_TAKEN'];
-
-/** Changes when anybody has acknowledged or taken events. */
-export const notesChanged = signal(0);
-eventListeners.add((event) => NOTE_EVENTS.includes(event.name) && notesChanged.value++);
 
 /** Calls `react` soon after new events, once for many. */
 function useNews(react: () => void): void {

@@ -1,0 +1,10 @@
+// SPDX-License-Identifier: Apache-2.0
+// Tells the lists of events that acknowledgements have changed. Now needs this without the search.
+import { signal } from '@preact/signals';
+import { eventListeners } from '../../live';
+
+const NOTE_EVENTS = ['ACKNOWLEDGED', 'ALERT_SILENCED', 'ALERT_TAKEN'];
+
+/** Changes when anybody has acknowledged or taken events. */
+export const notesChanged = signal(0);
+eventListeners.add((event) => NOTE_EVENTS.includes(event.name) && notesChanged.value++);
