@@ -223,12 +223,27 @@ static void compare_totals(struct aftn_procedure *p, const struct aftn_service *
     }
 }
 
+/* Numbers concern only the two ends of a circuit (A4.4.1.4), and its letters are not unique in the
+ * network. A check does no harm, whoever has missed it. */
+static bool is_only_for_centre(const struct aftn_service *s)
+{
+    const enum duty duty = on_service[s->kind];
+
+    if (s->kind == AFTN_SVC_REPEAT && !s->id.digits)
+        return false;
+    return duty == REPEAT || duty == RENUMBER || duty == COMPARE_TOTALS;
+}
+
 static void serve(struct aftn_procedure *p, const struct aftn_arrival *a, struct aftn_reaction *r)
 {
     const struct aftn_service s = aftn_service_read(a->message->text);
     const bool is_foreign =
         s.id.digits && !(p->agreed.digits && is_of(s.id, p->agreed.circuit_out));
 
+    if (a->is_third_party && is_only_for_centre(&s)) {
+        r->trouble = AFTN_THIRD_PARTY;
+        return;
+    }
     switch (is_foreign && on_service[s.kind] != CONVERT ? TELL_OPERATOR : on_service[s.kind]) {
     case TELL_OPERATOR: r->trouble = AFTN_FOR_OPERATOR; break;
     case CONVERT: r->convert = true; break;

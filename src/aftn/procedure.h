@@ -37,7 +37,13 @@ struct aftn_procedure {
 };
 
 /* Why a person is needed. */
-enum aftn_trouble { AFTN_NO_TROUBLE, AFTN_UNREADABLE, AFTN_FOR_OPERATOR, AFTN_SILENCE };
+enum aftn_trouble {
+    AFTN_NO_TROUBLE,
+    AFTN_UNREADABLE,
+    AFTN_FOR_OPERATOR,
+    AFTN_THIRD_PARTY,
+    AFTN_SILENCE
+};
 
 enum { AFTN_ANSWERS = 2 };
 
@@ -60,8 +66,9 @@ struct aftn_arrival {
     enum aftn_form form;
     const struct aftn_message *message;
     int64_t now_ms;
-    bool is_in_journal; /* The last message with this number had the same octets. */
-    bool is_file;       /* Somebody has meant it as a message, so it is never taken for noise. */
+    bool is_in_journal;  /* The last message with this number had the same octets. */
+    bool is_file;        /* Somebody has meant it as a message, so it is never taken for noise. */
+    bool is_third_party; /* It is not a message from the centre to this station. */
 };
 
 void aftn_procedure_init(struct aftn_procedure *p, const struct aftn_agreement *agreed,

@@ -191,6 +191,8 @@ void or_text_person(struct slice address, struct buf *out)
         buf_slice(out, text_of(&all, OR_S));
     } else if (text_of(&all, OR_CN).len || text_of(&all, OR_DDA).len) {
         buf_slice(out, text_of(&all, text_of(&all, OR_CN).len ? OR_CN : OR_DDA));
+    } else if (slice_eq(text_of(&all, OR_O), SLICE_LIT("AFTN")) && text_of(&all, OR_OU).len == 8) {
+        buf_slice(out, text_of(&all, OR_OU)); /* An XF address has its eight letters there. */
     } else {
         or_attributes_print(&all, OR_TEXT_A, out);
     }

@@ -12,7 +12,7 @@ void or_text_readable(struct slice text, struct buf *out);
  * Internet addresses as above. MTS identifiers and DNs stay as they are. */
 void or_text_for_people(struct slice text, struct buf *out);
 /* Appends the name of the person with that address: "Ann Smith", a common name, or an Internet
- * address. If it has none of these, the whole address is appended. */
+ * or AFTN address. If it has none of these, the whole address is appended. */
 void or_text_person(struct slice address, struct buf *out);
 /* If an address in either text form does no more than carry an Internet address to a gateway, this
  * appends the Internet address. Otherwise it appends nothing, and returns false. */

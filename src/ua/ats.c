@@ -74,13 +74,21 @@ json_t *ua_ats_json(const struct ats *ats)
                      ats->is_extended, "distress", ats_is_distress(ats));
 }
 
-json_t *ua_ats_title(const struct ats *ats)
+json_t *ua_ats_title(const struct ats *ats, json_t *subject)
 {
     const struct slice text = text_trim(ats->opening);
     size_t len = 0;
 
     if (!ats->priority)
-        return NULL;
+        return subject;
+    if (json_string_length(subject)) {
+        json_t *title = json_sprintf("%s %s %s", ats_priorities[ats->priority].indicator,
+                                     ats->filing_time, json_string_value(subject));
+
+        json_decref(subject);
+        return title;
+    }
+    json_decref(subject);
     while (len < text.len && len < TITLE_TEXT && text.p[len] >= ' ' && text.p[len] <= '~')
         len++;
     return json_sprintf("%s %s%s%.*s", ats_priorities[ats->priority].indicator, ats->filing_time,

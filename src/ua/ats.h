@@ -26,7 +26,9 @@ struct ua_ats_fault {
 struct ua_ats_fault ua_make_ats(const struct ua_ats_request *request, struct ipm_message *message,
                                 struct ats *ats);
 
-/* Both return NULL unless it is an ATS message. */
+/* Returns NULL unless it is an ATS message. */
 json_t *ua_ats_json(const struct ats *ats);
-/* ATS messages seldom have a subject, so lists show this: "FF 181030 (FPL-ABC123-IS". */
-json_t *ua_ats_title(const struct ats *ats);
+/* What lists show. It takes over the subject, which may be NULL, and returns it unless this is an
+ * ATS message. That has priority and filing time before its subject or first line: "FF 181030
+ * (FPL-ABC123-IS". */
+json_t *ua_ats_title(const struct ats *ats, json_t *subject);

@@ -60,7 +60,8 @@ json_t *ua_reported(const struct mts_reported_recipient *r, json_t *supplementar
             json_object_set_new(out, "diagnostic", json_integer((json_int_t)n->diagnostic.value));
         if (diagnostic)
             json_object_set_new(out, "diagnostic-text", json_string(diagnostic));
-        json_object_set_new(out, "cause", ua_failure_cause(reason, diagnostic));
+        json_object_set_new(out, "cause",
+                            ua_failure_cause(reason, diagnostic, json_string_value(supplementary)));
     }
     json_object_set_new(out, "supplementary", supplementary);
     if (r->originally_intended)

@@ -38,7 +38,9 @@ static const struct cause {
     {"too-many-recipients", "The message has too many recipients", "Send it in several parts."},
     {"encoded-information-types-unsupported", "The recipient cannot take these body parts",
      other_format},
-    {"content-type-not-supported", "The recipient cannot take this type of content", other_format},
+    {"content-type-not-supported", "The recipient cannot take this type of content",
+     "Send it in another format, or over a connector of 1988. The AFTN takes only ATS messages: "
+     "give it an ATS priority (--ats)."},
     {"implicit-conversion-prohibited",
      "The message would have to be converted, which its sender forbids", other_format},
     {"conversion-with-loss-prohibited",
@@ -57,16 +59,28 @@ static const struct cause {
     {"protocol-violation", "The envelope breaks the rules of X.411", tell_sender},
 };
 
+/* A gateway to the AFTN says more than its diagnostic, in words that ICAO Doc 9880 prescribes. */
+static const struct cause aftn_causes[] = {
+    {"AFTN due to unrecognized originator", "The sender has no AFTN address",
+     "Send it from a mailbox that has eight letters."},
+    {"AFTN due to ATS-Message-Header", "It is not a valid ATS message",
+     "Send it with an ATS priority (--ats)."},
+};
+
 static json_t *cause_json(const struct cause *c)
 {
     return json_pack("{s:s, s:s, s:s*}", "text", c->text, "advice", c->advice, "place", c->place);
 }
 
-json_t *ua_failure_cause(const char *reason, const char *diagnostic)
+json_t *ua_failure_cause(const char *reason, const char *diagnostic, const char *supplementary)
 {
     const char *name = diagnostic ? diagnostic : reason ? reason : "no reason was given";
     char words[80];
 
+    for (size_t i = 0; supplementary && i < sizeof(aftn_causes) / sizeof(aftn_causes[0]); i++) {
+        if (strstr(supplementary, aftn_causes[i].name))
+            return cause_json(&aftn_causes[i]);
+    }
     for (size_t i = 0; i < sizeof(causes) / sizeof(causes[0]); i++) {
         if (strcmp(causes[i].name, name) == 0)
             return cause_json(&causes[i]);

@@ -7,5 +7,5 @@
 #include <jansson.h>
 
 /* Returns a Cause of api/spec/types/mail.d.ts, or NULL if there is no memory. reason and diagnostic
- * are names of X.411, and either may be NULL. */
-json_t *ua_failure_cause(const char *reason, const char *diagnostic);
+ * are names of X.411, supplementary is the report's own text, and each may be NULL. */
+json_t *ua_failure_cause(const char *reason, const char *diagnostic, const char *supplementary);

@@ -304,8 +304,7 @@ json_t *ua_subject(struct slice content)
     arena_init(&arena, LIMIT_ENVELOPE_ARENA);
     out = open_readable(&content, &arena, &c) ? NULL : subject_json(&c);
     arena_free(&arena);
-    if (!out)
-        out = ua_ats_title(&ats);
+    out = ua_ats_title(&ats, out);
     return out ? out : json_null();
 }
 

@@ -140,6 +140,7 @@ def test_a_later_edition_takes_over_by_itself(centre, tmp_path):
     assert 'NEWLAND' in Api(centre).get('/v1/address', text='BCAAFTAA')['address']
     assert [e['state'] for e in Api(centre).get('/v1/aftn/tables')['editions']] == ['past', 'in-force']
     assert mapped(centre, 'BAAAFTAA')['symmetric']
+    assert 'in the past' in centre.run('aftn', 'import', '--dry-run', '--at', day, tmp_path)[2]
     assert 'never hold' in refused(centre, REFUSED, 'aftn', 'import', '--at', '2020-01-02', tmp_path)
     say(centre, 'revision', 'revert', str(done['revision']))
     assert mapped(centre, 'BCAAFTAA')['there']['address'] == XF

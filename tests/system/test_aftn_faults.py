@@ -1,11 +1,12 @@
 # SPDX-License-Identifier: Apache-2.0
 """Rare faults of an AFTN line or its folders, which must not garble, double, hide or hold up a message."""
 import os
+import shutil
 import socket
 
 import pytest
 
-from harness.aftn import CHECK, ITA2, Message, service
+from harness.aftn import CENTRE, CHECK, GATEWAY, ITA2, Message, service
 from harness.amhs import address, outward
 from harness.mta import wait_for
 
@@ -188,3 +189,53 @@ def test_a_caller_that_is_no_peer_is_refused_and_the_centre_keeps_its_line(circu
     x.centre.send(Message('STILL HERE'))
     assert x.tester.messages() == [Message('STILL HERE')]
     assert x.centre.connection is line
+
+
+@pytest.mark.parametrize('in_place', [False, True])
+def test_a_restored_state_keeps_off_the_line_until_its_numbers_are_set(circuit, tmp_path, in_place):
+    x = circuit('ack')
+    x.cases()
+    x.centre.ack = False
+    x.tester.file(outward('UNCONFIRMED'))
+    assert x.centre.texts() == ['UNCONFIRMED']
+    x.mta.ctl('aftn', 'write', '--text', 'SVC OWED')
+    x.gateway.kill()
+    copy = shutil.copytree(x.gateway.state, tmp_path / 'copy')
+    x.centre.ack = True
+    x.gateway.start()
+    assert x.centre.texts() == ['SVC OWED']
+    x.nothing_more()
+    assert not x.cases()
+
+    x.gateway.stop()
+    if not in_place:
+        shutil.rmtree(x.gateway.state)
+    shutil.copytree(copy, x.gateway.state, dirs_exist_ok=True)
+    x.gateway.start()
+    x.gateway.restart()
+    assert [(case['kind'], case['alarm']) for case in x.cases()] == [('restored', True)]
+    assert not x.centre.connection
+    x.mta.ctl('aftn', 'numbers', '--next-in', x.centre.next_number, '--next-out', x.centre.expected)
+    x.mta.ctl('aftn', 'open')
+    x.nothing_more()
+    [owed] = x.journal('text:owed')
+    assert 'withheld' in owed['action']
+    x.mta.ctl('aftn', 'again', owed['entry'])
+    assert x.centre.texts() == ['SVC OWED']
+
+
+def test_a_third_station_gets_only_what_was_addressed_to_it(circuit):
+    x = circuit('ack')
+    sent = outward('PRIVATE', to=['BAAAFTAA', 'BAAAFTAB'])
+    x.tester.file(sent)
+    x.centre.take()
+    for text, originator, to in (('QTA MIS IBA0001', 'BAAAFTAA', GATEWAY),
+                                 ('QTA RPT IBA0001', CENTRE, 'AAAAMHAA'),
+                                 ('LR IBA0001 EXP IBA0100', 'BCAAYFYX', GATEWAY),
+                                 (f'QTA RPT {sent.origin}', 'BCAAFTAA', sent.originator)):
+        with x.new_case('was not'):
+            x.centre.send(Message(f'SVC {text}', to=(to,), originator=originator))
+    x.centre.send(Message(f'SVC QTA RPT {sent.origin}', to=(sent.originator,), originator='BAAAFTAB'))
+    [got] = x.centre.take()
+    assert (got.text, got.to, got.number) == ('PRIVATE\r\nDUPE', ('BAAAFTAB',), 2)
+    x.nothing_more()

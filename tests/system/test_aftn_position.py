@@ -224,6 +224,7 @@ def test_search_and_export_after_30_days(circuit, tmp_path):
     shell(x, 'write', '--text', 'svc new day')
     x.centre.take()
     shell(x, 'export', '--directory', tmp_path / 'all')
+    assert {file.stat().st_mode & 0o777 for file in (tmp_path / 'all').iterdir()} == {0o600}
     old, new = (file.read_text() for file in sorted((tmp_path / 'all').iterdir()))
     assert re.findall(r'(?m)^Entry (\d+)', old) == list('12345') and 'SVC NEW DAY' in new
     assert '  | <STX>HI <1B>[2J<3C>B>\n  | Entry 99\n' in old
@@ -363,3 +364,19 @@ def test_an_alarm_is_notified_without_delay(circuit, tmp_path):
     x.mta.restart()
     x.centre.send(Message('MAYDAY', 'SS'))
     wait_for(lambda: 'aftn-alarm' in told.read_text(), 'the notification')
+
+
+def test_people_are_told_what_matters(circuit):
+    x = circuit()
+    x.centre.send(Message('MAYDAY', 'SS', to=('IUTAMHAA',), originator='BCAAFTAA'))
+    x.centre.send(Message('R 010101 AAAAMHAA', 'SS'))
+    seen(x, 'unmatched-service')
+    assert x.cases()[0]['kind'] == 'distress'
+
+    def listed(mailbox):
+        return x.mta.run('--brief', 'mailbox', 'list', mailbox)[1]
+    wait_for(lambda: re.search(' BCAAFTAA +SS 181030 MAYDAY', listed('IUTAMHAA')), 'eight letters')
+    for sender, options, advice in (('control', ['--ats', 'FF'], 'eight letters'), ('IUTAMHAA', [], '--ats')):
+        sent = x.mta.ctl('send', '--from', sender, '--to', 'BAAAFTAA', '--text', 'A', *options)['mts-id']
+        wait_for(lambda m=sent, words=advice: words in x.mta.run('--brief', 'track', m)[1], advice)
+    wait_for(lambda: 'The sender has no AFTN address' in listed('control'), 'the report says why')

@@ -139,3 +139,12 @@ def test_further_distress_that_waits_rings_though_the_first_is_taken(office):
                             'the alarm')
         assert 'owner' not in matter
         Api(mta).post('/v1/attention', {'id': matter['id'], 'take': True})
+
+
+def test_a_subject_does_not_hide_distress_and_a_receipt_is_called_one(office, bob):
+    mta = office.start().mta
+    bob('send', '--to', office.user('bob'), '--ats', 'SS', '--filing-time', '181030', '--subject', 'Fire',
+        '--text', 'MAYDAY')
+    wait_for(lambda: 'SS 181030 Fire' in mta.run('--brief', 'mailbox', 'list', 'bob')[1], 'the title')
+    bob.start('receive', 'inbox', '--acknowledge', '--count', 2)
+    assert 'A receipt from' in bob.end()

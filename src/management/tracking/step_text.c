@@ -91,7 +91,8 @@ static void put_size(const json_t *detail, const json_t *octets, struct buf *out
 
 static void put_cause(const json_t *detail, const json_t *reason, struct buf *out)
 {
-    json_t *cause = ua_failure_cause(json_string_value(reason), x4_json_text(detail, "diagnostic"));
+    json_t *cause = ua_failure_cause(json_string_value(reason), x4_json_text(detail, "diagnostic"),
+                                     x4_json_text(detail, "detail"));
 
     buf_text(out, x4_json_text(cause, "text"));
     json_decref(cause);

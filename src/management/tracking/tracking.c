@@ -342,9 +342,10 @@ static void add_causes(json_t *recipients)
     json_array_foreach(recipients, i, r)
     {
         if (x4_json_text(r, "reason") && !json_object_get(r, "cause"))
-            json_object_set_new(
-                r, "cause",
-                ua_failure_cause(x4_json_text(r, "reason"), x4_json_text(r, "diagnostic")));
+            json_object_set_new(r, "cause",
+                                ua_failure_cause(x4_json_text(r, "reason"),
+                                                 x4_json_text(r, "diagnostic"),
+                                                 x4_json_text(r, "why")));
     }
 }
 

@@ -1,7 +1,7 @@
 x400aftn = executable('x400aftn',
   ['main.c',
    'channel/channel.c', 'channel/files.c', 'channel/react.c', 'channel/receive.c', 'channel/send.c',
-   'channel/tcp.c',
+   'channel/restored.c', 'channel/tcp.c',
    'journal/journal.c',
    'passage/conversion.c', 'passage/settings.c', 'passage/to_aftn.c', 'passage/to_amhs.c',
    'position/actions.c', 'position/cases.c', 'position/entries.c', 'position/notice.c',

@@ -334,7 +334,7 @@ const struct command commands[] = {
      .group = GROUP_FLOW},
     {"aftn import", "FILE...", cmd_aftn_import, "Take the AMC's address tables from files or a folder",
      "x400ctl aftn import --dry-run --at 2030-01-17 amc/",
-     {{"at", "DATE", "they hold from this day, 0000 UTC; default: at once"},
+     {{"at", "DATE", "they hold from this day, or DAY HH:MM (UTC); default: now"},
       DRY_RUN,
       REVISION_COMMENT}},
     {"aftn tables", "", cmd_aftn_tables, "The editions of those tables, and their domains",

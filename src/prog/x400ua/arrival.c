@@ -141,7 +141,16 @@ static void show(struct arrival *a, struct ipm_source content)
     show_entry(a->entry, beginning, a->shows_envelope);
 }
 
-static void tell_kept(const json_t *entry)
+static const char *notification_name(const struct ipm_ipn *ipn)
+{
+    switch (ipn->choice.which) {
+    case IPM_NOTIFY_RECEIPT: return "receipt";
+    case IPM_NOTIFY_NON_RECEIPT: return "non-receipt";
+    default: return "notification";
+    }
+}
+
+static void tell_kept(const json_t *entry, const char *kind)
 {
     const char *folder = x4_json_text_or(entry, "folder", "?"),
                *subject = x4_json_text(entry, "subject");
@@ -164,7 +173,7 @@ static void tell_kept(const json_t *entry)
     else if (subject)
         print_line(stdout, "\"%s\" from %s %s in %s", subject, person, verb, folder);
     else
-        print_line(stdout, "A message from %s %s in %s", person, verb, folder);
+        print_line(stdout, "A %s from %s %s in %s", kind, person, verb, folder);
 }
 
 /* ---- keeping --------------------------------------------------------------------------------- */
@@ -279,6 +288,7 @@ bool arrival_finish(struct arrival *a)
     struct ipm_opened opened;
     struct arena parts; /* A content may fill this one, and must still be kept. */
     struct ats ats;
+    const char *kind;
     bool is_kept;
 
     if (!begin(a) || fflush(a->content) != 0 || !file_source(a->content, &content))
@@ -292,6 +302,7 @@ bool arrival_finish(struct arrival *a)
         json_object_set_new(a->entry, "ats", ua_ats_json(&ats));
     if (content.len && (a->json || a->folder))
         put_text(a, &content, 0);
+    kind = opened.ipn ? notification_name(opened.ipn) : "message";
     is_kept = !a->folder || (write_files(a, &opened, &parts) && give_name(a)) || fail(a);
     arena_free(&parts);
     if (!is_kept)
@@ -299,7 +310,7 @@ bool arrival_finish(struct arrival *a)
     if (a->json)
         print_json_line(a->entry);
     else if (a->folder && !a->shows_kept)
-        tell_kept(a->entry);
+        tell_kept(a->entry, kind);
     else
         show(a, content);
     fflush(stdout);

@@ -8,7 +8,9 @@ test('a distress message is written, raises the alarm, and is read and tracked',
   await otto.click('New message');
   await otto.type('bob');
   await otto.field('Text').fill('MAYDAY TST101\nENGINE FAILURE');
+  await otto.field('Subject').fill('Test');
   await otto.field('Priority').selectOption('SS');
+  await otto.sees(/has no eight letters/);
   await otto.field('Filing time (UTC)').fill('1030');
   await otto.field('Optional data').fill('REF 1');
   await otto.click('Send');

@@ -53,7 +53,7 @@ int channel_open(const struct gateway *g, struct journal *journal, const struct 
         .status = {.since_ms = clock_wall_ms(), .problem = {"it is being opened"}}};
     snprintf(c->name, sizeof(c->name), "%s/%s", conf_str(&g->node, "circuit-in"),
              conf_str(&g->node, "circuit-out"));
-    return c->line && c->wake >= 0 ? X4_OK : why_no_memory(why);
+    return c->line && c->wake >= 0 ? channel_check_seal(c, why) : why_no_memory(why);
 }
 
 void channel_close(struct channel **channel)

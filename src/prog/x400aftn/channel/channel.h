@@ -21,6 +21,7 @@ enum channel_trouble {
     CHANNEL_NUMBERS,        /* Only the centre can say whether messages are missing. */
     CHANNEL_SILENCE,        /* A channel check is missing. */
     CHANNEL_MTA_AWAY,
+    CHANNEL_RESTORED, /* The state is a copy. */
 };
 
 struct channel_user {

@@ -10,7 +10,7 @@
 #include <stdatomic.h>
 
 enum { CHANNEL_TICK_MS = 250 };
-#define CHANNEL_IS_CLOSED "an operator has closed it"
+#define CHANNEL_IS_CLOSED "it is closed until an operator opens it"
 
 /* What carries the octets. The receiving thread calls all but stage() and write(). */
 struct medium {
@@ -67,6 +67,9 @@ struct slice channel_origin(struct slice filing_time, struct slice originator, s
 
 /* receive.c: waits like poll(), but ends when the thread is woken or the gateway stops. */
 bool channel_wait(struct channel *c, int fd, short events, int wait_ms);
+
+/* restored.c: closes the channel if the state is a copy. No thread runs yet. */
+int channel_check_seal(struct channel *c, struct why *why);
 
 /* send.c */
 void channel_note_acknowledgement(struct channel *c, struct aftn_id id);

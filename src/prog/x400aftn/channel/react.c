@@ -18,12 +18,26 @@ static int tell_operator(struct reception *r, enum channel_trouble trouble,
                  : X4_ENOMEM;
 }
 
+static struct slice centre_address(const struct reception *r)
+{
+    return slice_str(conf_str(&r->channel->gateway->node, "centre-address"));
+}
+
+static bool is_addressed_to(const struct aftn_message *m, struct slice address)
+{
+    for (size_t i = 0; i < m->addressee_count; i++) {
+        if (slice_eq(m->addressees[i], address))
+            return true;
+    }
+    return false;
+}
+
 /* A service message has the priority of what it is about (A4.4.1.1.9). SS is the exception, because
  * it would ring the centre's alarm and ask for an acknowledgement. */
 static int tell_centre(struct reception *r, const struct aftn_service *s, struct slice priority,
                        int64_t cause)
 {
-    const struct slice centre = slice_str(conf_str(&r->channel->gateway->node, "centre-address"));
+    const struct slice centre = centre_address(r);
     char now[AFTN_TIME + 1];
     struct aftn_message m = {.priority = priority.len ? priority : SLICE_LIT("FF"),
                              .addressees = &centre,
@@ -55,8 +69,10 @@ static int answer(struct reception *r, const struct aftn_reaction *reaction, str
 
 /* ---- repetitions; X4_ENOTFOUND means that not all can be made -------------------------------- */
 
-/* A broken entry has gone again already, and an old check would say nothing. */
-static int repeat(struct reception *r, const struct journal_entry *entry, bool as_duplicate,
+/* A broken entry has gone again already, and an old check would say nothing. asker is who has asked
+ * for it by its origin, or NULL. An addressee gets it alone, and a stranger not at all (X4_ESTATE).
+ */
+static int repeat(struct reception *r, const struct journal_entry *entry, const struct slice *asker,
                   struct arena *arena)
 {
     struct aftn_message m;
@@ -64,13 +80,19 @@ static int repeat(struct reception *r, const struct journal_entry *entry, bool a
 
     if (aftn_read(entry->octets, arena, &m) < 0)
         return X4_ENOMEM;
+    if (asker && !slice_eq(*asker, centre_address(r))) {
+        if (!is_addressed_to(&m, *asker))
+            return X4_ESTATE;
+        m.addressees = asker;
+        m.addressee_count = 1;
+    }
     if (entry->state == JOURNAL_BROKEN || !m.priority.len)
         return X4_OK;
     if (r->head->debts[JOURNAL_LINE].made - r->head->debts[JOURNAL_LINE].paid > DEBTS_MAX)
         return X4_ENOTFOUND;
     /* A4.4.11.3. A full text goes without the mark, because it may itself be a numbered part. */
-    if (as_duplicate && m.text.len + strlen(aftn_alignment(r->channel->format)) + strlen("DUPE") <=
-                            channel_text_rules(r->channel->gateway).text_max)
+    if (asker && m.text.len + strlen(aftn_alignment(r->channel->format)) + strlen("DUPE") <=
+                     channel_text_rules(r->channel->gateway).text_max)
         m.text = slice_str(arena_printf(arena, "%.*s\r\nDUPE", SLICE_ARG(m.text)));
     error = m.text.p ? channel_owe(r->channel, &m, entry->serial, REPEATED) : X4_ENOMEM;
     return error == X4_EINVAL ? X4_ENOTFOUND : error;
@@ -103,7 +125,7 @@ static int serve_number(struct reception *r, const struct aftn_service *s,
     if (!is_current(&r->head->procedure.out, entry))
         return X4_ENOTFOUND;
     if (s->kind == AFTN_SVC_MISSING || !is_repeated_in_vain(r, *entry, arena))
-        return repeat(r, entry, false, arena);
+        return repeat(r, entry, NULL, arena);
     return tell_operator(r, CHANNEL_REJECTED, entry,
                          "The centre still cannot read this message after several repetitions. Its "
                          "originator has not been told.");
@@ -131,12 +153,14 @@ static int repeat_numbers(struct reception *r, const struct aftn_service *s, str
 }
 
 /* An origin comes again each month, so only the messages of its latest day are meant. */
-static int repeat_origin(struct reception *r, const struct aftn_service *s, struct arena *arena)
+static int repeat_origin(struct reception *r, const struct aftn_service *s, struct slice asker,
+                         struct arena *arena)
 {
     const struct slice origin = channel_origin(s->filing_time, s->originator, arena);
     struct journal *journal = r->channel->journal;
     struct journal_serials found = {.count = 0};
     struct journal_entry newest, entry;
+    bool is_served = false;
     int error = origin.p ? journal_find_origin(journal, origin, &found) : X4_ENOMEM;
 
     if (error || found.count == 0 || found.count == JOURNAL_SERIALS)
@@ -145,21 +169,29 @@ static int repeat_origin(struct reception *r, const struct aftn_service *s, stru
     while (!error && found.count) {
         arena_reset(arena);
         error = journal_get(journal, found.serials[--found.count], arena, &entry);
-        if (!error && newest.time_ms - entry.time_ms < DAY_MS)
-            error = repeat(r, &entry, true, arena);
+        if (error || newest.time_ms - entry.time_ms >= DAY_MS)
+            continue;
+        error = repeat(r, &entry, &asker, arena);
+        is_served |= !error;
+        if (error == X4_ESTATE)
+            error = X4_OK;
     }
-    return error;
+    return error || is_served ? error : X4_ESTATE;
 }
 
-static int serve_request(struct reception *r, const struct aftn_service *s,
+static int serve_request(struct reception *r, const struct aftn_service *s, struct slice asker,
                          const struct journal_entry *request)
 {
     struct arena arena;
     int error;
 
     arena_init(&arena, JOURNAL_MEMORY);
-    error = s->id.digits ? repeat_numbers(r, s, &arena) : repeat_origin(r, s, &arena);
+    error = s->id.digits ? repeat_numbers(r, s, &arena) : repeat_origin(r, s, asker, &arena);
     arena_free(&arena);
+    if (error == X4_ESTATE)
+        return tell_operator(
+            r, CHANNEL_FOR_OPERATOR, request,
+            "A station asks for a message that was not addressed to it. Nothing was repeated.");
     if (error != X4_ENOTFOUND)
         return error;
     return tell_operator(r, CHANNEL_NOT_IN_JOURNAL, request,
@@ -181,6 +213,10 @@ static int report(struct reception *r, enum aftn_form form, const struct aftn_re
     if (reaction->trouble == AFTN_FOR_OPERATOR)
         return tell_operator(r, CHANNEL_FOR_OPERATOR, entry,
                              "The gateway cannot act on this service message by itself.");
+    if (reaction->trouble == AFTN_THIRD_PARTY)
+        return tell_operator(r, CHANNEL_FOR_OPERATOR, entry,
+                             "This service message was not obeyed, because it is not from "
+                             "centre-address to the gateway's own address.");
     if (reaction->trouble != AFTN_UNREADABLE)
         return X4_OK;
     GATEWAY_EVENT(c->gateway, EVENT_AFTN_UNREADABLE, EV_STR("circuit", c->name),
@@ -228,7 +264,7 @@ static int record(struct reception *r, const struct aftn_arrival *a,
     if (reaction->is_counted || reaction->convert)
         journal_index(c->journal, &entry);
     if (!error && reaction->repeat.kind != AFTN_NO_SERVICE)
-        error = serve_request(r, &reaction->repeat, &entry);
+        error = serve_request(r, &reaction->repeat, m->originator, &entry);
     if (!error && reaction->doubt)
         error = tell_operator(r, CHANNEL_NUMBERS, &entry, reaction->doubt);
     if (!error && reaction->convert && sequel_of(frame, m) == AFTN_POSSIBLE_SEQUEL)
@@ -254,6 +290,8 @@ int channel_react(struct reception *r, struct slice frame, bool is_file, struct 
     a.is_in_journal = m.id.digits && m.id.number != r->head->procedure.in.next &&
                       !journal_find(c->journal, JOURNAL_IN, m.id.number, &r->arena, &before) &&
                       slice_eq(before.octets, frame);
+    a.is_third_party =
+        !slice_eq(m.originator, centre_address(r)) || !is_addressed_to(&m, slice_str(r->own));
     reaction = aftn_procedure_receive(&r->head->procedure, &a);
     if (reaction.acknowledge && c->has_ack)
         aftn_write_acknowledgement(m.id, acks);

@@ -19,23 +19,24 @@ enum { SEND = OFFER_AGAIN | OFFER_CORRECT | OFFER_TELL_ORIGINATOR, KEY_NUMBER = 
 static const struct case_kind kinds[] = {
     {"unknown-originator", "Unknown originator", OFFER_ADD_USER | SEND},
     {"unknown-addressee", "Unknown addressee", OFFER_ADD_USER | SEND, .is_of_addressee = true},
-    {"asymmetric-mapping", "The mapping is not symmetric"},
+    {"asymmetric-mapping", "The mapping is not symmetric", .is_remark = true},
     {"not-delivered", "Not delivered in the AMHS", SEND, true, true},
     {"distress", "Distress message"},
     {"irregular-distress", "Irregular distress message"},
     {"unacknowledged", "Distress message not acknowledged", OFFER_AGAIN | OFFER_CORRECT},
-    {"optional-data", "Optional data was changed", OFFER_ANSWER},
-    {"unmatched-service", "Service message passed on as text"},
-    {"misrouted", "Misrouted receipt or report"},
+    {"optional-data", "Optional data was changed", OFFER_ANSWER, .is_remark = true},
+    {"unmatched-service", "Service message passed on as text", .is_remark = true},
+    {"misrouted", "Misrouted receipt or report", .is_remark = true},
     {"notification", "Notification without AFTN form", OFFER_ANSWER, true},
     {"loop", "Message in a loop", OFFER_CORRECT | OFFER_TELL_ORIGINATOR},
     {"unreadable", "Incomplete or unreadable message", OFFER_CORRECT | OFFER_ASK_REPETITION},
-    {"service", "Service message for the operator", OFFER_ANSWER},
+    {"service", "Service message for the operator", OFFER_ANSWER, .is_remark = true},
     {"repetition-missing", "Repetition is not in the journal", OFFER_ASK_ORIGINATOR | OFFER_ANSWER},
     {"rejected", "The centre cannot read a message", SEND},
     {"numbers", "Messages may be missing"},
     {"silence", "No channel check"},
     {"mta-away", "The MTA has taken nothing"},
+    {"restored", "Channel closed after a restore"},
     {NULL, "Case of a later release"},
 };
 
@@ -64,7 +65,7 @@ static struct slice key_of(int64_t number, uint8_t key[KEY_NUMBER])
 
 static int64_t rank_of(const struct position_case *c)
 {
-    return c->id + (c->is_alarm + c->is_distress) * ALARM_RANK;
+    return c->id + (c->is_alarm + (c->is_distress && !case_kind_of(c)->is_remark)) * ALARM_RANK;
 }
 
 /* Frees the value. */

@@ -33,6 +33,7 @@ struct case_kind {
     unsigned offers;
     bool acts_on_subject; /* and not on the report or receipt that has caused it */
     bool is_of_addressee; /* Only its address lacks the message. */
+    bool is_remark;       /* Even about an SS message, it is listed behind distress. */
 };
 const struct case_kind *case_kind_of(const struct position_case *c);
 

@@ -272,6 +272,7 @@ int position_trouble(const struct gateway *g, enum channel_trouble trouble,
         [CHANNEL_REJECTED] = {.kind = "rejected", .is_alarm = true},
         [CHANNEL_NUMBERS] = {.kind = "numbers", .is_alarm = true},
         [CHANNEL_SILENCE] = {.kind = "silence", .is_alarm = true},
+        [CHANNEL_RESTORED] = {.kind = "restored", .is_alarm = true},
         [CHANNEL_MTA_AWAY] = {.kind = "mta-away", .is_alarm = true},
     };
     struct position_case c = cases[trouble];

@@ -81,6 +81,8 @@ static int make_document(struct import *im)
         if (has_ended_by(edition, now_ms - DAY_MS))
             json_object_set_new(im->objects, dn, json_null());
     }
+    if (r.status == EXIT_DONE && im->at_ms < now_ms)
+        complain(0, "%s is in the past, so these tables hold at once", im->at);
     if (r.status == EXIT_DONE && base)
         r.status = fetch_base(im, x4_json_text(base, "object"));
     if (r.status == EXIT_DONE)

@@ -87,7 +87,7 @@ static json_t *subject_of(const char *hex)
         subject = json_string(ipm.ipn ? notification_text(ipm.ipn) : ipm.subject);
     arena_free(&arena);
     ats = ats_glance(slice_make(head, len));
-    return subject ? subject : ua_ats_title(&ats);
+    return ua_ats_title(&ats, subject);
 }
 
 /* Gives the entries from this index on a member "subject". Returns false if that is refused, as it

@@ -207,6 +207,7 @@ static int write_entry(struct ctl *ctl, json_t *item, void *ctx)
         if (end_file(d))
             return EXIT_REFUSED;
         memcpy(d->path, path, sizeof(path));
+        umask(0077); /* The texts stay private when a file leaves its folder. */
         d->file = fopen(path, "a");
     }
     if (!d->file || fputs(x4_json_text_or(item, "text", ""), d->file) < 0)

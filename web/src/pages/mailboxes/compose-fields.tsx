@@ -9,7 +9,7 @@ import { visible } from '../../text';
 import { Button, Checkbox, Field, quoteValue, SelectField, Text, TextField } from '../../ui';
 import { REPORT_REQUESTS } from '../message/recipients';
 import { ATS_PRIORITIES, AtsFields } from './ats-fields';
-import { isAts, type Draft } from './draft';
+import { isAts, withPriority, type Draft } from './draft';
 
 /** Those that can show a refusal. */
 export const FIELDS = [
@@ -45,11 +45,16 @@ function Sender(props: Props) {
   const boxes = useApi('GET /v1/mailboxes/search', {
     query: { filter: from && quoteValue(from), limit: 20 },
   });
+  const address = boxes.data?.items.find((box) => box.name === from.trim())?.address;
+  const isAsked = address && isAts(props.draft.priority);
+  const mapped = useApi('GET /v1/aftn/map', isAsked ? { query: { address } } : null);
+  const lacksLetters = isAsked && mapped.data && !mapped.data.there.address;
   return (
     <>
       <TextField
         label="From mailbox"
         list={id}
+        hint={lacksLetters ? 'It has no eight letters, so it cannot write to the AFTN.' : undefined}
         value={from}
         onChange={(from) => props.edit({ from })}
         error={errorOf(props, 'from')}
@@ -175,7 +180,7 @@ export function ComposeFields(props: Props) {
           label="Priority"
           options={[...PRIORITIES, ...ATS_PRIORITIES]}
           value={draft.priority}
-          onChange={(priority) => edit({ priority })}
+          onChange={(priority) => edit(withPriority(draft, priority))}
         />
         <SelectField
           label="Report"

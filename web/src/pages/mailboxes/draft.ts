@@ -10,6 +10,7 @@ import { loadMailbox } from './names';
 
 /** x400-admin takes 16 MiB, the text included. */
 const FILES_MAX = 15 * 1024 * 1024;
+const TEST_SUBJECT = 'Test';
 
 export interface Draft {
   title: string;
@@ -66,7 +67,7 @@ export function writeTest(from: string, to = ''): void {
   writeNew(from, {
     title: 'Send a test message',
     to: shortAddress(to),
-    subject: 'Test',
+    subject: TEST_SUBJECT,
     text: 'This is a test. Please ignore it.',
     report: 'delivery',
   });
@@ -154,6 +155,10 @@ async function recipients(draft: Draft, field: 'to' | 'cc' | 'bcc'): Promise<str
 
 export const isAts = (priority: Draft['priority']): priority is Console.AtsPriority =>
   priority.length === 2;
+
+/** A subject does not reach the AFTN, and the preset one would hide the text in lists. */
+export const withPriority = (draft: Draft, priority: Draft['priority']): Partial<Draft> =>
+  isAts(priority) && draft.subject === TEST_SUBJECT ? { priority, subject: '' } : { priority };
 
 /** The basic service carries nothing but one text. */
 export const needsExtendedHeading = (draft: Draft): boolean =>

@@ -1,0 +1,141 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* Notices at the start that the state is a copy, whose numbers and debts may be out of date, and
+ * keeps it from the line until an operator has seen to them.
+ *
+ * Each start makes a new empty file, the seal, and the state remembers its inode and time of birth.
+ * No copy of the file has those, while a disk that moves to another machine keeps them. Seals have
+ * two names in turn, so that the old one is there until the state knows the new one. */
+#include "prog/x400aftn/channel/internal.h"
+
+#include <fcntl.h>
+#include <stdio.h>
+#include <sys/stat.h>
+#include <unistd.h>
+
+enum { SEAL_TEXT = 80 };
+static const struct state_table seal_table = {"seal", STATE_FOREVER};
+static const char *const seal_names[] = {"seal.0", "seal.1"};
+
+/* The result begins with the name, and is empty if there is no such file. */
+static struct slice describe_seal(int folder, const char *name, char out[SEAL_TEXT])
+{
+    struct statx about;
+
+    if (statx(folder, name, 0, STATX_INO | STATX_BTIME, &about))
+        return SLICE_LIT("");
+    if (!(about.stx_mask & STATX_BTIME))
+        about.stx_btime = (struct statx_timestamp){.tv_sec = 0};
+    snprintf(out, SEAL_TEXT, "%s %llu %lld.%u", name, (unsigned long long)about.stx_ino,
+             (long long)about.stx_btime.tv_sec, about.stx_btime.tv_nsec);
+    return slice_str(out);
+}
+
+static bool make_seal(int folder, const char *name)
+{
+    bool is_made;
+    int fd;
+
+    unlinkat(folder, name, 0);
+    fd = openat(folder, name, O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC, 0600);
+    is_made = fd >= 0 && fsync(fd) == 0 && fsync(folder) == 0;
+    if (fd >= 0)
+        close(fd);
+    return is_made;
+}
+
+/* ---- what the copy had still to send --------------------------------------------------------- */
+
+/* It has probably gone since the copy was made. It stays in the journal, for "aftn again". */
+static void withhold(struct channel *c, struct journal_entry entry)
+{
+    entry.direction = JOURNAL_OUT;
+    entry.state = JOURNAL_DONE;
+    entry.action = SLICE_LIT("withheld, because the state was restored");
+    journal_put(c->journal, &entry);
+}
+
+static int withhold_oldest_debt(struct channel *c, struct arena *arena)
+{
+    struct journal_debt debt;
+    const int error = journal_oldest_debt(c->journal, JOURNAL_LINE, arena, &debt);
+
+    if (error)
+        return error;
+    journal_begin(c->journal);
+    withhold(c, (struct journal_entry){
+                    .time_ms = clock_wall_ms(), .octets = debt.octets, .cause = debt.serial});
+    journal_pay(c->journal, JOURNAL_LINE);
+    return journal_end(c->journal, X4_OK);
+}
+
+/* An unconfirmed part stays in its plan, so it goes if the MTA offers its APDU again. */
+static int close_with_alarm(struct channel *c, struct arena *arena)
+{
+    struct journal_head *head = journal_begin(c->journal);
+    struct journal_entry entry;
+
+    if (head->unconfirmed && journal_get(c->journal, head->unconfirmed, arena, &entry) == X4_OK)
+        withhold(c, entry);
+    head->unconfirmed = 0;
+    head->is_closed = true;
+    return journal_end(
+        c->journal,
+        c->user->trouble(
+            c->gateway, CHANNEL_RESTORED, NULL,
+            "The gateway's state is a copy, so the channel is closed. Agree on the next "
+            "numbers with the centre, set them with x400ctl aftn numbers, and give "
+            "x400ctl aftn open. What the copy had still to send is in the journal as "
+            "withheld."));
+}
+
+static int keep_from_line(struct channel *c, struct arena *arena)
+{
+    int error = close_with_alarm(c, arena);
+
+    while (!error && journal_debts(c->journal, JOURNAL_LINE)) {
+        arena_reset(arena);
+        error = withhold_oldest_debt(c, arena);
+    }
+    return error;
+}
+
+/* ---- the start ------------------------------------------------------------------------------- */
+
+static int renew_seal(struct channel *c, int folder, struct arena *arena, struct why *why)
+{
+    struct state *state = c->gateway->state;
+    struct slice known = SLICE_LIT("");
+    int error = state_get(state, &seal_table, SLICE_NONE, arena, &known);
+    const bool old = slice_eq(slice_sub(known, 0, strlen(seal_names[1])), slice_str(seal_names[1]));
+    char text[SEAL_TEXT];
+
+    if (error == X4_ENOTFOUND)
+        error = X4_OK;
+    else if (!error && !slice_eq(known, describe_seal(folder, seal_names[old], text)))
+        error = keep_from_line(c, arena);
+    if (error)
+        return why_no_state(why);
+    if (!make_seal(folder, seal_names[!old]))
+        return why_errno(why, conf_str(&c->gateway->node, "state"));
+    if (state_put(state, &seal_table, SLICE_NONE, describe_seal(folder, seal_names[!old], text)) ||
+        journal_flush(c->journal))
+        return why_no_state(why);
+    unlinkat(folder, seal_names[old], 0);
+    return X4_OK;
+}
+
+int channel_check_seal(struct channel *c, struct why *why)
+{
+    const char *path = conf_str(&c->gateway->node, "state");
+    const int folder = open(path, O_RDONLY | O_DIRECTORY | O_CLOEXEC);
+    struct arena arena;
+    int error;
+
+    if (folder < 0)
+        return why_errno(why, path);
+    arena_init(&arena, JOURNAL_MEMORY);
+    error = renew_seal(c, folder, &arena, why);
+    arena_free(&arena);
+    close(folder);
+    return error;
+}
