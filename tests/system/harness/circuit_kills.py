@@ -58,11 +58,17 @@ class Round:
             if step.place != 'centre' or (step.name == 'arrived' and not self.x.gateway.running):
                 hang_up()
 
+        # The report travels while the next message is written, and a kill would be at two steps at once.
+        later = []
+        if step.place == 'to_mta' and not step.is_inward:
+            self.apdus, later = self.apdus[:1], self.apdus[1:]
         getattr(self.x, step.place).at[step.name] = strike
         self.send(step.is_inward)
         sent.set()
         wait_for(killed.is_set, f'{step} is reached')
         revive()
+        if later:
+            self.x.tester.transfer(*later)
         self.send(not step.is_inward)
         self.settle()
         return self.judge(step)
