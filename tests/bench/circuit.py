@@ -46,7 +46,8 @@ def both_ways(x: Circuit, kind: str, count: int) -> Iterator[Figure]:
         return (len(centre.received) > count and not centre.waiting and any(
             box['entries'] == count for box in x.ask('/v1/mailboxes')))
     wait_for(have_passed, 'all messages have passed', PATIENCE, every=0.05)
-    yield Figure(f'{kind}: messages a second each way', (count - before) / (time.monotonic() - began), least=500)
+    yield Figure(f'{kind}: messages a second each way', (count - before) / (time.monotonic() - began),
+                 least=500)
     yield Figure(f'{kind}: CPU of the gateway for a message, ms',
                  (measure.cpu_of(gateway.process.pid) - cpu) * 1000 / (2 * count))
     yield Figure(f'{kind}: its memory, MB', gateway.memory_kib() * 1024 / 1e6, most=30)

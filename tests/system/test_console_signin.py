@@ -141,7 +141,8 @@ def test_what_takes_the_password_again(consoles):
     guarded = [('POST', f'/api/v1/revisions/{revision}/revert'), ('POST', '/api/v1/apply', site_file),
                ('PUT', OBJECTS + 'vera', {'role': 'operator'}),
                ('PATCH', OBJECTS + 'vera', {'contents': True}),
-               ('POST', f'/api/v1/people{console.mta.place.mailbox("ann")}/password', {'password': 'xyzzy-1'}),
+               ('POST', f'/api/v1/people{console.mta.place.mailbox("ann")}/password',
+                {'password': 'xyzzy-1'}),
                ('DELETE', OBJECTS + 'vera'), ('GET', '/api/v1/export?%73ecrets'), ('GET', '/api/v1/backup'),
                ('DELETE', '/api/v1/queue?all'), ('POST', '/api/v1/queue/orders?dry-run=0', delete)]
     for request in guarded:

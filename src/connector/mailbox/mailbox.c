@@ -96,7 +96,7 @@ static void put_entry(struct mta *mta, const struct mta_delivery *d, const struc
 
 /* A mailbox that can be read with P7 is a message store. Most have no access, and are spared the
  * search for its default. */
-static int type_of_user(const struct conf_object *o)
+static enum mts_type_of_user type_of_user(const struct conf_object *o)
 {
     const int access =
         json_object_get(o->json, "access") ? conf_enum(o, "access") : CONF_ACCESS_NONE;
