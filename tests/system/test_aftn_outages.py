@@ -105,7 +105,6 @@ def test_for_an_hour_without_the_mta_the_centre_is_held_back(circuit, form, kind
 @pytest.mark.plain('it measures memory')
 def test_a_hundred_messages_a_second_each_way(circuit, form):
     x = circuit()
-    x.nothing_more()  # A peer's first message makes x400d store its queue anew, and newer mail can pass.
     seconds, began = int(os.environ.get('X400D_SECONDS', form.pick(2, HOUR))), time.monotonic()
     for second in range(seconds):
         time.sleep(max(0, began + second - time.monotonic()))
