@@ -222,8 +222,8 @@ static bool has_used_up(const struct sim_world *w, const struct sim_note *g, boo
 /* A transfer that breaks counts like a failed call, so it may be the one that is too many. */
 static bool has_just_broken(const struct sim_world *w, const struct sim_note *g)
 {
-    for (const struct sim_note *n = g; n-- > w->journal.note && n->at >= g->decided_at;) {
-        if (n->seen == SIM_TRANSFER_FAILED && n->at == g->decided_at && n->id == g->id &&
+    for (const struct sim_note *n = g; n-- > w->journal.note && n->at >= g->ordered_at;) {
+        if (n->seen == SIM_TRANSFER_FAILED && n->at == g->ordered_at && n->id == g->id &&
             n->node == g->node)
             return true;
     }

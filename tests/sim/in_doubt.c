@@ -21,18 +21,23 @@ static size_t count;
 static const struct sim_moment *being_logged;
 static const struct sim_world *world;
 
-/* The decisions under way that return an expired item. */
-static struct expiry {
+/* The decisions under way that give an item up. They may take several rounds, and their cause is
+ * what held when they were ordered. */
+static struct giving_up {
     const struct mta_decision *decision;
-    int64_t wall_ms;
-} expiries[COMMITTING_MAX];
-static size_t expiry_count;
-static bool next_is_expiry;
+    int64_t at, expired_ms;
+} givings_up[COMMITTING_MAX];
+static size_t giving_up_count;
+static const struct mta_failed *next_gives_up;
 
 int __real_mta_item_return(struct mta *mta, struct mta_item *item, const struct mta_failed *why,
                            struct mta_done done);
 int __wrap_mta_item_return(struct mta *mta, struct mta_item *item, const struct mta_failed *why,
                            struct mta_done done);
+bool __real_mta_item_reroute(struct mta *mta, struct mta_item *item, bool last_resort,
+                             const struct mta_failed *why, bool give_up);
+bool __wrap_mta_item_reroute(struct mta *mta, struct mta_item *item, bool last_resort,
+                             const struct mta_failed *why, bool give_up);
 void __real_mta_decision_init(struct mta_decision *decision, struct mta *mta,
                               const struct mta_decision_ops *ops, void *ctx);
 void __wrap_mta_decision_init(struct mta_decision *decision, struct mta *mta,
@@ -94,27 +99,39 @@ int __wrap_mta_item_return(struct mta *mta, struct mta_item *item, const struct 
 {
     int error;
 
-    next_is_expiry = why->expired;
+    next_gives_up = why;
     error = __real_mta_item_return(mta, item, why, done);
-    next_is_expiry = false;
+    next_gives_up = NULL;
     return error;
+}
+
+bool __wrap_mta_item_reroute(struct mta *mta, struct mta_item *item, bool last_resort,
+                             const struct mta_failed *why, bool give_up)
+{
+    bool has_left;
+
+    next_gives_up = give_up ? why : NULL;
+    has_left = __real_mta_item_reroute(mta, item, last_resort, why, give_up);
+    next_gives_up = NULL;
+    return has_left;
 }
 
 void __wrap_mta_decision_init(struct mta_decision *decision, struct mta *mta,
                               const struct mta_decision_ops *ops, void *ctx)
 {
-    assert(expiry_count < COMMITTING_MAX);
-    if (next_is_expiry)
-        expiries[expiry_count++] = (struct expiry){decision, mta_wall(mta)};
-    next_is_expiry = false;
+    assert(giving_up_count < COMMITTING_MAX);
+    if (next_gives_up)
+        givings_up[giving_up_count++] = (struct giving_up){
+            decision, sim_now(world), next_gives_up->expired ? mta_wall(mta) : 0};
+    next_gives_up = NULL;
     __real_mta_decision_init(decision, mta, ops, ctx);
 }
 
-static struct expiry *expiry_of(const struct mta_decision *decision)
+static struct giving_up *giving_up_of(const struct mta_decision *decision)
 {
-    for (size_t i = 0; i < expiry_count; i++) {
-        if (expiries[i].decision == decision)
-            return &expiries[i];
+    for (size_t i = 0; i < giving_up_count; i++) {
+        if (givings_up[i].decision == decision)
+            return &givings_up[i];
     }
     return NULL;
 }
@@ -123,9 +140,10 @@ void __wrap_mta_lookups_write(struct mta_lookups *lookups, struct store_txn *txn
 {
     struct commit c = {LIST_ITEM(&lookups->link, struct mta_decision, lookups.link),
                        sim_moment_of(node_of(lookups->mta))};
-    const struct expiry *expiry = expiry_of(c.decision);
+    const struct giving_up *giving_up = giving_up_of(c.decision);
 
-    c.decided.expired_ms = expiry ? expiry->wall_ms : 0;
+    c.decided.expired_ms = giving_up ? giving_up->expired_ms : 0;
+    c.decided.ordered_at = giving_up ? giving_up->at : 0;
     assert(count < COMMITTING_MAX);
     committing[count++] = c;
     __real_mta_lookups_write(lookups, txn);
@@ -150,11 +168,11 @@ void __wrap_mta_decision_confirm(struct mta_decision *decision)
 
 void __wrap_mta_decision_free(struct mta_decision *decision)
 {
-    struct expiry *expiry = expiry_of(decision);
+    struct giving_up *giving_up = giving_up_of(decision);
     struct commit c;
 
-    if (expiry)
-        *expiry = expiries[--expiry_count];
+    if (giving_up)
+        *giving_up = givings_up[--giving_up_count];
     if (end_commit(decision, &c))
         log_events(c);
     __real_mta_decision_free(decision);

@@ -167,6 +167,7 @@ static void describe_node(const struct sim_node *n, struct sim_note *note)
 
     note->node = n->number;
     note->decided_at = m.at;
+    note->ordered_at = m.ordered_at ? m.ordered_at : m.at;
     note->wall_ms = sim_decided() ? wall_of_decision(sim_decided(), note->seen) : m.wall_ms;
     note->lags = note->seen == SIM_GIVEN_UP && m.lags;
     note->ia5_only = m.ia5_only;

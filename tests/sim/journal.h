@@ -39,6 +39,7 @@ struct sim_note {
     int64_t at;         /* virtual time */
     int64_t wall_ms;    /* by the clock of the node; of a decision, when that was made */
     int64_t decided_at; /* SIM_GIVEN_UP: before its commit; "that moment" below */
+    int64_t ordered_at; /* SIM_GIVEN_UP: before the first round of its decision */
     int node, peer;
     uint64_t id, report;
     unsigned serial;   /* of the letter, where no MTA tells it */
@@ -62,6 +63,7 @@ struct sim_note {
 struct sim_moment {
     int64_t at, wall_ms;
     int64_t expired_ms; /* the wall clock when the decision's item was found expired, or 0 */
+    int64_t ordered_at; /* when the decision to give the item up was ordered, or 0 */
     bool lags, ia5_only;
     int64_t size_limit; /* the server's */
     struct sim_terms {
