@@ -216,11 +216,29 @@ static struct slice first_text(struct slice body)
     return SLICE_NONE;
 }
 
+/* For so few octets this is much cheaper than slice_find(), which first builds a table. */
+static bool has_octets(struct slice s, struct slice part)
+{
+    const uint8_t *first;
+
+    while (s.len && (first = memchr(s.p, part.p[0], s.len))) {
+        s = slice_from(s, (size_t)(first - s.p));
+        if (slice_eq(slice_sub(s, 0, part.len), part))
+            return true;
+        s = slice_from(s, 1);
+    }
+    return false;
+}
+
 struct ats ats_glance(struct slice beginning)
 {
     struct ber_tlv heading;
 
     if (!skim_enter(&beginning, BER_CONTEXT(0)) || !skim_next(&beginning, &heading))
+        return (struct ats){.priority = ATS_NONE};
+    /* Every message that the MTA takes comes here, and most have a filing time in neither form. */
+    if (!has_octets(heading.value, ipm_oid_authorization_time) &&
+        !has_octets(slice_sub(beginning, 0, HEADER_MAX), SLICE_LIT("\x01PRI:")))
         return (struct ats){.priority = ATS_NONE};
     return read_fields(heading.value, first_text(beginning));
 }
