@@ -298,7 +298,7 @@ const struct command commands[] = {
     {"user password", "MAILBOX", cmd_user_password,
      "Admit a mailbox's user agents; asks for their password",
      "x400ctl user password ann --access p7",
-     {{"access", "KIND", "none, submit, p3, p7 or both; default: both at first, later as it is",
+     {{"access", "KIND", "none, submit, p3, p7 or both; default: unchanged, both for new users",
        ACCESS_WORDS},
       DRY_RUN,
       REVISION_COMMENT}},
