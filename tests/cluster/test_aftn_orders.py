@@ -1,5 +1,7 @@
 # SPDX-License-Identifier: Apache-2.0
 """The control position of an AFTN gateway is the same at every node."""
+import signal
+
 from harness.aftn import Message
 from harness.amhs import Land
 from harness.api import Api
@@ -8,7 +10,7 @@ from harness.lab import HOSTS, PORT
 from harness.mta import wait_for
 
 
-def test_any_node_shows_the_cases_and_takes_an_order_once(cold):
+def test_any_node_shows_cases_and_trouble_and_takes_an_order_once(cold):
     lab = cold
     here = Land('iutland', lab.addresses[0], PORT)
     with lab.network.inside('caller'), Circuit(lab.directory, here, address=HOSTS['caller']) as x:
@@ -33,3 +35,17 @@ def test_any_node_shows_the_cases_and_takes_an_order_once(cold):
         assert x.centre.take()[0].to == ('QQAAFTAA',)
         assert apis[1].get('/v1/aftn/cases', closed=1)['items'][0]['closed']['by'] == 'root'
         x.nothing_more()
+
+        def all_say(state):
+            return all(api.get('/v1/gateways')[0]['state'] == state for api in apis)
+
+        def notes():
+            return int(lab.database.sql("SELECT COUNT(*) FROM x400.notes WHERE topic = 'gateway-trouble'"))
+
+        x.gateway.stop()
+        wait_for(lambda: all_say('stopped') and notes(), 'all nodes know that it has stopped', every=0.2)
+        lab.end(x.mta, signal.SIGTERM)
+        lab.start(x.mta)
+        assert all_say('stopped')
+        x.gateway.start()
+        wait_for(lambda: all_say('running') and not notes(), 'the trouble is forgotten', every=0.2)

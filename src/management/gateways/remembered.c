@@ -1,21 +1,19 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Keeps a gateway's trouble across a restart of x400d, in a note of the store. Without it a monitor
- * would be told that all is well until the silent gateway has been called. The nodes of a cluster
- * keep no such notes, because none of them is sure to see the trouble end. */
+ * would be told that all is well until the silent gateway has been called. In a cluster each
+ * node notes what all of them know together, so whichever sees the trouble end removes the note. */
 #include "management/gateways/known.h"
 
 #include "management/common/context.h"
 #include "management/common/notes.h"
 #include "mta/core/notes.h"
-#include "store/shared.h"
 
 #define TOPIC "gateway-trouble"
 
 void remembered_load(struct gateways *all)
 {
     all->remembered = task_keep(all, json_object());
-    if (!store_is_shared(control_store(all->task.c)))
-        control_read_notes(control_store(all->task.c), TOPIC, all->remembered);
+    control_read_notes(control_store(all->task.c), TOPIC, all->remembered);
 }
 
 void remembered_update(struct gateways *all, const char *dn, json_t *sighting)
@@ -25,8 +23,7 @@ void remembered_update(struct gateways *all, const char *dn, json_t *sighting)
     const json_t *last = json_object_get(all->remembered, dn);
     struct store_txn *txn;
 
-    if (store_is_shared(control_store(c)) || mta_is_inquiry(c->p.mta) ||
-        (why ? x4_json_text_is(last, "why", why) : !last) ||
+    if (mta_is_inquiry(c->p.mta) || (why ? x4_json_text_is(last, "why", why) : !last) ||
         !(txn = store_begin(mta_store(c->p.mta))))
         return;
     if (why) {

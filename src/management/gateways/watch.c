@@ -52,8 +52,8 @@ static struct known_gateway *find_or_add(struct gateways *all, const char *dn)
     if (k || all->count == GATEWAYS_MOST || !(k = calloc(1, sizeof(*k))))
         return k;
     snprintf(k->dn, sizeof(k->dn), "%s", dn);
-    k->own = json_incref(json_object_get(all->remembered, dn));
-    k->best = json_incref(k->own);
+    k->best = json_incref(json_object_get(all->remembered, dn));
+    k->own = store_is_shared(control_store(all->task.c)) ? NULL : json_incref(k->best);
     k->heard_at = control_now(all->task.c);
     k->test_at = k->heard_at + SILENCE_MS;
     all->known[all->count++] = k;
@@ -158,7 +158,8 @@ static void sight(struct gateways *all, struct known_gateway *k, json_t *sightin
     json_decref(k->best);
     k->own = sighting;
     k->best = json_incref(sighting);
-    remembered_update(all, k->dn, sighting);
+    if (!c->cluster_view)
+        remembered_update(all, k->dn, sighting);
 }
 
 /* Takes the reference to the text, which may be NULL. */
@@ -212,6 +213,18 @@ static void learn_from(struct gateways *all, const struct cluster_node *node)
         }
     }
     json_decref(row);
+}
+
+/* A sighting goes away with the node that has published it, so all nodes keep the last trouble
+ * until they know better. What a running gateway says is not kept: it would count as a sign of
+ * life for ever. */
+static void remember_in_cluster(struct gateways *all, struct known_gateway *k)
+{
+    json_t *last = json_object_get(all->remembered, k->dn);
+
+    if (!is_speaking(last))
+        consider(k, last);
+    remembered_update(all, k->dn, is_speaking(k->best) ? NULL : k->best);
 }
 
 /* ---- calling a gateway ----------------------------------------------------------------------- */
@@ -417,6 +430,8 @@ static void tick(void *ctx)
             learn_from(all, n);
     }
     for (size_t i = 0; i < all->count; i++) {
+        if (c->cluster_view)
+            remember_in_cluster(all, all->known[i]);
         if (is_speaking(all->known[i]->best))
             test_if_in_doubt(all, all->known[i]);
         else
