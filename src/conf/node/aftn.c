@@ -11,6 +11,7 @@
 #define NODE_P1_LISTEN "\"127.0.0.1:10103\""
 static const struct conf_attribute keys[] = {
     NODE_SOCKET("call", NULL),
+    KEY("call-from", ADDRESS, 0, 0, NULL, ""),
     NODE_SOCKET("listen", NULL),
     KEY("peer", ADDRESSES, 0, 16, "[]", ""),
     PATH("files-in", NULL),
@@ -47,12 +48,16 @@ static const char *check_medium(const struct conf_object *node)
 {
     const char *in = conf_str(node, "files-in"), *out = conf_str(node, "files-out");
     const char *listen = conf_str(node, "listen");
+    const char *call = conf_str(node, "call"), *from = conf_str(node, "call-from");
     struct conf_listener at;
 
-    if (!!conf_str(node, "call") + !!listen + !!in != 1 || !in != !out)
+    if (!!call + !!listen + !!in != 1 || !in != !out)
         return "the channel needs exactly one of call, listen, or files-in with files-out";
     if (in && out && strcmp(in, out) == 0)
         return "files-in and files-out must be different folders";
+    if (from &&
+        !(call && conf_parse_listener(call, &at) && !strchr(from, ':') == !strchr(at.address, ':')))
+        return "call-from needs call, with the same version of IP";
     if (in && conf_bool(node, "ack"))
         return "ack is only for a channel over TCP";
     if (listen && conf_parse_listener(listen, &at) && !conf_is_local(at.address) &&

@@ -81,7 +81,8 @@ static int tcp_open(struct channel *c, struct why *why)
 
     why_set(why, X4_ENET, "the centre has not called");
     if (conf_str(&g->node, "call"))
-        fd = connection_open(node_address(g, "call"), NULL, g->stop, clock_ms() + CALL_MS, why);
+        fd = connection_open(node_address(g, "call"), conf_str(&g->node, "call-from"), g->stop,
+                             clock_ms() + CALL_MS, why);
     if (fd < 0)
         return X4_ENET;
     io_socket_set(fd, IPPROTO_TCP, TCP_KEEPIDLE, KEEPALIVE_S);
