@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Loads the configuration of a gateway, tests it for the option -t, and frees the gateway's parts
- * at the end. server.c runs it in between. */
+/* Reads the command line and the configuration of a gateway, tests that for the option -t, and
+ * frees the gateway's parts at the end. server.c runs it in between. */
 #include "gateway/gateway.h"
 
 #include "base/json.h"
@@ -11,7 +11,34 @@
 #include "gateway/p1/p1.h"
 #include "gateway/settings/api.h"
 #include "gateway/settings/in_force.h"
+#include "gateway/state/backup.h"
 #include "gateway/state/state.h"
+
+#include <stdlib.h>
+
+void gateway_begin(struct gateway *g, struct daemon_command *command, int argc, char **argv)
+{
+    static const char *backup, *restore;
+    struct why why = {""};
+    int error;
+
+    command->options[0] = (struct daemon_option){"backup", &backup};
+    command->options[1] = (struct daemon_option){"restore", &restore};
+    daemon_begin(command, argc, argv);
+    if (!backup && !restore)
+        return;
+    if (command->test || (backup && restore))
+        daemon_refuse_usage(command);
+    error = node_load(g, command->config, &why);
+    if (!error)
+        error = backup ? state_backup(g, backup, &why) : state_restore(g, restore, &why);
+    if (error)
+        fprintf(stderr, "%s: %s\n", g->program->name, why.text);
+    else if (restore)
+        printf("%s is restored; start the gateway\n", conf_str(&g->node, "state"));
+    gateway_free(g);
+    exit(daemon_exit_status(error));
+}
 
 int gateway_load(struct gateway *g, const char *path, struct why *why)
 {

@@ -50,8 +50,12 @@ EXCHANGE_ROWS = ('Mailbox,dora,Dora Lind,X400:c=GB;a= ;p=ACME;o=London;s=Lind;g=
 
 def blocks(page):
     """(language, text) of each block. The partner to practise with is started when the sheets are due.
-    Of the page on TLS only the setting up is followed."""
-    found = re.findall(r'^```(\w*)\n(.*?)^```', (GUIDE / f'{page}.md').read_text(), re.S | re.M)
+    Of the page on TLS only the setting up is followed. The backup of gateways counts as a page."""
+    text = (GUIDE / f'{page.partition("#")[0]}.md').read_text()
+    if page.startswith('backup'):
+        gateways = re.search(r'^## Gateways.*?(?=^## )', text, re.S | re.M)[0]
+        text = gateways if page == 'backup#gateways' else text.replace(gateways, '')
+    found = re.findall(r'^```(\w*)\n(.*?)^```', text, re.S | re.M)
     if page == 'first-partner':
         found.insert(1, found.pop())
     if page == 'tls':
@@ -109,7 +113,11 @@ def test_guide_can_be_followed(tmp_path):
 
 @pytest.mark.needs('systemd', 'namespaces')
 def test_a_centre_for_air_navigation_can_be_set_up(tmp_path):
-    with followed(['aftn'], tmp_path) as shell:
+    with followed(['aftn', 'backup#gateways'], tmp_path) as shell:
+        assert 'is a copy' in shell('x400ctl --json aftn cases; x400ctl --json aftn cases --closed')
+        assert shell(f'({blocks("backup#gateways")[0][1]}) 2>&1') == ''
+        shell('systemctl stop x400aftn; rm -r /var/lib/x400aftn\n'  # as on a new machine
+              'x400aftn --restore /var/backups/x400aftn.backup; systemctl start x400aftn')
         assert 'BIA001' in shell('x400ctl aftn find 181030 BAAAZPZX')
         assert shell('stat -c %U /proc/$(systemctl show --value -p MainPID x400aftn)') == 'x400aftn\n'
 

@@ -27,14 +27,26 @@ int digest_of(struct slice octets, struct digest *out)
                                                                                    : X4_ENOMEM;
 }
 
+int digest_of_source(struct slice prefix, const struct ipm_source *source, struct digest *out)
+{
+    EVP_MD_CTX *sum = EVP_MD_CTX_new();
+    int error = sum ? X4_OK : X4_ENOMEM;
+
+    if (!error && !sum_up(sum, prefix, (struct run){source, 0, source->len}, out))
+        error = X4_EIO;
+    EVP_MD_CTX_free(sum);
+    return error;
+}
+
 int digest_make(struct slice envelope, struct spool *spool, struct digest *out, struct why *why)
 {
     const struct ipm_source source = spool_source(spool);
-    EVP_MD_CTX *sum = EVP_MD_CTX_new();
-    int error = sum ? spool_end(spool, why) : why_no_memory(why);
+    int error = spool_end(spool, why);
 
-    if (!error && !sum_up(sum, envelope, (struct run){&source, 0, source.len}, out))
-        error = why_set(why, X4_EIO, "the gateway's spool cannot be read");
-    EVP_MD_CTX_free(sum);
-    return error;
+    if (error)
+        return error;
+    error = digest_of_source(envelope, &source, out);
+    if (error == X4_ENOMEM)
+        return why_no_memory(why);
+    return error ? why_set(why, error, "the gateway's spool cannot be read") : X4_OK;
 }

@@ -13,6 +13,8 @@ struct digest {
 
 /* Fails only with X4_ENOMEM. */
 int digest_of(struct slice octets, struct digest *out);
+/* Makes the digest of the prefix and the source together. Fails with X4_ENOMEM or X4_EIO. */
+int digest_of_source(struct slice prefix, const struct ipm_source *source, struct digest *out);
 /* Makes the digest of an envelope and the spooled message together. It calls spool_end() first. */
 int digest_make(struct slice envelope, struct spool *spool, struct digest *out, struct why *why);
 

@@ -17,6 +17,7 @@
 /* The version covers the SQL table and the form of all its rows, the program's included. It is
  * SQLite's user_version. A file in which that is 0 has version 1 too. */
 enum { STATE_VERSION = 1 };
+enum { SMALLEST_PAGE = 512 };
 
 /* For statements that concern no particular table. */
 static const struct state_table no_table = {"", 0};
@@ -69,6 +70,7 @@ struct state {
     const struct gateway *gateway;
     pthread_mutex_t lock;
     sqlite3 *db;
+    int claim; /* state.db once more, for the lock that keeps a second gateway out */
     int wal; /* the write-ahead log, which exists while db is open */
     sqlite3_stmt *statements[STATEMENTS];
     unsigned depth;       /* of the transactions of the thread that has the lock */
@@ -76,12 +78,13 @@ struct state {
     int64_t silent_until; /* No further failure is logged before this time. */
 };
 
-/* This writes nothing, but locks the file for good, so that its version cannot change
- * afterwards. */
-static int read_version(sqlite3 *db, int *version)
+/* This writes nothing to the database. With is_alone it locks all other processes out for good,
+ * and SQLite then needs no file state.db-shm. */
+static int read_version(sqlite3 *db, bool is_alone, int *version)
 {
     sqlite3_stmt *q = NULL;
-    int result = sqlite3_exec(db, "PRAGMA locking_mode = EXCLUSIVE", NULL, NULL, NULL);
+    int result = is_alone ? sqlite3_exec(db, "PRAGMA locking_mode = EXCLUSIVE", NULL, NULL, NULL)
+                          : sqlite3_busy_timeout(db, STATE_BUSY_MS);
 
     if (!result)
         result = sqlite3_prepare_v2(db, "PRAGMA user_version", -1, &q, NULL);
@@ -120,28 +123,60 @@ static void write_version(sqlite3 *db)
     sqlite3_exec(db, "PRAGMA user_version = 1", NULL, NULL, NULL);
 }
 
+/* SQLite's own locks must let a backup in, so gateways exclude each other by a lock on the first
+ * octet, which SQLite does not use. Closing this descriptor would release SQLite's locks too. */
+static int claim(struct state *s, const char *path, struct why *why)
+{
+    struct flock first_octet = {.l_type = F_WRLCK, .l_len = 1};
+
+    s->claim = open(path, O_RDWR | O_CREAT | O_CLOEXEC, 0644);
+    if (s->claim < 0)
+        return why_set(why, X4_EIO, "%s: %s", path, strerror(errno));
+    if (fcntl(s->claim, F_OFD_SETLK, &first_octet) == 0)
+        return X4_OK;
+    return errno == EAGAIN ? why_set(why, X4_EBUSY, "%s is in use by another process", path)
+                           : why_errno(why, path);
+}
+
+static int open_database(struct state *s, const char *path, bool is_alone, int *version)
+{
+    int result = sqlite3_open(path, &s->db);
+
+    if (!result)
+        result = read_version(s->db, is_alone, version);
+    if (!result && *version >= 0 && *version <= STATE_VERSION)
+        result = sqlite3_exec(s->db, schema, NULL, NULL, NULL);
+    return result;
+}
+
 int state_open(struct gateway *g, struct why *why)
 {
     const char *directory = conf_str(&g->node, "state");
     struct state *s = g->state = malloc(sizeof(*s));
     char path[PATH_MAX];
-    int result, version = 0;
+    int result, error, version = 0;
 
     if (!s)
         return why_no_memory(why);
-    *s = (struct state){.gateway = g, .lock = PTHREAD_RECURSIVE_MUTEX_INITIALIZER_NP, .wal = -1};
+    *s = (struct state){
+        .gateway = g, .lock = PTHREAD_RECURSIVE_MUTEX_INITIALIZER_NP, .claim = -1, .wal = -1};
     if (mkdir(directory, 0700) && errno != EEXIST)
         return why_errno(why, directory);
     snprintf(path, sizeof(path), "%s/state.db", directory);
-    result = sqlite3_open(path, &s->db);
-    if (!result)
-        result = read_version(s->db, &version);
+    error = claim(s, path, why);
+    if (!error)
+        error = state_check(g, why);
+    if (error)
+        return error;
+    result = open_database(s, path, false, &version);
+    if (result == SQLITE_IOERR) { /* A full disk has no room for state.db-shm. */
+        sqlite3_close(s->db);
+        result = open_database(s, path, true, &version);
+    }
     if (version < 0 || version > STATE_VERSION) {
         keep_log(s->db);
         return refuse_version(g, path, version, why);
     }
-    if (!result)
-        result = sqlite3_exec(s->db, schema, NULL, NULL, NULL);
     if (!result && !version)
         write_version(s->db);
     for (size_t i = 0; !result && i < STATEMENTS; i++)
@@ -159,13 +194,17 @@ int state_open(struct gateway *g, struct why *why)
 int state_check(const struct gateway *g, struct why *why)
 {
     char path[PATH_MAX];
+    struct stat about;
     sqlite3 *db = NULL;
     int result, version = 0, error = X4_OK;
 
     snprintf(path, sizeof(path), "%s/state.db", conf_str(&g->node, "state"));
+    if (stat(path, &about) == 0 && about.st_size % SMALLEST_PAGE == STATE_BACKUP_TRAILER)
+        return why_set(why, X4_ECONFIG, "%s is a backup; move it away, and give it to %s --restore",
+                       path, g->program->name);
     result = sqlite3_open_v2(path, &db, SQLITE_OPEN_READWRITE, NULL);
     if (!result)
-        result = read_version(db, &version);
+        result = read_version(db, true, &version);
     if (version < 0 || version > STATE_VERSION)
         error = refuse_version(g, path, version, why);
     else if (result == SQLITE_NOTADB || result == SQLITE_CORRUPT)
@@ -185,6 +224,8 @@ void state_close(struct state **state)
     sqlite3_close((*state)->db);
     if ((*state)->wal >= 0)
         close((*state)->wal);
+    if ((*state)->claim >= 0)
+        close((*state)->claim);
     free(*state);
     *state = NULL;
 }

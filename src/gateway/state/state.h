@@ -2,7 +2,7 @@
 /* What a gateway keeps on its disk. None of it is a queue, because a sender keeps its message until
  * the gateway has answered. spool.h holds a message while it passes, digest.h recognises it when it
  * comes again, progress.h remembers who has got it, and quarantine.h keeps what cannot be
- * converted.
+ * converted. backup.h saves and restores state.db.
  *
  * This file, to be read first, is the store for what the gateway remembers from one message to the
  * next. It keeps values, lists and counters under keys in the SQLite file state.db, in tables that
@@ -15,6 +15,12 @@
 
 #define STATE_DAYS(n) ((int64_t)(n)*DAY_MS)
 #define STATE_FOREVER (INT64_MAX / 2)
+
+enum {
+    /* A gateway and its backup lock each other out only while one opens or closes the file. */
+    STATE_BUSY_MS = 10 * SECOND_MS,
+    STATE_BACKUP_TRAILER = 96, /* the octets by which a backup is longer than its database */
+};
 
 /* A table is a constant of the file that uses it, and needs no registration. The names "done" and
  * "settings" are taken by gateway/. */

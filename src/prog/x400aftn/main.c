@@ -15,13 +15,15 @@
 enum { OPEN_FILES = 1024 };
 
 static const char usage[] =
-    "usage: x400aftn [-c FILE] [-t]\n"
+    "usage: x400aftn [-c FILE] [-t | --backup FILE | --restore FILE]\n"
     "       x400aftn --help | --version\n"
     "\n"
     "The gateway between X.400 (AMHS) and a circuit of the AFTN.\n"
     "\n"
     "  -c, --config FILE  see x400aftn.conf(5); default " DEFAULT_CONFIG "\n"
     "  -t, --test         check the configuration, and exit\n"
+    "  --backup FILE      save the gateway's state, also while it runs\n"
+    "  --restore FILE     check such a file, and make it the state\n"
     "  -h, --help         this text\n"
     "  -V, --version      the version\n"
     "\n"
@@ -105,7 +107,7 @@ int main(int argc, char **argv)
     struct why why = {""};
     int error;
 
-    daemon_begin(&command, argc, argv);
+    gateway_begin(&g, &command, argc, argv);
     umask(0027);
     if (!command.test)
         daemon_prepare_threads(OPEN_FILES, NULL);

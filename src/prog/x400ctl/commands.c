@@ -141,6 +141,7 @@ const struct command commands[] = {
       FORCE("also delete mailboxes with entries")}},
     {"backup", "FILE", cmd_backup, "Back up the running MTA to a file (- is standard output)",
      "x400ctl backup /var/backups/x400d.tar",
+     {{"store-only", NULL, "do not warn that AFTN journals are left out"}},
      .group = GROUP_MAINTENANCE},
     {"certificates", "", cmd_certificates, "Show all certificates: whose, until when, what is wrong",
      "x400ctl certificates",

@@ -19,13 +19,15 @@
 enum { OPEN_FILES = 4096, CONVERTER_IDLE_MS = 2 * SECOND_MS };
 
 static const char usage[] =
-    "usage: x400gw [-c FILE] [-t]\n"
+    "usage: x400gw [-c FILE] [-t | --backup FILE | --restore FILE]\n"
     "       x400gw --help | --version\n"
     "\n"
     "The gateway between X.400 and Internet mail.\n"
     "\n"
     "  -c, --config FILE  see x400gw.conf(5); default " DEFAULT_CONFIG "\n"
     "  -t, --test         check the configuration, and exit\n"
+    "  --backup FILE      save the gateway's state, also while it runs\n"
+    "  --restore FILE     check such a file, and make it the state\n"
     "  -h, --help         this text\n"
     "  -V, --version      the version\n"
     "\n"
@@ -117,7 +119,7 @@ int main(int argc, char **argv)
     struct why why = {""};
     int error = X4_OK;
 
-    daemon_begin(&command, argc, argv);
+    gateway_begin(&g, &command, argc, argv);
     umask(0027);
     /* This comes before any file is read, so that no converter has a password or a key. */
     if (!command.test && !daemon_prepare_threads(OPEN_FILES, &converter_sandbox))

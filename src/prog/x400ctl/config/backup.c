@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* "x400ctl backup": downloads a copy of the store from the running MTA. An existing file is
  * replaced only when the new one is complete and on the disk. Afterwards the store is checked, to
- * warn if the backup contains damaged messages. */
+ * warn if the backup contains damaged messages. It also warns of what the backup leaves out. */
 #include "prog/x400ctl/config/config.h"
 
 #include "cli/output/answer.h"
@@ -96,6 +96,24 @@ static void warn_of_damage(struct ctl *ctl)
     request_end(&r);
 }
 
+/* The state of x400gw is left out as well, but no mail and no legal record is lost with that. */
+static void warn_of_journals(struct ctl *ctl)
+{
+    struct request r = request_begin(ctl, "GET", "/v1/gateways");
+    const size_t count = request_send(&r) ? json_array_size(r.json) : 0;
+
+    for (size_t i = 0; i < count; i++) {
+        const json_t *gateway = json_array_get(r.json, i);
+
+        if (json_object_get(gateway, "aftn-address"))
+            complain(0,
+                     "warning: the journal of the AFTN gateway %s is not in this backup; save it"
+                     " with x400aftn --backup FILE",
+                     x4_json_text_or(gateway, "name", ""));
+    }
+    request_end(&r);
+}
+
 int cmd_backup(struct ctl *ctl)
 {
     const int status = make_backup(ctl, ctl->args.word[0]);
@@ -107,6 +125,8 @@ int cmd_backup(struct ctl *ctl)
                     ctl->args.word[0]);
         print_verdict(&v);
     }
+    if (status == EXIT_DONE && !args_option(&ctl->args, "store-only"))
+        warn_of_journals(ctl);
     if (status == EXIT_DONE)
         warn_of_damage(ctl);
     return status;

@@ -136,7 +136,8 @@ function OfFiles({ file = 'x400d.tar' }: { file?: string }) {
           where only administrators can read it.
         </p>
         <p>
-          The node file, certificates and keys are not in it: save <code>/etc/x400d</code> too.
+          The node file, certificates and keys are not in it: save <code>/etc/x400d</code> too. Nor
+          is the journal of an AFTN gateway, which <code>x400aftn --backup</code> saves.
         </p>
         <p>
           For one each night, let a timer of the machine run{' '}

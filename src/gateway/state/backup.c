@@ -1,0 +1,323 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* Makes and restores backups of state.db (backup.h). A backup is SQLite's copy of the database,
+ * followed by a trailer that says whose it is and has a checksum, which SQLite's pages lack. The
+ * copy is read in one transaction, for which a gateway that writes does not have to wait. */
+#include "gateway/state/backup.h"
+
+#include "confine/privileges.h"
+#include "file/durable.h"
+#include "file/source.h"
+#include "gateway/state/digest.h"
+#include "gateway/state/state.h"
+
+#include <dirent.h>
+#include <errno.h>
+#include <fcntl.h>
+#include <limits.h>
+#include <pwd.h>
+#include <signal.h>
+#include <sqlite3.h>
+#include <sys/file.h>
+#include <sys/mman.h>
+#include <sys/prctl.h>
+#include <sys/stat.h>
+#include <sys/statvfs.h>
+#include <sys/wait.h>
+#include <unistd.h>
+
+#define RESTORING "restoring" /* the name of state.db until it is whole */
+
+/* The copy is flushed after each step, because one flush of gigabytes would hold up those of the
+ * gateway on the same disk. */
+enum { STEP_PAGES = 1024 };
+
+struct trailer {
+    char gateway[STATE_BACKUP_TRAILER - DIGEST_OCTETS]; /* "x400aftn G1", and zeros */
+    struct digest digest;                               /* of all that comes before it */
+};
+
+/* A backup that is being written. */
+struct part {
+    char path[PATH_MAX];
+    int fd;
+};
+
+static struct trailer trailer_of(const struct gateway *g)
+{
+    struct trailer t = {.gateway = ""};
+
+    snprintf(t.gateway, sizeof(t.gateway), "%s %s", g->program->name,
+             conf_str(&g->node, "mta-name"));
+    return t;
+}
+
+static bool sum_file(int fd, off_t len, struct digest *out)
+{
+    const struct ipm_source source = descriptor_source(&fd, (uint64_t)len);
+
+    return digest_of_source(SLICE_LIT(""), &source, out) == X4_OK;
+}
+
+static int become_owner(const char *folder, struct why *why)
+{
+    const struct passwd *owner;
+    struct stat about;
+
+    if (stat(folder, &about))
+        return why_errno(why, folder);
+    if (about.st_uid == geteuid())
+        return X4_OK;
+    owner = getpwuid(about.st_uid);
+    if (!owner)
+        return why_set(why, X4_EDENIED, "%s belongs to no user of this machine", folder);
+    return privileges_drop(owner->pw_name, why->text, sizeof(why->text));
+}
+
+/* ---- backup ---------------------------------------------------------------------------------- */
+
+/* The gateway's write-ahead log grows while we read, and the copy may be on the same disk. */
+static bool is_disk_short(const struct gateway *g)
+{
+    struct statvfs disk;
+
+    return statvfs(conf_str(&g->node, "state"), &disk) == 0 &&
+           (uint64_t)disk.f_bavail * disk.f_frsize / MIB <
+               (uint64_t)conf_int(&g->node, "minimum-free-disk");
+}
+
+static int copy_pages(const struct gateway *g, sqlite3 *from, sqlite3 *to, const struct part *part,
+                      struct why *why)
+{
+    sqlite3_backup *copy = sqlite3_backup_init(to, "main", from, "main");
+    int result = copy ? SQLITE_OK : sqlite3_errcode(to), error = X4_OK;
+
+    while (!error && result == SQLITE_OK) {
+        result = sqlite3_backup_step(copy, STEP_PAGES);
+        if (fdatasync(part->fd))
+            error = why_errno(why, part->path);
+        else if (is_disk_short(g))
+            error = why_set(why, X4_EIO, "the disk of %s has less room than minimum-free-disk",
+                            conf_str(&g->node, "state"));
+    }
+    sqlite3_backup_finish(copy);
+    if (!error && result != SQLITE_DONE)
+        error = why_set(why, X4_EIO, "copying to %s: %s", part->path, sqlite3_errstr(result));
+    return error;
+}
+
+static int is_fault(void *ctx, int columns, char **values, char **names)
+{
+    (void)ctx, (void)columns, (void)names;
+    return !values[0] || strcmp(values[0], "ok") != 0;
+}
+
+/* The transaction stays open, so that all steps see the same moment. */
+static int begin_reading(const char *folder, sqlite3 **db, struct why *why)
+{
+    char path[PATH_MAX];
+    int result;
+
+    snprintf(path, sizeof(path), "%s/state.db", folder);
+    if (access(path, F_OK))
+        return why_errno(why, path);
+    result = sqlite3_open_v2(path, db, SQLITE_OPEN_READWRITE, NULL);
+    if (!result)
+        result = sqlite3_busy_timeout(*db, STATE_BUSY_MS);
+    if (!result)
+        result = sqlite3_exec(*db, "BEGIN; SELECT 1 FROM kept LIMIT 0; PRAGMA quick_check(1)",
+                              is_fault, NULL, NULL);
+    if (result == SQLITE_ABORT || result == SQLITE_CORRUPT)
+        return why_set(why, X4_EDAMAGED, "%s is damaged", path);
+    if (result == SQLITE_BUSY)
+        return why_set(why, X4_EBUSY, "%s is locked; restart the gateway", path);
+    return result ? why_set(why, X4_EIO, "%s: %s", path, sqlite3_errmsg(*db)) : X4_OK;
+}
+
+static int copy_as_owner(const struct gateway *g, const struct part *part, struct why *why)
+{
+    const char *folder = conf_str(&g->node, "state");
+    sqlite3 *from = NULL, *to = NULL;
+    int error;
+
+    /* The owner may have no right to the backup's folder, so SQLite must need no file there but
+     * the one that is open. "unix-none" takes no locks, which on NFS would collide with ours. */
+    if (sqlite3_open_v2(part->path, &to, SQLITE_OPEN_READWRITE, "unix-none") ||
+        sqlite3_exec(to, "PRAGMA journal_mode = OFF; PRAGMA synchronous = OFF", NULL, NULL, NULL))
+        error = why_set(why, X4_EIO, "%s: %s", part->path, sqlite3_errmsg(to));
+    else
+        error = become_owner(folder, why);
+    prctl(PR_SET_PDEATHSIG, SIGKILL); /* A change of user would clear this. */
+    if (!error)
+        error = begin_reading(folder, &from, why);
+    if (!error)
+        error = copy_pages(g, from, to, part, why);
+    /* Otherwise the gateway's next message would wait while the grown log is worked off. */
+    if (!error)
+        sqlite3_exec(from, "COMMIT; PRAGMA wal_checkpoint(PASSIVE)", NULL, NULL, NULL);
+    sqlite3_close(from);
+    sqlite3_close(to);
+    return error;
+}
+
+/* This process keeps its rights, which it needs to give the backup its name. */
+static int copy_in_child(const struct gateway *g, const struct part *part, struct why *why)
+{
+    struct why *told =
+        mmap(NULL, sizeof(*told), PROT_READ | PROT_WRITE, MAP_SHARED | MAP_ANONYMOUS, -1, 0);
+    int status = 0, error = X4_OK;
+    pid_t child;
+
+    if (told == MAP_FAILED)
+        return why_no_memory(why);
+    child = fork();
+    if (child == 0)
+        _exit(copy_as_owner(g, part, told) != X4_OK);
+    if (child < 0 || waitpid(child, &status, 0) < 0)
+        error = why_errno(why, "cannot run a process");
+    else if (status)
+        error = why_set(why, X4_EIO, "%.*s", (int)sizeof(told->text) - 1,
+                        WIFSIGNALED(status) ? strsignal(WTERMSIG(status)) : told->text);
+    munmap(told, sizeof(*told));
+    return error;
+}
+
+/* The file must be new, because in a shared folder somebody else could have made one of that name.
+ * Its lock tells a backup that still runs from one that was killed. */
+static int create_part(struct part *part, struct why *why)
+{
+    const int old = open(part->path, O_RDWR | O_NOFOLLOW | O_NONBLOCK | O_CLOEXEC);
+
+    if (old >= 0) {
+        if (flock(old, LOCK_EX | LOCK_NB) == 0)
+            unlink(part->path);
+        close(old);
+    }
+    part->fd = open(part->path, O_RDWR | O_CREAT | O_EXCL | O_CLOEXEC, 0600);
+    if (part->fd < 0 && errno != EEXIST)
+        return why_errno(why, part->path);
+    if (part->fd < 0 || (flock(part->fd, LOCK_EX | LOCK_NB) && errno == EWOULDBLOCK))
+        return why_set(why, X4_EBUSY, "another backup is writing %s", part->path);
+    return X4_OK;
+}
+
+static bool append_trailer(const struct gateway *g, int fd)
+{
+    struct trailer t = trailer_of(g);
+    const off_t len = lseek(fd, 0, SEEK_END);
+
+    errno = ENOSPC; /* A short write sets none. */
+    return len > 0 && write(fd, t.gateway, sizeof(t.gateway)) == sizeof(t.gateway) &&
+           sum_file(fd, len + (off_t)sizeof(t.gateway), &t.digest) &&
+           write(fd, &t.digest, sizeof(t.digest)) == sizeof(t.digest) && fsync(fd) == 0;
+}
+
+static int check_target(const struct gateway *g, const char *path, struct why *why)
+{
+    char state_path[PATH_MAX];
+    struct stat target, state;
+    const bool exists = stat(path, &target) == 0;
+
+    snprintf(state_path, sizeof(state_path), "%s/state.db", conf_str(&g->node, "state"));
+    if (strcmp(path, "-") == 0 || (exists && !S_ISREG(target.st_mode)))
+        return why_set(why, X4_EINVAL, "%s is not a file", path);
+    if (exists && stat(state_path, &state) == 0 && state.st_dev == target.st_dev &&
+        state.st_ino == target.st_ino)
+        return why_set(why, X4_EINVAL, "%s is the state itself", path);
+    return X4_OK;
+}
+
+int state_backup(const struct gateway *g, const char *path, struct why *why)
+{
+    struct part part = {.fd = -1};
+    int error = check_target(g, path, why);
+
+    snprintf(part.path, sizeof(part.path), "%s.part", path);
+    if (!error)
+        error = create_part(&part, why);
+    if (!error) {
+        error = copy_in_child(g, &part, why);
+        if (!error && !(append_trailer(g, part.fd) && durable_rename(part.path, path)))
+            error = why_errno(why, path);
+        if (error)
+            unlink(part.path);
+    }
+    if (part.fd >= 0)
+        close(part.fd);
+    return error ? why_set(why, X4_EIO, "no backup was made: %s", why->text) : X4_OK;
+}
+
+/* ---- restore --------------------------------------------------------------------------------- */
+
+/* len is that of the database in the file. */
+static int verify(const struct gateway *g, const char *path, int fd, off_t len, struct why *why)
+{
+    const struct trailer ours = trailer_of(g);
+    struct trailer t;
+    struct digest found;
+
+    if (len <= 0 || pread(fd, &t, sizeof(t), len) != sizeof(t) ||
+        !sum_file(fd, len + (off_t)sizeof(t.gateway), &found) ||
+        !slice_eq(digest_view(&found), digest_view(&t.digest)))
+        return why_set(why, X4_EDAMAGED, "%s is damaged, incomplete, or no file of %s --backup",
+                       path, g->program->name);
+    if (memcmp(t.gateway, ours.gateway, sizeof(t.gateway)) != 0)
+        return why_set(why, X4_EINVAL, "%s is a backup of %.*s, and the node file is that of %s",
+                       path, (int)sizeof(t.gateway), t.gateway, ours.gateway);
+    return X4_OK;
+}
+
+/* An old write-ahead log would destroy the restored database, and an old seal would keep x400aftn
+ * from noticing the restore. */
+static int check_empty(const char *folder, struct why *why)
+{
+    DIR *names = opendir(folder);
+    int error = X4_OK;
+
+    if (!names)
+        return why_errno(why, folder);
+    for (const struct dirent *e; !error && (e = readdir(names));) {
+        if (*e->d_name != '.' && strcmp(e->d_name, "lost+found") != 0 &&
+            strcmp(e->d_name, RESTORING) != 0)
+            error =
+                why_set(why, X4_EEXIST,
+                        "%s is not empty; stop the gateway, and move all its files away", folder);
+    }
+    closedir(names);
+    return error;
+}
+
+static int put_back(const char *folder, const struct ipm_source *database, struct why *why)
+{
+    char part[PATH_MAX], path[PATH_MAX];
+    int error =
+        durable_make_folder(folder, 0700) ? become_owner(folder, why) : why_errno(why, folder);
+
+    if (!error)
+        error = check_empty(folder, why);
+    if (error)
+        return error;
+    snprintf(part, sizeof(part), "%s/" RESTORING, folder);
+    snprintf(path, sizeof(path), "%s/state.db", folder);
+    unlink(part);
+    /* Unlike rename(), link() fails if a gateway has started meanwhile and made a state. */
+    if (!durable_write(part, database, 0600) || link(part, path) || unlink(part) ||
+        !durable_flush_folder(folder))
+        error = why_errno(why, path);
+    if (error)
+        unlink(part);
+    return error;
+}
+
+int state_restore(const struct gateway *g, const char *path, struct why *why)
+{
+    int fd = open(path, O_RDONLY | O_CLOEXEC);
+    const off_t len = fd < 0 ? 0 : lseek(fd, 0, SEEK_END) - STATE_BACKUP_TRAILER;
+    const struct ipm_source database = descriptor_source(&fd, (uint64_t)len);
+    int error = fd < 0 ? why_errno(why, path) : verify(g, path, fd, len, why);
+
+    if (!error)
+        error = put_back(conf_str(&g->node, "state"), &database, why);
+    if (fd >= 0)
+        close(fd);
+    return error ? why_set(why, X4_EIO, "nothing was restored: %s", why->text) : X4_OK;
+}
