@@ -49,6 +49,13 @@ struct aftn_message {
     struct slice filing_time, originator;
     struct slice optional_data; /* empty if there is none */
     struct slice text;          /* octet for octet, without the line end that begins the ending */
+
+    /* Only the reader fills in the rest. */
+    struct slice heading_time; /* the service indication, if it has the form of a filing time */
+    struct slice body;         /* all between the heading and the ending, readable or not */
+    bool has_heading;          /* readable or not */
+    bool is_ita2;
+    bool ends_abruptly; /* Neither a line end nor VT stands before its ETX. */
 };
 
 /* What the reader has found. Of a faulty message the parts before the fault are filled in. */
@@ -70,10 +77,11 @@ enum aftn_form {
  * the start is ignored. Returns an enum aftn_form or X4_ENOMEM. The result lies in the arena. */
 int aftn_read(struct slice octets, struct arena *arena, struct aftn_message *out);
 
-/* ITA-2 has no STX, so only the text shows that a message has lost its end together with the start
- * of the next. An address and an origin in it may be a quotation, but not under the next number. */
-enum aftn_sequel { AFTN_NO_SEQUEL, AFTN_POSSIBLE_SEQUEL, AFTN_SEQUEL };
-enum aftn_sequel aftn_find_sequel(struct slice text, struct aftn_id next);
+/* Does the text show traces of a second message, as when the line has lost one's end together with
+ * the other's start? A text that quotes a message has them too. */
+bool aftn_has_sequel(const struct aftn_message *m);
+/* A message that was read shares this value with its repetitions, under whatever heading. */
+uint64_t aftn_fingerprint(const struct aftn_message *m, enum aftn_form form);
 
 /* Appends the message, with the priority alarm if it is SS. Without an identification it has no
  * heading line, and without a priority it is a channel check. The text must have passed

@@ -1,18 +1,14 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The procedure of an AFTN channel, as three tables: what is done about a message's number, about
- * its form, and about each kind of service message. */
-#include "aftn/procedure.h"
+/* The procedure of an AFTN channel, as two tables: what is done about a message's form, and about
+ * each kind of service message. What is done about its number is in numbers.c. */
+#include "aftn/numbers.h"
 
 #include "base/scan.h"
 #include "base/throttle.h"
 #include "base/units.h"
 
-#include <assert.h>
-
 enum {
-    MIDNIGHT_MS = 15 * MINUTE_MS, /* The two ends may begin their days so far apart. */
-    STEP_BACK = 50, /* So far behind, a number is too low even across the end of the series. */
-    SHORT_GAP = 50, /* A line is more likely to lose up to so many messages than more. */
+    REQUESTS = 3, /* for a message that comes with the same fault each time */
     /* A bad line must fill neither the journal nor the control position. A faulty message beyond
      * its limit is not counted, so the next good one shows a gap, and it is asked for then. */
     NOISE_BURST = 10,
@@ -21,16 +17,6 @@ enum {
     FAULT_PERIOD_MS = 10 * SECOND_MS,
     CASE_BURST = 20,
     CASE_PERIOD_MS = 10 * MINUTE_MS,
-};
-
-enum order { IN_ORDER, TOO_HIGH, TOO_LOW };
-static const struct {
-    enum aftn_service_kind answer;
-    const char *remark;
-} on_number[] = {
-    [IN_ORDER] = {AFTN_NO_SERVICE, NULL},
-    [TOO_HIGH] = {AFTN_SVC_MISSING, "numbers before it are missing, and are asked for"},
-    [TOO_LOW] = {AFTN_SVC_EXPECTED, "its number is too low"},
 };
 
 static const struct {
@@ -60,137 +46,6 @@ static const enum duty on_service[AFTN_SERVICE_KINDS] = {
     [AFTN_SVC_NO_CHECK] = SEND_CHECK, [AFTN_SVC_TOTALS] = COMPARE_TOTALS,
 };
 
-static void answer(struct aftn_reaction *r, struct aftn_service s)
-{
-    assert(r->answer_count < AFTN_ANSWERS);
-    if (s.kind != AFTN_NO_SERVICE)
-        r->answers[r->answer_count++] = s;
-}
-
-/* ---- numbers --------------------------------------------------------------------------------- */
-
-static struct aftn_id id_of(const char *circuit, unsigned number, unsigned digits)
-{
-    return (struct aftn_id){{circuit[0], circuit[1], circuit[2]}, number, digits};
-}
-
-struct aftn_id aftn_procedure_id_in(const struct aftn_procedure *p, unsigned number)
-{
-    return id_of(p->agreed.circuit_in, number, p->agreed.digits);
-}
-
-struct aftn_id aftn_procedure_id_out(const struct aftn_procedure *p, unsigned number)
-{
-    return id_of(p->agreed.circuit_out, number, p->agreed.digits);
-}
-
-unsigned aftn_number_after(unsigned number, unsigned digits)
-{
-    return digits == 3 ? (number + 1) % 1000 : number % 9999 + 1;
-}
-
-static unsigned number_before(unsigned number, unsigned digits)
-{
-    return digits == 3 ? (number + 999) % 1000 : (number + 9997) % 9999 + 1;
-}
-
-static unsigned circle_of(struct aftn_id id)
-{
-    return id.digits == 3 ? 1000 : 9999;
-}
-
-/* Numbers run in a circle. In doubt one is too high, because asking costs less than a loss. Some
- * stations put 0000 between 9999 and 0001. */
-static enum order order_of(struct aftn_id id, unsigned expected)
-{
-    const unsigned circle = circle_of(id);
-
-    if (id.number == expected || (id.digits == 4 && id.number == 0 && expected == 1))
-        return IN_ORDER;
-    if (id.number > expected)
-        return expected + circle - id.number <= STEP_BACK ? TOO_LOW : TOO_HIGH;
-    return id.number + circle - expected <= circle / 4 ? TOO_HIGH : TOO_LOW;
-}
-
-int aftn_range_length(struct aftn_id first, struct aftn_id last)
-{
-    if (!last.digits)
-        return 1;
-    if (last.number >= first.number)
-        return (int)(last.number - first.number + 1);
-    if (last.digits != first.digits || order_of(last, first.number) != TOO_HIGH)
-        return 0;
-    return (int)(last.number + circle_of(first) - first.number + 1);
-}
-
-static void use(struct aftn_series *s, struct aftn_id id, int64_t now_ms)
-{
-    *s = (struct aftn_series){aftn_number_after(id.number, id.digits), s->day, id.number, now_ms};
-}
-
-struct aftn_id aftn_procedure_number(struct aftn_procedure *p, int64_t now_ms)
-{
-    struct aftn_id id;
-
-    if (now_ms / DAY_MS > p->out.day)
-        p->out.next = 1;
-    /* A clock that is set back a little across midnight must not begin the day twice. */
-    if ((now_ms + MIDNIGHT_MS) / DAY_MS != p->out.day)
-        p->out.day = now_ms / DAY_MS;
-    id = aftn_procedure_id_out(p, p->agreed.digits == 3 ? p->out.next % 1000 : p->out.next);
-    use(&p->out, id, now_ms);
-    return id;
-}
-
-/* Decides whether the centre has begun a new day (A4.4.2.1.1). Yesterday's series may go on long
- * after midnight, if the centre has been held back. A number that then skips ahead fits both days,
- * so the likelier one is taken, and the doubt is returned. */
-static const char *follow_day(struct aftn_procedure *p, struct aftn_id id, int64_t now_ms)
-{
-    const int64_t day = (now_ms + MIDNIGHT_MS) / DAY_MS;
-    const bool is_midnight = day != (now_ms - MIDNIGHT_MS) / DAY_MS;
-    const bool is_due = now_ms / DAY_MS > p->in.day;
-    const bool skips = is_due && !is_midnight && id.number > p->in.next && p->in.next != 1;
-    const bool has_gone_on = p->in.last_ms >= day * DAY_MS + MIDNIGHT_MS;
-    const bool is_near = p->in.next > SHORT_GAP && id.number <= p->in.next + SHORT_GAP;
-    const bool breaks_series = id.number < p->in.next || (skips && !has_gone_on && !is_near) ||
-                               (!is_midnight && p->in.next == 1);
-
-    if (p->in.day > day)
-        p->in.day = day;
-    if (id.number == 1 ? is_midnight || is_due : is_due && breaks_series) {
-        p->next_of_yesterday = p->in.next;
-        p->in.next = 1;
-        p->in.day = day;
-    }
-    if (!skips || has_gone_on || id.number == 1)
-        return NULL;
-    return is_near ? "This number was taken for one of yesterday's series. Ask the centre: if it "
-                     "is today's, all of today's messages before it are missing."
-                   : "This number was taken for one of today's series, and all before it are asked "
-                     "for. If it is yesterday's, messages may arrive twice.";
-}
-
-static void count(struct aftn_procedure *p, struct aftn_id id, int64_t now_ms,
-                  struct aftn_reaction *r)
-{
-    struct aftn_id expected = id, before = id;
-    enum order order;
-
-    r->doubt = follow_day(p, id, now_ms);
-    expected.number = p->in.next;
-    before.number = number_before(id.number, id.digits);
-    order = order_of(id, expected.number);
-    answer(r, (struct aftn_service){on_number[order].answer, order == TOO_HIGH ? expected : id,
-                                    .second = order == TOO_HIGH ? before : expected});
-    r->remark = on_number[order].remark;
-    r->is_counted = true;
-    if (order == TOO_LOW && id.digits == 3 && id.number + STEP_BACK < expected.number)
-        r->doubt = "This number is far below the expected one. Ask the centre whether it has set "
-                   "its numbers back, or hundreds of messages are missing.";
-    use(&p->in, id, now_ms);
-}
-
 /* ---- service messages ------------------------------------------------------------------------ */
 
 static bool is_of(struct aftn_id id, const char *circuit)
@@ -214,12 +69,12 @@ static void compare_totals(struct aftn_procedure *p, const struct aftn_service *
 {
     if (s->second.number <= p->in.last) {
         compare_last(p, s->id, r);
-    } else if (p->next_of_yesterday && s->second.number >= p->next_of_yesterday) {
-        answer(r, (struct aftn_service){AFTN_SVC_MISSING,
-                                        aftn_procedure_id_in(p, p->next_of_yesterday),
-                                        .second = s->second});
+    } else if (p->doubts.next_of_yesterday && s->second.number >= p->doubts.next_of_yesterday) {
+        aftn_answer(r, (struct aftn_service){AFTN_SVC_MISSING,
+                                             aftn_procedure_id_in(p, p->doubts.next_of_yesterday),
+                                             .second = s->second});
         r->remark = "numbers of yesterday are missing, and are asked for";
-        p->next_of_yesterday = 0;
+        p->doubts.next_of_yesterday = 0;
     }
 }
 
@@ -249,7 +104,7 @@ static void serve(struct aftn_procedure *p, const struct aftn_arrival *a, struct
     case CONVERT: r->convert = true; break;
     case REPEAT: r->repeat = s; break;
     case RENUMBER: /* Going back would only provoke the same complaint again. */
-        if (order_of(s.second, p->out.next) != TOO_HIGH)
+        if (aftn_order_of(s.second, p->out.next) != AFTN_TOO_HIGH)
             break;
         p->out.next = s.second.number;
         p->out.day = a->now_ms / DAY_MS;
@@ -286,14 +141,125 @@ static bool is_within(int64_t *next_ms, int64_t now_ms, int period_ms, int burst
     return true;
 }
 
+static uint64_t fingerprint_of(const struct aftn_arrival *a)
+{
+    return aftn_fingerprint(a->message, a->form);
+}
+
+static int tally(const struct aftn_arrival *a, enum aftn_tally which, int amount)
+{
+    return a->memory->add(a->memory->ctx, which, fingerprint_of(a), amount);
+}
+
 /* Only the number tells a repetition, for stations do send equal messages. The check with a
- * certain number is the same every day. */
+ * certain number is the same every day, and so may a fragment be. */
 static bool is_repetition(const struct aftn_procedure *p, const struct aftn_arrival *a)
 {
     const struct aftn_id id = a->message->id;
 
-    return a->is_in_journal && order_of(id, p->in.next) == TOO_LOW &&
-           (a->form != AFTN_CHECK || id.number == p->in.last);
+    /* Yesterday's first messages come again as today's first if we have mistaken the day. */
+    if (p->doubts.is_day_presumed && id.number != p->in.last && tally(a, AFTN_COPIES_DUE, 0))
+        return false;
+    return aftn_order_of(id, p->in.next) == AFTN_TOO_LOW &&
+           (a->form == AFTN_WHOLE || id.number == p->in.last || !aftn_is_day_open(p, a->now_ms)) &&
+           a->memory->recall(a->memory->ctx, id.number) == fingerprint_of(a);
+}
+
+static void ask_again(struct aftn_procedure *p, const struct aftn_arrival *a,
+                      enum aftn_service_kind request, struct aftn_reaction *r)
+{
+    aftn_answer(r, (struct aftn_service){request, a->message->id});
+    r->is_asked = p->doubts.is_last_asked = request != AFTN_NO_SERVICE;
+}
+
+/* A fault under the last number is the rest after a false end, or a repetition that has failed. So
+ * we may have that message whole. */
+static void take_fault(struct aftn_procedure *p, const struct aftn_arrival *a, bool is_last,
+                       struct aftn_reaction *r)
+{
+    if (is_last && p->doubts.is_last_asked) {
+        r->is_asked = true;
+    } else if (is_last) {
+        aftn_expect_copy(p, a, a->memory->recall(a->memory->ctx, p->in.last));
+        ask_again(p, a, on_form[a->form].answer, r);
+    } else if (r->is_counted && ((a->form == AFTN_INCOMPLETE && !a->message->text.len) ||
+                                 tally(a, AFTN_TIMES_ASKED, 1) < REQUESTS)) {
+        ask_again(p, a, on_form[a->form].answer, r);
+    }
+    /* Only a message that is asked for again can do without its case. */
+    if (!r->is_counted || !r->is_asked ||
+        is_within(&p->case_ms, a->now_ms, CASE_PERIOD_MS, CASE_BURST))
+        r->trouble = AFTN_UNREADABLE;
+}
+
+/* The AFTN has no checksum, but a line does not garble a message twice in the same way. So one that
+ * only looks garbled is asked for, and passes if it comes again unchanged. */
+static void take_whole(struct aftn_procedure *p, const struct aftn_arrival *a,
+                       struct aftn_reaction *r)
+{
+    const bool is_cut = a->message->ends_abruptly && !p->ends_abruptly && !a->is_file;
+    const bool is_suspect =
+        (is_cut || aftn_has_sequel(a->message)) && !tally(a, AFTN_TIMES_ASKED, -1);
+
+    if (is_suspect && r->is_counted) {
+        tally(a, AFTN_TIMES_ASKED, 1);
+        ask_again(p, a, AFTN_SVC_REPEAT, r);
+        r->action = is_cut ? "end signal within a line" : "two messages may have run together";
+        r->trouble = AFTN_UNREADABLE;
+        return;
+    }
+    if (is_suspect)
+        r->trouble = AFTN_MAYBE_GARBLED;
+    p->ends_abruptly = a->message->ends_abruptly;
+    serve(p, a, r);
+}
+
+/* A message that waits for its confirmation has not been passed on yet. */
+static bool take_copy(const struct aftn_arrival *a)
+{
+    return a->message->has_heading && tally(a, AFTN_COPIES_DUE, 0) &&
+           !tally(a, AFTN_TIMES_ASKED, 0) && tally(a, AFTN_COPIES_DUE, -1);
+}
+
+/* A second message that happens to be equal can be taken for the copy. The copy then passes in its
+ * place, unless the centre does not answer; so a person is told. */
+static void drop_copy(struct aftn_procedure *p, struct aftn_reaction *r)
+{
+    r->action = "copy that was asked for, not passed on again";
+    if (r->doubt || p->has_told_of_copies)
+        return;
+    r->doubt = "Our request has brought a message that had been passed on already. This copy and "
+               "any further ones are only in the journal.";
+    p->has_told_of_copies = true;
+}
+
+static void take(struct aftn_procedure *p, const struct aftn_arrival *a, bool is_ours, bool is_last,
+                 struct aftn_reaction *r)
+{
+    const bool is_fault = on_form[a->form].is_fault, is_whole = a->form == AFTN_WHOLE;
+    const bool is_copy = is_whole && take_copy(a);
+    /* The number of a garbled heading will be missed and asked for. And a centre that sends a
+     * broken message again by itself has our request still to come. */
+    const bool comes_again = is_ours ? is_last && p->doubts.is_last_asked
+                                     : p->agreed.digits && a->message->has_heading &&
+                                           (p->in.last_ms || !a->message->id.digits);
+
+    r->action = on_form[a->form].action;
+    if (is_ours && !(is_fault && is_last))
+        aftn_count(p, a, r);
+    if (p->agreed.digits && !is_fault && !is_of(a->message->id, p->agreed.circuit_in))
+        r->remark = "its heading does not name the circuit of circuit-in";
+    if (is_fault)
+        take_fault(p, a, is_last, r);
+    else if (is_copy)
+        drop_copy(p, r);
+    else if (is_whole)
+        take_whole(p, a, r);
+    else if (a->form == AFTN_CHECK)
+        note_check(p, a, r);
+    if (is_whole && comes_again)
+        aftn_expect_copy(p, a, fingerprint_of(a));
+    aftn_watch_old_numbers(p, a, r);
 }
 
 struct aftn_reaction aftn_procedure_receive(struct aftn_procedure *p, const struct aftn_arrival *a)
@@ -302,39 +268,25 @@ struct aftn_reaction aftn_procedure_receive(struct aftn_procedure *p, const stru
     const bool is_numbered = id.digits && a->form != AFTN_ACKNOWLEDGEMENT && p->agreed.digits;
     const bool is_ours =
         is_numbered && (is_of(id, p->agreed.circuit_in) || id.number == p->in.next);
+    const bool is_last =
+        is_ours && p->in.last_ms && id.number == p->in.last && id.number != p->in.next;
     const bool is_fault = on_form[a->form].is_fault;
     const bool has_head = a->message->priority.len || a->message->originator.len;
-    /* What stood before a false end may have been counted and passed on already. */
-    const bool is_late = a->form == AFTN_FALSE_END && p->in.last_ms && id.number == p->in.last;
-    struct aftn_reaction r = {.acknowledge = is_numbered && !is_late};
+    struct aftn_reaction r = {.acknowledge = is_numbered};
 
     if (!a->is_file && !is_ours && (a->form == AFTN_NOISE || !has_head)) {
         if (is_within(&p->noise_ms, a->now_ms, NOISE_PERIOD_MS, NOISE_BURST))
             r.action = is_fault ? "noise" : on_form[a->form].action;
-        return r;
+    } else if (a->is_file || !is_fault || (is_last && !p->doubts.is_last_asked) ||
+               is_within(&p->fault_ms, a->now_ms, FAULT_PERIOD_MS, FAULT_BURST)) {
+        if (is_numbered && is_repetition(p, a))
+            r.action = "repetition, not passed on again";
+        else
+            take(p, a, is_ours, is_last, &r);
+        p->heard_ms = a->now_ms;
+        p->is_silent = false;
     }
-    if (!a->is_file && is_fault && !is_late &&
-        !is_within(&p->fault_ms, a->now_ms, FAULT_PERIOD_MS, FAULT_BURST))
-        return r;
-    p->heard_ms = a->now_ms;
-    p->is_silent = false;
-    if (is_numbered && is_repetition(p, a))
-        return (struct aftn_reaction){"repetition, not passed on again", .acknowledge = true};
-    r.action = on_form[a->form].action;
-    if (is_ours && !is_late)
-        count(p, id, a->now_ms, &r);
-    if (p->agreed.digits && !is_fault && !is_of(id, p->agreed.circuit_in))
-        r.remark = "its heading does not name the circuit of circuit-in";
-    if (is_ours && is_fault)
-        answer(&r, (struct aftn_service){on_form[a->form].answer, id});
-    /* Only a message that is asked for again can do without its case. */
-    if (is_fault &&
-        (!r.is_counted || is_within(&p->case_ms, a->now_ms, CASE_PERIOD_MS, CASE_BURST)))
-        r.trouble = AFTN_UNREADABLE;
-    if (a->form == AFTN_CHECK)
-        note_check(p, a, &r);
-    if (a->form == AFTN_WHOLE)
-        serve(p, a, &r);
+    p->doubts.is_interrupted |= is_fault || r.is_asked || (has_head && !is_ours);
     return r;
 }
 
@@ -346,19 +298,22 @@ struct aftn_reaction aftn_procedure_tick(struct aftn_procedure *p, bool in_use, 
     const int64_t tolerated_ms = now_ms - p->agreed.check_tolerance_ms;
     struct aftn_reaction r = {.action = NULL};
 
-    if (!interval || !p->agreed.digits)
-        return r;
     if (!in_use || p->heard_ms > now_ms)
         p->heard_ms = now_ms;
+    if (p->agreed.digits)
+        r.doubt = aftn_close_day(p, now_ms);
+    if (!interval || !p->agreed.digits)
+        return r;
     r.send_check = in_use && now_ms / interval > p->checked_ms / interval &&
                    now_ms / interval != p->out.last_ms / interval;
     p->checked_ms = now_ms;
     if (tolerated_ms - p->heard_ms < interval)
         return r;
-    answer(&r, (struct aftn_service){
-                   AFTN_SVC_NO_CHECK, aftn_procedure_id_in(p, p->in.last),
-                   .check_time = slice_from(
-                       aftn_filing_time(tolerated_ms - tolerated_ms % interval, p->missed), 2)});
+    aftn_answer(&r,
+                (struct aftn_service){
+                    AFTN_SVC_NO_CHECK, aftn_procedure_id_in(p, p->in.last),
+                    .check_time = slice_from(
+                        aftn_filing_time(tolerated_ms - tolerated_ms % interval, p->missed), 2)});
     r.trouble = p->is_silent ? AFTN_NO_TROUBLE : AFTN_SILENCE;
     p->is_silent = true;
     p->heard_ms = tolerated_ms;

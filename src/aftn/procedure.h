@@ -22,36 +22,52 @@ struct aftn_series {
     int64_t last_ms; /* when that was */
 };
 
+/* What the numbers so far have left open; numbers.c has the reasons. 0 stands for none. */
+struct aftn_doubts {
+    unsigned next_of_yesterday; /* what was expected when the new day began */
+    unsigned next_at_gap;       /* what was expected at a gap that may hide the start of the day */
+    unsigned next_at_step_back; /* what was expected when a lower number came */
+    bool is_day_presumed;       /* The start of today's series has not been seen. */
+    bool is_last_asked;         /* The centre is asked to repeat the number received last. */
+    bool is_interrupted;        /* Octets may have been lost since that number. */
+    int64_t asked_ms;      /* when numbers were asked for that the new day may have used again */
+    int64_t unchecked_day; /* The line has failed since we sent the last number of this day. */
+};
+
 struct aftn_procedure {
     struct aftn_agreement agreed;
     /* The caller keeps these four across a restart. */
     struct aftn_series in, out;
-    unsigned next_of_yesterday; /* what was expected when the new day began */
+    struct aftn_doubts doubts;
     int64_t check_received_ms;
 
     int64_t checked_ms;         /* the last tick */
     int64_t heard_ms;           /* Silence is counted from this time. */
     char missed[AFTN_TIME + 1]; /* the time of the missing check, which an answer borrows */
-    bool is_silent; /* A missing check has been reported, and nothing has arrived since. */
-    int64_t noise_ms, fault_ms, case_ms; /* for base/throttle.h */
+    bool is_silent;     /* A missing check has been reported, and nothing has arrived since. */
+    bool ends_abruptly; /* That has proved to be the way of this centre. */
+    bool has_told_of_copies, has_told_of_old_numbers; /* since the request that has caused them */
+    int64_t noise_ms, fault_ms, case_ms;              /* for base/throttle.h */
 };
 
 /* Why a person is needed. */
 enum aftn_trouble {
     AFTN_NO_TROUBLE,
     AFTN_UNREADABLE,
+    AFTN_MAYBE_GARBLED, /* It has been passed on all the same. */
     AFTN_FOR_OPERATOR,
     AFTN_THIRD_PARTY,
     AFTN_SILENCE
 };
 
-enum { AFTN_ANSWERS = 2 };
+enum { AFTN_ANSWERS = 3 };
 
 struct aftn_reaction {
     const char *action; /* for the journal; NULL if the octets are only counted as noise */
     bool acknowledge;   /* on a link that has acknowledgements */
     bool is_counted;    /* Its number has been taken as the channel's. */
-    const char *doubt;  /* If the number can be read in two ways, this tells a person so. */
+    bool is_asked;      /* The centre is asked to repeat it. */
+    const char *doubt;  /* what a person must know, because the numbers cannot settle it */
     bool convert;
     bool send_check;
     enum aftn_trouble trouble;
@@ -62,11 +78,26 @@ struct aftn_reaction {
     struct aftn_service repeat;
 };
 
+enum aftn_tally {
+    AFTN_COPIES_DUE,  /* We have the message, but our requests will bring it again. */
+    AFTN_TIMES_ASKED, /* It has looked garbled, and was asked for. */
+    AFTN_OLD_NUMBER,  /* This one is kept by day and number: see asked_ms. */
+};
+
+/* What the caller remembers across restarts, by the values of aftn_fingerprint(). */
+struct aftn_memory {
+    /* Gives that of the last arrival that was counted with this number, or 0. */
+    uint64_t (*recall)(void *ctx, unsigned number);
+    /* Adds to a tally, which stays at 0 or above and is kept for a day. Returns what it was. */
+    int (*add)(void *ctx, enum aftn_tally tally, uint64_t fingerprint, int amount);
+    void *ctx;
+};
+
 struct aftn_arrival {
     enum aftn_form form;
     const struct aftn_message *message;
     int64_t now_ms;
-    bool is_in_journal;  /* The last message with this number had the same octets. */
+    const struct aftn_memory *memory;
     bool is_file;        /* Somebody has meant it as a message, so it is never taken for noise. */
     bool is_third_party; /* It is not a message from the centre to this station. */
 };
@@ -76,6 +107,8 @@ void aftn_procedure_init(struct aftn_procedure *p, const struct aftn_agreement *
 struct aftn_reaction aftn_procedure_receive(struct aftn_procedure *p, const struct aftn_arrival *a);
 /* Is called about once a second. Checks are neither sent nor missed unless the line is in use. */
 struct aftn_reaction aftn_procedure_tick(struct aftn_procedure *p, bool in_use, int64_t now_ms);
+/* A line without acknowledgements is up again, and may have lost messages in both directions. */
+void aftn_procedure_resume(struct aftn_procedure *p);
 /* Uses up the next number for sending. */
 struct aftn_id aftn_procedure_number(struct aftn_procedure *p, int64_t now_ms);
 

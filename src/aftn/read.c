@@ -4,6 +4,7 @@
  * which the computers of air traffic control compute checksums. */
 #include "aftn/framer.h"
 
+#include "base/hash.h"
 #include "base/scan.h"
 
 enum { PAGE_FEED = 7 };
@@ -30,19 +31,27 @@ static bool drop_end(struct slice *s, const char *end)
     return true;
 }
 
+static bool has_line_end(struct slice s)
+{
+    s = slice_trim(s, " \r\v");
+    return drop_end(&s, "\n");
+}
+
 /* Leaves what lies between the start signal and the ending, and says whether there is an ending. */
-static bool unwrap(struct slice *s)
+static bool unwrap(struct slice *s, struct aftn_message *m)
 {
     struct slice after_soh = *s;
 
     slice_take_until(&after_soh, AFTN_SOH);
     if (after_soh.p) {
         *s = slice_take_until(&after_soh, AFTN_ETX);
-        drop_end(s, "\v");
+        m->ends_abruptly = !drop_end(s, "\v") && !has_line_end(*s);
         return slice_present(after_soh);
     }
     while (s->len && !scan_skip(s, "ZCZC"))
         *s = slice_from(*s, 1);
+    scan_skip(s, "ZC"); /* Half of a start signal has stood before the true one. */
+    m->is_ita2 = true;
     if (!drop_end(s, "\nNNNN"))
         return false;
     s->len++;
@@ -83,8 +92,12 @@ static void read_heading(struct slice *rest, struct aftn_message *m)
 
     if (aftn_is_priority(word))
         return;
+    m->has_heading = true;
     if (after.len || line.len || scan_has_any(*rest, "\r\n"))
         aftn_id_parse(word, &m->id);
+    line = aftn_take_word(&line);
+    if (aftn_is_filing_time(line))
+        m->heading_time = line;
     *rest = after;
 }
 
@@ -134,7 +147,7 @@ static int read_parts(struct slice rest, struct arena *arena, struct aftn_messag
     int form;
 
     read_heading(&rest, m);
-    bare = slice_trim(rest, " \r\n\2");
+    m->body = bare = slice_trim(rest, " \r\n\2");
     if (slice_eq(bare, SLICE_LIT("CH")) || slice_has_prefix(bare, "CH LR")) {
         m->text = bare;
         return AFTN_CHECK;
@@ -164,31 +177,52 @@ static bool has_false_end(struct slice characters)
 {
     slice_take_until(&characters, AFTN_SOH);
     slice_take_until(&characters, AFTN_ETX);
-    return drop_end(&characters, "\v\3") && !scan_has_any(characters, "\1");
+    return drop_end(&characters, "\3") && !scan_has_any(characters, "\1");
 }
 
-enum aftn_sequel aftn_find_sequel(struct slice text, struct aftn_id next)
+/* The break may have joined it to the first message's last line. */
+static bool ends_with_origin(struct slice line)
 {
-    enum aftn_sequel found = AFTN_NO_SEQUEL;
-    bool follows_heading = false, follows_address = false;
-    char id[AFTN_ID_TEXT];
+    const size_t len = AFTN_TIME + 1 + AFTN_ADDRESS;
+    struct aftn_message second;
 
-    aftn_id_print(next, id);
+    return line.len >= len && read_origin(slice_from(line, line.len - len), &second);
+}
+
+/* ITA-2 has no STX. There the traces are a page feed, a heading of this circuit, or an origin. */
+bool aftn_has_sequel(const struct aftn_message *m)
+{
+    struct slice text = slice_trim(m->text, " \r\n");
+    bool follows_heading = false, follows_address = false;
+
+    if (!m->is_ita2)
+        return scan_has_any(text, "\2");
+    if (slice_find(text, SLICE_LIT("\r\n\n\n\n")) || slice_find(text, SLICE_LIT("\a\a\a\a\a")))
+        return true;
     for (struct slice line; (line = take_line(&text)).len;) {
         struct slice rest = line;
         const struct slice word = aftn_take_word(&rest);
+        const bool is_service = slice_eq(word, SLICE_LIT("SVC")) || slice_eq(word, SLICE_LIT("R"));
         struct aftn_message second;
 
-        if (follows_heading && (aftn_is_priority(word) || slice_eq(word, SLICE_LIT("CH"))))
-            return AFTN_SEQUEL;
-        if (follows_address && read_origin(line, &second))
-            found = AFTN_POSSIBLE_SEQUEL;
-        follows_heading =
-            *id && slice_find(line, slice_str(id)) && !slice_eq(word, SLICE_LIT("SVC"));
+        if ((follows_heading && (aftn_is_priority(word) || slice_eq(word, SLICE_LIT("CH")))) ||
+            (follows_address && read_origin(line, &second)) ||
+            (!is_service && text.len && ends_with_origin(line)))
+            return true;
+        follows_heading = !is_service && m->id.digits && slice_find(line, slice_str(m->id.circuit));
         follows_address =
             line.len >= AFTN_ADDRESS && aftn_is_address(slice_from(line, line.len - AFTN_ADDRESS));
     }
-    return found;
+    return false;
+}
+
+uint64_t aftn_fingerprint(const struct aftn_message *m, enum aftn_form form)
+{
+    struct slice body = m->body;
+
+    drop_end(&body, "\nDUPE");
+    return hash_octets(hash_unit(hash_unit(HASH_START, form), m->ends_abruptly),
+                       slice_trim(body, " \r\n"));
 }
 
 int aftn_read(struct slice octets, struct arena *arena, struct aftn_message *out)
@@ -201,7 +235,7 @@ int aftn_read(struct slice octets, struct arena *arena, struct aftn_message *out
     *out = (struct aftn_message){.addressee_count = 0};
     if (!inside.p)
         return X4_ENOMEM;
-    has_end = unwrap(&inside);
+    has_end = unwrap(&inside, out);
     if (scan_skip(&inside, "\6"))
         return has_end && aftn_id_parse(aftn_take_word(&inside), &out->id) ? AFTN_ACKNOWLEDGEMENT
                                                                            : AFTN_NOISE;

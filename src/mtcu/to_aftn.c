@@ -95,8 +95,21 @@ static bool convert_text(struct conversion *c, const struct ipm_opened *ipm, con
            (text->len <= longest_text(c->mtcu) || mtcu_refuse_all(c, REFUSE_TEXT_LENGTH));
 }
 
+/* Without a text the origin line is the last, and QTA QTA at its end would cancel the message. */
+static struct slice without_cancellation(struct conversion *c, struct slice originator,
+                                         struct slice data, struct slice text)
+{
+    if (slice_trim(text, " \r\n").len ||
+        !aftn_is_cancelled(
+            slice_str(mtcu_text(c, "%.*s %.*s", SLICE_ARG(originator), SLICE_ARG(data)))))
+        return data;
+    data.len--;
+    return slice_str(mtcu_text(c, "%.*s?", SLICE_ARG(data)));
+}
+
 /* Computers check the references and sums in optional data, so a person hears of any change. */
-static struct slice convert_optional_data(struct conversion *c, const struct ats *ats)
+static struct slice convert_optional_data(struct conversion *c, const struct ats *ats,
+                                          struct slice originator, struct slice text)
 {
     const struct aftn_text_rules rules = rules_of(c->mtcu);
     const struct slice given = slice_trim(ats->optional_data, " ");
@@ -109,7 +122,7 @@ static struct slice convert_optional_data(struct conversion *c, const struct ats
     buf_init(&fitted, c->arena->max);
     aftn_optional_data_fit(to_ia5(c, given, &losses), &rules, &fitted);
     data = slice_sub(mtcu_keep(c, &fitted), 0, ats_priorities[ats->priority].optional_data_max);
-    data = slice_trim(data, " ");
+    data = without_cancellation(c, originator, slice_trim(data, " "), text);
     if (!slice_eq(data, given))
         mtcu_add_case(
             c, MTCU_OPTIONAL_DATA, NULL,
@@ -227,7 +240,8 @@ static bool make_messages(struct conversion *c, const struct subject *s, const s
                                        .addressee_count = s->recipients.count,
                                        .filing_time = s->filing_time,
                                        .originator = s->originator,
-                                       .optional_data = convert_optional_data(c, ats),
+                                       .optional_data =
+                                           convert_optional_data(c, ats, s->originator, text),
                                        .text = text};
     int count;
 

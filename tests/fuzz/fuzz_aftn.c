@@ -18,13 +18,15 @@
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size);
 
 enum choice { ITA2 = 1, THREE_DIGITS = 2, FULL_IA5 = 4, SHORT_TEXTS = 8, IN_JOURNAL = 16 };
-enum { FRAME_MS = 7 * MINUTE_MS, SHORT_TEXT = AFTN_LINE + 100 };
+enum { TALLIES = 7, FRAME_MS = 7 * MINUTE_MS, SHORT_TEXT = AFTN_LINE + 100 };
 
 struct station {
     enum aftn_format format;
     struct aftn_text_rules rules;
     struct aftn_procedure procedure;
     bool has_all_in_journal;
+    uint64_t fingerprint; /* of the frame at hand */
+    int tallies[TALLIES]; /* Many messages share each. */
     int64_t now_ms;
     struct arena arena;
 };
@@ -127,14 +129,32 @@ static void check_unfitted(struct station *s, const struct aftn_message *m)
     buf_free(&line);
 }
 
+static uint64_t recall(void *ctx, unsigned number)
+{
+    const struct station *s = ctx;
+
+    return s->has_all_in_journal ? s->fingerprint : number % 2;
+}
+
+static int add_to_tally(void *ctx, enum aftn_tally tally, uint64_t fingerprint, int amount)
+{
+    int *count = &((struct station *)ctx)->tallies[(fingerprint + tally) % TALLIES];
+    const int before = *count;
+
+    if (before + amount >= 0)
+        *count += amount;
+    return before;
+}
+
 static void receive(struct station *s, struct slice frame)
 {
     struct aftn_message m;
     const int form = aftn_read(frame, &s->arena, &m);
     const struct aftn_arrival arrival = {(enum aftn_form)form, &m, s->now_ms,
-                                         s->has_all_in_journal};
+                                         &(struct aftn_memory){recall, add_to_tally, s}};
 
     require(form >= 0);
+    s->fingerprint = aftn_fingerprint(&m, arrival.form);
     check_answers(aftn_procedure_receive(&s->procedure, &arrival));
     if (form == AFTN_WHOLE) {
         check_unfitted(s, &m);

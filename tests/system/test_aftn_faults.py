@@ -1,8 +1,11 @@
 # SPDX-License-Identifier: Apache-2.0
 """Rare faults of an AFTN line or its folders, which must not garble, double, hide or hold up a message."""
 import os
+import pathlib
 import shutil
 import socket
+import threading
+import time
 
 import pytest
 
@@ -11,7 +14,7 @@ from harness.amhs import address, outward
 from harness.mta import wait_for
 
 pytestmark = pytest.mark.needs('minutes')
-DEFERRED, CALL_REFUSED = 20550, 20551
+CHANNEL_DOWN, DEFERRED, CALL_REFUSED = 20543, 20550, 20551
 
 
 def test_a_message_that_the_centre_can_never_read_ends_at_the_control_position(circuit):
@@ -115,9 +118,14 @@ def test_teleprinter_messages_that_have_run_together(circuit):
     x.centre.send(Message('THIRD'), 3)
     assert x.tester.messages() == [Message('THIRD')]
     assert x.centre.texts(2) == ['SVC QTA RPT BIA0001', 'SVC QTA MIS BIA0002']
-    with x.new_case('run together'):  # Without the second number it may be a quotation.
+    with x.new_case('BIA0004 was not passed on'):
         x.centre.write(first.written('BIA0004', ITA2)[:-16] + second.written('BIA0005', ITA2)[12:])
-    assert x.tester.messages()[0].text.endswith('OTHER')
+    quotation = Message('YOU WROTE\r\nGG AAAAMHAA\r\n181030 BAAAFTAA\r\nOTHER')
+    x.centre.send(quotation, 6)
+    assert x.centre.texts(3) == ['SVC QTA RPT BIA0004', 'SVC QTA MIS BIA0005', 'SVC QTA RPT BIA0006']
+    x.centre.send(quotation)
+    assert x.tester.messages() == [quotation]
+    x.nothing_more()
 
 
 def test_a_stray_end_signal_has_the_message_asked_for(circuit):
@@ -127,11 +135,72 @@ def test_a_stray_end_signal_has_the_message_asked_for(circuit):
         x.centre.send(garbled)
     assert x.centre.texts() == ['SVC QTA RPT BIA0001']
     x.centre.send(garbled, garble=lambda octets: octets[:-5])
-    assert x.tester.messages() == [Message('CLIMB FL3')]
-    with x.new_case('passed on shortened'):
-        x.centre.write(b'0\r\n\x0b\x03')
     assert x.centre.texts() == ['SVC QTA RPT BIA0002']
+    x.centre.write(b'0\r\n\x0b\x03')
     x.nothing_more()
+    # At the start of a line and before a pause, it is the ending of a centre that sends no VT.
+    x.centre.send(Message('CLIMB\r\n\x030'), garble=lambda octets: octets[:-5])
+    assert x.tester.messages() == [Message('CLIMB')]
+    with x.new_case('BIA0004 may have been passed on shortened'):
+        x.centre.write(b'0\r\n\x0b\x03')
+    assert x.centre.texts() == ['SVC QTA RPT BIA0004']
+    x.nothing_more()
+
+
+def test_a_gap_that_is_taken_for_the_wrong_day_doubles_nothing(circuit):
+    """The centre has been held back, and an originator's clock is ahead."""
+    x = circuit('ack')
+    twin, lost = Message('TWIN'), Message('LOST')
+    x.centre.send(twin), x.centre.send(twin)
+    assert x.tester.messages(2) == [twin, twin]
+    x.mta.wait_idle()
+    x.calendar.advance_to(0, 30)
+    ahead = Message('AHEAD', filed=time.strftime('%d%H%M', time.gmtime(x.calendar.now())))
+    x.centre.send(ahead, 4)
+    assert (x.tester.messages(), x.centre.texts()) == ([ahead], ['SVC QTA MIS BIA0001-0003'])
+    x.gateway.restart()
+    for number, message in enumerate([twin, twin, lost, twin], 1):
+        x.centre.send(message, number)
+    assert x.tester.messages() == [lost]
+    assert x.tester.messages() == [twin]
+    x.nothing_more()
+
+
+def test_a_plain_line_that_is_down_at_midnight_is_a_case_for_each_direction(circuit):
+    x = circuit('plain')
+    x.nothing_more()
+    x.gateway.stop()
+    x.calendar.advance_to(0, 1)
+    x.gateway.start()
+    wait_for(lambda: 'our last message of a day' in str(x.cases()), 'the case about our numbers')
+    with x.new_case('missing around midnight'):
+        x.centre.send(CHECK, 1)
+
+
+def test_a_message_without_ack_goes_again_on_a_new_connection_that_is_kept_alive(circuit):
+    x = circuit('ack', node={'ack-timeout': 1})
+    x.centre.ack = False
+    x.tester.file(outward('TEST'))
+    assert [(got.text, got.number) for got in x.centre.take(2)] == [('TEST', 1)] * 2
+    x.centre.ack = True
+    x.mta.wait_idle()
+
+    def has_keepalive():  # Timer 2 is that of keepalive, in hundredths of a second.
+        rows = map(str.split, pathlib.Path('/proc/net/tcp').read_text().splitlines())
+        return any(row[2].endswith(f':{x.centre.address[1]:04X}') and row[5].startswith('02:')
+                   and int(row[5][3:], 16) <= 3000 for row in rows)
+    wait_for(has_keepalive, 'the idle line is probed within 30 s')
+
+
+def test_a_centre_that_reads_nothing_loses_its_connection(circuit):
+    x, reads = circuit('plain', node={'ack-timeout': 1}), threading.Event()
+    x.centre.connection.setsockopt(socket.SOL_SOCKET, socket.SO_RCVBUF, 32768)
+    x.centre.at['arrived'] = lambda: reads.wait(100)
+    for _ in range(2):
+        x.tester.file(outward('\r\n'.join(['A' * 60] * 2000)))
+    wait_for(lambda: 'takes nothing' in str(x.gateway.events(CHANNEL_DOWN)), 'the gateway gives up the line')
+    x.gateway.stop()
+    reads.set()
 
 
 def test_an_address_that_reads_as_a_signal_is_reported_and_stops_no_other(circuit):
@@ -144,10 +213,11 @@ def test_an_address_that_reads_as_a_signal_is_reported_and_stops_no_other(circui
     assert x.tester.wait()[0].outcomes == {address('BAAAFTAA'): (1, 11)}
 
 
-def test_a_message_that_would_read_as_cancelled_is_a_case_and_holds_up_no_other(circuit):
+def test_a_message_that_would_read_as_cancelled_goes_changed_with_a_case(circuit):
     x = circuit('plain')
-    with x.new_case('cannot be converted'):
+    with x.new_case('went as'):
         x.tester.file(outward('', optional='QTA QTA'))
+    assert x.centre.take() == [outward('', optional='QTA QT?')]
     for message in outward(''), outward('TEST', optional='QTA QTA'):
         x.tester.file(message)
         assert x.centre.take() == [message]

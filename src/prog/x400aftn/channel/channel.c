@@ -170,6 +170,9 @@ int channel_set_numbers(struct channel *c, int next_in, int next_out, struct why
     head = journal_begin(c->journal);
     set_next(&head->procedure.in, next_in);
     set_next(&head->procedure.out, next_out);
+    if (next_in >= 0)
+        head->procedure.doubts =
+            (struct aftn_doubts){.unchecked_day = head->procedure.doubts.unchecked_day};
     return end_durably(c, why);
 }
 

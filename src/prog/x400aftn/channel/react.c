@@ -3,6 +3,9 @@
  * answers, repetitions and alarms. It only writes to the journal; the other threads do the rest. */
 #include "prog/x400aftn/channel/internal.h"
 
+#include <inttypes.h>
+#include <stdio.h>
+
 enum {
     NOISE_SAMPLE = 256,
     FRAGMENT = 8 * KIB, /* So much is kept of a message that has never ended. */
@@ -198,6 +201,56 @@ static int serve_request(struct reception *r, const struct aftn_service *s, stru
                          "A repetition is asked for, but the journal cannot give all of it.");
 }
 
+/* ---- the procedure's memory ------------------------------------------------------------------ */
+
+static const struct state_table tallies_table = {"tallies", STATE_DAYS(1)};
+
+struct memory {
+    const struct channel *channel;
+    struct arena arena;
+    int error;
+};
+
+static bool is_found(struct memory *m, int result)
+{
+    if (result < 0 && result != X4_ENOTFOUND)
+        m->error = result;
+    return result >= 0;
+}
+
+static uint64_t recall(void *ctx, unsigned number)
+{
+    struct memory *m = ctx;
+    struct journal_entry entry;
+    struct aftn_message message;
+    int form;
+
+    arena_reset(&m->arena);
+    if (!is_found(m, journal_find(m->channel->journal, JOURNAL_IN, number, &m->arena, &entry)))
+        return 0;
+    form = aftn_read(entry.octets, &m->arena, &message);
+    return is_found(m, form) ? aftn_fingerprint(&message, (enum aftn_form)form) : 0;
+}
+
+/* Nearly every call asks for a tally that does not exist, and must not write. */
+static int add_to_tally(void *ctx, enum aftn_tally tally, uint64_t fingerprint, int amount)
+{
+    struct memory *m = ctx;
+    struct state *state = m->channel->gateway->state;
+    char key[sizeof("0 0123456789abcdef")];
+    struct slice row;
+    int64_t sum;
+
+    snprintf(key, sizeof(key), "%c %" PRIx64, (char)('0' + tally), fingerprint);
+    if (amount <= 0 &&
+        !is_found(m, state_get(state, &tallies_table, slice_str(key), &m->arena, &row)))
+        return 0;
+    sum = state_add(state, &tallies_table, slice_str(key), amount);
+    if (sum == 0)
+        state_delete(state, &tallies_table, slice_str(key));
+    return is_found(m, (int)sum) ? (int)sum - amount : 0;
+}
+
 /* ---- a frame --------------------------------------------------------------------------------- */
 
 static int report(struct reception *r, enum aftn_form form, const struct aftn_reaction *reaction,
@@ -217,6 +270,10 @@ static int report(struct reception *r, enum aftn_form form, const struct aftn_re
         return tell_operator(r, CHANNEL_FOR_OPERATOR, entry,
                              "This service message was not obeyed, because it is not from "
                              "centre-address to the gateway's own address.");
+    if (reaction->trouble == AFTN_MAYBE_GARBLED)
+        return tell_operator(r, CHANNEL_UNREADABLE, entry,
+                             "This message may be cut short, or two may have run together. It was "
+                             "passed on, because it has no number by which to ask for it.");
     if (reaction->trouble != AFTN_UNREADABLE)
         return X4_OK;
     GATEWAY_EVENT(c->gateway, EVENT_AFTN_UNREADABLE, EV_STR("circuit", c->name),
@@ -227,15 +284,7 @@ static int report(struct reception *r, enum aftn_form form, const struct aftn_re
             &r->arena, "Message %s %s: %s.%s", id,
             form == AFTN_FALSE_END && !reaction->is_counted ? "may have been passed on shortened"
                                                             : "was not passed on",
-            reaction->action, reaction->answer_count ? " The centre is asked to repeat it." : ""));
-}
-
-static enum aftn_sequel sequel_of(struct slice frame, const struct aftn_message *m)
-{
-    struct aftn_id next = m->id;
-
-    next.number = aftn_number_after(next.number, next.digits);
-    return slice_has_prefix(frame, "ZCZ") ? aftn_find_sequel(m->text, next) : AFTN_NO_SEQUEL;
+            reaction->action, reaction->is_asked ? " The centre is asked to repeat it." : ""));
 }
 
 static int record(struct reception *r, const struct aftn_arrival *a,
@@ -267,10 +316,6 @@ static int record(struct reception *r, const struct aftn_arrival *a,
         error = serve_request(r, &reaction->repeat, m->originator, &entry);
     if (!error && reaction->doubt)
         error = tell_operator(r, CHANNEL_NUMBERS, &entry, reaction->doubt);
-    if (!error && reaction->convert && sequel_of(frame, m) == AFTN_POSSIBLE_SEQUEL)
-        error = tell_operator(r, CHANNEL_UNREADABLE, &entry,
-                              "This was taken as one message, but its text has an address and an "
-                              "origin. If two have run together, ask for both again.");
     return error ? error : report(r, a->form, reaction, &entry);
 }
 
@@ -279,20 +324,20 @@ int channel_react(struct reception *r, struct slice frame, bool is_file, struct 
     struct channel *c = r->channel;
     struct aftn_message m;
     const int form = aftn_read(frame, &r->arena, &m);
-    struct aftn_arrival a = {(enum aftn_form)form, &m, clock_wall_ms(), .is_file = is_file};
+    struct memory memory = {c};
+    struct aftn_arrival a = {(enum aftn_form)form, &m, clock_wall_ms(),
+                             &(struct aftn_memory){recall, add_to_tally, &memory}, is_file};
     struct aftn_reaction reaction;
-    struct journal_entry before;
 
     if (form < 0)
         return form;
-    if (form == AFTN_WHOLE && sequel_of(frame, &m) == AFTN_SEQUEL)
-        a.form = AFTN_INCOMPLETE;
-    a.is_in_journal = m.id.digits && m.id.number != r->head->procedure.in.next &&
-                      !journal_find(c->journal, JOURNAL_IN, m.id.number, &r->arena, &before) &&
-                      slice_eq(before.octets, frame);
     a.is_third_party =
         !slice_eq(m.originator, centre_address(r)) || !is_addressed_to(&m, slice_str(r->own));
+    arena_init(&memory.arena, JOURNAL_MEMORY);
     reaction = aftn_procedure_receive(&r->head->procedure, &a);
+    arena_free(&memory.arena);
+    if (memory.error)
+        return memory.error;
     if (reaction.acknowledge && c->has_ack)
         aftn_write_acknowledgement(m.id, acks);
     pthread_mutex_lock(&c->lock);
@@ -337,6 +382,8 @@ int channel_tick(struct reception *r, bool in_use)
         aftn_procedure_tick(&r->head->procedure, in_use, clock_wall_ms());
     int error = answer(r, &reaction, SLICE_NONE, 0);
 
+    if (!error && reaction.doubt)
+        error = tell_operator(r, CHANNEL_NUMBERS, NULL, reaction.doubt);
     if (!error && reaction.trouble == AFTN_SILENCE) {
         GATEWAY_EVENT(r->channel->gateway, EVENT_AFTN_NO_CHECK,
                       EV_STR("circuit", r->channel->name));

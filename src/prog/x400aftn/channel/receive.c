@@ -13,6 +13,7 @@
 enum {
     AHEAD = 32,
     WAITING_MAX = 4 * MIB,
+    PAUSE_MS = 400,         /* The slowest teleprinter line has sent two more characters by then. */
     STALLED_MS = MINUTE_MS, /* After such a pause within a message, its end is taken as lost. */
 };
 
@@ -23,7 +24,8 @@ struct receiver {
     bool has_failed; /* The journal could not be written, or there are no settings. */
     int64_t open_at, tick_at, read_ms;
     struct aftn_framer framer;
-    struct buf waiting; /* frames that are not in the journal yet */
+    int64_t dropped_at_frame, dropped_at_tick; /* what framer.dropped was then */
+    struct buf waiting;                        /* frames that are not in the journal yet */
     struct buf acks;
     /* Of a file: how many frames it has had, its first octets, and whether it is read to its end.
      */
@@ -47,9 +49,11 @@ static void add_frame(struct receiver *v, struct slice frame)
     if (c->has_ack && frame.len < AFTN_LINE &&
         aftn_read(frame, &v->r.arena, &m) == AFTN_ACKNOWLEDGEMENT) {
         channel_note_acknowledgement(c, m.id);
-    } else if (buf_reserve(&v->waiting, 2 * sizeof(int64_t) + frame.len)) {
+    } else if (buf_reserve(&v->waiting, 3 * sizeof(int64_t) + frame.len)) {
         pack_number(&v->waiting, c->medium->release ? ++v->frames : 0);
+        pack_number(&v->waiting, v->framer.dropped > v->dropped_at_frame);
         pack_octets(&v->waiting, frame);
+        v->dropped_at_frame = v->framer.dropped;
     }
 }
 
@@ -144,6 +148,8 @@ static void take_waiting(struct receiver *v)
     while (!error && cursor_left(&in) && has_room(v, v->r.head, AHEAD)) {
         const int64_t place = unpack_number(&in, 0, INT64_MAX);
 
+        /* Noise before a frame may have been a message that has lost its start. */
+        v->r.head->procedure.doubts.is_interrupted |= unpack_number(&in, 0, 1) != 0;
         error = take_frame(v, place, unpack_octets(&in));
     }
     if (end(v, error))
@@ -163,11 +169,13 @@ static void tick(struct receiver *v)
         v->read_ms = clock_ms();
     else if (clock_ms() - v->read_ms > STALLED_MS)
         add_frame(v, aftn_framer_end(&v->framer));
+    else if (clock_ms() - v->read_ms > PAUSE_MS && !c->medium->release)
+        add_frame(v, aftn_framer_pause(&v->framer));
     pthread_mutex_lock(&c->lock);
     c->status.is_held = is_held;
-    c->status.noise_octets += v->framer.dropped;
+    c->status.noise_octets += v->framer.dropped - v->dropped_at_tick;
     pthread_mutex_unlock(&c->lock);
-    v->framer.dropped = 0;
+    v->dropped_at_tick = v->framer.dropped;
     arena_reset(&v->r.arena);
     if (!begin(v))
         return;
@@ -180,6 +188,7 @@ static void tick(struct receiver *v)
 
 static void forget_file(struct receiver *v)
 {
+    v->framer.usual = AFTN_AFTER_VT; /* A file that is read again must give the same frames. */
     v->frames = 0;
     v->has_ended = false;
     buf_reset(&v->start);
@@ -209,13 +218,18 @@ static void open_line(struct receiver *v)
 {
     struct channel *c = v->channel;
     const struct aftn_procedure p = journal_head(c->journal).procedure;
+    const bool is_plain = !c->has_ack && !c->medium->release;
     struct why why;
 
     v->open_at = clock_ms() + SECOND_MS;
     v->is_open = c->medium->open(c, &why) == X4_OK;
+    if (v->is_open && is_plain) {
+        aftn_procedure_resume(&journal_begin(c->journal)->procedure);
+        journal_end(c->journal, X4_OK);
+    }
     channel_set_state(c, v->is_open ? NULL : why.text);
-    if (v->is_open && !c->has_ack && !c->medium->release && p.agreed.check_interval_ms &&
-        p.agreed.digits && p.out.last_ms && !journal_debts(c->journal, JOURNAL_LINE) &&
+    if (v->is_open && is_plain && p.agreed.check_interval_ms && p.agreed.digits && p.out.last_ms &&
+        !journal_debts(c->journal, JOURNAL_LINE) &&
         !channel_owe(c, &(struct aftn_message){.text = SLICE_LIT("CH")}, 0, "channel check"))
         journal_flush(c->journal);
     journal_wake(c->journal);

@@ -51,12 +51,36 @@ static void unpack_series(struct cursor *in, struct aftn_series *s)
     s->last_ms = unpack_any(in);
 }
 
+static void pack_doubts(struct buf *out, const struct aftn_doubts *d)
+{
+    pack_number(out, d->next_of_yesterday);
+    pack_number(out, d->next_at_gap);
+    pack_number(out, d->next_at_step_back);
+    buf_u8(out, d->is_day_presumed);
+    buf_u8(out, d->is_last_asked);
+    buf_u8(out, d->is_interrupted);
+    pack_number(out, d->asked_ms);
+    pack_number(out, d->unchecked_day);
+}
+
+static void unpack_doubts(struct cursor *in, struct aftn_doubts *d)
+{
+    d->next_of_yesterday = (unsigned)unpack_any(in);
+    d->next_at_gap = (unsigned)unpack_any(in);
+    d->next_at_step_back = (unsigned)unpack_any(in);
+    d->is_day_presumed = cursor_u8(in);
+    d->is_last_asked = cursor_u8(in);
+    d->is_interrupted = cursor_u8(in);
+    d->asked_ms = unpack_any(in);
+    d->unchecked_day = unpack_any(in);
+}
+
 static void pack_head(struct buf *out, const struct journal_head *h)
 {
     pack_number(out, h->last);
     pack_series(out, &h->procedure.in);
     pack_series(out, &h->procedure.out);
-    pack_number(out, h->procedure.next_of_yesterday);
+    pack_doubts(out, &h->procedure.doubts);
     pack_number(out, h->procedure.check_received_ms);
     buf_u8(out, h->is_closed);
     buf_u8(out, h->is_mta_away);
@@ -75,7 +99,7 @@ static int unpack_head(struct cursor in, struct journal_head *h)
     h->last = unpack_any(&in);
     unpack_series(&in, &h->procedure.in);
     unpack_series(&in, &h->procedure.out);
-    h->procedure.next_of_yesterday = (unsigned)unpack_any(&in);
+    unpack_doubts(&in, &h->procedure.doubts);
     h->procedure.check_received_ms = unpack_any(&in);
     h->is_closed = cursor_u8(&in);
     h->is_mta_away = cursor_u8(&in);
