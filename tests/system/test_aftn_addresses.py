@@ -8,10 +8,11 @@ import time
 from pathlib import Path
 
 import pytest
-from harness import sanitizers
+from harness import amhs, sanitizers
 from harness.aftn import Message
 from harness.api import Api
 from harness.circuit import AftnGateway
+from harness.drop import ORDER, Drop
 from harness.mta import BUILD, HANGS, wait_for
 from test_load import resident_mib
 from test_saved_files import SAVED
@@ -184,6 +185,44 @@ def test_eight_capitals_are_an_address(centre, tmp_path):
     say(centre, 'import', tmp_path / 'people.csv')
     met = attributes(centre, 'list', 'Met')
     assert met['members'] == [XF] and 'CN=IUTAYMYX' in met['addresses'][0]
+
+
+def test_letters_name_their_holder_and_fit_every_attribute(centre, tmp_path):
+    say(centre, 'add', 'mailbox', 'Apron', 'addresses=IUTAZTZX,IUTAZTZA')
+    say(centre, 'add', 'list', 'Crew', '--address', 'IUZZCRWX')
+    say(centre, 'member', 'add', 'IUZZCRWX', 'IUTAZTZX')
+    say(centre, 'send', '--from', 'IUTAMHAA', '--to', 'IUZZCRWX', '--subject', 'crew', '--text', 'x')
+    wait_subject(centre, 'IUTAZTZA', 'crew')
+    assert 'no mailbox' in refused(centre, REFUSED, 'mailbox', 'list', 'IUZZCRWX')
+    for word in 'IUTAZTZX', '181030', '181030 IUTAZTZX':
+        assert f"--filter '{word}'" in refused(centre, REFUSED, 'track', word)
+
+    say(centre, 'add', 'gateway', 'example.com', '--directory', tmp_path)
+    say(centre, 'add', 'alias', 'tower@example.com', 'IUTAZTZX')
+    for name, *keys in (('Apron', 'deputy', 'accept-from', 'reject-from'), ('Crew', 'owner'),
+                        ('G1', 'control-position'), ('Internet', 'postmaster'),
+                        ('tower@example.com', 'or-address')):
+        for key in keys:
+            assert XF in say(centre, 'set', '--dry-run', name, f'{key}=BCAAFTAA')
+
+
+def test_x400drop_takes_letters(circuit):
+    x = circuit()
+    drop = Drop(x.mta, 'control', {'met': 'ACAAYMYX', 'far': 'QQAAYMYX'})
+    x.mta.ctl('aftn', 'user', 'IUTAYMYX', 'control')
+    drop.configure(mailbox='IUTAYMYX')
+    for partner in 'met', 'far':
+        drop.put(partner, 'metar')
+    x.testers[2].send([x.here.user('control')], sender=amhs.address('ACAAYMYX'))
+    x.mta.wait_messages('control', 1)
+    for option in '-t', '--once':
+        status, said = drop.run(option)
+        assert status and 'aftn map QQAAYMYX' in said
+    assert x.testers[2].wait()[0].responsible == [amhs.address('ACAAYMYX')]
+    assert len(drop.take('met')) == 1 and drop.names('far/out') == ['metar']
+    x.mta.ctl('aftn', 'user', 'QQAAYMYX', x.tester.user('tess'))
+    drop.once()
+    assert ORDER in x.tester.wait()[0].content
 
 
 def test_x400ua_takes_letters(centre, tmp_path):

@@ -57,7 +57,9 @@ def test_written_shown_and_tracked(office, bob, tmp_path):
 
     (tmp_path / 'metar.xml.gz').write_bytes(b'\x1f\x8b weather')
     bob('send', '--to', tess, '--bulletin', tmp_path / 'metar.xml.gz', '--filing-time', '181100')
-    heading, body = amhs.content(taken(office.peer)).members
+    got = taken(office.peer)
+    assert (got.envelope.child(0x46).number(), got.priority) == (22, amhs.PRIORITIES['GG'])
+    heading, body = amhs.content(got).members
     [precedence] = heading.child(0xa2).members[0].child(0xa3).members
     assert precedence.encoded() == bytes.fromhex('3009 060456011401 02011c')
     time, policy = (extension.members[1].value for extension in heading.child(0xaf).members)

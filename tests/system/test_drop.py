@@ -316,6 +316,7 @@ def test_its_user_may_use_only_its_mailbox(world):
     own, other = (f'/v1/mailboxes{place.mailbox(user)}' for user in ('ann', 'bob'))
     cases = [(f'GET {own}', '', 200), (f'GET {other}', '', 403), (f'DELETE {other}/{entry}', '', 403),
              (f'GET {own}/{entry}/content', '', 404), ('GET /v1/export', '', 403), ('GET /v1/queue', '', 403),
+             ('GET /v1/aftn/map?address=AAAAMHAA', '', 200), ('GET /v1/aftn/map?address=bob', '', 403),
              ('POST /v1/observations', '{"gateway": "x"}', 400)]
     for user, status in ('ann', 200), ('bob', 403):
         envelope = {'originator': place.user(user), 'recipients': [{'address': place.user('bob')}]}

@@ -1,7 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* All that the user of x400drop may ask for. It reads files that other programs have written and
  * mail that strangers have sent, so it gets none of the general rights: it can take mail from the
- * mailboxes that have drop-folders, send in their names, and say how it is doing. */
+ * mailboxes that have drop-folders, send in their names, have eight letters mapped, and say how it
+ * is doing. */
 #include "api/server/admin_internal.h"
 #include "base/json.h"
 #include "conf/directory/drop_mailbox.h"
@@ -11,6 +12,7 @@ static const struct {
 } allowed[] = {
     {"POST", "/v1/observations"},
     {"POST", "/v1/messages"},
+    {"GET", "/v1/aftn/map"},
     {"GET", "/v1/mailboxes{dn}"},
     {"GET", "/v1/mailboxes{dn}/{id}"},
     {"GET", "/v1/mailboxes{dn}/{id}/content"},

@@ -18,6 +18,12 @@
      "none|non-delivery|delivery"}, \
     {"content-type", "TYPE", "p2, p22, edi, unidentified, a number, or an object identifier"}, \
     {"content-id", "TEXT", "content identifier, returned in reports"}
+#define ATS_OPTIONS \
+    {"ats", "PRIORITY", "write an ATS message of air navigation: SS, DD, FF, GG or KK", \
+     "SS|DD|FF|GG|KK"}, \
+    {"filing-time", "TEXT", "its day, hour and minute in UTC, such as 181030 (default: now)"}, \
+    {"optional-data", "TEXT", "its optional heading information"}, \
+    {"extended", NULL, "put these into the extended heading, not in front of the text"}
 #define MESSAGE_OPTIONS \
     {"cc", "ADDRESS", "copy recipient; may be repeated"}, \
     {"bcc", "ADDRESS", "blind copy recipient; may be repeated"}, \
@@ -42,11 +48,7 @@
     {"no-conversion", NULL, "prohibit implicit conversion"}, \
     {"no-loss", NULL, "prohibit conversion with loss"}, \
     {"return-content", NULL, "return the content with a non-delivery report"}, \
-    {"ats", "PRIORITY", "write an ATS message of air navigation: SS, DD, FF, GG or KK", \
-     "SS|DD|FF|GG|KK"}, \
-    {"filing-time", "TEXT", "its day, hour and minute in UTC, such as 181030 (default: now)"}, \
-    {"optional-data", "TEXT", "its optional heading information"}, \
-    {"extended", NULL, "put these into the extended heading, not in front of the text"}, \
+    ATS_OPTIONS, \
     {"bulletin", "FILE", "a weather bulletin, as a file with the extended heading (default: GG)"}, \
     {"content", "FILE", "submit this file unchanged as the content; needs --content-type"}
 #define PROBE_OPTIONS \

@@ -2,7 +2,7 @@
 /* Lets people write an Internet or AFTN address where the configuration asks for a recipient or a
  * sender, such as a member or a deputy. It is replaced by the O/R address that it is mapped to,
  * before the object is checked. So the directory itself has only names and O/R addresses. An AFTN
- * address may also be that of a recipient itself, or a contact's target. */
+ * address may also stand where only an O/R address will do, as that of a recipient itself. */
 #include "base/limits.h"
 #include "conf/directory/conf_internal.h"
 #include "conf/directory/typed_address.h"
@@ -65,11 +65,11 @@ static bool map_party(const struct mapping *m, json_t *party)
 
     if (!needs_mapping(m, party))
         return true;
-    if (!m->by && m->attribute->type != CONF_ORADDRS)
+    if (!m->by && conf_type_names_parties(m->attribute->type))
         return false;
     arena_init(&arena, LIMIT_ENVELOPE_ARENA);
     buf_init(&why, CONF_ERROR_TEXT);
-    if (!m->by) /* A recipient needs an address meanwhile, and one that nobody else has. */
+    if (!m->by) /* The object needs an address meanwhile, and one that nobody else has. */
         meant.address = arena_printf(&arena, "S=%s; A= ; C=ZZ", typed.text);
     else if (is_internet(party))
         conf_map_internet_address(m->by, typed, &arena, &meant, &why);
@@ -111,14 +111,26 @@ static json_t *map_value(const struct mapping *m, const json_t *value)
 
 static bool has_addresses(const struct conf_class *class_, const struct conf_attribute *a)
 {
-    return conf_type_names_parties(a->type) || a->type == CONF_ORADDRS ||
-           (class_->id == CONF_CONTACT && strcmp(a->name, "target") == 0) ||
-           (class_->id == CONF_AFTN_GATEWAY && strcmp(a->name, "control-position") == 0);
+    /* These hold one O/R address, but have the type TEXT. */
+    static const struct {
+        enum conf_class_id id;
+        const char *name;
+    } texts[] = {{CONF_CONTACT, "target"},
+                 {CONF_AFTN_GATEWAY, "control-position"},
+                 {CONF_GATEWAY, "postmaster"},
+                 {CONF_ALIAS, "or-address"}};
+
+    for (size_t i = 0; i < sizeof(texts) / sizeof(texts[0]); i++)
+        if (class_->id == texts[i].id && strcmp(a->name, texts[i].name) == 0)
+            return true;
+    return conf_type_names_parties(a->type) || a->type == CONF_ORADDRS;
 }
 
 /* A list may have been typed as one text, "BAAAFTAA, BCAAFTAA". Returns a new reference. */
 static json_t *items_of(enum conf_type type, json_t *value)
 {
+    if (type == CONF_ORADDRS && json_is_string(value) && !strchr(json_string_value(value), '='))
+        type = CONF_TEXTS;
     return json_is_string(value) && conf_type_is_list(type) && !is_internet(value)
                ? conf_list_items(type, value)
                : json_incref(value);

@@ -114,7 +114,9 @@ static const struct conf_object *find_mailbox(struct drop_watch *watch, const ch
     if (!meant.recipient &&
         conf_meant_address(directory, (struct conf_typed){name, ADDRESS_ORIGINATOR}, &arena, &meant,
                            &why))
-        meant.recipient = NULL;
+        meant = (struct conf_meant){.recipient = NULL};
+    if (!meant.recipient && meant.address)
+        meant.recipient = conf_drop_mailbox_at(directory, meant.address);
     buf_free(&why);
     arena_free(&arena);
     if (conf_is_drop_mailbox(meant.recipient))

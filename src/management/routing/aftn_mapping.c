@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Answers the API's questions about AFTN addresses: how one is mapped, which editions of the tables
  * there are, and where their domains are routed. The gateway need not be running for that. */
+#include "api/spec/rights.h"
 #include "amhs/address/rows.h"
 #include "base/limits.h"
 #include "conf/directory/aftn.h"
@@ -70,6 +71,10 @@ void control_aftn_map(void *ctx, const struct admin_query *query, struct admin_r
     struct buf why;
     int error = X4_OK;
 
+    if (!is_letters && admin_reply_rights(reply) == API_DROP) {
+        admin_reply_error(reply, X4_EDENIED, "permission denied: x400drop may not look up names");
+        return;
+    }
     if (at && !conf_parse_time(at, false, &at_ms)) {
         admin_reply_error(reply, X4_ESYNTAX, "at: must be like 2030-01-17 or 2030-01-17 11:00");
         return;

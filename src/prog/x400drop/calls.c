@@ -2,6 +2,7 @@
 /* Makes the requests to x400d, and sorts their failures. */
 #include "prog/x400drop/calls.h"
 
+#include "conf/directory/typed_address.h"
 #include "ua/json_text.h"
 #include "ua/submission.h"
 
@@ -72,8 +73,33 @@ static int observe_as(struct drop *d, const char *name, int64_t valid_s)
         api_call_write(call, buf_view(&body));
     json_decref(d->mailbox);
     error = call_finish(d, &call, &d->mailbox);
-    d->is_admitted = !error;
     buf_free(&body);
+    return error;
+}
+
+/* The tables change every four weeks, so this is done anew with each observation. */
+static int map_letters(struct drop *d, struct partner *partner)
+{
+    int error = X4_OK;
+
+    for (size_t n = 0; !error && n < partner->address_count; n++) {
+        const char *letters = json_string_value(json_array_get(partner->typed, n)), *address;
+        struct api_call *call;
+        struct path target;
+        json_t *answer;
+
+        if (!conf_is_aftn_address(letters))
+            continue;
+        target = path_of("/v1/aftn/map?address=%s", letters);
+        call = open_call(d, (struct api_request){.method = "GET", .target = target.text});
+        error = call_finish(d, &call, &answer);
+        address = x4_json_text(json_object_get(answer, "there"), "address");
+        if (address)
+            error = partner_set_address(d, partner, n, address);
+        if (n == 0)
+            partner->unmapped = address ? NULL : letters;
+        json_decref(answer);
+    }
     return error;
 }
 
@@ -97,6 +123,9 @@ int call_observe(struct drop *d, int64_t valid_s)
         file_save_json(d, path, found);
     json_decref(found);
     json_decref(known);
+    for (size_t i = 0; !error && i < d->partner_count; i++)
+        error = map_letters(d, &d->partners[i]);
+    d->is_admitted = !error;
     return error;
 }
 

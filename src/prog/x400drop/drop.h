@@ -37,6 +37,8 @@ struct partner {
     struct conf_object settings;
     struct or_address *addresses;
     size_t address_count; /* 0 for the folder of unknown senders, which has only "in" */
+    json_t *typed;        /* the addresses as the file has them, which may be eight letters */
+    const char *unmapped; /* the first of them, if it is letters that stand for nothing now */
     json_t *watched;      /* pick.c: the files in "out", and since when they have not changed */
     int64_t retry_ms;
     struct trouble stuck;             /* Nothing can be sent. */
@@ -78,6 +80,10 @@ struct drop {
 /* Prints what is wrong with the file. settings_free() is needed in any case. */
 int settings_read(struct drop *d, const char *file);
 void settings_free(struct drop *d);
+/* Puts the O/R address in for which the n-th address of the partner, eight letters, now stands. */
+int partner_set_address(struct drop *d, struct partner *partner, size_t n, const char *text);
+/* X4_ECONFIG: nothing can be sent to the partner, because its letters cannot be mapped. */
+int partner_check_address(struct drop *d, const struct partner *partner);
 /* These return the stand-in for unknown senders if no partner fits, or the text is NULL. */
 struct partner *partner_named(struct drop *d, const char *name);
 struct partner *partner_at(struct drop *d, const char *address);

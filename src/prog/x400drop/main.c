@@ -145,6 +145,8 @@ static int test(struct drop *d)
 
     if (!error)
         error = call_observe(d, 0);
+    for (size_t i = 0; !error && i < d->partner_count; i++)
+        error = partner_check_address(d, &d->partners[i]);
     if (error)
         return error == X4_ENOTFOUND ? X4_ECONFIG : error;
     printf("the configuration is valid\nfiles are sent from %s\n",

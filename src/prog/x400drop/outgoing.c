@@ -202,6 +202,8 @@ void outgoing_turn(struct drop *d, struct partner *partner)
         error = folders_make_for(d, partner->name, sends);
     if (!error)
         error = folder_each(d, path_of(DUE), resume_if_for, partner);
+    if (!error)
+        error = partner_check_address(d, partner);
     if (!error && sends)
         error = pick_files(d, partner, take);
     trouble_set(d, &partner->stuck, error);

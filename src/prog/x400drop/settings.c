@@ -1,6 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Reads x400drop.conf(5), and finds a partner by its name or by one of its addresses. */
+#include "conf/directory/typed_address.h"
 #include "conf/node/keys.h"
+#include "conf/schema/values.h"
 #include "prog/x400drop/files.h"
 
 #include <stdio.h>
@@ -92,11 +94,52 @@ static void read_addresses(struct drop *d, struct conf_spot spot, struct partner
     }
 }
 
+int partner_set_address(struct drop *d, struct partner *partner, size_t n, const char *text)
+{
+    json_t *item = json_array_get(json_object_get(partner->settings.json, "addresses"), n);
+    struct or_address address;
+
+    if (strcmp(json_string_value(item), text) == 0)
+        return X4_OK;
+    if (or_address_parse(arena_dup(&d->lasting, slice_str(text)), &d->lasting, &address, NULL) ||
+        json_string_set(item, text))
+        return drop_fail(d, X4_ENOMEM, "out of memory");
+    partner->addresses[n] = address;
+    return X4_OK;
+}
+
+int partner_check_address(struct drop *d, const struct partner *partner)
+{
+    return partner->unmapped
+               ? drop_fail(d, X4_ECONFIG,
+                           "the address of %s cannot be mapped; see x400ctl aftn map %s",
+                           partner->name, partner->unmapped)
+               : X4_OK;
+}
+
+/* Only x400d can map eight letters. Until it has, an address that means nobody stands in. */
+static void stand_in_for_letters(struct partner *partner, json_t *settings)
+{
+    json_t *items = conf_list_items(CONF_ORADDRS, json_object_get(settings, "addresses"));
+
+    partner->typed = json_deep_copy(items);
+    for (size_t n = 0; n < json_array_size(partner->typed); n++) {
+        const char *text = json_string_value(json_array_get(partner->typed, n));
+
+        if (conf_is_aftn_address(text)) {
+            json_array_set_new(items, n, json_sprintf("S=%s; A= ; C=ZZ", text));
+            json_object_set(settings, "addresses", items);
+        }
+    }
+    json_decref(items);
+}
+
 static void read_partner(struct drop *d, struct conf_spot spot, const char *name, json_t *value)
 {
     struct partner *partner = &d->partners[d->partner_count++];
 
     partner->name = arena_str(&d->lasting, slice_str(name));
+    stand_in_for_letters(partner, value);
     partner->settings = conf_read_mapping(spot, &partner_class, value);
     if (!partner->name || strlen(name) > PARTNER_NAME_MAX ||
         strcmp(plain_name(name).text, name) != 0)
@@ -159,6 +202,7 @@ void settings_free(struct drop *d)
 {
     for (size_t i = 0; i < d->partner_count; i++) {
         conf_node_free(&d->partners[i].settings);
+        json_decref(d->partners[i].typed);
         json_decref(d->partners[i].watched);
     }
     conf_node_free(&d->settings);

@@ -6,6 +6,8 @@
 #include "base/error.h"
 #include "base/limits.h"
 #include "conf/directory/directory.h"
+#include "conf/directory/typed_address.h"
+#include "ipm/types/ats.h"
 #include "mts/identifier_text.h"
 #include "oraddr/oraddr.h"
 #include "prog/x400ctl/request/paging.h"
@@ -428,6 +430,12 @@ static bool is_address(const char *text)
     return is;
 }
 
+/* Is it eight letters, a filing time, or both as in "181030 AAAAMHAA"? */
+static bool is_ats_origin(const char *text)
+{
+    return conf_is_aftn_address(text) || ats_is_filing_time(slice_make(text, strcspn(text, " ")));
+}
+
 void track_tell(struct ctl *ctl, const char *mts_id)
 {
     struct request r = request_begin(ctl, "GET", "/v1/track");
@@ -462,6 +470,9 @@ int track_one_message(struct ctl *ctl)
         if (is_address(ctl->args.word[0]) || strchr(ctl->args.word[0], '@'))
             complain(0, "that is an %saddress: --from and --to find its messages",
                      is_address(ctl->args.word[0]) ? "O/R " : "");
+        else if (is_ats_origin(ctl->args.word[0]))
+            complain(0, "AFTN addresses and filing times are found by x400ctl track --filter '%s'",
+                     ctl->args.word[0]);
     }
     return request_end(&r);
 }

@@ -179,7 +179,7 @@ const char *resolve(struct ctl *ctl, const char *kind, const char *name, int *st
                            kind ? "" : "--class or ");
         list_candidates(objects, dns, found);
     } else if (*status == EXIT_DONE && kind && words_index("mailbox|list", kind) >= 0 &&
-               conf_typed_kind(name) == CONF_TYPED_INTERNET) {
+               (conf_typed_kind(name) == CONF_TYPED_INTERNET || conf_is_aftn_address(name))) {
         dn = resolve_by_address(ctl, kind, name, status);
     } else if (*status == EXIT_DONE) {
         *status = not_found(ctl, kind, name);
