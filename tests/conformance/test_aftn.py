@@ -4,9 +4,9 @@ import string
 
 import pytest
 from harness import amhs, apdu
-from harness.aftn import CENTRE, GATEWAY, Message
+from harness.aftn import CENTRE, GATEWAY, Message, service
 from harness.amhs import address, outward
-from harness.ber import bits, integer, tlv
+from harness.ber import bits, ia5, integer, oid, printable, tlv
 from harness.received import DELIVERED
 
 element = pytest.mark.element
@@ -14,6 +14,7 @@ element = pytest.mark.element
 PLAN = '(FPL-TST101-IS\r\n-A320/M-SDFGIRWY/S\r\n-BAAA1200\r\n-N0450F350 DCT ALFA\r\n-AAAA0130)'
 AIDC = '2.000123-3.BAAA000456-4.261218103000-5.CF71-'
 UNKNOWN_NAME = 1, 0
+REDIRECTION_HISTORY = 25
 NO_LOSS = apdu.extensions(apdu.extension(4, integer(1, 0x0a), apdu.FOR_DELIVERY))
 NO_LETTERS = '/S=Smith/O=Office/PRMD=AFTNLAND-1/ADMD=ICAO/C=XX/'
 
@@ -24,10 +25,12 @@ def stations(location, count):
 
 
 @element('AFTN message to IPM (4.4.2)', 'XF and CAAS addresses (2.5.1)', 'Basic ATS message (3.3.3)')
+@element('CT501, CT502', 'CT601, CT602, CT609, CT610')
 def test_from_the_aftn(circuit):
     x = circuit()
     for sent in (*(Message(PLAN, priority) for priority in amhs.PRIORITIES),
                  Message('(ACP-TST101)', optional=AIDC), Message('TO MANY', to=stations('AAAA', 21)),
+                 Message('FULL', optional='X' * 53), Message('FULL', 'SS', optional='X' * 48),
                  Message('FROM XF', originator='BCAAFTAA'), Message('LIST', to=('AAZZNABX',)),
                  Message('PART\r\n// END PART 01 //'), Message('TWINS'), Message('TWINS')):
         x.centre.send(sent)
@@ -44,6 +47,7 @@ def test_from_the_aftn(circuit):
 
 
 @element('IPM to AFTN message (4.5.2)', 'XF and CAAS addresses (2.5.1)', 'Basic ATS message (3.3.3)')
+@element('CT401', 'CT402', 'CT407 to CT409')
 def test_to_the_aftn(circuit):
     x = circuit()
     for sent in (*(outward(PLAN, priority) for priority in amhs.PRIORITIES),
@@ -62,6 +66,7 @@ def test_to_the_aftn(circuit):
 
 
 @element('Splitting (4.5.2.1.7, 4.5.2.1.8)')
+@element('CT406')
 def test_long_texts_and_many_addressees(circuit):
     x = circuit()
     lines, to = [f'{n:03} ' + 'X' * 60 for n in range(60)], stations('BAAA', 30)
@@ -76,14 +81,17 @@ def test_long_texts_and_many_addressees(circuit):
 
 
 @element('Refusals, with their codes and texts (4.5.1, 4.5.2.1)')
+@element('CT405', 'CT407 to CT409')
 def test_what_cannot_be_converted_is_reported(circuit):
     x = circuit()
     ats, plain = x.tester.ats, outward('TEST')
     header = 'ATS-Message-Header or Heading Fields syntax error'
     critical = apdu.extensions(apdu.extension('2.999.1', critical=apdu.FOR_DELIVERY))
+    encrypted = apdu.extensions(apdu.extension(17, tlv(0x30, oid('2.16.840.1.101.3.4.1.2'))))
     for octets, codes, cause in (
             (ats(plain, content_type=apdu.P2), (1, 15), None),
             (ats(plain, critical), (1, 18), None),
+            (ats(plain, encrypted), (1, 18), None),
             (ats(plain, types=tlv(0x65, bits('0011', 0x80))), (1, 6), None),
             (ats(plain, body=[amhs.basic_part(plain)] * 2), (1, 12), 'multiple body parts'),
             (ats(plain, body=[tlv(0x8e, b'octets')]), (1, 12), 'unsupported body part type'),
@@ -105,6 +113,7 @@ def test_what_cannot_be_converted_is_reported(circuit):
 
 @element('Refusals, with their codes and texts (4.5.1, 4.5.2.1)')
 @pytest.mark.unrecorded('tshark gives up after 500 common names in a packet')
+@element('CT412, CT413')
 def test_512_recipients_are_the_limit(circuit):
     x, to = circuit(), stations('BAAA', 513)
     x.tester.file(outward('TEST', to=to[:512]))
@@ -116,6 +125,7 @@ def test_512_recipients_are_the_limit(circuit):
 
 
 @element('Delivery reports (4.5.6)', 'Probes (4.5.5)')
+@element('CT412, CT413', 'CT421')
 def test_reports_and_probes(circuit):
     x = circuit()
     to = [address('BAAAFTAA'), NO_LETTERS]
@@ -133,6 +143,7 @@ def test_reports_and_probes(circuit):
 
 
 @element('Acknowledgement of distress messages (4.4.3, 4.5.3)')
+@element('CT414, CT418', 'CT415 to CT417, CT419', 'CT505 to CT507', 'CTSW020')
 def test_distress_both_ways(circuit, form):
     x = circuit()
     sent = [x.tester.file(outward('MAYDAY', 'SS', filed=filed)) for filed in ('181030', '181031', '181031')]
@@ -169,6 +180,7 @@ def test_distress_both_ways(circuit, form):
 
 
 @element('Unknown addressees (4.4.4, 4.5.4)')
+@element('CT414, CT418', 'CT503, CT504, CT508')
 def test_unknown_addressees_both_ways(circuit):
     x = circuit()
     sent = x.tester.file(outward('TEST', to=['BAAAFTAA', 'BAAAFTZZ']))
@@ -191,6 +203,7 @@ def test_unknown_addressees_both_ways(circuit):
 
 
 @element('Control position (4.2.6)')
+@element('CT503, CT504, CT508')
 def test_what_nobody_can_be_told_is_at_the_control_position(circuit):
     x = circuit()
     with x.new_case('QQAAFTAA'):
@@ -214,6 +227,24 @@ def test_extended_heading(circuit):
               '--filing-time', sent.filed, '--optional-data', AIDC, '--text', sent.text)
     assert x.centre.take() == [sent]
 
+    x.mta.ctl('send', '--from', 'IUTAMHAA', '--to', 'IUTAMHAA', '--ats', 'KK', '--extended', '--text', 'A')
+    x.mta.wait_messages('IUTAMHAA', 1)
+    x.mta.ctl('mailbox', 'reply', 'IUTAMHAA', 'last', '--cc', 'AAAAMHAA', '--text', 'B')
+    [got] = x.tester.wait()
+    assert got.envelope.child(0x46).number() == apdu.P22 and b'PRI' not in got.content
+    assert oid('1.3.27.8.0.0') in got.content
+
+
+@element('Basic ATS message (3.3.3)')
+def test_a_reply_reaches_the_teleprinter(circuit):
+    x = circuit()
+    for n, (asked, options, answered) in enumerate(
+            [('FF', [], 'FF'), ('SS', [], 'DD'), ('GG', ['--ats', 'KK'], 'KK')], 1):
+        x.centre.send(Message('QUERY', asked, ('IUTAMHAA',)))
+        x.mta.wait_messages('IUTAMHAA', n)
+        x.mta.ctl('mailbox', 'reply', 'IUTAMHAA', 'last', '--text', 'Yes', '--filing-time', 181031, *options)
+        assert x.centre.take() == [outward('YES', answered, originator='IUTAMHAA', filed='181031')]
+
 
 @element('Traffic log (4.3.1)')
 def test_the_journal_has_both_identifiers_for_thirty_days(circuit):
@@ -229,3 +260,53 @@ def test_the_journal_has_both_identifiers_for_thirty_days(circuit):
         assert amhs.read(message).origin in entry
         assert message.envelope.child(0x64).child(0x16).value.decode() in entry
         assert amhs.content(message).find(0x6b).child(0x13).value.decode() in entry
+
+
+@element('Traffic log (4.3.1)', 'Delivery reports (4.5.6)')
+def test_answers_name_their_subjects_for_seven_days(circuit):
+    x = circuit(node={'journal-retention': 40})
+    content_id, correlator = printable('PLAN-1', 0x4a), apdu.extension(23, ia5('our reference'))
+    x.mta.ctl('set', 'IUTAMHAA', 'deputy=BAAAFTZZ')
+    sent = x.tester.file(outward('OUT', to=['IUTAMHAA', 'BAAAFTZY']), content_id, apdu.extensions(correlator))
+    x.centre.take(2)
+    x.centre.send(Message('IN'))
+    [inward] = x.tester.wait()
+    x.tester.report(inward, UNKNOWN_NAME)
+    x.centre.take()
+    x.mta.wait_idle()
+
+    def unknown(letters, days_later):
+        x.calendar.advance(days_later * 86400)
+        x.centre.send(Message(f'SVC ADS 181030 AAAAMHAA\r\nGG BAAAFTZZ BAAAFTZY\r\nUNKNOWN {letters}',
+                              originator=CENTRE), 1)
+        return x.tester.wait()[0]
+    report = unknown('BAAAFTZZ', 6)
+    for copied in content_id, correlator, amhs.IA5_TEXT, integer(apdu.P22, 0x46):
+        assert copied in report.octets
+    [result] = report.results
+    assert (result.address, result.intended) == (address('BAAAFTZZ'), address('IUTAMHAA'))
+    assert REDIRECTION_HISTORY in result.extensions
+    assert b'AFTN service information' in unknown('BAAAFTZY', 2).content
+
+    x.calendar.advance(31 * 86400)
+    for subject in sent, inward:
+        local = subject.envelope.child(0x64).child(0x16).value.decode()
+        *_, answer = (entry for entry in x.journal(local)
+                      if local in entry.get('subject-mts-id', '') and 'number' in entry)
+        assert answer['subject-origin'].startswith('181030') and answer['origin'][7:] in (CENTRE, GATEWAY)
+        assert answer['mts-id'] != answer['subject-mts-id']
+
+
+@element('Control position (4.2.6)')
+def test_service_messages_that_need_a_person_and_those_that_do_not(circuit):
+    x = circuit()
+    x.nothing_more()
+    x.centre.send(Message('QJH BAAAYFYX\r\nRYRYRYRY', to=()))
+    x.centre.send(service('SVC LR IBA0001 LS BIA0002'))
+    x.nothing_more()
+    assert not x.cases()
+    for text in ('QTA MSR IBA0001', 'QTA OGN IBA0001 INCORRECT', 'QSP RQ BAAA',
+                 'ADS IBA0001\r\nKK BAAFTAA\r\nCHECK BAAFTAA'):
+        with x.new_case():
+            x.centre.send(service(f'SVC {text}'))
+    x.nothing_more()

@@ -110,7 +110,7 @@ def test_probes(bed):
     assert bed.iut.entries('ann') == []
 
 
-@element('A-T6')
+@element('A-T6', 'Transfer between domains')
 def test_loop(bed):
     one, two, three = bed.start()
     sent = one.send([two.user('bob')])

@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Answers the API's questions about AFTN addresses: how one is mapped, which editions of the tables
  * there are, and where their domains are routed. The gateway need not be running for that. */
-#include "api/spec/rights.h"
 #include "amhs/address/rows.h"
+#include "api/spec/rights.h"
 #include "base/limits.h"
 #include "conf/directory/aftn.h"
 #include "conf/directory/typed_address.h"

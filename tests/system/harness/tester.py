@@ -58,11 +58,15 @@ class Tester:
         return self.transfer(apdu.probe(self.user('tess'), to, next(self.local_ids), size, more))
 
     def report(self, subject, outcome=DELIVERED, content=None, more=()):
-        """On this tester's recipients of a message: to the list that was expanded last, or the originator."""
-        kind = (tlv(0xa0, apdu.utc(tag=0x80)) if outcome == DELIVERED else
-                tlv(0xa1, integer(outcome[0], 0x80), integer(outcome[1], 0x81)))
+        """On this tester's recipients of a message: to the list that was expanded last, or the originator.
+        The outcome is that of all, or {address: outcome}."""
+        def last_trace(recipient):
+            codes = outcome[recipient.address] if isinstance(outcome, dict) else outcome
+            kind = (tlv(0xa0, apdu.utc(tag=0x80)) if codes == DELIVERED else
+                    tlv(0xa1, integer(codes[0], 0x80), b'' if codes[1] is None else integer(codes[1], 0x81)))
+            return tlv(0xa3, apdu.utc(tag=0x80), tlv(0xa1, kind))
         results = [tlv(0x31, tlv(0xa0, r.fields.child(0x60).value), integer(r.number, 0x81),
-                       tlv(0x82, r.fields.child(0x81).value), tlv(0xa3, apdu.utc(tag=0x80), tlv(0xa1, kind)))
+                       tlv(0x82, r.fields.child(0x81).value), last_trace(r))
                    for r in subject.recipients if r.responsible]
         destination, history, me = subject.envelope.child(0x60), b'', self.user('mta')
         if lists := subject.extensions.get(26):
