@@ -3,14 +3,17 @@
 #include "prog/x400ua/x400ua.h"
 
 #include "clock/clock.h"
+#include "ipm/open/ats.h"
 #include "mts/identifier_text.h"
 #include "prog/x400ua/describe.h"
+#include "ua/ats.h"
 
 #include <stdlib.h>
 
 enum {
     PAGE = 250, /* entries of one list operation */
     DELETED_AT_ONCE = 32,
+    GLANCED_MAX = 256 * 1024, /* Of a longer content, --ats-fields asks only for the heading. */
     /* Other user agents keep their registrations, which have 1 by default. Some decoders take no
        more than 128. */
     ALERT_IDENTIFIER = 104,
@@ -110,7 +113,7 @@ static const char *nothing_selected(const struct ctl *ctl)
 
 /* ---- list ------------------------------------------------------------------------------------ */
 
-static int list_entry(struct ctl *ctl, const json_t *entry, void *table)
+static void print_entry(const struct ctl *ctl, const json_t *entry, struct table *table)
 {
     const struct slice reported = slice_str(x4_json_text_or(entry, "subject-mts-id", "?"));
     const char *notification = x4_json_text(entry, "notification");
@@ -118,7 +121,7 @@ static int list_entry(struct ctl *ctl, const json_t *entry, void *table)
 
     if (ctl->json) {
         print_json_line(entry);
-        return EXIT_DONE;
+        return;
     }
     if (notification)
         snprintf(remark, sizeof(remark), "(%s notification)", notification);
@@ -130,9 +133,62 @@ static int list_entry(struct ctl *ctl, const json_t *entry, void *table)
     table_add_time(table, entry, "delivered-ms");
     table_add_member(table, entry, "content-length");
     table_add_person(table, entry, "originator");
-    table_add(table,
-              notification || entry_is_report(entry) ? remark : x4_json_text(entry, "subject"));
-    return EXIT_DONE;
+    table_add(table, notification || entry_is_report(entry)
+                         ? remark
+                         : x4_json_text_or(entry, "title", x4_json_text(entry, "subject")));
+}
+
+/* Puts the two attributes together as the beginning of a content. */
+static void take_ats(void *entry, const struct agent_answer *outcome)
+{
+    const struct ms_fetch_result *result = outcome->result;
+    struct buf content;
+    struct ats ats;
+
+    if (!result->entry)
+        return;
+    buf_init(&content, LIMIT_ENVELOPE);
+    buf_slice(&content, SLICE_LIT("\xa0\x80"));
+    buf_slice(&content, ms_information_values(result->entry, MS_ATTR_HEADING));
+    buf_slice(&content, SLICE_LIT("\x30\x80\xa0\x80"));
+    buf_slice(&content, ms_information_values(result->entry, MS_ATTR_IA5_TEXT_DATA));
+    ats = ats_glance(buf_view(&content));
+    ats.optional_data = SLICE_NONE; /* A glance finds it in only one of the two forms. */
+    if (json_object_set_new(entry, "ats", ua_ats_json(&ats)) == 0)
+        json_object_set_new(entry, "title",
+                            ua_ats_title(&ats, json_incref(json_object_get(entry, "subject"))));
+    buf_free(&content);
+}
+
+/* A list cannot have body parts, where the basic service has its header, so this takes a fetch. One
+ * that is refused, as for an entry that has just been deleted, leaves the entry as it is. */
+static int add_ats(struct session *s, json_t *entry)
+{
+    struct ms_attribute_selection wanted[] = {{.type = ms_attribute_oid(MS_ATTR_HEADING)},
+                                              {.type = ms_attribute_oid(MS_ATTR_IA5_TEXT_DATA)}};
+    const struct ms_fetch_argument argument = {
+        .item = {.which = MS_BY_NUMBER, .number = x4_json_int(entry, "number")},
+        .requested = {wanted, x4_json_int(entry, "content-length") > GLANCED_MAX ? 1 : 2}};
+    const int status =
+        session_await(s, agent_invoke(s->agent, &ms_fetch, &argument), take_ats, entry);
+
+    if (status != EXIT_DONE)
+        complain(0, "entry %lld cannot be looked into: %s", x4_json_int(entry, "number"),
+                 s->failure);
+    return status == EXIT_REFUSED ? EXIT_DONE : status;
+}
+
+static int list_entry(struct ctl *ctl, const json_t *listed, void *table)
+{
+    const bool is_message = !entry_is_report(listed) && !json_object_get(listed, "notification");
+    json_t *entry = json_deep_copy(listed);
+    const int status = is_message && args_option(&ctl->args, "ats-fields")
+                           ? add_ats(&ctl->session, entry)
+                           : EXIT_DONE;
+
+    print_entry(ctl, entry ? entry : listed, table);
+    json_decref(entry);
+    return status;
 }
 
 int cmd_list(struct ctl *ctl)
