@@ -16,6 +16,7 @@
 #include "management/monitor/monitor.h"
 #include "management/queue/statistics.h"
 #include "mta/active/active.h"
+#include "mta/core/stored_events.h"
 #include "store/shared.h"
 
 struct cluster_link {
@@ -108,6 +109,7 @@ struct cluster_link *cluster_link_new(struct control *c)
 
     if (!l)
         return NULL;
+    mta_sign_events(c->p.mta, c->p.node);
     l->listener = (struct store_listener){.polled = polled, .notified = notified, .ctx = l};
     c->cluster_view = &l->view;
     store_listen(control_store(c), &l->listener);

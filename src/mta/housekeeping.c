@@ -2,7 +2,7 @@
 /* The periodic work of the MTA, done every five seconds and whenever a retry is due. It wakes
  * waiting items, starts the batches that expire and reroute items, repeats failed deletions, trims
  * caches, and watches the disk and the length of the queues. Once an hour it removes old records
- * and archived mail, sends overdue receipts, and reviews the copies that a peer may have
+ * and expired mail, sends overdue receipts, and reviews the copies that a peer may have
  * discarded. */
 #include "mta/housekeeping.h"
 #include "base/units.h"
@@ -30,6 +30,7 @@ static void clean_up(struct mta *mta, int64_t now)
     if (grace_ms > 0)
         return;
     mta_sweep_start(mta->archive_expiry);
+    mta_sweep_start(mta->mailbox_expiry);
     mta_sweep_start(mta->pin_expiry);
     txn = store_begin(mta->store);
     if (!txn)

@@ -11,6 +11,7 @@
 #include "mta/requeue/batch.h"
 #include "mta/requeue/item_decision.h"
 #include "mta/retain/archive.h"
+#include "mta/retain/mailbox_expiry.h"
 #include "mta/retain/pin.h"
 #include "mta/routing/loop_cache.h"
 #include "mta/send/send.h"
@@ -81,6 +82,7 @@ int mta_new(const struct mta_params *params, struct mta **out)
     mta->housekeeping = mta->io->ops->timer_new(mta->io, mta_housekeeping, mta);
     mta->batch->timer = mta->io->ops->timer_new(mta->io, mta_run_batch, mta);
     mta->archive_expiry = mta_sweep_new(mta, &mta_archive_expiry);
+    mta->mailbox_expiry = mta_sweep_new(mta, &mta_mailbox_expiry);
     mta->pin_expiry = mta_sweep_new(mta, &mta_pin_expiry);
     mta->discard_review = mta_sweep_new(mta, &mta_discard_review);
     mta->receipts = mta_receipts_new(mta);
@@ -91,8 +93,9 @@ int mta_new(const struct mta_params *params, struct mta **out)
         mta->deferred = mta_queue_of(mta, DEFERRED_QUEUE);
         mta->quarantine = mta_queue_of(mta, QUARANTINE_QUEUE);
     }
-    if (!mta->deferred || !mta->quarantine || !mta->archive_expiry || !mta->pin_expiry ||
-        !mta->discard_review || !mta->receipts || !mta->accept->refresh || !mta->works->lanes) {
+    if (!mta->deferred || !mta->quarantine || !mta->archive_expiry || !mta->mailbox_expiry ||
+        !mta->pin_expiry || !mta->discard_review || !mta->receipts || !mta->accept->refresh ||
+        !mta->works->lanes) {
         mta_free(&mta);
         return X4_ENOMEM;
     }
@@ -128,6 +131,7 @@ void mta_free(struct mta **handle)
     mta_free_deletes(mta);
     mta_cluster_free(mta);
     mta_sweep_free(&mta->archive_expiry);
+    mta_sweep_free(&mta->mailbox_expiry);
     mta_sweep_free(&mta->pin_expiry);
     mta_sweep_free(&mta->discard_review);
     mta_receipts_free(&mta->receipts);

@@ -262,6 +262,7 @@ def test_what_setup_makes(centre):
     assert 'did you mean' in refused(centre, CONFIG, *again, '--name', 'G2', 'digts=3')
     say(centre, *again, '--name', 'G2', 'digits=3', 'convert-latin1=false')
     second = attributes(centre, 'aftn-gateway', 'G2')
+    assert attributes(centre, 'mailbox', 'AFTN control')['retention'] == 30
     assert [second['control-position']] == attributes(centre, 'mailbox', 'AFTN control')['addresses']
     assert second['convert-latin1'] is False and 'X400AFTN-G2' in (folder / 'aftn-G2.yaml').read_text()
     checked = subprocess.run([AftnGateway.program, '-t', '-c', folder / 'aftn-G2.yaml'], capture_output=True,

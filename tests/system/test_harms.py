@@ -91,6 +91,7 @@ HARMFUL = [
     ('identity-changed', {HERE.server: {'mta-password': 'new'}}, '1 connector will refuse another'),
     ('identity-changed', {HERE.stack: {'port': 1102}}, 'told of port 1102'),
     ('calls-itself', {TO_HUB: {'remote-mta-name': 'LONDON'}}, 'name of this MTA'),
+    ('mailbox-cut', {ANN: {'retention': 30}}, 'older than 30 days'),
     ('archive-cut', {HERE.server: {'archive-retention': 3}}, 'from 30 to 3 days'),
     ('members-lost', {ALL: {'members': []}}, 'had 6 members'),
     ('members-lost', {ALL: {'members': ['ann']}}, 'loses 5 of its 6'),
@@ -140,6 +141,7 @@ ORDINARY = [
     {TO_PARIS: {'address-spaces': ['C=FR']}},
     {TO_PARIS: {'enabled': False, 'remote-mta-password': None}},
     {TO_HUB: {'address-spaces': ['*'], 'tls': 'outgoing', 'remote-mta-password': 'another'}},
+    {NEW: {'addresses': [HERE.user('new')], 'retention': 30}},
     {HERE.server: {'archive-retention': 90, 'mta-name': 'LONDON'}},
 ]
 

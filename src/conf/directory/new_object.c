@@ -231,9 +231,10 @@ static void complete_gateway(struct addition *a, const json_t *connector)
         connector);
 }
 
-/* All AFTN gateways of a site share one mailbox. */
+/* All AFTN gateways of a site share one mailbox. It holds only copies, so they may expire. */
 static void add_control_position(struct addition *a)
 {
+    enum { COPIES_KEPT_DAYS = 30 };
     const struct conf_person person = {"AFTN control", .surname = "AFTN control"};
     const struct conf_class *class_ = conf_class(CONF_MAILBOX);
     const struct conf_object *there = conf_find_in_site(a->from, a->spot.dn, person.name, NULL);
@@ -248,7 +249,9 @@ static void add_control_position(struct addition *a)
     addresses = conf_naming_addresses(&a->naming, class_, &person, &a->spot);
     dn = conf_naming_dn(&a->naming, class_, person.name, &a->spot);
     json_object_set(a->attributes, "control-position", json_array_get(addresses, 0));
-    json_object_set_new(a->objects, dn, json_pack("{s:o}", "addresses", addresses));
+    json_object_set_new(
+        a->objects, dn,
+        json_pack("{s:o, s:i}", "addresses", addresses, "retention", COPIES_KEPT_DAYS));
     free(dn);
 }
 

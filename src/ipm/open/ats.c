@@ -63,6 +63,24 @@ static struct ats read_header(struct slice text)
     return ats;
 }
 
+/* Whether a text begins with something like a header that has the priority SS. */
+static bool says_distress(struct slice text)
+{
+    struct slice rest = slice_trim(slice_sub(text, 0, HEADER_MAX), " \r\n");
+    const bool has_start = slice_has_prefix(rest, "\1");
+
+    rest = slice_take_until(&rest, STX);
+    do {
+        const struct slice line = slice_trim(slice_take_until(&rest, '\n'), "\1 ");
+        const struct slice value = slice_trim(slice_from(line, strlen("PRI")), ": ");
+
+        if (slice_has_prefix(line, "PRI") && slice_starts_with_nocase(value, SLICE_LIT("SS")) &&
+            (value.len == 2 || !ascii_is_alpha(value.p[2])))
+            return true;
+    } while (has_start && rest.len);
+    return false;
+}
+
 /* ---- the extended heading -------------------------------------------------------------------- */
 
 static struct slice member_of(struct slice set, unsigned number)
@@ -131,17 +149,18 @@ static struct ats read_fields(struct slice heading, struct slice text)
 
     if (skim_extension(extensions, ipm_oid_authorization_time, &value).p)
         read_authorization_time(value.value, &ats);
-    if (!ats.filing_time[0])
-        return ats;
     /* Under another policy, such as a military one, the same numbers mean something else. */
-    if (!skim_extension(extensions, ipm_oid_precedence_policy, &value).p ||
-        slice_eq(value.value, ats_precedence_policy))
+    if (skim_extension(extensions, ipm_oid_precedence_policy, &value).p
+            ? slice_eq(value.value, ats_precedence_policy)
+            : ats.filing_time[0] != '\0')
         precedence = highest_precedence(heading);
     if (precedence)
         ats.priority = precedence;
+    if (!ats.priority || !ats.filing_time[0])
+        return (struct ats){.is_malformed_distress = precedence == ATS_SS || says_distress(text)};
     ats.opening = slice_from(text, ats.header_len);
     ats.is_acknowledgement = ats_is_acknowledgement(ats.opening);
-    return ats.priority ? ats : (struct ats){.priority = ATS_NONE};
+    return ats;
 }
 
 /* ---- of an opened message -------------------------------------------------------------------- */
@@ -236,9 +255,10 @@ struct ats ats_glance(struct slice beginning)
 
     if (!skim_enter(&beginning, BER_CONTEXT(0)) || !skim_next(&beginning, &heading))
         return (struct ats){.priority = ATS_NONE};
-    /* Every message that the MTA takes comes here, and most have a filing time in neither form. */
+    /* Every message that the MTA takes comes here, and most have a sign of neither form. */
     if (!has_octets(heading.value, ipm_oid_authorization_time) &&
-        !has_octets(slice_sub(beginning, 0, HEADER_MAX), SLICE_LIT("\x01PRI:")))
+        !has_octets(heading.value, ats_precedence_policy) &&
+        !has_octets(slice_sub(beginning, 0, HEADER_MAX), SLICE_LIT("PRI")))
         return (struct ats){.priority = ATS_NONE};
     return read_fields(heading.value, first_text(beginning));
 }

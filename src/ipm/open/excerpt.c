@@ -71,6 +71,8 @@ size_t ipm_excerpt(struct slice beginning, uint8_t to[IPM_EXCERPT_MAX])
     len = append(to, len, SLICE_LIT("\0\0"));
     if (ats.priority)
         len = append_ats(to, len, &ats);
+    else if (ats.is_malformed_distress)
+        len = append_ats(to, len, &(struct ats){ATS_SS, "------"});
     return append(to, len, SLICE_LIT("\0\0"));
 }
 

@@ -23,6 +23,7 @@ struct ats {
     size_t header_len;    /* octets before the text in its first body part */
     bool
         is_acknowledgement; /* The text is "R 181030 AAAAMHAA", the answer to a distress message. */
+    bool is_malformed_distress; /* It says SS, but is no ATS message, so all else is zero. */
 };
 
 struct ats_priority_row {
@@ -38,7 +39,7 @@ enum ats_priority ats_priority_find(struct slice indicator);
 
 static inline bool ats_is_distress(const struct ats *ats)
 {
-    return ats->priority == ATS_SS && !ats->is_acknowledgement;
+    return (ats->priority == ATS_SS && !ats->is_acknowledgement) || ats->is_malformed_distress;
 }
 
 bool ats_is_filing_time(struct slice text);

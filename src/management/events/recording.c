@@ -8,6 +8,7 @@
 #include "management/events/alerts.h"
 #include "management/events/events.h"
 #include "management/mailbox/dead_letters.h"
+#include "mta/core/stored_events.h"
 
 enum { EVENT_DELAY_MS = 100 };
 
@@ -54,30 +55,10 @@ static bool is_per_message(int number)
            number == EVENT_RECEIPT_SENT || number == EVENT_CONVERTED;
 }
 
-/* All nodes of a cluster write one log, so each event gets the name of its node. */
-static void put_with_node(struct control *c, struct store_event event)
-{
-    struct buf json;
-
-    buf_init(&json, CONTROL_ARENA);
-    buf_slice(&json, slice_sub(event.json, 0, event.json.len - 1));
-    buf_text(&json, ",\"node\":");
-    x4_json_print_new(control_text(slice_str(c->p.node)), &json);
-    buf_u8(&json, '}');
-    if (!json.error)
-        event.json = buf_view(&json);
-    store_put_event(c->recorder->txn, &event);
-    buf_free(&json);
-}
-
+/* A durable event is in the store already, but its readers are still woken by our next commit. */
 void control_event(void *ctx, const struct event_record *record)
 {
     struct control *c = ctx;
-    struct store_event event = {
-        .time_ms = record->wall_ms,
-        .number = record->entry->number,
-        .severity = (int)record->entry->severity,
-    };
 
     if (is_per_message(record->entry->number) && !mta_keeps_message_events(c->p.mta))
         return;
@@ -85,13 +66,8 @@ void control_event(void *ctx, const struct event_record *record)
         c->recorder->txn = store_begin(control_store(c));
         task_wake_in(c->recorder, EVENT_DELAY_MS);
     }
-    event.json = event_json(record);
-    if (!c->recorder->txn || !slice_present(event.json))
-        return;
-    if (c->cluster_view)
-        put_with_node(c, event);
-    else
-        store_put_event(c->recorder->txn, &event);
+    if (c->recorder->txn && !mta_event_is_durable(record->entry->number))
+        mta_event_put(c->p.mta, c->recorder->txn, record);
 }
 
 /* ---- for followers --------------------------------------------------------------------------- */

@@ -13,6 +13,7 @@ enum harm_kind {
     HARM_IDENTITY_CHANGED,
     HARM_CALLS_ITSELF,
     HARM_ARCHIVE_CUT,
+    HARM_MAILBOX_CUT,
     HARM_UNDONE,
     HARM_AFTN_UNREACHABLE,
     HARM_AFTN_MOVED,
@@ -79,13 +80,14 @@ bool harm_space_is_shared(const struct mta_settings *settings);
  * removed. */
 typedef void harm_check_fn(struct harms *h, const struct conf_object *before,
                            const struct conf_object *after);
-harm_check_fn harm_check_claims, harm_check_routes;                         /* spaces.c */
-harm_check_fn harm_check_security, harm_check_identity, harm_check_archive; /* settings.c */
-harm_check_fn harm_check_receipts, harm_check_partner;                      /* settings.c */
-harm_check_fn harm_check_folders;                                           /* settings.c */
-harm_check_fn harm_check_members, harm_check_parties, harm_check_deputies;  /* recipients.c */
-harm_check_fn harm_check_spelling;                                          /* spelling.c */
-harm_check_fn harm_check_aftn_tables, harm_check_aftn_duties;               /* aftn.c */
+harm_check_fn harm_check_claims, harm_check_routes; /* spaces.c */
+harm_check_fn harm_check_security, harm_check_identity, harm_check_archive,
+    harm_check_retention;                                                  /* settings.c */
+harm_check_fn harm_check_receipts, harm_check_partner;                     /* settings.c */
+harm_check_fn harm_check_folders;                                          /* settings.c */
+harm_check_fn harm_check_members, harm_check_parties, harm_check_deputies; /* recipients.c */
+harm_check_fn harm_check_spelling;                                         /* spelling.c */
+harm_check_fn harm_check_aftn_tables, harm_check_aftn_duties;              /* aftn.c */
 /* Called once, after all objects. */
 void harm_check_lost_addresses(struct harms *h);
 void harm_check_control_positions(struct harms *h);

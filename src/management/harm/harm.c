@@ -31,6 +31,8 @@ static const struct {
     [HARM_CALLS_ITSELF] = {"calls-itself", "connectors name this MTA", OF(CONNECTOR),
                            harm_check_partner},
     [HARM_ARCHIVE_CUT] = {"archive-cut", "archives are cut back", OF(SERVER), harm_check_archive},
+    [HARM_MAILBOX_CUT] = {"mailbox-cut", "mailboxes are cut back", OF(MAILBOX),
+                          harm_check_retention},
     [HARM_UNDONE] = {"later-change-undone", "later changes are undone by the file"},
     [HARM_AFTN_UNREACHABLE] = {"aftn-unreachable", "groups of AFTN addresses cannot be reached",
                                OF(AFTN_TABLES), harm_check_aftn_tables},

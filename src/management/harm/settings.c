@@ -276,3 +276,15 @@ void harm_check_folders(struct harms *h, const struct conf_object *before,
                     "what a user agent takes from it never reaches its drop folders; give the "
                     "user agent a mailbox of its own, or only the access submit");
 }
+
+void harm_check_retention(struct harms *h, const struct conf_object *before,
+                          const struct conf_object *after)
+{
+    const int64_t days = before && after ? conf_int(after, "retention") : 0;
+
+    if (days && (!conf_int(before, "retention") || days < conf_int(before, "retention")))
+        harm_report(h, HARM_MAILBOX_CUT, after,
+                    "entries older than %lld days will be deleted for good, read or not; a revert "
+                    "does not bring them back",
+                    (long long)days);
+}

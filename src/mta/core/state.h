@@ -41,7 +41,7 @@ struct mta {
     /* spool/, work/, retain/, routing/, requeue/, accept/, send/ and receipt/ */
     struct mta_spool *spool;
     struct mta_works *works;
-    struct mta_sweep *archive_expiry, *pin_expiry, *discard_review;
+    struct mta_sweep *archive_expiry, *mailbox_expiry, *pin_expiry, *discard_review;
     struct mta_loop_cache *loop_cache;
     struct mta_batch *batch;
     struct mta_accept *accept;
@@ -51,4 +51,5 @@ struct mta {
     /* core/node.h and active/ */
     struct mta_node node;
     struct mta_cluster *cluster; /* of mta/active; NULL on a single node */
+    const char *signs_events_as; /* the node's name; NULL on a single node */
 };

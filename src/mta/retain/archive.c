@@ -34,11 +34,7 @@ int mta_archive_delivery(struct mta *mta, const struct mta_delivery *d, const ch
 
 static enum mta_swept expire(struct mta *mta, const struct mta_sweep_portion *portion, size_t n)
 {
-    const int64_t age = mta_wall(mta) - portion->rows[n].delivered_ms;
-
-    if (age < 0) /* the clock was ahead when it was written, so older entries may follow */
-        return MTA_SWEPT_KEEP;
-    return age > mta->settings->archive_ms ? MTA_SWEPT_REMOVE : MTA_SWEPT_END;
+    return mta_sweep_by_age(mta, &portion->rows[n], mta->settings->archive_ms);
 }
 
 const struct mta_sweep_ops mta_archive_expiry = {

@@ -6,8 +6,10 @@
 #include "mta/work/work.h"
 #include "store/deliver.h"
 #include "store/fetch.h"
+#include "store/mailbox_watch.h"
 
 #include <assert.h>
+#include <stdio.h>
 #include <stdlib.h>
 
 enum { EXPECT_MS = 50, LABEL_MAX = 4 * LIMIT_ORADDR_TEXT };
@@ -22,7 +24,8 @@ struct mta_sweep {
     bool fetching;
     struct store_fetch fetch;
     /* The reading thread's while it is fetching: */
-    int64_t after; /* the last row of this pass so far */
+    char mailbox[CONF_DN_MAX + 1]; /* "" between passes */
+    int64_t after;                 /* the last row of this pass so far */
     bool with_facts;
     struct mta_sweep_portion portion;
     size_t octets; /* of its labels */
@@ -60,7 +63,7 @@ static bool keep_row(void *sweep, const struct store_delivery *row)
     struct store_delivery *copy = &s->portion.rows[s->portion.count++];
 
     *copy = *row;
-    copy->mailbox = slice_str(s->ops->mailbox);
+    copy->mailbox = slice_str(s->mailbox);
     copy->envelope = arena_dup(&s->portion.arena, row->envelope);
     s->lacks_memory = copy->envelope.len != row->envelope.len;
     s->octets += row->envelope.len;
@@ -78,7 +81,7 @@ static int read_portion(struct store *reader, void *sweep)
     p->rows = arena_array(&p->arena, s->ops->portion, sizeof(*p->rows));
     if (!p->rows)
         return X4_ENOMEM;
-    error = store_scan_deliveries_after(reader, slice_str(s->ops->mailbox), s->after, keep_row, s);
+    error = store_scan_deliveries_after(reader, slice_str(s->mailbox), s->after, keep_row, s);
     if (s->lacks_memory)
         return X4_ENOMEM;
     if (error || !p->count || !(s->with_facts || s->ops->always_reads))
@@ -105,6 +108,15 @@ void mta_sweep_done(void *sweep, int result)
     s->failed |= result != X4_OK;
     if (--s->waits == 0)
         step_in(s, 0);
+}
+
+enum mta_swept mta_sweep_by_age(struct mta *mta, const struct store_delivery *row, int64_t keep_ms)
+{
+    const int64_t age = mta_wall(mta) - row->delivered_ms;
+
+    if (age < 0) /* the clock was ahead when it was written, so older entries may follow */
+        return MTA_SWEPT_KEEP;
+    return age > keep_ms ? MTA_SWEPT_REMOVE : MTA_SWEPT_END;
 }
 
 /* False: the portion ends here. */
@@ -146,7 +158,7 @@ static void end_pass(struct mta_sweep *s)
     s->running = false;
     if (s->failed || s->expects)
         step_in(s, s->failed ? MTA_HOUSEKEEPING_MS : EXPECT_MS);
-    s->after = 0;
+    *s->mailbox = '\0';
     s->at_end = s->failed = s->with_facts = false;
 }
 
@@ -173,6 +185,8 @@ static void sweep_portion(struct mta_sweep *s, int result)
     s->waits++;
     for (size_t n = 0; n < s->portion.count && sweep_row(s, n, &removals); n++)
         ;
+    if (removals && s->ops->next_mailbox)
+        store_announce(removals, slice_str(s->mailbox), STORE_MAILBOX_DELETED);
     if (removals)
         store_commit(&removals, mta_sweep_done, s);
     else
@@ -191,12 +205,23 @@ static void fetched(void *sweep, int result)
         mta_sweep_free(&s);
 }
 
+static bool enter_next_mailbox(struct mta_sweep *s)
+{
+    const char *only = *s->mailbox ? NULL : s->ops->mailbox;
+    const char *next = s->ops->next_mailbox ? s->ops->next_mailbox(s->mta, s->mailbox) : only;
+
+    snprintf(s->mailbox, sizeof(s->mailbox), "%s", next ? next : "");
+    s->after = 0;
+    s->at_end = false;
+    return next != NULL;
+}
+
 static void step(void *sweep)
 {
     struct mta_sweep *s = sweep;
     struct store *store = s->mta->store;
 
-    if (must_stop(s) || s->at_end) {
+    if (must_stop(s) || ((s->at_end || !*s->mailbox) && !enter_next_mailbox(s))) {
         end_pass(s);
         return;
     }

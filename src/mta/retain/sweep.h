@@ -12,7 +12,7 @@ enum mta_swept {
     MTA_SWEPT_BUSY,        /* mta_sweep_done() will be called for it */
     MTA_SWEPT_FAILED,      /* it needs another pass, later */
     MTA_SWEPT_NEEDS_FACTS, /* the next portion begins with it, after read() has run */
-    MTA_SWEPT_END,         /* this pass ends here */
+    MTA_SWEPT_END,         /* this mailbox ends here */
 };
 
 struct mta_sweep_portion {
@@ -25,6 +25,9 @@ struct mta_sweep_portion {
 
 struct mta_sweep_ops {
     const char *mailbox;
+    /* Instead of that, for the mailboxes of users: returns the DN of the one after this, of the
+     * first after "", or NULL at the end. */
+    const char *(*next_mailbox)(struct mta *mta, const char *dn);
     unsigned portion; /* rows */
     /* Reads further facts about the entries, on the reading thread, if each() has asked for them.
      * When it has read enough for one fetch, it may lower portion->count, but not to 0. */
@@ -44,3 +47,5 @@ void mta_sweep_start(struct mta_sweep *sweep);
 void mta_sweep_expect(struct mta_sweep *sweep);
 /* Ends the work on an entry for which each() has returned MTA_SWEPT_BUSY. */
 void mta_sweep_done(void *sweep, int result);
+/* For each(): what becomes of a row in a mailbox that keeps its entries for so long. */
+enum mta_swept mta_sweep_by_age(struct mta *mta, const struct store_delivery *row, int64_t keep_ms);

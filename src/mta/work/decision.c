@@ -4,6 +4,7 @@
  * and then logs the events, in portions if they are many. */
 #include "mta/work/decision.h"
 
+#include "mta/core/stored_events.h"
 #include "mta/work/work.h"
 
 #include <assert.h>
@@ -55,6 +56,23 @@ static bool hold(struct mta_held_events *events, enum event_number number,
     return true;
 }
 
+static void put_into_transaction(const struct mta_work *w, enum event_number number,
+                                 const struct event_field *fields, size_t count)
+{
+    struct buf text, json;
+    struct event_record record = {mta_wall(w->mta), event_find((int)number), .json = &json, fields,
+                                  count};
+
+    buf_init(&text, MTA_ARENA);
+    buf_init(&json, MTA_ARENA);
+    event_print_text(&text, record.entry, fields, count);
+    record.text = buf_cstr(&text);
+    if (!record.text || mta_event_put(w->mta, w->txn, &record))
+        store_fail(w->txn, X4_ENOMEM);
+    buf_free(&text);
+    buf_free(&json);
+}
+
 /* If there is no memory to hold the event, we log it at once. An event that may prove wrong is
  * better than none. */
 void mta_work_event(const struct mta_work *w, enum event_number number,
@@ -63,6 +81,8 @@ void mta_work_event(const struct mta_work *w, enum event_number number,
     struct mta_decision *d = w->root->decision;
     struct log *log = w->mta->log;
 
+    if (mta_event_is_durable((int)number))
+        put_into_transaction(w, number, fields, count);
     if (!log || !log_wants(log, event_find((int)number)->severity))
         return;
     if (!d || !hold(&d->events, number, fields, count))

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Retentions wait for an hour after each start. */
+/* Retentions remove what is old, and wait for an hour after each start. */
 #include "fixture.h"
 
 #include "mta/retain/archive.h"
@@ -81,9 +81,33 @@ static void nothing_is_removed_in_the_first_hour(void **state)
     bench_free(&b);
 }
 
+static void each_mailbox_has_its_own_retention(void **state)
+{
+    const struct letter letter = {.originator = JIM, .recipients = {ANN, JIM}};
+    struct bench *b = bench_new("");
+
+    (void)state;
+    bench_change(b, BOX_ANN, "{\"retention\": 30}");
+    bench_change(b, BOX_JIM, "{\"retention\": 10}");
+    for (int i = 0; i < 5; i++) {
+        bench_submit(b, &letter, SLICE_LIT("weekly"));
+        bench_skip(b, 7 * DAY_MS);
+    }
+    bench_advance(b, MINUTE_MS);
+    assert_int_equal(bench_entries(b, BOX_ANN), 4);
+    assert_int_equal(bench_entries(b, BOX_JIM), 1);
+    bench_change(b, BOX_ANN, "{\"retention\": 0}");
+    bench_skip(b, 100 * DAY_MS);
+    bench_advance(b, MINUTE_MS);
+    assert_int_equal(bench_entries(b, BOX_ANN), 4);
+    assert_int_equal(bench_entries(b, BOX_JIM), 0);
+    bench_free(&b);
+}
+
 int main(void)
 {
-    const struct CMUnitTest tests[] = {cmocka_unit_test(nothing_is_removed_in_the_first_hour)};
+    const struct CMUnitTest tests[] = {cmocka_unit_test(nothing_is_removed_in_the_first_hour),
+                                       cmocka_unit_test(each_mailbox_has_its_own_retention)};
 
     return cmocka_run_group_tests(tests, NULL, NULL);
 }
