@@ -49,3 +49,13 @@ def test_any_node_shows_cases_and_trouble_and_takes_an_order_once(cold):
         assert all_say('stopped')
         x.gateway.start()
         wait_for(lambda: all_say('running') and not notes(), 'the trouble is forgotten', every=0.2)
+
+        def distress(api):
+            return [m for m in api.get('/v1/attention') if m['rule'] == 'distress' and m['level'] != 'solved']
+        x.centre.send(Message('MAYDAY', 'SS', to=('IUTAMHAA',)))
+        wait_for(lambda: apis[1].get('/v1/events/search', filter='number:20900')['items'], 'it has arrived')
+        apis[1].post('/v1/aftn/orders', {'case': '2', 'action': 'confirm'})
+        sent = lab.nodes[2].ctl('send', '--from', 'control', '--to', 'IUTAMHAA', '--ats', 'SS', '--text', 'A')
+        lab.end(lab.nodes[2], signal.SIGKILL)
+        [matter] = wait_for(lambda: distress(apis[1]), 'the alarm outlasts its node')
+        assert sent['mts-id'] in matter['text']

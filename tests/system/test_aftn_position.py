@@ -10,14 +10,16 @@ import sys
 
 import pytest
 from harness.aftn import CENTRE, GATEWAY, Message, service
-from harness.amhs import outward
+from harness.amhs import address, outward, text_part
 from harness.api import Api
 from harness.console import trust
 from harness.mta import HANGS, wait_for
 from harness.site import Place, site
+from harness.tester import ipm
 
 DAY = 86400
 READ, DONE, REPEATED, IN_DOUBT, EXPORTED, SEARCHED = 20210, 20920, 20921, 20922, 20923, 20924
+ARRIVED = 20900
 ORDERS = '/v1/aftn/orders'
 
 
@@ -151,6 +153,50 @@ def test_distress_is_an_alarm_until_somebody_confirms_it(circuit):
     assert not x.cases()
 
 
+def test_distress_for_a_mailbox_is_confirmed_once(circuit):
+    x = circuit()
+
+    def ringing():
+        return [(m['rule'], m['count']) for m in x.ask('/v1/attention')
+                if m['rule'] in ('distress', 'aftn-alarm') and m['level'] != 'solved']
+    for filed in '181040', '181041':
+        x.centre.send(Message('MAYDAY', 'SS', to=('IUTAMHAA',), filed=filed))
+    local = x.mta.ctl('send', '--from', 'control', '--to', 'IUTAMHAA', '--ats', 'SS', '--text', 'A')['mts-id']
+    logged(x, ARRIVED, 3)
+    x.calendar.advance(2)
+    wait_for(lambda: sorted(ringing()) == [('aftn-alarm', 2), ('distress', 1)], 'one alarm for each')
+    shell(x, 'act', 2, 'confirm', '--comment', 'RCC knows')
+    assert sorted(ringing()) == [('aftn-alarm', 1), ('distress', 1)]
+    shell(x, 'act', 1, 'confirm')
+    assert ringing() == [('distress', 1)]
+    events = x.ask('/v1/events/search', filter=f'number:{ARRIVED}')['items']
+    assert [e['fields']['mts-id'] for e in events if 'acknowledged' not in e] == [local]
+    assert 'RCC knows' in str(events)
+
+
+def test_each_addressee_owes_an_acknowledgement(circuit):
+    x = circuit()
+    x.tester.file(outward('MAYDAY', 'SS', to=['BAAAFTAA', 'BAAAFTAB', 'BAAAFTAC']))
+    x.tester.file(outward('FOR ONE', 'SS', filed='181031'))
+    x.centre.take(2)
+    for filed, sender in (181030, 'BAAAFTAB'), (181030, 'BAAAFTAB'), (181030, CENTRE), (181031, CENTRE):
+        x.centre.send(Message(f'R {filed} AAAAMHAA', 'SS', originator=sender))
+    x.tester.wait(4)
+    x.centre.send(Message('INWARD', 'SS', to=('AAAAMHAA', 'ABNAMHAA', 'QAAAMHAB')))
+    x.tester.notify(*x.tester.wait())
+    x.centre.take(2)
+    x.calendar.advance(5 * 60)
+    seen(x, 'unacknowledged')
+    owing = {case['address']: case['case'] for case in x.cases() if case['kind'] == 'unacknowledged'}
+    assert set(owing) == {'BAAAFTAA BAAAFTAC', 'ABNAMHAA'}
+    shell(x, 'act', owing['BAAAFTAA BAAAFTAC'], 'again')
+    assert [(m.text, m.to) for m in x.centre.take()] == [('MAYDAY', ('BAAAFTAA', 'BAAAFTAC'))]
+    assert ' BAAAFTAA+2 ' in x.mta.run('aftn', 'find', 'BAAAFTAC')[1]
+
+    x.tester.send([address('BAAAFTAA')], content=ipm(text_part('\x01PRI: SS\r\n\x02NO TIME')))
+    wait_for(lambda: 'was refused' in x.cases()[0]['text'], 'malformed distress is the first alarm')
+
+
 def test_cases_about_the_line(circuit):
     x = circuit()
     origin = {'originator': 'BAAAFTAA', 'filing-time': '181030'}
@@ -168,6 +214,9 @@ def test_cases_about_the_line(circuit):
     x.centre.send(service('SVC WHO IS ON DUTY'))
     act(x, 'service', 'answer', text='svc ann\nuntil noon\n')
     assert x.centre.texts() == ['SVC ANN\r\nUNTIL NOON']
+    x.centre.send(Message('SVC PLEASE CALL', to=(GATEWAY, 'AAAAMHAA')))
+    act(x, 'service', 'pass-on')
+    assert x.tester.messages() == [Message('SVC PLEASE CALL')]
     x.tester.file(outward('TEST', optional='A' * 60))
     x.centre.take()
     act(x, 'optional-data', 'close')
@@ -362,8 +411,12 @@ def test_an_alarm_is_notified_without_delay(circuit, tmp_path):
     node = json.loads(x.mta.config.read_text())
     x.mta.config.write_text(json.dumps(node | {'notify-command': str(command), 'notify-delay': 600}))
     x.mta.restart()
-    x.centre.send(Message('MAYDAY', 'SS'))
-    wait_for(lambda: 'aftn-alarm' in told.read_text(), 'the notification')
+    began = x.calendar.now()
+    for filed in map(str, range(181040, 181047)):  # Only five other notifications may follow each other.
+        x.centre.send(Message('MAYDAY', 'SS', filed=filed))
+        wait_for(lambda f=filed: x.cases() and alarms(x) and f'{f} BAAAFTAA' in told.read_text(),
+                 'the notification')
+        assert x.calendar.now() - began < 60
 
 
 def test_people_are_told_what_matters(circuit):

@@ -52,6 +52,12 @@ def test_written_shown_and_tracked(office, bob, tmp_path):
         assert body.members[0].encoded() == amhs.basic_part(Message(PLAN, priority, optional='REF 1'))
         assert bool(heading.child(0xa2).members[0].child(0x81)) == (priority == 'SS')
     assert 'FF 181030 (FPL-TST101-IS' in mta.run('--brief', 'mailbox', 'list', 'bob')[1]
+    mta.ctl('send', '--from', 'ann', '--to', 'bob', '--ats', 'DD', '--filing-time', '181031', '--extended',
+            '--subject', 'Pan', '--text', PLAN)
+    listed = bob('list', '--ats-fields')
+    assert 'FF 181030 (FPL-TST101-IS' in listed and 'DD 181031 Pan' in listed
+    assert [e['ats']['priority'] for e in bob.json('list', '--new', '--ats-fields')] == [
+        *amhs.PRIORITIES, 'DD']
     shown = bob('fetch', bob.json('list')[2]['number'])
     assert 'FF (flight safety)' in shown and '181030' in shown and 'REF 1' in shown and 'PRI' not in shown
 
@@ -67,7 +73,7 @@ def test_written_shown_and_tracked(office, bob, tmp_path):
     assert len(body.members) == 1 and b'\x1f\x8b weather' in body.encoded()
 
     for words, expected in (('filed:181100', ['GG']), ('to:LFPGZTZX ats:ss', ['SS']),
-                            ('181100 LFPGZTZX', ['GG']), ('from:LFPGZTZX', []), ('filed:181031', [])):
+                            ('181100 LFPGZTZX', ['GG']), ('from:LFPGZTZX', []), ('filed:181032', [])):
         found = json.loads(mta.run('--json', 'track', '--filter', words)[1])
         assert [m['ats'] for m in found['messages']] == expected
 
@@ -92,9 +98,9 @@ def test_distress_is_an_alarm_though_a_terminal_takes_and_acknowledges_it(office
         assert (amhs.content(receipt).tag, receipt.priority) == (0xa1, 2)
         assert receipt.responsible == [sent.originator]
         assert amhs.this_ipm(receipt) == amhs.this_ipm(sent)
-        wait_for(lambda count=count: [m['count'] for m in matters(mta, 'distress')] == [count], 'the alarm')
-        [matter] = matters(mta, 'distress')
-        assert matter['alarm'] and 'owner' not in matter
+        wait_for(lambda count=count: len(matters(mta, 'distress')) == count, 'the alarm')
+        [matter] = (m for m in matters(mta, 'distress') if 'owner' not in m)
+        assert matter['alarm']
         Api(mta).post('/v1/attention', {'id': matter['id'], 'take': True})
     assert bob.end().count('DISTRESS: SS 181030') == len(mta.events(DISTRESS_ARRIVED)) == 2
     mta.restart()
@@ -102,10 +108,11 @@ def test_distress_is_an_alarm_though_a_terminal_takes_and_acknowledges_it(office
     assert 'No mail flows' not in mta.run('health')[1]
     assert not mta.entries('bob') and not office.peer.received
 
-    [last] = (offer['with'] for offer in matters(mta, 'distress')[0]['offers']
-              if offer['action'] == 'acknowledge')
-    Api(mta).post('/v1/events/ack', {'events': [int(last)], 'quiet-s': 3600})
-    wait_for(lambda: not matters(mta, 'distress'), 'the alarm ends')
+    for left in 1, 0:
+        [last] = (offer['with'] for offer in matters(mta, 'distress')[-1]['offers']
+                  if offer['action'] == 'acknowledge')
+        Api(mta).post('/v1/events/ack', {'events': [int(last)], 'quiet-s': 3600})
+        assert len(matters(mta, 'distress')) == left
     distress(office)
     wait_for(lambda: matters(mta, 'distress'), 'distress cannot be made quiet')
     office.arrive('bob')
@@ -115,6 +122,32 @@ def test_distress_is_an_alarm_though_a_terminal_takes_and_acknowledges_it(office
         assert amhs.content(taken(office.peer)).tag == 0xa1
         assert 'no receipt' in bob('acknowledge', plain[name], status=1)
     assert 'not the folder' in bob('acknowledge', 'saved', status=2)
+
+
+def test_the_alarm_is_as_durable_as_its_message(office):
+    mta = office.start().mta
+    for count in 1, 2:
+        mta.ctl('send', '--from', 'ann', '--to', 'bob', '--ats', 'SS', '--text', 'MAYDAY')
+        mta.kill()
+        mta.start()
+        wait_for(lambda count=count: len(matters(mta, 'distress')) == count, 'the alarm')
+    assert [m['count'] for m in matters(mta, 'distress')] == [1, 1]
+
+
+def test_distress_with_a_malformed_header_is_an_alarm(office):
+    mta = office.start().mta
+    harmless = ['\x01PRI: FF\r\nFT: 99\r\n\x02A\r\nPRI: SS', 'WRITE\r\nPRI: SS', 'PRISSY']
+    grave = ['\x01PRI: SS\r\nFT: 991030\r\n\x02A', '\x01FT: 181030\r\nPRI: SS\r\n\x02A', '\x01PRI ss\x02A',
+             'PRI: SS\r\nFT: 181030\r\nA', '\x01PRI: SS\r\n' + 'A' * 300000]
+    for text in harmless + grave:
+        office.arrive('bob', content=ipm(amhs.text_part(text)))
+    precedence = tlv(0xa3, bytes.fromhex('3009 060456011401 02016b'))
+    without_time = [tlv(0xa2, tlv(0x31, tlv(0xa0, orname(office.user('bob'))), precedence)),
+                    tlv(0xaf, bytes.fromhex('300d 06045601050c 06052b1b080000'))]
+    office.arrive('bob', content=ipm(amhs.text_part('A'), heading=without_time))
+    wait_for(lambda: len(matters(mta, 'distress')) > len(grave), 'the alarms')
+    events = Api(mta).get('/v1/events/search', filter=f'number:{DISTRESS_ARRIVED}')['items']
+    assert len(events) == len(grave) + 1
 
 
 def test_distress_that_waits_is_an_alarm(office):

@@ -306,8 +306,8 @@ static int worst_first(const void *x, const void *y)
 
     if (a->finding.level != b->finding.level)
         return a->finding.level < b->finding.level ? -1 : 1;
-    if (attention_is_distress(a->id) != attention_is_distress(b->id))
-        return attention_is_distress(a->id) ? -1 : 1;
+    if (a->finding.is_distress != b->finding.is_distress)
+        return a->finding.is_distress ? -1 : 1;
     if (!a->finding.event != !b->finding.event)
         return a->finding.event ? 1 : -1;
     if (a->finding.event && b->finding.event &&

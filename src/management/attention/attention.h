@@ -42,7 +42,8 @@ struct finding {
     const char *summary; /* see Attention in the API; NULL: the headline and the text */
     int64_t since_ms;    /* 0: since it was first found */
     size_t count;
-    bool urgent; /* urgent mail is affected */
+    bool urgent;      /* urgent mail is affected */
+    bool is_distress; /* It comes before all others, and is notified at once. */
     struct finding_offer {
         const char *action; /* NULL: none */
         const char *with;
@@ -52,13 +53,6 @@ struct finding {
      * once. NULL: the finding is about this node. */
     const struct mta_queue *duty;
 };
-
-/* Matters of distress come before all others, and are notified at once. rule may also be the id of
- * a matter, which begins with it. */
-static inline bool attention_is_distress(const char *rule)
-{
-    return slice_has_prefix(slice_str(rule), "distress");
-}
 
 /* Tests all rules. consoles is the list of the latest observations of x400-admin. Texts are made in
  * the arena. */

@@ -220,17 +220,18 @@ bool commits_lost(const struct subject *s, struct finding *f)
 }
 
 /* This rests on the event and not on the mailbox, from which a terminal takes a message at once.
- * The matter is named after the last event, so that each further message rings and is notified. */
+ * Each message has a matter of its own, so it rings and is notified whoever has taken the others.
+ */
 bool distress_arrived(const struct subject *s, struct finding *f)
 {
     const struct control_alert *a = s->incident->alerts;
 
-    if (a->entry->number != EVENT_DISTRESS_ARRIVED)
+    if (a->entry->number != EVENT_DISTRESS_ARRIVED || aftn_rings_for(s, a))
         return false;
     describe_alert(s, f);
     f->part = TEXT("%lld", (long long)a->last_seq);
     f->owner = f->comment = NULL;
-    f->urgent = true;
+    f->urgent = f->is_distress = true;
     f->headline = "A distress message has arrived";
     return true;
 }

@@ -6,6 +6,9 @@
 #include "base/units.h"
 #include "management/attention/certificates.h"
 #include "management/attention/rules.h"
+#include "management/gateways/gateways.h"
+
+#include <stdlib.h>
 
 /* A gateway that is being restarted is not worth an alarm. */
 enum { RESTART_MS = 2 * SECOND_MS };
@@ -100,6 +103,25 @@ bool gateway_certificate_ends(const struct subject *s, struct finding *f)
 
 /* ---- the control position of an AFTN gateway ------------------------------------------------- */
 
+/* A message can be delivered before the gateway's next poll tells of its case. */
+enum { CASE_FOLLOWS_MS = SECOND_MS };
+
+bool aftn_rings_for(const struct subject *s, const struct control_alert *alert)
+{
+    const bool is_fresh = llabs(mta_wall(control_mta(s->c)) - alert->first_ms) < CASE_FOLLOWS_MS;
+    const json_t *gateway;
+
+    for (size_t i = 0; alert->mts_id && (gateway = json_array_get(s->gateways, i)) != NULL; i++) {
+        const json_t *channel = json_object_get(gateway, "channel");
+        const json_t *cases = json_object_get(json_object_get(channel, "alarm"), "distress");
+
+        if (channel && (is_fresh || json_object_get(cases, alert->mts_id) ||
+                        gateways_is_confirming(s->c, alert->mts_id)))
+            return true;
+    }
+    return false;
+}
+
 /* The matter is named after the first alarm, so a further distress message notifies even if
  * somebody has taken the one before. */
 bool aftn_has_alarm(const struct subject *s, struct finding *f)
@@ -115,6 +137,7 @@ bool aftn_has_alarm(const struct subject *s, struct finding *f)
     f->since_ms = x4_json_int(alarm, "time-ms");
     f->count = (size_t)x4_json_int(channel, "alarms");
     f->urgent = true;
+    f->is_distress = json_object_get(alarm, "distress") != NULL;
     f->headline = TEXT("%s%s%s", x4_json_text_or(alarm, "title", ""), origin ? ": " : "",
                        origin ? origin : "");
     f->text = f->headline ? TEXT("%s. %zu alarm%s to be confirmed at the control position",

@@ -43,7 +43,7 @@ struct watched {
     json_t *told;       /* the same, as it was told; NULL: nobody has been told */
     int64_t changed_at; /* when it was opened or closed; monotonic */
     int64_t closed_ms;
-    bool is_open, was_open;
+    bool is_open, was_open, is_distress;
     bool is_settled; /* We know whether it was told: its note has been read since we have it. */
 };
 
@@ -163,6 +163,7 @@ static void note_open(void *ctx, const char *id, const struct finding *f, int64_
     if (found) {
         replace(&w->found, found);
         w->is_open = true;
+        w->is_distress = f->is_distress;
     }
 }
 
@@ -210,8 +211,7 @@ static int severity_of(const json_t *record)
  * them none would last for the delay. */
 static bool is_immediate(const struct watched *w)
 {
-    return w->is_open &&
-           (attention_is_distress(w->id) || slice_has_prefix(slice_str(w->id), "aftn-alarm"));
+    return w->is_open && (w->is_distress || slice_has_prefix(slice_str(w->id), "aftn-alarm"));
 }
 
 /* A matter that has been told is told again if it gets worse, as when a certificate ends. */
@@ -231,7 +231,7 @@ static bool is_distress_due(const struct notify *n)
     for (size_t i = 0; i < n->count; i++) {
         const struct watched *w = n->by_id[i];
 
-        if (w->is_open && attention_is_distress(w->id) && is_due(n, w))
+        if (w->is_open && w->is_distress && is_due(n, w))
             return true;
     }
     return false;

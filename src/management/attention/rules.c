@@ -345,6 +345,7 @@ static bool distress_waits(const struct subject *s, struct finding *f)
         return false;
     f->part = TEXT("%lld", (long long)n->newest_distress_ms);
     f->count = n->distress;
+    f->is_distress = true;
     f->since_ms = n->distress_ms;
     f->urgent = true;
     f->headline = mail_is(s, "A distress message", "waits");

@@ -60,7 +60,7 @@ static int rank_of(const struct finding *f)
     const bool halts = f->level == ATTENTION_STOPPED && strcmp(f->rule, "node-not-ready") == 0;
     const int gravity = VERDICT_CRITICAL - (int)verdict_level_of(f);
 
-    if (f->level == ATTENTION_STOPPED && attention_is_distress(f->rule))
+    if (f->level == ATTENTION_STOPPED && f->is_distress)
         return RANK_DISTRESS;
     return halts ? RANK_HALTED
                  : (gravity * ATTENTION_SOLVED + (int)f->level) * 4 + 2 * !!f->event + !f->urgent;

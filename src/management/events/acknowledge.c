@@ -4,6 +4,8 @@
  * Acknowledging one also covers the earlier events with the same number and connector (its group),
  * but never those that have come since. The result is logged, and stored as a note (a small value
  * in the store) for each group; see event_group.h. */
+#include "management/events/acknowledge.h"
+
 #include "base/error.h"
 #include "base/units.h"
 #include "management/common/handlers.h"
@@ -162,11 +164,11 @@ static struct alert_change change_of(const struct operator_action *o, const char
         .is_given_back = first || o->action == GIVE_BACK};
 }
 
-static int64_t notes_expire_ms(const struct operator_action *o)
+static int64_t notes_expire_ms(const struct control *c)
 {
-    const int64_t days = conf_int(mta_server(o->task.c->p.mta), "event-retention") + SPARE_DAYS;
+    const int64_t days = conf_int(mta_server(c->p.mta), "event-retention") + SPARE_DAYS;
 
-    return x4_json_int(o->note, "time-ms") + days * DAY_MS;
+    return mta_wall(c->p.mta) + days * DAY_MS;
 }
 
 static void acknowledge_losses(const struct operator_action *o, struct store_txn *txn,
@@ -175,8 +177,9 @@ static void acknowledge_losses(const struct operator_action *o, struct store_txn
     char seq[sizeof("-9223372036854775808")];
 
     snprintf(seq, sizeof(seq), "%lld", (long long)up_to);
-    store_put_note(txn, &(struct store_note){SLICE_LIT(DATABASE_LOSSES_ACKNOWLEDGED),
-                                             slice_str(seq), notes_expire_ms(o), SLICE_LIT("{}")});
+    store_put_note(txn,
+                   &(struct store_note){SLICE_LIT(DATABASE_LOSSES_ACKNOWLEDGED), slice_str(seq),
+                                        notes_expire_ms(o->task.c), SLICE_LIT("{}")});
 }
 
 static void put_note(const struct operator_action *o, struct store_txn *txn,
@@ -188,7 +191,7 @@ static void put_note(const struct operator_action *o, struct store_txn *txn,
         json_object_set_new(note, "up-to", json_integer(change->up_to));
     if (kind == EVENT_NOTE_QUIET)
         json_object_set_new(note, "quiet-until-ms", json_integer(change->quiet_until_ms));
-    event_group_put(txn, change->group, kind, note, notes_expire_ms(o));
+    event_group_put(txn, change->group, kind, note, notes_expire_ms(o->task.c));
 }
 
 static void put_notes(const struct operator_action *o, struct store_txn *txn, const char *group,
@@ -292,4 +295,31 @@ void control_events_ack(void *ctx, const struct admin_query *query, struct admin
 void control_events_take(void *ctx, const struct admin_query *query, struct admin_reply *reply)
 {
     begin(ctx, TAKE, query->body, reply);
+}
+
+/* ---- distress that was confirmed elsewhere --------------------------------------------------- */
+
+/* This is beyond every event, and still exact for a browser. */
+#define ALL_EVENTS ((INT64_C(1) << 53) - 1)
+
+void distress_acknowledge(struct control *c, struct store_txn *txn, const char *mts_id,
+                          const char *user, const char *comment)
+{
+    char group[EVENT_GROUP_MAX];
+
+    event_group_name(EVENT_DISTRESS_ARRIVED, slice_str(mts_id), group);
+    event_group_put(txn, group, EVENT_NOTE_ACKNOWLEDGED,
+                    json_pack("{s:s, s:I, s:s*, s:I}", "user", user, "time-ms",
+                              (json_int_t)mta_wall(c->p.mta), "comment", comment, "up-to",
+                              (json_int_t)ALL_EVENTS),
+                    notes_expire_ms(c));
+    store_notify(txn, STORE_NOTIFY_NOTE, 0, ALERT_NOTIFICATION);
+}
+
+void distress_acknowledged(struct control *c, const char *mts_id)
+{
+    char group[EVENT_GROUP_MAX];
+
+    event_group_name(EVENT_DISTRESS_ARRIVED, slice_str(mts_id), group);
+    control_alert_changed(c, &(struct alert_change){.group = group, .up_to = ALL_EVENTS});
 }

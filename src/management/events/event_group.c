@@ -21,11 +21,10 @@ static const char *const topics[] = {
     [EVENT_NOTE_TAKEN] = "events-taken",
 };
 
-/* Finds the connector without parsing the JSON, which would cost many times as much as reading the
- * event. No text in an event can imitate the member, because quotes are escaped there. */
-static struct slice connector_of(struct slice json)
+/* Finds a member's text without parsing the JSON, which would cost many times as much as reading
+ * the event. No text in an event can imitate the member, because quotes are escaped there. */
+static struct slice text_after(struct slice json, struct slice member)
 {
-    const struct slice member = SLICE_LIT("\"connector\":\"");
     const uint8_t *at = slice_find(json, member);
     size_t len = 0;
 
@@ -37,11 +36,17 @@ static struct slice connector_of(struct slice json)
     return slice_sub(json, 0, len);
 }
 
+void event_group_name(int number, struct slice subject, char group[EVENT_GROUP_MAX])
+{
+    snprintf(group, EVENT_GROUP_MAX, "%05d %.*s", number, SLICE_ARG(subject));
+}
+
 void event_group_of(const struct store_event *event, char group[EVENT_GROUP_MAX])
 {
-    const struct slice connector = connector_of(event->json);
+    const char *member =
+        event->number == EVENT_DISTRESS_ARRIVED ? "\"mts-id\":\"" : "\"connector\":\"";
 
-    snprintf(group, EVENT_GROUP_MAX, "%05d %.*s", event->number, SLICE_ARG(connector));
+    event_group_name(event->number, text_after(event->json, slice_str(member)), group);
 }
 
 /* No group contains a tab, so the keys of one group lie together. */

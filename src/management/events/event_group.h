@@ -8,8 +8,10 @@
 #include "management/common/common.h"
 
 /* A group is known by a text: the number in five digits, a blank, and the connector as it is
- * written in the event's JSON. */
+ * written in the event's JSON. Distress has the MTS identifier in its place, so that confirming one
+ * message never confirms another. */
 enum { EVENT_GROUP_MAX = 2 * EVENT_VALUE_MAX };
+void event_group_name(int number, struct slice subject, char group[EVENT_GROUP_MAX]);
 void event_group_of(const struct store_event *event, char group[EVENT_GROUP_MAX]);
 
 enum event_note {

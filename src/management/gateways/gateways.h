@@ -39,6 +39,8 @@ bool gateways_is_exception(struct slice text);
 /* Returns the name of the node that has last heard an AFTN gateway, or "". name is its name or DN,
  * or NULL for the only one. */
 const char *gateways_aftn_node(struct control *c, const char *name);
+/* Whether the case of this distress message is closed, and the store is about to learn of it. */
+bool gateways_is_confirming(struct control *c, const char *mts_id);
 /* Answers all that waits for an AFTN gateway, because the API closes. */
 void gateways_end_requests(struct control *c);
 

@@ -12,6 +12,7 @@
 #include "base/units.h"
 #include "base/words.h"
 #include "management/common/handlers.h"
+#include "management/events/acknowledge.h"
 #include "management/search/search.h"
 
 enum {
@@ -24,7 +25,7 @@ enum {
 
 static const struct filter_field journal_fields[] = {JOURNAL_FIELDS(JOURNAL_FIELD_ROW){NULL}};
 
-enum stage { POLLING, ASKING, HANDED_OVER };
+enum stage { POLLING, ASKING, HANDED_OVER, CONFIRMING };
 
 /* A poll of a gateway, or a request for one. */
 struct waiter {
@@ -61,8 +62,11 @@ static void stop_waiting(void *ctx)
 {
     struct waiter *w = ctx;
 
+    list_remove(&w->link); /* A commit may hold it for longer. */
     if (w->stage == POLLING)
         task_answer(w, json_object());
+    else if (w->stage == CONFIRMING)
+        task_finish(w, X4_OK);
     else if (w->stage == HANDED_OVER && order_of(w))
         refuse_in_doubt(w, "the gateway has not answered");
     else
@@ -193,6 +197,45 @@ static void log_done(const struct waiter *w, const json_t *body)
                       EV_STR("gateway", w->dn), EV_INT("count", (int64_t)exported));
 }
 
+/* If this commit has failed, the order is done all the same, and our own alarm comes up. */
+static void confirmed(void *ctx, int result)
+{
+    struct waiter *w = ctx;
+
+    if (!task_release(w))
+        return;
+    if (!result)
+        distress_acknowledged(w->task.c, x4_json_text(w->task.answer, "confirmed"));
+    task_finish(w, X4_OK);
+}
+
+/* A distress message that has reached a mailbox has an alarm here too, which ends with its case. */
+static void confirm_and_answer(struct waiter *w, json_t *body)
+{
+    const char *mts_id = order_of(w) ? x4_json_text(body, "confirmed") : NULL;
+    struct store_txn *txn = mts_id ? store_begin(control_store(w->task.c)) : NULL;
+
+    if (!txn) {
+        task_answer(w, json_incref(body));
+        return;
+    }
+    w->stage = CONFIRMING;
+    w->task.answer = json_incref(body);
+    task_hold(w);
+    distress_acknowledge(w->task.c, txn, mts_id, admin_reply_user(w->task.reply),
+                         x4_json_text(order_of(w), "comment"));
+    store_commit(&txn, confirmed, w);
+}
+
+bool gateways_is_confirming(struct control *c, const char *mts_id)
+{
+    LIST_FOR(struct waiter, w, &c->gateways->waiters, link) {
+        if (w->stage == CONFIRMING && x4_json_text_is(w->task.answer, "confirmed", mts_id))
+            return true;
+    }
+    return false;
+}
+
 static void pass_answer(struct waiter *w, const json_t *answer)
 {
     static const int errors[] = {X4_EINVAL, X4_ENOTFOUND, X4_ESTATE, X4_EDENIED};
@@ -206,7 +249,7 @@ static void pass_answer(struct waiter *w, const json_t *answer)
         log_reading(w, body);
         log_reading(w, json_object_get(body, "message"));
         log_reading(w, json_object_get(body, "subject"));
-        task_answer(w, json_incref(body));
+        confirm_and_answer(w, body);
     } else if (x4_json_text_is(answer, "refusal", "in-doubt")) {
         refuse_in_doubt(w, why);
     } else {

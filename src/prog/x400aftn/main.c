@@ -80,7 +80,8 @@ static const struct gateway_program program = {
     .stopped = log_stopped,
     .keep_house = position_keep_house,
     .open = open_station,
-    .threads = {keep_receiving, keep_sending, passage_keep_paying, position_keep_answering},
+    .threads = {keep_receiving, keep_sending, passage_keep_paying, position_keep_answering,
+                position_keep_summing_up},
 };
 
 static int test_or_run(struct gateway *g, const struct daemon_command *command, struct why *why)

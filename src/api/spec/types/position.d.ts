@@ -26,7 +26,14 @@ declare namespace Api {
     /** The open cases, those of them that are alarms, and the first alarm of the list. */
     cases: Integer;
     alarms: Integer;
-    alarm?: { case: Id; title: string; origin?: string; 'time-ms': Instant };
+    alarm?: {
+      case: Id;
+      title: string;
+      origin?: string;
+      'time-ms': Instant;
+      /** Only if it is about distress: the newest open cases of that kind, by MTS identifier. */
+      distress?: Record<string, Id>;
+    };
   }
 
   /** An entry of the journal, with its identifiers in both worlds. */
@@ -126,6 +133,8 @@ declare namespace Api {
     done: string;
     /** It was done at this time, and not again now. */
     'already-ms'?: Instant;
+    /** The MTS identifier of the distress message whose alarm this has ended. */
+    confirmed?: string;
   }
 
   /** A request of one of the routes below, as the gateway gets it. */
@@ -151,8 +160,11 @@ declare namespace Api {
     'GET /v1/aftn/channels': { answer: Gateway[] };
     'GET /v1/aftn/cases': { answer: { items: AftnCase[]; next: Id | null } };
     'GET /v1/aftn/cases/{id}': { answer: AftnWholeCase };
-    /** tracking: the same search as a filter of the MTA's tracking, if it can be one. */
-    'GET /v1/aftn/journal': { answer: { items: AftnEntry[]; next: Id | null; tracking?: string } };
+    /** tracking: the same search as a filter of the MTA's tracking, if it can be one.
+     * reached-ms: the time back to which the journal has been searched. */
+    'GET /v1/aftn/journal': {
+      answer: { items: AftnEntry[]; next: Id | null; tracking?: string; 'reached-ms'?: Instant };
+    };
     'GET /v1/aftn/journal/fields': { answer: FilterField[] };
     'GET /v1/aftn/journal/{id}': { answer: AftnWholeEntry };
     /** An item for each entry, with its day in UTC. */

@@ -36,15 +36,16 @@ static const struct entry *acted_on(const struct topic *t)
     return t->c.id && case_kind_of(&t->c)->acts_on_subject ? &t->subject : &t->entry;
 }
 
-static bool address_to(struct request *r, struct draft *d, struct slice letters)
+/* Takes the addressees from words with blanks between them. */
+static bool address_to(struct request *r, struct draft *d, struct slice words)
 {
-    struct slice *to = letters.len ? arena_alloc(&r->arena, sizeof(*to)) : NULL;
+    struct slice *to = arena_array(&r->arena, words.len + 1, sizeof(*to));
 
-    if (to)
-        *to = letters;
     d->m.addressees = to;
-    d->m.addressee_count = to ? 1 : 0;
-    return to != NULL;
+    d->m.addressee_count = 0;
+    while (to && (to[d->m.addressee_count] = aftn_take_word(&words)).len)
+        d->m.addressee_count++;
+    return d->m.addressee_count > 0;
 }
 
 /* The other addressees have the message already, and must not get it twice. */
@@ -64,7 +65,8 @@ static bool correct(struct request *r, const struct topic *t, struct draft *d)
     return e->kept.serial && e->kept.direction != JOURNAL_AMHS && e->form != AFTN_CHECK;
 }
 
-/* Service messages about the channel never go into the AMHS (Doc 9880 4.2.1.4). */
+/* Service messages about the channel do not go into the AMHS as a matter of course (Doc
+ * 9880 4.2.1.4). */
 static bool again(struct request *r, const struct topic *t, struct draft *d)
 {
     const enum aftn_service_kind kind = aftn_service_read(acted_on(t)->message.text).kind;
@@ -72,6 +74,25 @@ static bool again(struct request *r, const struct topic *t, struct draft *d)
     return correct(r, t, d) && d->cause->form == AFTN_WHOLE && d->m.addressee_count &&
            (!d->into_amhs || kind == AFTN_NO_SERVICE || kind == AFTN_SVC_RECEIPT ||
             kind == AFTN_SVC_UNKNOWN);
+}
+
+/* Only a person can tell that a service message is meant for a user. One that is for the gateway
+ * alone needs addressees from the operator. */
+static bool pass_on(struct request *r, const struct topic *t, struct draft *d)
+{
+    const struct slice own = slice_str(conf_str(r->settings->object, "aftn-address"));
+    const struct aftn_message *m = &t->entry.message;
+    struct slice *to = arena_array(&r->arena, m->addressee_count + 1, sizeof(*to));
+
+    if (!to || !correct(r, t, d))
+        return false;
+    d->m.addressees = to;
+    d->m.addressee_count = 0;
+    for (size_t i = 0; i < m->addressee_count; i++) {
+        if (!slice_eq(m->addressees[i], own))
+            to[d->m.addressee_count++] = m->addressees[i];
+    }
+    return d->into_amhs && t->entry.form == AFTN_WHOLE;
 }
 
 /* ---- messages of the gateway's own ----------------------------------------------------------- */
@@ -144,6 +165,7 @@ static const struct action actions[] = {
     {"add-user", "Add to the user table and convert", "converted again", SENDS_AGAIN,
      OFFER_ADD_USER, again},
     {"again", "Send again", "sent again", SENDS_AGAIN, OFFER_AGAIN, again},
+    {"pass-on", "Pass on into the AMHS", "passed on", SENDS_AGAIN, OFFER_PASS_ON, pass_on},
     {"correct", "Correct and send", "corrected and sent", SENDS_CORRECTED, OFFER_CORRECT, correct},
     {"tell-originator", "Tell the originator", "sent", SENDS_NEW, OFFER_TELL_ORIGINATOR,
      tell_originator},

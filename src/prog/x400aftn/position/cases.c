@@ -23,14 +23,16 @@ static const struct case_kind kinds[] = {
     {"not-delivered", "Not delivered in the AMHS", SEND, true, true},
     {"distress", "Distress message"},
     {"irregular-distress", "Irregular distress message"},
-    {"unacknowledged", "Distress message not acknowledged", OFFER_AGAIN | OFFER_CORRECT},
+    {"unacknowledged", "Distress message not acknowledged", OFFER_AGAIN | OFFER_CORRECT,
+     .is_of_addressee = true},
     {"optional-data", "Optional data was changed", OFFER_ANSWER, .is_remark = true},
     {"unmatched-service", "Service message passed on as text", .is_remark = true},
     {"misrouted", "Misrouted receipt or report", .is_remark = true},
     {"notification", "Notification without AFTN form", OFFER_ANSWER, true},
     {"loop", "Message in a loop", OFFER_CORRECT | OFFER_TELL_ORIGINATOR},
     {"unreadable", "Incomplete or unreadable message", OFFER_CORRECT | OFFER_ASK_REPETITION},
-    {"service", "Service message for the operator", OFFER_ANSWER, .is_remark = true},
+    {"service", "Service message for the operator", OFFER_PASS_ON | OFFER_ANSWER,
+     .is_remark = true},
     {"repetition-missing", "Repetition is not in the journal", OFFER_ASK_ORIGINATOR | OFFER_ANSWER},
     {"rejected", "The centre cannot read a message", SEND},
     {"numbers", "Messages may be missing"},
@@ -53,6 +55,11 @@ const struct case_kind *case_kind_of(const struct position_case *c)
     return k;
 }
 
+bool case_is_grave(const struct position_case *c)
+{
+    return c->is_distress && !case_kind_of(c)->is_remark;
+}
+
 /* ---- rows ------------------------------------------------------------------------------------ */
 
 static struct slice key_of(int64_t number, uint8_t key[KEY_NUMBER])
@@ -65,7 +72,7 @@ static struct slice key_of(int64_t number, uint8_t key[KEY_NUMBER])
 
 static int64_t rank_of(const struct position_case *c)
 {
-    return c->id + (c->is_alarm + (c->is_distress && !case_kind_of(c)->is_remark)) * ALARM_RANK;
+    return c->id + (c->is_alarm + case_is_grave(c)) * ALARM_RANK;
 }
 
 /* Frees the value. */

@@ -10,7 +10,7 @@ struct position_case {
     int64_t id, time_ms;
     int64_t serial; /* of its entry, or 0 */
     const char *kind, *text;
-    const char *address; /* or NULL */
+    const char *address; /* or several with blanks between them, or NULL */
     bool is_alarm;
     bool is_distress;  /* Its message has the priority SS. */
     int64_t closed_ms; /* 0 while it is open */
@@ -26,6 +26,7 @@ enum case_offer {
     OFFER_ASK_ORIGINATOR = 16,
     OFFER_ASK_REPETITION = 32,
     OFFER_ANSWER = 64,
+    OFFER_PASS_ON = 128,
 };
 
 struct case_kind {
@@ -36,6 +37,8 @@ struct case_kind {
     bool is_remark;       /* Even about an SS message, it is listed behind distress. */
 };
 const struct case_kind *case_kind_of(const struct position_case *c);
+/* Whether it is about distress and more than a remark. Such cases are listed first. */
+bool case_is_grave(const struct position_case *c);
 
 struct case_counts {
     int64_t last, open, alarms;

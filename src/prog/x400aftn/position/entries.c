@@ -111,6 +111,26 @@ const char *entry_direction(const struct entry *e)
     return e->kept.direction == JOURNAL_IN ? "from-aftn" : "to-aftn";
 }
 
+bool entry_text(const struct entry *e, enum entry_field field, size_t n, struct slice *out)
+{
+    switch (field) {
+    case BY_DIRECTION: *out = slice_str(entry_direction(e)); return n < 1;
+    case BY_PRIORITY: *out = e->message.priority; return n < 1;
+    case BY_NUMBER: *out = slice_str(e->number); return n < 1;
+    case BY_ORIGIN: *out = n ? e->kept.subject_origin : slice_str(e->origin); return n < 2;
+    case BY_FILED: *out = e->message.filing_time; return n < 1;
+    case BY_FROM: *out = e->message.originator; return n < 1;
+    case BY_ID: *out = n ? e->kept.subject_mts_id : e->kept.mts_id; return n < 2;
+    case BY_ACTION: *out = e->kept.action; return n < 1;
+    case BY_IPM: *out = e->kept.ipm_id; return n < 1;
+    case BY_TEXT: *out = e->kept.octets; return n < 1;
+    case BY_TO:
+        *out = n < e->message.addressee_count ? e->message.addressees[n] : SLICE_NONE;
+        return n < e->message.addressee_count;
+    default: return false;
+    }
+}
+
 json_t *entry_json(const struct entry *e, bool with_contents)
 {
     const struct journal_entry *k = &e->kept;

@@ -2,6 +2,7 @@
 /* The entries of the journal as the control position shows them, and the links between them. */
 #pragma once
 
+#include "api/spec/journal_fields.h"
 #include "base/json.h"
 #include "prog/x400aftn/channel/station.h"
 
@@ -19,6 +20,17 @@ int entry_read(const struct journal_entry *kept, struct arena *arena, struct ent
 /* Returns X4_ENOTFOUND if it has expired or does not exist yet. */
 int entry_get(const struct gateway *g, int64_t serial, struct arena *arena, struct entry *out);
 const char *entry_direction(const struct entry *e);
+
+enum entry_field { JOURNAL_FIELDS(JOURNAL_FIELD_CONSTANT) ENTRY_FIELDS };
+/* Gives the n-th text in which a field of the search looks, or returns false after the last. None
+ * of them changes once the entry is committed. */
+bool entry_text(const struct entry *e, enum entry_field field, size_t n, struct slice *out);
+/* Contents are searched only by the name of their field. */
+static inline bool entry_field_is_contents(size_t field)
+{
+    return field == BY_IPM || field == BY_TEXT;
+}
+
 /* Returns the API's type AftnEntry. */
 json_t *entry_json(const struct entry *e, bool with_contents);
 /* Appends lines for people, made of an AftnEntry. */

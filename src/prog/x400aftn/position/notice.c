@@ -6,21 +6,17 @@
 
 #include "base/hash.h"
 #include "gateway/settings/in_force.h"
-#include "gateway/state/pack.h"
 #include "ipm/write/write.h"
 #include "mtcu/mtcu.h"
 #include "mts/amend.h"
 #include "mts/submit.h"
 #include "prog/x400aftn/passage/settings.h"
+#include "prog/x400aftn/position/awaited.h"
 #include "prog/x400aftn/position/cases.h"
 
 #include <stdio.h>
 
-enum { ACKNOWLEDGE_MINUTES = 5, LINE_SIZE = 256, AWAITED_KEY = ORIGIN_SIZE - 1 + sizeof(int64_t) };
-
-/* Distress messages without an acknowledgement. The key is the origin and the serial, and the value
- * the time at which that becomes an alarm. */
-static const struct state_table awaited = {"distress", STATE_FOREVER};
+enum { LINE_SIZE = 256 };
 
 /* ---- the copy for the mailbox ---------------------------------------------------------------- */
 
@@ -156,80 +152,68 @@ static int notice(const struct gateway *g, struct position_case c,
 
 /* ---- distress -------------------------------------------------------------------------------- */
 
-struct awaited_search {
-    int64_t due_ms;
-    uint8_t key[AWAITED_KEY];
-    bool is_found;
-};
-
-static bool find_due(void *ctx, struct slice key, struct slice value)
+static int notice_unacknowledged(const struct gateway *g, const struct awaited *a,
+                                 struct arena *arena)
 {
-    struct awaited_search *s = ctx;
-
-    s->is_found = key.len == AWAITED_KEY && (int64_t)slice_big_endian(value) <= s->due_ms;
-    if (s->is_found)
-        memcpy(s->key, key.p, AWAITED_KEY);
-    return !s->is_found;
-}
-
-/* Ends the wait for one message that is due, of any origin if that is empty. */
-static bool take_awaited(const struct gateway *g, const char *origin, struct awaited_search *s)
-{
-    s->is_found = false;
-    return !state_scan(g->state, &awaited, slice_str(origin), find_due, s) && s->is_found &&
-           !state_delete(g->state, &awaited, slice_make(s->key, sizeof(s->key)));
-}
-
-int position_await(const struct gateway *g, const char *origin, int64_t serial)
-{
-    struct buf row;
-    int error;
-
-    buf_init(&row, PACKED_MAX);
-    buf_printf(&row, "%*.*s", ORIGIN_SIZE - 1, ORIGIN_SIZE - 1, origin);
-    pack_number(&row, serial);
-    pack_number(&row, clock_wall_ms() + (int64_t)ACKNOWLEDGE_MINUTES * MINUTE_MS);
-    error = row.error ? row.error
-                      : state_put(g->state, &awaited, slice_sub(buf_view(&row), 0, AWAITED_KEY),
-                                  slice_from(buf_view(&row), AWAITED_KEY));
-    buf_free(&row);
-    return error;
-}
-
-static int notice_unacknowledged(const struct gateway *g, struct slice key)
-{
-    const int64_t serial = (int64_t)slice_big_endian(slice_from(key, ORIGIN_SIZE - 1));
-    char text[LINE_SIZE];
-    struct arena arena;
+    const struct slice owing = slice_trim(a->owing, " ");
+    const struct position_case c = {
+        .kind = "unacknowledged",
+        arena_printf(arena,
+                     "The distress message %.*s has not been acknowledged within %d minutes by "
+                     "%.*s. Reach them by other means.",
+                     SLICE_ARG(a->origin), ACKNOWLEDGE_MINUTES, SLICE_ARG(owing)),
+        arena_str(arena, owing),
+        .is_distress = true};
     struct entry e;
-    bool is_there;
-    int error;
 
-    arena_init(&arena, POSITION_ARENA);
-    is_there = !entry_get(g, serial, &arena, &e);
-    snprintf(text, sizeof(text),
-             "Nobody has acknowledged the distress message %.*s within %d minutes. Reach its "
-             "addressees by other means.",
-             SLICE_ARG(slice_sub(key, 0, ORIGIN_SIZE - 1)), ACKNOWLEDGE_MINUTES);
-    error = notice(g, (struct position_case){.kind = "unacknowledged", text, .is_distress = true},
-                   is_there ? &e.kept : NULL, true);
-    arena_free(&arena);
-    return error;
+    if (!c.text || !c.address)
+        return X4_ENOMEM;
+    return notice(g, c, entry_get(g, a->serial, arena, &e) ? NULL : &e.kept, true);
 }
 
 void position_keep_house(const struct gateway *g)
 {
     struct journal *journal = station_of(g)->journal;
-    struct awaited_search s = {clock_wall_ms()};
-    int error = state_scan(g->state, &awaited, SLICE_LIT(""), find_due, &s);
+    struct arena arena;
+    struct awaited a;
+    int error = X4_OK;
 
-    if (error || !s.is_found)
+    if (!awaited_is_due(g))
         return;
+    arena_init(&arena, POSITION_ARENA);
     journal_begin(journal);
-    while (!error && take_awaited(g, "", &s))
-        error = notice_unacknowledged(g, slice_make(s.key, sizeof(s.key)));
-    if (!journal_end(journal, error))
+    while (!error && !(error = awaited_take_due(g, &arena, &a))) {
+        error = a.owing.len ? notice_unacknowledged(g, &a, &arena) : X4_OK;
+        arena_reset(&arena);
+    }
+    if (!journal_end(journal, error == X4_ENOTFOUND ? X4_OK : error))
         journal_flush(journal);
+    arena_free(&arena);
+}
+
+/* Begins or ends the wait, for a distress message or an acknowledgement that has passed. An
+ * addressee whom the tables do not know has an alarm already, and is not waited for. */
+static int follow_distress(const struct gateway *g, const struct journal_entry *entry,
+                           const struct mtcu_result *r)
+{
+    const bool is_in = entry->direction == JOURNAL_IN;
+    struct arena arena;
+    struct entry e;
+    const struct aftn_message *parts = is_in ? &e.message : r->messages;
+    int error;
+
+    arena_init(&arena, POSITION_ARENA);
+    error = is_in ? entry_read(entry, &arena, &e) : X4_OK;
+    if (!error && r->is_distress)
+        error = awaited_add(g, parts, is_in ? 1 : r->message_count, entry->serial);
+    else if (!error && *r->subject_origin)
+        error = awaited_settle(g, r->subject_origin, parts->originator);
+    for (size_t i = 0; !error && is_in && r->is_distress && i < r->case_count; i++) {
+        if (r->cases[i].kind == MTCU_UNKNOWN_ADDRESSEE && r->cases[i].address)
+            error = awaited_settle(g, r->origin, slice_str(r->cases[i].address));
+    }
+    arena_free(&arena);
+    return error;
 }
 
 /* ---- what the others tell -------------------------------------------------------------------- */
@@ -238,13 +222,13 @@ int position_note(const struct gateway *g, const struct journal_entry *entry,
                   const struct mtcu_result *r)
 {
     const bool has_passed = entry->direction == JOURNAL_IN ? r->apdu_count : r->message_count;
-    int error = r->is_distress && has_passed ? position_await(g, r->origin, entry->serial) : X4_OK;
+    int error = has_passed && (r->is_distress || r->is_acknowledgement)
+                    ? follow_distress(g, entry, r)
+                    : X4_OK;
     char text[LINE_SIZE];
 
     entries_mark(g, r->origin, entry->serial);
     entries_mark(g, r->subject_origin, entry->serial);
-    if (r->is_acknowledgement && has_passed && *r->subject_origin)
-        take_awaited(g, r->subject_origin, &(struct awaited_search){INT64_MAX});
     if (!error && r->is_distress && entry->direction == JOURNAL_IN) {
         snprintf(text, sizeof(text), "The distress message %s has come from the AFTN, and %s.",
                  r->origin, has_passed ? "goes on into the AMHS" : "could NOT be passed on");
@@ -253,11 +237,14 @@ int position_note(const struct gateway *g, const struct journal_entry *entry,
     for (size_t i = 0; !error && i < r->case_count; i++) {
         const struct mtcu_case *c = &r->cases[i];
 
-        error = notice(
-            g,
-            (struct position_case){
-                .kind = c->name, c->text, c->address, c->is_alarm, strcmp(r->priority, "SS") == 0},
-            entry, i == 0);
+        error = notice(g,
+                       (struct position_case){.kind = c->name,
+                                              c->text,
+                                              c->address,
+                                              c->is_alarm,
+                                              strcmp(r->priority, "SS") == 0 ||
+                                                  c->kind == MTCU_IRREGULAR_DISTRESS},
+                       entry, i == 0);
     }
     return error;
 }

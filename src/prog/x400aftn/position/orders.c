@@ -7,7 +7,7 @@
 #include "conf/directory/aftn.h"
 #include "gateway/core/connection.h"
 #include "gateway/settings/in_force.h"
-#include "prog/x400aftn/position/position.h"
+#include "prog/x400aftn/position/awaited.h"
 #include "text/control.h"
 #include "text/utf8.h"
 
@@ -246,16 +246,15 @@ static int check_mapping(struct request *r, const struct action *a, const struct
 
 /* ---- within the transaction ------------------------------------------------------------------ */
 
-/* What goes into the AMHS is converted, and so is watched like any other message. */
-static int watch_distress(struct request *r, const struct draft *d, int64_t cause)
+/* What goes into the AMHS is converted, and so is watched like any other message. The alarm offers
+ * to send its entry again, so it gets one only if that has this very text. */
+static int watch_distress(struct request *r, const struct action *a, const struct draft *d)
 {
-    const char *origin = arena_printf(&r->arena, "%.*s %.*s", SLICE_ARG(d->m.filing_time),
-                                      SLICE_ARG(d->m.originator));
-
     if (d->into_amhs || !aftn_is_distress(&d->m) ||
         aftn_service_read(d->m.text).kind != AFTN_NO_SERVICE)
         return X4_OK;
-    return origin ? position_await(r->g, origin, cause) : X4_ENOMEM;
+    return awaited_add(r->g, &d->m, 1,
+                       a->effect == SENDS_AGAIN && d->cause ? d->cause->kept.serial : 0);
 }
 
 static int send_draft(struct request *r, const struct action *a, const struct draft *d)
@@ -281,7 +280,7 @@ static int send_draft(struct request *r, const struct action *a, const struct dr
         result = channel_owe(station->channel, &parts[i], cause, action);
     if (result == X4_EINVAL || result == X4_ELIMIT)
         return REFUSE("this cannot be written as an AFTN message; correct its text");
-    return result < 0 ? (int)result : watch_distress(r, d, cause);
+    return result < 0 ? (int)result : watch_distress(r, a, d);
 }
 
 static const char *words_for(struct request *r, const struct action *a, const struct draft *d)
@@ -345,8 +344,9 @@ static int remember_answer(struct request *r, const struct digest *digest)
     int error;
 
     buf_init(&row, POSITION_ARENA);
-    x4_json_print_new(json_pack("{s:O, s:I}", "done", json_object_get(r->answer, "done"),
-                                "already-ms", (json_int_t)clock_wall_ms()),
+    x4_json_print_new(json_pack("{s:O, s:O*, s:I}", "done", json_object_get(r->answer, "done"),
+                                "confirmed", json_object_get(r->answer, "confirmed"), "already-ms",
+                                (json_int_t)clock_wall_ms()),
                       &row);
     error =
         row.error ? row.error : state_put(r->g->state, &table, digest_view(digest), buf_view(&row));
@@ -402,6 +402,8 @@ static int carry_out(struct request *r, const struct digest *digest)
         error = send_draft(r, a, &d);
     if (!error)
         error = t.c.id ? close_case(r, a, &t.c, sent) : say_done(r, sent);
+    if (!error && t.c.id && strcmp(t.c.kind, "distress") == 0)
+        json_object_set_new(r->answer, "confirmed", spell_text(t.entry.kept.mts_id));
     if (!error && a->effect != CLOSES_ALIKE) /* That one is repeated if there are very many. */
         error = remember_answer(r, digest);
     return journal_end(journal, error);

@@ -19,10 +19,10 @@ int position_note(const struct gateway *g, const struct journal_entry *entry,
                   const struct mtcu_result *r);
 int position_trouble(const struct gateway *g, enum channel_trouble trouble,
                      const struct journal_entry *entry, const char *words);
-/* Within a transaction: a distress message must be acknowledged. serial is its entry, or 0. */
-int position_await(const struct gateway *g, const char *origin, int64_t serial);
 
 /* Once a second: opens a case for each distress message that stays without acknowledgement. */
 void position_keep_house(const struct gateway *g);
 /* A thread that answers x400d's requests until g->stop becomes readable. */
 void position_keep_answering(const struct gateway *g);
+/* A thread that sums the journal up for the search (summaries.h), until the same. */
+void position_keep_summing_up(const struct gateway *g);

@@ -9,6 +9,7 @@
 #include "gateway/settings/in_force.h"
 #include "prog/x400aftn/position/request.h"
 
+enum { ALARMS_TOLD = 16 };
 enum { PATIENCE_S = 5, RETRY_MS = 500, CASE_ROWS = 100, HTTP_OK = 200, HTTP_FORBIDDEN = 403 };
 
 /* ---- cases and entries ----------------------------------------------------------------------- */
@@ -165,9 +166,30 @@ static json_t *oldest_open(struct journal *journal, int64_t unconfirmed)
     return oldest;
 }
 
+/* With this x400d knows which of its own alarms a case stands for. Returns NULL if no alarm is
+ * about distress. */
+static json_t *distress_cases(const struct gateway *g, const struct case_page *first)
+{
+    json_t *by_message = NULL;
+    struct position_case c;
+    struct arena arena;
+    struct entry e;
+
+    arena_init(&arena, POSITION_ARENA);
+    for (size_t i = 0;
+         i < first->count && !case_get(g, first->ids[i], &arena, &c) && case_is_grave(&c); i++) {
+        by_message = by_message ? by_message : json_object();
+        if (strcmp(c.kind, "distress") == 0 && !case_get_entry(g, &c, &arena, &e) &&
+            e.kept.mts_id.len)
+            json_object_set_new(by_message, arena_str(&arena, e.kept.mts_id), spell_id(c.id));
+    }
+    arena_free(&arena);
+    return by_message;
+}
+
 static void describe_cases(const struct gateway *g, json_t *channel)
 {
-    struct case_page first = {.limit = 1};
+    struct case_page first = {.limit = ALARMS_TOLD};
     struct case_counts counts;
     json_t *c = NULL;
 
@@ -176,11 +198,12 @@ static void describe_cases(const struct gateway *g, json_t *channel)
     json_object_set_new(channel, "cases", json_integer(counts.open));
     json_object_set_new(channel, "alarms", json_integer(counts.alarms));
     if (c)
-        json_object_set_new(channel, "alarm",
-                            json_pack("{s:O, s:O, s:O, s:O*}", "case", json_object_get(c, "case"),
-                                      "title", json_object_get(c, "title"), "time-ms",
-                                      json_object_get(c, "time-ms"), "origin",
-                                      json_object_get(json_object_get(c, "message"), "origin")));
+        json_object_set_new(
+            channel, "alarm",
+            json_pack("{s:O, s:O, s:O, s:O*, s:o*}", "case", json_object_get(c, "case"), "title",
+                      json_object_get(c, "title"), "time-ms", json_object_get(c, "time-ms"),
+                      "origin", json_object_get(json_object_get(c, "message"), "origin"),
+                      "distress", distress_cases(g, &first)));
     json_decref(c);
 }
 

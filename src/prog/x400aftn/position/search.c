@@ -1,13 +1,13 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Searches and exports the journal by a filter. Entries are read one by one, so traffic passes
- * between them, and a page ends after a moment, so that an order never waits for a search. */
+/* Searches and exports the journal by a filter. It skips the blocks that their summaries rule out.
+ * Rows are read one by one, so traffic passes between them, and a page ends after a moment, so that
+ * an order never waits for a search. */
 #include "prog/x400aftn/position/request.h"
 
-#include "api/spec/journal_fields.h"
 #include "filter/term.h"
+#include "prog/x400aftn/position/summaries.h"
 
 enum { PAGE_MS = 200, PAGE_ROWS = 100, PAGE_OCTETS = 512 * KIB };
-enum field { JOURNAL_FIELDS(JOURNAL_FIELD_CONSTANT) };
 static const struct filter_field fields[] = {JOURNAL_FIELDS(JOURNAL_FIELD_ROW){NULL}};
 
 struct walk {
@@ -19,34 +19,18 @@ struct walk {
     json_t *(*show)(const struct gateway *g, const struct entry *e);
 };
 
-static bool has_addressee(const struct aftn_message *m, const struct filter_term *term)
-{
-    for (size_t i = 0; i < m->addressee_count; i++) {
-        if (filter_text(term, m->addressees[i]))
-            return true;
-    }
-    return false;
-}
-
 static bool test(void *row, size_t field, const struct filter_term *t)
 {
     const struct entry *e = row;
+    struct slice text;
 
-    switch ((enum field)field) {
-    case BY_SINCE:
-    case BY_UNTIL: return filter_number(t, e->kept.time_ms);
-    case BY_DIRECTION: return filter_text(t, slice_str(entry_direction(e)));
-    case BY_PRIORITY: return filter_text(t, e->message.priority);
-    case BY_NUMBER: return filter_text(t, slice_str(e->number));
-    case BY_ORIGIN:
-        return filter_text(t, slice_str(e->origin)) || filter_text(t, e->kept.subject_origin);
-    case BY_FILED: return filter_text(t, e->message.filing_time);
-    case BY_FROM: return filter_text(t, e->message.originator);
-    case BY_TO: return has_addressee(&e->message, t);
-    case BY_ID: return filter_text(t, e->kept.mts_id) || filter_text(t, e->kept.subject_mts_id);
-    case BY_ACTION: return filter_text(t, e->kept.action);
-    case BY_IPM: return t->field == field && filter_text(t, e->kept.ipm_id);
-    case BY_TEXT: return t->field == field && filter_text(t, e->kept.octets);
+    if (field == BY_SINCE || field == BY_UNTIL)
+        return filter_number(t, e->kept.time_ms);
+    if (entry_field_is_contents(field) && t->field != field)
+        return false;
+    for (size_t n = 0; entry_text(e, (enum entry_field)field, n, &text); n++) {
+        if (filter_text(t, text))
+            return true;
     }
     return false;
 }
@@ -99,6 +83,7 @@ static int fill_page(struct walk *w)
     json_t *items = json_array();
     int error = begin_walk(w);
     struct arena arena;
+    int64_t block = -1; /* the last one whose summary was asked */
     size_t octets = 0;
     struct entry e;
 
@@ -106,7 +91,13 @@ static int fill_page(struct walk *w)
         *at = cursor;
     arena_init(&arena, POSITION_ARENA);
     while (!error && w->first <= w->last) {
-        error = entry_get(w->r->g, *at, &arena, &e);
+        const bool skips =
+            *at / BLOCK_ENTRIES != block && summary_rules_out(w->r->g, *at, w->filter, &arena);
+
+        block = *at / BLOCK_ENTRIES;
+        if (skips)
+            *at = block * BLOCK_ENTRIES + (w->step > 0 ? BLOCK_ENTRIES - 1 : 0);
+        error = skips ? X4_ENOTFOUND : entry_get(w->r->g, *at, &arena, &e);
         if (!error && filter_matches(w->filter, test, &e)) {
             error = json_array_append_new(items, w->show(w->r->g, &e)) ? X4_ENOMEM : X4_OK;
             octets += e.kept.octets.len;
@@ -159,7 +150,10 @@ int answer_journal(struct request *r)
     const json_int_t limit = x4_json_int(r->params, "limit");
     struct walk w = {r, .step = -1, .limit = limit > 0 ? (size_t)limit : PAGE_ROWS, .show = listed};
     const int error = fill_page(&w);
+    struct journal_entry next;
 
+    if (!error && !journal_get(station_of(r->g)->journal, w.last, &r->arena, &next))
+        json_object_set_new(r->answer, "reached-ms", json_integer(next.time_ms));
     if (!error)
         json_object_set_new(r->answer, "tracking", tracking_filter(w.filter));
     return error;

@@ -5,7 +5,7 @@
 
 #include "prog/x400ctl/request/paging.h"
 
-enum { ROWS = 100 };
+enum { ROWS = 100, PAGES_IN_SILENCE = 25 }; /* A gateway searches for 0.2 s for each page. */
 
 struct request position_get(struct ctl *ctl, const char *list, const char *id, const char *gateway)
 {
@@ -18,6 +18,15 @@ struct request position_get(struct ctl *ctl, const char *list, const char *id, c
     return r;
 }
 
+static void tell_progress(const json_t *page)
+{
+    char when[32];
+
+    zoned_time_text(x4_json_int(page, "reached-ms"), when);
+    if (x4_json_int(page, "reached-ms") && x4_json_text(page, "next"))
+        complain(0, "still searching, now at %s; since: or an address makes it faster", when);
+}
+
 /* Ends the request. label is the name that the items get, or NULL. */
 static int gather_from(struct request *r, const char *label, json_t *found)
 {
@@ -25,7 +34,10 @@ static int gather_from(struct request *r, const char *label, json_t *found)
     json_t *item;
     size_t i;
 
-    while (missing > 0 && request_next_page(r, "cursor")) {
+    for (unsigned pages = 1; missing > 0 && request_next_page(r, "cursor"); pages++) {
+        if (pages % PAGES_IN_SILENCE == 0 &&
+            json_array_size(json_object_get(r->json, "items")) < ROWS)
+            tell_progress(r->json);
         json_object_set(found, "tracking", json_object_get(r->json, "tracking"));
         json_array_foreach(json_object_get(r->json, "items"), i, item)
         {

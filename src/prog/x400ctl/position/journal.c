@@ -11,7 +11,7 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
-enum { TRACKED_SHOWN = 20 };
+enum { TRACKED_SHOWN = 20, ADDRESSEE_SHOWN = 16 };
 
 /* Each line of a message stands behind a bar, so that none can pass for our own words. */
 void position_tell_entry(const json_t *e)
@@ -43,13 +43,27 @@ void position_tell_entry(const json_t *e)
     }
 }
 
+/* One message with 21 addressees would make every row of a list that wide. */
+static void add_first_addressee(struct table *table, const json_t *entry, const char *name)
+{
+    struct slice rest = slice_str(x4_json_text_or(entry, name, ""));
+    const struct slice first = slice_sub(slice_take_until(&rest, ' '), 0, ADDRESSEE_SHOWN);
+    char cell[2 * ADDRESSEE_SHOWN];
+    unsigned more = 0;
+
+    for (; rest.len; more++)
+        slice_take_until(&rest, ' ');
+    snprintf(cell, sizeof(cell), "%.*s%s%.0u", SLICE_ARG(first), more ? "+" : "", more);
+    table_add(table, first.len ? cell : NULL);
+}
+
 static void list_entries(const json_t *items)
 {
     static const struct column columns[] = {
         {"gateway", "?=GATEWAY", table_add_member}, {"entry", ">ENTRY", table_add_member},
         {"time-ms", "=TIME", table_add_time},       {"direction", "=WAY", table_add_member},
         {"number", "=NUMBER", table_add_member},    {"priority", "=PR", table_add_member},
-        {"origin", "=ORIGIN", table_add_member},    {"addressees", "TO", table_add_member},
+        {"origin", "=ORIGIN", table_add_member},    {"addressees", "=TO", add_first_addressee},
         {"action", "+ACTION", table_add_member},    {NULL}};
 
     show_list(items, columns, "Nothing in the journal matches.");
@@ -123,6 +137,22 @@ static int keep_unless_journalled(struct ctl *ctl, json_t *message, void *found)
     return search_collect(ctl, message, json_object_get(found, "tracked"));
 }
 
+/* Tracking has no index, so only its first page is asked for, which the MTA ends after a second. */
+static int add_tracked(struct ctl *ctl, json_t *found)
+{
+    struct request r = request_begin(ctl, "GET", "/v1/track/search");
+    const json_t *rows;
+
+    request_add(&r, "filter", x4_json_text(found, "tracking"));
+    request_add_int(&r, "limit", TRACKED_SHOWN);
+    rows = request_send(&r) ? json_object_get(r.json, "items") : NULL;
+    for (size_t i = 0; !r.status && i < json_array_size(rows); i++)
+        r.status = keep_unless_journalled(ctl, json_array_get(rows, i), found);
+    if (x4_json_text(r.json, "next") && json_array_size(rows) < TRACKED_SHOWN)
+        complain(0, "of the MTA's tracking only the newest was searched; track --filter reads all");
+    return request_end(&r);
+}
+
 static void add_outcome(struct table *table, const json_t *message, const char *name)
 {
     (void)name;
@@ -154,13 +184,11 @@ int cmd_aftn_find(struct ctl *ctl)
     int status = EXIT_USAGE;
     json_t *found = filter ? position_gather(ctl, "/v1/aftn/journal", filter, &status) : NULL;
     const json_t *items = json_object_get(found, "items"), *first = json_array_get(items, 0);
-    struct search tracking = {"/v1/track/search", x4_json_text(found, "tracking"),
-                              .limit = TRACKED_SHOWN};
     size_t count;
 
     json_object_set_new(found, "tracked", json_array());
-    if (!status && tracking.filter)
-        status = search_each(ctl, &tracking, keep_unless_journalled, found);
+    if (!status && x4_json_text(found, "tracking"))
+        status = add_tracked(ctl, found);
     count = json_array_size(items) + json_array_size(json_object_get(found, "tracked"));
     if (!status && first && count == 1 && !ctl->json && output_is_for_people())
         status = show_entry(ctl, x4_json_text_or(first, "entry", ""),

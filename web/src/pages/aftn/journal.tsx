@@ -144,14 +144,15 @@ function Entry({ gateway, id }: { gateway: string; id: Api.Id }) {
 
 /** Messages that fit the search and are not among the entries, such as those that still wait. */
 function Tracked({ filter, entries }: { filter: string; entries: Api.AftnEntry[] }) {
-  const found = useApi('GET /v1/track/search', { query: { filter, limit: 10 } }).data?.items ?? [];
-  const rows = found.filter((m) => !entries.some((e) => e['mts-id'] === m['mts-id']));
-  if (!rows.length) return null;
+  const found = useApi('GET /v1/track/search', { query: { filter, limit: 10 } }).data;
+  const rows = (found?.items ?? []).filter(
+    (m) => !entries.some((e) => e['mts-id'] === m['mts-id']),
+  );
+  const all = withQuery('/track', { q: filter });
+  if (!rows.length)
+    return found?.next ? <a href={all}>Search the MTA’s older tracking too</a> : null;
   return (
-    <Section
-      title="Also in the MTA’s tracking"
-      actions={<a href={withQuery('/track', { q: filter })}>Show all</a>}
-    >
+    <Section title="Also in the MTA’s tracking" actions={<a href={all}>Show all</a>}>
       <Grid
         label="Tracked messages"
         columns={TRACKED_COLUMNS}
@@ -164,7 +165,11 @@ function Tracked({ filter, entries }: { filter: string; entries: Api.AftnEntry[]
 }
 
 /** Each page becomes a blob, which the browser may keep on its disk. A failure saves nothing. */
-async function exportJournal(gateway: string, filter: string): Promise<void> {
+async function exportJournal(
+  gateway: string,
+  filter: string,
+  progress: (entries: number) => void,
+): Promise<void> {
   const pages: Blob[] = [];
   let cursor: Api.Id | null = null;
   let entries = 0;
@@ -174,6 +179,7 @@ async function exportJournal(gateway: string, filter: string): Promise<void> {
     });
     pages.push(new Blob(page.items.map(({ text }) => text)));
     entries += page.items.length;
+    progress(entries);
     cursor = page.next;
   } while (cursor);
   download(`journal-${gateway}.txt`, new Blob(pages, { type: 'text/plain' }));
@@ -184,12 +190,15 @@ export function Journal({ gateway, id }: { gateway: string; id?: Api.Id }) {
   const q = param('q').trim();
   const filter = /^\[.*\]$/.test(q) ? `id:${quoteValue(q)}` : q;
   const [tracking, setTracking] = useState<string>();
+  const [reached, setReached] = useState<{ filter: string; ms?: number }>();
+  const [exported, setExported] = useState(0);
   const fields = useApi('GET /v1/aftn/journal/fields').data;
   const { list, pager } = usePaging(
     { filter, sort: '' },
     async (query, signal) => {
       const page = await call('GET /v1/aftn/journal', { query: { ...query, gateway }, signal });
       setTracking(page.tracking);
+      setReached({ filter, ms: page.next ? page['reached-ms'] : undefined });
       return page;
     },
     [ordersGiven.value],
@@ -203,6 +212,11 @@ export function Journal({ gateway, id }: { gateway: string; id?: Api.Id }) {
         chips={CHIPS}
         placeholder="An origin, eight letters, a number such as BIA0123, or an MTS identifier"
       />
+      {list.loading && filter && reached?.filter === filter && reached.ms && (
+        <p>
+          Still searching, now at <Time ms={reached.ms} />. A period or an address makes it faster.
+        </p>
+      )}
       <Loaded resource={list}>
         {({ items }) => (
           <>
@@ -228,10 +242,11 @@ export function Journal({ gateway, id }: { gateway: string; id?: Api.Id }) {
         <Button
           need="contents"
           disabled={!list.data?.items.length && 'Nothing was found'}
-          onClick={() => exportJournal(gateway, filter)}
+          onClick={() => exportJournal(gateway, filter, setExported).finally(() => setExported(0))}
         >
           {filter ? 'Export what was found' : 'Export all'}
         </Button>
+        {exported > 0 && <small>{plural(exported, 'entry', 'entries')} so far</small>}
       </div>
     </Split>
   );

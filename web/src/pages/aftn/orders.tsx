@@ -51,12 +51,17 @@ export function DraftDialog({ gateway, action, about, onClose }: ActionProps) {
     await send(gateway, { ...about, action: action.action, draft: changes });
     onClose();
   }
-  const isAgain = action.action === 'again';
+  const keepsText = ['again', 'pass-on'].includes(action.action);
   return (
-    <Dialog wide={!isAgain} title={action.label} onClose={onClose} submit={{ label: 'Send', run }}>
+    <Dialog
+      wide={!keepsText}
+      title={action.label}
+      onClose={onClose}
+      submit={{ label: 'Send', run }}
+    >
       <TextField label="Addressees" hint="Eight letters each" {...bind('addressees')} />
-      {isAgain ? (
-        <p>It goes into the {draft.into?.toUpperCase()} once more, with its origin and text.</p>
+      {keepsText ? (
+        <p>It goes into the {draft.into?.toUpperCase()} with its origin and text unchanged.</p>
       ) : (
         <>
           <div class="aftn-heading">

@@ -125,7 +125,7 @@ function Row({ matter, show, gone }: RowProps & { gone?: boolean }) {
           <State tone={isError(matter) ? 'bad' : 'warn'}>{event.severity}</State>
         ) : (
           <State tone={LEVEL_TONES[level]}>
-            {level === 'stopped' && matter.rule.startsWith('distress') ? 'distress' : level}
+            {(level === 'stopped' && /^distress|alarm$/.exec(matter.rule)?.[0]) || level}
           </State>
         )}
       </td>

@@ -1,0 +1,80 @@
+# SPDX-License-Identifier: Apache-2.0
+"""Search, export and expiry in a journal of many blocks."""
+import concurrent.futures
+import os
+import time
+
+from harness import journal
+from harness.aftn import Message
+from harness.api import Api
+from harness.mta import wait_for
+
+DAY, BLOCK = 86400, 256
+MONTH = 3_000_000 if os.environ.get('X400D_FULL') else 600
+
+
+def test_summaries_skip_blocks_and_hide_nothing(circuit):
+    x = circuit()
+    x.nothing_more()
+    x.gateway.stop()
+    made = list(journal.fill(x.gateway, 1100, x.calendar.now()))
+    x.gateway.start()
+    wait_for(lambda: journal.rows(x.gateway, 'summary') == 4, 'the summaries')
+
+    def found(words, path='journal'):
+        page, items = {'next': None}, []
+        while page['next'] or 'items' not in page:
+            page = x.ask(f'/v1/aftn/{path}', filter=words, cursor=page['next'])
+            items += page['items']
+        return items
+    for e in (made[serial - 1] for serial in (1, 255, 256, 767, 1023, 1024)):
+        for words in (e.number, e.origin, f'id:"{e.mts_id}"', e.to[-1].lower(), f'to:NOSUCHXX,{e.to[0][1:]}',
+                      f'{e.number[:3]}*{e.number[3:]} -NOSUCHXX priority:{e.priority} {e.origin}'):
+            assert str(e.serial) in [item['entry'] for item in found(words)], words
+        assert len(found(e.number, 'export')) == 1
+    assert len(found('since:-10d')) == sum(e.time > x.calendar.now() - 10 * DAY for e in made)
+
+    x.gateway.stop()
+    journal.damage(x.gateway, 300)
+    x.gateway.start()
+    assert found(f'id:"{made[0].mts_id}"')
+    assert Api(x.mta).exchange('GET', '/v1/aftn/journal', None, {},
+                               {'filter': made[298].number, 'cursor': '301'}).status >= 400
+
+
+def test_a_month_of_traffic(circuit, tmp_path):
+    """With -s it prints the figures of docs/performance.md."""
+    x = circuit()
+    x.nothing_more()
+    x.gateway.stop()
+    [old] = (e for e in journal.fill(x.gateway, MONTH, x.calendar.now()) if e.serial == 301)
+    x.gateway.start()
+
+    def beside_traffic(what, work):
+        began, waits = time.monotonic(), []
+        with concurrent.futures.ThreadPoolExecutor() as pool:
+            result = pool.submit(work)
+            while not waits or concurrent.futures.wait([result], 0.1).not_done:
+                sent = time.monotonic()
+                x.centre.send(Message('MEANWHILE'))
+                x.tester.wait()
+                waits.append(time.monotonic() - sent)
+        print(f'{what}: {time.monotonic() - began:.1f} s; the slowest message {max(waits):.3f} s')
+        return result.result()
+
+    def until_rows(kind, is_done):
+        while not is_done(count := journal.rows(x.gateway, kind)):
+            wait_for(lambda was=count: journal.rows(x.gateway, kind) != was, f'progress of {kind}', every=0.5)
+
+    beside_traffic('summing up', lambda: until_rows('summary', lambda count: count >= MONTH // BLOCK))
+    for words in old.origin, old.number, old.mts_id, old.to[0]:
+        assert beside_traffic(words, lambda w=words: x.mta.ctl('aftn', 'find', w))['items']
+    for words in 'NOSUCHXX', 'priority:ss', 'text:nowhere since:-7d':
+        assert beside_traffic(words, lambda w=words: x.mta.run('aftn', 'find', w))[0] == 1
+    day = beside_traffic('export of a day', lambda: x.mta.ctl(
+        'aftn', 'export', 'since:-15d', 'until:-14d', '--directory', tmp_path / 'day'))
+    assert abs(day['entries'] - MONTH / 29) < 1 + MONTH / 10000
+    before = journal.rows(x.gateway, 'journal')
+    x.calendar.advance(2 * DAY)
+    assert x.mta.run('aftn', 'show', 1)[0] == 1
+    until_rows('journal', lambda count: count < before - MONTH / 32)
