@@ -44,6 +44,13 @@ system {{
 """
 
 
+def corosync_conf(addresses):
+    return COROSYNC.format(nodes=''.join(
+        f'    node {{\n        name: {name}\n        nodeid: {number}\n'
+        f'        ring0_addr: {address}\n    }}\n'
+        for number, (name, address) in enumerate(addresses.items(), 1)))
+
+
 class Disk:
     """A file system that one node at a time mounts."""
 
@@ -139,10 +146,7 @@ class Cluster:
         addresses = {name: address for name, (_, address) in hosts.items()}
         (self.directory / 'hosts').write_text('127.0.0.1 localhost\n' + ''.join(
             f'{address} {name}\n' for name, address in addresses.items()))
-        (self.directory / 'corosync.conf').write_text(COROSYNC.format(nodes=''.join(
-            f'    node {{\n        name: {name}\n        nodeid: {number}\n'
-            f'        ring0_addr: {address}\n    }}\n'
-            for number, (name, address) in enumerate(addresses.items(), 1))))
+        (self.directory / 'corosync.conf').write_text(corosync_conf(addresses))
         for source, folder in ((ROOT / 'pacemaker/ocf/x400d', 'agents/x400d'), (HERE / 'fence_test', 'sbin')):
             (self.directory / folder).mkdir(parents=True)
             shutil.copy(source, self.directory / folder)

@@ -20,13 +20,14 @@ def cgroups():
 
 
 class Machine:
-    """Runs while it is a context manager. tree is laid over the files below root."""
+    """Runs while it is a context manager. tree is laid over the files below root. It has no network,
+    unless host is the Network.on() of one."""
 
-    def __init__(self, tree, log, root='/'):
+    def __init__(self, tree, log, root='/', host=()):
         if not cgroups():
             pytest.skip('this machine has no control groups of version 2')
-        self.tree, self.log, self.root = tree, log, root
-        self.group = cgroups() / f'x400-{os.getpid()}'
+        self.tree, self.log, self.root, self.host = tree, log, root, host
+        self.group = cgroups() / f'x400-{os.getpid()}-{id(self)}'
         self.process = self.first = None
 
     def __enter__(self):
@@ -34,7 +35,8 @@ class Machine:
             self.group.mkdir()
         except OSError as error:
             pytest.skip(f'this machine lets nobody make control groups: {error}')
-        enter = 'echo $$ >"$1/cgroup.procs" && exec unshare -m -u -i -n -p -f -C --kill-child=KILL ' \
+        unshare = ' '.join([*self.host, 'unshare']) if self.host else 'unshare -n'
+        enter = f'echo $$ >"$1/cgroup.procs" && exec {unshare} -m -u -i -p -f -C --kill-child=KILL ' \
                 '--propagation private "$2" "$3" "$4"'
         with open(self.log, 'wb') as log:
             self.process = subprocess.Popen(['sh', '-c', enter, 'sh', self.group, HERE / 'systemd-machine',
