@@ -1,17 +1,23 @@
 # SPDX-License-Identifier: Apache-2.0
 """The guide's steps for an upgrade, under traffic."""
+import contextlib
 import os
 import pathlib
 import shutil
 import signal
+import socket
+import subprocess
 import time
 
 import pytest
 
-from harness.lab import FROZEN, GONE, Passive
-from harness.mta import BUILD, X400D, wait_for
+from harness.aftn import Message
+from harness.amhs import address
+from harness.circuit import TABLES, AftnGateway
+from harness.lab import FROZEN, GONE, HOSTS, Passive
+from harness.mta import BUILD, X400D, CtlError, wait_for
 
-CANNOT_START = 20059
+CANNOT_START, NOT_FOLLOWED = 20059, 20651
 PROGRAM, MODULE = X400D.relative_to(BUILD), 'src/store/postgresql/x400d-postgresql.so'
 
 
@@ -34,9 +40,10 @@ def install(lab, traffic, node, program):
         traffic.flows()
 
 
-def test_upgrade_of_passive_nodes(build, form):
-    lab = build(Passive).with_store().open()
-    traffic = lab.traffic()
+def test_upgrade_of_passive_nodes(build, releases, form):
+    lab = build(Passive).with_store()
+    lab.nodes[0].program = releases[0]  # The standby is upgraded first.
+    traffic = lab.open().traffic()
     for node in lab.nodes:
         install(lab, traffic, node, X400D)
     form.figure('deliveries', traffic.finish())
@@ -81,3 +88,42 @@ def test_upgrade_of_active_nodes(replicated, releases, form):
     form.floor('messages a second', traffic.rate(), 196)
     form.figure('deliveries', traffic.finish())
     form.figure('takeovers, and nodes that froze', len(lab.events(GONE, FROZEN)), 0)
+
+
+def test_an_aftn_gateway_is_set_up_only_after_the_last_node_is_new(cold, releases, tmp_path):
+    """Without X400D_OLD, a node of today is entered in the database as an old one."""
+    lab, (first, *_, last), own = cold, cold.nodes, HOSTS['ex1']
+    for node in lab.nodes:
+        node.program = releases[0]
+    traffic = lab.open().traffic()
+    if releases[0] == X400D:
+        lab.database.sql(f"UPDATE x400.nodes SET speaks = 1 WHERE name = '{last.name}'")
+    else:
+        for node in lab.others(last):
+            install(lab, traffic, node, X400D)
+    first.ask('add', 'mailbox', 'Known To All')
+    changes = [('aftn', 'import', TABLES), ('set', 'to peer1', 'reroute-deferred=true'),
+               ('aftn', 'setup', 'IUTAYFYG', 'listen=127.0.0.1:5000', 'circuit-in=BIA', 'circuit-out=IBA',
+                'centre-address=BAAAYFYX', f'p1-listen={own}:10102', '--port', 10102, '--directory', tmp_path)]
+    for change in changes:
+        with pytest.raises(CtlError, match=f'node {last.name} runs an older release'):
+            first.ask(*change)
+
+    install(lab, traffic, last, X400D)
+    for change in (*changes, ('set', 'to G1', f'remote-hosts={own}'), ('aftn', 'route', 'to G1', 'BA'),
+                   ('add', 'mailbox', 'IUTAZTZX', f'addresses={address("IUTAZTZX")}')):
+        first.ask(*change)
+    assert not lab.events(NOT_FOLLOWED)
+    traffic.finish()
+
+    def call():
+        with lab.network.inside(first.name), contextlib.suppress(ConnectionError):
+            return socket.create_connection(('127.0.0.1', 5000), 60)
+
+    command = [*first.prefix, AftnGateway.program, '-c', tmp_path / 'aftn.yaml']
+    lab.callback(lab.enter_context(subprocess.Popen(command)).kill)
+    with wait_for(call, 'the gateway listens') as centre:
+        last.ask('send', '--from', 'IUTAZTZX', '--to', 'BAAAZPZX', '--ats', 'FF', '--text', 'OUTWARD')
+        assert any(b'OUTWARD' in line for line in centre.makefile('rb'))
+        centre.sendall(Message('INWARD', to=('IUTAZTZX',)).written('BIA0001'))
+        wait_for(lambda: 'BAAA' in str(last.messages('IUTAZTZX')), 'the tower has it', every=0.2)

@@ -1,6 +1,7 @@
 # SPDX-License-Identifier: Apache-2.0
 """What the users and programs of an earlier release called is still there."""
 import copy
+import re
 
 import pytest
 
@@ -29,6 +30,15 @@ def fields_named(names):
     return {field.split()[0] for field in fields(names)}
 
 
+def novelties(release, mta):
+    """The classes and attributes that the release lacks."""
+    old = interface.classes(recording.read(release / 'openapi.json'))
+    new = interface.classes(interface.description(mta))
+    return {(name, '') for name in new.keys() - old.keys()} | {
+        (name, attribute) for name in old for attribute in new[name]['attributes']
+        if attribute not in old[name]['attributes']}
+
+
 def test_what_the_first_release_had(world):
     promised = recording.read(FIRST / 'interface.json')
     with store.opened(world, FIRST / 'store.tar.xz') as (mta, _):
@@ -49,6 +59,9 @@ def test_routes_fields_attributes_filters_events_and_metrics(world, release):
     with store.opened(world, release / 'store.tar.xz') as (mta, _):
         check(release, interface.of_the_mta(mta, recording.ROOT / 'src'))
         assert not openapi.breaks(recording.read(release / 'openapi.json'), interface.description(mta))
+        if release == recording.releases('openapi.json')[-1]:
+            listed = (recording.ROOT / 'src/management/config/novelties.c').read_text()
+            assert set(re.findall(r'\{"([\w-]+)"(?:, "([\w-]+)")?\}', listed)) == novelties(release, mta)
 
 
 @each_release

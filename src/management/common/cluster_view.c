@@ -62,6 +62,7 @@ static bool copy_poll(struct cluster_snapshot *view, const struct store_poll *po
                                                .name = arena_str(arena, n->name),
                                                .dead = n->dead,
                                                .flags = n->state.flags,
+                                               .speaks = n->speaks,
                                                .version = n->state.directory,
                                                .figures = arena_dup(arena, n->state.json)};
         if (!view->nodes[i].name)

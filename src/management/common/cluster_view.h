@@ -12,6 +12,7 @@ struct cluster_node {
     const char *name;
     bool dead;
     int flags;
+    int speaks;      /* the highest schema of the database that its program knows */
     int64_t version; /* of the configuration that is in force there */
     /* What control_own_node() gives on that node, and the "digest" of its matters, as JSON. It is
      * empty while the node starts. */

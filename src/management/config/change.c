@@ -463,6 +463,9 @@ void control_change(void *ctx, const struct admin_change *request, struct admin_
         prepared.time_ms = mta_wall(c->p.mta);
         error = control_prepare(c, &prepared, text, sizeof(text));
     }
+    if (!error)
+        error = novelty_check_nodes(c, ((struct prepared *)prepared.prepared)->novelty, text,
+                                    sizeof(text));
     if (error)
         admin_reply_error(reply, error, "%s", *text ? text : x4_strerror(error));
     ch = error ? NULL : task_new_with_timer(c, reply, sizeof(*ch), clear_change, continue_change);

@@ -106,6 +106,8 @@ int control_prepare(void *ctx, struct admin_change *change, char *text, size_t s
     p->needs_preview = (change->dry_run || change->if_harmless) &&
                        !x4_json_text(json_array_get(change->diff, 0), "renamed-to") &&
                        reroute_preview_is_needed(change->diff);
+    if (store_is_shared(control_store(c)))
+        p->novelty = novelty_find(change->before, change->after);
     p->files = trust_try_files(mta_io(c->p.mta), change->before, change->after,
                                mta_settings_server(p->settings), &p->large_files);
     change->prepared = p;

@@ -3,6 +3,7 @@
 #pragma once
 
 #include "management/config/config.h"
+#include "management/config/novelties.h"
 #include "management/harm/harm.h"
 
 struct prepared {
@@ -16,6 +17,7 @@ struct prepared {
     int64_t revision_part; /* the new value of control.revision_part, after the commit */
     bool needs_preview;    /* It may end as a dry run, and may alter routes. */
     struct harms *harms;
+    const struct novelty *novelty; /* or NULL */
     json_t *files; /* the certificate files that the change names newly */
     struct trust_read_ahead *large_files;
 };

@@ -1,0 +1,19 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* Keeps what the last release does not know out of the configuration while a node of that release
+ * runs. Such a node would follow no further change, and so return the mail of each new mailbox, and
+ * it could not start again. */
+#pragma once
+
+#include "conf/directory/directory.h"
+#include "management/common/common.h"
+
+struct novelty {
+    const char *class_name;
+    const char *attribute; /* NULL: the whole class is new */
+};
+
+/* Returns one that the change brings in, or NULL. It takes too long for the event loop. */
+const struct novelty *novelty_find(const struct directory *before, const struct directory *after);
+/* Returns X4_ESTATE, and says why, if there is a novelty and an old node runs. */
+int novelty_check_nodes(const struct control *c, const struct novelty *novelty, char *text,
+                        size_t size);
