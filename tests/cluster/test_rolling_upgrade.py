@@ -104,7 +104,8 @@ def test_an_aftn_gateway_is_set_up_only_after_the_last_node_is_new(cold, release
     first.ask('add', 'mailbox', 'Known To All')
     changes = [('aftn', 'import', TABLES), ('set', 'to peer1', 'reroute-deferred=true'),
                ('aftn', 'setup', 'IUTAYFYG', 'listen=127.0.0.1:5000', 'circuit-in=BIA', 'circuit-out=IBA',
-                'centre-address=BAAAYFYX', f'p1-listen={own}:10102', '--port', 10102, '--directory', tmp_path)]
+                'centre-address=BAAAYFYX', f'p1-listen={own}:10102', '--port', 10102,
+                '--directory', tmp_path)]
     for change in changes:
         with pytest.raises(CtlError, match=f'node {last.name} runs an older release'):
             first.ask(*change)

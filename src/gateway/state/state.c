@@ -71,7 +71,7 @@ struct state {
     pthread_mutex_t lock;
     sqlite3 *db;
     int claim; /* state.db once more, for the lock that keeps a second gateway out */
-    int wal; /* the write-ahead log, which exists while db is open */
+    int wal;   /* the write-ahead log, which exists while db is open */
     sqlite3_stmt *statements[STATEMENTS];
     unsigned depth;       /* of the transactions of the thread that has the lock */
     int failure;          /* their first error */
