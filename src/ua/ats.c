@@ -39,9 +39,29 @@ static struct ua_ats_fault check_body(const struct ipm_message *m, bool is_exten
     return fault(NULL, NULL);
 }
 
-struct ua_ats_fault ua_make_ats(const struct ua_ats_request *r, struct ipm_message *m,
+/* The reply to an ATS message is one too, since a gateway to the AFTN would refuse anything else.
+ * It stays as it was typed if the user has chosen the envelope's priority, or has written the
+ * header into the text. The answer to distress is no distress itself. */
+static struct ua_ats_request with_defaults_of_reply(struct ua_ats_request r,
+                                                    const struct ipm_message *m)
+{
+    const struct slice text =
+        m->part_count && m->parts[0].kind == IPM_PART_TEXT ? m->parts[0].data : SLICE_NONE;
+
+    if (!r.answered || !r.answered->priority || r.transfer_priority || check_body(m, true).field ||
+        ats_has_own_header(text))
+        return r;
+    if (!r.priority)
+        r.priority = ats_priorities[r.answered->priority == ATS_SS ? ATS_DD : r.answered->priority]
+                         .indicator;
+    r.is_extended |= r.answered->is_extended || check_body(m, false).field;
+    return r;
+}
+
+struct ua_ats_fault ua_make_ats(const struct ua_ats_request *request, struct ipm_message *m,
                                 struct ats *ats)
 {
+    const struct ua_ats_request completed = with_defaults_of_reply(*request, m), *r = &completed;
     struct ua_ats_fault found;
 
     *ats = (struct ats){.priority = ats_priority_find(slice_str(r->priority)),

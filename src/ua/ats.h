@@ -12,6 +12,7 @@ struct ua_ats_request {
     const char *priority, *filing_time, *optional_data;
     bool is_extended;
     const char *transfer_priority; /* of the envelope */
+    const struct ats *answered; /* For a reply, this supplies what was left out; otherwise NULL. */
     int64_t now_ms;
 };
 

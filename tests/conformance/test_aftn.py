@@ -245,6 +245,12 @@ def test_a_reply_reaches_the_teleprinter(circuit):
         x.mta.ctl('mailbox', 'reply', 'IUTAMHAA', 'last', '--text', 'Yes', '--filing-time', 181031, *options)
         assert x.centre.take() == [outward('YES', answered, originator='IUTAMHAA', filed='181031')]
 
+    # Scripts that know nothing of the ATS options may write any letters, or their own header.
+    x.mta.ctl('mailbox', 'reply', 'IUTAMHAA', 'last', '--text', 'Zürich')
+    assert x.centre.texts() == ['ZURICH']
+    x.mta.ctl('mailbox', 'reply', 'IUTAMHAA', 'last', '--text', '\1PRI: KK\nFT: 181032\n\2OWN')
+    assert x.centre.take() == [outward('OWN', 'KK', originator='IUTAMHAA', filed='181032')]
+
 
 @element('Traffic log (4.3.1)')
 def test_the_journal_has_both_identifiers_for_thirty_days(circuit):

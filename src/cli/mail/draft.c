@@ -362,8 +362,9 @@ static int add_parts(const struct submitter *submitter, struct draft *draft)
 
 /* ---- the message ----------------------------------------------------------------------------- */
 
-static bool set_ats(struct draft *draft, const struct args *args)
+static bool set_ats(struct draft *draft, const struct submitter *submitter)
 {
+    const struct args *args = submitter->args;
     const bool is_bulletin = args_option(args, "bulletin") != NULL;
     const char *priority = args_option(args, "ats");
     const struct ua_ats_request request = {.priority = !priority && is_bulletin ? "GG" : priority,
@@ -372,6 +373,7 @@ static bool set_ats(struct draft *draft, const struct args *args)
                                            .is_extended =
                                                is_bulletin || args_option(args, "extended"),
                                            .transfer_priority = args_option(args, "priority"),
+                                           .answered = submitter->answered,
                                            .now_ms = clock_wall_ms()};
     struct ua_ats_fault fault = ua_make_ats(&request, &draft->message, &draft->ats);
 
@@ -411,7 +413,7 @@ struct draft *draft_new(const struct submitter *submitter, int *status)
     draft->args = submitter->args;
     draft->message.quoted_subject = submitter->quoted_subject;
     *status = add_parts(submitter, draft);
-    if (*status == EXIT_DONE && !(set_ats(draft, draft->args) && set_heading(draft, draft->args)))
+    if (*status == EXIT_DONE && !(set_ats(draft, submitter) && set_heading(draft, draft->args)))
         *status = EXIT_USAGE;
     if (*status == EXIT_DONE)
         return draft;

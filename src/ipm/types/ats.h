@@ -42,6 +42,12 @@ static inline bool ats_is_distress(const struct ats *ats)
     return (ats->priority == ATS_SS && !ats->is_acknowledgement) || ats->is_malformed_distress;
 }
 
+/* Tells whether a text to be sent already begins with the header of the basic service. */
+static inline bool ats_has_own_header(struct slice text)
+{
+    return slice_has_prefix(text, "\x01PRI:");
+}
+
 bool ats_is_filing_time(struct slice text);
 /* Sets both forms of the filing time. */
 void ats_file_at(struct ats *ats, int64_t ms);

@@ -63,6 +63,7 @@ size_t compose_ats_header(struct composer *c, const struct ipm_message *m)
     struct ipm_source whole = {.len = 0};
     struct ipm_pieces text;
 
+    c->needs_p22 |= ats_has_own_header(part->data);
     if (!m->ats || m->ats->is_extended)
         return 0;
     ipm_pieces_init(&text, &whole, c->out.arena);

@@ -144,19 +144,6 @@ static void add_references(struct reply *r, const struct ipm_opened *message)
                        : arena_printf(&r->arena, "Re: %s", subject));
 }
 
-/* The reply to an ATS message is one too, since a gateway to the AFTN would refuse anything else.
- * The answer to distress is no distress itself. --priority asks for an ordinary message. */
-static void add_ats(struct reply *r, struct ats ats)
-{
-    if (!ats.priority || args_option(r->args, "priority"))
-        return;
-    if (!args_option(r->args, "ats"))
-        add_option(r, "ats",
-                   ats_priorities[ats.priority == ATS_SS ? ATS_DD : ats.priority].indicator);
-    if (ats.is_extended || args_option(r->args, "attach"))
-        add_option(r, "extended", "");
-}
-
 static int send_reply(struct ctl *ctl, struct reply *r, const json_t *entry,
                       const struct ipm_opened *message)
 {
@@ -178,6 +165,7 @@ static int send_reply(struct ctl *ctl, struct reply *r, const json_t *entry,
 static int reply_to(struct ctl *ctl, const json_t *entry, struct slice content)
 {
     const size_t given = ctl->args.option_count;
+    const struct ats ats = ats_glance(content);
     struct reply r = {.args = &ctl->args, .named = json_object()};
     struct ipm_opened message;
     int status;
@@ -188,11 +176,12 @@ static int reply_to(struct ctl *ctl, const json_t *entry, struct slice content)
         status = complain(EXIT_REFUSED, "only an interpersonal message can be answered, not a "
                                         "report, a notification or another content");
     } else {
-        add_ats(&r, ats_glance(content));
+        ctl->answered = &ats;
         status = send_reply(ctl, &r, entry, &message);
     }
     ctl->args.option_count = given;
     ctl->quoted_subject = SLICE_NONE;
+    ctl->answered = NULL;
     json_decref(r.named);
     arena_free(&r.arena);
     return status;

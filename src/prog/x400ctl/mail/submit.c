@@ -132,8 +132,12 @@ static int get_entry(struct ctl *ctl, const char *name, struct buf *content,
 
 int cmd_send(struct ctl *ctl)
 {
-    const struct submitter submitter = {ctl, &ctl->args, ctl->quoted_subject, post_message,
-                                        get_entry};
+    const struct submitter submitter = {.ctl = ctl,
+                                        .args = &ctl->args,
+                                        .quoted_subject = ctl->quoted_subject,
+                                        .answered = ctl->answered,
+                                        .submit = post_message,
+                                        .get_entry = get_entry};
     json_t *sent;
     const int status = send_message(&submitter, &sent);
 

@@ -14,6 +14,7 @@ struct ctl {
     struct args args;
     struct arena names;          /* the DNs that short names have turned out to mean */
     struct slice quoted_subject; /* of a reply: see struct ipm_message */
+    const struct ats *answered;  /* of a reply: see struct ua_ats_request */
 };
 
 /* The headings under which the help lists the commands, in this order. */
