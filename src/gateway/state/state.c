@@ -5,6 +5,8 @@
  * state.h apart. All threads share one connection under a lock. */
 #include "gateway/state/state.h"
 
+#include "store/sqlite/log_vfs.h"
+
 #include <errno.h>
 #include <fcntl.h>
 #include <limits.h>
@@ -17,13 +19,17 @@
 /* The version covers the SQL table and the form of all its rows, the program's included. It is
  * SQLite's user_version. A file in which that is 0 has version 1 too. */
 enum { STATE_VERSION = 1 };
-enum { SMALLEST_PAGE = 512 };
+enum { SMALLEST_PAGE = 512, CHECKPOINT_OCTETS = 4 * MIB };
 
 /* For statements that concern no particular table. */
 static const struct state_table no_table = {"", 0};
 
+/* A commit logs each page that it has changed, and the short rows of one message lie in about a
+ * dozen. So small pages make a flush much shorter. An existing file keeps the size that it has.
+ * The cache is small too, because a commit that has split a page walks through all of it. */
 static const char schema[] =
-    "PRAGMA journal_mode = WAL; PRAGMA synchronous = NORMAL;"
+    "PRAGMA page_size = 1024; PRAGMA cache_size = 500;"
+    "PRAGMA journal_mode = WAL;" LOG_VFS_UNFLUSHED_COMMITS
     "PRAGMA journal_size_limit = 8388608; PRAGMA temp_store = MEMORY; BEGIN EXCLUSIVE;"
     "CREATE TABLE IF NOT EXISTS kept (kind TEXT NOT NULL, key BLOB NOT NULL,"
     " expires_ms INTEGER NOT NULL, value NOT NULL, UNIQUE (kind, key));"
@@ -47,7 +53,9 @@ enum statement {
 };
 static const char *const texts[STATEMENTS] = {
     [GET] = "SELECT value FROM kept WHERE kind = ?2 AND key = ?3 AND expires_ms > ?1",
-    [PUT] = "REPLACE INTO kept VALUES (?2, ?3, ?4, ?5)",
+    /* REPLACE would move the row, and so change twice as many pages. */
+    [PUT] = ("INSERT INTO kept VALUES (?2, ?3, ?4, ?5) ON CONFLICT DO UPDATE SET"
+             " expires_ms = ?4, value = ?5"),
     [DELETE] = "DELETE FROM kept WHERE kind = ?2 AND key = ?3",
     [SCAN] = ("SELECT key, value FROM kept WHERE kind = ?2 AND key >= ?3"
               " AND key < CAST(?3 || x'ff' AS BLOB) AND expires_ms > ?1 ORDER BY key DESC"),
@@ -69,6 +77,7 @@ static const char *const texts[STATEMENTS] = {
 struct state {
     const struct gateway *gateway;
     pthread_mutex_t lock;
+    struct log_vfs *vfs;
     sqlite3 *db;
     int claim; /* state.db once more, for the lock that keeps a second gateway out */
     int wal;   /* the write-ahead log, which exists while db is open */
@@ -138,15 +147,27 @@ static int claim(struct state *s, const char *path, struct why *why)
                            : why_errno(why, path);
 }
 
+/* A checkpoint holds up all threads for three flushes. SQLite counts the log in pages, so small
+ * ones would make that frequent. */
+static int space_checkpoints(sqlite3 *db)
+{
+    sqlite3_stmt *q = NULL;
+    const int result = sqlite3_prepare_v2(db, "PRAGMA page_size", -1, &q, NULL);
+
+    if (!result && sqlite3_step(q) == SQLITE_ROW)
+        sqlite3_wal_autocheckpoint(db, CHECKPOINT_OCTETS / sqlite3_column_int(q, 0));
+    return result ? result : sqlite3_finalize(q);
+}
+
 static int open_database(struct state *s, const char *path, bool is_alone, int *version)
 {
-    int result = sqlite3_open(path, &s->db);
+    int result = sqlite3_open_v2(path, &s->db, SQLITE_OPEN_READWRITE, log_vfs_name(s->vfs));
 
     if (!result)
         result = read_version(s->db, is_alone, version);
     if (!result && *version >= 0 && *version <= STATE_VERSION)
         result = sqlite3_exec(s->db, schema, NULL, NULL, NULL);
-    return result;
+    return result ? result : space_checkpoints(s->db);
 }
 
 int state_open(struct gateway *g, struct why *why)
@@ -168,8 +189,12 @@ int state_open(struct gateway *g, struct why *why)
         error = state_check(g, why);
     if (error)
         return error;
+    if (log_vfs_new(NULL, &s->vfs))
+        return why_no_memory(why);
+    log_vfs_skip_commit_syncs(s->vfs);
     result = open_database(s, path, false, &version);
-    if (result == SQLITE_IOERR) { /* A full disk has no room for state.db-shm. */
+    /* A full disk has no room for state.db-shm. */
+    if (result == SQLITE_IOERR || result == SQLITE_FULL) {
         sqlite3_close(s->db);
         result = open_database(s, path, true, &version);
     }
@@ -222,6 +247,7 @@ void state_close(struct state **state)
     for (size_t i = 0; i < STATEMENTS; i++)
         sqlite3_finalize((*state)->statements[i]);
     sqlite3_close((*state)->db);
+    log_vfs_free(&(*state)->vfs);
     if ((*state)->wal >= 0)
         close((*state)->wal);
     if ((*state)->claim >= 0)
@@ -374,8 +400,8 @@ int state_scan(struct state *s, const struct state_table *table, struct slice pr
     return end(s, q);
 }
 
-/* Flushing the write-ahead log is all that "synchronous = FULL" would add. It is done here without
- * the lock, so that threads can share a flush. */
+/* Flushing the write-ahead log is all that a commit leaves out. It is done here without the lock,
+ * so that threads can share a flush. */
 int state_flush(struct state *s)
 {
     if (fdatasync(s->wal) == 0)

@@ -27,12 +27,14 @@ struct log_vfs {
     struct index_methods database;
     char name[NAME_ROOM];
     bool padded; /* a log is padded to whole sectors */
+    bool skips_commit_syncs;
 };
 
 struct log_file {
     sqlite3_file file; /* first */
     uint8_t *held;     /* octets written but not yet passed on; NULL: none so far */
     int len;
+    bool skips_commit_syncs;
     sqlite3_int64 at;      /* their offset */
     sqlite3_int64 written; /* end of the data that log_truncate() has to overwrite */
     int64_t base[];        /* the other VFS's file */
@@ -135,6 +137,8 @@ static int log_sync(sqlite3_file *file, int flags)
 {
     int rc = hand_down(file);
 
+    if (log_of(file)->skips_commit_syncs && flags == SQLITE_SYNC_NORMAL)
+        return rc;
     return rc ? rc : BASE(file, xSync)(base_of(file), flags);
 }
 
@@ -203,13 +207,13 @@ static const sqlite3_io_methods log_methods = {
     .xDeviceCharacteristics = log_characteristics,
 };
 
-static int open_log(sqlite3_vfs *base, const char *name, sqlite3_file *file, int flags, int *out)
+static int open_log(struct log_vfs *v, const char *name, sqlite3_file *file, int flags, int *out)
 {
     struct log_file *f = log_of(file);
     int rc;
 
-    *f = (struct log_file){.held = NULL};
-    rc = base->xOpen(base, name, base_of(file), flags, out);
+    *f = (struct log_file){.skips_commit_syncs = v->skips_commit_syncs};
+    rc = v->base->xOpen(v->base, name, base_of(file), flags, out);
     f->file.pMethods = base_of(file)->pMethods ? &log_methods : NULL;
     if (rc == SQLITE_OK)
         BASE(file, xFileSize)(base_of(file), &f->written);
@@ -255,7 +259,7 @@ static int vfs_open(sqlite3_vfs *vfs, const char *name, sqlite3_file *file, int 
     int rc;
 
     if (flags & SQLITE_OPEN_WAL && !v->padded)
-        return open_log(v->base, name, file, flags, out);
+        return open_log(v, name, file, flags, out);
     rc = v->base->xOpen(v->base, name, file, flags, out);
     if (rc == SQLITE_OK && flags & SQLITE_OPEN_MAIN_DB) {
         v->padded |= is_padded(file);
@@ -285,6 +289,11 @@ int log_vfs_new(const char *base, struct log_vfs **out)
     }
     *out = v;
     return X4_OK;
+}
+
+void log_vfs_skip_commit_syncs(struct log_vfs *v)
+{
+    v->skips_commit_syncs = true;
 }
 
 const char *log_vfs_name(const struct log_vfs *v)

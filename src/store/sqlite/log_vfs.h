@@ -16,6 +16,12 @@ struct log_vfs;
 /* Registers a VFS under a name of its own. base: name of the wrapped VFS, NULL: the default. X4_OK;
  * X4_ENOMEM; X4_ENOTFOUND: no such base. */
 int log_vfs_new(const char *base, struct log_vfs **out);
+/* For a user that flushes the log itself; call it before a database is opened. A commit then passes
+ * its writes on, and fails with them, but does not wait for the disk. The connection must have
+ * LOG_VFS_UNFLUSHED_COMMITS, by which the syncs of checkpoints and of the log's header are told
+ * apart, and is then as safe as with synchronous=NORMAL. */
+void log_vfs_skip_commit_syncs(struct log_vfs *vfs);
+#define LOG_VFS_UNFLUSHED_COMMITS "PRAGMA synchronous = FULL; PRAGMA checkpoint_fullfsync = ON;"
 const char *log_vfs_name(const struct log_vfs *vfs);
 /* Only when no connection uses it any more. */
 void log_vfs_free(struct log_vfs **vfs);

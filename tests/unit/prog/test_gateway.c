@@ -14,6 +14,7 @@
 #include <stdarg.h>
 #include <stdlib.h>
 #include <sys/resource.h>
+#include <sys/stat.h>
 #include <sys/syscall.h>
 #include <unistd.h>
 
@@ -162,6 +163,38 @@ static void a_list_keeps_its_order_under_a_key_of_any_octets(void **unused)
     assert_int_equal(state_list(gateway.state, &lists, key, &list), X4_OK);
     assert_true(slice_eq(buf_view(&list), text));
     buf_free(&list);
+}
+
+static char flushes[16]; /* L for the log, D for any other file */
+
+/* This takes the place of the C library's, for SQLite too. */
+int fdatasync(int fildes)
+{
+    struct stat file, log;
+    const bool is_log = fstat(fildes, &file) == 0 && stat(file_named("state.db-wal"), &log) == 0 &&
+                        file.st_ino == log.st_ino;
+
+    if (strlen(flushes) + 1 < sizeof(flushes))
+        flushes[strlen(flushes)] = is_log ? 'L' : 'D';
+    return 0;
+}
+
+/* A checkpoint must flush the log, then the database, and then the header of the new log. */
+static void commits_are_not_flushed_but_checkpoints_are(void **unused)
+{
+    static const struct state_table table = {"long", 1};
+    static uint8_t value[100 * KIB];
+
+    (void)unused;
+    memset(flushes, 0, sizeof(flushes));
+    for (int i = 1; i <= 60; i++) {
+        memset(value, i, sizeof(value));
+        assert_int_equal(
+            state_put(gateway.state, &table, SLICE_NONE, slice_make(value, sizeof(value))), X4_OK);
+    }
+    assert_string_equal(flushes, "LDL");
+    assert_int_equal(state_flush(gateway.state), X4_OK);
+    assert_string_equal(flushes, "LDLL");
 }
 
 static void rows_are_put_together_or_not_at_all(void **unused)
@@ -460,6 +493,7 @@ int main(void)
         cmocka_unit_test(rows_expire_by_their_table),
         cmocka_unit_test(a_rate_starts_anew_a_minute_after_its_first_count),
         cmocka_unit_test(a_list_keeps_its_order_under_a_key_of_any_octets),
+        cmocka_unit_test(commits_are_not_flushed_but_checkpoints_are),
         cmocka_unit_test(rows_are_put_together_or_not_at_all),
         cmocka_unit_test(a_spool_reads_the_same_from_memory_and_disk),
         cmocka_unit_test(a_lie_counts_as_a_crash),
