@@ -220,16 +220,43 @@ int journal_find_origin(struct journal *j, struct slice origin, struct journal_s
     return state_scan(j->state, &j->origins, origin, add_serial, out);
 }
 
-int journal_oldest_debt(struct journal *j, enum journal_creditor to, struct arena *arena,
-                        struct journal_debt *out)
+static int get_debt(struct journal *j, struct key key, struct arena *arena,
+                    struct journal_debt *out)
 {
-    struct cursor row = get(j, &open_table, key_of(to, journal_head(j).debts[to].paid), arena);
+    struct cursor row = get(j, &open_table, key, arena);
 
     out->serial = unpack_any(&row);
     out->time_ms = unpack_any(&row);
     out->octets = unpack_octets(&row);
     out->action = unpack_octets(&row);
     return row.error;
+}
+
+int journal_oldest_debt(struct journal *j, enum journal_creditor to, struct arena *arena,
+                        struct journal_debt *out)
+{
+    return get_debt(j, key_of(to, journal_head(j).debts[to].paid), arena, out);
+}
+
+int journal_due_debts(struct journal *j, enum journal_creditor to, struct arena *arena,
+                      struct journal_debt out[JOURNAL_DUE_DEBTS])
+{
+    int64_t next, end;
+    int count = 0;
+
+    pthread_mutex_lock(&j->lock);
+    next = j->committed.debts[to].paid;
+    end = j->flushed[to];
+    pthread_mutex_unlock(&j->lock);
+    while (next < end && count < JOURNAL_DUE_DEBTS) {
+        const int error = get_debt(j, key_of(to, next++), arena, &out[count]);
+
+        if (error)
+            return count ? count : error;
+        if (out[count++].octets.len > PIECE)
+            break;
+    }
+    return count;
 }
 
 int64_t journal_debts(struct journal *j, enum journal_creditor to)

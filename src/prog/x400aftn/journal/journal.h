@@ -68,6 +68,7 @@ struct journal_head {
 enum {
     JOURNAL_MEMORY = 16 * MIB, /* for an arena in which one message is read and converted */
     JOURNAL_SERIALS = 200,
+    JOURNAL_DUE_DEBTS = 8,
 };
 
 struct journal_serials {
@@ -98,6 +99,10 @@ int journal_find_origin(struct journal *j, struct slice origin, struct journal_s
 /* Returns X4_ENOTFOUND if there is none. */
 int journal_oldest_debt(struct journal *j, enum journal_creditor to, struct arena *arena,
                         struct journal_debt *out);
+/* Reads the oldest debts that have been flushed; a long one is the last. Returns their number, or
+ * an error. Only the thread that pays them may call it. */
+int journal_due_debts(struct journal *j, enum journal_creditor to, struct arena *arena,
+                      struct journal_debt out[JOURNAL_DUE_DEBTS]);
 int64_t journal_debts(struct journal *j, enum journal_creditor to);
 /* Waits for a debt that has been flushed, and says whether there is one. */
 bool journal_await_debt(struct journal *j, enum journal_creditor to, int64_t wait_ms);

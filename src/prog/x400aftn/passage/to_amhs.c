@@ -4,6 +4,8 @@
 
 #include "gateway/core/connection.h"
 
+enum { PAYMENTS_GATHER_MS = 20 };
+
 bool passage_own_address(const struct gateway *g, char out[AFTN_ADDRESS + 1])
 {
     struct why why;
@@ -88,25 +90,43 @@ int passage_to_amhs(const struct gateway *g, const struct aftn_message *m,
     return error;
 }
 
-/* The payment needs no flush, because the MTA knows an APDU that comes again. */
+/* This needs no flush, because the MTA knows an APDU that comes again. */
+static int note_payments(struct journal *journal, const struct journal_debt *debts, int count,
+                         struct arena *arena)
+{
+    struct journal_entry entry;
+
+    journal_begin(journal);
+    for (int i = 0; i < count; i++) {
+        journal_pay(journal, JOURNAL_MTA);
+        if (journal_get(journal, debts[i].serial, arena, &entry) == X4_OK &&
+            entry.direction == JOURNAL_IN && entry.state == JOURNAL_OPEN) {
+            entry.state = JOURNAL_DONE;
+            journal_put(journal, &entry);
+        }
+    }
+    return journal_end(journal, X4_OK);
+}
+
+/* To keep their order, APDUs go one at a time, so all that is done between two of them lowers the
+ * rate. Those that follow each other closely therefore share one transaction. */
 static int pay(const struct gateway *g, struct arena *arena, struct why *why)
 {
     struct journal *journal = station_of(g)->journal;
-    struct journal_entry entry;
-    struct journal_debt debt;
+    struct journal_debt debts[JOURNAL_DUE_DEBTS];
+    const int due = journal_due_debts(journal, JOURNAL_MTA, arena, debts);
+    const int64_t until = clock_ms() + PAYMENTS_GATHER_MS;
+    int paid = 0, error;
 
-    if (journal_oldest_debt(journal, JOURNAL_MTA, arena, &debt))
+    if (due <= 0)
         return why_no_state(why);
-    if (p1_pool_send(g->pool, debt.octets, (struct run){NULL}, gateway_deadline(g), why))
-        return X4_ENET;
-    journal_begin(journal);
-    journal_pay(journal, JOURNAL_MTA);
-    if (journal_get(journal, debt.serial, arena, &entry) == X4_OK &&
-        entry.direction == JOURNAL_IN && entry.state == JOURNAL_OPEN) {
-        entry.state = JOURNAL_DONE;
-        journal_put(journal, &entry);
-    }
-    return journal_end(journal, X4_OK) ? why_no_state(why) : X4_OK;
+    do
+        error =
+            p1_pool_send(g->pool, debts[paid].octets, (struct run){NULL}, gateway_deadline(g), why);
+    while (!error && ++paid < due && clock_ms() < until);
+    if (paid && note_payments(journal, debts, paid, arena))
+        return why_no_state(why);
+    return error ? X4_ENET : X4_OK;
 }
 
 void passage_keep_paying(const struct gateway *g)
