@@ -1,20 +1,24 @@
 # SPDX-License-Identifier: Apache-2.0
 """The tables of AFTN addresses: mapping, import, editions, typed letters, and setting up a gateway."""
+import contextlib
 import itertools
+import json
 import os
+import sqlite3
 import string
 import subprocess
 import time
 from pathlib import Path
 
 import pytest
-from harness import amhs, sanitizers
+from harness import amhs
 from harness.aftn import Message
+from harness.amc import LAST_USER, write_edition
+from harness.amhs import outward
 from harness.api import Api
 from harness.circuit import AftnGateway
 from harness.drop import ORDER, Drop
-from harness.mta import BUILD, HANGS, wait_for
-from test_load import resident_mib
+from harness.mta import BUILD, HANGS
 from test_saved_files import SAVED
 from test_setup import new_site, say, wait_subject
 from upgrade.clock import Calendar
@@ -285,18 +289,64 @@ def test_the_gateway_takes_a_later_edition_at_its_time(circuit, tmp_path):
     assert not x.testers[0].received
 
 
-@pytest.mark.needs('minutes')
-def test_world_wide_editions_take_little_of_the_gateways_memory(circuit, tmp_path):
+@contextlib.contextmanager
+def new_settings(x):
+    known = len(x.gateway.events(CONFIGURED))
+    yield
+    x.gateway.wait_event(CONFIGURED, known + 1)
+
+
+def assert_edition(x, number):
+    x.centre.send(Message('WHERE', to=(LAST_USER,)))
+    x.testers[number - 1].wait()
+
+
+def test_the_state_has_the_rows_of_the_last_two_settings(circuit, tmp_path):
     x = circuit()
-    before = resident_mib(x.gateway)
-    folder = tmp_path / 'world'
-    folder.mkdir()
-    write_world(folder)
-    for year in 2090, 2091:
-        known = len(x.gateway.events(CONFIGURED))
-        (folder / 'd.csv').write_text(f'XX;ICAO;LAND-AA;NEW IN {year};AAZZ\n')
-        x.mta.ctl('aftn', 'import', '--at', f'{year}-01-01', folder)
-        x.gateway.wait_event(CONFIGURED, known + 1)
-    wait_for(lambda: resident_mib(x.gateway) - before < 13 or sanitizers.active,
-             'the gateway keeps each row once')
-    x.nothing_more()
+    for number in 3, 2:
+        with new_settings(x):
+            x.mta.ctl('aftn', 'import', write_edition(tmp_path, number, states=6))
+    (edition,) = x.ask('/v1/aftn/editions')
+    assert 'next' in x.ask('/v1/aftn/rows', version=edition['version'])
+    assert not x.ask('/v1/aftn/rows', version=edition['version'], offset=2 ** 63 - 1)['users']
+    x.gateway.stop()
+    with contextlib.closing(sqlite3.connect(x.gateway.state / 'state.db')) as db:
+        keys = db.execute("SELECT key FROM kept WHERE kind = 'rows'").fetchall()
+    assert len({key.split(b'/')[0] for key, in keys}) == 2
+    x.gateway.configure({'control': str(tmp_path / 'away')})
+    x.gateway.start()
+    assert_edition(x, 2)
+
+
+def test_the_tables_come_from_a_site_file_too(circuit, tmp_path):
+    x = circuit()
+    x.gateway.stop()
+    site = x.site()
+    edition = next(o for o in site['objects'].values() if 'locations' in o)
+    edition['users'] = (write_edition(tmp_path, 3, states=6) / 'UserAddresses.csv').read_text().splitlines()
+    (tmp_path / 'site.yaml').write_text(json.dumps(site))
+    x.gateway.configure({'control': None, 'directory': str(tmp_path / 'site.yaml')})
+    assert x.gateway.run('-t')[0] == 0
+    x.gateway.start()
+    assert_edition(x, 3)
+
+
+@pytest.mark.needs('minutes')
+@pytest.mark.unrecorded('there is too much')
+@pytest.mark.plain('it measures memory')
+def test_two_world_wide_editions_and_an_import_under_traffic_fit_into_30_mb(circuit, tmp_path):
+    x = circuit()
+    x.gateway.stop()
+    x.mta.ctl('aftn', 'import', write_edition(tmp_path, 2))
+    x.mta.ctl('aftn', 'import', '--at', '2090-01-01', write_edition(tmp_path, 1))
+    x.gateway.start()
+    assert_edition(x, 2)
+    inward, back = ([make(f'TEST {n}') for n in range(300)] for make in (Message, outward))
+    with new_settings(x):
+        x.mta.ctl('aftn', 'import', write_edition(tmp_path, 3))
+        for message in inward:
+            x.centre.send(message)
+        x.tester.transfer(*map(x.tester.ats, back))
+    assert (x.tester.messages(len(inward)), x.centre.take(len(back))) == (inward, back)
+    assert_edition(x, 3)
+    assert x.gateway.memory_kib() * 1024 < 30e6

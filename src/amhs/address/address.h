@@ -31,9 +31,11 @@ struct amhs_tables;
 
 /* Returns empty tables, or NULL if there is no memory. */
 struct amhs_tables *amhs_tables_new(void);
-/* From now on, rows that the sealed tables `lender` have too are not copied. One edition differs
- * little from the next. The lender must live as long as the tables are used. */
-void amhs_tables_borrow(struct amhs_tables *tables, const struct amhs_tables *lender);
+/* Rows that one of these sealed tables has too will be shared with it instead of copied, since one
+ * edition differs little from the next. Either may be NULL. They must live until `tables` are
+ * sealed. */
+void amhs_tables_borrow(struct amhs_tables *tables, const struct amhs_tables *lender,
+                        const struct amhs_tables *other);
 /* Copies a row. X4_ESYNTAX: it is wrong and left out, and `why` has the reason. X4_ENOMEM. */
 int amhs_tables_add(struct amhs_tables *tables, enum amhs_table table, struct slice row,
                     struct buf *why);

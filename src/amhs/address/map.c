@@ -21,14 +21,13 @@ static void set_letters(struct amhs_mapped *out, struct slice letters)
     memcpy(out->letters, upper, sizeof(out->letters));
 }
 
-static struct amhs_hit find_user(const struct buf indexes[AMHS_TABLE_COUNT], const char *key,
-                                 struct amhs_mapped *out)
+static struct amhs_hit find_user(const struct amhs_tables *tables, struct amhs_mapped *out)
 {
-    const struct amhs_hit own = amhs_index_find(&indexes[AMHS_OWN_USERS], key);
-    const struct amhs_hit hit = own.entry ? own : amhs_index_find(&indexes[AMHS_USERS], key);
+    const struct amhs_hit own = amhs_find_key(tables, AMHS_OWN_USERS, out->letters);
+    const struct amhs_hit hit = own.row ? own : amhs_find_key(tables, AMHS_USERS, out->letters);
 
-    if (hit.entry)
-        out->rows[own.entry ? AMHS_OWN_USERS : AMHS_USERS] = hit.entry->row;
+    if (hit.row)
+        out->rows[own.row ? AMHS_OWN_USERS : AMHS_USERS] = amhs_row_text(hit.row);
     return hit;
 }
 
@@ -38,12 +37,12 @@ static struct amhs_hit find_domain(const struct amhs_tables *tables, const char 
 {
     struct amhs_hit hit = {NULL};
 
-    for (const char *const *shape = amhs_domain_shapes; *shape && !hit.entry; shape++) {
+    for (const char *const *shape = amhs_domain_shapes; *shape && !hit.row; shape++) {
         char pattern[AMHS_LETTERS] = "";
 
         for (size_t i = 0; (*shape)[i]; i++)
             pattern[i] = (char)((*shape)[i] == '*' ? '*' : letters[i]);
-        hit = amhs_index_find(&tables->by_letters[AMHS_DOMAINS], pattern);
+        hit = amhs_find_key(tables, AMHS_DOMAINS, pattern);
     }
     return hit;
 }
@@ -67,12 +66,12 @@ static struct amhs_hit find_location(const struct amhs_tables *tables, const cha
             continue;
         for (unsigned i = 0; i < AMHS_LOCATION_LETTERS; i++)
             key[i] = (char)(mask & 1u << i ? '*' : letters[i]);
-        hit = amhs_index_find(&tables->by_letters[AMHS_LOCATIONS], key);
-        if (!hit.entry)
+        hit = amhs_find_key(tables, AMHS_LOCATIONS, key);
+        if (!hit.row)
             continue;
-        if (!best.entry || asterisks < fewest)
+        if (!best.row || asterisks < fewest)
             best = hit;
-        else if (hit.is_ambiguous || strcmp(hit.entry->result, best.entry->result) != 0)
+        else if (hit.is_ambiguous || hit.row->result != best.row->result)
             best.is_ambiguous = true;
         fewest = asterisks;
     }
@@ -112,21 +111,21 @@ static int map_by_scheme(const struct amhs_tables *tables, struct arena *arena,
     struct slice domain[AMHS_FIELDS], location[AMHS_FIELDS];
     struct amhs_hit hit = find_domain(tables, out->letters);
 
-    if (!hit.entry)
+    if (!hit.row)
         return decide(out, AMHS_UNMAPPED, "no domain has these letters");
-    out->rows[AMHS_DOMAINS] = hit.entry->row;
+    out->rows[AMHS_DOMAINS] = amhs_row_text(hit.row);
     if (hit.is_ambiguous)
         return decide(out, AMHS_UNMAPPED, "several domains have these letters");
-    amhs_row_split(AMHS_DOMAINS, slice_str(hit.entry->row), domain);
+    amhs_row_split(AMHS_DOMAINS, slice_str(amhs_row_text(hit.row)), domain);
     if (!slice_eq_nocase(domain[DOMAIN_SCHEME], SLICE_LIT("CAAS")))
         return build(domain, SLICE_NONE, arena, out);
     hit = find_location(tables, out->letters, domain);
-    if (!hit.entry)
+    if (!hit.row)
         return decide(out, AMHS_UNMAPPED, "the domain uses CAAS, and has no row for the location");
-    out->rows[AMHS_LOCATIONS] = hit.entry->row;
+    out->rows[AMHS_LOCATIONS] = amhs_row_text(hit.row);
     if (hit.is_ambiguous)
         return decide(out, AMHS_UNMAPPED, "the domain has several organizations for the location");
-    amhs_row_split(AMHS_LOCATIONS, slice_str(hit.entry->row), location);
+    amhs_row_split(AMHS_LOCATIONS, slice_str(amhs_row_text(hit.row)), location);
     return build(domain, location[LOCATION_O], arena, out);
 }
 
@@ -142,12 +141,12 @@ int amhs_to_or(const struct amhs_tables *tables, struct slice letters, struct ar
     set_letters(out, letters);
     if (!tables)
         return decide(out, AMHS_UNMAPPED, "there are no address tables");
-    user = find_user(tables->by_letters, out->letters, out);
-    if (!user.entry)
+    user = find_user(tables, out);
+    if (!user.row)
         return map_by_scheme(tables, arena, out);
     if (user.is_ambiguous)
         return decide(out, AMHS_UNMAPPED, "several users have these letters");
-    amhs_row_split(AMHS_USERS, slice_str(user.entry->row), fields);
+    amhs_row_split(AMHS_USERS, slice_str(amhs_row_text(user.row)), fields);
     text = arena_dup(arena, fields[USER_ADDRESS]);
     if (!slice_present(text) || or_name_parse(text, arena, &out->name, NULL))
         return X4_ENOMEM;
@@ -195,18 +194,23 @@ static int read_scheme(const struct or_address *address, struct arena *arena,
 static int find_letters(const struct amhs_tables *tables, const struct or_address *address,
                         struct arena *arena, struct amhs_mapped *out)
 {
-    struct amhs_hit user = {NULL};
+    enum amhs_table table = AMHS_OWN_USERS;
+    const struct amhs_row *user = NULL;
     struct buf key;
-    bool has_key;
+    int error;
 
     buf_init(&key, LIMIT_ENVELOPE_ARENA);
-    has_key = or_address_key(address, &key) == X4_OK && buf_cstr(&key);
-    if (has_key)
-        user = find_user(tables->by_address, buf_cstr(&key), out);
+    error = or_address_key(address, &key) ? X4_ENOMEM
+                                          : amhs_find_address(tables, table, buf_view(&key), &user);
+    if (error == X4_ENOTFOUND) {
+        table = AMHS_USERS;
+        error = amhs_find_address(tables, table, buf_view(&key), &user);
+    }
     buf_free(&key);
-    if (!user.entry)
-        return has_key ? read_scheme(address, arena, out) : X4_ENOMEM;
-    set_letters(out, slice_str(user.entry->result));
+    if (error)
+        return error == X4_ENOTFOUND ? read_scheme(address, arena, out) : error;
+    out->rows[table] = amhs_row_text(user);
+    set_letters(out, slice_str(user->key));
     return decide(out, AMHS_BY_USER, "the user table has this address");
 }
 

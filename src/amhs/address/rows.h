@@ -4,6 +4,8 @@
 
 #include "amhs/address/address.h"
 
+#include <stdatomic.h>
+
 enum { AMHS_FIELDS = 5, AMHS_LOCATION_LETTERS = 4 };
 enum { DOMAIN_PATTERN, DOMAIN_C, DOMAIN_A, DOMAIN_P, DOMAIN_SCHEME };
 enum { LOCATION_C, LOCATION_A, LOCATION_P, LOCATION_O, LOCATION_PATTERN };
@@ -13,26 +15,39 @@ enum { USER_LETTERS, USER_ADDRESS };
  * least, and ending with NULL. */
 extern const char *const amhs_domain_shapes[];
 
-/* Keys and results are folded, so they are compared with strcmp(). */
-struct amhs_entry {
-    const char *key, *result;
-    const char *row;
+/* A row belongs to all the tables that have it. */
+struct amhs_row {
+    /* A hash of what the row maps to, by which rows are found to agree. For a user it is that of
+     * or_address_key(), which itself would double the size of the tables. */
+    uint64_t result;
+    atomic_uint refs;
+    char key[]; /* It is folded, and the text of the row follows it. */
 };
 
-/* Each index is an array of entries, sorted by key and then by result. */
+static inline const char *amhs_row_text(const struct amhs_row *row)
+{
+    return row->key + strlen(row->key) + 1;
+}
+
+enum { AMHS_LENDERS = 2 };
+
+/* Each index is an array of pointers to rows. */
 struct amhs_tables {
-    struct arena texts;
-    struct arena scratch;             /* for the row that is being added */
-    const struct amhs_tables *lender; /* or NULL */
-    struct buf by_letters[AMHS_TABLE_COUNT];
-    struct buf by_address[AMHS_TABLE_COUNT]; /* of users; the key is that of or_address_key() */
+    const struct amhs_tables *lenders[AMHS_LENDERS];
+    struct buf by_letters[AMHS_TABLE_COUNT]; /* sorted by key, and then by result */
+    struct buf by_address[AMHS_TABLE_COUNT]; /* of users; sorted by result, and then by key */
 };
 
 struct amhs_hit {
-    const struct amhs_entry *entry; /* NULL: no row has the key */
-    bool is_ambiguous;              /* Another row has the same key and another result. */
+    struct amhs_row *row; /* NULL: no row has the key */
+    bool is_ambiguous;    /* Another row has the same key and another result. */
 };
-struct amhs_hit amhs_index_find(const struct buf *index, const char *key);
+struct amhs_hit amhs_find_key(const struct amhs_tables *tables, enum amhs_table table,
+                              const char *key);
+/* Finds the first user in the alphabet whose address has this or_address_key(). X4_ENOTFOUND,
+ * X4_ENOMEM. */
+int amhs_find_address(const struct amhs_tables *tables, enum amhs_table table, struct slice key,
+                      const struct amhs_row **out);
 
 /* Splits a row into its fields. False: it has too few or too many. */
 bool amhs_row_split(enum amhs_table table, struct slice row, struct slice fields[AMHS_FIELDS]);

@@ -2,13 +2,14 @@
 /* Checks the rows of the AMHS address tables, and keeps them in sorted indexes. */
 #include "amhs/address/rows.h"
 #include "base/ascii.h"
+#include "base/hash.h"
 #include "base/limits.h"
 #include "oraddr/attr.h"
 
 #include <assert.h>
 #include <stdlib.h>
 
-enum { TABLES_MAX = 256 * 1024 * 1024, QUOTED_MAX = 80 };
+enum { TABLES_MAX = 256 * 1024 * 1024, QUOTED_MAX = 80, INDEX_ITEM = sizeof(struct amhs_row *) };
 
 /* Doc 9880 has four of these forms. Three letters and one are patterns of a location too, and some
  * states have only one nationality letter. */
@@ -108,17 +109,21 @@ static int check_domain(const struct slice names[3], struct buf *why)
 
 /* ---- adding it ------------------------------------------------------------------------------- */
 
-/* Returns a text that lives until the next row is added, or NULL. */
-static const char *make_key(struct amhs_tables *tables, const struct slice *fields, size_t count)
-{
+/* What a row says; see struct amhs_row. */
+struct meaning {
     char key[AMHS_KEY_SIZE];
+    uint64_t result;
+};
 
-    amhs_key_join(fields, count, key);
-    return arena_str(&tables->scratch, slice_str(key));
+static uint64_t hash_fields(const struct slice *fields, size_t count)
+{
+    char joined[AMHS_KEY_SIZE];
+
+    amhs_key_join(fields, count, joined);
+    return hash_octets(HASH_START, slice_str(joined));
 }
 
-static int read_domain(struct amhs_tables *tables, const struct slice *fields,
-                       struct amhs_entry *entry, struct buf *why)
+static int read_domain(const struct slice *fields, struct meaning *out, struct buf *why)
 {
     const char *const *shape = amhs_domain_shapes;
     struct slice pattern = fields[DOMAIN_PATTERN];
@@ -135,16 +140,15 @@ static int read_domain(struct amhs_tables *tables, const struct slice *fields,
     if (!slice_eq_nocase(fields[DOMAIN_SCHEME], SLICE_LIT("XF")) &&
         !slice_eq_nocase(fields[DOMAIN_SCHEME], SLICE_LIT("CAAS")) && fields[DOMAIN_SCHEME].len)
         return refuse(why, fields[DOMAIN_SCHEME], "is no addressing scheme: that is XF or CAAS");
-    entry->key = make_key(tables, &pattern, 1);
+    amhs_key_join(&pattern, 1, out->key);
     /* A domain that has declared no scheme uses XF (2.5.1.4.1.6), so the two are the same result.
      */
-    entry->result = make_key(tables, &fields[DOMAIN_C],
-                             slice_eq_nocase(fields[DOMAIN_SCHEME], SLICE_LIT("CAAS")) ? 4 : 3);
+    out->result = hash_fields(&fields[DOMAIN_C],
+                              slice_eq_nocase(fields[DOMAIN_SCHEME], SLICE_LIT("CAAS")) ? 4 : 3);
     return X4_OK;
 }
 
-static int read_location(struct amhs_tables *tables, const struct slice *fields,
-                         struct amhs_entry *entry, struct buf *why)
+static int read_location(const struct slice *fields, struct meaning *out, struct buf *why)
 {
     const struct slice key[] = {fields[LOCATION_PATTERN], fields[LOCATION_C], fields[LOCATION_A],
                                 fields[LOCATION_P]};
@@ -156,67 +160,102 @@ static int read_location(struct amhs_tables *tables, const struct slice *fields,
                       "is no organization: that has 1 to 64 letters, digits or '()+,-./:=?");
     if (!has_shape(fields[LOCATION_PATTERN], "????"))
         return refuse(why, fields[LOCATION_PATTERN], "is no location, such as BAAB or BA**");
-    entry->key = make_key(tables, key, sizeof(key) / sizeof(key[0]));
-    entry->result = make_key(tables, &fields[LOCATION_O], 1);
+    amhs_key_join(key, sizeof(key) / sizeof(key[0]), out->key);
+    out->result = hash_fields(&fields[LOCATION_O], 1);
     return X4_OK;
 }
 
-static int read_user(struct amhs_tables *tables, const struct slice *fields,
-                     struct amhs_entry *entry, struct buf *why)
+/* Appends the or_address_key() of a user's address. */
+static int read_address(struct slice text, struct buf *key, struct buf *why)
 {
     struct or_address address;
     struct arena arena;
+    int error;
+
+    arena_init(&arena, LIMIT_ENVELOPE_ARENA);
+    error = or_address_check(text, &arena, &address, why);
+    if (!error && or_address_key(&address, key))
+        error = X4_ENOMEM;
+    arena_free(&arena);
+    return error && error != X4_ENOMEM ? X4_ESYNTAX : error;
+}
+
+static int read_user(const struct slice *fields, struct meaning *out, struct buf *why)
+{
     struct buf key;
     int error;
 
     if (!amhs_is_letters(fields[USER_LETTERS]))
         return refuse(why, fields[USER_LETTERS], "is no AFTN address: that has eight letters");
-    arena_init(&arena, LIMIT_ENVELOPE_ARENA);
     buf_init(&key, LIMIT_ENVELOPE_ARENA);
-    error = or_address_check(fields[USER_ADDRESS], &arena, &address, why);
-    if (!error && or_address_key(&address, &key) == X4_OK) {
-        entry->key = make_key(tables, &fields[USER_LETTERS], 1);
-        entry->result = arena_str(&tables->scratch, buf_view(&key));
-    }
+    error = read_address(fields[USER_ADDRESS], &key, why);
+    amhs_key_join(&fields[USER_LETTERS], 1, out->key);
+    out->result = hash_octets(HASH_START, buf_view(&key));
     buf_free(&key);
-    arena_free(&arena);
-    return error && error != X4_ENOMEM ? X4_ESYNTAX : error;
+    return error;
 }
 
-/* Gives the entry texts that live as long as the tables. */
-static bool keep_texts(struct amhs_tables *tables, enum amhs_table table, struct amhs_entry *entry)
+static struct amhs_row *make_row(const struct meaning *meaning, struct slice text)
 {
-    const char **texts[] = {&entry->key, &entry->result, &entry->row};
-    const struct amhs_entry *lent = NULL;
-    char *room;
+    const size_t key_size = strlen(meaning->key) + 1;
+    struct amhs_row *row = calloc(1, offsetof(struct amhs_row, key) + key_size + text.len + 1);
 
-    if (tables->lender)
-        lent = amhs_index_find(&tables->lender->by_letters[table], entry->key).entry;
-    if (lent && strcmp(lent->row, entry->row) == 0) {
-        *entry = *lent;
-        return true;
-    }
-    room = arena_alloc(&tables->texts,
-                       strlen(entry->key) + 1 + strlen(entry->result) + 1 + strlen(entry->row) + 1);
-    for (size_t i = 0; room && i < sizeof(texts) / sizeof(texts[0]); i++) {
-        const size_t size = strlen(*texts[i]) + 1;
-
-        *texts[i] = memcpy(room, *texts[i], size);
-        room += size;
-    }
-    return room != NULL;
+    if (!row)
+        return NULL;
+    row->result = meaning->result;
+    row->refs = 1;
+    memcpy(row->key, meaning->key, key_size);
+    memcpy(row->key + key_size, text.p, text.len);
+    return row;
 }
 
-void amhs_tables_borrow(struct amhs_tables *tables, const struct amhs_tables *lender)
+static void unref_row(struct amhs_row *row)
 {
-    tables->lender = lender;
+    if (--row->refs == 0)
+        free(row);
+}
+
+/* Returns a reference, or NULL. */
+static struct amhs_row *borrow_row(const struct amhs_tables *tables, enum amhs_table table,
+                                   const char *key, struct slice text)
+{
+    for (size_t i = 0; i < AMHS_LENDERS; i++) {
+        struct amhs_row *row =
+            tables->lenders[i] ? amhs_find_key(tables->lenders[i], table, key).row : NULL;
+
+        if (row && slice_eq(slice_str(amhs_row_text(row)), text)) {
+            row->refs++;
+            return row;
+        }
+    }
+    return NULL;
+}
+
+/* Takes the reference over. */
+static int index_row(struct amhs_tables *tables, enum amhs_table table, struct amhs_row *row)
+{
+    if (!row)
+        return X4_ENOMEM;
+    buf_append(&tables->by_letters[table], &row, INDEX_ITEM);
+    if (tables->by_letters[table].error)
+        unref_row(row);
+    else if (table >= AMHS_USERS)
+        buf_append(&tables->by_address[table], &row, INDEX_ITEM);
+    return tables->by_letters[table].error || tables->by_address[table].error ? X4_ENOMEM : X4_OK;
+}
+
+void amhs_tables_borrow(struct amhs_tables *tables, const struct amhs_tables *lender,
+                        const struct amhs_tables *other)
+{
+    tables->lenders[0] = lender;
+    tables->lenders[1] = other;
 }
 
 int amhs_tables_add(struct amhs_tables *tables, enum amhs_table table, struct slice row,
                     struct buf *why)
 {
     static const struct {
-        int (*read)(struct amhs_tables *, const struct slice *, struct amhs_entry *, struct buf *);
+        int (*read)(const struct slice *fields, struct meaning *out, struct buf *why);
         const char *form;
     } kinds[] = {
         [AMHS_DOMAINS] = {read_domain, "five fields: letters, C, A, P and scheme"},
@@ -225,61 +264,89 @@ int amhs_tables_add(struct amhs_tables *tables, enum amhs_table table, struct sl
         [AMHS_OWN_USERS] = {read_user, "eight letters and an O/R address"},
     };
     struct slice fields[AMHS_FIELDS];
-    struct amhs_entry entry = {NULL};
+    struct meaning meaning;
+    struct amhs_row *lent;
     int error;
 
     if (!amhs_row_split(table, row, fields) || memchr(row.p, '\0', row.len)) {
         buf_printf(why, "a row must have %s", kinds[table].form);
         return X4_ESYNTAX;
     }
-    arena_reset(&tables->scratch);
-    error = kinds[table].read(tables, fields, &entry, why);
+    /* Reading an O/R address takes most of the time, and a lender has done that already. */
+    if (table >= AMHS_USERS && amhs_is_letters(fields[USER_LETTERS])) {
+        amhs_key_join(&fields[USER_LETTERS], 1, meaning.key);
+        if ((lent = borrow_row(tables, table, meaning.key, row)) != NULL)
+            return index_row(tables, table, lent);
+    }
+    error = kinds[table].read(fields, &meaning, why);
     if (error)
         return error;
-    entry.row = arena_str(&tables->scratch, row);
-    if (!entry.key || !entry.result || !entry.row || !keep_texts(tables, table, &entry))
-        return X4_ENOMEM;
-    buf_append(&tables->by_letters[table], &entry, sizeof(entry));
-    if (table >= AMHS_USERS)
-        buf_append(&tables->by_address[table],
-                   &(struct amhs_entry){entry.result, entry.key, entry.row}, sizeof(entry));
-    return tables->by_letters[table].error || tables->by_address[table].error ? X4_ENOMEM : X4_OK;
+    lent = borrow_row(tables, table, meaning.key, row);
+    return index_row(tables, table, lent ? lent : make_row(&meaning, row));
 }
 
 /* ---- the indexes ----------------------------------------------------------------------------- */
 
 static size_t count_of(const struct buf *index)
 {
-    return index->len / sizeof(struct amhs_entry);
+    return index->len / INDEX_ITEM;
 }
 
-static int compare_entries(const void *first, const void *second)
+static struct amhs_row *row_at(const struct buf *index, size_t i)
 {
-    const struct amhs_entry *a = first, *b = second;
-    int order = strcmp(a->key, b->key);
-
-    if (!order)
-        order = strcmp(a->result, b->result);
-    return order ? order : strcmp(a->row, b->row);
+    return ((struct amhs_row *const *)(const void *)index->p)[i];
 }
 
-static void sort_index(struct buf *index)
+static int compare_by_address(const void *first, const void *second)
+{
+    const struct amhs_row *a = *(struct amhs_row *const *)first;
+    const struct amhs_row *b = *(struct amhs_row *const *)second;
+    const int order = a->result == b->result  ? strcmp(a->key, b->key)
+                      : a->result < b->result ? -1
+                                              : 1;
+
+    return order ? order : strcmp(amhs_row_text(a), amhs_row_text(b));
+}
+
+static int compare_by_letters(const void *first, const void *second)
+{
+    const int order =
+        strcmp((*(struct amhs_row *const *)first)->key, (*(struct amhs_row *const *)second)->key);
+
+    return order ? order : compare_by_address(first, second);
+}
+
+static void sort_index(struct buf *index, int (*compare)(const void *, const void *))
 {
     if (index->len)
-        qsort(index->p, count_of(index), sizeof(struct amhs_entry), compare_entries);
+        qsort(index->p, count_of(index), INDEX_ITEM, compare);
 }
 
-/* Returns the number of entries before those with this key, or with `inclusive` up to their end. */
-static size_t rank(const struct buf *index, const char *key, bool inclusive)
+static bool has_lower_key(const struct amhs_row *row, const void *key)
 {
-    const struct amhs_entry *entries = (const void *)index->p;
+    return strcmp(row->key, key) < 0;
+}
+
+static bool has_no_higher_key(const struct amhs_row *row, const void *key)
+{
+    return strcmp(row->key, key) <= 0;
+}
+
+static bool has_lower_result(const struct amhs_row *row, const void *result)
+{
+    return row->result < *(const uint64_t *)result;
+}
+
+/* Counts the rows at the start of an index for which is_before() holds. */
+static size_t rank(const struct buf *index,
+                   bool (*is_before)(const struct amhs_row *, const void *), const void *sought)
+{
     size_t low = 0, high = count_of(index);
 
     while (low < high) {
         const size_t middle = low + (high - low) / 2;
-        const int order = strcmp(entries[middle].key, key);
 
-        if (order < 0 || (inclusive && order == 0))
+        if (is_before(row_at(index, middle), sought))
             low = middle + 1;
         else
             high = middle;
@@ -287,25 +354,54 @@ static size_t rank(const struct buf *index, const char *key, bool inclusive)
     return low;
 }
 
-struct amhs_hit amhs_index_find(const struct buf *index, const char *key)
+struct amhs_hit amhs_find_key(const struct amhs_tables *tables, enum amhs_table table,
+                              const char *key)
 {
-    const struct amhs_entry *entries = (const void *)index->p, *last;
-    const size_t first = rank(index, key, false);
+    const struct buf *index = &tables->by_letters[table];
+    const size_t at = rank(index, has_lower_key, key);
+    struct amhs_row *first = at < count_of(index) ? row_at(index, at) : NULL;
 
-    if (first == count_of(index) || strcmp(entries[first].key, key) != 0)
+    if (!first || strcmp(first->key, key) != 0)
         return (struct amhs_hit){NULL};
-    last = &entries[rank(index, key, true) - 1];
-    return (struct amhs_hit){&entries[first], strcmp(entries[first].result, last->result) != 0};
+    return (struct amhs_hit){
+        first, first->result != row_at(index, rank(index, has_no_higher_key, key) - 1)->result};
+}
+
+/* A sender could make up an address with the hash of a user's, so the row itself is read too. */
+int amhs_find_address(const struct amhs_tables *tables, enum amhs_table table, struct slice key,
+                      const struct amhs_row **out)
+{
+    const struct buf *index = &tables->by_address[table];
+    const uint64_t hash = hash_octets(HASH_START, key);
+    int error = X4_ENOTFOUND;
+
+    for (size_t i = rank(index, has_lower_result, &hash);
+         error == X4_ENOTFOUND && i < count_of(index) && row_at(index, i)->result == hash; i++) {
+        struct slice fields[AMHS_FIELDS];
+        struct buf found;
+
+        *out = row_at(index, i);
+        amhs_row_split(AMHS_USERS, slice_str(amhs_row_text(*out)), fields);
+        buf_init(&found, LIMIT_ENVELOPE_ARENA);
+        if (read_address(fields[USER_ADDRESS], &found, NULL))
+            error = X4_ENOMEM;
+        else if (slice_eq(buf_view(&found), key))
+            error = X4_OK;
+        buf_free(&found);
+    }
+    return error;
 }
 
 void amhs_tables_conflicts(const struct amhs_tables *tables, amhs_conflict_fn *each, void *ctx)
 {
     for (enum amhs_table table = 0; table < AMHS_TABLE_COUNT; table++) {
-        const struct amhs_entry *e = (const void *)tables->by_letters[table].p;
+        const struct buf *index = &tables->by_letters[table];
 
-        for (size_t i = 1; i < count_of(&tables->by_letters[table]); i++) {
-            if (strcmp(e[i - 1].key, e[i].key) == 0 && strcmp(e[i - 1].result, e[i].result) != 0)
-                each(ctx, table, e[i - 1].row, e[i].row);
+        for (size_t i = 1; i < count_of(index); i++) {
+            const struct amhs_row *a = row_at(index, i - 1), *b = row_at(index, i);
+
+            if (strcmp(a->key, b->key) == 0 && a->result != b->result)
+                each(ctx, table, amhs_row_text(a), amhs_row_text(b));
         }
     }
 }
@@ -316,8 +412,6 @@ struct amhs_tables *amhs_tables_new(void)
 
     if (!tables)
         return NULL;
-    arena_init(&tables->texts, TABLES_MAX);
-    arena_init(&tables->scratch, TABLES_MAX);
     for (size_t i = 0; i < AMHS_TABLE_COUNT; i++) {
         buf_init(&tables->by_letters[i], TABLES_MAX);
         buf_init(&tables->by_address[i], TABLES_MAX);
@@ -328,9 +422,10 @@ struct amhs_tables *amhs_tables_new(void)
 void amhs_tables_seal(struct amhs_tables *tables)
 {
     for (size_t i = 0; i < AMHS_TABLE_COUNT; i++) {
-        sort_index(&tables->by_letters[i]);
-        sort_index(&tables->by_address[i]);
+        sort_index(&tables->by_letters[i], compare_by_letters);
+        sort_index(&tables->by_address[i], compare_by_address);
     }
+    amhs_tables_borrow(tables, NULL, NULL);
 }
 
 void amhs_tables_free(struct amhs_tables **tables)
@@ -338,11 +433,11 @@ void amhs_tables_free(struct amhs_tables **tables)
     if (!*tables)
         return;
     for (size_t i = 0; i < AMHS_TABLE_COUNT; i++) {
+        for (size_t n = 0; n < count_of(&(*tables)->by_letters[i]); n++)
+            unref_row(row_at(&(*tables)->by_letters[i], n));
         buf_free(&(*tables)->by_letters[i]);
         buf_free(&(*tables)->by_address[i]);
     }
-    arena_free(&(*tables)->texts);
-    arena_free(&(*tables)->scratch);
     free(*tables);
     *tables = NULL;
 }

@@ -4,15 +4,18 @@
 #include "conf/directory/aftn.h"
 
 #include "base/ascii.h"
+#include "base/hash.h"
 #include "base/json.h"
 #include "clock/clock.h"
 #include "conf/directory/conf_internal.h"
 #include "conf/schema/values.h"
 
+#include <inttypes.h>
 #include <stdio.h>
 #include <stdlib.h>
 
 enum { EDITIONS = 1u << CONF_AFTN_TABLES, USERS = 1u << CONF_AFTN_USER, EDITIONS_MAX = 16 };
+enum { PAGE_ROWS = 500 }; /* of each table */
 
 /* Snapshots share this until an edition or a user changes. The first edition has no object: it has
  * only the centre's own users, and holds before all others. */
@@ -23,6 +26,7 @@ struct aftn_editions {
         char dn[CONF_DN_MAX + 1]; /* empty for the first */
         struct amhs_tables *tables;
         int64_t from_ms;
+        char version[sizeof("0123456789abcdef")]; /* a hash of the published rows */
     } items[EDITIONS_MAX + 1];
 };
 
@@ -64,18 +68,24 @@ static int add_own_users(const struct directory *directory, struct amhs_tables *
     return error;
 }
 
-static int add_published_rows(const struct slot *slot, struct amhs_tables *tables,
+static int add_published_rows(const struct slot *slot, struct edition *edition,
                               struct conf_errors *errors)
 {
+    uint64_t hash = HASH_START;
     int error = X4_OK;
 
     for (enum amhs_table table = AMHS_DOMAINS; table <= AMHS_USERS; table++) {
         const struct conf_spot spot = conf_spot_of(slot, amhs_table_name(table), errors);
         const json_t *rows = conf_value(&slot->object, amhs_table_name(table));
 
-        for (size_t i = 0; !error && i < json_array_size(rows); i++)
-            error = add_row(tables, table, json_string_value(json_array_get(rows, i)), &spot);
+        for (size_t i = 0; !error && i < json_array_size(rows); i++) {
+            const char *row = json_string_value(json_array_get(rows, i));
+
+            error = add_row(edition->tables, table, row, &spot);
+            hash = hash_unit(hash_octets(hash, slice_str(row)), table);
+        }
     }
+    snprintf(edition->version, sizeof(edition->version), "%016" PRIx64, hash);
     return error;
 }
 
@@ -93,9 +103,17 @@ static bool has_place(const struct aftn_editions *all, const struct slot *slot, 
     return errors->count == 0;
 }
 
+/* An edition shares rows with its neighbour, and with the one that had its time before the change.
+ */
+static void borrow(const struct aftn_editions *all, size_t i, const struct directory *before)
+{
+    amhs_tables_borrow(all->items[i].tables, i ? all->items[i - 1].tables : NULL,
+                       before ? conf_aftn_edition(before, all->items[i].from_ms).tables : NULL);
+}
+
 /* The slot is NULL for the first edition. */
-static int add_edition(struct directory *directory, const struct slot *slot,
-                       struct conf_errors *errors)
+static int add_edition(const struct directory *before, struct directory *directory,
+                       const struct slot *slot, struct conf_errors *errors)
 {
     struct aftn_editions *all = directory->aftn;
     struct edition made = {.tables = NULL};
@@ -108,14 +126,13 @@ static int add_edition(struct directory *directory, const struct slot *slot,
     made.tables = amhs_tables_new();
     if (!made.tables)
         return X4_ENOMEM;
-    if (slot) {
+    if (slot)
         snprintf(made.dn, sizeof(made.dn), "%s", slot->object.dn);
-        amhs_tables_borrow(made.tables, all->items[all->count - 1].tables);
-    }
     all->items[all->count++] = made;
+    borrow(all, all->count - 1, before);
     error = add_own_users(directory, made.tables, errors);
     if (!error && slot)
-        error = add_published_rows(slot, made.tables, errors);
+        error = add_published_rows(slot, &all->items[all->count - 1], errors);
     amhs_tables_seal(made.tables);
     return error;
 }
@@ -137,10 +154,10 @@ int conf_index_aftn(const struct directory *before, struct directory *after,
     if (!after->aftn)
         return X4_ENOMEM;
     after->aftn->refs = 1;
-    error = add_edition(after, NULL, errors);
+    error = add_edition(before, after, NULL, errors);
     for (struct sorted_at at = sorted_first(objects, EDITIONS);
          !error && !errors->count && sorted_get(objects, at); sorted_next(objects, &at, EDITIONS))
-        error = add_edition(after, sorted_get(objects, at), errors);
+        error = add_edition(before, after, sorted_get(objects, at), errors);
     return error;
 }
 
@@ -151,30 +168,6 @@ void conf_aftn_unref(struct aftn_editions *editions)
     for (size_t i = 0; i < editions->count; i++)
         amhs_tables_free(&editions->items[i].tables);
     free(editions);
-}
-
-struct directory *conf_aftn_without_rows(struct directory *directory)
-{
-    const struct conf_document document = {.root = json_pack("{s:{}}", "objects")};
-    json_t *objects = json_object_get(document.root, "objects");
-    struct directory *lean = NULL;
-    struct conf_errors errors;
-
-    for (const struct conf_object *o = NULL; (o = directory_next(directory, CONF_AFTN_TABLES, o));)
-        json_object_set_new(objects, o->dn,
-                            json_pack("{s:s*}", "from", x4_json_text(o->json, "from")));
-    conf_errors_init(&errors, NULL);
-    if (json_object_size(objects) &&
-        directory_apply(directory, &document, DIRECTORY_MERGE, &lean, &errors) == X4_OK) {
-        directory->aftn->refs++;
-        conf_aftn_unref(lean->aftn);
-        lean->aftn = directory->aftn;
-    } else {
-        lean = directory_ref(directory);
-    }
-    conf_errors_free(&errors);
-    json_decref(document.root);
-    return lean;
 }
 
 struct conf_aftn_edition conf_aftn_edition(const struct directory *directory, int64_t at_ms)
@@ -198,6 +191,73 @@ struct conf_aftn_edition conf_aftn_edition(const struct directory *directory, in
 const struct amhs_tables *conf_aftn_tables_now(const struct directory *directory)
 {
     return directory->aftn ? conf_aftn_edition(directory, clock_wall_ms()).tables : NULL;
+}
+
+/* ---- rows by the page ------------------------------------------------------------------------ */
+
+json_t *conf_aftn_editions_json(const struct directory *directory)
+{
+    json_t *list = json_array();
+
+    for (size_t i = 1; directory->aftn && i < directory->aftn->count; i++) {
+        const struct edition *e = &directory->aftn->items[i];
+        const char *from = x4_json_text(directory_find(directory, e->dn)->json, "from");
+
+        if (json_array_append_new(list, json_pack("{s:s, s:s*, s:s}", "object", e->dn, "from", from,
+                                                  "version", e->version))) {
+            json_decref(list);
+            return NULL;
+        }
+    }
+    return list;
+}
+
+static json_t *page_json(const struct conf_object *edition, size_t offset)
+{
+    const size_t end = offset + PAGE_ROWS;
+    json_t *page = json_object();
+    bool good = true;
+
+    for (enum amhs_table table = AMHS_DOMAINS; good && table <= AMHS_USERS; table++) {
+        const json_t *all = conf_value(edition, amhs_table_name(table));
+        json_t *rows = json_array();
+
+        good = !json_object_set_new(page, amhs_table_name(table), rows);
+        for (size_t i = offset; good && i < end && i < json_array_size(all); i++)
+            good = !json_array_append(rows, json_array_get(all, i));
+        if (good && end < json_array_size(all))
+            good = !json_object_set_new(page, "next", json_integer((json_int_t)end));
+    }
+    if (!good)
+        json_decref(page);
+    return good ? page : NULL;
+}
+
+int conf_aftn_rows_json(const struct directory *directory, const char *version, size_t offset,
+                        json_t **page)
+{
+    *page = NULL;
+    for (size_t i = 1; directory->aftn && i < directory->aftn->count; i++) {
+        if (strcmp(directory->aftn->items[i].version, version) == 0) {
+            *page = page_json(directory_find(directory, directory->aftn->items[i].dn), offset);
+            return *page ? X4_OK : X4_ENOMEM;
+        }
+    }
+    return X4_ENOTFOUND;
+}
+
+int conf_aftn_fill(struct directory *directory, const struct directory *before,
+                   int (*add)(void *ctx, const char *dn, struct amhs_tables *tables), void *ctx)
+{
+    const struct aftn_editions *all = directory->aftn;
+    int error = X4_OK;
+
+    for (size_t i = 1; !error && all && i < all->count; i++) {
+        borrow(all, i, before);
+        error = add(ctx, all->items[i].dn, all->items[i].tables);
+        amhs_tables_seal(all->items[i].tables);
+    }
+    return error;
 }
 
 /* ---- the gateway ----------------------------------------------------------------------------- */

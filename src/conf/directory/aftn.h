@@ -21,10 +21,18 @@ struct conf_aftn_edition conf_aftn_edition(const struct directory *directory, in
 /* The tables that hold now, for an address that somebody has just typed or is looking at. */
 const struct amhs_tables *conf_aftn_tables_now(const struct directory *directory);
 
-/* Returns a reference to a snapshot that maps alike, but whose objects of the class aftn-tables
- * have only their time, since their rows take more memory than the tables. No further snapshot may
- * be made from it. If there is nothing to save, or no memory, it is the same snapshot. */
-struct directory *conf_aftn_without_rows(struct directory *directory);
+/* As JSON, the rows of an edition take several times the memory of its tables. So a gateway has
+ * these objects without their rows, and gets the rows a page at a time. */
+
+/* Returns the answer of GET /v1/aftn/editions, or NULL if there is no memory. */
+json_t *conf_aftn_editions_json(const struct directory *directory);
+/* Makes the answer of GET /v1/aftn/rows. X4_ENOTFOUND: no edition has this version. X4_ENOMEM. */
+int conf_aftn_rows_json(const struct directory *directory, const char *version, size_t offset,
+                        json_t **page);
+/* Lets add() put the rows into each edition of a snapshot that nobody else uses yet. They are
+ * shared with `before` as far as possible, which may be NULL. Returns the first error of add(). */
+int conf_aftn_fill(struct directory *directory, const struct directory *before,
+                   int (*add)(void *ctx, const char *dn, struct amhs_tables *tables), void *ctx);
 
 /* Has this gateway the extended ATS service, and the recipient with these eight letters too? */
 bool conf_aftn_is_extended(const struct conf_object *gateway, const char *letters);

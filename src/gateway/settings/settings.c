@@ -83,6 +83,8 @@ static int take_from_api(const struct gateway *g, json_t *extract, struct why *w
         if (!error)
             error = take_list(g, extract, list, why);
     }
+    if (!error && g->program->settings->extend)
+        error = g->program->settings->extend(g, NULL, extract, why);
     return error;
 }
 
@@ -99,6 +101,8 @@ static int take_from_file(const struct gateway *g, json_t *extract, struct why *
         error = first_of(&errors, why);
     else
         error = take_list(g, extract, directory_json(directory, false), why);
+    if (!error && g->program->settings->extend)
+        error = g->program->settings->extend(g, directory, extract, why);
     directory_unref(&directory);
     conf_document_free(&document);
     return error;
@@ -144,10 +148,6 @@ int settings_make(const struct settings_type *type, json_t *extract, struct sett
     s->text = json_dumps(extract, JSON_COMPACT);
     conf_errors_init(&errors, NULL);
     error = s->text ? digest_of(slice_str(s->text), &s->version) : X4_ENOMEM;
-    if (type->is_large) {
-        conf_json_text_free(s->text);
-        s->text = NULL;
-    }
     if (error || json_object_size(s->extract) != json_object_size(extract))
         error = why_no_memory(why);
     else if (make_directory(&document, &directory, &errors))

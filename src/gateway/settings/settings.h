@@ -19,7 +19,7 @@ struct settings {
     const struct settings_type *type;
     json_t *extract;           /* without its objects */
     const char *connector;     /* x400d's connector to the gateway; NULL if it is not known */
-    char *text;                /* of the whole extract; NULL if the type is large */
+    char *text;                /* of the whole extract */
     struct digest version;     /* of that text */
     void *derived;             /* the program's form */
     const char *name;          /* by which events call the gateway */
@@ -36,7 +36,10 @@ struct settings_type {
      * gateway's own object is missing, and X4_ECONFIG if the objects are wrong. */
     int (*derive)(struct settings *s, struct directory *objects, struct why *why);
     void (*release)(void *derived); /* It may get NULL. */
-    bool is_large; /* The text is not kept, so these settings cannot be passed on. */
+    /* If set, it adds to the extract what is too large to be taken as whole objects. `file` has the
+     * objects of the site file, or is NULL if x400d is to be asked. */
+    int (*extend)(const struct gateway *g, const struct directory *file, json_t *extract,
+                  struct why *why);
 };
 
 /* Makes an extract of what x400d or the site file says now. */

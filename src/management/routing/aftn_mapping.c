@@ -188,3 +188,23 @@ void control_aftn_tables(void *ctx, const struct admin_query *query, struct admi
     json_decref(editions);
     json_decref(domains);
 }
+
+/* ---- the rows, for a gateway ----------------------------------------------------------------- */
+
+void control_aftn_editions(void *ctx, const struct admin_query *query, struct admin_reply *reply)
+{
+    (void)query;
+    admin_reply_json(reply, conf_aftn_editions_json(mta_directory(control_mta(ctx))));
+}
+
+void control_aftn_rows(void *ctx, const struct admin_query *query, struct admin_reply *reply)
+{
+    json_t *page;
+
+    if (conf_aftn_rows_json(mta_directory(control_mta(ctx)), admin_query_text(query, "version"),
+                            (size_t)admin_query_int(query, "offset", 0), &page) == X4_ENOTFOUND)
+        admin_reply_error(reply, X4_ENOTFOUND,
+                          "no edition of the AFTN tables has this version now");
+    else
+        admin_reply_json(reply, page);
+}

@@ -5,6 +5,7 @@
 #include "daemon/daemon.h"
 #include "gateway/core/node.h"
 #include "gateway/gateway.h"
+#include "prog/x400aftn/passage/editions.h"
 #include "prog/x400aftn/passage/passage.h"
 #include "prog/x400aftn/passage/settings.h"
 #include "prog/x400aftn/position/position.h"
@@ -76,6 +77,7 @@ static const struct gateway_program program = {
                                             {NULL}},
     .receiver = &passage_to_aftn,
     .settings = &aftn_settings_type,
+    .adopt = editions_load,
     .started = log_started,
     .stopped = log_stopped,
     .keep_house = position_keep_house,
@@ -112,7 +114,7 @@ int main(int argc, char **argv)
     umask(0027);
     if (!command.test)
         daemon_prepare_threads(OPEN_FILES, NULL);
-    /* Reading the tables needs much memory for a moment, and only the first heap gives all back. */
+    /* With one heap, what any thread has freed serves the others, and can be given back. */
     mallopt(M_ARENA_MAX, 1);
     error = gateway_load(&g, command.config, &why);
     if (!error)

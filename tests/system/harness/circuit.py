@@ -3,11 +3,11 @@
 
     AFTN centre (BA..., BC...) -- x400aftn G1 -- x400d (IU...) -- three testers (AA..., AB..., AC...)"""
 import contextlib
-import pathlib
 
 from upgrade.clock import Calendar
 
 from . import aftn
+from .amc import TABLES
 from .amhs import AtsTester, Land, address, outward
 from .api import Api
 from .gateway import Gateway
@@ -15,7 +15,6 @@ from .mta import BUILD, wait_for
 from .site import Place, connector, site
 from .steps import Tap
 
-TABLES = pathlib.Path(__file__).resolve().parents[2] / 'interop/aftn/tables'
 AFTNLANDS = [f'C=XX; A=ICAO; P=AFTNLAND-{n}' for n in (1, 2, 3)]
 
 

@@ -8,3 +8,6 @@ test('mixer-configured',
   executable('test_mixer_configured', 'test_configured.c',
     dependencies: [dep_lib_mixer_configured, dep_cmocka]),
   suite: 'unit')
+test('amhs-address',
+  executable('test_amhs_address', 'test_amhs.c', dependencies: [dep_lib_amhs_address, dep_cmocka]),
+  suite: 'unit')

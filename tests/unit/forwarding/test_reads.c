@@ -222,6 +222,7 @@ static void ask_about_connectors(void)
     get("/v1/route?address=/S=Bob/C=FR/");
     get("/v1/address?text=ann");
     get("/v1/aftn/map?address=BAAAFTAA");
+    ask("GET /v1/aftn/rows?version=0", NULL, 404);
     get("/v1/expansion?address=/S=Bob/C=FR/");
     ask("GET /v1/gateway/map?address=a@b.example", NULL, 404);
     get("/v1/series?connector=" CONNECTOR "0");

@@ -55,6 +55,12 @@ CALL(GET, "/v1/aftn/map", VIEW, NONE, JSON, aftn_map, HERE(ALWAYS),
             {"at", "string", "by the tables of this time, such as 2030-01-17; default now"}))
 CALL(GET, "/v1/aftn/tables", VIEW, NONE, JSON, aftn_tables, HERE(ALWAYS),
      "The editions of the AFTN tables, and their domains with their routes")
+CALL(GET, "/v1/aftn/editions", VIEW, NONE, JSON, aftn_editions, HERE(ALWAYS),
+     "For x400aftn: the editions of the AFTN tables, each with the version of its rows")
+CALL(GET, "/v1/aftn/rows", VIEW, NONE, JSON, aftn_rows, HERE(ALWAYS),
+     "For x400aftn: a page of the rows of an edition",
+     PARAMS({"version", "string", "from /v1/aftn/editions", .need = API_REQUIRED},
+            {"offset", "integer", "the member next of the page before"}))
 /* The test is made where the connector has its home, because that node has the calling address. */
 ROUTE(POST, "/v1/ping", OPERATE, JSON, JSON, admin_post_ping, AT(CONNECTOR_HOME, first, ALWAYS),
       "Open a test association to a connector, draft or host and return every step")

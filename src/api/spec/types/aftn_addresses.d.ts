@@ -51,5 +51,11 @@ declare namespace Api {
   interface Routes {
     'GET /v1/aftn/map': { answer: AftnMap };
     'GET /v1/aftn/tables': { answer: AftnTables };
+    /** from is the object's attribute. Editions with the same rows have the same version. */
+    'GET /v1/aftn/editions': { answer: { object: Dn; from?: string; version: string }[] };
+    /** The last page has no next. */
+    'GET /v1/aftn/rows': {
+      answer: { domains: string[]; locations: string[]; users: string[]; next?: Integer };
+    };
   }
 }

@@ -4,7 +4,7 @@
 
 #include "base/heap.h"
 #include "base/json.h"
-#include "conf/directory/aftn.h"
+#include "prog/x400aftn/passage/editions.h"
 
 #include <stdlib.h>
 
@@ -44,13 +44,12 @@ static int derive(struct settings *s, struct directory *objects, struct why *why
     s->derived = derived = malloc(sizeof(*derived));
     if (!derived)
         return why_no_memory(why);
-    *derived = (struct aftn_settings){conf_aftn_without_rows(objects),
-                                      NULL,
+    *derived = (struct aftn_settings){directory_ref(objects),
+                                      object,
                                       {mts_gdi_make(gdi.country, gdi.admd, gdi.prmd),
                                        slice_str(x4_json_text(s->extract, "mta-name"))}};
-    derived->object = directory_find(derived->directory, object->dn);
-    s->name = conf_dn_leaf(derived->object->dn);
-    s->object = derived->object->dn;
+    s->name = conf_dn_leaf(object->dn);
+    s->object = object->dn;
     return X4_OK;
 }
 
@@ -62,6 +61,6 @@ static void release(void *derived)
     heap_trim(); /* The last user of the old tables may end after the new ones have been read. */
 }
 
-static const char *const classes[] = {
-    "organization", "site", "aftn-gateway", "aftn-tables", "aftn-user", "connector", NULL};
-const struct settings_type aftn_settings_type = {classes, derive, release, .is_large = true};
+static const char *const classes[] = {"organization", "site",      "aftn-gateway",
+                                      "aftn-user",    "connector", NULL};
+const struct settings_type aftn_settings_type = {classes, derive, release, editions_extract};

@@ -1,0 +1,212 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* Copies the rows of the address tables into the state, and makes the tables from that copy. */
+#include "prog/x400aftn/passage/editions.h"
+
+#include "base/json.h"
+#include "conf/directory/aftn.h"
+#include "gateway/settings/api.h"
+#include "gateway/state/pack.h"
+#include "gateway/state/state.h"
+#include "prog/x400aftn/passage/settings.h"
+
+/* This member of the extract has the version of each edition under its DN. */
+#define VERSIONS "versions"
+
+/* A page is an answer of GET /v1/aftn/rows, under the key "version/offset". An empty row with the
+ * offset WHOLE says that all pages are there. It is written last, and deleted first. */
+static const struct state_table pages_table = {"rows", STATE_FOREVER};
+enum { WHOLE = 999999999, KEY_SIZE = 64 };
+
+static struct slice key_of(const char *version, json_int_t offset, char key[KEY_SIZE])
+{
+    snprintf(key, KEY_SIZE, "%s/%lld", version, offset);
+    return slice_str(key);
+}
+
+/* Returns NULL if it cannot be read. */
+static json_t *stored_page(struct state *state, const char *version, json_int_t offset)
+{
+    char key[KEY_SIZE];
+    json_t *page = NULL;
+    struct arena arena;
+    struct slice text;
+
+    arena_init(&arena, CONF_FILE_MAX);
+    if (state_get(state, &pages_table, key_of(version, offset, key), &arena, &text) == X4_OK)
+        page = x4_json_parse(text);
+    arena_free(&arena);
+    return page;
+}
+
+/* ---- into the state -------------------------------------------------------------------------- */
+
+/* Takes the page over. */
+static int store_page(struct state *state, const char *version, json_int_t offset, json_t *page,
+                      struct why *why)
+{
+    char key[KEY_SIZE];
+    struct buf text;
+    int error = X4_OK;
+
+    buf_init(&text, CONF_FILE_MAX);
+    x4_json_print_new(page, &text);
+    if (text.error)
+        error = why_no_memory(why);
+    else if (state_put(state, &pages_table, key_of(version, offset, key), buf_view(&text)))
+        error = why_no_state(why);
+    buf_free(&text);
+    return error;
+}
+
+static int copy_rows(const struct gateway *g, const struct directory *file, const char *version,
+                     struct why *why)
+{
+    json_t *page = stored_page(g->state, version, WHOLE);
+    json_int_t next = 0;
+    int error;
+
+    if (page) {
+        json_decref(page);
+        return X4_OK;
+    }
+    do {
+        const json_int_t offset = next;
+        char target[2 * KEY_SIZE];
+
+        snprintf(target, sizeof(target), "/v1/aftn/rows?version=%s&offset=%lld", version, offset);
+        if (file)
+            error = conf_aftn_rows_json(file, version, (size_t)offset, &page) ? why_no_memory(why)
+                                                                              : X4_OK;
+        else
+            error = api_get(g->api, target, &page, why);
+        next = x4_json_int(page, "next");
+        if (!error)
+            error = store_page(g->state, version, offset, page, why);
+    } while (!error && next);
+    return error ? error : store_page(g->state, version, WHOLE, json_object(), why);
+}
+
+int editions_extract(const struct gateway *g, const struct directory *file, json_t *extract,
+                     struct why *why)
+{
+    json_t *objects = json_object_get(json_object_get(extract, "document"), "objects");
+    json_t *editions = file ? conf_aftn_editions_json(file) : NULL;
+    int error = file ? X4_OK : api_get(g->api, "/v1/aftn/editions", &editions, why);
+
+    if (!error && (!editions || json_object_set_new(extract, VERSIONS, json_object())))
+        error = why_no_memory(why);
+    for (size_t i = 0; !error && i < json_array_size(editions); i++) {
+        const json_t *e = json_array_get(editions, i);
+        const char *dn = x4_json_text(e, "object"), *version = x4_json_text(e, "version");
+
+        if (json_object_set_new(objects, dn,
+                                json_pack("{s:s*}", "from", x4_json_text(e, "from"))) ||
+            json_object_set_new(json_object_get(extract, VERSIONS), dn, json_string(version)))
+            error = why_no_memory(why);
+        else if (g->state) /* x400aftn -t has none, and the source has checked the rows. */
+            error = copy_rows(g, file, version, why);
+    }
+    json_decref(editions);
+    return error;
+}
+
+/* ---- out of it ------------------------------------------------------------------------------- */
+
+struct loading {
+    struct state *state;
+    const struct settings *coming;
+    struct settings *present; /* or NULL */
+    struct buf unused;        /* the keys of pages that neither needs */
+    struct why *why;
+};
+
+static int add_page(const json_t *page, struct amhs_tables *tables, struct why *why)
+{
+    struct buf reason;
+    int error = X4_OK;
+
+    buf_init(&reason, CONF_ERROR_TEXT);
+    for (enum amhs_table table = AMHS_DOMAINS; table <= AMHS_USERS; table++) {
+        const json_t *rows = json_object_get(page, amhs_table_name(table));
+
+        for (size_t i = 0; !error && i < json_array_size(rows); i++)
+            error = amhs_tables_add(tables, table,
+                                    slice_str(json_string_value(json_array_get(rows, i))), &reason);
+    }
+    if (error == X4_ESYNTAX)
+        error = why_set(why, X4_ECONFIG, "the AFTN tables: %.*s", SLICE_ARG(buf_view(&reason)));
+    else if (error)
+        error = why_no_memory(why);
+    buf_free(&reason);
+    return error;
+}
+
+static int add_rows(void *ctx, const char *dn, struct amhs_tables *tables)
+{
+    const struct loading *l = ctx;
+    const char *version = x4_json_text_or(json_object_get(l->coming->extract, VERSIONS), dn, "");
+    json_int_t offset = 0;
+    int error;
+
+    do {
+        json_t *page = stored_page(l->state, version, offset);
+
+        error = page ? add_page(page, tables, l->why) : why_no_state(l->why);
+        offset = x4_json_int(page, "next");
+        json_decref(page);
+    } while (!error && offset);
+    return error;
+}
+
+static bool needs(const struct settings *settings, struct slice key)
+{
+    json_t *versions = json_object_get(settings->extract, VERSIONS), *version;
+    const char *dn;
+
+    json_object_foreach(versions, dn, version)
+    {
+        if (slice_starts_with(key, slice_str(json_string_value(version))))
+            return true;
+    }
+    return false;
+}
+
+static bool note_if_unused(void *ctx, struct slice key, struct slice value)
+{
+    struct loading *l = ctx;
+
+    (void)value;
+    if (!needs(l->coming, key) && !needs(l->present, key))
+        pack_octets(&l->unused, key);
+    return true;
+}
+
+/* The rows of the present settings stay until the next change, because a crash can bring those
+ * settings back. What a failure leaves here goes then too. */
+static void delete_unused(struct loading *l)
+{
+    int error;
+
+    buf_init(&l->unused, PACKED_MAX);
+    error = state_scan(l->state, &pages_table, SLICE_NONE, note_if_unused, l);
+    for (struct cursor keys = cursor_make(buf_view(&l->unused)); !error && cursor_left(&keys);)
+        error = state_delete(l->state, &pages_table, unpack_octets(&keys));
+    buf_free(&l->unused);
+}
+
+static struct directory *directory_of(const struct settings *settings)
+{
+    return settings ? ((const struct aftn_settings *)settings->derived)->directory : NULL;
+}
+
+int editions_load(const struct gateway *g, const struct settings *settings, struct why *why)
+{
+    struct why none;
+    struct loading l = {g->state, settings, in_force_get(g, &none), .why = why};
+    const int error = conf_aftn_fill(directory_of(settings), directory_of(l.present), add_rows, &l);
+
+    if (!error && l.present)
+        delete_unused(&l);
+    settings_unref(&l.present);
+    return error;
+}
