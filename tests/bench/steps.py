@@ -48,6 +48,7 @@ def submit(mta, recipients):
 
 def bench(build, scratch, quick, say):
     relay, file = start(build, scratch)
+    from harness.amc import write_edition  # The relay has put the harness on the path.
     mta, here = relay.mta, relay.mta.place
     mailboxes, recipients = (1000, 1000) if quick else (100000, 32767)
     document = mta.directory / 'more.yaml'
@@ -58,13 +59,20 @@ def bench(build, scratch, quick, say):
         f'{here.base}/cn=Distribution Lists/cn={name}': {'addresses': [here.user(name)], 'members': whom}
         for name, whom in (('near', list(boxes)[:members]),
                            ('far', [relay.sink.user(f'user{n}') for n in range(members)]))}}))
+    amc = mta.directory / 'amc'
     orders = [
         (f'{mailboxes:,} mailboxes are applied', lambda: mta.run('apply', document)),
         (f'two lists of {members:,} members are applied', lambda: mta.ctl('apply', lists)),
         ('a message to the list of mailboxes', lambda: submit(mta, [here.user('near')])),
         ('a message to the list of addresses behind a connector', lambda: submit(mta, [here.user('far')])),
         ('x400ctl list shows that list', lambda: mta.ctl('list', 'far')),
-        ('lists and mailboxes are removed', lambda: mta.run('apply', '--replace', '--force', mta.seed)),
+        ('AFTN tables of 33,000 rows are imported',
+         lambda: mta.ctl('aftn', 'import', write_edition(amc, 1))),
+        ('a later edition of them',
+         lambda: mta.ctl('aftn', 'import', '--at', '2090-01-01', write_edition(amc, 2))),
+        ('the edition in force is replaced', lambda: mta.ctl('aftn', 'import', write_edition(amc, 3))),
+        ('an AFTN user is added', lambda: mta.ctl('aftn', 'user', 'AAAAOPSX', here.user('user0'))),
+        ('lists, mailboxes and tables are removed', lambda: mta.run('apply', '--replace', '--force', mta.seed)),
         (f'a message to {recipients:,} recipients behind a connector',
          lambda: submit(mta, [relay.sink.user(f'user{n}') for n in range(recipients)])),
         ('its connector cannot be opened',
