@@ -1,16 +1,16 @@
 # SPDX-License-Identifier: Apache-2.0
 """Search, export and expiry in a journal of many blocks."""
 import concurrent.futures
-import os
 import time
 
 from harness import journal
 from harness.aftn import Message
 from harness.api import Api
+from harness.form import Form
 from harness.mta import wait_for
 
 DAY, BLOCK = 86400, 256
-MONTH = 3_000_000 if os.environ.get('X400D_FULL') else 600
+MONTH = Form.pick(600, 3_000_000)
 
 
 def test_summaries_skip_blocks_and_hide_nothing(circuit):
