@@ -22,6 +22,7 @@ static const struct novelty novelties[] = {
     {"mailbox", "drop-folders"},
     {"mailbox", "max-associations"},
     {"mailbox", "password-hash"},
+    {"mailbox", "retention"},
     {"mta-defaults", "reroute-deferred"},
     {"server", "access-password"},
     {"server", "max-user-connections"},
