@@ -57,5 +57,5 @@ def test_any_node_shows_cases_and_trouble_and_takes_an_order_once(cold):
         apis[1].post('/v1/aftn/orders', {'case': '2', 'action': 'confirm'})
         sent = lab.nodes[2].ctl('send', '--from', 'control', '--to', 'IUTAMHAA', '--ats', 'SS', '--text', 'A')
         lab.end(lab.nodes[2], signal.SIGKILL)
-        [matter] = wait_for(lambda: distress(apis[1]), 'the alarm outlasts its node')
-        assert sent['mts-id'] in matter['text']
+        wait_for(lambda: [sent['mts-id'] in m['text'] for m in distress(apis[1])] == [True],
+                 'the new alarm outlasts its node, and the confirmed one is gone')

@@ -7,6 +7,7 @@
 #include "management/attention/certificates.h"
 #include "management/attention/rules.h"
 #include "management/gateways/gateways.h"
+#include "store/shared.h"
 
 #include <stdlib.h>
 
@@ -103,20 +104,24 @@ bool gateway_certificate_ends(const struct subject *s, struct finding *f)
 
 /* ---- the control position of an AFTN gateway ------------------------------------------------- */
 
-/* A message can be delivered before the gateway's next poll tells of its case. */
-enum { CASE_FOLLOWS_MS = SECOND_MS };
+/* A message can be delivered before the gateway's next poll tells of its case. Other nodes learn of
+ * that up to two seconds later. */
+enum { CASE_FOLLOWS_MS = SECOND_MS, CASE_SPREADS_MS = 3 * SECOND_MS };
 
 bool aftn_rings_for(const struct subject *s, const struct control_alert *alert)
 {
-    const bool is_fresh = llabs(mta_wall(control_mta(s->c)) - alert->first_ms) < CASE_FOLLOWS_MS;
+    const bool is_fresh =
+        llabs(mta_wall(control_mta(s->c)) - alert->first_ms) <
+        (store_is_shared(control_store(s->c)) ? CASE_SPREADS_MS : CASE_FOLLOWS_MS);
     const json_t *gateway;
 
     for (size_t i = 0; alert->mts_id && (gateway = json_array_get(s->gateways, i)) != NULL; i++) {
         const json_t *channel = json_object_get(gateway, "channel");
         const json_t *cases = json_object_get(json_object_get(channel, "alarm"), "distress");
 
-        if (channel && (is_fresh || json_object_get(cases, alert->mts_id) ||
-                        gateways_is_confirming(s->c, alert->mts_id)))
+        if (x4_json_text(gateway, "aftn-address") &&
+            (is_fresh || json_object_get(cases, alert->mts_id) ||
+             gateways_is_confirming(s->c, alert->mts_id)))
             return true;
     }
     return false;
