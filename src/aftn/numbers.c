@@ -304,7 +304,7 @@ static void follow_old_series(struct aftn_procedure *p, const struct aftn_arriva
     if (skips && place_of(id.number, id) < next) { /* That request begins with 1 anyway. */
         expect_copies(p, a, p->in.next, 1);
         *at_gap = 1;
-    } else if (skips || (!*at_gap && has_failed)) {
+    } else if (skips || (has_failed && (!*at_gap || next <= EARLY))) {
         *at_gap = skips || next <= EARLY ? next : 1;
     } else if (next == 1 && *at_gap) {
         *at_gap = 1;
