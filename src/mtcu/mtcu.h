@@ -43,7 +43,8 @@ struct mtcu {
     bool is_ita2;       /* Its longer line ends count as text. */
     bool full_ia5;      /* Lower case and all signs of IA-5 pass. */
 
-    bool converts_latin1; /* A text in ISO 8859-1 loses its accents, and is not refused. */
+    bool cuts_optional_data; /* Otherwise a message with too much of it is refused. */
+    bool converts_latin1;    /* A text in ISO 8859-1 loses its accents, and is not refused. */
     /* Says whether an addressee has the extended service. NULL: the gateway writes only the basic
      * one. It always reads both. */
     bool (*is_extended)(void *ctx, const char *addressee);

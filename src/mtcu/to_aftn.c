@@ -266,6 +266,16 @@ static void note_success(struct conversion *c, const char *action)
         c->out->is_refused ? mtcu_text(c, "%s, in part %s", action, c->out->action) : action;
 }
 
+/* D4.5.2.1.5, with the lengths of D3.3.3.3.4.2. */
+static bool has_valid_header(struct conversion *c, const struct ats *ats)
+{
+    unsigned losses = 0;
+
+    return ats->priority && (c->mtcu->cuts_optional_data ||
+                             to_ia5(c, slice_trim(ats->optional_data, " "), &losses).len <=
+                                 ats_priorities[ats->priority].optional_data_max);
+}
+
 static void convert_message(struct conversion *c, const struct ipm_opened *ipm,
                             const struct ats *ats)
 {
@@ -277,7 +287,7 @@ static void convert_message(struct conversion *c, const struct ipm_opened *ipm,
     struct slice text = SLICE_NONE;
 
     if (!mtcu_check_information_types(c) || !mtcu_check_body(c, ipm) ||
-        !(ats->priority || mtcu_refuse_all(c, REFUSE_HEADER)) ||
+        !(has_valid_header(c, ats) || mtcu_refuse_all(c, REFUSE_HEADER)) ||
         !convert_text(c, ipm, ats, &text) || !map_addresses(c, &s) ||
         !make_messages(c, &s, ats, text))
         return;

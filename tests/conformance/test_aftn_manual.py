@@ -153,6 +153,7 @@ def test_headers_types_and_body_parts(x):
 
 @element('CT403', 'CT406', 'CT421', 'CT415 to CT417, CT419', 'CT505 to CT507')
 @pytest.mark.unrecorded('tshark gives up after 500 common names in a packet')
+@element('CT402', 'CT405')
 def test_requests_probes_and_stray_answers(x):
     content = Received(x.tester.ats(PLAIN)).content
     nothing, failure, report, audited = '00', '01', '10', '11'
@@ -186,11 +187,15 @@ def test_requests_probes_and_stray_answers(x):
         x.tester.notify(*x.tester.wait())
 
     x.mta.ctl('set', x.dn(x.gate), 'split-long-texts=false', 'convert-latin1=false',
-              'extended-recipients=ABNAMHAA')
+              'cut-optional-data=false', 'extended-recipients=ABNAMHAA')
     x.gateway.wait_event(CONFIGURED, 2)
     is_reported(x, x.tester.ats(outward('LINE\r\n' * 301)), TOO_LONG, 'message text length')
     is_reported(x, probe(x, ['BAAAFTAA'], size=10_000), TOO_LONG)
     is_reported(x, x.tester.ats(PLAIN, body=[general(HEADER + 'é', 'iso-8859-1')]), BAD_SYNTAX)
+    for priority, most in ('FF', 53), ('SS', 48):
+        full, over = (outward('TEST', priority, optional='X' * n) for n in (most, most + 1))
+        is_reported(x, x.tester.ats(over), BAD_SYNTAX, 'Heading Fields syntax error')
+        passes(x, x.tester.ats(full), full)
     x.centre.send(Message('EXTENDED', to=('ABNAMHAA',)))
     heading, body = amhs.content(x.testers[1].wait()[0]).members
     assert body.find(0x16).value == b'EXTENDED' and oid('1.3.27.8.0.0') in heading.encoded()

@@ -77,6 +77,7 @@ struct fixture *fixture_new(void)
                             .centre = "BAAAYFYX",
                             .text_max = AFTN_TEXT,
                             .splits = true,
+                            .cuts_optional_data = true,
                             .converts_latin1 = true,
                             .recall = recall,
                             .ctx = f};

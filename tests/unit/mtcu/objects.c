@@ -170,6 +170,13 @@ static struct mts_envelope envelope(json_t *j)
     json_t *type;
 
     e.trace = trace(e.identifier.gdi);
+    if (at(j, "converted-to-ia5")) {
+        struct mts_trace_element *step = e.trace.items;
+
+        step->info.converted_eits = NEW(struct mts_eits);
+        MUST(!mts_eits_set_built_in(step->info.converted_eits, 1u << mts_eit_find("ia5-text"),
+                                    &arena));
+    }
     if (!json_is_object(at(j, "original-eits")))
         return e;
     e.original_eits = NEW(struct mts_eits);
@@ -468,7 +475,10 @@ static json_t *receipt_json(const struct ipm_ipn *n)
         "receipt-time", str(n->choice.receipt.receipt_time), "acknowledgment-mode",
         n->choice.receipt.acknowledgment_mode ? "automatic" : "manual", "ipm-preferred-recipient",
         n->intended_recipient ? name_text(n->intended_recipient->formal_name) : NULL,
-        "conversion-eits", n->conversion_eits ? "some" : NULL);
+        "conversion-eits",
+        !n->conversion_eits                                                          ? NULL
+        : ber_bit(&n->conversion_eits->built_in, (unsigned)mts_eit_find("ia5-text")) ? "ia5-text"
+                                                                                     : "other");
 }
 
 static json_t *report_json(const struct mts_report *made)

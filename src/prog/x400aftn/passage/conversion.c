@@ -104,6 +104,7 @@ int conversion_begin(struct conversion *c, const struct gateway *g, int64_t time
                             .full_ia5 = rules.full_ia5,
                             .is_ita2 = rules.format == AFTN_ITA2,
                             .splits = conf_bool(s->object, "split-long-texts"),
+                            .cuts_optional_data = conf_bool(s->object, "cut-optional-data"),
                             .converts_latin1 = conf_bool(s->object, "convert-latin1"),
                             .is_extended = is_extended,
                             .recall = recall,
