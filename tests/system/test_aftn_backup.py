@@ -51,6 +51,16 @@ def test_a_backup_under_traffic_brings_the_journal_back(circuit, tmp_path):
     assert 'G1' in done.stderr and 'x400aftn --backup' in done.stderr
 
 
+def test_a_backup_leaves_checkpoints_to_a_running_gateway(circuit, tmp_path):
+    """gateway/state/backup.c says how one of its own could lose messages."""
+    x = circuit('ack')
+    x.centre.send(Message('ONLY IN THE LOG'))
+    x.tester.messages()
+    assert x.gateway.run('--backup', tmp_path / 'saved') == (0, '')
+    assert b'ONLY IN THE LOG' in (tmp_path / 'saved').read_bytes()
+    assert b'ONLY IN THE LOG' not in (x.gateway.state / 'state.db').read_bytes()
+
+
 def test_what_is_not_whole_is_neither_saved_nor_restored(circuit, tmp_path):
     gateway, file, bad = circuit('ack').gateway, tmp_path / 'saved', tmp_path / 'bad'
     database = gateway.state / 'state.db'

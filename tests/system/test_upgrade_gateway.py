@@ -2,6 +2,7 @@
 """The state of x400gw: that of an earlier release opens whole, and that of a later one is left alone."""
 import contextlib
 import email
+import shutil
 import sqlite3
 
 import pytest
@@ -26,6 +27,23 @@ def upgraded(world, request):
 def test_a_reply_to_an_old_short_address_arrives(upgraded):
     x, was = upgraded
     assert 'Featherstonehaugh' not in was['outbound']['short-address']
+    gateway.post(x, SENDER, was['outbound']['short-address'], gateway.letter('an answer'))
+    assert len(x.mta.wait_messages('max', 1)) == 1
+
+
+def test_a_backup_brings_back_old_aliases_and_what_is_only_in_the_log(upgraded, tmp_path):
+    x, was = upgraded
+    message, file = gateway.message(x, 'only once', ['eve']), tmp_path / 'saved'
+    gateway.transfer(x, message)
+    assert x.gateway.run('--backup', file) == (0, '')
+    x.gateway.kill()
+    status, said = x.gateway.run('--restore', file)
+    assert status == 1 and 'is not empty' in said
+    shutil.rmtree(tmp_path / 'gateway')
+    assert x.gateway.run('--restore', file)[0] == 0
+    x.gateway.start()
+    gateway.transfer(x, message)
+    assert len(x.server.mails) == 1
     gateway.post(x, SENDER, was['outbound']['short-address'], gateway.letter('an answer'))
     assert len(x.mta.wait_messages('max', 1)) == 1
 

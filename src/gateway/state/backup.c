@@ -1,7 +1,11 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Makes and restores backups of state.db (backup.h). A backup is SQLite's copy of the database,
  * followed by a trailer that says whose it is and has a checksum, which SQLite's pages lack. The
- * copy is read in one transaction, for which a gateway that writes does not have to wait. */
+ * copy is read in one transaction, for which a gateway that writes does not have to wait.
+ *
+ * A backup must make no checkpoint beside a running gateway. If that began its log anew at the same
+ * moment, SQLite before 3.51.3 would take the new commits for moved already, and lose them
+ * (https://sqlite.org/wal.html, "The WAL-Reset Bug"). */
 #include "gateway/state/backup.h"
 
 #include "confine/privileges.h"
@@ -151,9 +155,6 @@ static int copy_as_owner(const struct gateway *g, const struct part *part, struc
         error = begin_reading(folder, &from, why);
     if (!error)
         error = copy_pages(g, from, to, part, why);
-    /* Otherwise the gateway's next message would wait while the grown log is worked off. */
-    if (!error)
-        sqlite3_exec(from, "COMMIT; PRAGMA wal_checkpoint(PASSIVE)", NULL, NULL, NULL);
     sqlite3_close(from);
     sqlite3_close(to);
     return error;

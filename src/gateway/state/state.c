@@ -69,7 +69,8 @@ static const char *const texts[STATEMENTS] = {
              " expires_ms = iif(expires_ms > ?1, expires_ms, ?4) RETURNING value"),
     [SWEEP] = ("DELETE FROM kept WHERE rowid IN"
                " (SELECT rowid FROM kept WHERE expires_ms <= ?1 LIMIT 2000)"),
-    [BEGIN] = "BEGIN",
+    /* After it has read, a transaction would fail instead of waiting for the writer's lock. */
+    [BEGIN] = "BEGIN IMMEDIATE",
     [COMMIT] = "COMMIT",
     [ROLLBACK] = "ROLLBACK",
 };

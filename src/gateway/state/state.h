@@ -17,7 +17,7 @@
 #define STATE_FOREVER (INT64_MAX / 2)
 
 enum {
-    /* A gateway and its backup lock each other out only while one opens or closes the file. */
+    /* A gateway and its backup lock each other out only for moments. */
     STATE_BUSY_MS = 10 * SECOND_MS,
     STATE_BACKUP_TRAILER = 96, /* the octets by which a backup is longer than its database */
 };

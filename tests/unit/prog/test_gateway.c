@@ -197,6 +197,40 @@ static void commits_are_not_flushed_but_checkpoints_are(void **unused)
     assert_string_equal(flushes, "LDLL");
 }
 
+static sqlite3 *other_connection;
+
+/* SQLite calls this while it waits for a lock. */
+static int release_lock(sqlite3_vfs *vfs, int microseconds)
+{
+    (void)vfs;
+    sqlite3_exec(other_connection, "ROLLBACK", NULL, NULL, NULL);
+    return microseconds;
+}
+
+/* Even a reader, such as a backup, takes the writer's lock if it meets a half-written index. */
+static void a_transaction_that_reads_first_waits_for_the_lock(void **unused)
+{
+    static const struct state_table table = {"waited", 1};
+    sqlite3_vfs *vfs = sqlite3_vfs_find(NULL);
+    int (*const real_sleep)(sqlite3_vfs *, int) = vfs->xSleep;
+    struct why why;
+
+    (void)unused;
+    state_close(&gateway.state);
+    vfs->xSleep = release_lock; /* The state makes a copy of the VFS. */
+    assert_int_equal(state_open(&gateway, &why), X4_OK);
+    vfs->xSleep = real_sleep;
+    assert_int_equal(sqlite3_open(file_named("state.db"), &other_connection), SQLITE_OK);
+    assert_int_equal(sqlite3_exec(other_connection, "BEGIN IMMEDIATE", NULL, NULL, NULL),
+                     SQLITE_OK);
+    state_begin(gateway.state);
+    assert_false(has_row(&table));
+    state_put(gateway.state, &table, SLICE_NONE, SLICE_LIT("value"));
+    sqlite3_close(other_connection);
+    other_connection = NULL;
+    assert_int_equal(state_end(gateway.state, X4_OK), X4_OK);
+}
+
 static void rows_are_put_together_or_not_at_all(void **unused)
 {
     static const uint8_t octets[256 * 1024];
@@ -494,6 +528,7 @@ int main(void)
         cmocka_unit_test(a_rate_starts_anew_a_minute_after_its_first_count),
         cmocka_unit_test(a_list_keeps_its_order_under_a_key_of_any_octets),
         cmocka_unit_test(commits_are_not_flushed_but_checkpoints_are),
+        cmocka_unit_test(a_transaction_that_reads_first_waits_for_the_lock),
         cmocka_unit_test(rows_are_put_together_or_not_at_all),
         cmocka_unit_test(a_spool_reads_the_same_from_memory_and_disk),
         cmocka_unit_test(a_lie_counts_as_a_crash),
