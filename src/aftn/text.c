@@ -2,6 +2,8 @@
 /* Replaces what an AFTN text must not contain, folds its lines, and splits it into parts. */
 #include "aftn/text.h"
 
+#include <stdio.h>
+
 #include "base/scan.h"
 
 enum { PARTS = 99, SIGNAL = 4 };
@@ -165,4 +167,31 @@ int aftn_split(const struct aftn_message *whole, const struct aftn_text_rules *r
         }
     }
     return (int)groups * count;
+}
+
+static bool drop_end(struct slice *text, const char *end)
+{
+    const size_t len = strlen(end);
+
+    if (text->len < len || !slice_eq(slice_from(*text, text->len - len), slice_str(end)))
+        return false;
+    text->len -= len;
+    return true;
+}
+
+bool aftn_join(struct aftn_joiner *joiner, struct slice part)
+{
+    const int n = joiner->parts + 1;
+    char mark[AFTN_LINE], last_mark[AFTN_LINE];
+
+    snprintf(mark, sizeof(mark), "// END PART %02d //", n);
+    snprintf(last_mark, sizeof(last_mark), "\r\n// END PART %02d/%02d //", n, n);
+    joiner->is_whole = drop_end(&part, last_mark);
+    if (joiner->is_whole)
+        drop_end(&part, "\r"); /* of ITA-2 */
+    else if (!drop_end(&part, mark))
+        return false;
+    buf_slice(&joiner->text, part);
+    joiner->parts = n;
+    return true;
 }

@@ -32,3 +32,12 @@ unsigned aftn_optional_data_fit(struct slice data, const struct aftn_text_rules 
  * arena. Returns their number, X4_ENOMEM, or X4_ELIMIT if the text needs more than 99 parts. */
 int aftn_split(const struct aftn_message *whole, const struct aftn_text_rules *rules,
                struct arena *arena, struct aftn_message **parts);
+
+/* Undoes the cutting of a text. The caller sets up the buffer, and zeroes the rest. */
+struct aftn_joiner {
+    struct buf text;
+    int parts;
+    bool is_whole;
+};
+/* Takes the text of a message if it is the next part, and says whether it was. */
+bool aftn_join(struct aftn_joiner *joiner, struct slice part);

@@ -18,34 +18,19 @@ struct match {
 
 static void pass_as_text(struct conversion *c, const char *why)
 {
+    const char *silent = c->out->missed_key ? c->mtcu->silent_sibling : NULL;
+
     mtcu_send_ipm(c, c->message->text);
-    mtcu_add_case(c, MTCU_UNMATCHED_SERVICE, NULL,
+    if (mtcu_is_for_operator_alone(c))
+        return;
+    if (silent)
+        why = mtcu_text(c, "%s The gateway %s may have sent it, but does not answer.", why, silent);
+    mtcu_add_case(c, silent ? MTCU_SIBLING_SILENT : MTCU_UNMATCHED_SERVICE, NULL,
                   mtcu_text(c, "The %s %s is about %s. %s%s",
                             c->out->is_acknowledgement ? "acknowledgement" : "service message",
                             c->out->origin,
                             *c->out->subject_origin ? c->out->subject_origin : "a transmission",
                             why, c->out->apdu_count ? " It was passed on as a text." : ""));
-}
-
-/* An origin has only minutes, so it may be that of several messages, and then none is chosen. But
- * one message may have come in several copies with different recipients. Returns false if the
- * input has been dealt with. */
-static bool find_copies(struct conversion *c, struct subjects *copies)
-{
-    bool is_one;
-
-    *copies = mtcu_recall(c, TO_AFTN, slice_str(c->out->subject_origin));
-    is_one = copies->count > 0 && copies->count < MTCU_RECALL_MAX;
-    for (size_t i = 1; is_one && i < copies->count; i++)
-        is_one = slice_eq(copies->items[i].this_ipm, copies->items[0].this_ipm) &&
-                 mts_identifier_equal(mts_apdu_identifier(&copies->items[i].apdu),
-                                      mts_apdu_identifier(&copies->items[0].apdu));
-    if (is_one)
-        mtcu_note_subject(c, copies->items);
-    else
-        pass_as_text(c, copies->count ? "Several messages have that origin."
-                                      : "This gateway does not know that message.");
-    return is_one;
 }
 
 static struct match find_recipient(struct subjects copies, struct slice letters)
@@ -58,6 +43,31 @@ static struct match find_recipient(struct subjects copies, struct slice letters)
                 return (struct match){&copies.items[i], &all[n]};
     }
     return (struct match){NULL, NULL};
+}
+
+/* An origin has only minutes, so it may be that of several messages, and then none is chosen. But
+ * one message may have come in several copies with different recipients. Returns false if the
+ * input has been dealt with. addressees are those about whom it speaks. */
+static bool find_copies(struct conversion *c, struct slice addressees, struct subjects *copies)
+{
+    bool is_one;
+
+    *copies = mtcu_recall(c, TO_AFTN, slice_str(c->out->subject_origin));
+    for (struct slice word; !c->out->missed_key && (word = aftn_take_word(&addressees)).len;) {
+        if (!find_recipient(*copies, word).recipient)
+            mtcu_miss_subject(c, TO_AFTN, slice_str(c->out->subject_origin));
+    }
+    is_one = copies->count > 0 && copies->count < MTCU_RECALL_MAX;
+    for (size_t i = 1; is_one && i < copies->count; i++)
+        is_one = slice_eq(copies->items[i].this_ipm, copies->items[0].this_ipm) &&
+                 mts_identifier_equal(mts_apdu_identifier(&copies->items[i].apdu),
+                                      mts_apdu_identifier(&copies->items[0].apdu));
+    if (is_one)
+        mtcu_note_subject(c, copies->items);
+    else
+        pass_as_text(c, copies->count ? "Several messages have that origin."
+                                      : "This gateway does not know that message.");
+    return is_one;
 }
 
 /* ---- acknowledgements ------------------------------------------------------------------------ */
@@ -140,7 +150,7 @@ void mtcu_convert_acknowledgement(struct conversion *c)
     struct subject_recipient recipient;
     struct subjects copies;
 
-    if (!find_copies(c, &copies))
+    if (!find_copies(c, m->originator, &copies))
         return;
     recipient = acknowledged_for(copies, m->originator);
     if (!from)
@@ -209,7 +219,7 @@ void mtcu_convert_unknown(struct conversion *c)
     struct buf others, text;
     bool any_reportable = false;
 
-    if (!find_copies(c, &copies))
+    if (!find_copies(c, words, &copies))
         return;
     c->out->action = "dropped: it has been reported before";
     for (size_t i = 0; i < copies.count; i++)

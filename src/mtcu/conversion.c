@@ -25,6 +25,8 @@ static const struct {
     [MTCU_NOTIFICATION] = {"notification", false},
     [MTCU_NOT_DELIVERED] = {"not-delivered", true},
     [MTCU_LOOP] = {"loop", true},
+    [MTCU_SIBLING_SILENT] = {"other-gateway", true},
+    [MTCU_FOR_OPERATOR] = {"for-operator", false},
 };
 
 struct conversion mtcu_begin(const struct mtcu *mtcu, int64_t now_ms, struct arena *arena,
@@ -225,6 +227,34 @@ void mtcu_add_case(struct conversion *c, enum mtcu_case_kind kind, const char *a
                                    case_kinds[kind].is_alarm || is_about_distress};
 
     c->out->cases = append(c, c->out->cases, &c->out->case_count, &item, sizeof(item));
+}
+
+void mtcu_propose(struct conversion *c, struct aftn_message frame, struct slice addressee)
+{
+    struct aftn_message *answer = mtcu_alloc(c, 1, sizeof(*answer));
+    struct slice *to = mtcu_alloc(c, 1, sizeof(*to));
+
+    if (!answer || !to || !addressee.len)
+        return;
+    *to = addressee;
+    *answer = frame;
+    answer->addressees = to;
+    answer->addressee_count = 1;
+    if (!frame.originator.len)
+        answer->originator = slice_str(c->mtcu->aftn_address);
+    c->out->cases[c->out->case_count - 1].answer = answer;
+}
+
+void mtcu_propose_acknowledgement(struct conversion *c, const char *from, struct slice filing_time,
+                                  struct slice originator)
+{
+    const char *text = mtcu_text(c, "R %s", mtcu_origin(c, filing_time, originator));
+
+    mtcu_propose(c,
+                 (struct aftn_message){.priority = SLICE_LIT("SS"),
+                                       .originator = slice_str(from),
+                                       .text = slice_str(text)},
+                 originator);
 }
 
 void mtcu_add_memo(struct conversion *c, struct mtcu_memo memo)

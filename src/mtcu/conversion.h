@@ -59,6 +59,11 @@ const char *mtcu_letters_of(struct conversion *c, const struct or_name *name);
 
 void mtcu_add_case(struct conversion *c, enum mtcu_case_kind kind, const char *address,
                    const char *text);
+/* Gives the last case its answer. Without an originator in frame, it is the gateway's. */
+void mtcu_propose(struct conversion *c, struct aftn_message frame, struct slice addressee);
+/* Likewise the acknowledgement of a distress message, in the name of `from`, which may be NULL. */
+void mtcu_propose_acknowledgement(struct conversion *c, const char *from, struct slice filing_time,
+                                  struct slice originator);
 void mtcu_add_memo(struct conversion *c, struct mtcu_memo memo);
 void mtcu_add_apdu(struct conversion *c, struct slice apdu);
 /* Sends a service message. Without an origin in frame, it is filed now by the gateway. */
@@ -71,6 +76,7 @@ void mtcu_add_service(struct conversion *c, struct aftn_message frame, struct sl
  * indicators and the information types. addressees is a list of struct subject_recipient. */
 void mtcu_submit(struct conversion *c, struct mts_submission submission, struct slice content,
                  struct ber_list addressees);
+bool mtcu_is_for_operator_alone(const struct conversion *c);
 /* Sends the input to its addressees as an IPM with this text. */
 void mtcu_send_ipm(struct conversion *c, struct slice text);
 void mtcu_convert_acknowledgement(struct conversion *c);

@@ -53,6 +53,8 @@ struct mtcu {
     int (*recall)(void *ctx, const char *key, struct arena *arena,
                   struct slice data[MTCU_RECALL_MAX]);
     void *ctx;
+    /* The name of another gateway whose memos recall() should have given but cannot, or NULL. */
+    const char *silent_sibling;
 };
 
 enum mtcu_case_kind {
@@ -67,7 +69,11 @@ enum mtcu_case_kind {
     MTCU_NOTIFICATION,       /* AFTN has no form for it. */
     MTCU_NOT_DELIVERED,      /* The AFTN originator has not been told. */
     MTCU_LOOP,
+    MTCU_SIBLING_SILENT, /* Only a gateway that does not answer may know the subject. */
+    MTCU_FOR_OPERATOR,   /* A message is addressed to the gateway itself. */
 };
+
+#define MTCU_SOME_TIME "DDHHMM"
 
 /* Something that a person must see. It is about the input, which the caller keeps. */
 struct mtcu_case {
@@ -76,6 +82,9 @@ struct mtcu_case {
     const char *text;    /* whole sentences: what is wrong, and what was done */
     const char *address; /* the eight letters that it is about, or NULL */
     bool is_alarm; /* It is about distress, or nobody else knows that a message has stopped. */
+    /* What a person could send to the AFTN about it, or NULL. If its text needs a filing time that
+     * is not known, it has MTCU_SOME_TIME in that place. */
+    const struct aftn_message *answer;
 };
 
 struct mtcu_result {
@@ -95,6 +104,11 @@ struct mtcu_result {
     bool is_refused;                             /* Some recipient does not get it. */
     bool is_distress;                            /* It is SS, and no acknowledgement. */
     bool is_acknowledgement;                     /* of the distress message with subject_origin */
+    const char *acknowledged_for; /* the addressee for whom a deputy or member speaks, or NULL */
+
+    /* The key under which the subject was looked for in vain, or NULL. The caller may drop this
+     * result, get the memos from the other gateways of the site, and convert again. */
+    const char *missed_key;
 };
 
 /* When and how something has reached the gateway. It must be the same when the conversion is

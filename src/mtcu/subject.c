@@ -75,6 +75,17 @@ static int decode(struct slice data, struct arena *arena, struct subject *s)
     return error;
 }
 
+/* A subject that was borrowed from another gateway and then changed is recalled in both forms, of
+ * which ours comes first. */
+static bool is_among(struct subjects found, const struct subject *s)
+{
+    for (size_t i = 0; i < found.count; i++) {
+        if (slice_eq(found.items[i].id, s->id) && slice_eq(found.items[i].stored, s->stored))
+            return true;
+    }
+    return false;
+}
+
 struct subjects mtcu_recall(struct conversion *c, enum direction went, struct slice name)
 {
     struct slice data[MTCU_RECALL_MAX];
@@ -87,12 +98,18 @@ struct subjects mtcu_recall(struct conversion *c, enum direction went, struct sl
         const int error = decode(data[i], c->arena, &found.items[found.count]);
 
         /* A damaged memo counts as lost. */
-        if (!error)
+        if (!error && !is_among(found, &found.items[found.count]))
             found.count++;
         else if (error == X4_ENOMEM)
             mtcu_ok(c, error);
     }
     return found;
+}
+
+void mtcu_miss_subject(struct conversion *c, enum direction went, struct slice name)
+{
+    if (name.len)
+        c->out->missed_key = key_of(c, went, name);
 }
 
 void mtcu_note_subject(struct conversion *c, const struct subject *s)

@@ -42,5 +42,7 @@ void mtcu_remember(struct conversion *c, enum direction went, const struct subje
 /* name is the origin of a message that went to the AFTN, and the id of one that went to the AMHS.
  */
 struct subjects mtcu_recall(struct conversion *c, enum direction went, struct slice name);
+/* Tells the caller that another gateway may know better. */
+void mtcu_miss_subject(struct conversion *c, enum direction went, struct slice name);
 /* Tells the journal that the input is about this subject. */
 void mtcu_note_subject(struct conversion *c, const struct subject *subject);

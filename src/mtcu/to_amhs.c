@@ -65,6 +65,23 @@ static void note_unmapped(struct conversion *c, const char *word, bool is_addres
                             told));
 }
 
+static void give_to_operator(struct conversion *c)
+{
+    const struct aftn_message *m = c->message;
+
+    mtcu_add_case(
+        c, MTCU_FOR_OPERATOR, NULL,
+        mtcu_text(c, "The message %s is addressed to the gateway itself.", c->out->origin));
+    if (c->out->is_distress)
+        mtcu_propose_acknowledgement(c, NULL, m->filing_time, m->originator);
+}
+
+bool mtcu_is_for_operator_alone(const struct conversion *c)
+{
+    return c->message->addressee_count == 1 &&
+           slice_eq(c->message->addressees[0], slice_str(c->mtcu->aftn_address));
+}
+
 static bool map_addressees(struct conversion *c, struct addressees *a)
 {
     const struct aftn_message *m = c->message;
@@ -84,6 +101,10 @@ static bool map_addressees(struct conversion *c, struct addressees *a)
         const char *word =
             mtcu_text(c, "%.*s", SLICE_ARG(slice_sub(m->addressees[i], 0, AFTN_LINE)));
 
+        if (strcmp(word, c->mtcu->aftn_address) == 0) {
+            give_to_operator(c);
+            continue;
+        }
         if (!name) {
             buf_printf(is_address ? &unknown : &garbled, "%s ", word);
             note_unmapped(c, word, is_address);
@@ -213,7 +234,10 @@ void mtcu_send_ipm(struct conversion *c, struct slice text)
     const struct or_name *from = mtcu_name_of(c, c->message->originator);
     struct addressees to;
 
-    if (!from) {
+    if (mtcu_is_for_operator_alone(c)) {
+        c->out->action = "given to the operator";
+        give_to_operator(c);
+    } else if (!from) {
         c->out->action = "stored: the originator is unknown";
         c->out->is_refused = true;
         mtcu_add_case(c, MTCU_UNKNOWN_ORIGINATOR,

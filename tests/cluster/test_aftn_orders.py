@@ -30,6 +30,7 @@ def test_any_node_shows_cases_and_trouble_and_takes_an_order_once(cold):
         for api in apis:
             assert 'FROM NOWHERE' in api.get('/v1/aftn/cases/1')['message']['octets']
             assert 'FROM NOWHERE' in api.get('/v1/aftn/export', filter='BIA0001')['items'][0]['text']
+            assert api.post('/v1/aftn/recall', key='none') == {'memos': []}
         answers = [api.post('/v1/aftn/orders', {'case': '1', 'action': 'tell-originator'}) for api in apis]
         assert ['already-ms' in answer for answer in answers] == [False, True, True]
         assert x.centre.take()[0].to == ('QQAAFTAA',)

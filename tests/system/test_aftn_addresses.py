@@ -268,6 +268,9 @@ def test_what_setup_makes(centre):
     second = attributes(centre, 'aftn-gateway', 'G2')
     assert attributes(centre, 'mailbox', 'AFTN control')['retention'] == 30
     assert [second['control-position']] == attributes(centre, 'mailbox', 'AFTN control')['addresses']
+    for letters in 'IUTAYFYG', 'IUTAYFYH':
+        say(centre, 'send', '--from', 'IUTAMHAA', '--to', letters, '--subject', letters, '--text', 'x')
+        wait_subject(centre, 'AFTN control', letters)
     assert second['convert-latin1'] is False and 'X400AFTN-G2' in (folder / 'aftn-G2.yaml').read_text()
     checked = subprocess.run([AftnGateway.program, '-t', '-c', folder / 'aftn-G2.yaml'], capture_output=True,
                              text=True, timeout=HANGS, check=False)

@@ -193,6 +193,31 @@ const struct amhs_tables *conf_aftn_tables_now(const struct directory *directory
     return directory->aftn ? conf_aftn_edition(directory, clock_wall_ms()).tables : NULL;
 }
 
+int conf_aftn_find_position(const struct directory *directory, const struct or_address *address,
+                            const struct conf_object **holder)
+{
+    const struct conf_object *gateway =
+        directory->aftn ? directory_next(directory, CONF_AFTN_GATEWAY, NULL) : NULL;
+    struct amhs_mapped mapped;
+    const int error =
+        gateway ? amhs_to_letters(conf_aftn_tables_now(directory), address, &mapped) : X4_ENOTFOUND;
+    char *key;
+
+    *holder = NULL;
+    if (error || mapped.is_asymmetric)
+        return error == X4_ENOMEM ? error : X4_OK;
+    while (gateway && strcmp(conf_str(gateway, "aftn-address"), mapped.letters) != 0)
+        gateway = directory_next(directory, CONF_AFTN_GATEWAY, gateway);
+    if (!gateway)
+        return X4_OK;
+    key = conf_oraddr_key(conf_str(gateway, "control-position"));
+    if (!key)
+        return X4_ENOMEM;
+    *holder = directory_find_address(directory, key);
+    free(key);
+    return X4_OK;
+}
+
 /* ---- rows by the page ------------------------------------------------------------------------ */
 
 json_t *conf_aftn_editions_json(const struct directory *directory)

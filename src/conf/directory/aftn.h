@@ -34,6 +34,12 @@ int conf_aftn_rows_json(const struct directory *directory, const char *version, 
 int conf_aftn_fill(struct directory *directory, const struct directory *before,
                    int (*add)(void *ctx, const char *dn, struct amhs_tables *tables), void *ctx);
 
+/* An operator writes under the gateway's own eight letters, so answers to them must arrive. If the
+ * tables map a gateway's letters to this address, *holder is who has the address of its control
+ * position, and otherwise NULL. X4_OK, X4_ENOMEM. */
+int conf_aftn_find_position(const struct directory *directory, const struct or_address *address,
+                            const struct conf_object **holder);
+
 /* Has this gateway the extended ATS service, and the recipient with these eight letters too? */
 bool conf_aftn_is_extended(const struct conf_object *gateway, const char *letters);
 

@@ -4,6 +4,7 @@
 #include "base/error.h"
 #include "base/limits.h"
 #include "base/units.h"
+#include "conf/directory/aftn.h"
 #include "mta/receipt/receipt.h"
 #include "mta/retain/archive.h"
 #include "mta/work/lookups.h"
@@ -30,6 +31,8 @@ static int find(void *ctx, const struct or_address *address, const void **mailbo
     int error = key_of(address, &text, &key);
     const struct conf_object *o = key ? directory_find_address(mta_directory(mta), key) : NULL;
 
+    if (key && !o)
+        error = conf_aftn_find_position(mta_directory(mta), address, &o);
     *mailbox = o && o->class_->id == CONF_MAILBOX ? o : NULL;
     buf_free(&text);
     return error;

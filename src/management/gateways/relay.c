@@ -257,6 +257,15 @@ static void pass_answer(struct waiter *w, const json_t *answer)
     }
 }
 
+/* Returns false after an error reply. */
+static bool is_from_gateway(struct admin_reply *reply)
+{
+    if (admin_reply_rights(reply) & API_AFTN)
+        return true;
+    admin_reply_error(reply, X4_EDENIED, "only the aftn-user of the node file may do this");
+    return false;
+}
+
 void control_aftn_poll(void *ctx, const struct admin_query *query, struct admin_reply *reply)
 {
     const json_t *answer = json_object_get(query->body, "answer");
@@ -264,9 +273,9 @@ void control_aftn_poll(void *ctx, const struct admin_query *query, struct admin_
     struct known_gateway *k = NULL;
     struct control *c = ctx;
 
-    if (!(admin_reply_rights(reply) & API_AFTN))
-        admin_reply_error(reply, X4_EDENIED, "only the aftn-user of the node file may do this");
-    else if (!json_is_object(channel) || json_dumpb(channel, NULL, 0, JSON_COMPACT) > CHANNEL_MAX)
+    if (!is_from_gateway(reply))
+        return;
+    if (!json_is_object(channel) || json_dumpb(channel, NULL, 0, JSON_COMPACT) > CHANNEL_MAX)
         admin_reply_error(reply, X4_EINVAL, "channel: must be an AftnChannel");
     else
         k = meant(c, query, reply);
@@ -344,6 +353,12 @@ void control_aftn_case(void *ctx, const struct admin_query *query, struct admin_
 void control_aftn_entry(void *ctx, const struct admin_query *query, struct admin_reply *reply)
 {
     relay(ctx, "entry", query, reply);
+}
+
+void control_aftn_recall(void *ctx, const struct admin_query *query, struct admin_reply *reply)
+{
+    if (is_from_gateway(reply))
+        relay(ctx, "recall", query, reply);
 }
 
 void control_aftn_journal(void *ctx, const struct admin_query *query, struct admin_reply *reply)

@@ -3,6 +3,7 @@
  * are from the bottom journal/, channel/, passage/ and position/, and lets gateway/ run them. */
 #include "conf/node/aftn.h"
 #include "daemon/daemon.h"
+#include "gateway/core/connection.h"
 #include "gateway/core/node.h"
 #include "gateway/gateway.h"
 #include "prog/x400aftn/passage/editions.h"
@@ -13,7 +14,7 @@
 #include <malloc.h>
 #include <sys/stat.h>
 
-enum { OPEN_FILES = 1024 };
+enum { OPEN_FILES = 1024, LOOK_AGAIN_MS = 250 };
 
 static const char usage[] =
     "usage: x400aftn [-c FILE] [-t | --backup FILE | --restore FILE]\n"
@@ -63,6 +64,16 @@ static void keep_sending(const struct gateway *g)
     channel_keep_sending(station_of(g)->channel);
 }
 
+/* Both jobs may wait for the other gateways of the site. */
+static void keep_following_answers(const struct gateway *g)
+{
+    for (int64_t next_at = 0; connection_is_quiet(g->stop, next_at);) {
+        const int resumed = passage_resume_answer(g), watched = position_watch_distress(g);
+
+        next_at = resumed && watched ? clock_ms() + LOOK_AGAIN_MS : 0;
+    }
+}
+
 static void take_call(const struct gateway *g, int fd)
 {
     channel_take_call(station_of(g)->channel, fd);
@@ -80,10 +91,9 @@ static const struct gateway_program program = {
     .adopt = editions_load,
     .started = log_started,
     .stopped = log_stopped,
-    .keep_house = position_keep_house,
     .open = open_station,
     .threads = {keep_receiving, keep_sending, passage_keep_paying, position_keep_answering,
-                position_keep_summing_up},
+                position_keep_summing_up, keep_following_answers},
 };
 
 static int test_or_run(struct gateway *g, const struct daemon_command *command, struct why *why)

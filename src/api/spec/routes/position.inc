@@ -32,6 +32,9 @@ CALL(POST, "/v1/aftn/orders", OPERATE, JSON, JSON, aftn_order, AT(GATEWAY_NODE, 
 CALL(POST, "/v1/aftn/poll", OBSERVE, JSON, JSON, aftn_poll, HERE(ALWAYS),
      "For x400aftn: hand in its state and an answer, and wait a moment for the next request",
      PARAMS(AFTN_GATEWAY))
+CALL(POST, "/v1/aftn/recall", OBSERVE, NONE, JSON, aftn_recall, AT(GATEWAY_NODE, first, ALWAYS),
+     "For x400aftn: ask another gateway what it remembers of a message",
+     PARAMS(AFTN_GATEWAY, {"key", "string", "under which gateways remember it"}))
 
 #undef AFTN_GATEWAY
 #undef AFTN_CURSOR

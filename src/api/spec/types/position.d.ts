@@ -140,7 +140,7 @@ declare namespace Api {
   /** A request of one of the routes below, as the gateway gets it. */
   interface AftnRequest {
     serial: Id;
-    what: 'cases' | 'case' | 'journal' | 'entry' | 'export' | 'order';
+    what: 'cases' | 'case' | 'journal' | 'entry' | 'export' | 'order' | 'recall';
     id: Integer;
     params: Record<string, unknown>;
     body?: AftnOrder;
@@ -170,6 +170,8 @@ declare namespace Api {
     /** An item for each entry, with its day in UTC. */
     'GET /v1/aftn/export': { answer: { items: { day: string; text: string }[]; next: Id | null } };
     'POST /v1/aftn/orders': { body: AftnOrder; answer: AftnDone };
+    /** In base64. Only x400aftn knows their form. */
+    'POST /v1/aftn/recall': { answer: { memos: string[] } };
     'POST /v1/aftn/poll': {
       body: { channel: AftnChannel; answer?: AftnAnswer };
       answer: { request?: AftnRequest };

@@ -29,15 +29,27 @@ static bool add_recalled(void *ctx, struct slice key, struct slice value)
     return r->count > 0 && r->count < MTCU_RECALL_MAX;
 }
 
+int conversion_recall(struct state *state, const char *key, struct arena *arena,
+                      struct slice data[MTCU_RECALL_MAX])
+{
+    struct recalled r = {arena, data, 0};
+    const int error =
+        state_scan(state, &(struct state_table){MEMOS}, with_nul(key), add_recalled, &r);
+
+    return error ? error : r.count;
+}
+
 static int recall(void *ctx, const char *key, struct arena *arena,
                   struct slice data[MTCU_RECALL_MAX])
 {
     const struct conversion *c = ctx;
-    struct recalled r = {arena, data, 0};
-    const int error = state_scan(c->gateway->state, &(struct state_table){MEMOS}, with_nul(key),
-                                 add_recalled, &r);
+    int count = conversion_recall(c->gateway->state, key, arena, data);
 
-    return error ? error : r.count;
+    if (count < 0 || !c->loan.key || strcmp(key, c->loan.key) != 0)
+        return count;
+    for (int i = 0; i < c->loan.count && count < MTCU_RECALL_MAX; i++)
+        data[count++] = c->loan.data[i];
+    return count;
 }
 
 /* The search for the row that a memo replaces, among those that can be recalled. */
@@ -58,7 +70,7 @@ static bool find_predecessor(void *ctx, struct slice key, struct slice value)
     return !p->key.len && ++p->seen < MTCU_RECALL_MAX;
 }
 
-static int remember(struct state *state, const struct mtcu_memo *memo)
+int conversion_remember(struct state *state, const struct mtcu_memo *memo)
 {
     const struct state_table table = {MEMOS, memo->expires_ms - clock_wall_ms()};
     struct predecessor p = {memo};
@@ -112,6 +124,17 @@ int conversion_begin(struct conversion *c, const struct gateway *g, int64_t time
     return X4_OK;
 }
 
+bool conversion_must_borrow(const struct conversion *c)
+{
+    return c->result.missed_key && !c->loan.key && siblings_exist(c->settings->derived);
+}
+
+void conversion_borrow(struct conversion *c, const char *key, struct arena *arena)
+{
+    siblings_ask(c->gateway, key, arena, &c->loan);
+    c->mtcu.silent_sibling = c->loan.silent;
+}
+
 void conversion_describe(const struct conversion *c, struct journal_entry *entry)
 {
     entry->action = slice_str(c->result.action);
@@ -127,7 +150,7 @@ int conversion_keep(const struct conversion *c, const struct journal_entry *entr
     int error = X4_OK;
 
     for (size_t i = 0; !error && i < c->result.memo_count; i++)
-        error = remember(c->gateway->state, &c->result.memos[i]);
+        error = conversion_remember(c->gateway->state, &c->result.memos[i]);
     return error ? error : station_of(c->gateway)->converted(c->gateway, entry, &c->result);
 }
 

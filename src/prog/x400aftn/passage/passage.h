@@ -13,6 +13,9 @@
 bool passage_own_address(const struct gateway *g, char out[AFTN_ADDRESS + 1]);
 int passage_to_amhs(const struct gateway *g, const struct aftn_message *m,
                     struct journal_entry *entry, struct arena *arena);
+/* Converts the oldest answer whose subject was not known here, after asking the siblings
+ * (siblings.h). Returns X4_ENOTFOUND if none waits. Only one thread may call it. */
+int passage_resume_answer(const struct gateway *g);
 /* The thread that gives the MTA the APDUs that the journal owes it. */
 void passage_keep_paying(const struct gateway *g);
 

@@ -32,6 +32,7 @@ struct passage {
     struct cursor plan;
     int64_t left; /* messages in the rest of the plan */
     bool is_sent;
+    bool lacks_subject; /* So nothing was done, and the siblings are to be asked. */
     struct arena arena;
     struct why why;
 };
@@ -51,8 +52,10 @@ static int convert(struct passage *p, int64_t serial)
     const struct mtcu_arrival arrival = {p->entry.time_ms,
                                          arena_printf(&p->arena, "J%lld", (long long)serial)};
     struct conversion *c = &p->conversion;
-    int error = arrival.label ? p1_in_finish(p->in, &p->received) : X4_ENOMEM;
+    int error = arrival.label ? X4_OK : X4_ENOMEM;
 
+    if (!error && !p->received.stored.p)
+        error = p1_in_finish(p->in, &p->received);
     if (!error)
         error = mts_apdu_decode(p->received.stored, &p->arena, &p->apdu, NULL);
     if (!error && p->received.kind == MTS_MESSAGE && p->content->len == p->received.content_len &&
@@ -137,6 +140,10 @@ static int begin_plan(struct passage *p, struct journal_head *head)
     struct journal_entry first;
     int error = convert(p, head->last + 1);
 
+    if (!error && conversion_must_borrow(&p->conversion)) {
+        p->lacks_subject = true;
+        return X4_EAGAIN;
+    }
     if (!error)
         error = pack_plan(p);
     if (conversion_is_hopeless(error, &p->arena))
@@ -228,6 +235,19 @@ static void tell(const struct passage *p, int error)
         observe_reply(g, (struct observed_reply){mts_id, REPLY_PASSED, words.text});
 }
 
+static int pass_in_turn(struct passage *p)
+{
+    int error = channel_take_turn(p->station->channel, &p->why);
+
+    if (error)
+        return error;
+    error = carry_out(p);
+    if (!p->lacks_subject)
+        tell(p, error);
+    channel_end_turn(p->station->channel);
+    return error;
+}
+
 /* ---- what gateway/ calls --------------------------------------------------------------------- */
 
 static int on_bind(const struct gateway *g, void *session, struct why *why)
@@ -259,10 +279,12 @@ static int on_apdu(const struct gateway *g, void *session, struct p1_in *apdu,
     }
     if (!error)
         error = on_bind(g, session, &p.why);
-    if (!error && (error = channel_take_turn(p.station->channel, &p.why)) == X4_OK) {
-        error = carry_out(&p);
-        tell(&p, error);
-        channel_end_turn(p.station->channel);
+    if (!error)
+        error = pass_in_turn(&p);
+    if (p.lacks_subject) {
+        p.lacks_subject = false;
+        conversion_borrow(&p.conversion, p.conversion.result.missed_key, &p.arena);
+        error = pass_in_turn(&p);
     }
     /* Only what has no plan is sure not to reach the centre from here. */
     if (error && state_get(g->state, &plans_table, digest_view(&p.digest), &p.arena, &p.plan.in) !=

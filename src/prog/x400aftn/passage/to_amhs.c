@@ -3,8 +3,13 @@
 #include "prog/x400aftn/passage/conversion.h"
 
 #include "gateway/core/connection.h"
+#include "gateway/state/pack.h"
 
 enum { PAYMENTS_GATHER_MS = 20 };
+
+/* The answers that wait for the siblings: the key of the subject's memo, and the entry. A row's key
+ * falls as the serial rises, so that a scan begins with the oldest. */
+static const struct state_table postponed_table = {"postponed", STATE_FOREVER};
 
 bool passage_own_address(const struct gateway *g, char out[AFTN_ADDRESS + 1])
 {
@@ -65,20 +70,42 @@ static int owe(const struct conversion *c, struct journal_entry *entry)
     return conversion_keep(c, entry);
 }
 
-int passage_to_amhs(const struct gateway *g, const struct aftn_message *m,
-                    struct journal_entry *entry, struct arena *arena)
+/* The thread that reads the line has a transaction, and must not wait for another gateway. */
+static int postpone(const struct conversion *c, struct journal_entry *entry)
 {
-    const struct station *station = station_of(g);
-    const struct mtcu_arrival arrival = {entry->time_ms, label_of(station->journal, entry, arena),
-                                         subject_of(station->journal, m, arena)};
-    struct conversion c;
-    int error = conversion_begin(&c, g, entry->time_ms);
+    struct buf key, row;
+    int error;
 
-    if (!error)
-        error = arrival.label ? mtcu_to_amhs(&c.mtcu, m, arrival, arena, &c.result) : X4_ENOMEM;
+    entry->action = SLICE_LIT("kept while the other gateways are asked for its subject");
+    entry->subject_origin = slice_str(c->result.subject_origin);
+    buf_init(&key, PACKED_MAX);
+    pack_number(&key, INT64_MAX - entry->serial);
+    buf_init(&row, PACKED_MAX);
+    buf_fail(&row, key.error);
+    pack_text(&row, c->result.missed_key);
+    journal_pack(&row, entry);
+    error = row.error
+                ? row.error
+                : state_put(c->gateway->state, &postponed_table, buf_view(&key), buf_view(&row));
+    buf_free(&key);
+    buf_free(&row);
+    return error;
+}
+
+static int convert(struct conversion *c, const struct aftn_message *m, struct journal_entry *entry,
+                   struct arena *arena)
+{
+    const struct gateway *g = c->gateway;
+    struct journal *journal = station_of(g)->journal;
+    const struct mtcu_arrival arrival = {entry->time_ms, label_of(journal, entry, arena),
+                                         subject_of(journal, m, arena)};
+    int error = arrival.label ? mtcu_to_amhs(&c->mtcu, m, arrival, arena, &c->result) : X4_ENOMEM;
+
+    if (!error && conversion_must_borrow(c))
+        return postpone(c, entry);
     if (!error) {
-        conversion_describe(&c, entry);
-        error = owe(&c, entry);
+        conversion_describe(c, entry);
+        error = owe(c, entry);
     } else if (conversion_is_hopeless(error, arena)) {
         error = conversion_give_up(g, entry, error);
     }
@@ -86,9 +113,78 @@ int passage_to_amhs(const struct gateway *g, const struct aftn_message *m,
         GATEWAY_EVENT(g, EVENT_AFTN_TO_AMHS, EV_SLICE("mts-id", entry->mts_id),
                       EV_STR("id", arrival.label), EV_SLICE("origin", entry->origin),
                       EV_SLICE("action", entry->action));
+    return error;
+}
+
+int passage_to_amhs(const struct gateway *g, const struct aftn_message *m,
+                    struct journal_entry *entry, struct arena *arena)
+{
+    struct conversion c;
+    int error = conversion_begin(&c, g, entry->time_ms);
+
+    if (!error)
+        error = convert(&c, m, entry, arena);
     conversion_end(&c);
     return error;
 }
+
+/* ---- answers that were postponed ------------------------------------------------------------- */
+
+struct postponed {
+    struct arena arena;
+    struct slice key, row;
+};
+
+static bool take_first(void *ctx, struct slice key, struct slice value)
+{
+    struct postponed *p = ctx;
+
+    p->key = arena_dup(&p->arena, key);
+    p->row = arena_dup(&p->arena, value);
+    return false;
+}
+
+/* The conversion gets an entry of its own, because the search relies on entries not changing. */
+static int resume(struct conversion *c, struct postponed *p)
+{
+    struct journal *journal = station_of(c->gateway)->journal;
+    struct cursor in = cursor_make(p->row);
+    const char *missed_key = unpack_text(&in);
+    struct journal_entry entry = {.octets = journal_unpack(&in).octets,
+                                  .cause = INT64_MAX - (int64_t)slice_big_endian(p->key)};
+    struct aftn_message m;
+    int error = in.error ? in.error : aftn_read(entry.octets, &p->arena, &m);
+
+    if (error < 0)
+        return error;
+    conversion_borrow(c, missed_key, &p->arena);
+    entry.serial = ++journal_begin(journal)->last;
+    entry.time_ms = clock_wall_ms();
+    error = convert(c, &m, &entry, &p->arena);
+    journal_put(journal, &entry);
+    state_delete(c->gateway->state, &postponed_table, p->key);
+    error = journal_end(journal, error);
+    return error ? error : journal_flush(journal);
+}
+
+int passage_resume_answer(const struct gateway *g)
+{
+    struct postponed p = {.key = SLICE_NONE};
+    struct conversion c = {.settings = NULL};
+    int error;
+
+    arena_init(&p.arena, JOURNAL_MEMORY);
+    error = state_scan(g->state, &postponed_table, SLICE_LIT(""), take_first, &p);
+    if (!error)
+        error = p.key.p ? conversion_begin(&c, g, clock_wall_ms()) : X4_ENOTFOUND;
+    if (!error)
+        error = resume(&c, &p);
+    conversion_end(&c);
+    arena_free(&p.arena);
+    return error;
+}
+
+/* ---- to the MTA ------------------------------------------------------------------------------ */
 
 /* This needs no flush, because the MTA knows an APDU that comes again. */
 static int note_payments(struct journal *journal, const struct journal_debt *debts, int count,

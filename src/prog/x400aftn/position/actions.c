@@ -60,8 +60,11 @@ static bool correct(struct request *r, const struct topic *t, struct draft *d)
         slice_take_until(&d->m.text, AFTN_STX);
         d->m.text = slice_trim(d->m.text.p ? d->m.text : e->kept.octets, "\1\3\v\r\n");
     }
-    if (t->c.id && case_kind_of(&t->c)->is_of_addressee)
+    if (t->c.id && case_kind_of(&t->c)->is_of_addressee) {
         address_to(r, d, slice_str(t->c.address));
+        if (entry_join_parts(r->g, e, &r->arena, &d->m.text))
+            return false;
+    }
     return e->kept.serial && e->kept.direction != JOURNAL_AMHS && e->form != AFTN_CHECK;
 }
 
@@ -115,7 +118,7 @@ static bool write_freely(struct request *r, const struct topic *t, struct draft 
     return !t->c.id && !t->entry.kept.serial && begin_own(r, &t->entry, d);
 }
 
-static bool answer(struct request *r, const struct topic *t, struct draft *d)
+static bool write_back(struct request *r, const struct topic *t, struct draft *d)
 {
     const struct entry *e = acted_on(t);
 
@@ -124,16 +127,30 @@ static bool answer(struct request *r, const struct topic *t, struct draft *d)
     return e->form == AFTN_WHOLE && address_to(r, d, e->message.originator);
 }
 
+static bool answer(struct request *r, const struct topic *t, struct draft *d)
+{
+    const struct case_answer *proposed = &t->c.answer;
+
+    if (!proposed->text.len)
+        return write_back(r, t, d);
+    *d = (struct draft){.m = {.priority = proposed->priority,
+                              .originator = proposed->originator,
+                              .text = proposed->text},
+                        .cause = t->entry.kept.serial ? &t->entry : NULL};
+    return address_to(r, d, proposed->addressee);
+}
+
 static bool tell_originator(struct request *r, const struct topic *t, struct draft *d)
 {
     const bool names_addressee = case_kind_of(&t->c)->is_of_addressee && t->c.address;
-    const bool fits = answer(r, t, d);
 
+    if (!write_back(r, t, d)) /* The message may be in the journal of another gateway. */
+        return answer(r, t, d);
     d->m.text =
         slice_str(arena_printf(&r->arena, "SVC YOUR %s NOT DELIVERED%s%s\r\n%s",
                                acted_on(t)->origin, names_addressee ? " TO " : "",
                                names_addressee ? t->c.address : "", case_kind_of(&t->c)->title));
-    return fits;
+    return true;
 }
 
 static bool ask_originator(struct request *r, const struct topic *t, struct draft *d)

@@ -28,6 +28,8 @@ static const struct case_kind kinds[] = {
     {"optional-data", "Optional data was changed", OFFER_ANSWER, .is_remark = true},
     {"unmatched-service", "Service message passed on as text", .is_remark = true},
     {"misrouted", "Misrouted receipt or report", .is_remark = true},
+    {"other-gateway", "Answer for a gateway that is away", OFFER_ANSWER, true},
+    {"for-operator", "Message for the operator", OFFER_ANSWER},
     {"notification", "Notification without AFTN form", OFFER_ANSWER, true},
     {"loop", "Message in a loop", OFFER_CORRECT | OFFER_TELL_ORIGINATOR},
     {"unreadable", "Incomplete or unreadable message", OFFER_CORRECT | OFFER_ASK_REPETITION},
@@ -153,6 +155,10 @@ static int put_case(const struct gateway *g, struct position_case *c)
     pack_number(&row, c->closed_ms);
     pack_text(&row, c->closed_by);
     pack_text(&row, c->closed_how);
+    pack_octets(&row, c->answer.priority);
+    pack_octets(&row, c->answer.addressee);
+    pack_octets(&row, c->answer.originator);
+    pack_octets(&row, c->answer.text);
     return put_row(g, &(struct state_table){"case", keep_ms}, c->id, &row);
 }
 
@@ -174,6 +180,10 @@ int case_get(const struct gateway *g, int64_t id, struct arena *arena, struct po
     out->closed_ms = unpack_number(&in, 0, INT64_MAX);
     out->closed_by = unpack_text(&in);
     out->closed_how = unpack_text(&in);
+    out->answer.priority = unpack_octets(&in);
+    out->answer.addressee = unpack_octets(&in);
+    out->answer.originator = unpack_octets(&in);
+    out->answer.text = unpack_octets(&in);
     return in.error || !out->kind || !out->text ? X4_EDAMAGED : X4_OK;
 }
 

@@ -6,6 +6,11 @@
 
 #include "prog/x400aftn/position/entries.h"
 
+/* A message for the AFTN that the conversion has proposed. Without one the text is empty. */
+struct case_answer {
+    struct slice priority, addressee, originator, text;
+};
+
 struct position_case {
     int64_t id, time_ms;
     int64_t serial; /* of its entry, or 0 */
@@ -15,6 +20,7 @@ struct position_case {
     bool is_distress;  /* Its message has the priority SS. */
     int64_t closed_ms; /* 0 while it is open */
     const char *closed_by, *closed_how;
+    struct case_answer answer;
 };
 
 /* What a case offers beside being closed; see actions.c. */

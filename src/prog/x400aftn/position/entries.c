@@ -13,6 +13,7 @@ enum {
     MARKS_READ = 256,
     AFTER_MARK = 128, /* entries; enough for the 99 parts of a text */
     RELATED_MOST = 200,
+    BETWEEN_PARTS = 2000, /* entries */
 };
 
 /* ---- spelling -------------------------------------------------------------------------------- */
@@ -276,6 +277,7 @@ json_t *entries_related(const struct gateway *g, const struct entry *e)
     return list;
 }
 
+/* An answer goes against its subject. A copy that a list has sent back has the same identifier. */
 int entry_get_subject(const struct gateway *g, const struct entry *e, struct arena *arena,
                       struct entry *out)
 {
@@ -284,8 +286,45 @@ int entry_get_subject(const struct gateway *g, const struct entry *e, struct are
     read_marks(g, e->kept.subject_origin, &m);
     for (size_t i = 0; i < m.count; i++) {
         if (m.serials[i] < e->kept.serial && !entry_get(g, m.serials[i], arena, out) &&
-            answers(e, out))
+            answers(e, out) &&
+            (e->kept.direction == JOURNAL_IN) != (out->kept.direction == JOURNAL_IN))
             return X4_OK;
     }
     return X4_ENOTFOUND;
+}
+
+/* ---- the parts of a text --------------------------------------------------------------------- */
+
+/* Each group of addressees gets all parts, and so does each copy of the message. */
+static bool is_of_same_series(const struct entry *a, const struct entry *b)
+{
+    return b->kept.direction == JOURNAL_OUT && b->form == AFTN_WHOLE &&
+           slice_eq(a->kept.mts_id, b->kept.mts_id) &&
+           slice_eq(a->message.first_address_line, b->message.first_address_line);
+}
+
+int entry_join_parts(const struct gateway *g, const struct entry *first, struct arena *arena,
+                     struct slice *text)
+{
+    struct aftn_joiner joiner = {.parts = 0};
+    int64_t at = first->kept.serial, last = at;
+    struct arena scratch;
+    struct entry e;
+
+    if (!slice_has_prefix(first->kept.action, "split"))
+        return X4_OK;
+    buf_init(&joiner.text, POSITION_ARENA);
+    arena_init(&scratch, POSITION_ARENA);
+    aftn_join(&joiner, first->message.text);
+    while (joiner.parts && !joiner.is_whole && ++at < last + BETWEEN_PARTS &&
+           !entry_get(g, at, &scratch, &e)) {
+        if (is_of_same_series(first, &e) && aftn_join(&joiner, e.message.text))
+            last = at;
+        arena_reset(&scratch);
+    }
+    arena_free(&scratch);
+    if (!joiner.parts)
+        return X4_OK;
+    *text = arena_keep(arena, &joiner.text);
+    return joiner.is_whole && text->p ? X4_OK : X4_ENOTFOUND;
 }

@@ -44,6 +44,11 @@ json_t *entries_related(const struct gateway *g, const struct entry *e);
 int entry_get_subject(const struct gateway *g, const struct entry *e, struct arena *arena,
                       struct entry *out);
 
+/* If the gateway has split a text and this is its first part, sets *text to the whole. Returns
+ * X4_ENOTFOUND if a part is missing, as when the MTA has still to send it. */
+int entry_join_parts(const struct gateway *g, const struct entry *first, struct arena *arena,
+                     struct slice *text);
+
 /* How long the journal keeps an entry. */
 int64_t entries_retention_ms(const struct gateway *g);
 

@@ -171,28 +171,39 @@ static int notice_unacknowledged(const struct gateway *g, const struct awaited *
     return notice(g, c, entry_get(g, a->serial, arena, &e) ? NULL : &e.kept, true);
 }
 
-void position_keep_house(const struct gateway *g)
+static int end_wait(const struct gateway *g, struct awaited *a, struct arena *arena)
 {
     struct journal *journal = station_of(g)->journal;
+    int error;
+
+    journal_begin(journal);
+    error = awaited_take(g, arena, a);
+    if (!error && a->owing.len)
+        error = notice_unacknowledged(g, a, arena);
+    error = journal_end(journal, error);
+    return error || !a->owing.len ? error : journal_flush(journal);
+}
+
+int position_watch_distress(const struct gateway *g)
+{
     struct arena arena;
     struct awaited a;
-    int error = X4_OK;
+    int error;
 
-    if (!awaited_is_due(g))
-        return;
     arena_init(&arena, POSITION_ARENA);
-    journal_begin(journal);
-    while (!error && !(error = awaited_take_due(g, &arena, &a))) {
-        error = a.owing.len ? notice_unacknowledged(g, &a, &arena) : X4_OK;
-        arena_reset(&arena);
-    }
-    if (!journal_end(journal, error == X4_ENOTFOUND ? X4_OK : error))
-        journal_flush(journal);
+    error = awaited_find_due(g, &arena, &a);
+    if (!error && a.owing.len)
+        error = awaited_ask_siblings(g, &a, &arena);
+    if (!error)
+        error = end_wait(g, &a, &arena);
     arena_free(&arena);
+    return error;
 }
 
 /* Begins or ends the wait, for a distress message or an acknowledgement that has passed. An
- * addressee whom the tables do not know has an alarm already, and is not waited for. */
+ * addressee whom the tables do not know has an alarm already, and is not waited for. Nor is one to
+ * whom a list sends the message back into the AFTN, because that acknowledgement does not pass the
+ * gateway. */
 static int follow_distress(const struct gateway *g, const struct journal_entry *entry,
                            const struct mtcu_result *r)
 {
@@ -204,13 +215,16 @@ static int follow_distress(const struct gateway *g, const struct journal_entry *
 
     arena_init(&arena, POSITION_ARENA);
     error = is_in ? entry_read(entry, &arena, &e) : X4_OK;
-    if (!error && r->is_distress)
-        error = awaited_add(g, parts, is_in ? 1 : r->message_count, entry->serial);
-    else if (!error && *r->subject_origin)
-        error = awaited_settle(g, r->subject_origin, parts->originator);
+    if (!error && r->is_distress && (is_in || !awaited_has(g, JOURNAL_IN, r->origin)))
+        error =
+            awaited_add(g, entry->direction, parts, is_in ? 1 : r->message_count, entry->serial);
+    else if (!error && r->is_acknowledgement && *r->subject_origin)
+        error = awaited_settle(g, is_in ? JOURNAL_OUT : JOURNAL_IN, r->subject_origin,
+                               r->acknowledged_for ? slice_str(r->acknowledged_for)
+                                                   : parts->originator);
     for (size_t i = 0; !error && is_in && r->is_distress && i < r->case_count; i++) {
         if (r->cases[i].kind == MTCU_UNKNOWN_ADDRESSEE && r->cases[i].address)
-            error = awaited_settle(g, r->origin, slice_str(r->cases[i].address));
+            error = awaited_settle(g, JOURNAL_IN, r->origin, slice_str(r->cases[i].address));
     }
     arena_free(&arena);
     return error;
@@ -218,11 +232,27 @@ static int follow_distress(const struct gateway *g, const struct journal_entry *
 
 /* ---- what the others tell -------------------------------------------------------------------- */
 
+static bool is_for_operator(const struct mtcu_result *r)
+{
+    for (size_t i = 0; i < r->case_count; i++) {
+        if (r->cases[i].kind == MTCU_FOR_OPERATOR)
+            return true;
+    }
+    return false;
+}
+
+static struct case_answer answer_of(const struct aftn_message *m)
+{
+    return m ? (struct case_answer){m->priority, m->addressees[0], m->originator, m->text}
+             : (struct case_answer){.text = SLICE_NONE};
+}
+
 int position_note(const struct gateway *g, const struct journal_entry *entry,
                   const struct mtcu_result *r)
 {
     const bool has_passed = entry->direction == JOURNAL_IN ? r->apdu_count : r->message_count;
-    int error = has_passed && (r->is_distress || r->is_acknowledgement)
+    const char *otherwise = is_for_operator(r) ? "is for the operator" : "could NOT be passed on";
+    int error = (has_passed || is_for_operator(r)) && (r->is_distress || r->is_acknowledgement)
                     ? follow_distress(g, entry, r)
                     : X4_OK;
     char text[LINE_SIZE];
@@ -231,7 +261,7 @@ int position_note(const struct gateway *g, const struct journal_entry *entry,
     entries_mark(g, r->subject_origin, entry->serial);
     if (!error && r->is_distress && entry->direction == JOURNAL_IN) {
         snprintf(text, sizeof(text), "The distress message %s has come from the AFTN, and %s.",
-                 r->origin, has_passed ? "goes on into the AMHS" : "could NOT be passed on");
+                 r->origin, has_passed ? "goes on into the AMHS" : otherwise);
         error = notice(g, (struct position_case){.kind = "distress", text}, entry, true);
     }
     for (size_t i = 0; !error && i < r->case_count; i++) {
@@ -243,7 +273,8 @@ int position_note(const struct gateway *g, const struct journal_entry *entry,
                                               c->address,
                                               c->is_alarm,
                                               strcmp(r->priority, "SS") == 0 ||
-                                                  c->kind == MTCU_IRREGULAR_DISTRESS},
+                                                  c->kind == MTCU_IRREGULAR_DISTRESS,
+                                              .answer = answer_of(c->answer)},
                        entry, i == 0);
     }
     return error;

@@ -7,6 +7,7 @@
 #include "conf/directory/aftn.h"
 #include "gateway/core/connection.h"
 #include "gateway/settings/in_force.h"
+#include "mtcu/mtcu.h"
 #include "prog/x400aftn/position/awaited.h"
 #include "text/control.h"
 #include "text/utf8.h"
@@ -152,6 +153,9 @@ static int fit_texts(struct request *r, struct aftn_message *m, bool keeps_text)
     if (loss & AFTN_LOSS_SIGN)
         return REFUSE("text: this channel takes only %s, and neither ZCZC nor NNNN",
                       rules.full_ia5 ? "ASCII" : "letters, digits and - ? : ( ) . , ' = / +");
+    if (!keeps_text && slice_has_prefix(m->text, "R " MTCU_SOME_TIME))
+        return REFUSE(
+            "text: put the filing time of the distress message in place of " MTCU_SOME_TIME);
     return m->text.len || keeps_text ? X4_OK : REFUSE("text: missing");
 }
 
@@ -250,10 +254,17 @@ static int check_mapping(struct request *r, const struct action *a, const struct
  * to send its entry again, so it gets one only if that has this very text. */
 static int watch_distress(struct request *r, const struct action *a, const struct draft *d)
 {
-    if (d->into_amhs || !aftn_is_distress(&d->m) ||
-        aftn_service_read(d->m.text).kind != AFTN_NO_SERVICE)
+    const struct aftn_service s = aftn_service_read(d->m.text);
+    char origin[ORIGIN_SIZE];
+
+    if (!d->into_amhs && s.kind == AFTN_SVC_RECEIPT) {
+        snprintf(origin, sizeof(origin), "%.*s %.*s", SLICE_ARG(s.filing_time),
+                 SLICE_ARG(s.originator));
+        return awaited_settle(r->g, JOURNAL_IN, origin, d->m.originator);
+    }
+    if (d->into_amhs || !aftn_is_distress(&d->m) || s.kind != AFTN_NO_SERVICE)
         return X4_OK;
-    return awaited_add(r->g, &d->m, 1,
+    return awaited_add(r->g, JOURNAL_OUT, &d->m, 1,
                        a->effect == SENDS_AGAIN && d->cause ? d->cause->kept.serial : 0);
 }
 

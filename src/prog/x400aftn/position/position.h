@@ -20,8 +20,9 @@ int position_note(const struct gateway *g, const struct journal_entry *entry,
 int position_trouble(const struct gateway *g, enum channel_trouble trouble,
                      const struct journal_entry *entry, const char *words);
 
-/* Once a second: opens a case for each distress message that stays without acknowledgement. */
-void position_keep_house(const struct gateway *g);
+/* Ends the wait for one distress message whose time is over, with a case if an acknowledgement is
+ * missing. Returns X4_ENOTFOUND if there is none. It may wait for other gateways. */
+int position_watch_distress(const struct gateway *g);
 /* A thread that answers x400d's requests until g->stop becomes readable. */
 void position_keep_answering(const struct gateway *g);
 /* A thread that sums the journal up for the search (summaries.h), until the same. */

@@ -7,6 +7,7 @@
 #include "conf/directory/aftn.h"
 #include "gateway/core/connection.h"
 #include "gateway/settings/in_force.h"
+#include "prog/x400aftn/passage/siblings.h"
 #include "prog/x400aftn/position/request.h"
 
 enum { ALARMS_TOLD = 16 };
@@ -82,6 +83,11 @@ static int answer_entry(struct request *r)
                : X4_OK;
 }
 
+static int answer_recall(struct request *r)
+{
+    return siblings_answer(r->g, x4_json_text_or(r->params, "key", ""), &r->arena, &r->answer);
+}
+
 static const char *refusal_of(int error)
 {
     switch (error) {
@@ -100,8 +106,10 @@ static json_t *answer_to(const struct gateway *g, const struct settings *s, cons
     static const struct {
         const char *what;
         request_fn *answer;
-    } handlers[] = {{"cases", answer_cases}, {"case", answer_case},     {"journal", answer_journal},
-                    {"entry", answer_entry}, {"export", answer_export}, {"order", answer_order}};
+    } handlers[] = {{"cases", answer_cases},     {"case", answer_case},
+                    {"journal", answer_journal}, {"entry", answer_entry},
+                    {"export", answer_export},   {"order", answer_order},
+                    {"recall", answer_recall}};
     struct request r = {g,
                         s->derived,
                         x4_json_int(asked, "id"),
