@@ -270,10 +270,9 @@ struct bench *bench_new(const char *server_extra)
     return bench_new_with(server_extra, "");
 }
 
-static struct bench *open_on(const struct engine_ops *engine, const char *server_extra,
+static struct bench *open_on(struct store_params params, const char *server_extra,
                              const char *berlin_extra)
 {
-    const struct store_params params = {.engine = engine, .owner = "test"};
     struct bench *b = calloc(1, sizeof(*b));
     char text[256];
     int error;
@@ -285,6 +284,7 @@ static struct bench *open_on(const struct engine_ops *engine, const char *server
     b->vio->now = START_MS;
     list_init(&b->vio->timers);
     arena_init(&b->arena, 256 * 1024 * 1024);
+    params.owner = "test";
     error = store_open(&params, &b->store, text, sizeof(text));
     assert(!error);
     b->log = log_new();
@@ -295,7 +295,16 @@ static struct bench *open_on(const struct engine_ops *engine, const char *server
 
 struct bench *bench_new_with(const char *server_extra, const char *berlin_extra)
 {
-    struct bench *b = open_on(&engine_memory, server_extra, berlin_extra);
+    struct bench *b =
+        open_on((struct store_params){.engine = &engine_memory}, server_extra, berlin_extra);
+
+    make_mta(b);
+    return b;
+}
+
+struct bench *bench_new_on(const struct store_params *store)
+{
+    struct bench *b = open_on(*store, "", "");
 
     make_mta(b);
     return b;
@@ -308,7 +317,7 @@ static int64_t clock_of(void *b)
 
 struct bench *bench_join(struct memory_database *db)
 {
-    struct bench *b = open_on(memory_database_engine(db), "", "");
+    struct bench *b = open_on((struct store_params){.engine = memory_database_engine(db)}, "", "");
 
     memory_database_hook(db, &(struct memory_hooks){.clock_ms = clock_of, .ctx = b});
     make_mta(b);
@@ -616,12 +625,19 @@ static bool note_object(void *ctx, const struct store_delivery *d)
     return true;
 }
 
+static bool count_entry(void *count, const struct store_delivery *d)
+{
+    (void)d;
+    ++*(size_t *)count;
+    return true;
+}
+
 size_t bench_entries(struct bench *b, const char *mailbox)
 {
-    struct found f = {.count = 0};
+    size_t count = 0;
 
-    store_scan_deliveries_after(b->store, slice_str(mailbox), 0, note_object, &f);
-    return f.count;
+    store_scan_deliveries_after(b->store, slice_str(mailbox), 0, count_entry, &count);
+    return count;
 }
 
 struct mts_apdu *bench_decode(struct bench *b, struct slice apdu)

@@ -42,6 +42,7 @@ struct bench {
 struct bench *bench_new(const char *server_extra);
 /* berlin_extra: lines of the connector to Berlin ("    conformance: '1984'\n"), or "". */
 struct bench *bench_new_with(const char *server_extra, const char *berlin_extra);
+struct bench *bench_new_on(const struct store_params *store);
 /* One of several nodes. Each has a clock of its own; the database has that of the last. */
 struct memory_database;
 struct bench *bench_join(struct memory_database *db);

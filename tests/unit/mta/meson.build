@@ -18,9 +18,15 @@ foreach name : ['circles', 'compact_json', 'convert', 'dead_letters', 'decision'
                 'deputies', 'digest', 'expand',
                 'hidden_loops', 'large', 'loop_cache', 'loops', 'mta',
                 'order', 'orphans', 'peers', 'portions', 'quarantine', 'races', 'receipt',
-                'recipients', 'reroute', 'resend', 'resume', 'retention', 'row_cache', 'track']
+                'recipients', 'reroute', 'resend', 'resume', 'row_cache', 'track']
   test(name == 'mta' ? name : 'mta-' + name.replace('_', '-'),
     executable('test_' + name, 'test_' + name + '.c',
       link_args: wrapped.get(name, []), dependencies: dep_mta_test),
     suite: 'unit', timeout: 120)
 endforeach
+
+retention_test = executable('test_retention', 'test_retention.c',
+  link_args: '-Wl,--wrap=store_is_shared', dependencies: [dep_mta_test, dep_store_test])
+test('mta-retention', retention_test, suite: 'unit', timeout: 120)
+test('mta-retention-postgresql', find_program('../store/with-postgresql'), args: retention_test,
+  suite: 'postgresql', timeout: 120)

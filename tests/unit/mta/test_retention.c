@@ -3,6 +3,7 @@
 #include "fixture.h"
 
 #include "mta/retain/archive.h"
+#include "server.h"
 
 #include <setjmp.h>
 #include <stdarg.h>
@@ -81,10 +82,29 @@ static void nothing_is_removed_in_the_first_hour(void **state)
     bench_free(&b);
 }
 
+/* A member of a cluster would halt, because the database's clock does not skip days with ours. */
+bool __wrap_store_is_shared(const struct store *store);
+bool __wrap_store_is_shared(const struct store *store)
+{
+    (void)store;
+    return false;
+}
+
+/* It is on PostgreSQL under ../store/with-postgresql. */
+static struct bench *bench_on_any_store(void)
+{
+    struct store_params store = {.engine = NULL};
+
+    if (!server_address())
+        return bench_new("");
+    server_new_store(&store);
+    return bench_new_on(&store);
+}
+
 static void each_mailbox_has_its_own_retention(void **state)
 {
     const struct letter letter = {.originator = JIM, .recipients = {ANN, JIM}};
-    struct bench *b = bench_new("");
+    struct bench *b = bench_on_any_store();
 
     (void)state;
     bench_change(b, BOX_ANN, "{\"retention\": 30}");
@@ -104,10 +124,34 @@ static void each_mailbox_has_its_own_retention(void **state)
     bench_free(&b);
 }
 
+/* The two mailboxes share their messages, and bench_free() checks that none of those is missing. */
+static void one_pass_cuts_a_long_mailbox_and_leaves_the_other_whole(void **state)
+{
+    const struct letter letter = {.originator = JIM, .recipients = {ANN, JIM}};
+    struct bench *b = bench_on_any_store();
+
+    (void)state;
+    bench_change(b, BOX_ANN, "{\"retention\": 1}");
+    for (int i = 0; i < 300; i++) {
+        bench_submit(b, &letter, SLICE_LIT("one of many"));
+        if (i == 279)
+            bench_skip(b, DAY_MS / 2);
+    }
+    assert_int_equal(bench_entries(b, BOX_ANN), 300);
+    bench_skip(b, DAY_MS / 2 + MINUTE_MS);
+    bench_advance(b, MINUTE_MS);
+    assert_int_equal(bench_entries(b, BOX_ANN), 20);
+    assert_int_equal(bench_entries(b, BOX_JIM), 300);
+    bench_free(&b);
+}
+
 int main(void)
 {
-    const struct CMUnitTest tests[] = {cmocka_unit_test(nothing_is_removed_in_the_first_hour),
-                                       cmocka_unit_test(each_mailbox_has_its_own_retention)};
+    const struct CMUnitTest tests[] = {
+        cmocka_unit_test(nothing_is_removed_in_the_first_hour),
+        cmocka_unit_test(each_mailbox_has_its_own_retention),
+        cmocka_unit_test(one_pass_cuts_a_long_mailbox_and_leaves_the_other_whole),
+    };
 
     return cmocka_run_group_tests(tests, NULL, NULL);
 }
