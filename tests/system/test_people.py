@@ -154,6 +154,13 @@ def test_forwarding_to_somebody_who_leaves_too(mta):
     assert (len(mta.messages('cay')), mta.reports('cay')) == (1, [])
 
 
+def test_an_heir_whose_retention_would_delete_the_mail_is_a_harm(mta):
+    mta.ctl('set', 'cay', 'retention=7')
+    for heir, kinds in ('ann', []), ('cay', ['mailbox-cut']):
+        answer = mta.ctl('leave', 'bob', '--give-mail-to', heir, '--dry-run')
+        assert [h['kind'] for h in answer.get('harms', []) if h['object'] == HERE.mailbox(heir)] == kinds
+
+
 def test_giving_mail_away_needs_the_right_to_contents(mta):
     ada = Api(mta, 'name=ada; role=administrator')
     path = f'/v1/people{HERE.mailbox("bob")}/leave'

@@ -33,6 +33,7 @@ enum { HARMS_TOLD = 3 }; /* of one kind; the others are only counted */
 struct harms {
     const struct mta_settings *before, *after; /* The event loop uses `before` meanwhile. */
     const struct conf_object *renamed;         /* under its old name, if the change is a rename */
+    const struct conf_object *heir;            /* see harms_find() */
     int64_t now_ms;
     struct arena arena; /* for one address at a time, see harm_read_address() */
     struct buf key;

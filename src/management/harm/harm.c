@@ -186,7 +186,7 @@ static void check_object(void *ctx, enum directory_change change, const struct c
 }
 
 struct harms *harms_find(const struct mta_settings *before, const struct mta_settings *after,
-                         int64_t now_ms)
+                         const struct conf_object *heir, int64_t now_ms)
 {
     struct harms *h = calloc(1, sizeof(*h));
 
@@ -194,6 +194,7 @@ struct harms *harms_find(const struct mta_settings *before, const struct mta_set
         return NULL;
     *h = (struct harms){.before = before,
                         .after = after,
+                        .heir = heir,
                         .now_ms = now_ms,
                         .examined = json_object(),
                         .lost_addresses = json_object()};

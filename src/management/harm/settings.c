@@ -280,10 +280,12 @@ void harm_check_folders(struct harms *h, const struct conf_object *before,
 void harm_check_retention(struct harms *h, const struct conf_object *before,
                           const struct conf_object *after)
 {
-    const int64_t days = before && after ? conf_int(after, "retention") : 0;
+    /* Entries that are given away keep their age. */
+    const struct conf_object *keeper = after ? after : h->heir;
+    const int64_t days = before && keeper ? conf_int(keeper, "retention") : 0;
 
     if (days && (!conf_int(before, "retention") || days < conf_int(before, "retention")))
-        harm_report(h, HARM_MAILBOX_CUT, after,
+        harm_report(h, HARM_MAILBOX_CUT, keeper,
                     "entries older than %lld days will be deleted for good, read or not; a revert "
                     "does not bring them back",
                     (long long)days);
