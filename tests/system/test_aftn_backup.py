@@ -9,8 +9,9 @@ import subprocess
 
 import pytest
 
+from harness import journal
 from harness.aftn import Message
-from harness.mta import X400CTL
+from harness.mta import X400CTL, wait_for
 
 pytestmark = pytest.mark.needs('minutes')
 
@@ -93,3 +94,27 @@ def test_what_is_not_whole_is_neither_saved_nor_restored(circuit, tmp_path):
     gateway.configure({'mta-name': 'G1'})
     assert gateway.run('--restore', file)[0] == 0
     gateway.start()
+
+
+def test_no_summary_hides_what_a_restore_has_withheld(circuit, tmp_path):
+    x = circuit('ack')
+    x.nothing_more()
+    wait_for(lambda: not x.mta.queue(), 'all is confirmed')
+    x.gateway.stop()
+    list(journal.fill(x.gateway, 510, x.calendar.now()))
+    x.gateway.start()
+    x.cases()
+    x.centre.ack = False
+    x.mta.ctl('aftn', 'write', '--text', 'SVC LAST OF ITS BLOCK')
+    assert x.centre.texts() == ['SVC LAST OF ITS BLOCK']
+    x.gateway.kill()
+    with journal.state(x.gateway) as db:  # So all that are due are written at the start, in one go.
+        db.execute("DELETE FROM kept WHERE kind IN ('summary', 'summaries')")
+    x.gateway.start()
+    wait_for(lambda: journal.rows(x.gateway, 'summary') and x.journal('text:block'), 'the summaries')
+    assert x.gateway.run('--backup', tmp_path / 'saved') == (0, '')
+    x.gateway.kill()
+    shutil.rmtree(x.gateway.state)
+    assert x.gateway.run('--restore', tmp_path / 'saved')[0] == 0
+    x.gateway.start()
+    assert '511' in [entry['entry'] for entry in x.journal('action:withheld')]

@@ -211,7 +211,9 @@ void position_keep_summing_up(const struct gateway *g)
     int64_t block = -1, next_at = 0; /* The block is negative until the state has told it. */
 
     while (connection_is_quiet(g->stop, next_at)) {
-        const int64_t whole = (journal_head(station_of(g)->journal).last + 1) / BLOCK_ENTRIES;
+        const struct journal_head head = journal_head(station_of(g)->journal);
+        /* An unconfirmed entry is not final, because a restore changes its action. */
+        const int64_t whole = (head.unconfirmed ? head.unconfirmed : head.last + 1) / BLOCK_ENTRIES;
 
         if (block < 0 && whole)
             block = state_add(g->state, &blocks_done, SLICE_NONE, 0);
