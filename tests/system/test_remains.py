@@ -52,6 +52,9 @@ def tour(mta):
     assert subjects(mta, 'bob') == ['one', 'two']
     [left] = mta.ctl('remains', 'list')
     assert left['id'] in mta.run('remains', 'list')[1]
+    mta.ctl('set', 'bob', 'retention=7')
+    status, _, said = mta.run('remains', 'give', left['id'], 'bob')
+    assert status != 0 and 'has a retention' in said
     mta.ctl('remains', 'give', left['id'], 'ann')
     assert subjects(mta, 'ann') == ['for Zoe'] and mta.wait_event(GIVEN)
 

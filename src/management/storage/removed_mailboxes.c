@@ -290,9 +290,14 @@ static const struct conf_object *find_receiver(const struct control *c, const ch
     const struct conf_object *mailbox =
         to ? directory_find(mta_directory(control_mta(c)), to) : NULL;
 
-    if (mailbox && mailbox->class_->id == CONF_MAILBOX)
+    if (!mailbox || mailbox->class_->id != CONF_MAILBOX)
+        admin_reply_error(reply, X4_EINVAL, "to: must be the DN of a mailbox");
+    else if (conf_int(mailbox, "retention"))
+        admin_reply_error(reply, X4_EINVAL,
+                          "to: that mailbox has a retention, and would delete old entries at once; "
+                          "choose another, or unset its retention");
+    else
         return mailbox;
-    admin_reply_error(reply, X4_EINVAL, "to: must be the DN of a mailbox");
     return NULL;
 }
 
