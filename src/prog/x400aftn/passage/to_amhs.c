@@ -153,7 +153,7 @@ static int resume(struct conversion *c, struct postponed *p)
     struct journal_entry entry = {.octets = journal_unpack(&in).octets,
                                   .cause = INT64_MAX - (int64_t)slice_big_endian(p->key)};
     struct aftn_message m;
-    int error = in.error ? in.error : aftn_read(entry.octets, &p->arena, &m);
+    int error = in.error ? X4_EDAMAGED : aftn_read(entry.octets, &p->arena, &m);
 
     if (error < 0)
         return error;
