@@ -357,7 +357,9 @@ void control_aftn_entry(void *ctx, const struct admin_query *query, struct admin
 
 void control_aftn_recall(void *ctx, const struct admin_query *query, struct admin_reply *reply)
 {
-    if (is_from_gateway(reply))
+    if (!admin_query_text(query, "key"))
+        admin_reply_error(reply, X4_EINVAL, "key: missing");
+    else if (is_from_gateway(reply))
         relay(ctx, "recall", query, reply);
 }
 

@@ -267,7 +267,9 @@ static void ask_the_control_position(void)
     ask("POST /v1/aftn/orders", "{'action':'open-channel'}", 404);
     trio_role = "console";
     ask("POST /v1/aftn/poll", "{'channel':{}}", 403);
-    ask("POST /v1/aftn/recall", NULL, 403);
+    ask("POST /v1/aftn/recall", NULL, 400);
+    trio_role = "console";
+    ask("POST /v1/aftn/recall?key=a", NULL, 403);
 }
 
 static void ask_about_nodes(void)
