@@ -179,13 +179,13 @@ static bool drop_end(struct slice *text, const char *end)
     return true;
 }
 
-bool aftn_join(struct aftn_joiner *joiner, struct slice part)
+static bool join_marked(struct aftn_joiner *joiner, struct slice part, const char *blank)
 {
     const int n = joiner->parts + 1;
     char mark[AFTN_LINE], last_mark[AFTN_LINE];
 
-    snprintf(mark, sizeof(mark), "// END PART %02d //", n);
-    snprintf(last_mark, sizeof(last_mark), "\r\n// END PART %02d/%02d //", n, n);
+    snprintf(mark, sizeof(mark), "//%sEND PART %02d%s//", blank, n, blank);
+    snprintf(last_mark, sizeof(last_mark), "\r\n//%sEND PART %02d/%02d%s//", blank, n, n, blank);
     joiner->is_whole = drop_end(&part, last_mark);
     if (joiner->is_whole)
         drop_end(&part, "\r"); /* of ITA-2 */
@@ -194,4 +194,10 @@ bool aftn_join(struct aftn_joiner *joiner, struct slice part)
     buf_slice(&joiner->text, part);
     joiner->parts = n;
     return true;
+}
+
+/* Some centres want the marks without their outer blanks. */
+bool aftn_join(struct aftn_joiner *joiner, struct slice part)
+{
+    return join_marked(joiner, part, " ") || join_marked(joiner, part, "");
 }
