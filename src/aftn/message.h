@@ -11,10 +11,12 @@
 #include "base/error.h"
 
 enum {
-    AFTN_LINE = 69,   /* characters in a line */
-    AFTN_TEXT = 1800, /* characters in a text, unless more are agreed */
-    AFTN_ADDRESS = 8, /* letters of an address */
-    AFTN_TIME = 6,    /* digits of a filing time: day, hour and minute in UTC */
+    AFTN_LINE = 69,       /* characters in a line */
+    AFTN_TEXT = 1800,     /* characters in a text, unless more are agreed */
+    AFTN_MESSAGE = 2100,  /* characters from the start signal to the end signal, likewise */
+    AFTN_INDICATION = 10, /* characters of a service indication */
+    AFTN_ADDRESS = 8,     /* letters of an address */
+    AFTN_TIME = 6,        /* digits of a filing time: day, hour and minute in UTC */
     AFTN_ADDRESSEES_IN_LINE = 7,
     AFTN_ADDRESSEES = 21, /* of a message that we write */
     AFTN_ADDRESSEES_READ = 512,
@@ -49,9 +51,10 @@ struct aftn_message {
     struct slice filing_time, originator;
     struct slice optional_data; /* empty if there is none */
     struct slice text;          /* octet for octet, without the line end that begins the ending */
+    struct slice service_indication; /* Only the writer uses it, after the identification. */
 
     /* Only the reader fills in the rest. */
-    struct slice heading_time; /* the service indication, if it has the form of a filing time */
+    struct slice heading_time; /* day, hour and minute, if the service indication is a time */
     struct slice body;         /* all between the heading and the ending, readable or not */
     bool has_heading;          /* readable or not */
     bool is_ita2;
@@ -88,6 +91,8 @@ uint64_t aftn_fingerprint(const struct aftn_message *m, enum aftn_form form);
  * aftn_text_fit(). A message that aftn_read() would not give back fails the buffer with X4_EINVAL.
  */
 void aftn_write(const struct aftn_message *m, enum aftn_format format, struct buf *out);
+/* How many characters stand around the text of this message, under the longest heading. */
+size_t aftn_overhead(const struct aftn_message *m, enum aftn_format format);
 void aftn_write_acknowledgement(struct aftn_id id, struct buf *out);
 
 /* The line end of a format. A teleprinter needs the time of a second CR to return its carriage. */

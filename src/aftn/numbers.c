@@ -394,3 +394,12 @@ void aftn_watch_old_numbers(struct aftn_procedure *p, const struct aftn_arrival 
             "it has repeated: yesterday's message may be missing, and today's may come twice.";
     p->has_told_of_old_numbers = !is_old && (is_hidden || p->has_told_of_old_numbers);
 }
+
+/* Yesterday's number is meant only if today's series has not come so far. */
+bool aftn_is_current(const struct aftn_procedure *p, struct aftn_id id, int64_t sent_ms)
+{
+    const int64_t day = sent_ms / DAY_MS;
+
+    return day >= p->out.day ||
+           (day == p->out.day - 1 && place_of(id.number, id) >= place_of(p->out.next, id));
+}

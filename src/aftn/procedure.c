@@ -67,12 +67,19 @@ static void compare_last(const struct aftn_procedure *p, struct aftn_id last,
 static void compare_totals(struct aftn_procedure *p, const struct aftn_service *s,
                            struct aftn_reaction *r)
 {
-    if (s->second.number <= p->in.last) {
+    const unsigned next = p->doubts.next_of_yesterday;
+    /* 000 is the thousandth if yesterday came near it. Otherwise it says that nothing was sent. */
+    const bool is_thousandth = s->second.digits == 3 && !s->second.number &&
+                               aftn_order_of(s->second, next) == AFTN_TOO_HIGH;
+    const unsigned last = is_thousandth ? 1000 : s->second.number;
+
+    if (last <= p->in.last) {
         compare_last(p, s->id, r);
-    } else if (p->doubts.next_of_yesterday && s->second.number >= p->doubts.next_of_yesterday) {
-        aftn_answer(r, (struct aftn_service){AFTN_SVC_MISSING,
-                                             aftn_procedure_id_in(p, p->doubts.next_of_yesterday),
-                                             .second = s->second});
+    } else if (next && last >= next) {
+        aftn_answer(
+            r, (struct aftn_service){AFTN_SVC_MISSING,
+                                     aftn_procedure_id_in(p, is_thousandth ? next % 1000 : next),
+                                     .second = s->second});
         r->remark = "numbers of yesterday are missing, and are asked for";
         p->doubts.next_of_yesterday = 0;
     }

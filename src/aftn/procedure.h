@@ -114,6 +114,9 @@ struct aftn_id aftn_procedure_number(struct aftn_procedure *p, int64_t now_ms);
 
 struct aftn_id aftn_procedure_id_in(const struct aftn_procedure *p, unsigned number);
 struct aftn_id aftn_procedure_id_out(const struct aftn_procedure *p, unsigned number);
+/* Is a message that we sent under this number at that time the one that the centre means by it now?
+ */
+bool aftn_is_current(const struct aftn_procedure *p, struct aftn_id id, int64_t sent_ms);
 /* 999 is followed by 000 and then 001, but 9999 by 0001. */
 unsigned aftn_number_after(unsigned number, unsigned digits);
 /* How many numbers there are from first to last, which may be absent; 0 if it runs backwards. */

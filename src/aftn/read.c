@@ -96,6 +96,8 @@ static void read_heading(struct slice *rest, struct aftn_message *m)
     if (after.len || line.len || scan_has_any(*rest, "\r\n"))
         aftn_id_parse(word, &m->id);
     line = aftn_take_word(&line);
+    if (line.len == strlen("DDHHMMSS") && scan_has_only(line, SCAN_DIGITS))
+        line.len = AFTN_TIME;
     if (aftn_is_filing_time(line))
         m->heading_time = line;
     *rest = after;

@@ -112,11 +112,23 @@ unsigned aftn_optional_data_fit(struct slice data, const struct aftn_text_rules 
 
 /* ---- parts ----------------------------------------------------------------------------------- */
 
-/* Returns the number of parts, or an error. The mark that closes a part counts as text. */
-static int cut(struct slice text, const struct aftn_text_rules *rules, struct arena *arena,
-               struct slice texts[PARTS])
+size_t aftn_text_room(const struct aftn_message *m, const struct aftn_text_rules *rules)
 {
     const size_t text_max = rules->text_max ? rules->text_max : AFTN_TEXT;
+    const size_t overhead = aftn_overhead(m, rules->format);
+
+    /* Whoever agrees on longer texts has given up that limit. */
+    if (text_max > AFTN_TEXT || m->optional_data.len > AFTN_LINE ||
+        text_max + overhead <= AFTN_MESSAGE)
+        return text_max;
+    return AFTN_MESSAGE - overhead;
+}
+
+/* Returns the number of parts, or an error. The mark that closes a part counts as text. */
+static int cut(struct slice text, size_t text_max, const struct aftn_text_rules *rules,
+               struct arena *arena, struct slice texts[PARTS])
+{
+    const char *blank = rules->has_compact_marks ? "" : " ";
     const char *alignment = aftn_alignment(rules->format);
     const size_t room = text_max - strlen("// END PART 01 //");
     const size_t last_room = text_max - strlen(alignment) - strlen("// END PART 02/02 //");
@@ -128,14 +140,14 @@ static int cut(struct slice text, const struct aftn_text_rules *rules, struct ar
         size_t len = room < text.len ? room : text.len - 1;
 
         if (text.len <= last_room) {
-            texts[n - 1] = slice_str(arena_printf(arena, "%.*s%s// END PART %02d/%02d //",
-                                                  SLICE_ARG(text), alignment, n, n));
+            texts[n - 1] = slice_str(arena_printf(arena, "%.*s%s//%sEND PART %02d/%02d%s//",
+                                                  SLICE_ARG(text), alignment, blank, n, n, blank));
             return texts[n - 1].p ? n : X4_ENOMEM;
         }
         while (len && text.p[len - 1] != '\n')
             len--;
-        texts[n - 1] = slice_str(
-            arena_printf(arena, "%.*s// END PART %02d //", SLICE_ARG(slice_sub(text, 0, len)), n));
+        texts[n - 1] = slice_str(arena_printf(arena, "%.*s//%sEND PART %02d%s//",
+                                              SLICE_ARG(slice_sub(text, 0, len)), blank, n, blank));
         if (!texts[n - 1].p)
             return X4_ENOMEM;
         text = slice_from(text, len);
@@ -148,7 +160,7 @@ int aftn_split(const struct aftn_message *whole, const struct aftn_text_rules *r
 {
     const size_t groups = (whole->addressee_count + AFTN_ADDRESSEES - 1) / AFTN_ADDRESSEES;
     struct slice texts[PARTS];
-    const int count = cut(whole->text, rules, arena, texts);
+    const int count = cut(whole->text, aftn_text_room(whole, rules), rules, arena, texts);
     struct aftn_message *part;
 
     if (count < 0)

@@ -11,6 +11,7 @@ struct aftn_text_rules {
     size_t line_max; /* 0 means AFTN_LINE */
     size_t text_max; /* 0 means AFTN_TEXT; else at least 100 more than line_max */
     enum aftn_format format;
+    bool has_compact_marks; /* A part ends with //END PART 01//, and not // END PART 01 //. */
 };
 
 enum aftn_loss {
@@ -26,6 +27,10 @@ unsigned aftn_text_fit(struct slice text, const struct aftn_text_rules *rules, s
 /* The same for optional data, in which line ends are forbidden too. It is not cut or folded. */
 unsigned aftn_optional_data_fit(struct slice data, const struct aftn_text_rules *rules,
                                 struct buf *out);
+
+/* How long the text of this message may be. In ITA-2 a full address and origin leave less than
+ * AFTN_TEXT of the whole message's limit. */
+size_t aftn_text_room(const struct aftn_message *m, const struct aftn_text_rules *rules);
 
 /* Makes the messages that go on the line of one with a fitted text and any number of addressees:
  * all parts to the first 21 addressees, then all to the next. They borrow from whole and from the

@@ -4,6 +4,8 @@
 
 #include "base/scan.h"
 
+#define ALARM "\a\a\a\a\a"
+
 static const struct signals {
     const char *start, *before_id, *after_id, *alignment, *before_text, *page_feed, *end;
 } formats[] = {
@@ -56,7 +58,7 @@ static void write_head(const struct aftn_message *m, const char *alignment, stru
     buf_u8(out, ' ');
     buf_slice(out, m->originator);
     if (aftn_is_distress(m))
-        buf_text(out, "\a\a\a\a\a");
+        buf_text(out, ALARM);
     if (m->optional_data.len)
         buf_u8(out, ' ');
     buf_slice(out, m->optional_data);
@@ -81,8 +83,12 @@ void aftn_write(const struct aftn_message *m, enum aftn_format format, struct bu
 
     buf_text(out, s->start);
     inside = out->len;
-    if (m->id.digits)
-        buf_printf(out, "%s%s%s", s->before_id, aftn_id_print(m->id, id), s->after_id);
+    if (m->id.digits) {
+        buf_printf(out, "%s%s%s", s->before_id, aftn_id_print(m->id, id),
+                   m->service_indication.len ? " " : "");
+        buf_slice(out, m->service_indication);
+        buf_text(out, s->after_id);
+    }
     buf_text(out, s->alignment);
     if (m->priority.len)
         write_head(m, s->alignment, out);
@@ -96,6 +102,22 @@ void aftn_write(const struct aftn_message *m, enum aftn_format format, struct bu
     if (m->priority.len)
         buf_text(out, s->page_feed);
     buf_text(out, s->end);
+}
+
+size_t aftn_overhead(const struct aftn_message *m, enum aftn_format format)
+{
+    const struct signals *s = &formats[format];
+    const size_t line_end = strlen(s->alignment);
+    const size_t count =
+        m->addressee_count < AFTN_ADDRESSEES ? m->addressee_count : AFTN_ADDRESSEES;
+    const size_t lines = (count + AFTN_ADDRESSEES_IN_LINE - 1) / AFTN_ADDRESSEES_IN_LINE;
+    const size_t heading = strlen(s->start) + strlen(s->before_id) + strlen("BIA0123 ") +
+                           AFTN_INDICATION + strlen(s->after_id) + line_end;
+    const size_t address = strlen("GG ") + count * (AFTN_ADDRESS + 1) + lines * (line_end - 1);
+    const size_t origin = strlen("181030 AAAAMHAA ") + (aftn_is_distress(m) ? strlen(ALARM) : 0) +
+                          m->optional_data.len + line_end + strlen(s->before_text);
+
+    return heading + address + origin + line_end + strlen(s->page_feed) + strlen(s->end);
 }
 
 void aftn_write_acknowledgement(struct aftn_id id, struct buf *out)

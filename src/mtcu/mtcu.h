@@ -36,12 +36,13 @@ struct mtcu {
     const struct amhs_tables *tables;
 
     /* What is agreed for the channel. */
-    const char *centre; /* the service address of the station at its other end */
-    size_t text_max;    /* characters of one message's text, usually 1800 */
-    size_t line_max;    /* characters in a line; 0 means 69 */
-    bool splits;        /* A longer text goes in parts, and is not refused. */
-    bool is_ita2;       /* Its longer line ends count as text. */
-    bool full_ia5;      /* Lower case and all signs of IA-5 pass. */
+    const char *centre;     /* the service address of the station at its other end */
+    size_t text_max;        /* characters of one message's text, usually 1800 */
+    size_t line_max;        /* characters in a line; 0 means 69 */
+    bool splits;            /* A longer text goes in parts, and is not refused. */
+    bool is_ita2;           /* Its longer line ends count as text. */
+    bool has_compact_marks; /* of parts: see aftn/text.h */
+    bool full_ia5;          /* Lower case and all signs of IA-5 pass. */
 
     bool cuts_optional_data; /* Otherwise a message with too much of it is refused. */
     bool converts_latin1;    /* A text in ISO 8859-1 loses its accents, and is not refused. */

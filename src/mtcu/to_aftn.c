@@ -17,6 +17,7 @@ static struct aftn_text_rules rules_of(const struct mtcu *m)
 {
     return (struct aftn_text_rules){.full_ia5 = m->full_ia5,
                                     .line_max = m->line_max,
+                                    .has_compact_marks = m->has_compact_marks,
                                     .format = m->is_ita2 ? AFTN_ITA2 : AFTN_IA5,
                                     .text_max = m->text_max ? m->text_max : AFTN_TEXT};
 }

@@ -179,11 +179,12 @@ def test_a_plain_line_that_is_down_at_midnight_is_a_case_for_each_direction(circ
 
 def test_a_message_without_ack_goes_again_on_a_new_connection_that_is_kept_alive(circuit):
     x = circuit('ack', node={'ack-timeout': 1})
-    x.centre.ack = False
+    frames, keep = [], x.centre.keep
+    x.centre.keep = lambda octets: frames.append(octets) or len(frames) > 1 and keep(octets)
     x.tester.file(outward('TEST'))
-    assert [(got.text, got.number) for got in x.centre.take(2)] == [('TEST', 1)] * 2
-    x.centre.ack = True
+    assert [(got.text, got.number) for got in x.centre.take()] == [('TEST', 1)]
     x.mta.wait_idle()
+    assert frames[0] == frames[1]
 
     def has_keepalive():  # Timer 2 is that of keepalive, in hundredths of a second.
         rows = map(str.split, pathlib.Path('/proc/net/tcp').read_text().splitlines())

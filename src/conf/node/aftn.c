@@ -27,6 +27,12 @@ static const struct conf_attribute keys[] = {
      .values = (const char *const[]){"ia-5", "ita-2", NULL}},
     KEY("ack", BOOL, 0, 0, "false", ""),
     KEY("ack-timeout", INT, 1, 3600, "30", "s"),
+    {.name = "heading-time",
+     .type = CONF_ENUM,
+     .def = "\"none\"",
+     .unit = "",
+     .values = (const char *const[]){"none", "minutes", "seconds", NULL}},
+    KEY("compact-part-marks", BOOL, 0, 0, "false", ""),
     KEY("text-max", INT, 200, 60000, "1800", ""),
     KEY("line-max", INT, 69, 59900, "69", ""),
     KEY("full-ia5", BOOL, 0, 0, "false", ""),
@@ -78,6 +84,8 @@ const char *conf_aftn_node_check(const struct conf_object *node)
         return "digits must be 3 or 4, or 0 for messages without a heading";
     if (digits == 0 && conf_bool(node, "ack"))
         return "ack needs numbers, so digits must be 3 or 4";
+    if (digits == 0 && conf_enum(node, "heading-time"))
+        return "heading-time needs a heading, so digits must be 3 or 4";
     if (conf_enum(node, "format") && conf_bool(node, "full-ia5"))
         return "full-ia5 needs format: ia-5";
     if (conf_int(node, "text-max") < conf_int(node, "line-max") + 100)

@@ -6,6 +6,7 @@
 
 #include "api/client/client.h"
 #include "base/json.h"
+#include "mts/report.h"
 
 #include <stdio.h>
 #include <stdlib.h>
@@ -251,17 +252,48 @@ int api_preview_route(struct api *api, const struct api_question *q, struct why 
     return result;
 }
 
-int api_find_arrival(struct api *api, struct slice id, json_t *arrivals, struct why *why)
+static int get_track(struct api *api, struct slice id, json_t **records, struct why *why)
 {
-    json_t *records = NULL;
-    bool found = false;
     struct buf target;
-    int error;
 
     buf_init(&target, URL_MAX);
     buf_text(&target, "/v1/track?mts-id=");
     api_escape(&target, id, "");
-    error = get_built(api, &target, &records, why);
+    return get_built(api, &target, records, why);
+}
+
+static bool ends_queued_copy(const json_t *record)
+{
+    if (x4_json_text_is(record, "action", "not-delivered"))
+        return x4_json_text_is(json_object_get(record, "detail"), "diagnostic",
+                               mts_diagnostic_text(MTS_MAXIMUM_TIME_EXPIRED));
+    return x4_json_text_is(record, "action", "returned") ||
+           x4_json_text_is(record, "action", "deleted");
+}
+
+bool api_has_given_up(struct api *api, struct slice mts_id, int64_t since_ms)
+{
+    json_t *records = NULL;
+    bool found = false;
+    struct why why;
+
+    get_track(api, mts_id, &records, &why);
+    for (size_t i = 0; !found && i < json_array_size(records); i++) {
+        const json_t *record = json_array_get(records, i);
+
+        found = ends_queued_copy(record) && x4_json_int(record, "time-ms") >= since_ms &&
+                slice_eq(slice_str(x4_json_text(record, "mts-id")), mts_id);
+    }
+    json_decref(records);
+    return found;
+}
+
+int api_find_arrival(struct api *api, struct slice id, json_t *arrivals, struct why *why)
+{
+    json_t *records = NULL;
+    bool found = false;
+    int error = get_track(api, id, &records, why);
+
     for (size_t i = 0; !error && i < json_array_size(records); i++) {
         json_t *record = json_array_get(records, i);
 

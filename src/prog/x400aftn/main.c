@@ -111,8 +111,8 @@ static int test_or_run(struct gateway *g, const struct daemon_command *command, 
 
 int main(int argc, char **argv)
 {
-    static const struct channel_user user = {passage_own_address, passage_to_amhs,
-                                             position_trouble};
+    static const struct channel_user user = {passage_own_address, passage_to_amhs, position_trouble,
+                                             passage_is_withdrawn};
     struct daemon_command command = {
         .program = "x400aftn", .usage = usage, .config = DEFAULT_CONFIG};
     struct station station = {.user = &user, .converted = position_note};

@@ -36,6 +36,7 @@ class Message:
     filed: str = '181030'
     optional: str = ''
     number: int = dataclasses.field(default=None, compare=False)
+    heading_time: str = dataclasses.field(default='', compare=False)
 
     @property
     def origin(self):
@@ -61,14 +62,16 @@ def service(text):
 def read(octets, form):
     """(transmission identification, Message), if writing them gives the same octets again."""
     found = re.fullmatch(
-        r'(?:\x01|ZCZC )([A-Z]{3}\d+) *\r\n'
+        r'(?:\x01|ZCZC )([A-Z]{3}\d+)((?: \d{6}| \d{8})?) *\r\n'
         r'(?:(SS|DD|FF|GG|KK) ((?:[A-Z]{8}(?: |\r\n)){1,21})(\d{6}) ([A-Z]{8})\a* ?([^\r]*)\r\n)?'
         r"\x02?([-A-Z0-9 ?:().,'=/+\r\n]{0,1800})\r\n(?:\x0b?\x03|\n*NNNN)",
         octets.decode('latin-1').replace(form.alignment, '\r\n'))
     assert found, 'no message'
-    identification, priority, to, filed, originator, optional, text = found.groups('')
-    message = Message(text, priority, tuple(to.split()), originator, filed, optional, int(identification[3:]))
-    assert message.written(identification, form) == octets, 'untidy'
+    identification, time, priority, to, filed, originator, optional, text = found.groups('')
+    message = Message(text, priority, tuple(to.split()), originator, filed, optional, int(identification[3:]),
+                      time.strip())
+    assert message.written(identification + time, form) == octets, 'untidy'
+    assert len(octets) <= 2100, 'a long message'
     assert max(len(line.lstrip(b'\x02')) for line in octets.splitlines()) <= 69, 'a long line'
     assert not re.search(r'ZCZC|NNNN|\+:\+:|,,,,', text + ' ' + optional), 'a signal in the text'
     assert to or text == 'CH', 'no address'

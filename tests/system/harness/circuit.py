@@ -73,7 +73,8 @@ class Circuit(contextlib.ExitStack):
         centre = (aftn.FileCentre(self.directory / f'{gate.name}-files', **options) if kind == 'files' else
                   aftn.TcpCentre(kind == 'ack', **options))
         self.callback(centre.close)
-        node = {'lmtp': None, 'gateway': self.dn(gate), 'check-interval': 0, **channel_keys(centre), **node}
+        node = {'lmtp': None, 'gateway': self.dn(gate), 'check-interval': 0, 'compact-part-marks': False,
+                **channel_keys(centre), **node}
         gateway = AftnGateway(gate, self.directory / gate.name, self.mta, node, self.calendar.prefix)
         self.callback(gateway.kill)
         return centre, gateway

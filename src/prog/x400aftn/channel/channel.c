@@ -9,11 +9,28 @@
 #include <sys/eventfd.h>
 #include <unistd.h>
 
+/* The only known link with this ACK is that of MetPX Sundew, so its habits are the defaults there:
+ * seconds in the heading, compact marks, and no checks. */
+static bool follows_ack(const struct gateway *g, const char *key)
+{
+    return conf_bool(&g->node, "ack") && !conf_is_set(&g->node, key);
+}
+
+static size_t heading_digits(const struct gateway *g)
+{
+    enum { NONE, MINUTES, SECONDS };
+    static const char *const forms[] = {[NONE] = "", [MINUTES] = "DDHHMM", [SECONDS] = "DDHHMMSS"};
+
+    return strlen(
+        forms[follows_ack(g, "heading-time") ? SECONDS : conf_enum(&g->node, "heading-time")]);
+}
+
 struct aftn_agreement channel_agreement(const struct gateway *g)
 {
     struct aftn_agreement a = {
         .digits = (unsigned)conf_int(&g->node, "digits"),
-        .check_interval_ms = conf_int(&g->node, "check-interval") * SECOND_MS,
+        .check_interval_ms =
+            follows_ack(g, "check-interval") ? 0 : conf_int(&g->node, "check-interval") * SECOND_MS,
         .check_tolerance_ms = conf_int(&g->node, "check-tolerance") * SECOND_MS};
 
     snprintf(a.circuit_in, sizeof(a.circuit_in), "%s", conf_str(&g->node, "circuit-in"));
@@ -25,7 +42,8 @@ struct aftn_text_rules channel_text_rules(const struct gateway *g)
 {
     return (struct aftn_text_rules){
         conf_bool(&g->node, "full-ia5"), (size_t)conf_int(&g->node, "line-max"),
-        (size_t)conf_int(&g->node, "text-max"), (enum aftn_format)conf_enum(&g->node, "format")};
+        (size_t)conf_int(&g->node, "text-max"), (enum aftn_format)conf_enum(&g->node, "format"),
+        follows_ack(g, "compact-part-marks") || conf_bool(&g->node, "compact-part-marks")};
 }
 
 int channel_open(const struct gateway *g, struct journal *journal, const struct channel_user *user,
@@ -43,6 +61,7 @@ int channel_open(const struct gateway *g, struct journal *journal, const struct 
         medium,
         calloc(1, medium->size),
         .format = channel_text_rules(g).format,
+        .heading_digits = heading_digits(g),
         .has_ack = conf_bool(&g->node, "ack"),
         .patience_ms = conf_int(&g->node, "ack-timeout") * SECOND_MS,
         .wake = eventfd(0, EFD_CLOEXEC | EFD_NONBLOCK),
@@ -81,13 +100,35 @@ struct channel_status channel_status(struct channel *c)
     return status;
 }
 
-int channel_check_up(struct channel *c, struct why *why)
+int channel_check_line(struct channel *c, struct why *why)
 {
     const struct channel_status status = channel_status(c);
 
     if (status.is_up)
         return X4_OK;
     return why_set(why, X4_ENET, "the AFTN channel %s is down: %s", c->name, status.problem.text);
+}
+
+int channel_check_up(struct channel *c, struct why *why)
+{
+    const int error = channel_check_line(c, why);
+
+    if (error || !channel_status(c).is_stalled)
+        return error;
+    return why_set(why, X4_ENET, "the AFTN channel %s is down: " CHANNEL_IS_STALLED, c->name);
+}
+
+void channel_set_stalled(struct channel *c, bool is_stalled)
+{
+    struct why why;
+    bool is_news;
+
+    pthread_mutex_lock(&c->lock);
+    is_news = c->status.is_stalled != is_stalled;
+    c->status.is_stalled = is_stalled;
+    pthread_mutex_unlock(&c->lock);
+    if (is_news)
+        observe_other_side(c->gateway, channel_check_up(c, &why) ? why.text : NULL);
 }
 
 void channel_set_state(struct channel *c, const char *problem)

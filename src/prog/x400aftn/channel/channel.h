@@ -4,8 +4,8 @@
  * X.400: messages that arrive go to a struct channel_user.
  *
  * One thread reads (receive.c), and one sends what the channel owes to the line. That one and the
- * threads of the MTA's associations take turns at sending (send.c). Any thread may call these
- * functions. */
+ * threads of the MTA's associations take turns at sending (send.c, unconfirmed.c). Any thread may
+ * call these functions. */
 #pragma once
 
 #include "aftn/text.h"
@@ -18,6 +18,8 @@ enum channel_trouble {
     CHANNEL_FOR_OPERATOR,   /* a service message that only a person can deal with */
     CHANNEL_NOT_IN_JOURNAL, /* A repetition was asked for, and cannot be made. */
     CHANNEL_REJECTED,       /* The centre cannot read a message of ours, however often it goes. */
+    CHANNEL_UNANSWERED,     /* The centre acknowledges nothing. */
+    CHANNEL_WITHDRAWN,      /* The MTA has given up a message that the centre may have. */
     CHANNEL_NUMBERS,        /* Only the centre can say whether messages are missing. */
     CHANNEL_SILENCE,        /* A channel check is missing. */
     CHANNEL_MTA_AWAY,
@@ -33,6 +35,8 @@ struct channel_user {
                    struct journal_entry *entry, struct arena *arena);
     int (*trouble)(const struct gateway *g, enum channel_trouble trouble,
                    const struct journal_entry *entry, const char *words);
+    /* Has the MTA given up the message of this entry since? It may wait, and is false in doubt. */
+    bool (*is_withdrawn)(const struct gateway *g, const struct journal_entry *entry);
 };
 
 struct aftn_agreement channel_agreement(const struct gateway *g);
@@ -70,8 +74,11 @@ int channel_transmit(struct channel *c, struct why *why);
 
 /* ---- for operators; the numbers are in journal_head() ---------------------------------------- */
 
+#define CHANNEL_IS_STALLED "acknowledgements do not come"
+
 struct channel_status {
     bool is_up;
+    bool is_stalled;    /* No new message can leave, even if the line is up. */
     bool is_held;       /* The centre is held back, because the MTA takes nothing. */
     int64_t since_ms;   /* when is_up last changed */
     struct why problem; /* why it is not up */

@@ -11,6 +11,7 @@
 
 enum { CHANNEL_TICK_MS = 250 };
 #define CHANNEL_IS_CLOSED "it is closed until an operator opens it"
+#define CHANNEL_REPEATED  "repeated on request"
 
 /* What carries the octets. The receiving thread calls all but stage() and write(). */
 struct medium {
@@ -33,6 +34,13 @@ struct medium {
 };
 extern const struct medium tcp_medium, files_medium;
 
+/* What has been tried for the unconfirmed message since the start; see unconfirmed.c. */
+struct attempts {
+    unsigned misses;
+    int64_t test; /* the entry of the test message, or 0 */
+    bool is_test_due, is_test_taken, has_alarmed;
+};
+
 struct channel {
     const struct gateway *gateway;
     struct journal *journal;
@@ -41,9 +49,12 @@ struct channel {
     void *line;
     char name[sizeof("BIA/IBA")];
     enum aftn_format format;
+    size_t heading_digits; /* of the time in our headings */
     bool has_ack;
     int64_t patience_ms;
-    int64_t file_mark; /* tells the file that the receiving thread reads from any other */
+    int64_t file_mark;         /* tells the file that the receiving thread reads from any other */
+    struct attempts attempts;  /* They belong to whoever has the turn. */
+    _Atomic int64_t overtaken; /* A test has overtaken this entry, so the centre may ask for it. */
 
     int wake;                /* an eventfd that ends a wait of the receiving thread */
     atomic_int call;         /* a connection that the centre has opened, or -1 */
@@ -62,6 +73,9 @@ struct channel {
 
 /* channel.c: problem is NULL when the line has come up. */
 void channel_set_state(struct channel *c, const char *problem);
+void channel_set_stalled(struct channel *c, bool is_stalled);
+/* Like channel_check_up(), but a stalled channel passes. */
+int channel_check_line(struct channel *c, struct why *why);
 /* The text "181030 AAAAMHAA"; it is empty without an originator. */
 struct slice channel_origin(struct slice filing_time, struct slice originator, struct arena *arena);
 
@@ -74,6 +88,19 @@ int channel_check_seal(struct channel *c, struct why *why);
 /* send.c */
 void channel_note_acknowledgement(struct channel *c, struct aftn_id id);
 int channel_write(struct channel *c, int64_t serial, struct slice octets, struct why *why);
+/* Makes it a new entry with the next number. Its octets then lie in the arena. */
+int channel_number(struct channel *c, struct journal_entry *entry, struct arena *arena);
+/* Returns X4_ETIMEOUT or X4_ESTATE if it was written, but the time or the connection ended before
+ * its ACK. */
+int channel_write_and_wait(struct channel *c, const struct journal_entry *entry, struct why *why);
+/* Stores the unconfirmed entry in its last state, and lets its APDU or the line's debts go on. */
+int channel_conclude(struct channel *c, struct journal_entry *entry);
+bool channel_is_paying_debt(const struct journal_head *head);
+
+/* unconfirmed.c, within a turn: takes note of what channel_write_and_wait() has returned. */
+void channel_note_attempt(struct channel *c, int result);
+/* Returns X4_OK when no message is unconfirmed any more. */
+int channel_settle(struct channel *c, struct why *why);
 
 /* react.c: both are called within a transaction. The first appends the ACK that is due. */
 struct reception {

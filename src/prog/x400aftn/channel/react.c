@@ -12,7 +12,6 @@ enum {
     DEBTS_MAX = 10000,  /* While the line is owed more, it cannot ask for repetitions. */
     REPETITIONS = 3,    /* of a message that the centre cannot read */
 };
-#define REPEATED "repeated on request"
 
 static int tell_operator(struct reception *r, enum channel_trouble trouble,
                          const struct journal_entry *entry, const char *words)
@@ -60,11 +59,13 @@ static int tell_centre(struct reception *r, const struct aftn_service *s, struct
 static int answer(struct reception *r, const struct aftn_reaction *reaction, struct slice priority,
                   int64_t cause)
 {
+    /* Any station can ask for a check, but a link with ACK need not be able to read one. */
+    const bool may_check = !r->channel->has_ack || r->head->procedure.agreed.check_interval_ms;
     int error = X4_OK;
 
     for (size_t i = 0; !error && i < reaction->answer_count; i++)
         error = tell_centre(r, &reaction->answers[i], priority, cause);
-    if (!error && reaction->send_check)
+    if (!error && reaction->send_check && may_check)
         error = channel_owe(r->channel, &(struct aftn_message){.text = SLICE_LIT("CH")}, cause,
                             "channel check");
     return error;
@@ -78,6 +79,7 @@ static int answer(struct reception *r, const struct aftn_reaction *reaction, str
 static int repeat(struct reception *r, const struct journal_entry *entry, const struct slice *asker,
                   struct arena *arena)
 {
+    const struct aftn_text_rules rules = channel_text_rules(r->channel->gateway);
     struct aftn_message m;
     int error;
 
@@ -95,18 +97,10 @@ static int repeat(struct reception *r, const struct journal_entry *entry, const 
         return X4_ENOTFOUND;
     /* A4.4.11.3. A full text goes without the mark, because it may itself be a numbered part. */
     if (asker && m.text.len + strlen(aftn_alignment(r->channel->format)) + strlen("DUPE") <=
-                     channel_text_rules(r->channel->gateway).text_max)
+                     aftn_text_room(&m, &rules))
         m.text = slice_str(arena_printf(arena, "%.*s\r\nDUPE", SLICE_ARG(m.text)));
-    error = m.text.p ? channel_owe(r->channel, &m, entry->serial, REPEATED) : X4_ENOMEM;
+    error = m.text.p ? channel_owe(r->channel, &m, entry->serial, CHANNEL_REPEATED) : X4_ENOMEM;
     return error == X4_EINVAL ? X4_ENOTFOUND : error;
-}
-
-/* Yesterday's number is meant only if today's series has not come so far. */
-static bool is_current(const struct aftn_series *out, const struct journal_entry *entry)
-{
-    const int64_t day = entry->time_ms / DAY_MS;
-
-    return day >= out->day || (day == out->day - 1 && entry->id.number >= out->next);
 }
 
 /* If the fault is in the message and not in the line, complaint and repetition would follow each
@@ -115,7 +109,7 @@ static bool is_repeated_in_vain(struct reception *r, struct journal_entry entry,
                                 struct arena *arena)
 {
     for (int i = 0; i < REPETITIONS; i++) {
-        if (!slice_eq(entry.action, SLICE_LIT(REPEATED)) ||
+        if (!slice_eq(entry.action, SLICE_LIT(CHANNEL_REPEATED)) ||
             journal_get(r->channel->journal, entry.cause, arena, &entry))
             return false;
     }
@@ -125,8 +119,14 @@ static bool is_repeated_in_vain(struct reception *r, struct journal_entry entry,
 static int serve_number(struct reception *r, const struct aftn_service *s,
                         const struct journal_entry *entry, struct arena *arena)
 {
-    if (!is_current(&r->head->procedure.out, entry))
+    if (!aftn_is_current(&r->head->procedure, entry->id, entry->time_ms))
         return X4_ENOTFOUND;
+    /* Our test has made this gap, and the message follows it under its own number. */
+    if (s->kind == AFTN_SVC_MISSING && entry->serial == r->channel->overtaken) {
+        if (entry->state != JOURNAL_OPEN)
+            r->channel->overtaken = 0;
+        return X4_OK;
+    }
     if (s->kind == AFTN_SVC_MISSING || !is_repeated_in_vain(r, *entry, arena))
         return repeat(r, entry, NULL, arena);
     return tell_operator(r, CHANNEL_REJECTED, entry,

@@ -138,7 +138,7 @@ struct journal_entry journal_unpack(struct cursor *in)
     struct journal_entry e = {.time_ms = unpack_any(in)};
 
     e.direction = (enum journal_direction)unpack_number(in, 0, JOURNAL_AMHS);
-    e.state = (enum journal_state)unpack_number(in, 0, JOURNAL_BROKEN);
+    e.state = (enum journal_state)unpack_number(in, 0, JOURNAL_SET_ASIDE);
     e.cause = unpack_any(in);
     aftn_id_parse(unpack_octets(in), &e.id);
     e.octets = unpack_octets(in);

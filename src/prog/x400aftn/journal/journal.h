@@ -21,8 +21,9 @@ enum journal_direction {
 };
 enum journal_state {
     JOURNAL_DONE,
-    JOURNAL_OPEN,   /* The MTA or the centre has not taken it yet. */
-    JOURNAL_BROKEN, /* The line failed while it was written; it goes again as another entry. */
+    JOURNAL_OPEN,      /* The MTA or the centre has not taken it yet. */
+    JOURNAL_BROKEN,    /* The line failed while it was written; it goes again as another entry. */
+    JOURNAL_SET_ASIDE, /* It was never confirmed, and only an operator sends it again. */
 };
 
 struct journal_entry {

@@ -113,6 +113,7 @@ int conversion_begin(struct conversion *c, const struct gateway *g, int64_t time
                             .centre = conf_str(&g->node, "centre-address"),
                             .text_max = rules.text_max,
                             .line_max = rules.line_max,
+                            .has_compact_marks = rules.has_compact_marks,
                             .full_ia5 = rules.full_ia5,
                             .is_ita2 = rules.format == AFTN_ITA2,
                             .splits = conf_bool(s->object, "split-long-texts"),

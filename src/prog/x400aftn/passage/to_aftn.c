@@ -8,6 +8,7 @@
 #include "prog/x400aftn/passage/conversion.h"
 
 #include "gateway/core/observations.h"
+#include "gateway/settings/api.h"
 #include "gateway/state/pack.h"
 #include "gateway/state/quarantine.h"
 #include "p1/p1_unedited.h"
@@ -233,6 +234,12 @@ static void tell(const struct passage *p, int error)
         observe_reply(g, (struct observed_reply){mts_id, REPLY_REFUSED, words.text});
     else if (p->is_sent)
         observe_reply(g, (struct observed_reply){mts_id, REPLY_PASSED, words.text});
+}
+
+/* P1 cannot take a message back, so the MTA is asked. */
+bool passage_is_withdrawn(const struct gateway *g, const struct journal_entry *entry)
+{
+    return g->api && entry->mts_id.len && api_has_given_up(g->api, entry->mts_id, entry->time_ms);
 }
 
 static int pass_in_turn(struct passage *p)

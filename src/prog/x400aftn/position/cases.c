@@ -37,6 +37,8 @@ static const struct case_kind kinds[] = {
      .is_remark = true},
     {"repetition-missing", "Repetition is not in the journal", OFFER_ASK_ORIGINATOR | OFFER_ANSWER},
     {"rejected", "The centre cannot read a message", SEND},
+    {"unanswered", "The centre acknowledges nothing"},
+    {"withdrawn", "Unconfirmed message was withdrawn", OFFER_AGAIN},
     {"numbers", "Messages may be missing"},
     {"silence", "No channel check"},
     {"mta-away", "The MTA has taken nothing"},

@@ -149,9 +149,12 @@ json_t *entry_json(const struct entry *e, bool with_contents)
     /* An action may name an operator, and so is UTF-8. */
     if (json_object_set_new(row, "action", json_stringn((const char *)k->action.p, k->action.len)))
         json_object_set_new(row, "action", spell_text(k->action));
-    if (k->state == JOURNAL_BROKEN)
+    if (k->state == JOURNAL_BROKEN || k->state == JOURNAL_SET_ASIDE)
         json_object_set_new(row, "action",
-                            json_sprintf("%s; the line broke", x4_json_text_or(row, "action", "")));
+                            json_sprintf("%s; %s", x4_json_text_or(row, "action", ""),
+                                         k->state == JOURNAL_BROKEN
+                                             ? "the line broke"
+                                             : "never confirmed, set aside"));
     if (with_contents)
         json_object_set_new(row, "ipm-id", spell_text(k->ipm_id));
     if (with_contents && k->direction != JOURNAL_AMHS)

@@ -221,6 +221,8 @@ static const char *problem_of(const struct channel_status *status, const struct 
         return "";
     if (!status->is_up)
         return status->problem.text;
+    if (status->is_stalled)
+        return CHANNEL_IS_STALLED;
     return head->procedure.is_silent ? "channel checks do not come" : "";
 }
 
@@ -230,7 +232,7 @@ static json_t *describe_channel(const struct gateway *g, const struct aftn_setti
     const struct channel_status status = channel_status(station_of(g)->channel);
     const struct journal_head head = journal_head(station_of(g)->journal);
     const struct conf_object *edition = conf_aftn_edition(s->directory, clock_wall_ms()).object;
-    const char *line = status.is_up ? "up" : "down";
+    const char *line = status.is_up && !status.is_stalled ? "up" : "down";
     json_t *channel = json_pack(
         "{s:s, s:o*, s:s, s:s, s:o, s:o, s:o*, s:s*}", "state", head.is_closed ? "closed" : line,
         "problem", spell_text(slice_str(problem_of(&status, &head))), "address",

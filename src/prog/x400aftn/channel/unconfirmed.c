@@ -1,0 +1,168 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* Deals with a message that was not confirmed. It goes before any other, unless the MTA has given
+ * it up. Where the centre acknowledges, it keeps its octets, by which the centre knows a
+ * repetition. On a plain connection it gets a new number, and is the only message that can arrive
+ * twice.
+ *
+ * The link has no negative answer: a centre that dislikes a message is silent or hangs up, just
+ * like one that is out of order. A test message of our own tells the two apart. If the centre takes
+ * the test and then still not the message, that is set aside for the operator. As long as it takes
+ * neither, the two alternate, and all other messages stay in the MTA. */
+#include "prog/x400aftn/channel/internal.h"
+
+#include "gateway/state/digest.h"
+
+/* A connection can break by chance, so that counts less than a silence. */
+enum { BREAK_MISSES = 1, SILENCE_MISSES = 2, MISSES_BEFORE_TEST = 4 };
+
+static bool is_miss(int result)
+{
+    return result == X4_ETIMEOUT || result == X4_ESTATE;
+}
+
+void channel_note_attempt(struct channel *c, int result)
+{
+    struct attempts *a = &c->attempts;
+
+    if (result == X4_OK) {
+        *a = (struct attempts){.misses = 0};
+    } else if (is_miss(result)) {
+        a->misses += result == X4_ETIMEOUT ? SILENCE_MISSES : BREAK_MISSES;
+        a->is_test_due = a->misses >= MISSES_BEFORE_TEST && !a->is_test_taken;
+    }
+    channel_set_stalled(c, a->misses >= MISSES_BEFORE_TEST);
+}
+
+/* ---- ends without a confirmation ------------------------------------------------------------- */
+
+/* Ends the caller's transaction with a case, which keeps the message until somebody closes it. */
+static int end_with_case(struct channel *c, enum channel_trouble trouble,
+                         const struct journal_entry *entry, const char *words, struct why *why)
+{
+    if (journal_end(c->journal, c->user->trouble(c->gateway, trouble, entry, words)))
+        return why_no_state(why);
+    if (entry)
+        channel_note_attempt(c, X4_OK);
+    return journal_flush(c->journal) ? why_no_state(why) : X4_OK;
+}
+
+static int set_aside(struct channel *c, struct journal_entry *entry, struct why *why)
+{
+    journal_begin(c->journal);
+    entry->state = JOURNAL_SET_ASIDE;
+    channel_conclude(c, entry);
+    return end_with_case(c, CHANNEL_REJECTED, entry,
+                         "The centre acknowledges a test, but never this message. It was set aside "
+                         "so that others can leave. Its originator has not been told.",
+                         why);
+}
+
+/* The part stays in its plan, so it goes if the MTA does offer its APDU again. */
+static int withdraw(struct channel *c, struct journal_entry *entry, struct why *why)
+{
+    journal_begin(c->journal)->unconfirmed = 0;
+    entry->state = JOURNAL_SET_ASIDE;
+    journal_put(c->journal, entry);
+    return end_with_case(c, CHANNEL_WITHDRAWN, entry,
+                         "The MTA has returned or deleted this message, so it is not repeated. The "
+                         "centre has not confirmed it, but may have it.",
+                         why);
+}
+
+/* ---- the test -------------------------------------------------------------------------------- */
+
+static int make_test(struct channel *c, const struct journal_entry *about, struct arena *arena,
+                     struct journal_entry *test)
+{
+    const struct slice centre = slice_str(conf_str(&c->gateway->node, "centre-address"));
+    char own[AFTN_ADDRESS + 1], now[AFTN_TIME + 1], id[AFTN_ID_TEXT];
+    struct aftn_message m = {.priority = SLICE_LIT("FF"),
+                             .addressees = &centre,
+                             .addressee_count = 1,
+                             .filing_time = aftn_filing_time(clock_wall_ms(), now)};
+    struct buf octets;
+
+    if (!c->user->address(c->gateway, own))
+        return X4_ECONFIG;
+    m.originator = slice_str(own);
+    m.text = slice_str(arena_printf(arena, "SVC TEST NO ACK FOR %s", aftn_id_print(about->id, id)));
+    buf_init(&octets, AFTN_MESSAGE);
+    channel_print(c, &m, &octets);
+    *test = (struct journal_entry){.octets = arena_keep(arena, &octets),
+                                   .action = SLICE_LIT("test of the link"),
+                                   .cause = about->serial};
+    return m.text.p && test->octets.p ? channel_number(c, test, arena) : X4_ENOMEM;
+}
+
+static int send_test(struct channel *c, const struct journal_entry *about, struct arena *arena,
+                     struct why *why)
+{
+    struct attempts *a = &c->attempts;
+    struct journal_entry test;
+    int error = a->test ? journal_get(c->journal, a->test, arena, &test) : X4_ENOTFOUND;
+
+    if (error == X4_ENOTFOUND)
+        error = make_test(c, about, arena, &test);
+    if (error || journal_flush(c->journal))
+        return why_no_state(why);
+    a->test = test.serial;
+    c->overtaken = about->serial;
+    error = channel_write_and_wait(c, &test, why);
+    a->is_test_due = false;
+    a->is_test_taken = !error;
+    if (is_miss(error) && !a->has_alarmed) {
+        journal_begin(c->journal);
+        a->has_alarmed = !end_with_case(
+            c, CHANNEL_UNANSWERED, NULL,
+            "The centre acknowledges neither a message nor a test. Messages wait in the MTA. Call "
+            "the centre, and compare ack, heading-time, digits and circuit-out.",
+            why);
+    }
+    return error;
+}
+
+/* ---- repeating ------------------------------------------------------------------------------- */
+
+static int renumber(struct channel *c, struct journal_entry *entry)
+{
+    const struct journal_head head = *journal_begin(c->journal);
+
+    entry->state = JOURNAL_BROKEN;
+    journal_put(c->journal, entry);
+    return journal_end(
+        c->journal, channel_prepare(c, *entry, slice_make(head.unconfirmed_apdu, DIGEST_OCTETS)));
+}
+
+static int repeat(struct channel *c, struct journal_entry *entry, struct arena *arena,
+                  struct why *why)
+{
+    const bool keeps_number = c->has_ack || c->medium->stage;
+    int error;
+
+    if (!keeps_number && renumber(c, entry))
+        return why_no_state(why);
+    if (c->attempts.is_test_due && (error = send_test(c, entry, arena, why)) != X4_OK)
+        return error;
+    error = channel_transmit(c, why);
+    if (is_miss(error) && c->attempts.is_test_taken)
+        set_aside(c, entry, why); /* The line is down either way. */
+    return error;
+}
+
+int channel_settle(struct channel *c, struct why *why)
+{
+    const struct journal_head head = journal_head(c->journal);
+    struct journal_entry entry;
+    struct arena arena;
+    int error;
+
+    arena_init(&arena, JOURNAL_MEMORY);
+    if (journal_get(c->journal, head.unconfirmed, &arena, &entry))
+        error = why_no_state(why);
+    else if (!channel_is_paying_debt(&head) && c->user->is_withdrawn(c->gateway, &entry))
+        error = withdraw(c, &entry, why);
+    else
+        error = repeat(c, &entry, &arena, why);
+    arena_free(&arena);
+    return error;
+}

@@ -1,0 +1,137 @@
+# SPDX-License-Identifier: Apache-2.0
+"""The forms that a centre may insist on, and messages that it does not acknowledge."""
+import time
+
+import pytest
+
+from harness.aftn import IA5, ITA2, Message, service
+from harness.amhs import outward
+from harness.mta import wait_for
+
+pytestmark = pytest.mark.needs('minutes')
+FULL_TEXT = (('A' * 60 + '\r\n') * 30)[:1800]
+
+
+def ignore(centre, words, hangs_up=False):
+    """Until centre.keep is deleted, what has these words gets no ACK. Gives the list of such frames."""
+    ignored, keep = [], centre.keep
+
+    def choose(octets):
+        if words not in octets:
+            return keep(octets)
+        ignored.append(octets)
+        if hangs_up:
+            raise ConnectionError
+        return ''
+    centre.keep = choose
+    return ignored
+
+
+def kinds(x):
+    return [case['kind'] for case in x.cases() if 'distress' not in case['kind']]
+
+
+def test_with_ack_the_defaults_are_seconds_compact_marks_and_no_checks(circuit):
+    x = circuit('ack', node={'check-interval': None, 'compact-part-marks': None})
+    before = time.strftime('%d%H%M%S', time.gmtime(x.calendar.now() - 1))
+    x.tester.file(outward(FULL_TEXT + 'A'))
+    parts = x.centre.take(2)
+    assert [part.text.splitlines()[-1] for part in parts] == ['//END PART 01//', '//END PART 02/02//']
+    assert len(parts[0].heading_time) == 8
+    assert before <= parts[0].heading_time <= time.strftime('%d%H%M%S', time.gmtime(x.calendar.now() + 1))
+    x.calendar.advance(45 * 60)
+    x.centre.send(service('SVC MIS CH 1220 LR IBA0002'))
+    x.centre.send(service('SVC QTA RPT IBA0002'))  # Its answer would come behind a check.
+    assert x.centre.take() == parts[1:]
+    assert not x.centre.checks and not x.cases()
+
+
+@pytest.mark.parametrize('form, length, count', [(IA5, 1800, 1), (ITA2, 1772, 2)], ids=['ia-5', 'ita-2'])
+def test_the_fullest_message_keeps_to_2100_characters(circuit, form, length, count):
+    x = circuit('plain', node={'heading-time': 'minutes'}, form=form)
+    x.tester.file(outward(FULL_TEXT[:length], to=[f'BAAAFTA{c}' for c in 'ABCDEFGHIJKLMNOPQRSTU'],
+                          optional='1' * 53))
+    assert [len(part.heading_time) for part in x.centre.take(count)] == [6] * count
+    x.nothing_more()
+
+
+def test_an_agreed_check_waits_for_no_ack(circuit):
+    x = circuit('ack', node={'check-interval': 1200, 'ack-timeout': 3600})
+    x.nothing_more()
+    checks = ignore(x.centre, b'\x02CH')
+    x.calendar.advance(19 * 60)
+    wait_for(lambda: checks, 'the check')
+    x.tester.file(outward('MAYDAY', 'SS'))
+    assert x.centre.texts() == ['MAYDAY'] and len(checks) == 1
+
+
+@pytest.mark.parametrize('hangs_up', [False, True])
+def test_a_message_that_alone_gets_no_ack_is_set_aside(circuit, hangs_up):
+    x = circuit('ack', node={'ack-timeout': 1})
+    x.centre.recovers = True
+    tries = ignore(x.centre, b'ODD', hangs_up)
+    x.tester.file(outward('ODD'))
+    wait_for(lambda: tries, 'the first attempt')
+    if not hangs_up:
+        x.centre.send(service('SVC QTA RPT IBA0001'))
+    x.tester.file(outward('MAYDAY', 'SS'))
+    assert x.centre.texts(2) == ['SVC TEST NO ACK FOR IBA0001', 'MAYDAY']
+    x.mta.wait_idle()
+    assert kinds(x) == ['rejected'] and len(set(tries)) == 1
+    del x.centre.keep
+    [entry] = [entry for entry in x.journal('IBA0001') if 'set aside' in entry['action']]
+    x.mta.ctl('aftn', 'again', entry['entry'])
+    assert x.centre.texts() == ['ODD']
+    x.nothing_more()
+
+
+def test_a_centre_that_acknowledges_nothing_is_one_alarm_and_the_queue_waits(circuit):
+    x = circuit('ack', node={'ack-timeout': 1})
+    x.centre.recovers = True
+    tries = ignore(x.centre, b'')
+    texts = ['A', 'B', 'C']
+    for text in texts:
+        x.tester.file(outward(text))
+    wait_for(lambda: len(tries) >= 6, 'message and test alternate')
+    del x.centre.keep
+    assert len(set(tries)) == 2
+    x.mta.wait_idle()
+    assert sorted(got.text for got in x.centre.received if not got.text.startswith('SVC TEST')) == texts
+    assert kinds(x) == ['unanswered']
+
+
+@pytest.mark.parametrize('order', [['return'], ['delete', '--yes']], ids=['return', 'delete'])
+def test_what_the_mta_gives_up_is_not_repeated(circuit, order):
+    x = circuit('ack', node={'ack-timeout': 1})
+    ignore(x.centre, b'')
+    x.tester.file(outward('TAKEN BACK'))
+    wait_for(lambda: 'acknowledgements do not come' in str(x.mta.ctl('aftn', 'status')), 'the state')
+    x.centre.send(Message('STILL HEARD'))
+    assert x.tester.messages() == [Message('STILL HEARD')]
+    [item] = wait_for(lambda: [item for item in x.mta.queue() if 'G1' in item['connector']
+                               and item['state'] != 'sending'], 'the item waits')
+    with x.new_case('withdrawn'):
+        x.mta.ctl('queue', *order, item['id'])
+    del x.centre.keep
+    x.centre.send(service('SVC QTA MIS IBA0001'))
+    x.centre.send(service('SVC QTA RPT IBA0001'))
+    x.centre.wait_taken()
+    x.tester.file(outward('NEXT'))
+    assert x.centre.texts() == ['NEXT']
+
+
+def test_the_thousandth_of_yesterday_is_repeated_and_asked_for(circuit):
+    x = circuit('ack', digits=3)
+    x.nothing_more()
+    x.mta.ctl('aftn', 'numbers', '--next-in', '998', '--next-out', '999')
+    x.centre.send(Message('LATE'), 998)
+    x.centre.wait_taken()
+    for text, number in ('A', 999), ('B', 0), ('C', 1):
+        if number == 1:
+            x.calendar.advance(86400 - x.calendar.now() % 86400 + 60)
+        x.tester.file(outward(text))
+        assert x.centre.take()[0].number == number
+    x.centre.send(service('SVC QTA MIS IBA999-000'), 1)
+    assert x.centre.texts(2) == ['A', 'B']
+    x.centre.send(service('SVC LR IBA000 LS BIA000'))
+    assert x.centre.texts() == ['SVC QTA MIS BIA999-000']
