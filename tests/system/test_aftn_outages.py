@@ -62,6 +62,25 @@ def test_mail_takes_the_second_gateway_while_the_channel_of_the_first_is_cut(cir
 
 
 @pytest.mark.needs('minutes')
+def test_when_both_channels_were_cut_mail_takes_the_one_that_returns(circuit):
+    """Meanwhile a message must not use up its ten reroutes between the two."""
+    x = circuit(second=[{'space': AFTNLANDS[0], 'cost': 50}])
+    x.nothing_more()
+    for name, centre in ('G1', x.centre), ('G2', x.second_centre):
+        x.mta.ctl('set', f'to {name}', 'open-interval=1')
+        centre.close()
+    wait_for(lambda: all(g['state'] == 'blocked' for g in x.mta.ctl('aftn', 'status')), 'both are down',
+             every=0.2)
+    x.tester.file(outward('WAITS'))
+    wait_for(lambda: sum(one['open-attempts'] for one in x.mta.ctl('connector', 'list')) >= 8,
+             'each has been tried often', every=0.5)
+    [item] = x.mta.queue()
+    other = x.second_centre if item['connector'].endswith('G1') else x.centre
+    other.open()
+    assert other.texts() == ['WAITS'] and x.mta.log.read_text().count(': rerouted from') == 2
+
+
+@pytest.mark.needs('minutes')
 @pytest.mark.unrecorded('there is too much')
 def test_after_an_hour_without_the_channel_mail_leaves_by_priority(circuit, form):
     x, chance = circuit(), random.Random(1)

@@ -259,6 +259,22 @@ static void give_turns_back(struct x400_connector *c)
     }
 }
 
+/* The delay after a failed open is over, and there is nothing to send. Usually the peer then counts
+ * as usable, because otherwise messages with another route would never try it. But two gateways
+ * that stand in for each other are tried every few seconds. While both are down, a message would
+ * use up its reroutes between them within a minute, and could not take the one that returns. So
+ * such a peer is called until it accepts. */
+static void reconsider_peer(struct x400_connector *c)
+{
+    const bool needs_proof = c->profile.reroutes_deferred && c->base.queue->open_retry &&
+                             !connector_is_paused(&c->base) && !x400_has_open(c);
+
+    if (needs_proof && first_is_opening(c))
+        return;
+    if (!needs_proof || !may_attempt(c) || x400_connector_call(c) != X4_OK)
+        mta_queue_end_open_retry(c->base.queue);
+}
+
 void x400_dispatch(struct connector *base)
 {
     struct x400_connector *c = x400_connector_of(base);
@@ -270,10 +286,8 @@ void x400_dispatch(struct connector *base)
         call_to_recover(c);
     if (!connector_sendable(&c->base)) {
         give_turns_back(c);
-        /* With nothing to send, we cannot find out whether the peer is back. So after the delay it
-         * counts as usable: otherwise messages with another route would never try it. */
         if (!x400_set_wake_up(c) && mta_may_send(c->x->mta, c->base.queue))
-            mta_queue_end_open_retry(c->base.queue);
+            reconsider_peer(c);
         collect(c);
         return;
     }
