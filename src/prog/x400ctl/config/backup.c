@@ -84,6 +84,7 @@ static void warn_of_damage(struct ctl *ctl)
     struct request r = request_begin(ctl, "POST", "/v1/store/check");
     long long damaged = 0;
 
+    r.may_be_unknown = true;
     while (request_next_page(&r, "cursor"))
         damaged += x4_json_int(r.json, "damaged");
     if (damaged)
@@ -100,8 +101,10 @@ static void warn_of_damage(struct ctl *ctl)
 static void warn_of_journals(struct ctl *ctl)
 {
     struct request r = request_begin(ctl, "GET", "/v1/gateways");
-    const size_t count = request_send(&r) ? json_array_size(r.json) : 0;
+    size_t count;
 
+    r.may_be_unknown = true;
+    count = request_send(&r) ? json_array_size(r.json) : 0;
     for (size_t i = 0; i < count; i++) {
         const json_t *gateway = json_array_get(r.json, i);
 

@@ -205,6 +205,11 @@ static int read_answer(struct request *r, struct api_call *call)
         slice_eq(slice_str(api_call_header(call, "X400-Incomplete")), SLICE_LIT("yes"));
     json_decref(r->json);
     r->json = is_json ? x4_json_parse(buf_view(&r->content)) : NULL;
+    if (http == 404 && r->may_be_unknown) {
+        json_decref(r->json);
+        r->json = NULL;
+        return EXIT_DONE;
+    }
     if (http >= 400)
         return show_refusal(r->ctl, http, r->json);
     if (!is_whole)

@@ -31,6 +31,7 @@ struct request {
     struct buf target;    /* path and query, as they go into the URL */
     const char *too_long; /* the message for a target that does not fit */
     int patience_s;       /* how long x400d may be silent; 0: for ever */
+    bool may_be_unknown;  /* An older daemon lacks the route, which counts as an empty answer. */
     struct upload upload;
     struct buf json_body; /* the memory of upload.body after request_set_json() */
 
