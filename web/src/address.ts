@@ -78,9 +78,10 @@ function valuesOf(address: string, ...labels: string[]): string[] {
   return labels.flatMap((label) => all.find(([key]) => key === label)?.[1]?.trim() || []);
 }
 
-/** "Ann Smith", for a sentence or where several share a cell. */
+/** "Ann Smith", for a sentence or where several share a cell. An XF address gives its letters. */
 export function personOf(address: string): string {
-  const [other = shortAddress(address)] = valuesOf(address, 'CN', 'DDA:RFC-822');
+  const letters = /^AFTN,([A-Z]{8})$/i.exec(valuesOf(address, 'O', 'OU1').join())?.[1];
+  const [other = letters ?? shortAddress(address)] = valuesOf(address, 'CN', 'DDA:RFC-822');
   return valuesOf(address, 'G', 'S').join(' ') || other;
 }
 

@@ -67,3 +67,42 @@ test('job: keep a watch at the control position', async (world) => {
   );
   await ada.sees('IBA0700');
 });
+
+test('with two gateways nothing is hidden, and letters are typed as on a teleprinter', async (world) => {
+  const { gateway, spare, admin } = await world.aftn({ withSpare: true });
+  spare.arrive('GG IUTAMHAA', '181030 BAAAFTAA', 'METAR BAAA');
+  spare.arrive('GG IUTAMHAA', '181031 QQAAFTAA', 'FROM NOWHERE');
+  spare.arrive('GG IUTAMHAA', '181032 QQAAFTAA', 'FROM NOWHERE');
+  const ada = await world.signIn(admin, 'ada', '/aftn/G1');
+  const look = async (name: string) => process.env.SHOTS && ada.check(name);
+  await ada.sees('G2 has 2 open cases');
+  await ada.sees('No case of G1 needs a person');
+  await look('aftn-two');
+  await ada.open('/aftn/G1/journal?q=181030');
+  await ada.sees(ada.role('grid', 'Entries of G2').getByText('BIA0001'));
+  await look('aftn-search');
+
+  await ada.open('/aftn');
+  await ada.click(ada.row(/Unknown originator.*181031/));
+  await ada.click('Close all like it…');
+  await ada.sees('They are alarms.');
+  await look('aftn-alike');
+  await ada.click('Close all');
+  await ada.sees(/ada has closed/);
+  await ada.click('Back to the list');
+  await ada.sees('No case of G2 needs a person');
+  await ada.click('Close channel…');
+  await ada.sees(ada.role('dialog', 'Close the channel of G2 to BAAAYFYX'));
+
+  await ada.open('/mailboxes/tower');
+  await ada.sees(ada.row(/METAR/).getByText('BAAAFTAA', { exact: true }));
+  await look('aftn-mailbox');
+  await ada.click('New message');
+  await ada.type('baaazpzx BAAAZTZX');
+  await ada.field('Text').fill('TO BOTH');
+  await ada.field('Priority').selectOption('FF');
+  await ada.click('Send');
+  await until('the centre has it for both', () =>
+    ['BAAAZPZX', 'BAAAZTZX'].every((to) => (gateway.sent() + spare.sent()).includes(to)),
+  );
+});

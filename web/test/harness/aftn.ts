@@ -10,7 +10,15 @@ export class AftnGateway {
   private number = 0;
   private daemon?: Daemon;
 
-  constructor(private readonly mta: Mta) {}
+  constructor(
+    private readonly mta: Mta,
+    private readonly name: string,
+    private readonly letters: string,
+  ) {}
+
+  private get directory(): string {
+    return `${this.mta.directory}/${this.name}`;
+  }
 
   /** Before the MTA's first start. IUTAMHAA is then a mailbox, and BA... is in the AFTN. */
   async seed(): Promise<this> {
@@ -20,17 +28,17 @@ export class AftnGateway {
     this.port = await freePort(this.address);
     for (const name of ['control', 'tower'])
       mta.seed(`${mta.base}/cn=Recipients/cn=${name}`, { addresses: [own(name)] });
-    mta.seed(`${configuration}/cn=AFTN Gateways/cn=G1`, {
-      'aftn-address': 'IUTAYFYG',
+    mta.seed(`${configuration}/cn=AFTN Gateways/cn=${this.name}`, {
+      'aftn-address': this.letters,
       'control-position': own('control'),
     });
     mta.seed(`${configuration}/cn=AFTN Tables/cn=first`, {
       domains: ['BA;XX;ICAO;AFTNLAND;XF'],
       users: [`IUTAMHAA;${own('tower')}`],
     });
-    mta.seed(mta.connector({ name: 'G1' }), {
+    mta.seed(mta.connector({ name: this.name }), {
       stack: mta.stack,
-      'remote-mta-name': 'X400AFTN',
+      'remote-mta-name': this.name,
       'remote-hosts': [this.address],
       'remote-port': this.port,
       'address-spaces': ['C=XX; A=ICAO; P=AFTNLAND'],
@@ -41,10 +49,12 @@ export class AftnGateway {
   async start(): Promise<this> {
     const { mta } = this;
     const settings = {
-      state: `${mta.directory}/aftn`,
+      state: `${this.directory}/aftn`,
+      gateway: this.name,
+      'mta-name': this.name,
       control: mta.socket,
-      'files-in': `${mta.directory}/in`,
-      'files-out': `${mta.directory}/out`,
+      'files-in': `${this.directory}/in`,
+      'files-out': `${this.directory}/out`,
       'circuit-in': 'BIA',
       'circuit-out': 'IBA',
       'centre-address': 'BAAAYFYX',
@@ -54,13 +64,13 @@ export class AftnGateway {
       'remote-mta-name': mta.mtaName,
       'remote-password': mta.password,
     };
-    mkdirSync(settings['files-in']);
+    mkdirSync(settings['files-in'], { recursive: true });
     mkdirSync(settings['files-out']);
-    writeFileSync(`${mta.directory}/aftn.yaml`, JSON.stringify(settings, null, 1));
-    this.daemon = new Daemon('x400aftn', `${mta.directory}/aftn.yaml`);
+    writeFileSync(`${this.directory}/aftn.yaml`, JSON.stringify(settings, null, 1));
+    this.daemon = new Daemon('x400aftn', `${this.directory}/aftn.yaml`);
     await this.daemon.ready(async () =>
       (await mta.api<Api.Gateway[]>('GET /v1/aftn/channels')).some(
-        (g) => g.channel?.state === 'up',
+        (g) => g.name === this.name && g.channel?.state === 'up',
       ),
     );
     return this;
@@ -69,14 +79,14 @@ export class AftnGateway {
   /** As the centre: `arrive('GG IUTAMHAA', '181030 BAAAFTAA', 'TEXT')`. */
   arrive(address: string, origin: string, text: string): void {
     const id = `BIA${String(++this.number).padStart(4, '0')}`;
-    const draft = `${this.mta.directory}/draft`;
+    const draft = `${this.directory}/draft`;
     writeFileSync(draft, `\x01${id}\r\n${address}\r\n${origin}\r\n\x02${text}\r\n\v\x03`);
-    renameSync(draft, `${this.mta.directory}/in/${id}`);
+    renameSync(draft, `${this.directory}/in/${id}`);
   }
 
   /** All that has gone to the centre. */
   sent(): string {
-    const folder = `${this.mta.directory}/out`;
+    const folder = `${this.directory}/out`;
     return readdirSync(folder)
       .filter((name) => /^\d+\.aftn$/.test(name))
       .map((name) => readFileSync(`${folder}/${name}`, 'latin1'))

@@ -38,13 +38,16 @@ export class World {
   }
 
   /** An MTA with a gateway to the AFTN. */
-  async aftn() {
+  async aftn({ withSpare = false } = {}) {
     const london = await this.mta('London');
-    const gateway = await new AftnGateway(london).seed();
-    this.daemons.push(gateway);
+    const gateway = await new AftnGateway(london, 'G1', 'IUTAYFYG').seed();
+    const spare = new AftnGateway(london, 'G2', 'IUTAYFYH');
+    if (withSpare) await spare.seed();
+    this.daemons.push(gateway, spare);
     await london.start();
     await gateway.start();
-    return { gateway, admin: await this.console(london) };
+    if (withSpare) await spare.start();
+    return { gateway, spare, admin: await this.console(london) };
   }
 
   /** An empty one, for several nodes to share. */

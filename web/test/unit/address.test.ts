@@ -24,6 +24,8 @@ void test('a person and a domain are taken from either form', () => {
   assert.deepEqual([ANN, SHOWN].map(personOf), ['Ann Smith', 'Ann Smith']);
   assert.deepEqual([ANN, SHOWN].map(domainOf), ['London, ACME, GB', 'London, ACME, GB']);
   assert.equal(personOf('/DD.RFC-822=ann(a)x.org/ADMD= /C=GB/'), 'ann@x.org');
+  assert.equal(personOf('/OU=BAAAZPZX/O=AFTN/PRMD=BA/ADMD=ICAO/C=XX/'), 'BAAAZPZX');
+  assert.equal(personOf('/OU=RESEARCH/O=x/ADMD= /C=GB/'), 'O=x; OU1=RESEARCH; A= ; C=GB');
 });
 
 void test('in a text only the addresses change', () => {

@@ -77,6 +77,8 @@ declare namespace Api {
     /** What to do about it: in words, and as a command for a shell. */
     advice?: string;
     command?: string;
+    /** What will stop its mail sooner or later, and what to do about that. */
+    warning?: string;
     /** told: by the gateway. tested: it says nothing, so the MTA has called it. */
     source?: 'told' | 'tested';
     /** With a shared store: the node that knows this. */

@@ -1,7 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 // The control position of the gateways to the AFTN. The path is gateway, tab, and case or entry.
+import { useEffect } from 'preact/hooks';
+import { withQuery } from '../../format';
 import type { PageProps } from '../../pages';
 import { useApi } from '../../resource';
+import { navigate, param } from '../../router';
 import { Empty, Loaded, PageHead, Tabs } from '../../ui';
 import { AftnMap } from '../directory/aftn-map';
 import { SoundButton } from '../now/sound';
@@ -19,7 +22,20 @@ const marksOf = ({ channel }: Api.Gateway) => ({
   tone: channel?.alarms ? ('bad' as const) : undefined,
 });
 
-function Position({ gateway, tab, id }: { gateway: Api.Gateway; tab: string; id?: Api.Id }) {
+function mostPressing(all: Api.Gateway[] = []): Api.Gateway | undefined {
+  const heard = all.filter(isHeard);
+  return (
+    heard.find((g) => g.channel?.alarm?.distress) ??
+    heard.find((g) => g.channel?.alarms) ??
+    heard.find((g) => g.channel?.cases) ??
+    heard[0] ??
+    all[0]
+  );
+}
+
+function Position(props: { gateway: Api.Gateway; all: Api.Gateway[]; tab: string; id?: Api.Id }) {
+  const { gateway, tab, id } = props;
+  const others = props.all.filter((g) => g !== gateway);
   const tabs = Object.entries(TABS).map(([name, label]) => ({
     id: name,
     label,
@@ -32,9 +48,9 @@ function Position({ gateway, tab, id }: { gateway: Api.Gateway; tab: string; id?
       {tab === 'addresses' ? (
         <AftnMap />
       ) : tab === 'journal' ? (
-        <Journal gateway={gateway.name} id={id} />
+        <Journal gateway={gateway.name} others={others.map((g) => g.name)} id={id} />
       ) : (
-        <Cases key={tab} {...{ gateway, tab, id }} />
+        <Cases key={tab} {...{ gateway, others, tab, id }} />
       )}
     </>
   );
@@ -42,19 +58,26 @@ function Position({ gateway, tab, id }: { gateway: Api.Gateway; tab: string; id?
 
 export default function Aftn({ path: [name, tab = 'cases', id] }: PageProps) {
   const list = useApi('GET /v1/aftn/channels', {}, { every: REFRESH_MS, on: [ordersGiven.value] });
-  const shown = name ? list.data?.find((g) => g.name === name) : list.data?.[0];
+  const shown = name ? list.data?.find((g) => g.name === name) : mostPressing(list.data);
+  // The choice goes into the path, so that the buttons never turn to another channel by themselves.
+  useEffect(() => {
+    if (!name && shown) navigate(aftnHref(shown.name) + location.search, { replace: true });
+  }, [name, shown?.name]);
   const tabs = (list.data ?? []).map((g) => ({
     id: g.name,
     label: g.name,
-    href: aftnHref(g.name, tab),
+    href: withQuery(aftnHref(g.name, tab), { q: param('q') }),
     ...marksOf(g),
   }));
   return (
     <>
-      <PageHead title="AFTN" note={shown && `control position of ${shown['aftn-address']}`}>
+      <PageHead
+        title="AFTN"
+        note={shown && `control position of ${shown.name}, ${shown['aftn-address']}`}
+      >
         <SoundButton />
         {shown?.channel && isHeard(shown) && (
-          <ChannelButtons gateway={shown.name} channel={shown.channel} />
+          <ChannelButtons key={shown.name} gateway={shown.name} channel={shown.channel} />
         )}
       </PageHead>
       <Loaded resource={list}>
@@ -65,7 +88,7 @@ export default function Aftn({ path: [name, tab = 'cases', id] }: PageProps) {
                 <Channel key={g.gateway} gateway={g} />
               ))}
               {tabs.length > 1 && <Tabs label="Gateways" tabs={tabs} current={shown.name} />}
-              <Position key={shown.gateway} gateway={shown} tab={tab} id={id} />
+              <Position key={shown.gateway} gateway={shown} all={all} tab={tab} id={id} />
             </>
           ) : all.length ? (
             <Empty title="There is no such gateway" action={<a href="/aftn">All channels</a>} />

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // The cases that need a person. Their words and their actions come from the gateway.
 import { call } from '../../api';
+import { plural } from '../../format';
 import { useApi } from '../../resource';
 import {
   Empty,
@@ -76,7 +77,7 @@ function Case({ gateway: { name, channel }, tab, id }: Required<Props>) {
                 </p>
               )}
             </Notice>
-            <Actions gateway={name} actions={c.actions} about={{ case: id }} row={c['user-row']} />
+            <Actions gateway={name} actions={c.actions} about={{ case: id }} ofCase={c} />
           </Section>
           {section('The message', c.message)}
           {section('The message that it is about', c.subject)}
@@ -91,8 +92,10 @@ function Case({ gateway: { name, channel }, tab, id }: Required<Props>) {
   );
 }
 
-export function Cases({ gateway, tab, id }: Props) {
+export function Cases({ gateway, others, tab, id }: Props & { others: Api.Gateway[] }) {
   const closed = tab === 'closed';
+  const waiting = closed ? [] : others.filter((g) => g.channel?.cases);
+  const noCase = others.length ? `No case of ${gateway.name}` : 'No case';
   const { list, pager } = usePaging(
     { filter: '', sort: '' },
     (query, signal) =>
@@ -103,6 +106,17 @@ export function Cases({ gateway, tab, id }: Props) {
   // The grid has no `view`, so that a new alarm comes to the top even under the pointer.
   return (
     <Split detail={id && <Case key={id} {...{ gateway, tab, id }} />}>
+      {waiting.length > 0 && (
+        <Notice tone={waiting.some((g) => g.channel?.alarms) ? 'bad' : 'warn'}>
+          <div class="row">
+            {waiting.map(({ name, channel }) => (
+              <a key={name} href={aftnHref(name, tab)}>
+                {name} has {plural(channel?.cases ?? 0, 'open case')}
+              </a>
+            ))}
+          </div>
+        </Notice>
+      )}
       <Loaded resource={list}>
         {({ items }) => (
           <Grid
@@ -113,7 +127,7 @@ export function Cases({ gateway, tab, id }: Props) {
             id={(c) => c.case}
             href={(c) => aftnHref(gateway.name, tab, c.case)}
             current={id}
-            empty={<Empty title={closed ? 'No case has been closed' : 'No case needs a person'} />}
+            empty={<Empty title={`${noCase} ${closed ? 'has been closed' : 'needs a person'}`} />}
           />
         )}
       </Loaded>

@@ -41,10 +41,13 @@ function Figures({ gateway: g, channel }: { gateway: Api.Gateway; channel: Api.A
 export function Channel({ gateway: g }: { gateway: Api.Gateway }) {
   const channel = isHeard(g) ? g.channel : undefined;
   const alarm = g.channel?.alarm;
+  // The channel may be up while the MTA cannot hand anything to the gateway.
+  const isCutOff = g.state === 'blocked' && !g['other-side']?.problem;
+  const isWell = channel?.state === 'up' && !channel.problem && !alarm && !isCutOff;
   const state = channel && `The channel of ${g.name} to ${channel.centre} is ${channel.state}`;
   return (
     <Notice
-      tone={channel?.state === 'up' && !channel.problem && !alarm ? 'ok' : 'bad'}
+      tone={!isWell ? 'bad' : g.warning ? 'warn' : 'ok'}
       actions={
         alarm && (
           <a class="button danger" href={aftnHref(g.name, 'cases', alarm.case)}>
@@ -54,9 +57,12 @@ export function Channel({ gateway: g }: { gateway: Api.Gateway }) {
       }
     >
       <strong>
-        <Text>{[state ?? g.summary, channel?.problem].filter(Boolean).join(': ')}</Text>
+        <Text>
+          {isCutOff ? g.summary : [state ?? g.summary, channel?.problem].filter(Boolean).join(': ')}
+        </Text>
       </strong>{' '}
       {!channel && g.command && <Command>{g.command}</Command>}
+      {(isCutOff || g.warning) && <div>{isCutOff ? g.advice : g.warning}.</div>}
       {g.channel && <Figures gateway={g} channel={g.channel} />}
     </Notice>
   );
@@ -103,7 +109,7 @@ export function ChannelButtons(props: { gateway: string; channel: Api.AftnChanne
       )}
       {dialog === 'write' && <DraftDialog {...common} action={write} />}
       {dialog === 'numbers' && <NumbersDialog {...common} channel={channel} />}
-      {dialog === 'close' && <CloseDialog {...common} />}
+      {dialog === 'close' && <CloseDialog {...common} centre={channel.centre} />}
     </>
   );
 }

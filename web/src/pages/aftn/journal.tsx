@@ -14,6 +14,7 @@ import {
   FilterBox,
   Grid,
   Loaded,
+  Notice,
   quoteValue,
   Section,
   Split,
@@ -31,6 +32,7 @@ import { Actions, ordersGiven } from './orders';
 
 export const aftnHref = (...parts: string[]) => `/aftn/${parts.map(encodeURIComponent).join('/')}`;
 
+const ROWS_ELSEWHERE = 5;
 const WAYS = { 'from-aftn': 'from AFTN', 'to-aftn': 'to AFTN' };
 const CHIPS = {
   Today: 'since:today',
@@ -164,6 +166,37 @@ function Tracked({ filter, entries }: { filter: string; entries: Api.AftnEntry[]
   );
 }
 
+/** The newest entries that the same search finds at another gateway. */
+function Elsewhere({ gateway, filter }: { gateway: string; filter: string }) {
+  const { list } = usePaging(
+    { filter, sort: '' },
+    (query, signal) => call('GET /v1/aftn/journal', { query: { ...query, gateway }, signal }),
+    [],
+    { countable: false },
+  );
+  const rows = list.data?.items.slice(0, ROWS_ELSEWHERE) ?? [];
+  const all = withQuery(aftnHref(gateway, 'journal'), { q: param('q') });
+  if (list.loading) return <p>Searching the journal of {gateway}…</p>;
+  if (list.error)
+    return (
+      <Notice tone="warn">
+        The journal of {gateway} was not searched: <Text>{list.error.message}</Text>
+      </Notice>
+    );
+  if (!rows.length) return null;
+  return (
+    <Section title={`In the journal of ${gateway}`} actions={<a href={all}>Show all</a>}>
+      <Grid
+        label={`Entries of ${gateway}`}
+        columns={COLUMNS}
+        rows={rows}
+        id={(e) => e.entry}
+        href={entryHref(gateway)}
+      />
+    </Section>
+  );
+}
+
 /** Each page becomes a blob, which the browser may keep on its disk. A failure saves nothing. */
 async function exportJournal(
   gateway: string,
@@ -186,7 +219,8 @@ async function exportJournal(
   toast(`Exported ${plural(entries, 'entry', 'entries')}`);
 }
 
-export function Journal({ gateway, id }: { gateway: string; id?: Api.Id }) {
+export function Journal(props: { gateway: string; others: string[]; id?: Api.Id }) {
+  const { gateway, others, id } = props;
   const q = param('q').trim();
   const filter = /^\[.*\]$/.test(q) ? `id:${quoteValue(q)}` : q;
   const [tracking, setTracking] = useState<string>();
@@ -217,10 +251,14 @@ export function Journal({ gateway, id }: { gateway: string; id?: Api.Id }) {
           Still searching, now at <Time ms={reached.ms} />. A period or an address makes it faster.
         </p>
       )}
+      {filter &&
+        list.error?.status !== 400 &&
+        others.map((name) => <Elsewhere key={name} gateway={name} filter={filter} />)}
       <Loaded resource={list}>
         {({ items }) => (
           <>
             {tracking && <Tracked filter={tracking} entries={items} />}
+            {filter && others.length > 0 && <h2>In the journal of {gateway}</h2>}
             <Grid
               main
               label="Journal"
@@ -231,7 +269,11 @@ export function Journal({ gateway, id }: { gateway: string; id?: Api.Id }) {
               current={id}
               view={list.view}
               empty={
-                <Empty title={q ? 'Nothing in the journal matches' : 'The journal is empty'} />
+                <Empty
+                  title={
+                    q ? `Nothing in the journal of ${gateway} matches` : 'The journal is empty'
+                  }
+                />
               }
             />
           </>

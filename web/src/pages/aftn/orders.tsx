@@ -55,7 +55,7 @@ export function DraftDialog({ gateway, action, about, onClose }: ActionProps) {
   return (
     <Dialog
       wide={!keepsText}
-      title={action.label}
+      title={`${action.label}, at ${gateway}`}
       onClose={onClose}
       submit={{ label: 'Send', run }}
     >
@@ -133,14 +133,18 @@ export function NumbersDialog(props: DialogProps & { channel: Api.AftnChannel })
     />
   );
   return (
-    <Dialog title="Set numbers" onClose={props.onClose} submit={{ label: 'Set', run }}>
+    <Dialog
+      title={`Set the numbers of ${props.gateway}`}
+      onClose={props.onClose}
+      submit={{ label: 'Set', run }}
+    >
       {field('in', 'Next number expected')}
       {field('out', 'Next number sent')}
     </Dialog>
   );
 }
 
-export function CloseDialog({ gateway, onClose }: DialogProps) {
+export function CloseDialog({ gateway, centre, onClose }: DialogProps & { centre: string }) {
   const [comment, setComment] = useState('');
   async function run() {
     await order(gateway, { action: 'close-channel', comment: comment || undefined });
@@ -148,7 +152,7 @@ export function CloseDialog({ gateway, onClose }: DialogProps) {
   }
   return (
     <Dialog
-      title="Close the channel"
+      title={`Close the channel of ${gateway} to ${centre}`}
       onClose={onClose}
       submit={{ label: 'Close channel', kind: 'danger', run }}
     >
@@ -161,16 +165,51 @@ export function CloseDialog({ gateway, onClose }: DialogProps) {
   );
 }
 
+function AlikeDialog({
+  gateway,
+  action,
+  about,
+  like,
+  onClose,
+}: ActionProps & { like: Api.AftnCase }) {
+  async function run() {
+    await order(gateway, { ...about, action: action.action });
+    onClose();
+  }
+  return (
+    <Dialog
+      title={action.label}
+      onClose={onClose}
+      submit={{ label: 'Close all', kind: 'danger', run }}
+    >
+      <p>
+        This closes the open cases “{like.title}”{like.address && ` about ${like.address}`} at{' '}
+        {gateway}, also those that nobody has read. They cannot be opened again.
+      </p>
+      {like.alarm && (
+        <p>
+          <strong>They are alarms.</strong> Their messages are not sent again, and no originator is
+          told.
+        </p>
+      )}
+    </Dialog>
+  );
+}
+
+const hasDialog = (action: Api.AftnAction) =>
+  Boolean(action.draft) || action.action === 'close-alike';
+
 const NEEDS: Record<string, Need> = { 'add-user': 'configure', correct: ['operate', 'contents'] };
 
-/** What the gateway offers for a case or an entry. `row` is the case's row of the user table. */
+/** What the gateway offers for a case or an entry. */
 export function Actions(props: {
   gateway: string;
   actions: Api.AftnAction[];
   about: About;
-  row?: Api.Dn;
+  ofCase?: Api.AftnWholeCase;
 }) {
-  const { gateway, about, row } = props;
+  const { gateway, about, ofCase } = props;
+  const row = ofCase?.['user-row'];
   const [chosen, choose] = useState<Api.AftnAction>();
   const common = { gateway, about, onClose: () => choose(undefined) };
   return (
@@ -181,16 +220,18 @@ export function Actions(props: {
           kind={action.action === 'confirm' ? 'primary' : undefined}
           need={NEEDS[action.action] ?? 'operate'}
           onClick={() =>
-            action.draft ? choose(action) : order(gateway, { ...about, action: action.action })
+            hasDialog(action) ? choose(action) : order(gateway, { ...about, action: action.action })
           }
         >
           {action.label}
-          {action.draft && '…'}
+          {hasDialog(action) && '…'}
         </Button>
       ))}
       {chosen &&
         (chosen.action === 'add-user' && row ? (
           <UserDialog {...common} action={chosen} row={row} />
+        ) : chosen.action === 'close-alike' && ofCase ? (
+          <AlikeDialog {...common} action={chosen} like={ofCase} />
         ) : (
           <DraftDialog {...common} action={chosen} />
         ))}

@@ -48,9 +48,9 @@ function Verdict({ gateway: g }: Props) {
       <strong>
         <Text>{g.summary}</Text>
       </strong>
-      {g.advice && (
+      {(g.advice ?? g.warning) && (
         <p>
-          <Text>{g.advice}</Text>
+          <Text>{g.advice ?? g.warning}</Text>
           {g.command ? (
             <>
               : <Command>{g.command}</Command>

@@ -9,7 +9,7 @@ import { Button, Dialog, ErrorNotice, Notice, Section, toast } from '../../ui';
 import { trackLink } from '../message/envelope';
 import { TimeLine } from '../track/timeline';
 import { ComposeFields, FIELDS } from './compose-fields';
-import { composing, lines, mailboxChanges, submit, type Draft } from './draft';
+import { composing, mailboxChanges, submit, typedRecipients, type Draft } from './draft';
 import { Receipts } from './receipts';
 
 /** By how they began. Closing the form, perhaps by a slip of the finger, loses nothing. */
@@ -28,7 +28,7 @@ function Form({ start }: { start: Draft }) {
   function showSent({ sent, ipm, stopped }: Console.Composed, probe: boolean) {
     const blind = sent.filter((copy) => copy.blind).length;
     if (stopped) {
-      const missing = lines(draft.bcc).slice(blind).join(', ');
+      const missing = typedRecipients(draft, 'bcc').slice(blind).join(', ');
       throw new Error(
         `Sent to all but ${missing}: ${stopped}. Sending it again unchanged reaches only those.`,
       );

@@ -18,7 +18,7 @@ export interface Draft {
   warning?: string;
   /** The name of a mailbox. */
   from: string;
-  /** Names, O/R addresses or Internet addresses, one a line. */
+  /** Names, O/R addresses or Internet addresses, one a line; AFTN addresses may share one. */
   to: string;
   cc: string;
   bcc: string;
@@ -130,7 +130,7 @@ export function writeForward(
   writeNew(from, { title: 'Forward', subject: prefixed('Fwd:', subject), about: { forward } });
 }
 
-export const lines = (text: string): string[] =>
+const lines = (text: string): string[] =>
   text
     .split('\n')
     .map((line) => line.trim())
@@ -147,9 +147,22 @@ async function addressOf(text: string, where: string): Promise<string> {
   }
 }
 
+/**
+ * The recipients of a field, as typed. Words of eight capitals are AFTN addresses. In an ATS message
+ * they may be in small letters too, but a name such as "Margaret Anderson" stays whole.
+ */
+export const typedRecipients = (draft: Draft, field: 'to' | 'cc' | 'bcc'): string[] =>
+  lines(draft[field]).flatMap((line) => {
+    const words = line.split(/[\s,;]+/).filter(Boolean);
+    const letters = isAts(draft.priority) ? /^([A-Z]{8}|[a-z]{8})$/ : /^[A-Z]{8}$/;
+    return words.length && words.every((word) => letters.test(word))
+      ? words.map((word) => word.toUpperCase())
+      : line;
+  });
+
 async function recipients(draft: Draft, field: 'to' | 'cc' | 'bcc'): Promise<string[]> {
   const found = [];
-  for (const line of lines(draft[field])) found.push(await addressOf(line, field));
+  for (const text of typedRecipients(draft, field)) found.push(await addressOf(text, field));
   return found;
 }
 
