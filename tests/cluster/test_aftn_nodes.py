@@ -2,11 +2,16 @@
 """x400aftn beside three active nodes. It calls a virtual address, and any node may call it."""
 import math
 import signal
+import subprocess
+
+import pytest
 
 from harness import circuit_kills
-from harness.amhs import Land
-from harness.circuit import Circuit
+from harness.aftn import Message
+from harness.amhs import Land, address as or_address
+from harness.circuit import TABLES, AftnGateway, Circuit
 from harness.lab import HOSTS, PORT
+from harness.mta import CtlError, wait_for
 
 
 def test_nothing_is_lost_or_doubled_when_the_node_at_work_is_killed(cold, form):
@@ -35,3 +40,69 @@ def test_nothing_is_lost_or_doubled_when_the_node_at_work_is_killed(cold, form):
             mail = circuit_kills.Round(x, form.pick(2, math.ceil(1000 / len(steps))))
             assert mail.run(step, lambda: lab.end(victim, signal.SIGKILL), revive) == 0, step
         x.nothing_more()
+
+
+def set_up(lab, folder, *options):
+    """A gateway with a channel of files, beside the first node. Gives its process."""
+    first = lab.nodes[0]
+    first.ask('aftn', 'setup', 'IUTAYFYG', f'files-in={folder}/in', f'files-out={folder}/out',
+              'circuit-in=BIA', 'circuit-out=IBA', 'centre-address=BAAAYFYX', '--directory', folder, *options)
+    first.ask('aftn', 'import', TABLES)
+    first.ask('aftn', 'route', 'to G1', 'BA')
+    first.ask('add', 'mailbox', 'IUTAZTZX', f'addresses={or_address("IUTAZTZX")}')
+    return start_gateway(lab, folder)
+
+
+def start_gateway(lab, folder):
+    first = lab.nodes[0]
+    process = lab.enter_context(
+        subprocess.Popen([*first.prefix, AftnGateway.program, '-c', folder / 'aftn.yaml']))
+    lab.callback(process.kill)
+    wait_for(lambda: first.ask('aftn', 'status')[0]['state'] == 'running', 'the gateway runs', every=0.2)
+    return process
+
+
+def send(node, text):
+    node.ask('send', '--from', 'IUTAZTZX', '--to', 'BAAAZPZX', '--ats', 'FF', '--text', text)
+
+
+def wait_sent(folder, text):
+    wait_for(lambda: any(text in file.read_text() for file in folder.glob('out/*.aftn')), f'{text} has left')
+
+
+def test_what_setup_makes_outlives_its_node(cold, tmp_path):
+    lab, (first, second, _) = cold.open(), cold.nodes
+    with pytest.raises(CtlError, match='add --host'):
+        set_up(lab, tmp_path)
+    mail = 'add', 'gateway', 'example.com', '--directory', tmp_path
+    with pytest.raises(CtlError, match='add --host'):
+        first.ask(*mail)
+    first.ask(*mail, '--host', HOSTS[first.name])
+    set_up(lab, tmp_path, '--host', HOSTS[first.name])
+    assert [one.get('warning') for one in first.ask('gateway', 'list')] == [None, None]
+    with lab.without(first, signal.SIGKILL):
+        send(second, 'MEANWHILE')
+        wait_sent(tmp_path, 'MEANWHILE')
+        (tmp_path / 'draft').write_bytes(Message('INWARD', to=('IUTAZTZX',)).written('BIA0001'))
+        (tmp_path / 'draft').rename(tmp_path / 'in/1')
+        second.wait_messages('IUTAZTZX', 1)
+    send(first, 'AFTERWARDS')
+    wait_sent(tmp_path, 'AFTERWARDS')
+
+
+def test_a_gateway_on_loopback_is_told_of_and_the_advice_helps(cold, tmp_path):
+    lab, (first, second, _) = cold.open(), cold.nodes
+    gateway = set_up(lab, tmp_path, '--host', '127.0.0.1')
+    wait_for(lambda: 'loopback' in second.run('status', '--brief')[1], 'the status warns', every=0.2)
+    first.ask('node', 'drain')
+    send(second, 'STUCK')
+    wait_for(lambda: 'runs, but only one node' in first.run('aftn', 'status')[1], 'it says why', every=0.2)
+
+    gateway.terminate()
+    gateway.wait()
+    file = tmp_path / 'aftn.yaml'
+    file.write_text(file.read_text().replace('127.0.0.1', HOSTS[first.name]))
+    second.ask('set', 'to G1', f'remote-hosts={HOSTS[first.name]}')
+    start_gateway(lab, tmp_path)
+    wait_sent(tmp_path, 'STUCK')
+    assert 'loopback' not in second.run('aftn', 'status')[1]

@@ -104,14 +104,13 @@ def test_an_aftn_gateway_is_set_up_only_after_the_last_node_is_new(cold, release
     first.ask('add', 'mailbox', 'Known To All')
     changes = [('aftn', 'import', TABLES), ('set', 'to peer1', 'reroute-deferred=true'),
                ('aftn', 'setup', 'IUTAYFYG', 'listen=127.0.0.1:5000', 'circuit-in=BIA', 'circuit-out=IBA',
-                'centre-address=BAAAYFYX', f'p1-listen={own}:10102', '--port', 10102,
-                '--directory', tmp_path)]
+                'centre-address=BAAAYFYX', '--host', own, '--directory', tmp_path)]
     for change in changes:
         with pytest.raises(CtlError, match=f'node {last.name} runs an older release'):
             first.ask(*change)
 
     install(lab, traffic, last, X400D)
-    for change in (*changes, ('set', 'to G1', f'remote-hosts={own}'), ('aftn', 'route', 'to G1', 'BA'),
+    for change in (*changes, ('aftn', 'route', 'to G1', 'BA'),
                    ('add', 'mailbox', 'IUTAZTZX', f'addresses={address("IUTAZTZX")}')):
         first.ask(*change)
     assert not lab.events(NOT_FOLLOWED)

@@ -277,6 +277,39 @@ def test_what_setup_makes(centre):
     assert checked.returncode == 0, checked.stderr
 
 
+def test_setup_minds_the_ports_and_folders_of_the_machine(centre, tmp_path):
+    def setup(name, *more):
+        return 'aftn', 'setup', f'IUTAYFY{name}', '--name', name, '--directory', tmp_path, *CIRCUIT[1:], *more
+
+    say(centre, *setup('L', 'listen=127.0.0.1:5000', 'p1-listen=127.0.0.2:5001'))
+    connector = attributes(centre, 'connector', 'to L')
+    assert (connector['remote-hosts'], connector['remote-port']) == (['127.0.0.2'], 5001)
+    mta = centre.ctl('status')['listeners'][0]['local']
+    for taken, by in ('127.0.0.1:5000', 'aftn-L.yaml'), ('0.0.0.0:5001', 'aftn-L.yaml'), (mta, 'by x400d'):
+        assert by in refused(centre, CONFIG, *setup('M', f'listen={taken}', 'peer=127.0.0.1', '--dry-run'))
+    say(centre, *setup('M', 'listen=127.0.0.2:5000', '--dry-run'))
+    assert '--host' in refused(centre, USAGE, *setup('M', CIRCUIT[0], '--host', 'here'))
+
+    folders = f'files-in={tmp_path}/spool/in', f'files-out={tmp_path}/spool/out/'
+    say(centre, *setup('F', *folders, '--dry-run'))
+    assert not (tmp_path / 'spool').exists()
+    assert 'cannot be made' in refused(centre, REFUSED,
+                                       *setup('F', f'files-in={tmp_path}/aftn-L.yaml/in', folders[1]))
+    say(centre, *setup('F', *folders))
+    assert [made.stat().st_mode & 0o7777 for made in (tmp_path / 'spool').iterdir()] == [0o2770] * 2
+    assert 'aftn-F.yaml' in refused(centre, CONFIG, *setup('M', *folders))
+
+    assert [one['name'] for one in centre.ctl('aftn', 'status', '--gateway', 'f')] == ['F']
+    assert 'G9' in refused(centre, REFUSED, 'aftn', 'status', '--gateway', 'G9')
+    assert say(centre, 'aftn', 'status').count('gateway list') == 1
+
+
+def test_another_station_is_never_suggested(centre):
+    send = 'send', '--from', 'IUTAMHAA', '--text', 'x', '--to'
+    assert 'it needs capitals: BAAAMHAA' in refused(centre, USAGE, *send, 'baaamhaa')
+    assert 'did you mean' not in refused(centre, USAGE, *send, 'qqtamhaa')
+
+
 def test_the_gateway_takes_a_later_edition_at_its_time(circuit, tmp_path):
     x = circuit()
     moment = time.strftime('%F %H:%M', time.gmtime(x.calendar.now() + 180))

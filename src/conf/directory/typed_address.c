@@ -14,6 +14,7 @@
 #include "conf/schema/normal_form.h"
 #include "conf/schema/values.h"
 
+#include <ctype.h>
 #include <string.h>
 
 /* Both kinds of address may contain "@" and "=", but only an Internet address ends in a domain. */
@@ -170,6 +171,9 @@ static void note_nearness(struct name_search *s, const struct conf_object *recip
     const size_t most = (typed.len + 2) / 3;
     unsigned distance;
 
+    /* Eight letters that differ a little are another station, and not a misspelling. */
+    if (typed.len == AMHS_LETTERS && conf_is_aftn_address(conf_dn_leaf(recipient->dn)))
+        return;
     /* A given name alone is the weakest hint. */
     if (!s->found[0] && name.len > typed.len && name.p[typed.len] == ' ' &&
         slice_starts_with_nocase(name, typed))
@@ -204,6 +208,26 @@ static struct name_search search(const struct directory *directory, const char *
     return s;
 }
 
+/* Whether a name would be an AFTN address if it were in capitals, which are written to `letters`.
+ */
+static bool is_station(const struct directory *directory, const char *name,
+                       char letters[AMHS_LETTERS + 1])
+{
+    struct amhs_mapped mapped;
+    struct arena arena;
+    bool is_mapped;
+
+    if (!directory->aftn || strlen(name) != AMHS_LETTERS)
+        return false;
+    for (size_t i = 0; i <= AMHS_LETTERS; i++)
+        letters[i] = (char)toupper((uint8_t)name[i]);
+    arena_init(&arena, LIMIT_ENVELOPE_ARENA);
+    is_mapped = conf_is_aftn_address(letters) &&
+                !amhs_to_or(conf_aftn_tables_now(directory), slice_str(letters), &arena, &mapped);
+    arena_free(&arena);
+    return is_mapped;
+}
+
 const struct conf_object *conf_nearest_recipient(const struct directory *directory,
                                                  const char *name)
 {
@@ -216,6 +240,7 @@ static int explain_name(const struct directory *directory, const struct name_sea
                         struct buf *why)
 {
     const struct conf_object *near;
+    char letters[AMHS_LETTERS + 1];
 
     if (s->count > 1) {
         buf_printf(why, "'%.200s' is the name of %zu recipients; say which, such as %s or %s",
@@ -226,6 +251,8 @@ static int explain_name(const struct directory *directory, const struct name_sea
     buf_printf(why, "there is no mailbox, list or contact '%.200s'", s->name);
     if (near)
         buf_printf(why, "; did you mean %s?", conf_dn_leaf(near->dn));
+    else if (is_station(directory, s->name, letters))
+        buf_printf(why, "; as an AFTN address it needs capitals: %s", letters);
     else if (conf_is_aftn_address(s->name))
         buf_text(why, ", and an AFTN address needs tables (x400ctl aftn import)");
     else if (directory->aftn && !strchr(s->name, ' '))

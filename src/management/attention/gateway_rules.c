@@ -81,6 +81,20 @@ bool gateway_is_blocked(const struct subject *s, struct finding *f)
     return true;
 }
 
+bool gateway_is_on_loopback(const struct subject *s, struct finding *f)
+{
+    const char *warning = x4_json_text(s->gateway, "warning");
+
+    if (!warning || !is_in_trouble(s, s->gateway, "running"))
+        return false;
+    f->object = TEXT("%s", x4_json_text_or(s->gateway, "gateway", ""));
+    f->headline =
+        TEXT("Only one node can call the gateway %s", x4_json_text_or(s->gateway, "name", ""));
+    f->text = TEXT("%s", warning);
+    offer(f, "gateway", NULL);
+    return true;
+}
+
 bool gateway_certificate_ends(const struct subject *s, struct finding *f)
 {
     const json_t *certificate = json_object_get(s->gateway, "certificate");

@@ -463,6 +463,7 @@ static const struct rule {
     {"held", EACH_QUEUE, ATTENTION_LOOK, false, held_long},
     {"quarantine", QUARANTINE, ATTENTION_LOOK, false, in_quarantine},
     {"dead-letters", ONCE, ATTENTION_LOOK, false, dead_letters},
+    {"gateway-loopback", EACH_GATEWAY, ATTENTION_LOOK, false, gateway_is_on_loopback},
     {"aftn-cases", EACH_GATEWAY, ATTENTION_LOOK, false, aftn_has_cases},
     {"folders", EACH_DROP, ATTENTION_LOOK, false, drop_needs_a_look},
     {"events", EACH_INCIDENT, ATTENTION_LOOK, false, not_acknowledged},

@@ -68,7 +68,7 @@ bool connector_is_stopped(const struct subject *s, const char *dn);
 /* Fills in the finding, and returns whether the rule holds. */
 typedef bool rule_fn(const struct subject *s, struct finding *f);
 rule_fn peer_refused, commits_lost, distress_arrived, not_acknowledged;
-rule_fn gateway_is_stopped, gateway_is_blocked, gateway_certificate_ends;
+rule_fn gateway_is_stopped, gateway_is_blocked, gateway_is_on_loopback, gateway_certificate_ends;
 rule_fn aftn_has_alarm, aftn_has_cases;
 rule_fn drop_is_stopped, drop_needs_a_look;
 rule_fn node_is_not_ready, node_is_behind, node_is_gone;

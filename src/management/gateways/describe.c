@@ -5,6 +5,8 @@
 #include "management/gateways/known.h"
 
 #include "base/units.h"
+#include "conf/node/keys.h"
+#include "management/common/cluster_view.h"
 #include "management/common/handlers.h"
 
 #include <errno.h>
@@ -25,6 +27,27 @@ static const char *tls_mismatch(const struct conf_object *connector, const json_
         return NULL;
     return requires_tls ? "it requires TLS, and its connector has tls: off"
                         : "its connector calls with TLS, and its node file has tls: off";
+}
+
+#define LOOPBACK_FAULT "only one node of the cluster can call it, because it is on loopback"
+#define LOOPBACK_REMEDY                                                                            \
+    "Put its machine's own address into p1-listen of its node file and into remote-hosts of its "  \
+    "connector, and restart it"
+
+/* Any node may become the home of the connector's queue, and would then call its own machine. If
+ * the stack is on loopback too, all nodes share one machine. */
+static bool is_hidden_from_nodes(const struct control *c, const struct conf_object *connector)
+{
+    const struct cluster_snapshot *view = cluster_snapshot(c);
+    const struct conf_object *stack =
+        connector ? directory_follow(mta_directory(c->p.mta), connector, "stack") : NULL;
+    const char *called = stack ? conf_item(connector, "remote-hosts", 0) : NULL;
+    const char *own = stack ? conf_item(stack, "local-addresses", 0) : NULL;
+    bool has_other_node = false;
+
+    for (size_t i = 0; i < view->node_count; i++)
+        has_other_node |= strcmp(view->nodes[i].name, c->p.node) != 0;
+    return has_other_node && called && conf_is_local(called) && !(own && conf_is_local(own));
 }
 
 /* remedy is the advice if the gateway and its connector do not fit each other, and else NULL. */
@@ -109,12 +132,20 @@ static json_t *row_of(struct control *c, const struct known_gateway *k)
     for (size_t i = 0; i < sizeof(of_told) / sizeof(*of_told); i++)
         json_object_set(row, of_told[i], json_object_get(told, of_told[i]));
     if (told && x4_json_text_is(row, "state", "running")) {
-        if ((mismatch = tls_mismatch(connector, told)) != NULL)
+        if ((mismatch = tls_mismatch(connector, told)) != NULL) {
             remedy = "Switch TLS on or off at both ends";
-        else if ((mismatch = json_string_value(k->unreached)) != NULL)
+        } else if (k->unreached && is_hidden_from_nodes(c, connector)) {
+            mismatch = LOOPBACK_FAULT;
+            remedy = LOOPBACK_REMEDY;
+        } else if ((mismatch = json_string_value(k->unreached)) != NULL) {
             remedy = "Make its node file and its connector agree: p1-listen with remote-hosts and "
                      "remote-port, and the names and passwords";
+        }
     }
+    if (is_hidden_from_nodes(c, connector))
+        json_object_set_new(
+            row, "warning",
+            json_string("Other nodes cannot call the gateway on loopback. " LOOPBACK_REMEDY));
     if (mismatch) {
         json_object_update_new(row, json_pack("{s:s, s:s}", "state", "blocked", "why", mismatch));
         json_object_del(row, "since-ms");

@@ -4,7 +4,7 @@
 #include "cli/output/answer.h"
 #include "conf/node/aftn.h"
 #include "conf/node/keys.h"
-#include "prog/x400ctl/config/gateway_plan.h"
+#include "prog/x400ctl/config/aftn_channel.h"
 
 #define FIRST_STEM "aftn"
 
@@ -39,6 +39,7 @@ static void tell_next_steps(const struct gateway_plan *p, const json_t *json)
 {
     print_fact("File", "%s", p->file);
     offer_aftn_routes(p->ctl, changed_name(added_of(json, "connector")));
+    aftn_channel_advise(p);
     if (place_is_private(&p->place))
         suggest_shell("x400aftn -c ", p->file, " &");
     else if (strcmp(p->stem, FIRST_STEM) == 0)
@@ -123,6 +124,7 @@ int cmd_aftn_setup(struct ctl *ctl)
                              .class_name = "aftn-gateway",
                              .if_there = "For another circuit, give a new --name",
                              .show = show_gateway,
+                             .prepare = aftn_channel_make_folders,
                              .tell_next_steps = tell_next_steps};
     json_t *attributes = json_object();
     int status = choose_names(&p);
@@ -133,6 +135,8 @@ int cmd_aftn_setup(struct ctl *ctl)
         status = take_settings(&p, attributes);
     if (status == EXIT_DONE)
         status = check_node(p.node);
+    if (status == EXIT_DONE)
+        status = aftn_channel_check_free(&p);
     if (status == EXIT_DONE)
         status = gateway_plan_carry_out(&p, attributes);
     json_decref(attributes);

@@ -3,6 +3,9 @@
  * because it is the one that can be taken back without a trace. */
 #include "prog/x400ctl/config/gateway_plan.h"
 
+#include "conf/node/keys.h"
+#include "conf/schema/values.h"
+
 #include <stdlib.h>
 #include <string.h>
 #include <sys/stat.h>
@@ -15,6 +18,18 @@ enum { FIRST_PORT = 10120 };
 
 /* ---- the two ends ---------------------------------------------------------------------------- */
 
+static const char *own_host(const struct gateway_plan *p)
+{
+    const char *host = args_option(&p->ctl->args, "host");
+
+    return host ? host : LOOPBACK;
+}
+
+static json_t *socket_text(const char *host, int port)
+{
+    return json_sprintf(strchr(host, ':') ? "[%s]:%d" : "%s:%d", host, port);
+}
+
 /* local is "192.0.2.1:102" or "[::]:102". */
 static void take_listener(struct gateway_plan *p, const char *local)
 {
@@ -24,8 +39,9 @@ static void take_listener(struct gateway_plan *p, const char *local)
     p->mta_port = colon ? (int)strtol(colon + 1, NULL, 10) : 0;
     snprintf(p->mta_host, PLAN_HOST_SIZE, "%.*s", colon ? (int)(colon - local) - 2 * bracket : 0,
              local + bracket);
-    if (!p->mta_host[strspn(p->mta_host, "0.:")])
-        snprintf(p->mta_host, PLAN_HOST_SIZE, LOOPBACK);
+    p->has_other_machines = json_object_get(p->status, "nodes") && !conf_is_local(p->mta_host);
+    if (is_every_address(p->mta_host))
+        snprintf(p->mta_host, PLAN_HOST_SIZE, "%s", own_host(p));
 }
 
 /* Adds the ports that the objects of a class have in this attribute. */
@@ -89,15 +105,35 @@ static int find_mta(struct gateway_plan *p)
     return request_end(&r);
 }
 
-/* A call to an address of this machine comes from that address, unless it is one of loopback. */
 static json_t *connector_attributes(const struct gateway_plan *p)
 {
-    const bool is_loopback = strncmp(p->mta_host, "127.", strlen("127.")) == 0;
+    return json_pack("{s:s, s:s, s:O, s:O}", "stack", p->stack_dn, "remote-mta-name", p->mta_name,
+                     "remote-mta-password", p->password, "local-mta-password", p->mta_password);
+}
 
-    return json_pack("{s:s, s:s, s:O, s:O, s:[s, s*], s:i}", "stack", p->stack_dn,
-                     "remote-mta-name", p->mta_name, "remote-mta-password", p->password,
-                     "local-mta-password", p->mta_password, "remote-hosts", LOOPBACK,
-                     is_loopback ? NULL : p->mta_host, "remote-port", p->port);
+/* remote-hosts must also have the address from which the gateway calls. That is the one of
+ * p1-listen if it can be, and otherwise the very address of this machine that it calls. Which
+ * address of a cluster's machine stays with it, only the operator knows. */
+static int aim_connector(const struct gateway_plan *p)
+{
+    struct conf_listener own = {.port = 0}, mta = {.port = 0};
+    const char *called, *calling = NULL;
+
+    if (!conf_parse_listener(x4_json_text_or(p->node, "p1-listen", ""), &own) || !own.port ||
+        !conf_parse_listener(x4_json_text_or(p->node, "mta", ""), &mta) || !mta.port)
+        return complain(EXIT_CONFIG, "p1-listen and mta take an IP address and a port");
+    called = is_every_address(own.address) ? own_host(p) : own.address;
+    if (p->has_other_machines && conf_is_local(called) && !args_option(&p->ctl->args, "host"))
+        return complain(EXIT_USAGE,
+                        "every node of the cluster must be able to call the gateway: add --host "
+                        "with this machine's own IP address, not a virtual one");
+    if ((is_every_address(own.address) || !strchr(own.address, ':') != !strchr(mta.address, ':')) &&
+        !slice_has_prefix(slice_str(mta.address), "127.") && strcmp(mta.address, called) != 0)
+        calling = mta.address;
+    if (json_object_update_new(p->connector, json_pack("{s:[s, s*], s:i}", "remote-hosts", called,
+                                                       calling, "remote-port", own.port)))
+        return complain(EXIT_TEMPORARY, "out of memory");
+    return EXIT_DONE;
 }
 
 /* What is left out has a default that fits the places of the system. */
@@ -105,12 +141,11 @@ static json_t *node_attributes(const struct gateway_plan *p)
 {
     const char *directory = p->place.directory;
     char *socket = realpath(p->ctl->socket, NULL);
-    json_t *node = json_pack(
-        "{s:o, s:s*, s:s, s:O, s:o, s:O}", "mta",
-        json_sprintf(strchr(p->mta_host, ':') ? "[%s]:%d" : "%s:%d", p->mta_host, p->mta_port),
-        "mta-t-selector", x4_json_text(p->stack, "t-selector"), "remote-mta-name",
-        x4_json_text(p->status, "mta-name"), "remote-password", p->mta_password, "p1-listen",
-        json_sprintf(LOOPBACK ":%d", p->port), "password", p->password);
+    json_t *node =
+        json_pack("{s:o, s:s*, s:s, s:O, s:o, s:O}", "mta", socket_text(p->mta_host, p->mta_port),
+                  "mta-t-selector", x4_json_text(p->stack, "t-selector"), "remote-mta-name",
+                  x4_json_text(p->status, "mta-name"), "remote-password", p->mta_password,
+                  "p1-listen", socket_text(own_host(p), p->port), "password", p->password);
     json_t *rest =
         place_is_private(&p->place)
             ? json_pack("{s:s, s:s++}", "control", socket, "state", directory, "/", p->stem)
@@ -181,6 +216,8 @@ int gateway_plan_begin(struct gateway_plan *p)
     p->password = new_password();
     if (!p->mta_password || !p->password)
         return complain(EXIT_TEMPORARY, "no password could be made");
+    if (!conf_is_address(own_host(p)) || is_every_address(own_host(p)))
+        return complain(EXIT_USAGE, "--host: must be an IP address of this machine");
     status = find_file(p);
     if (status == EXIT_DONE)
         status = find_mta(p);
@@ -204,7 +241,11 @@ int gateway_plan_carry_out(const struct gateway_plan *p, json_t *attributes)
 
     if (!order)
         r.status = complain(EXIT_USAGE, "an argument is not in UTF-8");
-    else if (is_real)
+    else
+        r.status = aim_connector(p);
+    if (is_real && r.status == EXIT_DONE && p->prepare)
+        r.status = p->prepare(p);
+    if (is_real && r.status == EXIT_DONE)
         r.status = write_node_file(p);
     has_file = is_real && r.status == EXIT_DONE;
     request_set_json(&r, order);

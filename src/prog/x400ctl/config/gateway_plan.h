@@ -17,9 +17,11 @@ struct gateway_plan {
     const char *mta_name, *class_name, *name;
     const char *if_there; /* what to do if the node file exists */
     show_fn *show;
+    int (*prepare)(const struct gateway_plan *p); /* may be NULL; not called in a dry run */
     void (*tell_next_steps)(const struct gateway_plan *p, const json_t *answer);
 
-    /* gateway_plan_begin() sets these, and the command may add to the first two. */
+    /* gateway_plan_begin() sets these, and the command may add to the first two. The connector
+     * calls whatever p1-listen says in the end. */
     json_t *connector, *node;
     struct place place;
     char file[PLACE_PATH_SIZE];
@@ -27,9 +29,15 @@ struct gateway_plan {
     const char *stack_dn;
     char mta_host[PLAN_HOST_SIZE]; /* at which the gateway calls it */
     int mta_port, port;
+    bool has_other_machines; /* The MTA is a cluster, and not just one on loopback. */
     /* The connector has a password of its own, so the gateway never learns that for partners. */
     json_t *mta_password, *password;
 };
+
+static inline bool is_every_address(const char *host)
+{
+    return !host[strspn(host, "0.:")];
+}
 
 /* The first two return the exit status. A plan is freed in any case. */
 int gateway_plan_begin(struct gateway_plan *p);

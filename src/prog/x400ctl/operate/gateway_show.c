@@ -22,7 +22,7 @@ static void judge_one(const json_t *gateway, struct verdict *v)
 
 static void advise(const json_t *gateway)
 {
-    const char *advice = x4_json_text(gateway, "advice"),
+    const char *advice = x4_json_text_or(gateway, "advice", x4_json_text(gateway, "warning")),
                *command = x4_json_text(gateway, "command");
     char text[PATH_MAX_LEN];
 

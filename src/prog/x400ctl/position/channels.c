@@ -3,6 +3,7 @@
  * commands need to ask one gateway or all of them. */
 #include "prog/x400ctl/position/position.h"
 
+#include "conf/schema/dn.h"
 #include "prog/x400ctl/request/paging.h"
 
 enum { ROWS = 100, PAGES_IN_SILENCE = 25 }; /* A gateway searches for 0.2 s for each page. */
@@ -91,6 +92,13 @@ static bool is_heard(const json_t *gateway)
            !x4_json_text_is(gateway, "state", "stopped");
 }
 
+/* The channel may be up while the MTA cannot hand anything to the gateway. */
+static bool is_cut_off(const json_t *gateway)
+{
+    return x4_json_text_is(gateway, "state", "blocked") &&
+           !json_object_get(json_object_get(gateway, "other-side"), "problem");
+}
+
 static void judge(const json_t *gateway, struct verdict *v)
 {
     const json_t *channel = json_object_get(gateway, "channel");
@@ -98,7 +106,7 @@ static void judge(const json_t *gateway, struct verdict *v)
     const long long alarms = x4_json_int(channel, "alarms");
     const bool is_well = x4_json_text_is(channel, "state", "up") && !problem && !alarms;
 
-    if (!is_heard(gateway))
+    if (!is_heard(gateway) || is_cut_off(gateway))
         verdict_set(v, "bad", "%s", x4_json_text_or(gateway, "summary", ""));
     else
         verdict_set(v, is_well ? "ok" : "bad", "The channel of %s to %s is %s%s%s%s",
@@ -126,6 +134,7 @@ static void tell_channel(const json_t *gateway)
 
     judge(gateway, &v);
     print_verdict(&v);
+    print_member_fact("Warning", gateway, "warning");
     print_member_fact("Address", gateway, "aftn-address");
     tell_circuit("Received", json_object_get(channel, "in"));
     tell_circuit("Sent", json_object_get(channel, "out"));
@@ -142,9 +151,9 @@ static void tell_channel(const json_t *gateway)
                    x4_json_text_or(alarm, "case", ""), x4_json_text_or(alarm, "title", ""));
 }
 
-static void show_channels(const json_t *all)
+static void show_channels(const json_t *all, bool needs_names)
 {
-    bool has_cases = false;
+    bool has_cases = false, has_trouble = false;
     const json_t *g;
 
     if (!json_array_size(all))
@@ -157,17 +166,34 @@ static void show_channels(const json_t *all)
         const json_t *channel = json_object_get(g, "channel");
 
         has_cases |= is_heard(g) && x4_json_int(channel, "cases") > 0;
-        if (!is_heard(g))
-            suggest_command("see why", "gateway", "list", NULL);
-        else if (x4_json_text_is(channel, "state", "closed"))
+        has_trouble |= !is_heard(g) || is_cut_off(g);
+        if (is_heard(g) && x4_json_text_is(channel, "state", "closed"))
             position_suggest("let traffic pass again", "open", NULL, NULL,
-                             json_array_size(all) > 1 ? x4_json_text(g, "name") : NULL);
+                             needs_names ? x4_json_text(g, "name") : NULL);
     }
+    if (has_trouble)
+        suggest_command("see why", "gateway", "list", NULL);
     if (has_cases)
         suggest_command("see the cases", "aftn", "cases", NULL);
 }
 
 int cmd_aftn_status(struct ctl *ctl)
 {
-    return get_and_show(ctl, "/v1/aftn/channels", show_channels);
+    struct request r = request_begin(ctl, "GET", "/v1/aftn/channels");
+    const char *dn = resolve(ctl, "aftn-gateway", args_option(&ctl->args, "gateway"), &r.status);
+    const size_t count = request_send(&r) ? json_array_size(r.json) : 0;
+
+    for (size_t i = count; dn && i-- > 0;) {
+        if (!conf_dn_equal(x4_json_text_or(json_array_get(r.json, i), "gateway", ""), dn))
+            json_array_remove(r.json, i);
+    }
+    if (r.status != EXIT_DONE)
+        return request_end(&r);
+    if (dn && !json_array_size(r.json))
+        r.status = complain(EXIT_REFUSED, "%s is no AFTN gateway of this MTA", dn);
+    else if (ctl->json)
+        print_json(r.json);
+    else
+        show_channels(r.json, count > 1);
+    return request_end(&r);
 }

@@ -19,7 +19,8 @@
 
 {"aftn status", "", cmd_aftn_status,
  "The AFTN channels, their last numbers and their alarms",
- "x400ctl aftn status"},
+ "x400ctl aftn status",
+ {AFTN_GATEWAY}},
 {"aftn cases", "", cmd_aftn_cases,
  "What needs a person at the control position, alarms first",
  "x400ctl aftn cases",
