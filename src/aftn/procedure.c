@@ -164,6 +164,10 @@ static bool is_repetition(const struct aftn_procedure *p, const struct aftn_arri
 {
     const struct aftn_id id = a->message->id;
 
+    /* One that looked garbled has not been passed on, and this is its confirmation. */
+    if (a->form == AFTN_WHOLE && aftn_order_of(id, p->in.next) == AFTN_TOO_LOW &&
+        tally(a, AFTN_TIMES_ASKED, 0))
+        return false;
     /* Yesterday's first messages come again as today's first if we have mistaken the day. */
     if (p->doubts.is_day_presumed && id.number != p->in.last && tally(a, AFTN_COPIES_DUE, 0))
         return false;

@@ -165,13 +165,13 @@ def test_members_and_deputies_answer_for_the_addressee(circuit):
     x.nothing_more()
 
 
-@pytest.mark.parametrize('code', [IA5, ITA2])
-def test_a_split_text_goes_again_with_all_its_parts(circuit, code):
-    x = circuit(form=code)
+@pytest.mark.parametrize('code, compact', [(IA5, False), (IA5, True), (ITA2, False)])
+def test_a_split_text_goes_again_with_all_its_parts(circuit, code, compact):
+    x = circuit(form=code, node={'compact-part-marks': compact})
     stations = [f'BAAAFT{letter}X' for letter in 'ABCDEFGHIJKLMNOPQRSTUV']
     x.tester.file(outward('\r\n'.join(f'MAYDAY {n:050}' for n in range(70)), 'SS', stations))
     parts = x.centre.take(6)
-    assert parts[-1].text.endswith('03/03 //')
+    assert parts[-1].text.endswith('03/03//' if compact else '03/03 //')
     for _ in range(2):
         x.calendar.advance(5 * 60)
         act(x, *cases(x, 'unacknowledged'), 'again')

@@ -135,3 +135,19 @@ def test_the_thousandth_of_yesterday_is_repeated_and_asked_for(circuit):
     assert x.centre.texts(2) == ['A', 'B']
     x.centre.send(service('SVC LR IBA000 LS BIA000'))
     assert x.centre.texts() == ['SVC QTA MIS BIA999-000']
+
+
+@pytest.mark.parametrize('between', [[], ['BETWEEN']], ids=['last', 'older'])
+def test_a_suspect_message_passes_once_if_it_comes_again_under_its_old_number(circuit, between):
+    def abrupt(octets):
+        return octets.replace(b'\r\n\x0b', b'')
+
+    x = circuit('ack')
+    x.centre.send(Message('HELD'), garble=abrupt)
+    assert x.centre.texts() == ['SVC QTA RPT BIA0001']
+    for text in between:
+        x.centre.send(Message(text))
+    for _ in range(2):
+        x.centre.send(Message('HELD'), 1, abrupt)
+    x.centre.send(Message('LAST'), 2 + len(between))
+    assert [got.text for got in x.tester.messages(2 + len(between))] == [*between, 'HELD', 'LAST']
