@@ -491,7 +491,7 @@ EVENT(GATEWAY_TO_INTERNET, 20520, INFO, X400,
 EVENT(GATEWAY_RETURNED, 20521, INFO, X400,
       "{mts-id}: returned by the gateway for {recipient}: {detail}", "")
 EVENT(GATEWAY_DEFERRED, 20522, WARNING, X400,
-      "{mts-id}: has to wait for the Internet: {detail}",
+      "{mts-id}: cannot pass the gateway yet: {detail}",
       "The MTA tries again after transfer-interval of its connector.")
 EVENT(GATEWAY_DROPPED, 20523, INFO, X400,
       "{mts-id}: ends at the gateway for {recipient}: {detail}", "")
