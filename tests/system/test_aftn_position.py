@@ -333,6 +333,11 @@ def test_an_order_that_is_repeated_after_a_failure_sends_once(circuit):
     x.cases()
     assert 'already-ms' in Api(x.mta).post(ORDERS, order) and logged(x, REPEATED)
     assert x.tester.messages()[0].text == 'ONLY ONCE'
+    # If x400d was killed before it had noted the transfer, it repeats the same octets. A second order would
+    # give others, and they would come before this message.
+    x.centre.send(Message('BEHIND IT'))
+    wait_for(lambda: any(b'BEHIND IT' in octets for octets in x.tester.received), 'the next message')
+    assert len(x.tester.take_new()) == 1
     x.nothing_more()
 
     # The test takes the place of a gateway that gets an order, and says no more.
