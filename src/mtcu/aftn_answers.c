@@ -153,6 +153,8 @@ void mtcu_convert_acknowledgement(struct conversion *c)
     if (!find_copies(c, m->originator, &copies))
         return;
     recipient = acknowledged_for(copies, m->originator);
+    if (recipient.letters.len)
+        c->out->acknowledged_for = mtcu_text(c, "%.*s", SLICE_ARG(recipient.letters));
     if (!from)
         mtcu_send_ipm(c, m->text); /* which stores it for its unknown originator */
     else if (!recipient.wants_receipt)

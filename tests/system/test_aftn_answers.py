@@ -83,6 +83,16 @@ def test_answers_cross_between_two_circuits(circuit):
     x.nothing_more()
 
 
+def test_an_addressee_of_the_other_circuit_acknowledges_only_for_himself(circuit):
+    x = circuit(second=[address('BAAAFTAB')])
+    x.tester.file(outward('MAYDAY', 'SS', ['BAAAFTAA', 'BAAAFTAB']))
+    assert [centre.take()[0].to for centre in (x.centre, x.second_centre)] == [('BAAAFTAA',), ('BAAAFTAB',)]
+    x.centre.send(Message('R 181030 AAAAMHAA', 'SS', originator='BAAAFTAB'))
+    assert x.tester.wait()[0].content[0] == 0xa1, 'a receipt'
+    assert overdue(x, x.centre) == ['181030 AAAAMHAA']
+    assert overdue(x, x.second_centre, 'G2') == []
+
+
 @pytest.mark.parametrize('end', ['stop', pytest.param('kill', marks=pytest.mark.needs('minutes'))])
 def test_an_answer_for_a_dead_gateway_is_an_alarm(circuit, end):
     x = circuit(second=SPARE)

@@ -104,7 +104,7 @@ static bool find_debtor(void *ctx, struct slice key, struct slice value)
  * whom it speaks only if there is a single addressee. Returns X4_ENOTFOUND if the letters are
  * not those of an addressee, and have not counted. */
 static int settle(const struct gateway *g, enum journal_direction went, struct slice origin,
-                  struct slice letters)
+                  struct slice letters, bool may_be_deputy)
 {
     struct arena arena;
     struct lookup l = {&arena, letters, went};
@@ -120,7 +120,8 @@ static int settle(const struct gateway *g, enum journal_direction went, struct s
         if (!slice_eq(word, letters))
             buf_printf(&owing, "%.*s ", SLICE_ARG(word));
     }
-    if (!error && (l.is_addressee || (l.rows == 1 && a.addressees.len == AFTN_ADDRESS + 1)))
+    if (!error &&
+        (l.is_addressee || (may_be_deputy && l.rows == 1 && a.addressees.len == AFTN_ADDRESS + 1)))
         error = l.key.p && l.value.p ? put(g, a.key, a.addressees, &owing) : X4_ENOMEM;
     else if (!error && !l.has_been_addressee)
         error = X4_ENOTFOUND;
@@ -144,20 +145,21 @@ static const char *memo_key(enum journal_direction went, struct slice origin, st
                         SLICE_ARG(origin));
 }
 
-/* A memo has the letters, and then what tells it from all others. */
+/* A memo has the letters, a question mark if they may be a deputy's, and then what tells it from
+ * all others. */
 int awaited_settle(const struct gateway *g, enum journal_direction went, const char *origin,
-                   struct slice letters)
+                   struct slice letters, bool may_be_deputy)
 {
     struct mtcu_memo memo = {.expires_ms = clock_wall_ms() + DAY_MS};
-    int error = settle(g, went, slice_str(origin), letters);
+    int error = settle(g, went, slice_str(origin), letters, may_be_deputy);
     struct arena arena;
 
     if (error != X4_ENOTFOUND)
         return error;
     arena_init(&arena, POSITION_ARENA);
     memo.key = memo_key(went, slice_str(origin), &arena);
-    memo.id = arena_printf(&arena, "%.*s %s %lld", SLICE_ARG(letters), origin,
-                           (long long)memo.expires_ms);
+    memo.id = arena_printf(&arena, "%.*s%s %s %lld", SLICE_ARG(letters), may_be_deputy ? "?" : "",
+                           origin, (long long)memo.expires_ms);
     memo.data = slice_str(memo.id);
     error = memo.key && memo.id ? conversion_remember(g->state, &memo) : X4_ENOMEM;
     arena_free(&arena);
@@ -179,7 +181,8 @@ int awaited_ask_siblings(const struct gateway *g, const struct awaited *a, struc
     for (int i = 0; !error && i < loan.count; i++) {
         if (state_get(g->state, &counted_table, loan.data[i], arena, &row) != X4_ENOTFOUND)
             continue;
-        error = settle(g, a->went, a->origin, slice_sub(loan.data[i], 0, AFTN_ADDRESS));
+        error = settle(g, a->went, a->origin, slice_sub(loan.data[i], 0, AFTN_ADDRESS),
+                       slice_has_prefix(slice_from(loan.data[i], AFTN_ADDRESS), "?"));
         if (!error || error == X4_ENOTFOUND)
             error = state_put(g->state, &counted_table, loan.data[i], SLICE_LIT(""));
     }

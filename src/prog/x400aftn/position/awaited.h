@@ -12,9 +12,10 @@ enum { ACKNOWLEDGE_MINUTES = 5 };
 int awaited_add(const struct gateway *g, enum journal_direction went,
                 const struct aftn_message *parts, size_t count, int64_t serial);
 /* Ends the wait for these eight letters, for one message of that origin. If nothing here waits for
- * them, that is kept for the gateway that does. */
+ * them, that is kept for the gateway that does. may_be_deputy is false if they are known to be an
+ * addressee's, whose copy may have taken another gateway. */
 int awaited_settle(const struct gateway *g, enum journal_direction went, const char *origin,
-                   struct slice letters);
+                   struct slice letters, bool may_be_deputy);
 bool awaited_has(const struct gateway *g, enum journal_direction went, const char *origin);
 
 struct awaited {

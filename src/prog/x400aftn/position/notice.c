@@ -219,12 +219,13 @@ static int follow_distress(const struct gateway *g, const struct journal_entry *
         error =
             awaited_add(g, entry->direction, parts, is_in ? 1 : r->message_count, entry->serial);
     else if (!error && r->is_acknowledgement && *r->subject_origin)
-        error = awaited_settle(g, is_in ? JOURNAL_OUT : JOURNAL_IN, r->subject_origin,
-                               r->acknowledged_for ? slice_str(r->acknowledged_for)
-                                                   : parts->originator);
+        error =
+            awaited_settle(g, is_in ? JOURNAL_OUT : JOURNAL_IN, r->subject_origin,
+                           r->acknowledged_for ? slice_str(r->acknowledged_for) : parts->originator,
+                           !r->acknowledged_for);
     for (size_t i = 0; !error && is_in && r->is_distress && i < r->case_count; i++) {
         if (r->cases[i].kind == MTCU_UNKNOWN_ADDRESSEE && r->cases[i].address)
-            error = awaited_settle(g, JOURNAL_IN, r->origin, slice_str(r->cases[i].address));
+            error = awaited_settle(g, JOURNAL_IN, r->origin, slice_str(r->cases[i].address), false);
     }
     arena_free(&arena);
     return error;

@@ -260,7 +260,7 @@ static int watch_distress(struct request *r, const struct action *a, const struc
     if (!d->into_amhs && s.kind == AFTN_SVC_RECEIPT) {
         snprintf(origin, sizeof(origin), "%.*s %.*s", SLICE_ARG(s.filing_time),
                  SLICE_ARG(s.originator));
-        return awaited_settle(r->g, JOURNAL_IN, origin, d->m.originator);
+        return awaited_settle(r->g, JOURNAL_IN, origin, d->m.originator, true);
     }
     if (d->into_amhs || !aftn_is_distress(&d->m) || s.kind != AFTN_NO_SERVICE)
         return X4_OK;
