@@ -118,6 +118,7 @@ enum refusal {
     REFUSE_RECIPIENT,
     REFUSE_MISROUTED,
     REFUSE_LOOP,
+    REFUSE_NOT_TAKEN,
 };
 
 /* Makes c->outcomes. */

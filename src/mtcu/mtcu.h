@@ -105,7 +105,7 @@ struct mtcu_result {
     bool is_refused;                             /* Some recipient does not get it. */
     bool is_distress;                            /* It is SS, and no acknowledgement. */
     bool is_acknowledgement;                     /* of the distress message with subject_origin */
-    const char *acknowledged_for; /* the addressee for whom a deputy or member speaks, or NULL */
+    const char *acknowledged_for; /* the addressee for whom it is known to speak, or NULL */
 
     /* The key under which the subject was looked for in vain, or NULL. The caller may drop this
      * result, get the memos from the other gateways of the site, and convert again. */
@@ -124,7 +124,7 @@ struct mtcu_arrival {
     const char *subject_origin;
 };
 
-/* Both functions put the result into the arena, and it borrows from the input. What cannot be
+/* These functions put the result into the arena, and it borrows from the input. What cannot be
  * converted is a report or a case, never an error. The errors are X4_ENOMEM, X4_ELIMIT and those of
  * recall(). */
 
@@ -135,3 +135,13 @@ int mtcu_to_amhs(const struct mtcu *mtcu, const struct aftn_message *message,
  * leaves it absent to have the message refused as too long. */
 int mtcu_to_aftn(const struct mtcu *mtcu, const struct mts_apdu *apdu, struct mtcu_arrival arrival,
                  struct arena *arena, struct mtcu_result *out);
+
+struct mtcu_rejection {
+    int64_t arrival_ms;
+    struct slice taken; /* the addressees who get all their parts, with blanks between them */
+};
+/* Makes the APDUs that replace those of mtcu_to_aftn() if the channel has given up a message of its
+ * result. The content is not needed. */
+int mtcu_report_rejection(const struct mtcu *mtcu, const struct mts_apdu *apdu,
+                          struct mtcu_rejection rejection, struct arena *arena,
+                          struct mtcu_result *out);

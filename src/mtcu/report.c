@@ -7,7 +7,7 @@
 
 #define DUE_TO "unable to convert to AFTN due to "
 
-/* Doc 9880 prescribes these texts, but for the last. */
+/* Doc 9880 prescribes these texts, but for the last two. */
 static const char converted[] = "This report only indicates successful (potential) conversion to "
                                 "AFTN, not delivery to a recipient";
 static const struct {
@@ -46,6 +46,8 @@ static const struct {
                           "unable to convert RN to AFTN Ack service message due to misrouted RN"},
     [REFUSE_LOOP] = {MTS_UNABLE_TO_TRANSFER, MTS_LOOP_DETECTED,
                      "the message goes back and forth between AMHS and AFTN"},
+    [REFUSE_NOT_TAKEN] = {MTS_TRANSFER_FAILURE, MTS_UNABLE_TO_COMPLETE_TRANSFER,
+                          "the AFTN centre has not acknowledged the message"},
 };
 
 void mtcu_take_responsibility(struct conversion *c)

@@ -389,3 +389,32 @@ int mtcu_to_aftn(const struct mtcu *mtcu, const struct mts_apdu *apdu, struct mt
         out->action = mtcu_text(&c, "%s, with a delivery report", out->action);
     return mtcu_end(&c);
 }
+
+/* The tables may have changed since the conversion. Naming those who have the message, and not
+ * those who lack it, keeps that from giving a false delivery report. */
+int mtcu_report_rejection(const struct mtcu *mtcu, const struct mts_apdu *apdu,
+                          struct mtcu_rejection rejection, struct arena *arena,
+                          struct mtcu_result *out)
+{
+    struct conversion c = mtcu_begin(mtcu, rejection.arrival_ms, arena, out);
+    struct subject s = {.raw = SLICE_NONE};
+
+    c.apdu = apdu;
+    c.envelope = mts_apdu_envelope(apdu);
+    if (!c.envelope) /* Nobody reports on a report. */
+        return X4_OK;
+    out->mts_id = mtcu_identifier_text(&c, mts_apdu_identifier(apdu));
+    mtcu_take_responsibility(&c);
+    c.id = mtcu_id_of_hash(&c, hash_copy(&c));
+    if (mtcu_check_envelope(&c) && map_addresses(&c, &s)) {
+        const struct subject_recipient *mapped = s.recipients.items;
+
+        /* Each outcome that is still good has its recipient, in the same order. */
+        for (size_t i = 0; i < c.outcome_count; i++) {
+            if (c.outcomes[i].delivered && !slice_find(rejection.taken, (mapped++)->letters))
+                mtcu_refuse(&c, &c.outcomes[i], REFUSE_NOT_TAKEN);
+        }
+    }
+    mtcu_report(&c, apdu, c.outcomes, c.outcome_count);
+    return mtcu_end(&c);
+}

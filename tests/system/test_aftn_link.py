@@ -5,11 +5,13 @@ import time
 import pytest
 
 from harness.aftn import IA5, ITA2, Message, service
-from harness.amhs import outward
+from harness.amhs import address, outward
 from harness.mta import wait_for
+from harness.received import DELIVERED
 
 pytestmark = pytest.mark.needs('minutes')
 FULL_TEXT = (('A' * 60 + '\r\n') * 30)[:1800]
+NOT_TAKEN, UNKNOWN_NAME = (0, 48), (1, 0)
 
 
 def ignore(centre, words, hangs_up=False):
@@ -70,18 +72,34 @@ def test_a_message_that_alone_gets_no_ack_is_set_aside(circuit, hangs_up):
     x = circuit('ack', node={'ack-timeout': 1})
     x.centre.recovers = True
     tries = ignore(x.centre, b'ODD', hangs_up)
-    x.tester.file(outward('ODD'))
+    sent = x.tester.file(outward('ODD'), report=hangs_up)
     wait_for(lambda: tries, 'the first attempt')
     if not hangs_up:
         x.centre.send(service('SVC QTA RPT IBA0001'))
     x.tester.file(outward('MAYDAY', 'SS'))
     assert x.centre.texts(2) == ['SVC TEST NO ACK FOR IBA0001', 'MAYDAY']
     x.mta.wait_idle()
+    [report] = x.tester.wait()
+    assert (report.subject, report.outcomes) == (sent.identifier, {address('BAAAFTAA'): NOT_TAKEN})
     assert kinds(x) == ['rejected'] and len(set(tries)) == 1
     del x.centre.keep
     [entry] = [entry for entry in x.journal('IBA0001') if 'set aside' in entry['action']]
     x.mta.ctl('aftn', 'again', entry['entry'])
     assert x.centre.texts() == ['ODD']
+    x.nothing_more()
+
+
+def test_only_who_has_all_parts_is_reported_as_delivered(circuit):
+    x = circuit('ack')
+    x.centre.recovers = True
+    stations = [f'BAAAFT{letter}X' for letter in 'ABCDEFGHIJKLMNOPQRSTUV']
+    ignore(x.centre, b'GG BAAAFTVX\r\n181030 AAAAMHAA\r\n\x02ODD', hangs_up=True)
+    with x.new_case('non-delivery report'):
+        x.tester.file(outward('ODD' + FULL_TEXT, to=['BAAAFT1X', *stations]), report=True)
+    [report] = x.tester.wait()
+    assert report.outcomes == dict.fromkeys(map(address, stations), DELIVERED) | {
+        address('BAAAFT1X'): UNKNOWN_NAME, address('BAAAFTVX'): NOT_TAKEN}
+    assert x.centre.take(4)[-1].to == ('BAAAFTVX',)
     x.nothing_more()
 
 
@@ -104,7 +122,8 @@ def test_a_centre_that_acknowledges_nothing_is_one_alarm_and_the_queue_waits(cir
 def test_what_the_mta_gives_up_is_not_repeated(circuit, order):
     x = circuit('ack', node={'ack-timeout': 1})
     ignore(x.centre, b'')
-    x.tester.file(outward('TAKEN BACK'))
+    x.mta.ctl('connector', 'pause', 'to amhsland-2')  # Another copy stays.
+    x.tester.file(outward('TAKEN BACK', to=['BAAAFTAA', 'ABNAMHAA']))
     wait_for(lambda: 'acknowledgements do not come' in str(x.mta.ctl('aftn', 'status')), 'the state')
     x.centre.send(Message('STILL HEARD'))
     assert x.tester.messages() == [Message('STILL HEARD')]
@@ -118,6 +137,20 @@ def test_what_the_mta_gives_up_is_not_repeated(circuit, order):
     x.centre.wait_taken()
     x.tester.file(outward('NEXT'))
     assert x.centre.texts() == ['NEXT']
+
+
+def test_the_end_of_another_copy_withdraws_nothing(circuit):
+    x = circuit('ack', node={'ack-timeout': 1})
+    x.centre.recovers = True
+    x.mta.ctl('connector', 'pause', 'to amhsland-2')
+    tries = ignore(x.centre, b'')
+    x.tester.file(outward('FOR TWO', to=['BAAAFTAA', 'ABNAMHAA']))
+    wait_for(lambda: tries, 'the first attempt')
+    [item] = [item for item in x.mta.queue() if 'amhsland-2' in item['connector']]
+    x.mta.ctl('queue', 'delete', '--yes', item['id'])
+    count = len(tries)
+    wait_for(lambda: len(tries) > count + 1, 'it is repeated')
+    assert 'withdrawn' not in kinds(x) and len({octets for octets in tries if b'FOR TWO' in octets}) == 1
 
 
 def test_the_thousandth_of_yesterday_is_repeated_and_asked_for(circuit):

@@ -271,7 +271,30 @@ static bool ends_queued_copy(const json_t *record)
            x4_json_text_is(record, "action", "deleted");
 }
 
-bool api_has_given_up(struct api *api, struct slice mts_id, int64_t since_ms)
+static bool has_left_queue(struct api *api, const char *connector, struct slice mts_id)
+{
+    json_t *page = NULL;
+    struct buf target;
+    struct why why;
+    bool has_left;
+
+    buf_init(&target, URL_MAX);
+    buf_text(&target, "/v1/queue?limit=1&filter=");
+    api_escape(&target, SLICE_LIT("id:\""), "");
+    for (size_t i = 0; i < mts_id.len; i++) {
+        if (mts_id.p[i] == '"' || mts_id.p[i] == '\\')
+            api_escape(&target, SLICE_LIT("\\"), "");
+        api_escape(&target, slice_sub(mts_id, i, 1), "");
+    }
+    api_escape(&target, SLICE_LIT("\""), "");
+    api_add_parameter(&target, "connector", connector);
+    has_left = !get_built(api, &target, &page, &why) && !x4_json_int(page, "total");
+    json_decref(page);
+    return has_left;
+}
+
+/* The tracking speaks of all copies of the message, so the queue must say whether ours is gone. */
+bool api_has_given_up(struct api *api, const char *connector, struct slice mts_id, int64_t since_ms)
 {
     json_t *records = NULL;
     bool found = false;
@@ -285,7 +308,7 @@ bool api_has_given_up(struct api *api, struct slice mts_id, int64_t since_ms)
                 slice_eq(slice_str(x4_json_text(record, "mts-id")), mts_id);
     }
     json_decref(records);
-    return found;
+    return found && has_left_queue(api, connector, mts_id);
 }
 
 int api_find_arrival(struct api *api, struct slice id, json_t *arrivals, struct why *why)

@@ -41,6 +41,7 @@ int api_preview_route(struct api *api, const struct api_question *question, stru
 /* Asks whether x400d has taken a transfer with this MTS identifier, or with this local part of one.
  * Appends the tracking records of those arrivals to the array, or returns X4_ENOTFOUND. */
 int api_find_arrival(struct api *api, struct slice id, json_t *arrivals, struct why *why);
-/* Has x400d returned or deleted a copy of this message since that time? It is false after an error.
- */
-bool api_has_given_up(struct api *api, struct slice mts_id, int64_t since_ms);
+/* Has x400d returned or deleted this message since that time, and has no copy left for that
+ * connector (NULL: for any)? It is false after an error. */
+bool api_has_given_up(struct api *api, const char *connector, struct slice mts_id,
+                      int64_t since_ms);

@@ -64,8 +64,11 @@ void channel_print(const struct channel *c, const struct aftn_message *m, struct
 /* Waits until the caller alone may send. After X4_OK channel_end_turn() must follow. */
 int channel_take_turn(struct channel *c, struct why *why);
 void channel_end_turn(struct channel *c);
-/* How many messages the centre has taken of the APDU with this digest, or an error. */
-int64_t channel_parts_taken(struct channel *c, struct slice apdu);
+/* How many messages the centre has taken or rejected of the APDU with this digest, or an error. */
+int64_t channel_parts_done(struct channel *c, struct slice apdu);
+/* Gives the addressees of the rejected ones, with a blank after each. Usually there are none. */
+int channel_rejected_addressees(struct channel *c, struct slice apdu, struct arena *arena,
+                                struct slice *out);
 /* Within a turn: numbers the next message of that APDU, and journals it. */
 int channel_prepare(struct channel *c, struct journal_entry entry, struct slice apdu);
 /* Outside of any transaction: flushes that, and returns X4_OK when the centre has taken the

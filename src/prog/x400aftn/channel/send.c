@@ -9,11 +9,11 @@
 #include <stdio.h>
 #include <sys/eventfd.h>
 
-/* Counts the confirmed messages of each APDU. */
+/* Counts the confirmed and the rejected messages of each APDU. */
 static const struct state_table parts_table = {"parts", STATE_DAYS(CHANNEL_APDU_DAYS)};
 static const struct digest no_apdu;
 
-int64_t channel_parts_taken(struct channel *c, struct slice apdu)
+int64_t channel_parts_done(struct channel *c, struct slice apdu)
 {
     return state_add(c->gateway->state, &parts_table, apdu, 0);
 }

@@ -15,6 +15,8 @@
 /* A connection can break by chance, so that counts less than a silence. */
 enum { BREAK_MISSES = 1, SILENCE_MISSES = 2, MISSES_BEFORE_TEST = 4 };
 
+static const struct state_table rejected_table = {"rejected", STATE_DAYS(CHANNEL_APDU_DAYS)};
+
 static bool is_miss(int result)
 {
     return result == X4_ETIMEOUT || result == X4_ESTATE;
@@ -46,14 +48,60 @@ static int end_with_case(struct channel *c, enum channel_trouble trouble,
     return journal_flush(c->journal) ? why_no_state(why) : X4_OK;
 }
 
-static int set_aside(struct channel *c, struct journal_entry *entry, struct why *why)
+int channel_rejected_addressees(struct channel *c, struct slice apdu, struct arena *arena,
+                                struct slice *out)
 {
-    journal_begin(c->journal);
+    const int error = state_get(c->gateway->state, &rejected_table, apdu, arena, out);
+
+    if (error)
+        *out = SLICE_LIT("");
+    return error == X4_ENOTFOUND ? X4_OK : error;
+}
+
+static int note_rejection(struct channel *c, struct slice apdu, struct slice octets,
+                          struct arena *arena)
+{
+    struct aftn_message m;
+    struct slice before;
+    struct buf all;
+    int error = channel_rejected_addressees(c, apdu, arena, &before);
+
+    if (error || (error = aftn_read(octets, arena, &m)) < 0)
+        return error;
+    buf_init(&all, JOURNAL_MEMORY);
+    buf_slice(&all, before);
+    for (size_t i = 0; i < m.addressee_count; i++) {
+        if (!slice_find(before, m.addressees[i]))
+            buf_printf(&all, "%.*s ", SLICE_ARG(m.addressees[i]));
+    }
+    error =
+        all.error ? all.error : state_put(c->gateway->state, &rejected_table, apdu, buf_view(&all));
+    buf_free(&all);
+    return error;
+}
+
+#define SET_ASIDE                                                                                  \
+    "The centre acknowledges a test, but never this message. It was set aside so that others can " \
+    "leave."
+
+/* The report is made when the MTA offers the APDU again. An answer to a subject was a receipt or
+ * report in the AMHS, whose sender hears nothing. */
+static int set_aside(struct channel *c, struct journal_entry *entry, struct arena *arena,
+                     struct why *why)
+{
+    const struct journal_head *head = journal_begin(c->journal);
+    const struct slice apdu = slice_make(head->unconfirmed_apdu, DIGEST_OCTETS);
+    const bool has_apdu = !channel_is_paying_debt(head);
+    const int error = has_apdu ? note_rejection(c, apdu, entry->octets, arena) : X4_OK;
+
+    if (error)
+        return journal_end(c->journal, error);
     entry->state = JOURNAL_SET_ASIDE;
     channel_conclude(c, entry);
     return end_with_case(c, CHANNEL_REJECTED, entry,
-                         "The centre acknowledges a test, but never this message. It was set aside "
-                         "so that others can leave. Its originator has not been told.",
+                         has_apdu && !entry->subject_mts_id.len
+                             ? SET_ASIDE " A non-delivery report goes to its originator."
+                             : SET_ASIDE " Its originator has not been told.",
                          why);
 }
 
@@ -145,7 +193,7 @@ static int repeat(struct channel *c, struct journal_entry *entry, struct arena *
         return error;
     error = channel_transmit(c, why);
     if (is_miss(error) && c->attempts.is_test_taken)
-        set_aside(c, entry, why); /* The line is down either way. */
+        set_aside(c, entry, arena, why); /* The line is down either way. */
     return error;
 }
 

@@ -4,7 +4,8 @@
  *
  * The result of the conversion is stored under the APDU's digest as a plan: the number of messages,
  * an entry for each, and the reports. When the MTA repeats the APDU, the plan goes on after the
- * last message that the centre has taken. */
+ * last message that the centre has taken. If the channel has set one aside, the reports are made
+ * anew. */
 #include "prog/x400aftn/passage/conversion.h"
 
 #include "gateway/core/observations.h"
@@ -33,6 +34,7 @@ struct passage {
     struct cursor plan;
     int64_t left; /* messages in the rest of the plan */
     bool is_sent;
+    bool is_rejected;   /* The channel has set aside one of its messages. */
     bool lacks_subject; /* So nothing was done, and the siblings are to be asked. */
     struct arena arena;
     struct why why;
@@ -48,17 +50,20 @@ static struct slice read_content(struct passage *p, size_t max)
     return octets ? run_take(&(struct run){&source, 0, source.len}, octets, max) : SLICE_NONE;
 }
 
+static int decode(struct passage *p)
+{
+    const int error = p->received.stored.p ? X4_OK : p1_in_finish(p->in, &p->received);
+
+    return error ? error : mts_apdu_decode(p->received.stored, &p->arena, &p->apdu, NULL);
+}
+
 static int convert(struct passage *p, int64_t serial)
 {
     const struct mtcu_arrival arrival = {p->entry.time_ms,
                                          arena_printf(&p->arena, "J%lld", (long long)serial)};
     struct conversion *c = &p->conversion;
-    int error = arrival.label ? X4_OK : X4_ENOMEM;
+    int error = arrival.label ? decode(p) : X4_ENOMEM;
 
-    if (!error && !p->received.stored.p)
-        error = p1_in_finish(p->in, &p->received);
-    if (!error)
-        error = mts_apdu_decode(p->received.stored, &p->arena, &p->apdu, NULL);
     if (!error && p->received.kind == MTS_MESSAGE && p->content->len == p->received.content_len &&
         p->content->len <= CONTENT_MAX) {
         p->apdu.message.content = read_content(p, CONTENT_MAX);
@@ -162,14 +167,62 @@ static int begin_plan(struct passage *p, struct journal_head *head)
 
 /* ---- carrying it out ------------------------------------------------------------------------- */
 
+/* Adds those addressees of a message that are in neither list yet. */
+static void add_addressees(struct slice octets, struct slice except, struct buf *list)
+{
+    struct aftn_message m;
+    struct arena arena;
+
+    arena_init(&arena, JOURNAL_MEMORY);
+    if (aftn_read(octets, &arena, &m) < 0)
+        buf_fail(list, X4_ENOMEM);
+    for (size_t i = 0; !list->error && i < m.addressee_count; i++) {
+        if (!slice_find(except, m.addressees[i]) && !slice_find(buf_view(list), m.addressees[i]))
+            buf_printf(list, "%.*s ", SLICE_ARG(m.addressees[i]));
+    }
+    arena_free(&arena);
+}
+
+/* The reports in the plan say that the centre has taken everything. This puts others into the
+ * conversion's result. */
+static int report_rejection(struct passage *p, struct slice rejected)
+{
+    struct conversion *c = &p->conversion;
+    struct cursor plan = p->plan;
+    struct buf taken;
+    int error;
+
+    buf_init(&taken, JOURNAL_MEMORY);
+    for (int64_t left = unpack_number(&plan, 0, INT32_MAX); left && !plan.error; left--) {
+        p->entry = journal_unpack(&plan);
+        add_addressees(p->entry.octets, rejected, &taken);
+    }
+    error = taken.error ? taken.error : decode(p);
+    if (!error)
+        error = mtcu_report_rejection(&c->mtcu, &p->apdu,
+                                      (struct mtcu_rejection){p->entry.time_ms, buf_view(&taken)},
+                                      &p->arena, &c->result);
+    buf_free(&taken);
+    p->is_rejected = true;
+    return error;
+}
+
 /* A plan whose reports are made is empty. */
 static int resume_plan(struct passage *p)
 {
-    int64_t taken = channel_parts_taken(p->station->channel, digest_view(&p->digest));
+    struct channel *channel = p->station->channel;
+    int64_t done = channel_parts_done(channel, digest_view(&p->digest));
+    struct slice rejected;
+    int error;
 
-    if (taken < 0 || !cursor_left(&p->plan))
-        return taken < 0 ? X4_EIO : X4_OK;
-    for (p->left = unpack_number(&p->plan, 0, INT32_MAX); p->left && taken; p->left--, taken--)
+    if (done < 0 || !cursor_left(&p->plan))
+        return done < 0 ? X4_EIO : X4_OK;
+    error = channel_rejected_addressees(channel, digest_view(&p->digest), &p->arena, &rejected);
+    if (!error && rejected.len)
+        error = report_rejection(p, rejected);
+    if (error)
+        return error;
+    for (p->left = unpack_number(&p->plan, 0, INT32_MAX); p->left && done; p->left--, done--)
         p->entry = journal_unpack(&p->plan);
     return p->left ? prepare_next(p) : p->plan.error;
 }
@@ -177,9 +230,12 @@ static int resume_plan(struct passage *p)
 static int owe_reports(struct passage *p)
 {
     struct journal *journal = p->station->journal;
+    const struct mtcu_result *result = &p->conversion.result;
 
     journal_begin(journal);
-    while (cursor_left(&p->plan))
+    for (size_t i = 0; p->is_rejected && i < result->apdu_count; i++)
+        journal_owe(journal, JOURNAL_MTA, (struct journal_debt){.octets = result->apdus[i]});
+    while (!p->is_rejected && cursor_left(&p->plan))
         journal_owe(journal, JOURNAL_MTA, (struct journal_debt){.octets = unpack_octets(&p->plan)});
     if (journal_end(journal, p->plan.error ? p->plan.error : store_plan(p, SLICE_NONE)) ||
         journal_flush(journal))
@@ -206,8 +262,8 @@ static int carry_out(struct passage *p)
         if (prepare_next(p))
             return why_no_state(&p->why);
     }
-    p->is_sent = !error;
-    return error || !cursor_left(&p->plan) ? error : owe_reports(p);
+    p->is_sent = !error && !p->is_rejected;
+    return !error && (p->is_rejected || cursor_left(&p->plan)) ? owe_reports(p) : error;
 }
 
 /* It is called within the turn, while the channel's last number is still this message's. */
@@ -216,6 +272,8 @@ static void tell(const struct passage *p, int error)
     const struct aftn_procedure procedure = journal_head(p->station->journal).procedure;
     const struct gateway *g = p->gateway;
     const struct slice mts_id = p->entry.mts_id;
+    const struct slice action =
+        p->is_rejected ? SLICE_LIT("rejected by the centre") : p->entry.action;
     char id[AFTN_ID_TEXT];
     struct why words;
 
@@ -226,7 +284,7 @@ static void tell(const struct passage *p, int error)
         return;
     }
     aftn_id_print(aftn_procedure_id_out(&procedure, procedure.out.last), id);
-    why_set(&words, X4_OK, "%.*s%s%s", SLICE_ARG(p->entry.action),
+    why_set(&words, X4_OK, "%.*s%s%s", SLICE_ARG(action),
             p->is_sent && *id ? ", sent to the AFTN as " : "", p->is_sent ? id : "");
     GATEWAY_EVENT(g, EVENT_AFTN_FROM_AMHS, EV_SLICE("mts-id", mts_id),
                   EV_STR("action", words.text));
@@ -239,7 +297,13 @@ static void tell(const struct passage *p, int error)
 /* P1 cannot take a message back, so the MTA is asked. */
 bool passage_is_withdrawn(const struct gateway *g, const struct journal_entry *entry)
 {
-    return g->api && entry->mts_id.len && api_has_given_up(g->api, entry->mts_id, entry->time_ms);
+    struct why why;
+    struct settings *s = in_force_get(g, &why);
+    const bool is_withdrawn = s && g->api && entry->mts_id.len &&
+                              api_has_given_up(g->api, s->connector, entry->mts_id, entry->time_ms);
+
+    settings_unref(&s);
+    return is_withdrawn;
 }
 
 static int pass_in_turn(struct passage *p)

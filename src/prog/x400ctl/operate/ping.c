@@ -130,7 +130,9 @@ static void tell(const json_t *ping)
         return;
     begin_paragraph();
     if (gateway && has_field(refusal, "max-associations")) {
-        print_fact("Why", "a gateway says that it is busy while it cannot reach its mail server or AFTN centre");
+        print_fact(
+            "Why",
+            "a gateway says that it is busy while it cannot reach its mail server or AFTN centre");
         suggest_command("see how it is doing", "gateway", "show", conf_dn_leaf(gateway), NULL);
         return;
     }
