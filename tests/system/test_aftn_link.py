@@ -4,10 +4,11 @@ import time
 
 import pytest
 
-from harness.aftn import IA5, ITA2, Message, service
+from harness.aftn import IA5, ITA2, LINE_ADDRESS, Message, service
 from harness.amhs import address, outward
 from harness.mta import wait_for
 from harness.received import DELIVERED
+from harness.site import free_port
 
 pytestmark = pytest.mark.needs('minutes')
 FULL_TEXT = (('A' * 60 + '\r\n') * 30)[:1800]
@@ -111,6 +112,7 @@ def test_a_centre_that_acknowledges_nothing_is_one_alarm_and_the_queue_waits(cir
     for text in texts:
         x.tester.file(outward(text))
     wait_for(lambda: len(tries) >= 6, 'message and test alternate')
+    assert 'it waits for the channel' in x.mta.ctl('aftn', 'write', '--text', 'SVC TEST OF OURS')['done']
     del x.centre.keep
     assert len(set(tries)) == 2
     x.mta.wait_idle()
@@ -184,3 +186,18 @@ def test_a_suspect_message_passes_once_if_it_comes_again_under_its_old_number(ci
         x.centre.send(Message('HELD'), 1, abrupt)
     x.centre.send(Message('LAST'), 2 + len(between))
     assert [got.text for got in x.tester.messages(2 + len(between))] == [*between, 'HELD', 'LAST']
+
+
+def test_either_side_may_open_the_line(circuit):
+    ours = LINE_ADDRESS, free_port(LINE_ADDRESS)
+    x = circuit('ack', node={'listen': '{}:{}'.format(*ours)})
+    theirs = x.centre.address
+    for n, place in enumerate([ours, theirs, ours]):
+        x.centre.close()
+        x.centre.calls, x.centre.address = place == ours, place
+        x.centre.open()
+        x.centre.send(Message(f'IN {n}'))
+        assert x.tester.messages(1) == [Message(f'IN {n}')]
+        x.tester.file(outward(f'OUT {n}'))
+        assert x.centre.texts() == [f'OUT {n}']
+        x.mta.wait_idle()

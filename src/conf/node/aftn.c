@@ -57,8 +57,8 @@ static const char *check_medium(const struct conf_object *node)
     const char *call = conf_str(node, "call"), *from = conf_str(node, "call-from");
     struct conf_listener at;
 
-    if (!!call + !!listen + !!in != 1 || !in != !out)
-        return "the channel needs exactly one of call, listen, or files-in with files-out";
+    if ((call || listen) == !!in || !in != !out)
+        return "the channel needs call, listen or both, or else files-in with files-out";
     if (in && out && strcmp(in, out) == 0)
         return "files-in and files-out must be different folders";
     if (from &&

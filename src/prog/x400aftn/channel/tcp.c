@@ -80,7 +80,7 @@ static int tcp_open(struct channel *c, struct why *why)
     int fd = atomic_exchange(&c->call, -1);
 
     why_set(why, X4_ENET, "the centre has not called");
-    if (conf_str(&g->node, "call"))
+    if (fd < 0 && conf_str(&g->node, "call"))
         fd = connection_open(node_address(g, "call"), conf_str(&g->node, "call-from"), g->stop,
                              clock_ms() + CALL_MS, why);
     if (fd < 0)

@@ -296,7 +296,8 @@ static int send_draft(struct request *r, const struct action *a, const struct dr
 
 static const char *words_for(struct request *r, const struct action *a, const struct draft *d)
 {
-    const bool waits = !d->into_amhs && !channel_status(station_of(r->g)->channel).is_up;
+    struct why down;
+    const bool waits = !d->into_amhs && channel_check_up(station_of(r->g)->channel, &down) != X4_OK;
 
     return arena_printf(&r->arena, "%s %.*s %.*s %.*s to %.*s%s in the %s%s", a->done,
                         SLICE_ARG(d->m.priority), SLICE_ARG(d->m.filing_time),

@@ -84,9 +84,11 @@ export default function Aftn({ path: [name, tab = 'cases', id] }: PageProps) {
         {(all) =>
           shown ? (
             <>
-              {all.map((g) => (
-                <Channel key={g.gateway} gateway={g} />
-              ))}
+              <div class="aftn-channels" role="group" aria-label="Channels" tabIndex={0}>
+                {all.map((g) => (
+                  <Channel key={g.gateway} gateway={g} />
+                ))}
+              </div>
               {tabs.length > 1 && <Tabs label="Gateways" tabs={tabs} current={shown.name} />}
               <Position key={shown.gateway} gateway={shown} all={all} tab={tab} id={id} />
             </>
