@@ -201,3 +201,17 @@ def test_either_side_may_open_the_line(circuit):
         x.tester.file(outward(f'OUT {n}'))
         assert x.centre.texts() == [f'OUT {n}']
         x.mta.wait_idle()
+
+
+def test_a_repetition_that_was_filed_anew_passes_once(circuit):
+    x = circuit('ack')
+    x.calendar.advance_to(12, 0)
+    first, again, twin, late = (Message('SAME', filed=f'18103{n}') for n in range(4))
+    for message, number in (first, 1), (again, 1), (twin, 2):
+        x.centre.send(message, number)
+    assert x.tester.messages(2) == [first, twin]
+    x.calendar.advance(16 * 60)
+    x.centre.send(late, 2)
+    assert x.tester.messages() == [late]
+    x.centre.send(other := Message('OTHER'), 2)
+    assert x.tester.messages() == [other]
