@@ -281,9 +281,10 @@ static void complete_aftn_gateway(struct addition *a, const json_t *connector)
     if (stack && stack->class_->id == CONF_STACK)
         raise_to_aftn_minimums(a, directory_above(a->from, stack, CONF_SERVER));
     add_gateway_connector(a,
-                          json_pack("{s:i, s:i, s:i, s:i, s:b}", "max-transfer-retries", RETRIES,
-                                    "open-interval", RETRY_S, "transfer-interval", RETRY_S,
-                                    "max-associations", 1, "reroute-deferred", true),
+                          json_pack("{s:i, s:i, s:i, s:i, s:i, s:b}", "max-transfer-retries",
+                                    RETRIES, "open-interval", RETRY_S, "transfer-interval", RETRY_S,
+                                    "max-associations", 1, "urgent-associations", 0,
+                                    "reroute-deferred", true),
                           connector);
 }
 

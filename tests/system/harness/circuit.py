@@ -66,7 +66,7 @@ class Circuit(contextlib.ExitStack):
         return {self.dn(gate): {'aftn-address': letters, 'control-position': self.here.user('control')},
                 self.here.connector(gate): connector(self.here, gate, **{
                     'address-spaces': spaces, 'max-associations': 1, 'max-transfer-retries': 1000,
-                    'reroute-deferred': True})}
+                    'urgent-associations': 0, 'reroute-deferred': True})}
 
     def attach(self, gate, kind, node, **options):
         """A centre, and its gateway, which does not run yet. kind is "plain", "ack" or "files"."""
