@@ -18,7 +18,7 @@ struct prepared {
     bool needs_preview;    /* It may end as a dry run, and may alter routes. */
     struct harms *harms;
     const struct novelty *novelty; /* or NULL */
-    json_t *files; /* the certificate files that the change names newly */
+    json_t *files;                 /* the certificate files that the change names newly */
     struct trust_read_ahead *large_files;
 };
 

@@ -259,7 +259,10 @@ static void carry(struct slice octets, enum fault fault)
         arrive(slice_sub(octets, 0, octets.len - 1 - below(15)));
         w.is_joined = true;
         break;
-    case COMES_TWICE: arrive(octets); /* fall through */
+    case COMES_TWICE:
+        arrive(octets);
+        arrive(octets);
+        break;
     default: arrive(octets);
     }
 }
