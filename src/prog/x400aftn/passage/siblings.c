@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Both ends of POST /v1/aftn/recall. */
+/* Asks the other AFTN gateways of the site about a message that has passed there, and answers their
+ * questions. Both go through x400d, as POST /v1/aftn/recall. */
 #include "prog/x400aftn/passage/siblings.h"
 
 #include "api/client/client.h"
