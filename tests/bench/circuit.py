@@ -53,6 +53,12 @@ def costs(gateway: int, mta: int) -> dict[str, float]:
             'written by the gateway for a message, KB': int(written) / 1000}
 
 
+def stolen_seconds() -> float:
+    """How long the host of a virtual machine has kept an average processor waiting. Messages pass one at a
+    time, so a rate cannot be judged without it."""
+    return int(pathlib.Path('/proc/stat').read_text().split()[8]) / os.sysconf('SC_CLK_TCK') / (os.cpu_count() or 1)
+
+
 def both_ways(x: Circuit, kind: str, count: int) -> Iterator[Figure]:
     """Both sides have their messages ready when the gateway starts."""
     mta = Mta(x.here, x.directory / 'mta', x.site(), prefix=x.calendar.prefix, debug=False)
@@ -68,9 +74,12 @@ def both_ways(x: Circuit, kind: str, count: int) -> Iterator[Figure]:
     gateway.start()
     wait_for(lambda: centre.received, 'the first message leaves', every=0.002)
     began, before, spent = time.monotonic(), len(centre.received), costs(gateway.process.pid, mta.process.pid)
+    stolen = stolen_seconds()
     send_inward(centre, range(count))
     wait_passed(x, centre, count)
-    yield Figure('messages a second each way', (count - before) / (time.monotonic() - began), least=500)
+    took = time.monotonic() - began
+    yield Figure('messages a second each way', (count - before) / took, least=500)
+    yield Figure('time taken away by the host, %', 100 * (stolen_seconds() - stolen) / took)
     for what, total in costs(gateway.process.pid, mta.process.pid).items():
         yield Figure(what, (total - spent[what]) / (2 * count - before))
     yield Figure(f'place on the line of a distress message filed after {count:,}',
