@@ -27,7 +27,7 @@ static struct slice take_field(struct slice *text, const char *prompt)
     if (!slice_has_prefix(*text, prompt))
         return SLICE_NONE;
     value = slice_from(slice_trim(slice_take_until(text, '\n'), "\r"), strlen(prompt));
-    return slice_from(value, slice_has_prefix(value, " ") ? 1 : 0);
+    return slice_present(value) && slice_has_prefix(value, " ") ? slice_from(value, 1) : value;
 }
 
 bool ats_is_acknowledgement(struct slice text)
