@@ -277,6 +277,16 @@ def test_what_setup_makes(centre):
     assert checked.returncode == 0, checked.stderr
 
 
+@pytest.mark.needs('namespaces')
+def test_a_node_file_of_the_system_names_the_socket_that_was_used(centre, tmp_path, monkeypatch):
+    (tmp_path / 'group').write_text('x400aftn:x:990:\n')
+    with monkeypatch.context() as patch:
+        patch.setattr(centre, 'prefix',
+                      ['unshare', '--mount', 'sh', '-c', 'mount --bind "$0" /etc && exec "$@"', tmp_path])
+        say(centre, 'aftn', 'setup', 'IUTAYFYS', '--name', 'S', *CIRCUIT)
+    assert f'control: {centre.socket}' in (tmp_path / 'x400d/aftn-S.yaml').read_text().replace('"', '')
+
+
 def test_setup_minds_the_ports_and_folders_of_the_machine(centre, tmp_path):
     def setup(name, *more):
         return 'aftn', 'setup', f'IUTAYFY{name}', '--name', name, '--directory', tmp_path, *CIRCUIT[1:], *more

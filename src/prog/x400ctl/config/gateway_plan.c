@@ -6,6 +6,8 @@
 #include "conf/node/keys.h"
 #include "conf/schema/values.h"
 
+#include <errno.h>
+#include <netdb.h>
 #include <stdlib.h>
 #include <string.h>
 #include <sys/stat.h>
@@ -23,6 +25,26 @@ static const char *own_host(const struct gateway_plan *p)
     const char *host = args_option(&p->ctl->args, "host");
 
     return host ? host : LOOPBACK;
+}
+
+/* The kernel is asked as the gateway will ask it, but for any port. Only --host is checked, because
+ * the other settings may name a virtual address that is not up yet. */
+static bool is_foreign_address(const char *address)
+{
+    const struct addrinfo hints = {.ai_flags = AI_NUMERICHOST, .ai_socktype = SOCK_STREAM};
+    struct addrinfo *found;
+    bool is_foreign = false;
+    int fd;
+
+    if (getaddrinfo(address, NULL, &hints, &found) != 0)
+        return false;
+    fd = socket(found->ai_family, SOCK_STREAM | SOCK_CLOEXEC, 0);
+    if (fd >= 0) {
+        is_foreign = bind(fd, found->ai_addr, found->ai_addrlen) != 0 && errno == EADDRNOTAVAIL;
+        close(fd);
+    }
+    freeaddrinfo(found);
+    return is_foreign;
 }
 
 static json_t *socket_text(const char *host, int port)
@@ -141,15 +163,14 @@ static json_t *node_attributes(const struct gateway_plan *p)
 {
     const char *directory = p->place.directory;
     char *socket = realpath(p->ctl->socket, NULL);
-    json_t *node =
-        json_pack("{s:o, s:s*, s:s, s:O, s:o, s:O}", "mta", socket_text(p->mta_host, p->mta_port),
-                  "mta-t-selector", x4_json_text(p->stack, "t-selector"), "remote-mta-name",
-                  x4_json_text(p->status, "mta-name"), "remote-password", p->mta_password,
-                  "p1-listen", socket_text(own_host(p), p->port), "password", p->password);
-    json_t *rest =
-        place_is_private(&p->place)
-            ? json_pack("{s:s, s:s++}", "control", socket, "state", directory, "/", p->stem)
-            : json_pack("{s:[{s:s, s:s}]}", "log", "to", "system", "level", "info");
+    json_t *node = json_pack(
+        "{s:o, s:s*, s:s, s:O, s:o, s:O, s:s}", "mta", socket_text(p->mta_host, p->mta_port),
+        "mta-t-selector", x4_json_text(p->stack, "t-selector"), "remote-mta-name",
+        x4_json_text(p->status, "mta-name"), "remote-password", p->mta_password, "p1-listen",
+        socket_text(own_host(p), p->port), "password", p->password, "control", socket);
+    json_t *rest = place_is_private(&p->place)
+                       ? json_pack("{s:s++}", "state", directory, "/", p->stem)
+                       : json_pack("{s:[{s:s, s:s}]}", "log", "to", "system", "level", "info");
 
     free(socket);
     if (json_object_update_new(node, rest) == 0)
@@ -218,6 +239,11 @@ int gateway_plan_begin(struct gateway_plan *p)
         return complain(EXIT_TEMPORARY, "no password could be made");
     if (!conf_is_address(own_host(p)) || is_every_address(own_host(p)))
         return complain(EXIT_USAGE, "--host: must be an IP address of this machine");
+    if (args_option(&p->ctl->args, "host") && is_foreign_address(own_host(p)))
+        return complain(EXIT_USAGE,
+                        "--host: this machine does not have the address %s. Give one of its "
+                        "own, or run this command where the gateway will run",
+                        own_host(p));
     status = find_file(p);
     if (status == EXIT_DONE)
         status = find_mta(p);
@@ -227,7 +253,7 @@ int gateway_plan_begin(struct gateway_plan *p)
         return status;
     p->connector = connector_attributes(p);
     p->node = node_attributes(p);
-    return p->node ? EXIT_DONE : complain(EXIT_REFUSED, "--directory is not in UTF-8");
+    return p->node ? EXIT_DONE : complain(EXIT_REFUSED, "--directory or --socket is not in UTF-8");
 }
 
 int gateway_plan_carry_out(const struct gateway_plan *p, json_t *attributes)
