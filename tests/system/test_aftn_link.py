@@ -6,6 +6,7 @@ import pytest
 
 from harness.aftn import IA5, ITA2, LINE_ADDRESS, Message, service
 from harness.amhs import address, outward
+from harness.circuit import AFTNLANDS
 from harness.mta import wait_for
 from harness.received import DELIVERED
 from harness.site import free_port
@@ -118,6 +119,22 @@ def test_a_centre_that_acknowledges_nothing_is_one_alarm_and_the_queue_waits(cir
     x.mta.wait_idle()
     assert sorted(got.text for got in x.centre.received if not got.text.startswith('SVC TEST')) == texts
     assert kinds(x) == ['unanswered']
+
+
+def test_the_way_out_for_distress_in_doubt_is_named_and_works(circuit):
+    x = circuit('ack', node={'ack-timeout': 1}, second=[{'space': AFTNLANDS[0], 'cost': 50}])
+    x.nothing_more()
+    ignore(x.centre, b'')
+    x.tester.file(outward('MAYDAY', 'SS'))
+
+    def names_it(*command):
+        said = ' '.join(x.mta.run('--brief', *command)[1].split())
+        return 'queue reroute --in-doubt' in said and 'twice' in said
+    wait_for(lambda: names_it('status'), 'the status names it', every=0.3)
+    [item] = x.mta.queue()
+    assert names_it('queue', 'show', item['id'])
+    wait_for(lambda: x.mta.run('queue', 'reroute', '--in-doubt', item['id'])[0] == 0, 'it is between tries')
+    assert x.second_centre.texts() == ['MAYDAY']
 
 
 @pytest.mark.parametrize('order', [['return'], ['delete', '--yes']], ids=['return', 'delete'])

@@ -126,6 +126,7 @@ def test_rerouting_leaves_what_is_held_or_in_doubt(scene):
     scene.fill(4)
     scene.mta.restart()  # which brings no more into doubt
     scene.order('hold', ids=[scene.items()[-1]['id']])
+    assert sum('in-doubt' in scene.api.get(f'/v1/queue/{item["id"]}') for item in scene.items()) == 2
     command = ['queue', 'reroute', '--connector', 'to-paris', '--to', 'to-berne']
     code, out, _ = scene.mta.run(*command, '--dry-run')
     assert code == 0 and '3 would be rerouted' in out and '2 skipped: the peer may have it' in out

@@ -351,6 +351,10 @@ static bool distress_waits(const struct subject *s, struct finding *f)
     f->headline = mail_is(s, "A distress message", "waits");
     f->text = TEXT("%zu distress message%s (SS) not sent. Reroute, or use the telephone", f->count,
                    plural(f->count));
+    if (f->text && n->distress_in_doubt)
+        f->text = TEXT("%s. The peer may have %s already, so rerouting needs x400ctl queue reroute "
+                       "--in-doubt, and may deliver it twice",
+                       f->text, f->count == 1 ? "it" : "one");
     offer_items(s, f, "priority:urgent", "reroute");
     return true;
 }

@@ -205,6 +205,8 @@ static void show_item(struct lookup *q)
     body = q->description ? json_incref(q->description)
                           : json_pack("{s:s}", "problem", "the envelope cannot be read");
     put_columns(&(struct shown){q->c, item, &q->item, body}, body);
+    if (item->in_doubt)
+        json_object_set_new(body, "in-doubt", json_true());
     admin_reply_json(q->reply, body);
 }
 

@@ -59,6 +59,7 @@ static void count_item(void *ctx, const struct mta_item *item)
     }
     if (item->is_distress) {
         n->distress++;
+        n->distress_in_doubt += item->in_doubt;
         n->distress_ms = earlier(n->distress_ms, item->arrival_ms);
         if (item->arrival_ms > n->newest_distress_ms)
             n->newest_distress_ms = item->arrival_ms;

@@ -190,6 +190,7 @@ struct mta_census {
     size_t distress;     /* items with is_distress, held or not */
     int64_t distress_ms; /* the arrival of the oldest of those */
     int64_t newest_distress_ms;
+    size_t distress_in_doubt;
     size_t held_long;
     size_t expiring;
     int64_t expiring_by_ms;     /* when the last of those expires */

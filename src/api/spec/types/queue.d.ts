@@ -48,7 +48,10 @@ declare namespace Api {
     cursor?: string;
   }
 
-  interface QueueEntry extends ItemPlace, Envelope {}
+  interface QueueEntry extends ItemPlace, Envelope {
+    /** The peer may have it already, so an order to reroute it needs in-doubt. */
+    'in-doubt'?: boolean;
+  }
 
   interface QueuePage {
     items: QueueItem[];

@@ -78,6 +78,8 @@ static void advise(const json_t *item)
         suggest_command("see how its connector is doing", "connector", "show", conf_dn_leaf(dn),
                         NULL);
     }
+    if (x4_json_flag(item, "in-doubt") && !x4_json_text_is(item, "state", "held"))
+        suggest_command("it may then arrive twice", "queue", "reroute", "--in-doubt", number, NULL);
 }
 
 static void tell(const json_t *item)
@@ -87,6 +89,8 @@ static void tell(const json_t *item)
     print_member_fact("Why", item, "reason");
     if (!*x4_json_text_or(item, "reason", ""))
         print_member_fact("Why", item, "problem");
+    if (x4_json_flag(item, "in-doubt"))
+        print_fact("In doubt", "the peer may have it already, so it keeps to this route");
     print_fact("Connector", "%s", *dn == '/' ? conf_dn_leaf(dn) : "");
     print_time_fact("Arrived", x4_json_int(item, "arrival-ms"));
     print_time_fact(*dn == '/' ? "Next try" : "Goes on", x4_json_int(item, "until-ms"));
