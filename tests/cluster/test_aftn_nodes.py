@@ -77,15 +77,32 @@ def test_what_setup_makes_outlives_its_node(cold, tmp_path):
     mail = 'add', 'gateway', 'example.com', '--directory', tmp_path
     with pytest.raises(CtlError, match='add --host'):
         first.ask(*mail)
+    other = HOSTS[second.name]
+    with pytest.raises(CtlError, match='does not have the address'):
+        first.ask(*mail, '--host', other)
+    with pytest.raises(CtlError, match='does not have the address'):
+        set_up(lab, tmp_path, '--host', other, '--dry-run')
     first.ask(*mail, '--host', HOSTS[first.name])
     set_up(lab, tmp_path, '--host', HOSTS[first.name])
     assert [one.get('warning') for one in first.ask('gateway', 'list')] == [None, None]
+
+    def arrive(message, number):
+        (tmp_path / 'draft').write_bytes(message.written(number))
+        (tmp_path / 'draft').rename(tmp_path / 'in' / number)
+
+    def told(*command):
+        return ' '.join(second.run('--brief', *command)[1].split())
+
+    arrive(Message('FROM NOWHERE', originator='QQAAFTAA'), 'BIA0001')
+    wait_for(lambda: 'ALARM' in told('aftn', 'status'), 'the alarm is known', every=0.2)
     with lab.without(first, signal.SIGKILL):
         send(second, 'MEANWHILE')
         wait_sent(tmp_path, 'MEANWHILE')
-        (tmp_path / 'draft').write_bytes(Message('INWARD', to=('IUTAZTZX',)).written('BIA0001'))
-        (tmp_path / 'draft').rename(tmp_path / 'in/1')
+        arrive(Message('INWARD', to=('IUTAZTZX',)), 'BIA0002')
         second.wait_messages('IUTAZTZX', 1)
+        wait_for(lambda: f'does not report to the node {first.name}; an ALARM' in told('aftn', 'status'),
+                 'the alarm outlasts the node', every=0.2)
+        assert 'Unknown originator (gateway G1)' in told('status')
     send(first, 'AFTERWARDS')
     wait_sent(tmp_path, 'AFTERWARDS')
 

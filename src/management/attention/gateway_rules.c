@@ -157,8 +157,9 @@ bool aftn_has_alarm(const struct subject *s, struct finding *f)
     f->count = (size_t)x4_json_int(channel, "alarms");
     f->urgent = true;
     f->is_distress = json_object_get(alarm, "distress") != NULL;
-    f->headline = TEXT("%s%s%s", x4_json_text_or(alarm, "title", ""), origin ? ": " : "",
-                       origin ? origin : "");
+    f->headline =
+        TEXT("%s (gateway %s)%s%s", x4_json_text_or(alarm, "title", ""),
+             x4_json_text_or(s->gateway, "name", ""), origin ? ": " : "", origin ? origin : "");
     f->text = f->headline ? TEXT("%s. %zu alarm%s to be confirmed at the control position",
                                  f->headline, f->count, f->count == 1 ? " waits" : "s wait")
                           : NULL;

@@ -99,6 +99,25 @@ static void add_words(json_t *row, const char *program, const char *remedy)
                                           "command", command));
 }
 
+/* A call shows that an AFTN gateway runs, but its control position needs its reports. */
+static void add_last_report(json_t *row, const json_t *report)
+{
+    const char *node = x4_json_text(report, "node");
+
+    json_object_set(row, "channel", json_object_get(json_object_get(report, "told"), "channel"));
+    if (!x4_json_text_is(row, "state", "running"))
+        return;
+    json_object_set_new(row, "summary",
+                        json_sprintf("The gateway %s answers calls, but does not report to %s%s",
+                                     x4_json_text(row, "name"), node ? "the node " : "x400d",
+                                     node ? node : ""));
+    json_object_set_new(
+        row, "advice",
+        json_string(
+            "Start x400d on its machine, or correct control in its node file. Until then it "
+            "takes no orders, and new cases show only in the mailbox of the control position"));
+}
+
 /* The program's name goes into a command that operators paste, so it must be a plain word. */
 static const char *program_of(const json_t *told, const char *otherwise)
 {
@@ -152,6 +171,8 @@ static json_t *row_of(struct control *c, const struct known_gateway *k)
     }
     if (row)
         add_words(row, program_of(told, k->is_aftn ? "x400aftn" : "x400gw"), remedy);
+    if (k->is_aftn && !x4_json_text_is(row, "source", "told"))
+        add_last_report(row, k->last_report);
     return row;
 }
 
@@ -301,6 +322,7 @@ void gateways_metrics(struct control *c, struct admin_metrics *out)
         {ADMIN_GAUGE, "x400d_aftn_alarms", "channel", "alarms",
          "Those of the open cases that are alarms", 1},
     };
+    const char *unnamed = c->cluster_view ? "" : c->p.node;
     json_t *list = gateways_list(c);
     const json_t *row;
 
@@ -311,7 +333,7 @@ void gateways_metrics(struct control *c, struct admin_metrics *out)
         for (size_t i = 0; (row = json_array_get(list, i)) != NULL; i++) {
             const json_t *group = json_object_get(row, figures[f].group);
 
-            if (group && strcmp(x4_json_text_or(row, "node", c->p.node), c->p.node) == 0)
+            if (group && strcmp(x4_json_text_or(row, "node", unnamed), c->p.node) == 0)
                 admin_metric_value(out, "gateway", x4_json_text(row, "gateway"),
                                    (double)x4_json_int(group, figures[f].member) / figures[f].unit);
         }

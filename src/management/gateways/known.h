@@ -44,6 +44,9 @@ struct known_gateway {
     struct allowance allowance;
     bool is_aftn;
     json_t *channel; /* the AftnChannel of its last poll at this node; it goes into "told" */
+    /* The last sighting of any node in which it told of its channel, or NULL. An open alarm must
+     * not end because that node has died. */
+    json_t *last_report;
 };
 
 struct gateways {

@@ -69,6 +69,7 @@ static void free_known(struct known_gateway *k)
     json_decref(k->own_unreached);
     json_decref(k->unreached);
     json_decref(k->channel);
+    json_decref(k->last_report);
     free(k);
 }
 
@@ -225,6 +226,15 @@ static void remember_in_cluster(struct gateways *all, struct known_gateway *k)
     if (!is_speaking(last))
         consider(k, last);
     remembered_update(all, k->dn, is_speaking(k->best) ? NULL : k->best);
+}
+
+static void keep_last_report(struct known_gateway *k)
+{
+    if (x4_json_text_is(k->best, "source", "told") &&
+        json_object_get(json_object_get(k->best, "told"), "channel")) {
+        json_decref(k->last_report);
+        k->last_report = json_incref(k->best);
+    }
 }
 
 /* ---- calling a gateway ----------------------------------------------------------------------- */
@@ -430,6 +440,7 @@ static void tick(void *ctx)
             learn_from(all, n);
     }
     for (size_t i = 0; i < all->count; i++) {
+        keep_last_report(all->known[i]);
         if (c->cluster_view)
             remember_in_cluster(all, all->known[i]);
         if (is_speaking(all->known[i]->best))

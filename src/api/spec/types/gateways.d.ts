@@ -90,6 +90,7 @@ declare namespace Api {
     certificate?: GatewayCertificate;
     'other-side'?: { 'since-ms': Instant; problem?: string };
     counts?: GatewayCounts;
+    /** Unless source is told, this is what it reported last. */
     channel?: AftnChannel;
   }
 

@@ -104,15 +104,16 @@ static void judge(const json_t *gateway, struct verdict *v)
     const json_t *channel = json_object_get(gateway, "channel");
     const char *problem = x4_json_text(channel, "problem");
     const long long alarms = x4_json_int(channel, "alarms");
+    const char *ringing = alarms ? "; an ALARM waits to be confirmed" : "";
     const bool is_well = x4_json_text_is(channel, "state", "up") && !problem && !alarms;
 
     if (!is_heard(gateway) || is_cut_off(gateway))
-        verdict_set(v, "bad", "%s", x4_json_text_or(gateway, "summary", ""));
+        verdict_set(v, "bad", "%s%s", x4_json_text_or(gateway, "summary", ""), ringing);
     else
         verdict_set(v, is_well ? "ok" : "bad", "The channel of %s to %s is %s%s%s%s",
                     x4_json_text_or(gateway, "name", ""), x4_json_text_or(channel, "centre", ""),
                     x4_json_text_or(channel, "state", ""), problem ? ": " : "",
-                    problem ? problem : "", alarms ? "; an ALARM waits to be confirmed" : "");
+                    problem ? problem : "", ringing);
 }
 
 static void tell_circuit(const char *label, const json_t *circuit)
@@ -135,7 +136,11 @@ static void tell_channel(const json_t *gateway)
     judge(gateway, &v);
     print_verdict(&v);
     print_member_fact("Warning", gateway, "warning");
+    if (!is_heard(gateway))
+        print_member_fact("Advice", gateway, "advice");
     print_member_fact("Address", gateway, "aftn-address");
+    if (channel && !is_heard(gateway))
+        print_fact("Channel", "not known; numbers, cases and alarms are as last reported");
     tell_circuit("Received", json_object_get(channel, "in"));
     tell_circuit("Sent", json_object_get(channel, "out"));
     print_fact("Waiting", "%lld message%s for the AFTN", queued, plural_s(queued));
@@ -166,7 +171,7 @@ static void show_channels(const json_t *all, bool needs_names)
         const json_t *channel = json_object_get(g, "channel");
 
         has_cases |= is_heard(g) && x4_json_int(channel, "cases") > 0;
-        has_trouble |= !is_heard(g) || is_cut_off(g);
+        has_trouble |= (!is_heard(g) && !x4_json_text_is(g, "state", "running")) || is_cut_off(g);
         if (is_heard(g) && x4_json_text_is(channel, "state", "closed"))
             position_suggest("let traffic pass again", "open", NULL, NULL,
                              needs_names ? x4_json_text(g, "name") : NULL);
