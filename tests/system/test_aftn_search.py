@@ -1,13 +1,18 @@
 # SPDX-License-Identifier: Apache-2.0
 """Search, export and expiry in a journal of many blocks."""
 import concurrent.futures
+import http.server
+import json
+import socketserver
+import subprocess
+import threading
 import time
 
 from harness import journal
 from harness.aftn import Message
 from harness.api import Api
 from harness.form import Form
-from harness.mta import wait_for
+from harness.mta import HANGS, X400CTL, wait_for
 
 DAY, BLOCK = 86400, 256
 MONTH = Form.pick(600, 3_000_000)
@@ -32,6 +37,8 @@ def test_summaries_skip_blocks_and_hide_nothing(circuit):
                       f'{e.number[:3]}*{e.number[3:]} -NOSUCHXX priority:{e.priority} {e.origin}'):
             assert str(e.serial) in [item['entry'] for item in found(words)], words
         assert len(found(e.number, 'export')) == 1
+    page = x.ask('/v1/aftn/journal', cursor='500', limit=1)
+    assert abs(page['reached-ms'] / 1000 - made[498].time) < 1
     assert len(found('since:-10d')) == sum(e.time > x.calendar.now() - 10 * DAY for e in made)
 
     x.gateway.stop()
@@ -40,6 +47,27 @@ def test_summaries_skip_blocks_and_hide_nothing(circuit):
     assert found(f'id:"{made[0].mts_id}"')
     assert Api(x.mta).exchange('GET', '/v1/aftn/journal', None, {},
                                {'filter': made[298].number, 'cursor': '301'}).status >= 400
+
+
+def test_a_long_search_says_how_far_it_has_come(tmp_path):
+    days = list(range(75))
+
+    class EmptyPages(http.server.BaseHTTPRequestHandler):
+        def do_GET(self):
+            day = days.pop()
+            page = {'items': [], 'next': str(day) if days else None, 'reached-ms': (day * DAY + 1) * 1000}
+            self.wfile.write(b'HTTP/1.0 200 OK\r\nContent-Type: application/json\r\n\r\n'
+                             + json.dumps(page).encode())
+
+    with socketserver.UnixStreamServer(str(tmp_path / 'control'), EmptyPages) as server:
+        threading.Thread(target=server.serve_forever, args=[0.01], daemon=True).start()
+        done = subprocess.run([X400CTL, '--socket', tmp_path / 'control', '--json', 'aftn', 'find', 'text:x',
+                               '--gateway', 'G1'], capture_output=True, text=True, timeout=HANGS, check=False,
+                              env={'TZ': 'UTC'})
+        server.shutdown()
+    first, second = done.stderr.splitlines()
+    assert 'still searching, now at 1970-02-20' in first and '1970-01-26' in second
+    assert json.loads(done.stdout)['items'] == []
 
 
 def test_a_month_of_traffic(circuit, tmp_path):

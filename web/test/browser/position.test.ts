@@ -7,13 +7,13 @@ import { test, until } from '../harness';
 const MARKUP = '<img src=x onerror=alert(1)>';
 
 test('job: keep a watch at the control position', async (world) => {
-  const { gateway, admin } = await world.aftn();
+  const { mta, gateway, admin } = await world.aftn();
   gateway.arrive('SS IUTAMHAA', '181030 BAAAFTAA', `MAYDAY ${MARKUP}`);
   gateway.arrive('FF IUTAMHAB', '181031 BAAAFTAA', '(FPL-ABC123-IS\r\n-A320/M)');
   gateway.arrive('GG IUTAOPSX', '181032 BAAAFTAA', 'METAR BAAA');
   const ada = await world.signIn(admin, 'ada');
   const look = async (name: string) => process.env.SHOTS && ada.check(name);
-  await ada.sees(/Distress message/);
+  await ada.sees(/Distress message \(gateway G1\)/);
   await look('aftn-now');
   await ada.click(ada.link(/^AFTN/));
   await ada.sees('The channel of G1 to BAAAYFYX is up');
@@ -66,6 +66,43 @@ test('job: keep a watch at the control position', async (world) => {
     /IBA0700\r\nGG BAAAYFYX[^]*SVC BACK AT NOON/.test(gateway.sent()),
   );
   await ada.sees('IBA0700');
+
+  // The first page of a long search is empty, and the second is held back.
+  let goOn: (() => Promise<void>) | undefined;
+  await ada.page.route(/v1\/aftn\/journal\?/, async (route) => {
+    if (route.request().url().includes('cursor=999')) goOn = () => route.continue();
+    else
+      await route.fulfill({
+        json: { items: [], next: '999', 'reached-ms': Date.UTC(2020, 5, 15) },
+      });
+  });
+  await ada.open('/aftn/G1/journal?q=181030');
+  await ada.sees(/Still searching, now at .*2020/);
+  await until('the second page is asked for', () => goOn);
+  await goOn?.();
+  await ada.sees(ada.row(/BIA0001/));
+  await ada.seesNo(/Still searching/);
+
+  // A dozen channels, of which the second is down, leave room for the cases.
+  gateway.arrive('SS IUTAMHAA', '181040 BAAAFTAA', 'MAYDAY');
+  await ada.sees('Alarm: Distress message');
+  const [real] = await mta.api<Api.Gateway[]>('GET /v1/aftn/channels');
+  const json = Array.from({ length: 12 }, (_, i) => ({
+    ...real,
+    gateway: `/cn=G${i + 1}`,
+    name: `G${i + 1}`,
+    channel: { ...real?.channel, state: i === 1 ? 'down' : 'up' },
+  }));
+  await ada.page.route(/v1\/aftn\/channels/, (route) => route.fulfill({ json }));
+  await ada.open('/aftn/G1');
+  const box = await ada.row(/181040/).boundingBox();
+  assert.ok(box && box.y + box.height <= (ada.page.viewportSize()?.height ?? 0));
+  const colours = await ada
+    .role('group', 'Channels')
+    .evaluate((all) => Array.from(all.children, (one) => getComputedStyle(one).backgroundColor));
+  assert.equal(colours.length, 12);
+  assert.notEqual(colours[0], colours[1]);
+  await look('aftn-many');
 });
 
 test('with two gateways nothing is hidden, and letters are typed as on a teleprinter', async (world) => {
@@ -81,6 +118,18 @@ test('with two gateways nothing is hidden, and letters are typed as on a telepri
   await ada.open('/aftn/G1/journal?q=181030');
   await ada.sees(ada.role('grid', 'Entries of G2').getByText('BIA0001'));
   await look('aftn-search');
+  async function exported(): Promise<string> {
+    const saved = ada.page.waitForEvent('download');
+    await ada.click('Export what was found');
+    return readFileSync((await (await saved).path()) ?? '', 'utf8');
+  }
+  assert.match(await exported(), /METAR BAAA/);
+  gateway.arrive('GG IUTAMHAA', '181030 BAAAFTAB', 'TAF BAAA');
+  await ada.sees(ada.role('group', 'Channels').getByText('BIA0001'));
+  await ada.open('/aftn/G1/journal?q=181030');
+  for (const grid of ['Journal', 'Entries of G2'])
+    await ada.sees(ada.role('grid', grid).getByText('BIA0001'));
+  assert.match(await exported(), /^Journal of G1[^]*TAF BAAA[^]*Journal of G2[^]*METAR BAAA/);
 
   await ada.open('/aftn');
   await ada.click(ada.row(/Unknown originator.*181031/));

@@ -47,7 +47,7 @@ export class World {
     await london.start();
     await gateway.start();
     if (withSpare) await spare.start();
-    return { gateway, spare, admin: await this.console(london) };
+    return { mta: london, gateway, spare, admin: await this.console(london) };
   }
 
   /** An empty one, for several nodes to share. */

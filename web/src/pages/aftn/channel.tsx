@@ -43,11 +43,12 @@ export function Channel({ gateway: g }: { gateway: Api.Gateway }) {
   const alarm = g.channel?.alarm;
   // The channel may be up while the MTA cannot hand anything to the gateway.
   const isCutOff = g.state === 'blocked' && !g['other-side']?.problem;
-  const isWell = channel?.state === 'up' && !channel.problem && !alarm && !isCutOff;
+  const isWell = channel?.state === 'up' && !channel.problem && !isCutOff;
+  const advice = (isCutOff || (!channel && !g.command) ? g.advice : undefined) ?? g.warning;
   const state = channel && `The channel of ${g.name} to ${channel.centre} is ${channel.state}`;
   return (
     <Notice
-      tone={!isWell ? 'bad' : g.warning ? 'warn' : 'ok'}
+      tone={!isWell ? 'bad' : alarm || g.warning ? 'warn' : 'ok'}
       actions={
         alarm && (
           <a class="button danger" href={aftnHref(g.name, 'cases', alarm.case)}>
@@ -62,7 +63,7 @@ export function Channel({ gateway: g }: { gateway: Api.Gateway }) {
         </Text>
       </strong>{' '}
       {!channel && g.command && <Command>{g.command}</Command>}
-      {(isCutOff || g.warning) && <div>{isCutOff ? g.advice : g.warning}.</div>}
+      {advice && <div>{advice}.</div>}
       {g.channel && <Figures gateway={g} channel={g.channel} />}
     </Notice>
   );

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // The journal of an AFTN gateway: one search through it and the MTA's tracking, a message's way
 // through both worlds, and the export.
-import { useState } from 'preact/hooks';
+import { useLayoutEffect, useState } from 'preact/hooks';
 import { call, type Answer } from '../../api';
 import { localId, plural, withQuery } from '../../format';
 import { useApi } from '../../resource';
@@ -167,7 +167,8 @@ function Tracked({ filter, entries }: { filter: string; entries: Api.AftnEntry[]
 }
 
 /** The newest entries that the same search finds at another gateway. */
-function Elsewhere({ gateway, filter }: { gateway: string; filter: string }) {
+function Elsewhere(props: { gateway: string; filter: string; onHits: (has: boolean) => void }) {
+  const { gateway, filter } = props;
   const { list } = usePaging(
     { filter, sort: '' },
     (query, signal) => call('GET /v1/aftn/journal', { query: { ...query, gateway }, signal }),
@@ -176,6 +177,11 @@ function Elsewhere({ gateway, filter }: { gateway: string; filter: string }) {
   );
   const rows = list.data?.items.slice(0, ROWS_ELSEWHERE) ?? [];
   const all = withQuery(aftnHref(gateway, 'journal'), { q: param('q') });
+  const hasHits = !list.loading && !list.error && rows.length > 0;
+  useLayoutEffect(() => {
+    props.onHits(hasHits);
+    return () => props.onHits(false);
+  }, [hasHits]);
   if (list.loading) return <p>Searching the journal of {gateway}…</p>;
   if (list.error)
     return (
@@ -199,24 +205,43 @@ function Elsewhere({ gateway, filter }: { gateway: string; filter: string }) {
 
 /** Each page becomes a blob, which the browser may keep on its disk. A failure saves nothing. */
 async function exportJournal(
-  gateway: string,
+  gateways: string[],
   filter: string,
   progress: (entries: number) => void,
 ): Promise<void> {
   const pages: Blob[] = [];
-  let cursor: Api.Id | null = null;
   let entries = 0;
-  do {
-    const page: Answer<'GET /v1/aftn/export'> = await call('GET /v1/aftn/export', {
-      query: { gateway, filter, cursor },
-    });
-    pages.push(new Blob(page.items.map(({ text }) => text)));
-    entries += page.items.length;
-    progress(entries);
-    cursor = page.next;
-  } while (cursor);
-  download(`journal-${gateway}.txt`, new Blob(pages, { type: 'text/plain' }));
-  toast(`Exported ${plural(entries, 'entry', 'entries')}`);
+  for (const gateway of gateways) {
+    let cursor: Api.Id | null = null;
+    if (gateways.length > 1) pages.push(new Blob([`Journal of ${gateway}\n\n`]));
+    do {
+      const page: Answer<'GET /v1/aftn/export'> = await call('GET /v1/aftn/export', {
+        query: { gateway, filter, cursor },
+      });
+      pages.push(new Blob(page.items.map(({ text }) => text)));
+      entries += page.items.length;
+      progress(entries);
+      cursor = page.next;
+    } while (cursor);
+  }
+  download(`journal-${gateways.join('-')}.txt`, new Blob(pages, { type: 'text/plain' }));
+  toast(`Exported ${plural(entries, 'entry', 'entries')} of ${gateways.join(', ')}`);
+}
+
+function ExportButton({ gateways, filter }: { gateways: string[]; filter: string }) {
+  const [exported, setExported] = useState(0);
+  return (
+    <>
+      <Button
+        need="contents"
+        disabled={!gateways.length && 'Nothing was found'}
+        onClick={() => exportJournal(gateways, filter, setExported).finally(() => setExported(0))}
+      >
+        {filter ? 'Export what was found' : 'Export all'}
+      </Button>
+      {exported > 0 && <small>{plural(exported, 'entry', 'entries')} so far</small>}
+    </>
+  );
 }
 
 export function Journal(props: { gateway: string; others: string[]; id?: Api.Id }) {
@@ -225,7 +250,7 @@ export function Journal(props: { gateway: string; others: string[]; id?: Api.Id 
   const filter = /^\[.*\]$/.test(q) ? `id:${quoteValue(q)}` : q;
   const [tracking, setTracking] = useState<string>();
   const [reached, setReached] = useState<{ filter: string; ms?: number }>();
-  const [exported, setExported] = useState(0);
+  const [hits, setHits] = useState<Record<string, boolean>>({});
   const fields = useApi('GET /v1/aftn/journal/fields').data;
   const { list, pager } = usePaging(
     { filter, sort: '' },
@@ -238,6 +263,10 @@ export function Journal(props: { gateway: string; others: string[]; id?: Api.Id 
     [ordersGiven.value],
     { countable: false },
   );
+  const withHits = [
+    ...(list.data?.items.length ? [gateway] : []),
+    ...others.filter((g) => hits[g]),
+  ];
   return (
     <Split detail={id && <Entry key={id} gateway={gateway} id={id} />}>
       <FilterBox
@@ -253,7 +282,14 @@ export function Journal(props: { gateway: string; others: string[]; id?: Api.Id 
       )}
       {filter &&
         list.error?.status !== 400 &&
-        others.map((name) => <Elsewhere key={name} gateway={name} filter={filter} />)}
+        others.map((name) => (
+          <Elsewhere
+            key={name}
+            gateway={name}
+            filter={filter}
+            onHits={(has) => setHits((old) => ({ ...old, [name]: has }))}
+          />
+        ))}
       <Loaded resource={list}>
         {({ items }) => (
           <>
@@ -281,14 +317,7 @@ export function Journal(props: { gateway: string; others: string[]; id?: Api.Id 
       </Loaded>
       <div class="row">
         {pager}
-        <Button
-          need="contents"
-          disabled={!list.data?.items.length && 'Nothing was found'}
-          onClick={() => exportJournal(gateway, filter, setExported).finally(() => setExported(0))}
-        >
-          {filter ? 'Export what was found' : 'Export all'}
-        </Button>
-        {exported > 0 && <small>{plural(exported, 'entry', 'entries')} so far</small>}
+        <ExportButton gateways={withHits} filter={filter} />
       </div>
     </Split>
   );
