@@ -113,3 +113,5 @@ const char *aftn_id_print(struct aftn_id id, char out[AFTN_ID_TEXT]);
 
 /* Takes the next word from *rest, across blanks and line ends. It is empty at the end. */
 struct slice aftn_take_word(struct slice *rest);
+/* Takes this end from *text if it has it, and says whether it had. */
+bool aftn_drop_end(struct slice *text, const char *end);

@@ -21,20 +21,10 @@ static struct slice characters_of(struct slice octets, struct arena *arena)
     return slice_make(characters, len);
 }
 
-static bool drop_end(struct slice *s, const char *end)
-{
-    const size_t len = strlen(end);
-
-    if (s->len < len || !slice_eq(slice_from(*s, s->len - len), slice_str(end)))
-        return false;
-    s->len -= len;
-    return true;
-}
-
 static bool has_line_end(struct slice s)
 {
     s = slice_trim(s, " \r\v");
-    return drop_end(&s, "\n");
+    return aftn_drop_end(&s, "\n");
 }
 
 /* Leaves what lies between the start signal and the ending, and says whether there is an ending. */
@@ -45,17 +35,17 @@ static bool unwrap(struct slice *s, struct aftn_message *m)
     slice_take_until(&after_soh, AFTN_SOH);
     if (after_soh.p) {
         *s = slice_take_until(&after_soh, AFTN_ETX);
-        m->ends_abruptly = !drop_end(s, "\v") && !has_line_end(*s);
+        m->ends_abruptly = !aftn_drop_end(s, "\v") && !has_line_end(*s);
         return slice_present(after_soh);
     }
     while (s->len && !scan_skip(s, "ZCZC"))
         *s = slice_from(*s, 1);
     scan_skip(s, "ZC"); /* Half of a start signal has stood before the true one. */
     m->is_ita2 = true;
-    if (!drop_end(s, "\nNNNN"))
+    if (!aftn_drop_end(s, "\nNNNN"))
         return false;
     s->len++;
-    for (int i = 0; i < PAGE_FEED && drop_end(s, "\n\n"); i++)
+    for (int i = 0; i < PAGE_FEED && aftn_drop_end(s, "\n\n"); i++)
         s->len++;
     return true;
 }
@@ -79,8 +69,8 @@ static struct slice text_of(struct slice rest)
 
     if (scan_skip(&after_blanks, "\2"))
         rest = after_blanks;
-    if (!drop_end(&rest, "\r\r\n") && !drop_end(&rest, "\r\n"))
-        drop_end(&rest, "\n");
+    if (!aftn_drop_end(&rest, "\r\r\n") && !aftn_drop_end(&rest, "\r\n"))
+        aftn_drop_end(&rest, "\n");
     return rest;
 }
 
@@ -179,7 +169,7 @@ static bool has_false_end(struct slice characters)
 {
     slice_take_until(&characters, AFTN_SOH);
     slice_take_until(&characters, AFTN_ETX);
-    return drop_end(&characters, "\3") && !scan_has_any(characters, "\1");
+    return aftn_drop_end(&characters, "\3") && !scan_has_any(characters, "\1");
 }
 
 /* The break may have joined it to the first message's last line. */
@@ -222,7 +212,7 @@ uint64_t aftn_fingerprint(const struct aftn_message *m, enum aftn_form form)
 {
     struct slice body = m->body;
 
-    drop_end(&body, "\nDUPE");
+    aftn_drop_end(&body, "\nDUPE");
     return hash_octets(hash_unit(hash_unit(HASH_START, form), m->ends_abruptly),
                        slice_trim(body, " \r\n"));
 }

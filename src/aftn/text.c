@@ -181,16 +181,6 @@ int aftn_split(const struct aftn_message *whole, const struct aftn_text_rules *r
     return (int)groups * count;
 }
 
-static bool drop_end(struct slice *text, const char *end)
-{
-    const size_t len = strlen(end);
-
-    if (text->len < len || !slice_eq(slice_from(*text, text->len - len), slice_str(end)))
-        return false;
-    text->len -= len;
-    return true;
-}
-
 static bool join_marked(struct aftn_joiner *joiner, struct slice part, const char *blank)
 {
     const int n = joiner->parts + 1;
@@ -198,10 +188,10 @@ static bool join_marked(struct aftn_joiner *joiner, struct slice part, const cha
 
     snprintf(mark, sizeof(mark), "//%sEND PART %02d%s//", blank, n, blank);
     snprintf(last_mark, sizeof(last_mark), "\r\n//%sEND PART %02d/%02d%s//", blank, n, n, blank);
-    joiner->is_whole = drop_end(&part, last_mark);
+    joiner->is_whole = aftn_drop_end(&part, last_mark);
     if (joiner->is_whole)
-        drop_end(&part, "\r"); /* of ITA-2 */
-    else if (!drop_end(&part, mark))
+        aftn_drop_end(&part, "\r"); /* of ITA-2 */
+    else if (!aftn_drop_end(&part, mark))
         return false;
     buf_slice(&joiner->text, part);
     joiner->parts = n;

@@ -30,6 +30,16 @@ struct slice aftn_take_word(struct slice *rest)
     return slice_sub(from, 0, len);
 }
 
+bool aftn_drop_end(struct slice *text, const char *end)
+{
+    const size_t len = strlen(end);
+
+    if (text->len < len || !slice_eq(slice_from(*text, text->len - len), slice_str(end)))
+        return false;
+    text->len -= len;
+    return true;
+}
+
 bool aftn_is_address(struct slice word)
 {
     return word.len == AFTN_ADDRESS && scan_has_only(word, LETTERS);
@@ -47,9 +57,9 @@ bool aftn_is_distress(const struct aftn_message *m)
 
 bool aftn_is_cancelled(struct slice inside)
 {
-    const struct slice mark = SLICE_LIT("QTA QTA"), bare = slice_trim(inside, " \r\n\2");
+    struct slice bare = slice_trim(inside, " \r\n\2");
 
-    return bare.len >= mark.len && slice_eq(slice_from(bare, bare.len - mark.len), mark);
+    return aftn_drop_end(&bare, "QTA QTA");
 }
 
 /* The end of a day may be written as 2400. */
