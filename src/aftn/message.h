@@ -85,6 +85,7 @@ int aftn_read(struct slice octets, struct arena *arena, struct aftn_message *out
 bool aftn_has_sequel(const struct aftn_message *m);
 /* A message that was read shares this value with its repetitions, under whatever heading. */
 uint64_t aftn_fingerprint(const struct aftn_message *m, enum aftn_form form);
+bool aftn_differ_only_in_filing_time(uint64_t fingerprint, uint64_t other);
 
 /* Appends the message, with the priority alarm if it is SS. Without an identification it has no
  * heading line, and without a priority it is a channel check. The text must have passed

@@ -9,6 +9,7 @@
 
 enum {
     REQUESTS = 3, /* for a message that comes with the same fault each time */
+    REFILING_MS = 15 * MINUTE_MS,
     /* A bad line must fill neither the journal nor the control position. A faulty message beyond
      * its limit is not counted, so the next good one shows a gap, and it is asked for then. */
     NOISE_BURST = 10,
@@ -176,6 +177,31 @@ static bool is_repetition(const struct aftn_procedure *p, const struct aftn_arri
            a->memory->recall(a->memory->ctx, id.number) == fingerprint_of(a);
 }
 
+/* When MetPX Sundew has missed our ACK, it files the last message anew under the same number. But a
+ * quiet station may send the same text as its 0001 of every day, and distress is better doubled.
+ * Nor is anything dropped for a message that has looked garbled, and so was not passed on. */
+static bool is_filed_anew(const struct aftn_procedure *p, const struct aftn_arrival *a)
+{
+    uint64_t last;
+
+    if (!p->agreed.has_ack || a->form != AFTN_WHOLE || aftn_is_distress(a->message) ||
+        a->now_ms - p->in.last_ms >= REFILING_MS ||
+        (p->in.last == 1 && a->now_ms / DAY_MS != p->in.last_ms / DAY_MS))
+        return false;
+    last = a->memory->recall(a->memory->ctx, p->in.last);
+    return aftn_differ_only_in_filing_time(last, fingerprint_of(a)) &&
+           !a->memory->add(a->memory->ctx, AFTN_TIMES_ASKED, last, 0);
+}
+
+/* A true second message looks the same if the centre has lost count, so a person is told. */
+static void drop_refiled(struct aftn_reaction *r)
+{
+    r->action = "repetition with a new filing time, not passed on again";
+    r->doubt = "This message has the number, address and text of the one before it, but another "
+               "filing time. It was taken for a repetition after a lost ACK. If it is a message "
+               "of its own, send it again from the journal.";
+}
+
 static void ask_again(struct aftn_procedure *p, const struct aftn_arrival *a,
                       enum aftn_service_kind request, struct aftn_reaction *r)
 {
@@ -292,6 +318,8 @@ struct aftn_reaction aftn_procedure_receive(struct aftn_procedure *p, const stru
                is_within(&p->fault_ms, a->now_ms, FAULT_PERIOD_MS, FAULT_BURST)) {
         if (is_numbered && is_repetition(p, a))
             r.action = "repetition, not passed on again";
+        else if (is_last && is_filed_anew(p, a))
+            drop_refiled(&r);
         else
             take(p, a, is_ours, is_last, &r);
         p->heard_ms = a->now_ms;

@@ -12,6 +12,7 @@ struct aftn_agreement {
     unsigned digits;           /* 0 if messages have no heading line, and so no numbers or checks */
     int64_t check_interval_ms; /* 0 if there are no checks */
     int64_t check_tolerance_ms;
+    bool has_ack; /* The link acknowledges each message. */
 };
 
 /* The numbers of one direction. */

@@ -7,7 +7,7 @@
 #include "base/hash.h"
 #include "base/scan.h"
 
-enum { PAGE_FEED = 7 };
+enum { PAGE_FEED = 7, DIGIT_BITS = 4 };
 
 static struct slice characters_of(struct slice octets, struct arena *arena)
 {
@@ -208,13 +208,28 @@ bool aftn_has_sequel(const struct aftn_message *m)
     return false;
 }
 
+/* The digits of the filing time are not hashed, but laid over the lowest bits. So the other bits
+ * are the same for a message that has been filed anew. */
 uint64_t aftn_fingerprint(const struct aftn_message *m, enum aftn_form form)
 {
+    uint64_t hash = hash_unit(hash_unit(HASH_START, form), m->ends_abruptly), time = 0;
     struct slice body = m->body;
 
+    if (m->filing_time.len) {
+        const size_t before = (size_t)(m->filing_time.p - body.p);
+
+        hash = hash_octets(hash, slice_sub(body, 0, before));
+        body = slice_from(body, before + AFTN_TIME);
+        for (size_t i = 0; i < AFTN_TIME; i++)
+            time = time << DIGIT_BITS | (uint64_t)(m->filing_time.p[i] - '0');
+    }
     aftn_drop_end(&body, "\nDUPE");
-    return hash_octets(hash_unit(hash_unit(HASH_START, form), m->ends_abruptly),
-                       slice_trim(body, " \r\n"));
+    return hash_octets(hash, slice_trim(body, " \r\n")) ^ time;
+}
+
+bool aftn_differ_only_in_filing_time(uint64_t fingerprint, uint64_t other)
+{
+    return fingerprint != other && (fingerprint ^ other) >> (AFTN_TIME * DIGIT_BITS) == 0;
 }
 
 int aftn_read(struct slice octets, struct arena *arena, struct aftn_message *out)

@@ -227,6 +227,9 @@ def test_a_repetition_that_was_filed_anew_passes_once(circuit):
     for message, number in (first, 1), (again, 1), (twin, 2):
         x.centre.send(message, number)
     assert x.tester.messages(2) == [first, twin]
+    [case] = x.cases()
+    x.mta.ctl('aftn', 'again', case['message']['entry'])
+    assert x.tester.messages() == [again]
     x.calendar.advance(16 * 60)
     x.centre.send(late, 2)
     assert x.tester.messages() == [late]

@@ -231,6 +231,55 @@ static void a_centre_whose_texts_end_abruptly_is_asked_only_once(void **state)
     assert_true(receive_octets(&p, "\1" HEAD("BIA0003", "041000") "\2B\3", 635).convert);
 }
 
+static void a_repetition_that_was_filed_anew_is_dropped_with_a_case(void **state)
+{
+    static const struct {
+        const char *first, *second;
+        int minute;
+        bool is_dropped;
+    } rows[] = {
+#define FIRST           IA5("BIA0007", "042330", "A")
+#define DISTRESS(filed) "\1BIA0007\r\nSS AAAAMHAA\r\n" filed " BAAAFTAA\r\n\2A\r\n\v\3"
+        {FIRST, IA5("BIA0007", "042351", "A"), 1431, true},
+        {FIRST, IA5("BIA0007", "050004", "A"), 1444, true},
+        {FIRST, IA5("BIA0007", "050005", "A"), 1445},
+        {FIRST, IA5("BIA0007", "042351", "B"), 1431},
+        {FIRST, IA5("BIA0007", "AAAAMHAB\r\n042351", "A"), 1431},
+        {FIRST, IA5("BIA0008", "042351", "A"), 1431},
+        {FIRST, IA5("BIA0006", "042351", "A"), 1431},
+        {IA5("BIA0001", "042330", "A"), IA5("BIA0001", "042351", "A"), 1431, true},
+        {IA5("BIA0001", "042330", "A"), IA5("BIA0001", "050000", "A"), 1440},
+        {DISTRESS("042330"), DISTRESS("042351"), 1431},
+    };
+
+    (void)state;
+    for (size_t i = 0; i < sizeof(rows) / sizeof(*rows); i++) {
+        for (int has_ack = 0; has_ack <= 1; has_ack++) {
+            struct aftn_procedure p = expecting(1, 4);
+            struct aftn_reaction r;
+
+            p.agreed.has_ack = has_ack;
+            assert_true(receive_octets(&p, rows[i].first, 1430).convert);
+            r = receive_octets(&p, rows[i].second, rows[i].minute);
+            assert_int_equal(r.convert, !(has_ack && rows[i].is_dropped));
+            assert_true(r.acknowledge && (r.convert || (r.doubt && !r.answer_count)));
+        }
+    }
+}
+
+#define ABRUPT(heading, filed, text) "\1" HEAD(heading, filed) "\2" text "\3"
+
+static void a_suspect_message_that_was_filed_anew_still_passes(void **state)
+{
+    struct aftn_procedure p = expecting(1, 4);
+
+    (void)state;
+    p.agreed.has_ack = true;
+    assert_true(receive_octets(&p, ABRUPT("BIA0001", "041034", "A"), 634).is_asked);
+    assert_true(receive_octets(&p, ABRUPT("BIA0001", "041035", "A"), 635).is_asked);
+    assert_true(receive_octets(&p, ABRUPT("BIA0001", "041035", "A"), 635).convert);
+}
+
 static void a_message_that_stays_unreadable_is_not_asked_for_for_ever(void **state)
 {
     struct aftn_procedure p = expecting(1, 4);
@@ -331,6 +380,8 @@ int main(void)
         cmocka_unit_test(a_number_that_is_garbled_into_a_lower_one_doubles_nothing),
         cmocka_unit_test(a_replay_that_begins_with_a_check_doubles_nothing),
         cmocka_unit_test(a_centre_whose_texts_end_abruptly_is_asked_only_once),
+        cmocka_unit_test(a_repetition_that_was_filed_anew_is_dropped_with_a_case),
+        cmocka_unit_test(a_suspect_message_that_was_filed_anew_still_passes),
         cmocka_unit_test(a_message_that_stays_unreadable_is_not_asked_for_for_ever),
         cmocka_unit_test(service_messages_that_stay_in_the_channel),
         cmocka_unit_test(circuit_letters_are_read_after_a_lost_shift),

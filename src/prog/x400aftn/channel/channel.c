@@ -31,7 +31,8 @@ struct aftn_agreement channel_agreement(const struct gateway *g)
         .digits = (unsigned)conf_int(&g->node, "digits"),
         .check_interval_ms =
             follows_ack(g, "check-interval") ? 0 : conf_int(&g->node, "check-interval") * SECOND_MS,
-        .check_tolerance_ms = conf_int(&g->node, "check-tolerance") * SECOND_MS};
+        .check_tolerance_ms = conf_int(&g->node, "check-tolerance") * SECOND_MS,
+        .has_ack = conf_bool(&g->node, "ack")};
 
     snprintf(a.circuit_in, sizeof(a.circuit_in), "%s", conf_str(&g->node, "circuit-in"));
     snprintf(a.circuit_out, sizeof(a.circuit_out), "%s", conf_str(&g->node, "circuit-out"));

@@ -11,7 +11,6 @@ enum {
     FRAGMENT = 8 * KIB, /* So much is kept of a message that has never ended. */
     DEBTS_MAX = 10000,  /* While the line is owed more, it cannot ask for repetitions. */
     REPETITIONS = 3,    /* of a message that the centre cannot read */
-    REFILING_MS = 15 * MINUTE_MS,
 };
 
 static int tell_operator(struct reception *r, enum channel_trouble trouble,
@@ -208,8 +207,6 @@ static const struct state_table tallies_table = {"tallies", STATE_DAYS(1)};
 
 struct memory {
     const struct channel *channel;
-    const struct aftn_message *arrived;
-    unsigned last_number; /* that came before it */
     struct arena arena;
     int error;
 };
@@ -219,28 +216,6 @@ static bool is_found(struct memory *m, int result)
     if (result < 0 && result != X4_ENOTFOUND)
         m->error = result;
     return result >= 0;
-}
-
-/* When Sundew has missed our ACK, it files the message anew under the same number. But a quiet
- * station may send the same text as its 0001 of every day, and distress is better doubled. */
-static bool may_be_filed_anew(const struct memory *m, const struct journal_entry *entry)
-{
-    const int64_t now_ms = clock_wall_ms();
-
-    return m->channel->has_ack && entry->id.number == m->last_number &&
-           entry->id.number == m->arrived->id.number && !aftn_is_distress(m->arrived) &&
-           now_ms - entry->time_ms < REFILING_MS && now_ms / DAY_MS == entry->time_ms / DAY_MS;
-}
-
-static bool is_same_but_for_filing_time(const struct aftn_message *a, const struct aftn_message *b)
-{
-    bool is_same = a->addressee_count == b->addressee_count && slice_eq(a->priority, b->priority) &&
-                   slice_eq(a->originator, b->originator) &&
-                   slice_eq(a->optional_data, b->optional_data) && slice_eq(a->text, b->text);
-
-    for (size_t i = 0; is_same && i < a->addressee_count; i++)
-        is_same = slice_eq(a->addressees[i], b->addressees[i]);
-    return is_same;
 }
 
 static uint64_t recall(void *ctx, unsigned number)
@@ -254,9 +229,6 @@ static uint64_t recall(void *ctx, unsigned number)
     if (!is_found(m, journal_find(m->channel->journal, JOURNAL_IN, number, &m->arena, &entry)))
         return 0;
     form = aftn_read(entry.octets, &m->arena, &message);
-    if (form == AFTN_WHOLE && may_be_filed_anew(m, &entry) &&
-        is_same_but_for_filing_time(&message, m->arrived))
-        message.body = m->arrived->body;
     return is_found(m, form) ? aftn_fingerprint(&message, (enum aftn_form)form) : 0;
 }
 
@@ -352,7 +324,7 @@ int channel_react(struct reception *r, struct slice frame, bool is_file, struct 
     struct channel *c = r->channel;
     struct aftn_message m;
     const int form = aftn_read(frame, &r->arena, &m);
-    struct memory memory = {c, &m, r->head->procedure.in.last};
+    struct memory memory = {c};
     struct aftn_arrival a = {(enum aftn_form)form, &m, clock_wall_ms(),
                              &(struct aftn_memory){recall, add_to_tally, &memory}, is_file};
     struct aftn_reaction reaction;
