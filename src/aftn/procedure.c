@@ -234,9 +234,12 @@ static void take_fault(struct aftn_procedure *p, const struct aftn_arrival *a, b
 static void take_whole(struct aftn_procedure *p, const struct aftn_arrival *a,
                        struct aftn_reaction *r)
 {
+    const bool has_sequel = aftn_has_sequel(a->message);
     const bool is_cut = a->message->ends_abruptly && !p->ends_abruptly && !a->is_file;
-    const bool is_suspect =
-        (is_cut || aftn_has_sequel(a->message)) && !tally(a, AFTN_TIMES_ASKED, -1);
+    /* The wait for it must end even if another message has shown the centre's way meanwhile. */
+    const bool is_confirmed =
+        (has_sequel || a->message->ends_abruptly) && tally(a, AFTN_TIMES_ASKED, -1);
+    const bool is_suspect = (is_cut || has_sequel) && !is_confirmed;
 
     if (is_suspect && r->is_counted) {
         tally(a, AFTN_TIMES_ASKED, 1);

@@ -280,6 +280,18 @@ static void a_suspect_message_that_was_filed_anew_still_passes(void **state)
     assert_true(receive_octets(&p, ABRUPT("BIA0001", "041035", "A"), 635).convert);
 }
 
+static void the_second_of_two_suspect_messages_passes_only_once(void **state)
+{
+    struct aftn_procedure p = expecting(1, 4);
+
+    (void)state;
+    assert_true(receive_octets(&p, ABRUPT("BIA0001", "041000", "A"), 635).is_asked);
+    assert_true(receive_octets(&p, ABRUPT("BIA0002", "041000", "B"), 635).is_asked);
+    assert_true(receive_octets(&p, ABRUPT("BIA0003", "041000", "A"), 635).convert);
+    assert_true(receive_octets(&p, ABRUPT("BIA0004", "041000", "B"), 635).convert);
+    assert_false(receive_octets(&p, ABRUPT("BIA0004", "041000", "B"), 635).convert);
+}
+
 static void a_message_that_stays_unreadable_is_not_asked_for_for_ever(void **state)
 {
     struct aftn_procedure p = expecting(1, 4);
@@ -382,6 +394,7 @@ int main(void)
         cmocka_unit_test(a_centre_whose_texts_end_abruptly_is_asked_only_once),
         cmocka_unit_test(a_repetition_that_was_filed_anew_is_dropped_with_a_case),
         cmocka_unit_test(a_suspect_message_that_was_filed_anew_still_passes),
+        cmocka_unit_test(the_second_of_two_suspect_messages_passes_only_once),
         cmocka_unit_test(a_message_that_stays_unreadable_is_not_asked_for_for_ever),
         cmocka_unit_test(service_messages_that_stay_in_the_channel),
         cmocka_unit_test(circuit_letters_are_read_after_a_lost_shift),
