@@ -187,8 +187,7 @@ static bool has_word(struct slice words, struct slice wanted)
     return word.len > 0;
 }
 
-/* Each part of a split message gets its own answer, but a recipient is reported once. The memo says
- * by which conversion, so that this very one reports it again after a crash. */
+/* Each part of a split message gets its own answer, but a recipient is reported once. */
 static void report_unknown(struct conversion *c, struct subject *copy)
 {
     struct mts_outcome *outcomes = mtcu_alloc(c, copy->recipients.count, sizeof(*outcomes));
@@ -198,10 +197,8 @@ static void report_unknown(struct conversion *c, struct subject *copy)
         struct subject_recipient *r = BER_ITEM(copy->recipients, struct subject_recipient, i);
 
         if (!has_word(c->service.addresses, r->letters) ||
-            !can_be_reported((struct match){copy, r}) ||
-            (r->reported_by.len && !slice_eq(r->reported_by, slice_str(c->id))))
+            !can_be_reported((struct match){copy, r}) || !mtcu_claim_report(c, r))
             continue;
-        r->reported_by = slice_str(c->id);
         outcomes[count++] = (struct mts_outcome){.recipient = (size_t)r->index,
                                                  .reason = MTS_UNABLE_TO_TRANSFER,
                                                  .diagnostic = MTS_UNRECOGNISED_OR_NAME};

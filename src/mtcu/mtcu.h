@@ -138,10 +138,12 @@ int mtcu_to_aftn(const struct mtcu *mtcu, const struct mts_apdu *apdu, struct mt
 
 struct mtcu_rejection {
     int64_t arrival_ms;
+    struct slice origin;
     struct slice taken; /* the addressees who get all their parts, with blanks between them */
 };
 /* Makes the APDUs that replace those of mtcu_to_aftn() if the channel has given up a message of its
- * result. The content is not needed. */
+ * result. The content is not needed. Its memos say who has been reported, so they must be stored
+ * together with the APDUs. */
 int mtcu_report_rejection(const struct mtcu *mtcu, const struct mts_apdu *apdu,
                           struct mtcu_rejection rejection, struct arena *arena,
                           struct mtcu_result *out);

@@ -106,6 +106,14 @@ struct subjects mtcu_recall(struct conversion *c, enum direction went, struct sl
     return found;
 }
 
+/* The memo names the conversion, so that this very one reports again after a crash. */
+bool mtcu_claim_report(const struct conversion *c, struct subject_recipient *recipient)
+{
+    if (!recipient->reported_by.len)
+        recipient->reported_by = slice_str(c->id);
+    return slice_eq(recipient->reported_by, slice_str(c->id));
+}
+
 void mtcu_miss_subject(struct conversion *c, enum direction went, struct slice name)
 {
     if (name.len)

@@ -42,6 +42,8 @@ void mtcu_remember(struct conversion *c, enum direction went, const struct subje
 /* name is the origin of a message that went to the AFTN, and the id of one that went to the AMHS.
  */
 struct subjects mtcu_recall(struct conversion *c, enum direction went, struct slice name);
+/* Notes that this conversion reports the recipient as failed. Returns false if another one has. */
+bool mtcu_claim_report(const struct conversion *c, struct subject_recipient *recipient);
 /* Tells the caller that another gateway may know better. */
 void mtcu_miss_subject(struct conversion *c, enum direction went, struct slice name);
 /* Tells the journal that the input is about this subject. */

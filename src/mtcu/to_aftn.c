@@ -390,6 +390,27 @@ int mtcu_to_aftn(const struct mtcu *mtcu, const struct mts_apdu *apdu, struct mt
     return mtcu_end(&c);
 }
 
+/* The centre may also answer such a message with "unknown addressee", sooner or later. Whichever
+ * comes first gives a recipient's only report. */
+static void report_once(struct conversion *c, struct subject *copy)
+{
+    struct subject_recipient *all = copy->recipients.items;
+    size_t kept = 0;
+
+    for (size_t i = 0; i < c->outcome_count; i++) {
+        bool is_due = true;
+
+        for (size_t n = 0; !c->outcomes[i].delivered && n < copy->recipients.count; n++) {
+            if ((size_t)all[n].index == c->outcomes[i].recipient)
+                is_due = mtcu_claim_report(c, &all[n]);
+        }
+        if (is_due)
+            c->outcomes[kept++] = c->outcomes[i];
+    }
+    c->outcome_count = kept;
+    mtcu_remember(c, TO_AFTN, copy);
+}
+
 /* The tables may have changed since the conversion. Naming those who have the message, and not
  * those who lack it, keeps that from giving a false delivery report. */
 int mtcu_report_rejection(const struct mtcu *mtcu, const struct mts_apdu *apdu,
@@ -398,6 +419,7 @@ int mtcu_report_rejection(const struct mtcu *mtcu, const struct mts_apdu *apdu,
 {
     struct conversion c = mtcu_begin(mtcu, rejection.arrival_ms, arena, out);
     struct subject s = {.raw = SLICE_NONE};
+    struct subjects copies;
 
     c.apdu = apdu;
     c.envelope = mts_apdu_envelope(apdu);
@@ -414,6 +436,11 @@ int mtcu_report_rejection(const struct mtcu *mtcu, const struct mts_apdu *apdu,
             if (c.outcomes[i].delivered && !slice_find(rejection.taken, (mapped++)->letters))
                 mtcu_refuse(&c, &c.outcomes[i], REFUSE_NOT_TAKEN);
         }
+    }
+    copies = mtcu_recall(&c, TO_AFTN, rejection.origin);
+    for (size_t i = 0; i < copies.count; i++) {
+        if (slice_eq(copies.items[i].id, slice_str(c.id)))
+            report_once(&c, &copies.items[i]);
     }
     mtcu_report(&c, apdu, c.outcomes, c.outcome_count);
     return mtcu_end(&c);

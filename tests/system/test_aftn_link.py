@@ -4,7 +4,7 @@ import time
 
 import pytest
 
-from harness.aftn import IA5, ITA2, LINE_ADDRESS, Message, service
+from harness.aftn import CENTRE, IA5, ITA2, LINE_ADDRESS, Message, service
 from harness.amhs import address, outward
 from harness.circuit import AFTNLANDS
 from harness.mta import wait_for
@@ -13,7 +13,7 @@ from harness.site import free_port
 
 pytestmark = pytest.mark.needs('minutes')
 FULL_TEXT = (('A' * 60 + '\r\n') * 30)[:1800]
-NOT_TAKEN, UNKNOWN_NAME = (0, 48), (1, 0)
+NOT_TAKEN, UNKNOWN_NAME, EXPIRED, TOO_LONG = (0, 48), (1, 0), (1, 5), (1, 7)
 
 
 def ignore(centre, words, hangs_up=False):
@@ -105,6 +105,23 @@ def test_only_who_has_all_parts_is_reported_as_delivered(circuit):
     x.nothing_more()
 
 
+def test_unknown_addressees_of_a_rejected_message_have_one_report_each(circuit):
+    x = circuit('ack')
+    x.centre.recovers = True
+    tries = ignore(x.centre, b'ODD')
+    x.tester.file(outward('ODD', to=['BAAAFTAA', 'BAAAFTAB']))
+    wait_for(lambda: tries, 'the first attempt')
+    x.centre.send(Message('SVC ADS 181030 AAAAMHAA\r\nUNKNOWN BAAAFTAA', originator=CENTRE))
+    assert x.tester.wait()[0].outcomes == {address('BAAAFTAA'): UNKNOWN_NAME}
+    x.centre.close()
+    ignore(x.centre, b'ODD', hangs_up=True)
+    x.centre.open()
+    assert x.tester.wait()[0].outcomes == {address('BAAAFTAB'): NOT_TAKEN}
+    assert x.centre.texts() == ['SVC TEST NO ACK FOR IBA0001']
+    x.centre.send(Message('SVC ADS 181030 AAAAMHAA\r\nUNKNOWN BAAAFTAB', originator=CENTRE))
+    x.nothing_more()
+
+
 def test_a_centre_that_acknowledges_nothing_is_one_alarm_and_the_queue_waits(circuit):
     x = circuit('ack', node={'ack-timeout': 1})
     x.centre.recovers = True
@@ -156,6 +173,22 @@ def test_what_the_mta_gives_up_is_not_repeated(circuit, order):
     x.centre.wait_taken()
     x.tester.file(outward('NEXT'))
     assert x.centre.texts() == ['NEXT']
+
+
+def test_what_has_expired_in_the_mta_is_not_repeated(circuit):
+    x = circuit('ack')
+    tries = ignore(x.centre, b'STALE')
+    sent = x.tester.file(outward('STALE', 'FF'))
+    wait_for(lambda: tries, 'the first attempt')
+    x.centre.close()
+    del x.centre.keep
+    wait_for(lambda: x.mta.queue()[0]['state'] != 'sending', 'the item waits')
+    x.calendar.advance(8 * 86400)
+    [report] = x.tester.wait()
+    assert (report.subject, report.outcomes) == (sent.identifier, {address('BAAAFTAA'): EXPIRED})
+    with x.new_case('withdrawn'):
+        x.centre.open()
+    x.nothing_more()
 
 
 def test_the_end_of_another_copy_withdraws_nothing(circuit):

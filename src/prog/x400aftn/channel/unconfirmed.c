@@ -164,7 +164,8 @@ static int send_test(struct channel *c, const struct journal_entry *about, struc
             c, CHANNEL_UNANSWERED, NULL,
             "The centre acknowledges neither a message nor a test. Messages wait in the MTA. Call "
             "the centre, and compare ack, heading-time, digits and circuit-out. The message that "
-            "was being written takes a spare circuit only by x400ctl queue reroute --in-doubt.",
+            "was being written takes a spare circuit only by x400ctl queue reroute --in-doubt, "
+            "and may then arrive twice.",
             why);
     }
     return error;

@@ -34,8 +34,8 @@ struct passage {
     struct cursor plan;
     int64_t left; /* messages in the rest of the plan */
     bool is_sent;
-    bool is_rejected;   /* The channel has set aside one of its messages. */
-    bool lacks_subject; /* So nothing was done, and the siblings are to be asked. */
+    struct slice rejected; /* the addressees of those that the channel has set aside */
+    bool lacks_subject;    /* So nothing was done, and the siblings are to be asked. */
     struct arena arena;
     struct why why;
 };
@@ -183,27 +183,31 @@ static void add_addressees(struct slice octets, struct slice except, struct buf 
     arena_free(&arena);
 }
 
-/* The reports in the plan say that the centre has taken everything. This puts others into the
- * conversion's result. */
-static int report_rejection(struct passage *p, struct slice rejected)
+/* The reports in the plan say that the centre has taken everything. This owes others instead. */
+static int report_rejection(struct passage *p)
 {
     struct conversion *c = &p->conversion;
-    struct cursor plan = p->plan;
+    struct cursor plan = cursor_make(p->plan.in);
     struct buf taken;
     int error;
 
     buf_init(&taken, JOURNAL_MEMORY);
     for (int64_t left = unpack_number(&plan, 0, INT32_MAX); left && !plan.error; left--) {
         p->entry = journal_unpack(&plan);
-        add_addressees(p->entry.octets, rejected, &taken);
+        add_addressees(p->entry.octets, p->rejected, &taken);
     }
     error = taken.error ? taken.error : decode(p);
     if (!error)
-        error = mtcu_report_rejection(&c->mtcu, &p->apdu,
-                                      (struct mtcu_rejection){p->entry.time_ms, buf_view(&taken)},
-                                      &p->arena, &c->result);
+        error = mtcu_report_rejection(
+            &c->mtcu, &p->apdu,
+            (struct mtcu_rejection){p->entry.time_ms, p->entry.origin, buf_view(&taken)}, &p->arena,
+            &c->result);
     buf_free(&taken);
-    p->is_rejected = true;
+    for (size_t i = 0; !error && i < c->result.memo_count; i++)
+        error = conversion_remember(p->gateway->state, &c->result.memos[i]);
+    for (size_t i = 0; !error && i < c->result.apdu_count; i++)
+        journal_owe(p->station->journal, JOURNAL_MTA,
+                    (struct journal_debt){.octets = c->result.apdus[i]});
     return error;
 }
 
@@ -212,14 +216,11 @@ static int resume_plan(struct passage *p)
 {
     struct channel *channel = p->station->channel;
     int64_t done = channel_parts_done(channel, digest_view(&p->digest));
-    struct slice rejected;
     int error;
 
     if (done < 0 || !cursor_left(&p->plan))
         return done < 0 ? X4_EIO : X4_OK;
-    error = channel_rejected_addressees(channel, digest_view(&p->digest), &p->arena, &rejected);
-    if (!error && rejected.len)
-        error = report_rejection(p, rejected);
+    error = channel_rejected_addressees(channel, digest_view(&p->digest), &p->arena, &p->rejected);
     if (error)
         return error;
     for (p->left = unpack_number(&p->plan, 0, INT32_MAX); p->left && done; p->left--, done--)
@@ -230,15 +231,13 @@ static int resume_plan(struct passage *p)
 static int owe_reports(struct passage *p)
 {
     struct journal *journal = p->station->journal;
-    const struct mtcu_result *result = &p->conversion.result;
+    int error;
 
     journal_begin(journal);
-    for (size_t i = 0; p->is_rejected && i < result->apdu_count; i++)
-        journal_owe(journal, JOURNAL_MTA, (struct journal_debt){.octets = result->apdus[i]});
-    while (!p->is_rejected && cursor_left(&p->plan))
+    while (!p->rejected.len && cursor_left(&p->plan))
         journal_owe(journal, JOURNAL_MTA, (struct journal_debt){.octets = unpack_octets(&p->plan)});
-    if (journal_end(journal, p->plan.error ? p->plan.error : store_plan(p, SLICE_NONE)) ||
-        journal_flush(journal))
+    error = p->rejected.len ? report_rejection(p) : p->plan.error;
+    if (journal_end(journal, error ? error : store_plan(p, SLICE_NONE)) || journal_flush(journal))
         return why_no_state(&p->why);
     return X4_OK;
 }
@@ -262,8 +261,8 @@ static int carry_out(struct passage *p)
         if (prepare_next(p))
             return why_no_state(&p->why);
     }
-    p->is_sent = !error && !p->is_rejected;
-    return !error && (p->is_rejected || cursor_left(&p->plan)) ? owe_reports(p) : error;
+    p->is_sent = !error && !p->rejected.len;
+    return !error && (p->rejected.len || cursor_left(&p->plan)) ? owe_reports(p) : error;
 }
 
 /* It is called within the turn, while the channel's last number is still this message's. */
@@ -273,7 +272,7 @@ static void tell(const struct passage *p, int error)
     const struct gateway *g = p->gateway;
     const struct slice mts_id = p->entry.mts_id;
     const struct slice action =
-        p->is_rejected ? SLICE_LIT("rejected by the centre") : p->entry.action;
+        p->rejected.len ? SLICE_LIT("rejected by the centre") : p->entry.action;
     char id[AFTN_ID_TEXT];
     struct why words;
 
