@@ -234,8 +234,14 @@ void mtcu_convert_unknown(struct conversion *c)
     if (!any_reportable) {
         mtcu_send_ipm(c, c->message->text);
     } else if (rest.addresses.len) {
+        /* The journal must name the report too (D4.3.1), but the text takes its place there. */
+        const char *report = c->out->mts_id;
+
         buf_init(&text, LIMIT_ENVELOPE);
         aftn_service_write(&rest, &text);
         mtcu_send_ipm(c, mtcu_keep(c, &text));
+        if (*report)
+            c->out->action = mtcu_text(c, "converted to the non-delivery report %s; the rest %s",
+                                       report, c->out->action);
     }
 }

@@ -251,7 +251,7 @@ static bool make_messages(struct conversion *c, const struct subject *s, const s
     for (size_t i = 0; i < s->recipients.count; i++)
         addressees[i] = BER_ITEM(s->recipients, struct subject_recipient, i)->letters;
     count = aftn_split(&whole, &rules, c->arena, &c->out->messages);
-    if (count == X4_ELIMIT)
+    if (count == X4_ELIMIT || (!c->mtcu->splits && text.len > aftn_text_room(&whole, &rules)))
         return mtcu_refuse_all(c, REFUSE_TEXT_LENGTH);
     if (!mtcu_ok(c, count))
         return false;

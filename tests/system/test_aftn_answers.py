@@ -1,6 +1,7 @@
 # SPDX-License-Identifier: Apache-2.0
 """Answers that do not simply retrace their message: on a spare circuit, from lists and deputies, and to the
 gateway itself."""
+import re
 import signal
 
 import pytest
@@ -130,6 +131,17 @@ def test_an_answer_that_waits_for_the_other_gateway_survives_a_crash(circuit):
     x.second.start()
     assert x.tester.wait()[0].content[0] == 0xa1, 'a receipt'
     x.nothing_more()
+
+
+def test_the_journal_names_the_report_and_the_text_of_one_answer(circuit):
+    x = circuit()
+    x.tester.file(outward('TEST'))
+    x.centre.take()
+    number = x.centre.send(Message('SVC ADS 181030 AAAAMHAA\r\nUNKNOWN BAAAFTAA BAAAFTZZ', originator=CENTRE))
+    x.tester.wait(2)
+    [entry] = x.journal(number)
+    report = re.fullmatch('.* report (.*); the rest converted to service information', entry['action'])[1]
+    assert report != entry['mts-id'] and x.ask('/v1/track', **{'mts-id': report})
 
 
 def test_a_message_to_the_gateway_is_a_case(circuit):

@@ -59,6 +59,16 @@ def test_the_fullest_message_keeps_to_2100_characters(circuit, form, length, cou
     x.nothing_more()
 
 
+def test_without_splitting_a_message_over_2100_characters_is_refused(circuit):
+    x = circuit('plain', form=ITA2)
+    x.mta.ctl('set', x.dn(x.gate), 'split-long-texts=false')
+    x.gateway.restart()
+    x.tester.file(outward(FULL_TEXT[:1770], to=[f'BAAAFTA{c}' for c in 'ABCDEFGHIJKLMNOPQRSTU'],
+                          optional='1' * 53))
+    assert set(x.tester.wait()[0].outcomes.values()) == {TOO_LONG}
+    x.nothing_more()
+
+
 def test_an_agreed_check_waits_for_no_ack(circuit):
     x = circuit('ack', node={'check-interval': 1200, 'ack-timeout': 3600})
     x.nothing_more()
