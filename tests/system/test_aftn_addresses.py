@@ -299,6 +299,8 @@ def test_setup_minds_the_ports_and_folders_of_the_machine(centre, tmp_path):
         assert by in refused(centre, CONFIG, *setup('M', f'listen={taken}', 'peer=127.0.0.1', '--dry-run'))
     say(centre, *setup('M', 'listen=127.0.0.2:5000', '--dry-run'))
     assert '--host' in refused(centre, USAGE, *setup('M', CIRCUIT[0], '--host', 'here'))
+    assert 'call itself' in refused(centre, CONFIG, *setup('M', 'listen=127.0.0.2:5000',
+                                                           'call=127.0.0.2:5000', '--dry-run'))
 
     folders = f'files-in={tmp_path}/spool/in', f'files-out={tmp_path}/spool/out/'
     say(centre, *setup('F', *folders, '--dry-run'))

@@ -61,6 +61,9 @@ static const char *check_medium(const struct conf_object *node)
         return "the channel needs call, listen or both, or else files-in with files-out";
     if (in && out && strcmp(in, out) == 0)
         return "files-in and files-out must be different folders";
+    if (call && listen && strcmp(call, listen) == 0)
+        return "call must be the centre's address; with that of listen the gateway would call "
+               "itself";
     if (from &&
         !(call && conf_parse_listener(call, &at) && !strchr(from, ':') == !strchr(at.address, ':')))
         return "call-from needs call, with the same version of IP";
