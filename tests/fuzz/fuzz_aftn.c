@@ -17,7 +17,14 @@
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size);
 
-enum choice { ITA2 = 1, THREE_DIGITS = 2, FULL_IA5 = 4, SHORT_TEXTS = 8, IN_JOURNAL = 16 };
+enum choice {
+    ITA2 = 1,
+    THREE_DIGITS = 2,
+    FULL_IA5 = 4,
+    SHORT_TEXTS = 8,
+    IN_JOURNAL = 16,
+    ACK = 32
+};
 enum { TALLIES = 7, FRAME_MS = 7 * MINUTE_MS, SHORT_TEXT = AFTN_LINE + 100 };
 
 struct station {
@@ -196,8 +203,9 @@ static struct slice next_frame(struct aftn_framer *framer, struct slice *stream,
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 {
     const unsigned choice = size ? data[0] : 0;
-    const struct aftn_agreement agreed = {"BIA", "IBA", choice & THREE_DIGITS ? 3 : 4,
-                                          INT64_C(20) * MINUTE_MS, MINUTE_MS};
+    const struct aftn_agreement agreed = {
+        "BIA",     "IBA",       choice & THREE_DIGITS ? 3 : 4, INT64_C(20) * MINUTE_MS,
+        MINUTE_MS, choice & ACK};
     struct station s = {.format = choice & ITA2 ? AFTN_ITA2 : AFTN_IA5,
                         .rules = {.full_ia5 = choice & FULL_IA5,
                                   .text_max = choice & SHORT_TEXTS ? SHORT_TEXT : AFTN_TEXT},

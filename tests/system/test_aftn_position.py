@@ -61,6 +61,18 @@ def alarms(x):
             if m['rule'] == 'aftn-alarm' and m['level'] != 'solved']
 
 
+def find_all_after_30_days(x):
+    """The message of each closed case, by each of the four keys that it has."""
+    x.calendar.advance(30 * DAY - 3600)
+    entries = [case['message'] for case in x.ask('/v1/aftn/cases', closed=1)['items']]
+    assert entries
+    for entry in entries:
+        keys = [entry[key] for key in ('origin', 'addressees', 'mts-id', 'number') if entry.get(key)]
+        assert keys
+        for key in keys:
+            assert entry in x.mta.ctl('aftn', 'find', key)['items'], key
+
+
 def test_cases_about_addresses(circuit):
     x = circuit()
     stranger = Message('FROM NOWHERE', originator='QQAAFTAA', optional='1.ABC')
@@ -106,6 +118,7 @@ def test_cases_about_addresses(circuit):
     x.nothing_more()
     assert not x.cases() and len(x.mta.ctl('aftn', 'cases', '--closed')) == 8
     assert len(logged(x, DONE, 7)) == 7
+    find_all_after_30_days(x)
 
 
 def test_distress_is_an_alarm_until_somebody_confirms_it(circuit):
@@ -151,6 +164,7 @@ def test_distress_is_an_alarm_until_somebody_confirms_it(circuit):
     x.centre.send(Message('R 010000 AAAAMHAA', 'SS'))
     act(x, 'unmatched-service', 'confirm')
     assert not x.cases()
+    find_all_after_30_days(x)
 
 
 def test_distress_for_a_mailbox_is_confirmed_once(circuit):
@@ -228,6 +242,7 @@ def test_cases_about_the_line(circuit):
         x.tester.file(outward('ROUND', originator='BAAAFTAA'))
         wait_for(lambda: x.cases() or x.centre.received and x.centre.take(), 'the message comes round')
     act(x, 'loop', 'confirm')
+    find_all_after_30_days(x)
 
 
 def test_cases_about_silence(circuit):
