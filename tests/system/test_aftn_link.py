@@ -13,7 +13,7 @@ from harness.site import free_port
 
 pytestmark = pytest.mark.needs('minutes')
 FULL_TEXT = (('A' * 60 + '\r\n') * 30)[:1800]
-NOT_TAKEN, UNKNOWN_NAME, EXPIRED, TOO_LONG = (0, 48), (1, 0), (1, 5), (1, 7)
+NOT_TAKEN, UNKNOWN_NAME, EXPIRED, UNREACHED, TOO_LONG = (0, 48), (1, 0), (0, 5), (0, 2), (1, 7)
 
 
 def ignore(centre, words, hangs_up=False):
@@ -185,17 +185,24 @@ def test_what_the_mta_gives_up_is_not_repeated(circuit, order):
     assert x.centre.texts() == ['NEXT']
 
 
-def test_what_has_expired_in_the_mta_is_not_repeated(circuit):
+@pytest.mark.parametrize('outcome', [EXPIRED, UNREACHED], ids=['expired', 'unreached'])
+def test_what_the_mta_returns_by_itself_is_not_repeated(circuit, outcome):
     x = circuit('ack')
+    if outcome == EXPIRED:  # Nothing in doubt expires in the first ten minutes after a start.
+        x.mta.prefix = [*x.calendar.prefix, 'CLOCK_SHIFT_UPTIME=1']
+        x.mta.restart()
     tries = ignore(x.centre, b'STALE')
     sent = x.tester.file(outward('STALE', 'FF'))
     wait_for(lambda: tries, 'the first attempt')
     x.centre.close()
     del x.centre.keep
     wait_for(lambda: x.mta.queue()[0]['state'] != 'sending', 'the item waits')
-    x.calendar.advance(8 * 86400)
+    if outcome == EXPIRED:
+        x.calendar.advance(8 * 86400)
+    else:
+        x.mta.ctl('set', 'to G1', 'max-open-retries=1')
     [report] = x.tester.wait()
-    assert (report.subject, report.outcomes) == (sent.identifier, {address('BAAAFTAA'): EXPIRED})
+    assert (report.subject, report.outcomes) == (sent.identifier, {address('BAAAFTAA'): outcome})
     with x.new_case('withdrawn'):
         x.centre.open()
     x.nothing_more()

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Preloaded, this moves the calendar of a process by CLOCK_SHIFT_S seconds, or by the number in
- * the file CLOCK_SHIFT_FILE, which may change while the process runs; see clock.py. */
+ * the file CLOCK_SHIFT_FILE, which may change while the process runs; see clock.py. With
+ * CLOCK_SHIFT_UPTIME set, such a change also moves the monotonic clock of x400d. */
 #include <dlfcn.h>
 #include <fcntl.h>
 #include <pthread.h>
@@ -12,7 +13,9 @@
 #include <unistd.h>
 
 static int (*true_clock)(clockid_t, struct timespec *);
-static long fixed_shift_s;
+static __typeof__(pthread_cond_clockwait) *true_clockwait;
+static long fixed_shift_s, first_shift_s;
+static bool shifts_uptime;
 static const volatile long *shift_s = &fixed_shift_s;
 
 /* Constructors of other libraries may ask for the time before this one has run. */
@@ -27,7 +30,17 @@ __attribute__((constructor)) static void prepare(void)
         shift_s = mmap(NULL, sizeof *shift_s, PROT_READ, MAP_SHARED, file, 0);
         close(file);
     }
+    first_shift_s = *shift_s;
+    shifts_uptime = getenv("CLOCK_SHIFT_UPTIME") != NULL;
+    *(void **)&true_clockwait = dlsym(RTLD_NEXT, "pthread_cond_clockwait");
     *(void **)&true_clock = dlsym(RTLD_NEXT, "clock_gettime");
+}
+
+static long shift_of(clockid_t clock)
+{
+    if (clock == CLOCK_MONOTONIC || clock == CLOCK_MONOTONIC_COARSE)
+        return shifts_uptime ? *shift_s - first_shift_s : 0;
+    return clock == CLOCK_REALTIME || clock == CLOCK_REALTIME_COARSE ? *shift_s : 0;
 }
 
 int clock_gettime(clockid_t clock, struct timespec *now)
@@ -36,8 +49,7 @@ int clock_gettime(clockid_t clock, struct timespec *now)
         prepare();
     if (true_clock(clock, now))
         return -1;
-    if (clock == CLOCK_REALTIME || clock == CLOCK_REALTIME_COARSE)
-        now->tv_sec += *shift_s;
+    now->tv_sec += shift_of(clock);
     return 0;
 }
 
@@ -80,6 +92,14 @@ int pthread_cond_timedwait(pthread_cond_t *restrict cond, pthread_mutex_t *restr
 
     *(void **)&true_wait = dlsym(RTLD_NEXT, __func__);
     return true_wait(cond, mutex, &deadline);
+}
+
+int pthread_cond_clockwait(pthread_cond_t *restrict cond, pthread_mutex_t *restrict mutex,
+                           clockid_t clock_id, const struct timespec *restrict abstime)
+{
+    const struct timespec deadline = {abstime->tv_sec - shift_of(clock_id), abstime->tv_nsec};
+
+    return true_clockwait(cond, mutex, clock_id, &deadline);
 }
 
 int pthread_timedjoin_np(pthread_t th, void **thread_return, const struct timespec *abstime)

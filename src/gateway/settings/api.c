@@ -6,7 +6,6 @@
 
 #include "api/client/client.h"
 #include "base/json.h"
-#include "mts/report.h"
 
 #include <stdio.h>
 #include <stdlib.h>
@@ -264,10 +263,8 @@ static int get_track(struct api *api, struct slice id, json_t **records, struct 
 
 static bool ends_queued_copy(const json_t *record)
 {
-    if (x4_json_text_is(record, "action", "not-delivered"))
-        return x4_json_text_is(json_object_get(record, "detail"), "diagnostic",
-                               mts_diagnostic_text(MTS_MAXIMUM_TIME_EXPIRED));
-    return x4_json_text_is(record, "action", "returned") ||
+    return x4_json_text_is(record, "action", "not-delivered") ||
+           x4_json_text_is(record, "action", "returned") ||
            x4_json_text_is(record, "action", "deleted");
 }
 
