@@ -110,6 +110,7 @@ def test_no_summary_hides_what_a_restore_has_withheld(circuit, tmp_path):
     x.centre.ack = False
     x.mta.ctl('aftn', 'write', '--text', 'SVC LAST OF ITS BLOCK')
     assert x.centre.texts() == ['SVC LAST OF ITS BLOCK']
+    x.mta.ctl('aftn', 'write', '--priority', 'SS', '--text', 'MAYDAY')
     x.gateway.kill()
     with journal.state(x.gateway) as db:  # So all that are due are written at the start, in one go.
         db.execute("DELETE FROM kept WHERE kind IN ('summary', 'summaries')")
@@ -121,6 +122,7 @@ def test_no_summary_hides_what_a_restore_has_withheld(circuit, tmp_path):
     assert x.gateway.run('--restore', tmp_path / 'saved')[0] == 0
     x.gateway.start()
     assert '511' in [entry['entry'] for entry in x.journal('action:withheld')]
+    assert len(x.journal('action:withheld text:MAYDAY')) == 1
 
 
 def test_a_backup_is_silent_about_routes_that_release_0_2_lacks(tmp_path):

@@ -148,6 +148,29 @@ def test_a_centre_that_acknowledges_nothing_is_one_alarm_and_the_queue_waits(cir
     assert kinds(x) == ['unanswered']
 
 
+def test_an_operators_ss_overtakes_what_waits_in_the_gateway_also_across_crashes(circuit):
+    x = circuit('ack')
+    x.centre.recovers = True
+    x.cases()
+    tries = ignore(x.centre, b'FIRST')
+    x.mta.ctl('aftn', 'write', '--text', 'FIRST')
+    wait_for(lambda: tries, 'it is being written')
+    for priority, text in ('FF', 'LAST'), ('SS', 'MAYDAY ONE'), ('SS', 'MAYDAY TWO'):
+        x.mta.ctl('aftn', 'write', '--priority', priority, '--text', text)
+    wait_for(lambda: '0 in the MTA, 4 in the gateway' in x.mta.run('aftn', 'status')[1], 'all are counted',
+             every=0.3)
+    x.gateway.kill()
+    del x.centre.keep
+    tries = ignore(x.centre, b'MAYDAY ONE')
+    x.gateway.start()
+    wait_for(lambda: tries, 'the first SS is being written')
+    x.gateway.kill()
+    del x.centre.keep
+    x.gateway.start()
+    assert x.centre.texts(4) == ['FIRST', 'MAYDAY ONE', 'MAYDAY TWO', 'LAST']
+    x.nothing_more()
+
+
 def test_the_way_out_for_distress_in_doubt_is_named_and_works(circuit):
     x = circuit('ack', node={'ack-timeout': 1}, second=[{'space': AFTNLANDS[0], 'cost': 50}])
     x.nothing_more()

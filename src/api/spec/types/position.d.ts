@@ -21,6 +21,8 @@ declare namespace Api {
     out: AftnCircuit;
     /** The oldest entry of the journal that the other world has not taken yet. */
     'oldest-open'?: { entry: Id; 'time-ms': Instant };
+    /** Answers, repetitions and operators' messages that wait for the line in the gateway. */
+    'own-waiting'?: Integer;
     /** The name of the edition of the tables that it uses. */
     tables?: string;
     /** The open cases, those of them that are alarms, and the first alarm of the list. */

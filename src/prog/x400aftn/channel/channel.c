@@ -241,7 +241,7 @@ int channel_owe(struct channel *c, const struct aftn_message *m, int64_t cause, 
     if (!error) {
         journal_begin(c->journal);
         journal_owe(
-            c->journal, JOURNAL_LINE,
+            c->journal, aftn_is_distress(m) ? JOURNAL_LINE_DISTRESS : JOURNAL_LINE,
             (struct journal_debt){cause, clock_wall_ms(), buf_view(&octets), slice_str(action)});
         error = journal_end(c->journal, X4_OK);
     }

@@ -93,7 +93,7 @@ static int repeat(struct reception *r, const struct journal_entry *entry, const 
     }
     if (entry->state == JOURNAL_BROKEN || !m.priority.len)
         return X4_OK;
-    if (r->head->debts[JOURNAL_LINE].made - r->head->debts[JOURNAL_LINE].paid > DEBTS_MAX)
+    if (journal_line_debts(r->head) > DEBTS_MAX)
         return X4_ENOTFOUND;
     /* A4.4.11.3. A full text goes without the mark, because it may itself be a numbered part. */
     if (asker && m.text.len + strlen(aftn_alignment(r->channel->format)) + strlen("DUPE") <=

@@ -229,7 +229,7 @@ static void open_line(struct receiver *v)
     }
     channel_set_state(c, v->is_open ? NULL : why.text);
     if (v->is_open && is_plain && p.agreed.check_interval_ms && p.agreed.digits && p.out.last_ms &&
-        !journal_debts(c->journal, JOURNAL_LINE) &&
+        !journal_debts(c->journal, journal_line_creditor(c->journal)) &&
         !channel_owe(c, &(struct aftn_message){.text = SLICE_LIT("CH")}, 0, "channel check"))
         journal_flush(c->journal);
     journal_wake(c->journal);

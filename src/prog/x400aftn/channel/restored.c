@@ -56,15 +56,16 @@ static void withhold(struct channel *c, struct journal_entry entry)
 
 static int withhold_oldest_debt(struct channel *c, struct arena *arena)
 {
+    const enum journal_creditor creditor = journal_line_creditor(c->journal);
     struct journal_debt debt;
-    const int error = journal_oldest_debt(c->journal, JOURNAL_LINE, arena, &debt);
+    const int error = journal_oldest_debt(c->journal, creditor, arena, &debt);
 
     if (error)
         return error;
     journal_begin(c->journal);
     withhold(c, (struct journal_entry){
                     .time_ms = clock_wall_ms(), .octets = debt.octets, .cause = debt.serial});
-    journal_pay(c->journal, JOURNAL_LINE);
+    journal_pay(c->journal, creditor);
     return journal_end(c->journal, X4_OK);
 }
 
@@ -92,7 +93,7 @@ static int keep_from_line(struct channel *c, struct arena *arena)
 {
     int error = close_with_alarm(c, arena);
 
-    while (!error && journal_debts(c->journal, JOURNAL_LINE)) {
+    while (!error && journal_debts(c->journal, journal_line_creditor(c->journal))) {
         arena_reset(arena);
         error = withhold_oldest_debt(c, arena);
     }

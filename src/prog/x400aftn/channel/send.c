@@ -138,7 +138,7 @@ int channel_conclude(struct channel *c, struct journal_entry *entry)
     const struct slice apdu = slice_make(head->unconfirmed_apdu, DIGEST_OCTETS);
 
     if (channel_is_paying_debt(head))
-        journal_pay(c->journal, JOURNAL_LINE);
+        journal_pay(c->journal, head->unconfirmed_creditor);
     else
         state_add(c->gateway->state, &parts_table, apdu, 1);
     journal_put(c->journal, entry);
@@ -201,27 +201,30 @@ int channel_take_turn(struct channel *c, struct why *why)
 /* A message has the identifiers of its cause, so that a search finds both. */
 static int pay_debt(struct channel *c, struct why *why)
 {
+    const enum journal_creditor creditor = journal_line_creditor(c->journal);
     struct journal_entry entry = {.serial = 0};
     struct journal_debt debt;
     struct arena arena;
     int error;
 
     arena_init(&arena, JOURNAL_MEMORY);
-    error = journal_oldest_debt(c->journal, JOURNAL_LINE, &arena, &debt);
+    error = journal_oldest_debt(c->journal, creditor, &arena, &debt);
     if (!error && debt.serial)
         journal_get(c->journal, debt.serial, &arena, &entry);
     if (entry.state == JOURNAL_SET_ASIDE && slice_eq(debt.action, SLICE_LIT(CHANNEL_REPEATED))) {
         /* It has its case, and a copy would hold up the channel once more. */
         arena_free(&arena);
         journal_begin(c->journal);
-        journal_pay(c->journal, JOURNAL_LINE);
+        journal_pay(c->journal, creditor);
         return journal_end(c->journal, X4_OK);
     }
     entry.cause = debt.serial;
     entry.octets = debt.octets;
     entry.action = debt.action;
-    if (!error)
-        error = channel_prepare(c, entry, digest_view(&no_apdu));
+    if (!error) {
+        journal_begin(c->journal)->unconfirmed_creditor = creditor;
+        error = journal_end(c->journal, channel_prepare(c, entry, digest_view(&no_apdu)));
+    }
     arena_free(&arena);
     return error ? error : channel_transmit(c, why);
 }

@@ -25,7 +25,7 @@ struct journal {
     pthread_mutex_t lock;   /* guards the rest */
     struct journal_head committed;
     int64_t flushed[JOURNAL_CREDITORS]; /* So many debts had been made at the last flush. */
-    pthread_cond_t is_owed[JOURNAL_CREDITORS];
+    pthread_cond_t is_mta_owed, is_line_owed;
 };
 
 /* ---- the stored forms ------------------------------------------------------------------------ */
@@ -84,7 +84,7 @@ static void pack_head(struct buf *out, const struct journal_head *h)
     pack_number(out, h->procedure.check_received_ms);
     buf_u8(out, h->is_closed);
     buf_u8(out, h->is_mta_away);
-    for (size_t i = 0; i < JOURNAL_CREDITORS; i++) {
+    for (size_t i = 0; i <= JOURNAL_LINE; i++) {
         pack_number(out, h->debts[i].paid);
         pack_number(out, h->debts[i].made);
     }
@@ -92,6 +92,11 @@ static void pack_head(struct buf *out, const struct journal_head *h)
     pack_number(out, h->file_frames);
     pack_number(out, h->unconfirmed);
     buf_append(out, h->unconfirmed_apdu, sizeof(h->unconfirmed_apdu));
+    if (h->debts[JOURNAL_LINE_DISTRESS].made) { /* Most channels never owe one. */
+        pack_number(out, h->debts[JOURNAL_LINE_DISTRESS].paid);
+        pack_number(out, h->debts[JOURNAL_LINE_DISTRESS].made);
+        buf_u8(out, h->unconfirmed_creditor == JOURNAL_LINE_DISTRESS);
+    }
 }
 
 static int unpack_head(struct cursor in, struct journal_head *h)
@@ -103,7 +108,7 @@ static int unpack_head(struct cursor in, struct journal_head *h)
     h->procedure.check_received_ms = unpack_any(&in);
     h->is_closed = cursor_u8(&in);
     h->is_mta_away = cursor_u8(&in);
-    for (size_t i = 0; i < JOURNAL_CREDITORS; i++) {
+    for (size_t i = 0; i <= JOURNAL_LINE; i++) {
         h->debts[i].paid = unpack_any(&in);
         h->debts[i].made = unpack_any(&in);
     }
@@ -112,6 +117,13 @@ static int unpack_head(struct cursor in, struct journal_head *h)
     h->unconfirmed = unpack_any(&in);
     for (size_t i = 0; i < sizeof(h->unconfirmed_apdu); i++)
         h->unconfirmed_apdu[i] = (uint8_t)cursor_u8(&in);
+    h->unconfirmed_creditor = JOURNAL_LINE;
+    if (cursor_left(&in)) {
+        h->debts[JOURNAL_LINE_DISTRESS].paid = unpack_any(&in);
+        h->debts[JOURNAL_LINE_DISTRESS].made = unpack_any(&in);
+        if (cursor_u8(&in))
+            h->unconfirmed_creditor = JOURNAL_LINE_DISTRESS;
+    }
     return in.error;
 }
 
@@ -266,22 +278,45 @@ int64_t journal_debts(struct journal *j, enum journal_creditor to)
     return head.debts[to].made - head.debts[to].paid;
 }
 
+int64_t journal_line_debts(const struct journal_head *head)
+{
+    return head->debts[JOURNAL_LINE].made - head->debts[JOURNAL_LINE].paid +
+           head->debts[JOURNAL_LINE_DISTRESS].made - head->debts[JOURNAL_LINE_DISTRESS].paid;
+}
+
+enum journal_creditor journal_line_creditor(struct journal *j)
+{
+    return journal_debts(j, JOURNAL_LINE_DISTRESS) ? JOURNAL_LINE_DISTRESS : JOURNAL_LINE;
+}
+
+static pthread_cond_t *condition_of(struct journal *j, enum journal_creditor to)
+{
+    return to == JOURNAL_MTA ? &j->is_mta_owed : &j->is_line_owed;
+}
+
+static bool has_due_debt(const struct journal *j, enum journal_creditor to)
+{
+    return j->committed.debts[to].paid < j->flushed[to] ||
+           (to == JOURNAL_LINE &&
+            j->committed.debts[JOURNAL_LINE_DISTRESS].paid < j->flushed[JOURNAL_LINE_DISTRESS]);
+}
+
 bool journal_await_debt(struct journal *j, enum journal_creditor to, int64_t wait_ms)
 {
     bool is_owed;
 
     pthread_mutex_lock(&j->lock);
-    if (wait_ms && j->committed.debts[to].paid >= j->flushed[to])
-        clock_wait(&j->is_owed[to], &j->lock, clock_ms() + wait_ms);
-    is_owed = j->committed.debts[to].paid < j->flushed[to];
+    if (wait_ms && !has_due_debt(j, to))
+        clock_wait(condition_of(j, to), &j->lock, clock_ms() + wait_ms);
+    is_owed = has_due_debt(j, to);
     pthread_mutex_unlock(&j->lock);
     return is_owed;
 }
 
 void journal_wake(struct journal *j)
 {
-    for (size_t i = 0; i < JOURNAL_CREDITORS; i++)
-        pthread_cond_broadcast(&j->is_owed[i]);
+    pthread_cond_broadcast(&j->is_mta_owed);
+    pthread_cond_broadcast(&j->is_line_owed);
 }
 
 /* ---- writing --------------------------------------------------------------------------------- */
@@ -343,10 +378,10 @@ int journal_flush(struct journal *j)
     const int error = state_flush(j->state);
 
     pthread_mutex_lock(&j->lock);
-    for (size_t i = 0; !error && i < JOURNAL_CREDITORS; i++) {
+    for (enum journal_creditor i = 0; !error && i < JOURNAL_CREDITORS; i++) {
         if (j->flushed[i] < before.debts[i].made) {
             j->flushed[i] = before.debts[i].made;
-            pthread_cond_broadcast(&j->is_owed[i]);
+            pthread_cond_broadcast(condition_of(j, i));
         }
     }
     pthread_mutex_unlock(&j->lock);
@@ -416,7 +451,8 @@ int journal_open(const struct gateway *g, const struct aftn_agreement *agreed, s
                           {"origins", keep_ms},
                           .writer = PTHREAD_RECURSIVE_MUTEX_INITIALIZER_NP,
                           .lock = PTHREAD_MUTEX_INITIALIZER,
-                          .is_owed = {PTHREAD_COND_INITIALIZER, PTHREAD_COND_INITIALIZER}};
+                          .is_mta_owed = PTHREAD_COND_INITIALIZER,
+                          .is_line_owed = PTHREAD_COND_INITIALIZER};
     buf_init(&j->key, BUF_MIN);
     buf_init(&j->value, PACKED_MAX);
     buf_init(&j->stored_head, KIB);

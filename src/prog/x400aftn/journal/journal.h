@@ -40,7 +40,9 @@ struct journal_entry {
     int64_t cause;      /* the entry that it answers, repeats or corrects, or 0 */
 };
 
-enum journal_creditor { JOURNAL_MTA, JOURNAL_LINE, JOURNAL_CREDITORS };
+/* Each creditor is paid in the order of its debts. The line counts as two, so that an SS message
+ * does not wait behind a long series of repetitions. */
+enum journal_creditor { JOURNAL_MTA, JOURNAL_LINE, JOURNAL_LINE_DISTRESS, JOURNAL_CREDITORS };
 
 struct journal_debt {
     int64_t serial; /* of the entry that has caused it, or 0 */
@@ -59,9 +61,10 @@ struct journal_head {
         int64_t paid, made;
     } debts[JOURNAL_CREDITORS];
     int64_t unconfirmed; /* the entry that is being written or waits for its ACK, or 0 */
-    /* That entry is a part of the APDU with this digest. With zeros it is the line's oldest debt.
-     */
+    /* That entry is a part of the APDU with this digest. With zeros it is the oldest debt to that
+     * creditor. */
     uint8_t unconfirmed_apdu[32];
+    enum journal_creditor unconfirmed_creditor;
     /* Of the incoming file with this mark, so many frames are journalled. */
     int64_t file_mark, file_frames;
 };
@@ -105,7 +108,12 @@ int journal_oldest_debt(struct journal *j, enum journal_creditor to, struct aren
 int journal_due_debts(struct journal *j, enum journal_creditor to, struct arena *arena,
                       struct journal_debt out[JOURNAL_DUE_DEBTS]);
 int64_t journal_debts(struct journal *j, enum journal_creditor to);
-/* Waits for a debt that has been flushed, and says whether there is one. */
+/* Counts the debts to both creditors of the line. */
+int64_t journal_line_debts(const struct journal_head *head);
+/* Says which of the two is paid next. */
+enum journal_creditor journal_line_creditor(struct journal *j);
+/* Waits for a debt that has been flushed, and says whether there is one. JOURNAL_LINE stands for
+ * both creditors of the line. */
 bool journal_await_debt(struct journal *j, enum journal_creditor to, int64_t wait_ms);
 /* Ends all such waits. */
 void journal_wake(struct journal *j);

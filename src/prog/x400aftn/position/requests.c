@@ -241,6 +241,7 @@ static json_t *describe_channel(const struct gateway *g, const struct aftn_setti
         "oldest-open", oldest_open(station_of(g)->journal, head.unconfirmed), "tables",
         edition ? conf_dn_leaf(edition->dn) : NULL);
 
+    json_object_set_new(channel, "own-waiting", json_integer(journal_line_debts(&head)));
     describe_cases(g, channel);
     return channel;
 }

@@ -130,6 +130,7 @@ static void tell_channel(const json_t *gateway)
     const json_t *oldest = json_object_get(channel, "oldest-open");
     const json_t *alarm = json_object_get(channel, "alarm");
     const long long queued = x4_json_int(gateway, "queued");
+    const long long own = x4_json_int(channel, "own-waiting");
     struct verdict v;
     char when[32];
 
@@ -143,7 +144,11 @@ static void tell_channel(const json_t *gateway)
         print_fact("Channel", "not known; numbers, cases and alarms are as last reported");
     tell_circuit("Received", json_object_get(channel, "in"));
     tell_circuit("Sent", json_object_get(channel, "out"));
-    print_fact("Waiting", "%lld message%s for the AFTN", queued, plural_s(queued));
+    if (own)
+        print_fact("Waiting", "%lld message%s for the AFTN: %lld in the MTA, %lld in the gateway",
+                   queued + own, plural_s(queued + own), queued, own);
+    else
+        print_fact("Waiting", "%lld message%s for the AFTN", queued, plural_s(queued));
     short_time_text(x4_json_int(oldest, "time-ms"), when);
     if (oldest)
         print_fact("Oldest open", "entry %s, of %s", x4_json_text_or(oldest, "entry", ""), when);
