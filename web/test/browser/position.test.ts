@@ -83,7 +83,7 @@ test('job: keep a watch at the control position', async (world) => {
   await ada.sees(ada.row(/BIA0001/));
   await ada.seesNo(/Still searching/);
 
-  // A dozen channels, of which the second is down, leave room for the cases.
+  // A dozen channels leave room for the cases. The last is down, so it is listed first.
   gateway.arrive('SS IUTAMHAA', '181040 BAAAFTAA', 'MAYDAY');
   await ada.sees('Alarm: Distress message');
   const [real] = await mta.api<Api.Gateway[]>('GET /v1/aftn/channels');
@@ -91,7 +91,7 @@ test('job: keep a watch at the control position', async (world) => {
     ...real,
     gateway: `/cn=G${i + 1}`,
     name: `G${i + 1}`,
-    channel: { ...real?.channel, state: i === 1 ? 'down' : 'up' },
+    channel: { ...real?.channel, state: i === 11 ? 'down' : 'up', 'own-waiting': i === 11 ? 3 : 0 },
   }));
   await ada.page.route(/v1\/aftn\/channels/, (route) => route.fulfill({ json }));
   await ada.open('/aftn/G1');
@@ -102,6 +102,8 @@ test('job: keep a watch at the control position', async (world) => {
     .evaluate((all) => Array.from(all.children, (one) => getComputedStyle(one).backgroundColor));
   assert.equal(colours.length, 12);
   assert.notEqual(colours[0], colours[1]);
+  await ada.sees('G12 (down)');
+  await ada.sees('Waiting in the gateway');
   await look('aftn-many');
 });
 

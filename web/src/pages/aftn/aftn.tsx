@@ -10,7 +10,7 @@ import { AftnMap } from '../directory/aftn-map';
 import { SoundButton } from '../now/sound';
 import './aftn.css';
 import { Cases } from './cases';
-import { Channel, ChannelButtons, isHeard } from './channel';
+import { Channel, ChannelButtons, isHeard, isWell } from './channel';
 import { aftnHref, Journal } from './journal';
 import { ordersGiven } from './orders';
 
@@ -21,6 +21,19 @@ const marksOf = ({ channel }: Api.Gateway) => ({
   count: channel?.cases,
   tone: channel?.alarms ? ('bad' as const) : undefined,
 });
+
+/** The tabs are always in view, unlike the channels, of which only the first few are. */
+function labelOf(g: Api.Gateway): string {
+  if (isWell(g)) return g.name;
+  const state = isHeard(g) ? g.channel?.state : undefined;
+  return `${g.name} (${state && state !== 'up' ? state : 'trouble'})`;
+}
+
+function troubleFirst(all: Api.Gateway[]): Api.Gateway[] {
+  const weight = (g: Api.Gateway) =>
+    (g.channel?.alarm?.distress ? 4 : 0) + (isWell(g) ? 0 : 2) + (g.channel?.alarm ? 1 : 0);
+  return [...all].sort((a, b) => weight(b) - weight(a));
+}
 
 function mostPressing(all: Api.Gateway[] = []): Api.Gateway | undefined {
   const heard = all.filter(isHeard);
@@ -65,7 +78,7 @@ export default function Aftn({ path: [name, tab = 'cases', id] }: PageProps) {
   }, [name, shown?.name]);
   const tabs = (list.data ?? []).map((g) => ({
     id: g.name,
-    label: g.name,
+    label: labelOf(g),
     href: withQuery(aftnHref(g.name, tab), { q: param('q') }),
     ...marksOf(g),
   }));
@@ -85,7 +98,7 @@ export default function Aftn({ path: [name, tab = 'cases', id] }: PageProps) {
           shown ? (
             <>
               <div class="aftn-channels" role="group" aria-label="Channels" tabIndex={0}>
-                {all.map((g) => (
+                {troubleFirst(all).map((g) => (
                   <Channel key={g.gateway} gateway={g} />
                 ))}
               </div>

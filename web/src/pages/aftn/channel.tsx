@@ -13,12 +13,14 @@ export const isHeard = (g: Api.Gateway) => g.source === 'told' && g.state !== 's
 function Figures({ gateway: g, channel }: { gateway: Api.Gateway; channel: Api.AftnChannel }) {
   const oldest = channel['oldest-open'];
   const check = channel.in['check-ms'];
+  const own = channel['own-waiting'];
   const figures = {
     'Last received': channel.in.last,
     'Last sent': channel.out.last,
     'Last check': check && <Time ms={check} />,
     Waiting:
       g.queued && g.connector ? <a href={queueHref(g.connector, '')}>{count(g.queued)}</a> : 0,
+    ...(own && { 'Waiting in the gateway': count(own) }),
     'Oldest open entry': oldest && (
       <a href={aftnHref(g.name, 'journal', oldest.entry)}>
         <Time ms={oldest['time-ms']} />
@@ -38,17 +40,20 @@ function Figures({ gateway: g, channel }: { gateway: Api.Gateway; channel: Api.A
   );
 }
 
+/** The channel may be up while the MTA cannot hand anything to the gateway. */
+const isCutOff = (g: Api.Gateway) => g.state === 'blocked' && !g['other-side']?.problem;
+
+export const isWell = (g: Api.Gateway) =>
+  isHeard(g) && g.channel?.state === 'up' && !g.channel.problem && !isCutOff(g);
+
 export function Channel({ gateway: g }: { gateway: Api.Gateway }) {
   const channel = isHeard(g) ? g.channel : undefined;
   const alarm = g.channel?.alarm;
-  // The channel may be up while the MTA cannot hand anything to the gateway.
-  const isCutOff = g.state === 'blocked' && !g['other-side']?.problem;
-  const isWell = channel?.state === 'up' && !channel.problem && !isCutOff;
-  const advice = (isCutOff || (!channel && !g.command) ? g.advice : undefined) ?? g.warning;
+  const advice = (isCutOff(g) || (!channel && !g.command) ? g.advice : undefined) ?? g.warning;
   const state = channel && `The channel of ${g.name} to ${channel.centre} is ${channel.state}`;
   return (
     <Notice
-      tone={!isWell ? 'bad' : alarm || g.warning ? 'warn' : 'ok'}
+      tone={!isWell(g) ? 'bad' : alarm || g.warning ? 'warn' : 'ok'}
       actions={
         alarm && (
           <a class="button danger" href={aftnHref(g.name, 'cases', alarm.case)}>
@@ -59,7 +64,9 @@ export function Channel({ gateway: g }: { gateway: Api.Gateway }) {
     >
       <strong>
         <Text>
-          {isCutOff ? g.summary : [state ?? g.summary, channel?.problem].filter(Boolean).join(': ')}
+          {isCutOff(g)
+            ? g.summary
+            : [state ?? g.summary, channel?.problem].filter(Boolean).join(': ')}
         </Text>
       </strong>{' '}
       {!channel && g.command && <Command>{g.command}</Command>}
