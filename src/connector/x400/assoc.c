@@ -210,14 +210,17 @@ static void refused(struct x400_assoc *a, const struct stack_refusal *r)
     } else if (a->resuming.recovering) {
         x400_recover_failed(a, r);
     } else if (a->initiator) {
-        LOG_EVENT(a->x->log, x400_wall(a->x), EVENT_LOCAL_OPEN_REFUSED,
-                  EV_STR("connector", a->connector->base.dn),
-                  EV_STR("layer", x400_layer_name(r->layer)), EV_STR("peer", a->peer_text),
-                  EV_STR("local", a->local_text), EV_STR("detail", r->text));
+        const struct x400_failure failure = x400_failure_of_refusal(r, a->tcp_link.tls);
+
+        if (x400_failure_is_news(a->connector, failure.cause))
+            LOG_EVENT(a->x->log, x400_wall(a->x), EVENT_LOCAL_OPEN_REFUSED,
+                      EV_STR("connector", a->connector->base.dn),
+                      EV_STR("layer", x400_layer_name(r->layer)), EV_STR("peer", a->peer_text),
+                      EV_STR("local", a->local_text), EV_STR("detail", r->text));
         if (r->bind_error == P1_BIND_UNACCEPTABLE_DIALOGUE_MODE && offers_two_way(a->connector))
-            fall_back_to_monologue(a->connector, x400_failure_of_refusal(r, a->tcp_link.tls));
+            fall_back_to_monologue(a->connector, failure);
         else
-            x400_connector_failed(a->connector, a, x400_failure_of_refusal(r, a->tcp_link.tls));
+            x400_connector_failed(a->connector, a, failure);
     } else {
         /* X.228 lets peers try to recover their old associations: this is no failed bind. */
         no_bind(a, EVENT_REMOTE_OPEN_REFUSED, r->layer, r->text, !(r->recover && a->ticket.known));

@@ -53,6 +53,7 @@ struct observations {
 
     bool is_tried, has_changed; /* These and the rest are about the other side. */
     struct why problem;         /* empty if it could be reached */
+    bool has_refused;           /* a call of the MTA, for this problem */
     int64_t since_ms, check_at;
 };
 
@@ -154,9 +155,24 @@ void observe_other_side(const struct gateway *g, const char *problem)
         o->since_ms = clock_wall_ms();
         o->is_tried = o->has_changed = true;
     }
+    o->has_refused &= problem && strcmp(problem, o->problem.text) == 0;
     why_set(&o->problem, X4_OK, "%s", problem ? problem : "");
     o->check_at = clock_ms() + (problem ? CHECK_SOON_MS : CHECK_MS);
     pthread_mutex_unlock(&o->lock);
+}
+
+bool observe_refusal(const struct gateway *g)
+{
+    struct observations *o = g->observations;
+    bool is_first;
+
+    if (!o)
+        return true;
+    pthread_mutex_lock(&o->lock);
+    is_first = !o->has_refused;
+    o->has_refused = true;
+    pthread_mutex_unlock(&o->lock);
+    return is_first;
 }
 
 /* ---- handing over ---------------------------------------------------------------------------- */

@@ -28,6 +28,9 @@ bool observations_are_wanted(const struct gateway *g);
 void observe_reply(const struct gateway *g, struct observed_reply reply);
 /* Notes the result of an attempt to reach the other side. problem is NULL if it has succeeded. */
 void observe_other_side(const struct gateway *g, const char *problem);
+/* Notes that the MTA's call is refused for that problem. Returns false if it is known to have been
+ * refused for it before. */
+bool observe_refusal(const struct gateway *g);
 
 /* ---- for the observer ------------------------------------------------------------------------ */
 

@@ -54,7 +54,8 @@ static int on_open(struct responder *r, struct slice bind)
         return stack_refuse(a->link.stack, P1_BIND_AUTHENTICATION_ERROR, clock_ms());
     }
     if (get_ready(r->gateway, r->session, &why)) {
-        GATEWAY_EVENT(r->gateway, EVENT_GATEWAY_BUSY, EV_STR("detail", why.text));
+        if (observe_refusal(r->gateway))
+            GATEWAY_EVENT(r->gateway, EVENT_GATEWAY_BUSY, EV_STR("detail", why.text));
         return stack_refuse(a->link.stack, P1_BIND_BUSY, clock_ms());
     }
     return p1_association_bind(a);

@@ -252,7 +252,9 @@ void gateways_explain_connector(struct control *c, json_t *state)
     if (failure && x4_json_text_is(row, "source", "told") && json_object_get(row, "why")) {
         failure = json_copy(failure); /* The connector shares it with us. */
         json_object_set(failure, "summary", json_object_get(row, "summary"));
-        if (json_object_get(row, "command")) /* No attribute is at fault. */
+        /* If it has stopped or lacks its other side, no attribute is at fault. */
+        if (json_object_get(row, "command") ||
+            json_object_get(json_object_get(row, "other-side"), "problem"))
             json_object_update_new(failure, json_pack("{s:[], s:[]}", "fields", "peer-fields"));
         json_object_set_new(state, "failure", failure);
         json_object_set(state, "last-error", json_object_get(row, "summary"));

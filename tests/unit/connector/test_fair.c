@@ -253,6 +253,27 @@ static void early_calls_grow_and_do_not_count(void **state)
 
 /* ---- a peer that calls us, but refuses our calls --------------------------------------------- */
 
+static void a_peer_that_stays_busy_is_called_often_and_logged_seldom(void **state)
+{
+    struct pair *p = pair_of("open-interval: 5", "");
+
+    (void)state;
+    site_change(&p->a, "{\"max-open-retries\": 1000}");
+    for (int outage = 1; outage <= 2; outage++) {
+        site_change(&p->b, "{\"enabled\": false}");
+        pair_advance(p, MINUTE);
+        site_send(&p->a, &short_one);
+        pair_advance(p, 11 * MINUTE);
+        assert_int_equal(site_events(&p->a, EVENT_LOCAL_OPEN_REFUSED), 2 * outage);
+        assert_int_equal(site_events(&p->a, EVENT_OPEN_FAILED), 2 * outage);
+        assert_int_equal(site_events(&p->a, EVENT_OPEN_RETRY), 2 * outage);
+        site_change(&p->b, "{\"enabled\": true}");
+        pair_advance(p, 6 * SECOND);
+        assert_int_equal(site_messages(&p->b), outage);
+    }
+    pair_free(&p);
+}
+
 static struct pair *with_paris_refusing(void)
 {
     struct pair *p = pair_of("", "association-lifetime: 1");
@@ -364,6 +385,7 @@ int main(void)
         cmocka_unit_test(a_refused_message_is_retried_soon_and_returned_no_sooner),
         cmocka_unit_test(a_short_outage_costs_seconds_unless_an_interval_is_set),
         cmocka_unit_test(early_calls_grow_and_do_not_count),
+        cmocka_unit_test(a_peer_that_stays_busy_is_called_often_and_logged_seldom),
         cmocka_unit_test(a_call_after_the_correction_ends_the_wait),
         cmocka_unit_test(its_calls_do_not_put_off_the_planned_attempt),
         cmocka_unit_test(its_calls_cause_no_storm),

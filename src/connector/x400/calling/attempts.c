@@ -9,7 +9,7 @@
 
 #include <stdio.h>
 
-enum { NO_WAKE_UP = -1, HOURS_LOOK_MS = MINUTE_MS };
+enum { NO_WAKE_UP = -1, HOURS_LOOK_MS = MINUTE_MS, BUSY_TOLD_MS = 10 * MINUTE_MS };
 
 const struct io_addr *x400_address_at(const struct x400_profile *p, unsigned n)
 {
@@ -151,6 +151,11 @@ static void keep_failure(struct x400_connector *c, const struct x400_failure *fa
     c->failure = x400_failure_json(failure, &c->profile);
 }
 
+bool x400_failure_is_news(const struct x400_connector *c, enum x400_cause cause)
+{
+    return cause != X400_CAUSE_BUSY || !c->failure || x400_now(c->x) >= c->busy_told_until;
+}
+
 void x400_connector_failed(struct x400_connector *c, const struct x400_assoc *a,
                            struct x400_failure failure)
 {
@@ -174,12 +179,15 @@ void x400_connector_failed(struct x400_connector *c, const struct x400_assoc *a,
     c->host_tried = 0;
     delay = x400_retry_delay(c, failure.permanent);
     c->retry_at = x400_now(c->x) + delay;
-    LOG_EVENT(c->x->log, x400_wall(c->x), EVENT_OPEN_FAILED, EV_STR("connector", c->base.dn),
-              EV_STR("peer", peer), EV_STR("local", local), EV_INT("attempt", attempt),
-              EV_INT("limit", limit), EV_STR("detail", text));
-    LOG_EVENT(c->x->log, x400_wall(c->x), EVENT_OPEN_RETRY, EV_STR("connector", c->base.dn),
-              EV_INT("seconds", delay / SECOND_MS), EV_INT("attempt", attempt + 1),
-              EV_INT("limit", limit));
+    if (x400_failure_is_news(c, failure.cause)) {
+        c->busy_told_until = failure.cause == X400_CAUSE_BUSY ? x400_now(c->x) + BUSY_TOLD_MS : 0;
+        LOG_EVENT(c->x->log, x400_wall(c->x), EVENT_OPEN_FAILED, EV_STR("connector", c->base.dn),
+                  EV_STR("peer", peer), EV_STR("local", local), EV_INT("attempt", attempt),
+                  EV_INT("limit", limit), EV_STR("detail", text));
+        LOG_EVENT(c->x->log, x400_wall(c->x), EVENT_OPEN_RETRY, EV_STR("connector", c->base.dn),
+                  EV_INT("seconds", delay / SECOND_MS), EV_INT("attempt", attempt + 1),
+                  EV_INT("limit", limit));
+    }
     keep_failure(c, &failure);
     note_failure(c, x400_open_interval(c, failure.permanent), text);
     x400_collect_not_opened(c, &failure);

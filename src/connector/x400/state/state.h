@@ -89,8 +89,9 @@ struct x400_connector {
     int64_t planned_at;     /* what retry_at was before such an attempt came in between, or 0 */
     bool limited;           /* waits for the server to be below max-associations (event 20019) */
     char last_error[CONNECTOR_TEXT];
-    json_t *failure;       /* of the last attempt; NULL: one has succeeded since */
-    int64_t failing_since; /* wall */
+    json_t *failure;         /* of the last attempt; NULL: one has succeeded since */
+    int64_t failing_since;   /* wall */
+    int64_t busy_told_until; /* see x400_failure_is_news() */
     struct x400_collection collect;
     struct x400_overtaking overtaking;
     struct x400_recovery recovery;
