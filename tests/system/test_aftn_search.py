@@ -54,7 +54,7 @@ def test_a_long_search_says_how_far_it_has_come(tmp_path):
 
     class EmptyPages(http.server.BaseHTTPRequestHandler):
         def do_GET(self):
-            day = days.pop()
+            day = days.pop() if '/journal' in self.path else 0
             page = {'items': [], 'next': str(day) if days else None, 'reached-ms': (day * DAY + 1) * 1000}
             self.wfile.write(b'HTTP/1.0 200 OK\r\nContent-Type: application/json\r\n\r\n'
                              + json.dumps(page).encode())

@@ -108,7 +108,7 @@ test('job: keep a watch at the control position', async (world) => {
 });
 
 test('with two gateways nothing is hidden, and letters are typed as on a teleprinter', async (world) => {
-  const { gateway, spare, admin } = await world.aftn({ withSpare: true });
+  const { mta, gateway, spare, admin } = await world.aftn({ withSpare: true });
   spare.arrive('GG IUTAMHAA', '181030 BAAAFTAA', 'METAR BAAA');
   spare.arrive('GG IUTAMHAA', '181031 QQAAFTAA', 'FROM NOWHERE');
   spare.arrive('GG IUTAMHAA', '181032 QQAAFTAA', 'FROM NOWHERE');
@@ -135,6 +135,11 @@ test('with two gateways nothing is hidden, and letters are typed as on a telepri
 
   await ada.open('/aftn');
   await ada.click(ada.row(/Unknown originator.*181031/));
+  await ada.click('Send all like it again…');
+  await ada.click('Send all');
+  await ada.sees(/do not map QQAAFTAA/);
+  await look('aftn-again-alike');
+  await ada.click('Cancel');
   await ada.click('Close all like it…');
   await ada.sees('They are alarms.');
   await look('aftn-alike');
@@ -145,6 +150,9 @@ test('with two gateways nothing is hidden, and letters are typed as on a telepri
   await ada.click('Close channel…');
   await ada.sees(ada.role('dialog', 'Close the channel of G2 to BAAAYFYX'));
 
+  const orderBoth = (action: string) =>
+    Promise.all(['G1', 'G2'].map((g) => mta.api(`POST /v1/aftn/orders?gateway=${g}`, { action })));
+  await orderBoth('close-channel');
   await ada.open('/mailboxes/tower');
   await ada.sees(ada.row(/METAR/).getByText('BAAAFTAA', { exact: true }));
   await look('aftn-mailbox');
@@ -153,6 +161,17 @@ test('with two gateways nothing is hidden, and letters are typed as on a telepri
   await ada.field('Text').fill('TO BOTH');
   await ada.field('Priority').selectOption('FF');
   await ada.click('Send');
+  await until('it waits', async () => (await mta.api<Api.QueuePage>('GET /v1/queue')).total);
+
+  // Each first page of tracking is empty, as it is behind very many newer messages.
+  await ada.page.route(/v1\/track\/search\?(?!.*cursor=)/, (route) =>
+    route.fulfill({ json: { items: [], next: Number.MAX_SAFE_INTEGER } }),
+  );
+  await ada.open('/aftn/G1/journal?q=priority:ff');
+  await ada.sees(ada.role('grid', 'Tracked messages').getByText('FF', { exact: true }));
+  await ada.sees(/only the newest messages and those that wait/);
+  await look('aftn-waiting');
+  await orderBoth('open-channel');
   await until('the centre has it for both', () =>
     ['BAAAZPZX', 'BAAAZTZX'].every((to) => (gateway.sent() + spare.sent()).includes(to)),
   );

@@ -94,6 +94,8 @@ declare namespace Api {
     /** The eight letters that it is about. */
     address?: string;
     alarm: boolean;
+    /** It is about distress, and more than a remark. Such alarms are listed first. */
+    distress: boolean;
     message?: AftnEntry;
     closed?: { 'time-ms': Instant; by: string; how: string };
   }
@@ -103,6 +105,8 @@ declare namespace Api {
     subject?: AftnEntry;
     /** The object of the class aftn-user that the client puts before the action add-user. */
     'user-row'?: Dn;
+    /** The open cases that again-alike and close-alike cover, this one included. */
+    alike: Integer;
     actions: AftnAction[];
   }
 

@@ -182,6 +182,7 @@ static const struct action actions[] = {
     {"add-user", "Add to the user table and convert", "converted again", SENDS_AGAIN,
      OFFER_ADD_USER, again},
     {"again", "Send again", "sent again", SENDS_AGAIN, OFFER_AGAIN, again},
+    {"again-alike", "Send all like it again", "sent again", SENDS_ALIKE, OFFER_AGAIN},
     {"pass-on", "Pass on into the AMHS", "passed on", SENDS_AGAIN, OFFER_PASS_ON, pass_on},
     {"correct", "Correct and send", "corrected and sent", SENDS_CORRECTED, OFFER_CORRECT, correct},
     {"tell-originator", "Tell the originator", "sent", SENDS_NEW, OFFER_TELL_ORIGINATOR,
@@ -198,17 +199,31 @@ static const struct action actions[] = {
     {NULL},
 };
 
+size_t action_count_alike(const struct request *r, const struct position_case *c)
+{
+    struct alike_cases alike;
+
+    if (!c->id || c->is_distress || (c->is_alarm && !c->address))
+        return 0;
+    return cases_find_alike(r->g, c, &alike) ? 0 : alike.total;
+}
+
+/* A closed case still stands for those like it, so that they can follow once it has gone well. */
 static bool is_offered(struct request *r, const struct topic *t, const struct action *a,
                        struct draft *d)
 {
     const unsigned offers = t->c.id ? case_kind_of(&t->c)->offers : OFFER_AGAIN | OFFER_CORRECT;
 
-    if (t->c.closed_ms || (a->offer & ~offers))
+    if (a->offer & ~offers)
+        return false;
+    if (a->effect == CLOSES_ALIKE)
+        return action_count_alike(r, &t->c) > 0;
+    if (a->effect == SENDS_ALIKE)
+        return t->c.address && action_count_alike(r, &t->c) > (t->c.closed_ms ? 0 : 1);
+    if (t->c.closed_ms)
         return false;
     if (a->effect == CLOSES)
         return t->c.id && t->c.is_alarm == (strcmp(a->name, "confirm") == 0);
-    if (a->effect == CLOSES_ALIKE)
-        return t->c.id && !t->c.is_distress && (t->c.address || !t->c.is_alarm);
     return a->prepare(r, t, d);
 }
 

@@ -266,10 +266,11 @@ json_t *case_json(const struct position_case *c)
                                      c->closed_by, "how", c->closed_how)
                          : NULL;
 
-    return json_pack("{s:o, s:I, s:s, s:s, s:o, s:o*, s:b, s:o*}", "case", spell_id(c->id),
+    return json_pack("{s:o, s:I, s:s, s:s, s:o, s:o*, s:b, s:b, s:o*}", "case", spell_id(c->id),
                      "time-ms", (json_int_t)c->time_ms, "kind", c->kind, "title",
                      case_kind_of(c)->title, "text", spell_text(slice_str(c->text)), "address",
-                     spell_text(slice_str(c->address)), "alarm", c->is_alarm, "closed", closed);
+                     spell_text(slice_str(c->address)), "alarm", c->is_alarm, "distress",
+                     case_is_grave(c), "closed", closed);
 }
 
 json_t *cases_of_entry(const struct gateway *g, int64_t serial)
@@ -332,24 +333,33 @@ int case_close(const struct gateway *g, struct position_case c, const char *by, 
     return error || others.count ? error : state_delete(g->state, &entry_copies, KEY(c.serial));
 }
 
-int cases_close_alike(const struct gateway *g, const struct position_case *c, const char *by,
-                      const char *how)
-{
-    struct case_page page = {.limit = CASE_IDS};
-    struct buf likeness = likeness_of(c);
-    struct position_case each;
-    struct arena arena;
-    int error = likeness.error;
+struct alike_scan {
+    struct slice likeness;
+    size_t total;
+    int64_t ring[CASE_IDS]; /* The scan begins with the newest, so the oldest remain here. */
+};
 
-    arena_init(&arena, POSITION_ARENA);
-    if (!error)
-        error = list(g, open_cases.name, SLICE_LIT(""), buf_view(&likeness), &page);
-    for (size_t i = 0; !error && i < page.count; i++) {
-        error = case_get(g, page.ids[i], &arena, &each);
-        if (!error)
-            error = case_close(g, each, by, how);
-    }
-    arena_free(&arena);
+static bool note_alike(void *ctx, struct slice key, struct slice value)
+{
+    struct alike_scan *scan = ctx;
+
+    if (slice_eq(scan->likeness, value))
+        scan->ring[scan->total++ % CASE_IDS] = (int64_t)slice_big_endian(key) % ALARM_RANK;
+    return true;
+}
+
+int cases_find_alike(const struct gateway *g, const struct position_case *c,
+                     struct alike_cases *out)
+{
+    struct buf likeness = likeness_of(c);
+    struct alike_scan scan = {buf_view(&likeness)};
+    const int error = likeness.error
+                          ? likeness.error
+                          : state_scan(g->state, &open_cases, SLICE_LIT(""), note_alike, &scan);
+
+    out->total = scan.total;
+    for (out->count = 0; scan.total && out->count < CASE_IDS; out->count++)
+        out->ids[out->count] = scan.ring[--scan.total % CASE_IDS];
     buf_free(&likeness);
-    return error ? error : (int)page.count;
+    return error;
 }

@@ -51,13 +51,9 @@ struct case_counts {
 };
 int cases_count(const struct gateway *g, struct case_counts *out);
 
-/* These three need a transaction. The first gives the case its id; entry may be NULL. */
+/* These two need a transaction. The first gives the case its id; entry may be NULL. */
 int case_open(const struct gateway *g, struct position_case *c, const struct journal_entry *entry);
 int case_close(const struct gateway *g, struct position_case c, const char *by, const char *how);
-/* Closes up to CASE_IDS open cases of this one's kind and address, but none about distress.
- * Returns their number or an error. */
-int cases_close_alike(const struct gateway *g, const struct position_case *c, const char *by,
-                      const char *how);
 
 int case_get(const struct gateway *g, int64_t id, struct arena *arena, struct position_case *out);
 int case_get_entry(const struct gateway *g, const struct position_case *c, struct arena *arena,
@@ -73,5 +69,13 @@ struct case_page {
 };
 /* Of open cases distress comes first, then other alarms; otherwise the newest come first. */
 int cases_list(const struct gateway *g, bool closed, struct case_page *page);
+
+struct alike_cases {
+    size_t total, count;
+    int64_t ids[CASE_IDS]; /* the oldest, in the order in which they came */
+};
+/* Finds the open cases of this one's kind and address. None is like a case about distress. */
+int cases_find_alike(const struct gateway *g, const struct position_case *c,
+                     struct alike_cases *out);
 /* Returns a list of AftnCase, or NULL after an error. */
 json_t *cases_of_entry(const struct gateway *g, int64_t serial);

@@ -248,6 +248,29 @@ static int check_mapping(struct request *r, const struct action *a, const struct
     return X4_OK;
 }
 
+static const char *words_for(struct request *r, const struct action *a, const struct draft *d)
+{
+    struct why down;
+    const bool waits = !d->into_amhs && channel_check_up(station_of(r->g)->channel, &down) != X4_OK;
+
+    return arena_printf(&r->arena, "%s %.*s %.*s %.*s to %.*s%s in the %s%s", a->done,
+                        SLICE_ARG(d->m.priority), SLICE_ARG(d->m.filing_time),
+                        SLICE_ARG(d->m.originator), SLICE_ARG(d->m.addressees[0]),
+                        d->m.addressee_count > 1 ? " and others" : "",
+                        d->into_amhs ? "AMHS" : "AFTN", waits ? " (it waits for the channel)" : "");
+}
+
+/* Completes and checks the draft before the transaction, and sets *sent to the words for it. */
+static int make_ready(struct request *r, const struct action *a, struct draft *d, const char **sent)
+{
+    int error = complete(r, a, d);
+
+    if (error || (d->into_amhs && (error = check_mapping(r, a, &d->m))))
+        return error;
+    *sent = words_for(r, a, d);
+    return *sent ? X4_OK : X4_ENOMEM;
+}
+
 /* ---- within the transaction ------------------------------------------------------------------ */
 
 /* What goes into the AMHS is converted, and so is watched like any other message. The alarm offers
@@ -294,18 +317,6 @@ static int send_draft(struct request *r, const struct action *a, const struct dr
     return result < 0 ? (int)result : watch_distress(r, a, d);
 }
 
-static const char *words_for(struct request *r, const struct action *a, const struct draft *d)
-{
-    struct why down;
-    const bool waits = !d->into_amhs && channel_check_up(station_of(r->g)->channel, &down) != X4_OK;
-
-    return arena_printf(&r->arena, "%s %.*s %.*s %.*s to %.*s%s in the %s%s", a->done,
-                        SLICE_ARG(d->m.priority), SLICE_ARG(d->m.filing_time),
-                        SLICE_ARG(d->m.originator), SLICE_ARG(d->m.addressees[0]),
-                        d->m.addressee_count > 1 ? " and others" : "",
-                        d->into_amhs ? "AMHS" : "AFTN", waits ? " (it waits for the channel)" : "");
-}
-
 /* sent says what has been sent for it, or is NULL. */
 static int close_case(struct request *r, const struct action *a, const struct position_case *c,
                       const char *sent)
@@ -313,19 +324,86 @@ static int close_case(struct request *r, const struct action *a, const struct po
     const char *comment = x4_json_text_or(r->order, "comment", ""), *title = case_kind_of(c)->title;
     const char *how = arena_printf(&r->arena, "%s%s%s%s", sent ? sent : a->done, sent ? "" : " it",
                                    *comment ? ": " : "", comment);
-    int result;
+    const int error = how ? case_close(r->g, *c, r->user, how) : X4_ENOMEM;
 
-    if (!how)
-        return X4_ENOMEM;
-    result = a->effect == CLOSES_ALIKE ? cases_close_alike(r->g, c, r->user, how)
-                                       : case_close(r->g, *c, r->user, how);
-    if (result < 0)
-        return result;
-    if (result > 1)
-        return say_done(r, arena_printf(&r->arena, "closed %d cases like case %lld (%s)", result,
-                                        (long long)c->id, title));
+    if (error)
+        return error;
     return say_done(r, arena_printf(&r->arena, "%s%s case %lld (%s)", sent ? sent : "",
                                     sent ? ", and closed" : a->done, (long long)c->id, title));
+}
+
+/* ---- all cases that are alike ---------------------------------------------------------------- */
+
+/* Each case has a transaction of its own, so traffic passes between them. */
+static int settle_one(struct request *r, const struct action *all, int64_t id)
+{
+    struct journal *journal = station_of(r->g)->journal;
+    const struct action *a = all;
+    const char *sent = NULL;
+    struct draft d = {.cause = NULL};
+    struct topic t;
+    int error = topic_of_case(r, id, &t);
+
+    if (!error && all->effect == SENDS_ALIKE) {
+        a = action_find(r, &t, "again", &d);
+        error = a ? make_ready(r, a, &d, &sent) : X4_EINVAL;
+    }
+    if (error)
+        return error;
+    journal_begin(journal);
+    error = sent ? send_draft(r, a, &d) : X4_OK;
+    return journal_end(journal, error ? error : close_case(r, a, &t.c, sent));
+}
+
+/* Messages go in the order in which they came. One that cannot go keeps its case. The answer is not
+ * remembered, because a repeated order is to take the cases that are left. */
+static int settle_alike(struct request *r, const struct action *a, const struct position_case *c)
+{
+    struct alike_cases alike;
+    int error = cases_find_alike(r->g, c, &alike);
+    const char *rest = "";
+    size_t done = 0;
+
+    if (error)
+        return error;
+    if (a->effect == CLOSES_ALIKE && !c->closed_ms && alike.count == CASE_IDS &&
+        c->id > alike.ids[CASE_IDS - 1])
+        alike.ids[CASE_IDS - 1] = c->id;
+    for (size_t i = 0; i < alike.count; i++) {
+        struct request one = {r->g, r->settings, .order = r->order, .user = r->user};
+        int result;
+
+        arena_init(&one.arena, POSITION_ARENA);
+        result = settle_one(&one, a, alike.ids[i]);
+        done += !result;
+        if (result && !error)
+            error = why_set(&r->why, result, "case %lld: %s", (long long)alike.ids[i],
+                            *one.why.text ? one.why.text : x4_strerror(result));
+        json_decref(one.answer);
+        arena_free(&one.arena);
+    }
+    if (error && !done)
+        return error;
+    if (done < alike.total)
+        rest = arena_printf(&r->arena, "; %zu still open (%s)", alike.total - done,
+                            error ? r->why.text : "repeat the order");
+    return say_done(r, arena_printf(&r->arena, "%sclosed %zu case%s like case %lld (%s)%s",
+                                    a->effect == SENDS_ALIKE ? "sent again and " : "", done,
+                                    done == 1 ? "" : "s", (long long)c->id, case_kind_of(c)->title,
+                                    rest ? rest : ""));
+}
+
+/* The new row would let the other messages of that address pass too, but some may be out of date,
+ * so the operator decides. */
+static void mention_alike(struct request *r, const struct position_case *c)
+{
+    const size_t left = action_count_alike(r, c);
+
+    if (left)
+        json_object_set_new(
+            r->answer, "done",
+            json_sprintf("%s; %zu like it still open, which its action again-alike sends",
+                         x4_json_text(r->answer, "done"), left));
 }
 
 /* ---- exactly once ---------------------------------------------------------------------------- */
@@ -381,9 +459,6 @@ static int find_topic(struct request *r, struct topic *t)
         return REFUSE("an order is about a case or about an entry, not both");
     if (id || serial)
         error = id ? topic_of_case(r, number_of(id), t) : topic_of_entry(r, number_of(serial), t);
-    if (!error && t->c.closed_ms)
-        return why_set(&r->why, X4_ESTATE, "case %s is closed: %s has %s", id, t->c.closed_by,
-                       t->c.closed_how);
     return error;
 }
 
@@ -400,15 +475,17 @@ static int carry_out(struct request *r, const struct digest *digest)
     if (error)
         return error;
     a = action_find(r, &t, x4_json_text_or(r->order, "action", ""), &d);
+    if (!a && t.c.closed_ms)
+        return why_set(&r->why, X4_ESTATE, "case %lld is closed: %s has %s", (long long)t.c.id,
+                       t.c.closed_by, t.c.closed_how);
     if (!a)
         return X4_EINVAL;
     if (!a->prepare && json_object_size(json_object_get(r->order, "draft")))
-        return REFUSE("%s sends nothing, so it takes no text or address", a->name);
-    if (a->prepare) {
-        if ((error = complete(r, a, &d)) || (d.into_amhs && (error = check_mapping(r, a, &d.m))))
-            return error;
-        sent = words_for(r, a, &d);
-    }
+        return REFUSE("%s takes no text or address", a->name);
+    if (a->effect == CLOSES_ALIKE || a->effect == SENDS_ALIKE)
+        return settle_alike(r, a, &t.c);
+    if (a->prepare && (error = make_ready(r, a, &d, &sent)))
+        return error;
     journal_begin(journal);
     if (a->prepare)
         error = send_draft(r, a, &d);
@@ -416,7 +493,9 @@ static int carry_out(struct request *r, const struct digest *digest)
         error = t.c.id ? close_case(r, a, &t.c, sent) : say_done(r, sent);
     if (!error && t.c.id && strcmp(t.c.kind, "distress") == 0)
         json_object_set_new(r->answer, "confirmed", spell_text(t.entry.kept.mts_id));
-    if (!error && a->effect != CLOSES_ALIKE) /* That one is repeated if there are very many. */
+    if (!error && a->offer == OFFER_ADD_USER)
+        mention_alike(r, &t.c);
+    if (!error)
         error = remember_answer(r, digest);
     return journal_end(journal, error);
 }

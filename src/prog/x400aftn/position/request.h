@@ -43,7 +43,7 @@ struct draft {
 struct action {
     const char *name, *label;
     const char *done; /* in the past participle */
-    enum { SENDS_NEW, SENDS_AGAIN, SENDS_CORRECTED, CLOSES, CLOSES_ALIKE } effect;
+    enum { SENDS_NEW, SENDS_AGAIN, SENDS_CORRECTED, CLOSES, CLOSES_ALIKE, SENDS_ALIKE } effect;
     enum case_offer offer;
     /* Returns whether the action fits the topic, and fills in what it would send. */
     bool (*prepare)(struct request *r, const struct topic *t, struct draft *d);
@@ -51,5 +51,7 @@ struct action {
 /* Returns NULL, and says in r->why what there is, if the topic does not offer that action. */
 const struct action *action_find(struct request *r, const struct topic *t, const char *name,
                                  struct draft *d);
+/* Returns how many open cases an action for all like this one would cover. */
+size_t action_count_alike(const struct request *r, const struct position_case *c);
 /* Returns a list of the API's type AftnAction. */
 json_t *actions_json(struct request *r, const struct topic *t);

@@ -55,6 +55,7 @@ static int answer_case(struct request *r)
         return error;
     r->answer = case_json(&t.c);
     json_object_set_new(r->answer, "actions", actions_json(r, &t));
+    json_object_set_new(r->answer, "alike", json_integer((json_int_t)action_count_alike(r, &t.c)));
     if (t.entry.kept.serial)
         json_object_set_new(r->answer, "message", entry_json(&t.entry, r->sees_contents));
     if (t.subject.kept.serial)

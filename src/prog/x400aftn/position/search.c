@@ -135,6 +135,14 @@ static json_t *tracking_filter(const struct filter *filter)
         const bool is_time = t->field == BY_SINCE || t->field == BY_UNTIL;
 
         names_message |= !is_time;
+        if (t->field == BY_PRIORITY) { /* In tracking, priority is that of the envelope. */
+            const struct slice rest =
+                slice_from(t->typed, t->negated + strlen(fields[BY_PRIORITY].name));
+
+            buf_printf(&text, "%s%sats%.*s", text.len ? " " : "", t->negated ? "-" : "",
+                       SLICE_ARG(rest));
+            continue;
+        }
         is_known &= is_time || t->field == FILTER_ANY_FIELD || t->field == BY_FILED ||
                     t->field == BY_FROM || t->field == BY_TO || t->field == BY_ID;
         buf_printf(&text, "%s%s%.*s", text.len ? " " : "",

@@ -3,6 +3,8 @@
  * message and, as commands to paste, its actions. */
 #include "prog/x400ctl/position/position.h"
 
+enum { ROWS_IN_VIEW = 20 }; /* The top of a longer list may have left the screen. */
+
 static void add_of_message(struct table *table, const json_t *c, const char *name)
 {
     const json_t *message = json_object_get(c, "message");
@@ -38,6 +40,12 @@ static void list_cases(const json_t *items)
     const json_t *first = json_array_get(items, 0);
 
     show_list(items, columns, "No cases.");
+    if (json_array_size(items) > ROWS_IN_VIEW && x4_json_flag(first, "alarm") &&
+        !json_object_get(first, "closed") && output_is_for_people()) {
+        printf("\n");
+        print_line(stdout, "The list begins with an ALARM: %s.",
+                   x4_json_text_or(first, "title", ""));
+    }
     if (first && output_is_for_people())
         position_suggest("see the first, with its actions", "case", x4_json_text(first, "case"),
                          NULL, x4_json_text(first, "gateway"));
@@ -98,6 +106,8 @@ static void tell_case(const json_t *c, const char *gateway)
     if (closed)
         print_fact("", "%s has %s", x4_json_text_or(closed, "by", ""),
                    x4_json_text_or(closed, "how", ""));
+    if (x4_json_int(c, "alike") > (closed ? 0 : 1))
+        print_fact("Like it", "%lld open", x4_json_int(c, "alike"));
     position_tell_entry(message);
     if (subject) {
         printf("\nThe message that it is about:\n");

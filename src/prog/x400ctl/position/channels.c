@@ -6,7 +6,7 @@
 #include "conf/schema/dn.h"
 #include "prog/x400ctl/request/paging.h"
 
-enum { ROWS = 100, PAGES_IN_SILENCE = 25 }; /* A gateway searches for 0.2 s for each page. */
+enum { PAGES_IN_SILENCE = 25 }; /* A gateway searches for 0.2 s for each page. */
 
 struct request position_get(struct ctl *ctl, const char *list, const char *id, const char *gateway)
 {
@@ -28,27 +28,52 @@ static void tell_progress(const json_t *page)
         complain(0, "still searching, now at %s; since: or an address makes it faster", when);
 }
 
+static int urgency_of(const json_t *item)
+{
+    return json_object_get(item, "closed")
+               ? 0
+               : x4_json_flag(item, "alarm") + x4_json_flag(item, "distress");
+}
+
+static bool comes_before(const json_t *a, const json_t *b)
+{
+    if (urgency_of(a) != urgency_of(b))
+        return urgency_of(a) > urgency_of(b);
+    return x4_json_int(a, "time-ms") > x4_json_int(b, "time-ms");
+}
+
+/* Each gateway's list is in order already, so an item belongs at or behind the place that is
+ * returned for the one before it. */
+static size_t merge(json_t *items, size_t at, json_t *item)
+{
+    while (at < json_array_size(items) && !comes_before(item, json_array_get(items, at)))
+        at++;
+    json_array_insert(items, at, item);
+    return at + 1;
+}
+
 /* Ends the request. label is the name that the items get, or NULL. */
 static int gather_from(struct request *r, const char *label, json_t *found)
 {
-    int64_t missing = args_int(&r->ctl->args, "limit", ROWS);
+    int64_t missing = args_int(&r->ctl->args, "limit", POSITION_ROWS);
     json_t *item;
-    size_t i;
+    size_t i, at = 0;
 
     for (unsigned pages = 1; missing > 0 && request_next_page(r, "cursor"); pages++) {
         if (pages % PAGES_IN_SILENCE == 0 &&
-            json_array_size(json_object_get(r->json, "items")) < ROWS)
+            json_array_size(json_object_get(r->json, "items")) < POSITION_ROWS)
             tell_progress(r->json);
         json_object_set(found, "tracking", json_object_get(r->json, "tracking"));
         json_array_foreach(json_object_get(r->json, "items"), i, item)
         {
             json_object_set_new(item, "gateway", json_string(label));
             if (missing-- > 0)
-                json_array_append(json_object_get(found, "items"), item);
+                at = merge(json_object_get(found, "items"), at, item);
         }
     }
     if (missing < 0 || (!missing && x4_json_text(r->json, "next")))
-        complain(0, "there may be more; raise --limit");
+        complain(0, "there may be more%s%s; raise --limit", label ? " at " : "",
+                 label ? label : "");
     return request_end(r);
 }
 

@@ -11,7 +11,7 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
-enum { TRACKED_SHOWN = 20, ADDRESSEE_SHOWN = 16 };
+enum { ADDRESSEE_SHOWN = 16 };
 
 /* Each line of a message stands behind a bar, so that none can pass for our own words. */
 void position_tell_entry(const json_t *e)
@@ -126,33 +126,6 @@ static const char *filter_of(struct ctl *ctl)
     return text;
 }
 
-static int keep_unless_journalled(struct ctl *ctl, json_t *message, void *found)
-{
-    const json_t *entry;
-
-    for (size_t i = 0; (entry = json_array_get(json_object_get(found, "items"), i)) != NULL; i++) {
-        if (json_equal(json_object_get(entry, "mts-id"), json_object_get(message, "mts-id")))
-            return EXIT_DONE;
-    }
-    return search_collect(ctl, message, json_object_get(found, "tracked"));
-}
-
-/* Tracking has no index, so only its first page is asked for, which the MTA ends after a second. */
-static int add_tracked(struct ctl *ctl, json_t *found)
-{
-    struct request r = request_begin(ctl, "GET", "/v1/track/search");
-    const json_t *rows;
-
-    request_add(&r, "filter", x4_json_text(found, "tracking"));
-    request_add_int(&r, "limit", TRACKED_SHOWN);
-    rows = request_send(&r) ? json_object_get(r.json, "items") : NULL;
-    for (size_t i = 0; !r.status && i < json_array_size(rows); i++)
-        r.status = keep_unless_journalled(ctl, json_array_get(rows, i), found);
-    if (x4_json_text(r.json, "next") && json_array_size(rows) < TRACKED_SHOWN)
-        complain(0, "of the MTA's tracking only the newest was searched; track --filter reads all");
-    return request_end(&r);
-}
-
 static void add_outcome(struct table *table, const json_t *message, const char *name)
 {
     (void)name;
@@ -163,15 +136,19 @@ static void list_found(const json_t *found)
 {
     static const struct column columns[] = {{"time-ms", "=TIME", table_add_time},
                                             {"mts-id", "=MTS-ID", table_add_mts_id},
+                                            {"ats", "?=PR", table_add_member},
+                                            {"filed", "?=FILED", table_add_member},
                                             {"originator", "FROM", table_add_person},
                                             {"recipients", "=OUTCOME", add_outcome},
                                             {NULL}};
     const json_t *first = json_array_get(json_object_get(found, "items"), 0);
+    const json_t *tracked = json_object_get(found, "tracked");
 
-    list_entries(json_object_get(found, "items"));
-    if (json_array_size(json_object_get(found, "tracked"))) {
-        printf("\nThe MTA's tracking also has:\n");
-        show_list(json_object_get(found, "tracked"), columns, NULL);
+    if (first || !json_array_size(tracked))
+        list_entries(json_object_get(found, "items"));
+    if (json_array_size(tracked)) {
+        puts(first ? "\nThe MTA's tracking also has:" : "In the MTA's tracking:");
+        show_list(tracked, columns, NULL);
     }
     if (first && output_is_for_people())
         position_suggest("follow the first through both worlds", "show",
@@ -187,8 +164,12 @@ int cmd_aftn_find(struct ctl *ctl)
     size_t count;
 
     json_object_set_new(found, "tracked", json_array());
-    if (!status && x4_json_text(found, "tracking"))
-        status = add_tracked(ctl, found);
+    /* One gateway that answers is enough to put the search into the words of tracking. */
+    if (status ? x4_json_text(found, "tracking") != NULL : ctl->args.word_count > 0) {
+        const int result = position_add_tracked(ctl, found);
+
+        status = status ? status : result;
+    }
     count = json_array_size(items) + json_array_size(json_object_get(found, "tracked"));
     if (!status && first && count == 1 && !ctl->json && output_is_for_people())
         status = show_entry(ctl, x4_json_text_or(first, "entry", ""),

@@ -3,7 +3,7 @@
 // through both worlds, and the export.
 import { useLayoutEffect, useState } from 'preact/hooks';
 import { call, type Answer } from '../../api';
-import { localId, plural, withQuery } from '../../format';
+import { plural, withQuery } from '../../format';
 import { useApi } from '../../resource';
 import { param } from '../../router';
 import {
@@ -24,11 +24,10 @@ import {
   toast,
   type Column,
 } from '../../ui';
-import { Correspondent } from '../correspondent';
 import { usePaging } from '../mailboxes/paging';
 import { TimeLine } from '../track/timeline';
-import { outcomeOf } from '../track/words';
 import { Actions, ordersGiven } from './orders';
+import { Tracked } from './tracked';
 
 export const aftnHref = (...parts: string[]) => `/aftn/${parts.map(encodeURIComponent).join('/')}`;
 
@@ -53,16 +52,6 @@ const COLUMNS: Column<Api.AftnEntry>[] = [
   { title: 'Origin', width: 150, cell: (e) => e.origin ?? e['subject-origin'] },
   { title: 'Addressees', width: 100, grow: 1, optional: true, cell: (e) => e.addressees },
   { title: 'Action', width: 120, grow: 2, optional: true, cell: (e) => e.action },
-];
-
-const TRACKED_COLUMNS: Column<Api.TrackedMessage>[] = [
-  { title: 'Time', width: 100, cell: (m) => <Time ms={m['time-ms']} /> },
-  { title: 'From', cell: (m) => <Correspondent address={m.originator} /> },
-  { title: 'MTS identifier', cell: (m) => localId(m['mts-id']) },
-  {
-    title: 'Outcome',
-    cell: (m) => [...new Set(m.recipients.map((each) => outcomeOf(each)[1]))].join(', '),
-  },
 ];
 
 /** Its identifiers in both worlds, and its octets if the account may read them. */
@@ -141,28 +130,6 @@ function Entry({ gateway, id }: { gateway: string; id: Api.Id }) {
         </>
       )}
     </Loaded>
-  );
-}
-
-/** Messages that fit the search and are not among the entries, such as those that still wait. */
-function Tracked({ filter, entries }: { filter: string; entries: Api.AftnEntry[] }) {
-  const found = useApi('GET /v1/track/search', { query: { filter, limit: 10 } }).data;
-  const rows = (found?.items ?? []).filter(
-    (m) => !entries.some((e) => e['mts-id'] === m['mts-id']),
-  );
-  const all = withQuery('/track', { q: filter });
-  if (!rows.length)
-    return found?.next ? <a href={all}>Search the MTA’s older tracking too</a> : null;
-  return (
-    <Section title="Also in the MTA’s tracking" actions={<a href={all}>Show all</a>}>
-      <Grid
-        label="Tracked messages"
-        columns={TRACKED_COLUMNS}
-        rows={rows}
-        id={(m) => m['mts-id']}
-        href={(m) => withQuery('/track', { id: m['mts-id'] })}
-      />
-    </Section>
   );
 }
 
@@ -293,7 +260,7 @@ export function Journal(props: { gateway: string; others: string[]; id?: Api.Id 
       <Loaded resource={list}>
         {({ items }) => (
           <>
-            {tracking && <Tracked filter={tracking} entries={items} />}
+            {filter && <Tracked key={tracking} filter={tracking} entries={items} />}
             {filter && others.length > 0 && <h2>In the journal of {gateway}</h2>}
             <Grid
               main

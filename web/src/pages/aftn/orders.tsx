@@ -3,6 +3,7 @@
 import { signal } from '@preact/signals';
 import { useState } from 'preact/hooks';
 import { call } from '../../api';
+import { plural } from '../../format';
 import type { Need } from '../../session';
 import { Button, Dialog, Field, SelectField, TextField, toast } from '../../ui';
 
@@ -171,7 +172,8 @@ function AlikeDialog({
   about,
   like,
   onClose,
-}: ActionProps & { like: Api.AftnCase }) {
+}: ActionProps & { like: Api.AftnWholeCase }) {
+  const sends = action.action === 'again-alike';
   async function run() {
     await order(gateway, { ...about, action: action.action });
     onClose();
@@ -180,13 +182,17 @@ function AlikeDialog({
     <Dialog
       title={action.label}
       onClose={onClose}
-      submit={{ label: 'Close all', kind: 'danger', run }}
+      submit={{ label: sends ? 'Send all' : 'Close all', kind: 'danger', run }}
     >
       <p>
-        This closes the open cases “{like.title}”{like.address && ` about ${like.address}`} at{' '}
-        {gateway}, also those that nobody has read. They cannot be opened again.
+        This closes the {plural(like.alike, 'open case')} “{like.title}”
+        {like.address && ` about ${like.address}`} at {gateway}, also those that nobody has read.
+        They cannot be opened again.
       </p>
-      {like.alarm && (
+      {sends && (
+        <p>Their messages are sent again unchanged, the oldest first, however old they are.</p>
+      )}
+      {!sends && like.alarm && (
         <p>
           <strong>They are alarms.</strong> Their messages are not sent again, and no originator is
           told.
@@ -196,8 +202,8 @@ function AlikeDialog({
   );
 }
 
-const hasDialog = (action: Api.AftnAction) =>
-  Boolean(action.draft) || action.action === 'close-alike';
+const isForAlike = ({ action }: Api.AftnAction) => action.endsWith('-alike');
+const hasDialog = (action: Api.AftnAction) => Boolean(action.draft) || isForAlike(action);
 
 const NEEDS: Record<string, Need> = { 'add-user': 'configure', correct: ['operate', 'contents'] };
 
@@ -230,7 +236,7 @@ export function Actions(props: {
       {chosen &&
         (chosen.action === 'add-user' && row ? (
           <UserDialog {...common} action={chosen} row={row} />
-        ) : chosen.action === 'close-alike' && ofCase ? (
+        ) : isForAlike(chosen) && ofCase ? (
           <AlikeDialog {...common} action={chosen} like={ofCase} />
         ) : (
           <DraftDialog {...common} action={chosen} />

@@ -1,0 +1,124 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* The half of "x400ctl aftn find" that asks the MTA, because a message is in no journal while it
+ * waits for its channel. Tracking has no index, and a month of it takes minutes to read. So beyond
+ * its first page only messages that still wait are sought, back to the oldest of them. */
+#include "prog/x400ctl/position/position.h"
+
+#include "base/units.h"
+#include "prog/x400ctl/request/paging.h"
+
+#include <time.h>
+
+/* What waits for the AFTN channels. */
+struct backlog {
+    int64_t oldest_ms; /* in the MTA; 0 if nothing waits there */
+    long long in_gateways;
+};
+
+/* In a cluster only the list of connectors covers the queues of all nodes. */
+static int ask_backlog(struct ctl *ctl, struct backlog *out)
+{
+    struct request gateways = request_begin(ctl, "GET", "/v1/aftn/channels");
+    struct request connectors = request_begin(ctl, "GET", "/v1/connectors");
+    const json_t *g, *c;
+
+    *out = (struct backlog){0};
+    if (request_send(&gateways) && !request_send(&connectors))
+        gateways.status = connectors.status;
+    for (size_t i = 0; (g = json_array_get(gateways.json, i)) != NULL; i++) {
+        out->in_gateways += x4_json_int(json_object_get(g, "channel"), "own-waiting");
+        for (size_t k = 0; (c = json_array_get(connectors.json, k)) != NULL; k++) {
+            const int64_t ms = x4_json_int(c, "oldest-ms");
+
+            if (json_equal(json_object_get(c, "connector"), json_object_get(g, "connector")) &&
+                ms && (!out->oldest_ms || ms < out->oldest_ms))
+                out->oldest_ms = ms;
+        }
+    }
+    request_end(&connectors);
+    return request_end(&gateways);
+}
+
+static bool has_message(const json_t *rows, const json_t *message)
+{
+    const json_t *row;
+
+    for (size_t i = 0; (row = json_array_get(rows, i)) != NULL; i++) {
+        if (json_equal(json_object_get(row, "mts-id"), json_object_get(message, "mts-id")))
+            return true;
+    }
+    return false;
+}
+
+static int keep_if_new(struct ctl *ctl, json_t *message, void *found)
+{
+    json_t *tracked = json_object_get(found, "tracked");
+
+    if (has_message(json_object_get(found, "items"), message) || has_message(tracked, message))
+        return EXIT_DONE;
+    return search_collect(ctl, message, tracked);
+}
+
+/* The period begins a minute early, because the clocks of nodes differ. */
+static int add_waiting(struct ctl *ctl, json_t *found, int64_t oldest_ms)
+{
+    const time_t since = (oldest_ms - MINUTE_MS) / SECOND_MS;
+    struct search search = {"/v1/track/search",
+                            .limit = (size_t)args_int(&ctl->args, "limit", POSITION_ROWS)};
+    json_t *waiting = json_array();
+    char date[32];
+    int status;
+
+    strftime(date, sizeof(date), "%Y-%m-%dT%H:%M:%SZ", gmtime_r(&since, &(struct tm){0}));
+    search.filter = arena_printf(&ctl->names, "outcome:on-its-way,held since:%s %s", date,
+                                 x4_json_text(found, "tracking"));
+    status = search.filter ? search_each(ctl, &search, search_collect, waiting)
+                           : complain(EXIT_TEMPORARY, "out of memory");
+    for (size_t i = 0; !status && i < json_array_size(waiting); i++)
+        status = keep_if_new(ctl, json_array_get(waiting, i), found);
+    if (json_array_size(waiting) == search.limit)
+        complain(0, "more may wait in the MTA; raise --limit");
+    json_decref(waiting);
+    return status;
+}
+
+static int search_tracking(struct ctl *ctl, json_t *found, int64_t oldest_ms)
+{
+    enum { NEWEST_SHOWN = 20 };
+    struct request r = request_begin(ctl, "GET", "/v1/track/search");
+    const json_t *rows;
+
+    request_add(&r, "filter", x4_json_text(found, "tracking"));
+    request_add_int(&r, "limit", NEWEST_SHOWN);
+    rows = request_send(&r) ? json_object_get(r.json, "items") : NULL;
+    for (size_t i = 0; !r.status && i < json_array_size(rows); i++)
+        r.status = keep_if_new(ctl, json_array_get(rows, i), found);
+    if (r.status || !x4_json_int(r.json, "next"))
+        return request_end(&r);
+    if (oldest_ms)
+        r.status = add_waiting(ctl, found, oldest_ms);
+    if (!r.status)
+        complain(0,
+                 "in the MTA, only the newest messages and those that wait for a channel were "
+                 "searched; x400ctl track --filter '%s' reads all",
+                 x4_json_text(found, "tracking"));
+    return request_end(&r);
+}
+
+int position_add_tracked(struct ctl *ctl, json_t *found)
+{
+    struct backlog backlog;
+    const int status = ask_backlog(ctl, &backlog);
+
+    if (status)
+        return status;
+    if (backlog.in_gateways)
+        complain(0, "not searched: %lld message%s waiting in a gateway, such as answers",
+                 backlog.in_gateways, plural_s(backlog.in_gateways));
+    if (x4_json_text(found, "tracking"))
+        return search_tracking(ctl, found, backlog.oldest_ms);
+    if (backlog.oldest_ms)
+        complain(0, "not searched: what waits in the MTA; ask only for filing time, addresses, "
+                    "priority or MTS identifier to find that");
+    return EXIT_DONE;
+}
