@@ -33,7 +33,8 @@ static const struct cause {
     {"maximum-time-expired", "The message waited too long",
      "See why its connector passed no mail, then send it again.", "connectors"},
     {"content-too-long", "The message is too large",
-     "Send less, or raise the size limit of the server, connector or mailbox.",
+     "Send less, or raise the size limit of the server, connector or mailbox. If a gateway has "
+     "refused it, the limit is that of the gateway or of its other side.",
      "message-size-limit"},
     {"too-many-recipients", "The message has too many recipients", "Send it in several parts."},
     {"encoded-information-types-unsupported", "The recipient cannot take these body parts",

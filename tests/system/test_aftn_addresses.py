@@ -112,6 +112,13 @@ def test_a_wrong_row_is_named(centre, tmp_path, name, text, told):
     assert told in err and name in err and 'nothing was changed' in err
 
 
+@pytest.mark.needs('minutes')
+def test_a_table_that_is_too_long_is_named(centre, tmp_path):
+    (tmp_path / 'AmhsCaasTables.csv').write_text(''.join(f'XX;ICAO;K;O{n};KA**\n' for n in range(200_001)))
+    err = refused(centre, CONFIG, 'aftn', 'import', tmp_path / 'AmhsCaasTables.csv')
+    assert '200001 rows of locations, and a table holds 200000' in err
+
+
 def test_rows_that_disagree_and_own_users(centre, tmp_path):
     (tmp_path / 'a.csv').write_text(
         REGISTER + 'BC;XX;ICAO;OTHER;XF\nAC**;XX;ICAO;amhsland-3;\nK;XX;ICAO;K;CAAS')

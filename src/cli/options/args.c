@@ -104,7 +104,7 @@ static bool take_option(struct args *args, int argc, char **argv, int *i)
     if (spec->argument && !value_check_option(spec, value))
         return false;
     if (args->option_count == ARGS_MAX) {
-        complain(0, "too many options");
+        complain(0, "too many options: at most %d", ARGS_MAX);
         return false;
     }
     args->option[args->option_count].spec = spec;

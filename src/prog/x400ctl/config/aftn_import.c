@@ -8,6 +8,7 @@
 #include "cli/mail/amc_files.h"
 #include "cli/output/answer.h"
 #include "conf/schema/dn.h"
+#include "conf/schema/schema.h"
 #include "conf/schema/values.h"
 #include "prog/x400ctl/config/new_file.h"
 
@@ -152,6 +153,23 @@ static int send_document(const struct import *im)
     return request_end(&r);
 }
 
+/* The daemon would name a line of our document, which the operator has never seen. */
+static int check_sizes(json_t *tables)
+{
+    const char *name;
+    json_t *rows;
+
+    json_object_foreach(tables, name, rows)
+    {
+        const long long most = conf_attribute_find(conf_class_find("aftn-tables"), name)->max;
+
+        if ((long long)json_array_size(rows) > most)
+            return complain(EXIT_CONFIG, "the files have %zu rows of %s, and a table holds %lld",
+                            json_array_size(rows), name, most);
+    }
+    return EXIT_DONE;
+}
+
 int cmd_aftn_import(struct ctl *ctl)
 {
     struct import im = {ctl, args_option(&ctl->args, "at")};
@@ -167,6 +185,8 @@ int cmd_aftn_import(struct ctl *ctl)
 
         status = status == EXIT_DONE ? result : status;
     }
+    if (status == EXIT_DONE)
+        status = check_sizes(im.tables);
     status = status == EXIT_DONE ? make_document(&im) : complain(status, "nothing was changed");
     if (status == EXIT_DONE)
         status = send_document(&im);
