@@ -105,6 +105,9 @@ test('job: keep a watch at the control position', async (world) => {
   await ada.sees('G12 (down)');
   await ada.sees('Waiting in the gateway');
   await look('aftn-many');
+  await ada.click(ada.row(/181040/));
+  const action = await ada.role('button', 'Confirm').boundingBox();
+  assert.ok(action && action.y + action.height <= (ada.page.viewportSize()?.height ?? 0));
 });
 
 test('with two gateways nothing is hidden, and letters are typed as on a teleprinter', async (world) => {
