@@ -56,7 +56,8 @@ def costs(gateway: int, mta: int) -> dict[str, float]:
 def stolen_seconds() -> float:
     """How long the host of a virtual machine has kept an average processor waiting. Messages pass one at a
     time, so a rate cannot be judged without it."""
-    return int(pathlib.Path('/proc/stat').read_text().split()[8]) / os.sysconf('SC_CLK_TCK') / (os.cpu_count() or 1)
+    ticks = int(pathlib.Path('/proc/stat').read_text().split()[8])
+    return ticks / os.sysconf('SC_CLK_TCK') / (os.cpu_count() or 1)
 
 
 def both_ways(x: Circuit, kind: str, count: int) -> Iterator[Figure]:
