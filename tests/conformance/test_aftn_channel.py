@@ -75,6 +75,16 @@ def test_three_digits_go_from_999_to_000(circuit):
     x.nothing_more()
 
 
+def test_four_digits_skip_0000_and_a_request_for_it_is_no_case(circuit):
+    x = circuit('ack')
+    x.cases()
+    x.mta.ctl('aftn', 'numbers', '--next-out', 9999)
+    assert [number_of_next(x), number_of_next(x)] == [9999, 1]
+    x.centre.send(service('SVC QTA MIS IBA0000'))
+    x.nothing_more()
+    assert not x.cases()
+
+
 @pytest.mark.parametrize('stopped', [False, pytest.param(True, marks=pytest.mark.needs('minutes'))])
 def test_numbers_begin_again_at_midnight(circuit, stopped):
     x = circuit('ack')

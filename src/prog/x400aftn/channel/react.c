@@ -146,6 +146,9 @@ static int repeat_numbers(struct reception *r, const struct aftn_service *s, str
 
         if (!error)
             error = serve_number(r, s, &entry, arena);
+        /* A centre that counts 0000 after 9999 misses it at each turn, but nothing is lost. */
+        if (error == X4_ENOTFOUND && number == 0 && r->head->procedure.agreed.digits == 4)
+            error = X4_OK;
         if (error == X4_ENOTFOUND)
             result = error;
         else if (error)
