@@ -11,6 +11,7 @@ objects:
   cn=Configuration/cn=Connections/cn=to Internet:
     stack: cn=Configuration/cn=Servers/cn=LONDON/cn=TCP
     remote-mta-name: X400GW
+    extensions: all
     remote-mta-password: bridge
     remote-hosts: [127.0.0.3]
     remote-port: @PORT@

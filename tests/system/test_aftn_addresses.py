@@ -259,7 +259,7 @@ def test_x400ua_takes_letters(centre, tmp_path):
 def test_what_setup_makes(centre):
     connector, server = attributes(centre, 'connector', 'to G1'), attributes(centre, 'server', '')
     pace = [connector[name] for name in ('open-interval', 'transfer-interval', 'max-associations')]
-    assert pace == [5, 5, 1] and connector['urgent-associations'] == 0
+    assert pace == [5, 5, 2] and connector['keep-order'] and connector['extensions'] == 'all'
     assert server['archive'] and server['message-timeout-urgent'] == 7 * 1440
     assert 'message-timeout-non-urgent' not in server
     for days, kinds in (29, ['aftn-duty']), (30, []):

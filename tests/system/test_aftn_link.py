@@ -1,15 +1,18 @@
 # SPDX-License-Identifier: Apache-2.0
 """The forms that a centre may insist on, and messages that it does not acknowledge."""
+import threading
 import time
 
 import pytest
 
+from harness import apdu
 from harness.aftn import CENTRE, IA5, ITA2, LINE_ADDRESS, Message, service
 from harness.amhs import address, outward
 from harness.circuit import AFTNLANDS
 from harness.mta import wait_for
 from harness.received import DELIVERED
 from harness.site import free_port
+from harness.steps import hang_up
 
 pytestmark = pytest.mark.needs('minutes')
 FULL_TEXT = (('A' * 60 + '\r\n') * 30)[:1800]
@@ -169,6 +172,48 @@ def test_an_operators_ss_overtakes_what_waits_in_the_gateway_also_across_crashes
     x.gateway.start()
     assert x.centre.texts(4) == ['FIRST', 'MAYDAY ONE', 'MAYDAY TWO', 'LAST']
     x.nothing_more()
+
+
+@pytest.mark.unrecorded('transfers are cut off')
+def test_a_message_leaves_once_although_the_mta_misses_several_confirmations(circuit):
+    """With "extensions: auto" the fifth offer has other octets, and looks like another message."""
+    x = circuit('ack', tapped=True)
+    missed = []
+
+    def miss():
+        missed.append(True)
+        if len(missed) < 4:
+            x.to_gateway.at['acknowledgement'] = miss
+        hang_up()
+    x.to_gateway.at['acknowledgement'] = miss
+    private = apdu.extensions(apdu.extension('2.999.1'))
+    x.tester.transfer(*(x.tester.ats(outward(text), private) for text in ('PLAN', 'CHANGE')))
+    assert x.centre.texts(2) == ['PLAN', 'CHANGE'] and len(missed) == 4
+    x.nothing_more()
+
+
+def test_more_urgent_messages_go_between_the_parts_of_a_long_text(circuit):
+    x = circuit('ack')
+    keep, have_passed = x.centre.keep, threading.Event()
+
+    def slowly(octets):
+        if b'CHANGE' in octets:
+            have_passed.set()
+        have_passed.wait(0.5)
+        return keep(octets)
+    x.centre.keep = slowly
+    lines = [f'{n:060}' for n in range(2000)]
+    x.tester.transfer(*(x.tester.ats(outward(text, 'KK')) for text in ('\r\n'.join(lines), 'LAST')))
+    wait_for(lambda: x.centre.received, 'the first part')
+    urgent = [outward('MAYDAY ONE', 'SS'), outward('MAYDAY TWO', 'SS'), outward('PLAN', 'FF'),
+              outward('CHANGE', 'FF')]
+    x.tester.transfer(*map(x.tester.ats, urgent))
+    x.mta.wait_idle()
+    got = x.centre.received
+    assert [m for m in got if m.priority != 'KK'] == urgent
+    assert 'END PART' in got[got.index(urgent[-1]) + 1].text
+    assert [line for m in got if m.priority == 'KK' for line in m.text.splitlines()
+            if 'END PART' not in line] == [*lines, 'LAST']
 
 
 def test_the_way_out_for_distress_in_doubt_is_named_and_works(circuit):

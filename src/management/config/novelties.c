@@ -16,6 +16,7 @@ static const struct novelty novelties[] = {
     {"aftn-tables"},
     {"aftn-user"},
     {"contact"},
+    {"connector", "keep-order"},
     {"connector", "reroute-deferred"},
     {"mailbox", "access"},
     {"mailbox", "deliver-to-both"},

@@ -68,13 +68,14 @@ struct mta_item {
     bool uncleared;        /* the commit that clears it for sending has not ended */
     uint8_t breaks;        /* associations lost within its transfers */
     uint8_t early_retries; /* that came before the interval, and did not count */
-    bool interrupted;      /* a transfer that could be resumed has broken before */
-    bool is_damage_logged; /* an event has said why it cannot expire */
-    bool too_long_at_start; /* for the size limit of its connector */
-    bool is_distress;       /* an ATS message with the priority SS */
-    bool is_announced;      /* it is being committed for another home */
-    uint8_t form;           /* of the copy that it may have, see mta_peer_form(); 0: unknown */
-    uint8_t denials;        /* how often the peer has refused that copy */
+    uint8_t retries_in_place; /* see mta_failed.keeps_place */
+    bool interrupted;         /* a transfer that could be resumed has broken before */
+    bool is_damage_logged;    /* an event has said why it cannot expire */
+    bool too_long_at_start;   /* for the size limit of its connector */
+    bool is_distress;         /* an ATS message with the priority SS */
+    bool is_announced;        /* it is being committed for another home */
+    uint8_t form;             /* of the copy that it may have, see mta_peer_form(); 0: unknown */
+    uint8_t denials;          /* how often the peer has refused that copy */
     uint8_t strikes[MTA_ENCODINGS]; /* against each encoding of its extensions, see
                                        extension_encoding.c */
     bool hung_up;                   /* the peer has hung up on one of these */
@@ -117,6 +118,9 @@ struct mta_failed {
     bool early;     /* RETRY: the first ones come sooner than delay_ms, and do not count */
     bool expired;   /* it has expired */
     bool ordered;   /* by an operator */
+    /* RETRY: it stays ready ahead of the others, and is not counted. Any pause is the connector's.
+     */
+    bool keeps_place;
 };
 
 enum mta_rank mta_rank_of(enum store_kind kind, int priority);

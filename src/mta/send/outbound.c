@@ -459,6 +459,14 @@ static void retry(struct mta *mta, struct mta_item *item, const struct mta_faile
     mta_housekeeping_by(mta, item->next_ms);
 }
 
+static void retry_in_place(struct mta *mta, struct mta_item *item, const char *reason)
+{
+    item->retries_in_place++;
+    mta_queue_move(item, MTA_PLACE_READY);
+    save_item(mta, item, reason);
+    mta_kick(item->queue);
+}
+
 /* The peer got all of it, so it may have it, unless it refused. But a passing fault can make it
  * refuse without looking for the copy that it has taken before; so that takes a second refusal. */
 static void review_doubt(struct mta_item *item, bool refused)
@@ -497,7 +505,12 @@ static void end_in_failure(struct mta_out **out, const struct mta_failed *f)
     }
     out_free(out);
     switch (f->what) {
-    case MTA_FAIL_RETRY: retry(mta, item, &again); break;
+    case MTA_FAIL_RETRY:
+        if (f->keeps_place)
+            retry_in_place(mta, item, f->text);
+        else
+            retry(mta, item, &again);
+        break;
     case MTA_FAIL_ABANDON:
         mta_queue_move(item, MTA_PLACE_READY);
         mta_kick(item->queue);

@@ -65,8 +65,8 @@ class Circuit(contextlib.ExitStack):
     def objects_of(self, gate, letters, spaces):
         return {self.dn(gate): {'aftn-address': letters, 'control-position': self.here.user('control')},
                 self.here.connector(gate): connector(self.here, gate, **{
-                    'address-spaces': spaces, 'max-associations': 1, 'max-transfer-retries': 1000,
-                    'urgent-associations': 0, 'reroute-deferred': True})}
+                    'address-spaces': spaces, 'max-associations': 2, 'max-transfer-retries': 1000,
+                    'keep-order': True, 'extensions': 'all', 'reroute-deferred': True})}
 
     def attach(self, gate, kind, node, **options):
         """A centre, and its gateway, which does not run yet. kind is "plain", "ack" or "files"."""

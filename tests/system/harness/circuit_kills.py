@@ -98,9 +98,12 @@ class Round:
         assert sorted(inward, key=lambda message: message.text) == self.inward, step
         assert [list(report.outcomes.values()) for report in reports] == [[DELIVERED]], step
         got = self.at_centre()
-        texts = {message.text for message in got}
+        texts = dict.fromkeys(message.text for message in got)
         lines = [line for text in texts for line in text.splitlines() if not line.startswith('// END PART')]
-        assert sorted(lines) == sorted(line for sent in self.outward for line in sent.text.splitlines()), step
+        wanted = [line for sent in self.outward for line in sent.text.splitlines()]
+        assert sorted(lines) == sorted(wanted), step
+        # On a plain line, what is lost is asked for only when a later number has come.
+        assert lines == wanted or not self.x.centre.ack, f'the order has changed: {step}'
         assert len({message.number for message in got}) == len(got), f'a number is used twice: {step}'
         self.x.centre.received.clear()
         return len(got) - len(texts)

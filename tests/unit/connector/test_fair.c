@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* One message delays only itself, and the first retries come soon. All with default settings. */
+/* One message delays only itself, and the first retries come soon. */
 #include "osi/stack/stack_internal.h"
 #include "pair.h"
 #include "peer.h"
@@ -375,6 +375,58 @@ static void what_does_not_fit_is_refused_at_the_start(void **state)
     pair_free(&p);
 }
 
+/* ---- keep-order ------------------------------------------------------------------------------ */
+
+static void in_order_one_holds_up_the_others_only_for_a_while(void **state)
+{
+    static const enum fault faults[] = {HANGS_UP, ABORTS, JEOPARDIZED, HANGS_UP_AT_END};
+    static struct choker c;
+
+    (void)state;
+    for (size_t i = 0; i < sizeof(faults) / sizeof(*faults); i++) {
+        struct site *a = choker_start(&c, faults[i], "keep-order: true, resume-transfers: false");
+
+        site_send(a, &(struct parcel){.octets = 9 * KIB});
+        site_send(a, &short_one);
+        pair_advance(c.pair, 10 * SECOND);
+        assert_int_equal(c.chokes, 4);
+        assert_int_equal(c.whole, 0);
+        site_send(a, &(struct parcel){.octets = 100, .priority = MTS_URGENT});
+        pair_advance(c.pair, 3 * SECOND / 2);
+        assert_int_equal(c.whole, 1);
+        pair_advance(c.pair, MINUTE);
+        assert_int_equal(c.whole, 2);
+        choker_end(&c);
+    }
+}
+
+/* Only the long one asks for a report, so the report shows which has arrived. */
+static void in_order_a_broken_transfer_is_not_overtaken(void **state)
+{
+    static const char *const peers[] = {"", "resume-transfers: false"};
+
+    (void)state;
+    for (size_t i = 0; i < 2 * sizeof(peers) / sizeof(*peers); i++) {
+        struct pair *p =
+            pair_of("keep-order: true, checkpoint-size: 4, window-size: 1", peers[i / 2]);
+
+        sim_distance(p->net, 100);
+        sim_cut_after(p->net, 50 * KIB);
+        site_send(&p->a, &(struct parcel){.octets = 200 * KIB, .report = true});
+        site_send(&p->a, &(struct parcel){.octets = 100 * KIB});
+        site_send(&p->a, &short_one);
+        for (int ms = 0; ms < MINUTE && !site_events(&p->a, EVENT_TRANSFER_FAILED); ms += 100)
+            pair_advance(p, 100);
+        if (i % 2)
+            site_restart(&p->b);
+        for (int ms = 0; ms < MINUTE && !site_reports(&p->a); ms += 100)
+            pair_advance(p, 100);
+        assert_int_equal(site_reports(&p->a), 1);
+        assert_int_equal(site_messages(&p->b), 1);
+        pair_free(&p);
+    }
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -390,6 +442,8 @@ int main(void)
         cmocka_unit_test(its_calls_do_not_put_off_the_planned_attempt),
         cmocka_unit_test(its_calls_cause_no_storm),
         cmocka_unit_test(what_does_not_fit_is_refused_at_the_start),
+        cmocka_unit_test(in_order_one_holds_up_the_others_only_for_a_while),
+        cmocka_unit_test(in_order_a_broken_transfer_is_not_overtaken),
     };
 
     return cmocka_run_group_tests(tests, NULL, NULL);

@@ -90,6 +90,7 @@ static void load_times(struct x400_profile *p, const struct conf_object *o)
     p->threshold = (unsigned)conf_int(o, "threshold");
     p->max_associations = (unsigned)conf_int(o, "max-associations");
     p->urgent_associations = (unsigned)conf_int(o, "urgent-associations");
+    p->keeps_order = conf_bool(o, "keep-order");
     p->timeout_ms_per_kib[MTS_URGENT] = conf_int(o, "transfer-timeout-urgent") * SECOND_MS;
     p->timeout_ms_per_kib[MTS_NORMAL] = conf_int(o, "transfer-timeout-normal") * SECOND_MS;
     p->timeout_ms_per_kib[MTS_NON_URGENT] = conf_int(o, "transfer-timeout-non-urgent") * SECOND_MS;

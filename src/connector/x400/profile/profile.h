@@ -46,7 +46,7 @@ struct x400_profile {
     enum conf_schedule schedule;
     struct conf_week week; /* with CONF_TIMES */
     bool enabled, two_way;
-    bool reroutes_deferred;
+    bool reroutes_deferred, keeps_order;
     bool opens_early, retries_early; /* before the built-in intervals are over */
     bool strong;                     /* binds are signed, and have no passwords */
     unsigned checkpoint_kib, window;

@@ -174,6 +174,7 @@ static bool hold(struct x400_assoc *a, struct x400_resume_point *b, const char *
     const struct mta_failed failed = {.what = MTA_FAIL_RETRY,
                                       .delay_ms = longest < HOLD_MS ? longest : HOLD_MS,
                                       .uncounted = true,
+                                      .keeps_place = x400_send_keeps_place(a),
                                       .text = text};
     struct mta_item *item = mta_out_item(a->out);
 
@@ -195,8 +196,10 @@ static void fall_back(struct x400_assoc *a, const char *text)
     if (!maybe_outdated)
         x400_peer_refused(a->connector, X400_RESUME);
     mta_out_item(a->out)->interrupted = true;
-    mta_out_failed(&a->out,
-                   &(struct mta_failed){.what = MTA_FAIL_RETRY, .uncounted = true, .text = text});
+    mta_out_failed(&a->out, &(struct mta_failed){.what = MTA_FAIL_RETRY,
+                                                 .uncounted = true,
+                                                 .keeps_place = x400_send_keeps_place(a),
+                                                 .text = text});
 }
 
 bool x400_resume_failed(struct x400_assoc *a, const struct stack_failure *f)

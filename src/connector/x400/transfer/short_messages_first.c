@@ -5,7 +5,10 @@
  * overtaken nothing itself starts such a period, so the first item of the queue never starves.
  *
  * A running transfer cannot be put aside for another, so long transfers also leave the connector's
- * last association free for short ones. */
+ * last association free for short ones.
+ *
+ * With keep-order nothing overtakes within a rank, and only a more urgent item may begin beside a
+ * running transfer. */
 #include "connector/x400/transfer/transfer.h"
 
 #include "base/units.h"
@@ -34,6 +37,15 @@ static bool is_long(const struct x400_assoc *a)
 
 /* ---- the choice ------------------------------------------------------------------------------ */
 
+static bool could_overtake_a_transfer(const struct x400_connector *c, const struct mta_item *item)
+{
+    LIST_FOR(const struct x400_assoc, a, &c->associations, in_connector) {
+        if (a->out && mta_out_item(a->out)->rank <= item->rank)
+            return true;
+    }
+    return false;
+}
+
 /* Only long transfers of at least its own urgency count, because the item must not wait for the
  * sake of less urgent ones. */
 bool x400_is_one_too_many(const struct x400_connector *c, const struct mta_item *item)
@@ -42,6 +54,8 @@ bool x400_is_one_too_many(const struct x400_connector *c, const struct mta_item 
                            (item->rank == MTA_RANK_URGENT ? c->profile.urgent_associations : 0);
     unsigned alike = 0;
 
+    if (c->profile.keeps_order)
+        return could_overtake_a_transfer(c, item);
     if (item->content_len < SHORT || limit < 2)
         return false;
     LIST_FOR(const struct x400_assoc, a, &c->associations, in_connector) {
@@ -87,6 +101,8 @@ struct mta_item *x400_next_item(const struct x400_connector *c, enum mta_rank wo
 {
     struct mta_item *item = mta_out_next(c->x->mta, c->base.queue, worst);
 
+    if (item && c->profile.keeps_order)
+        return could_overtake_a_transfer(c, item) ? NULL : item;
     if (!item || item->content_len < SHORT ||
         (!short_ones_go_first(c) && !x400_is_one_too_many(c, item)))
         return item;
@@ -117,8 +133,8 @@ void x400_overtaking_end(struct x400_assoc *a, bool broke)
 {
     struct x400_overtaking *o = &a->connector->overtaking;
 
-    /* A long item may have waited for this end, and this association may be unable to take it. */
-    if (is_long(a) && a->connector->base.queue->ready_count)
+    /* An item may have waited for this end, and this association may be unable to take it. */
+    if ((is_long(a) || a->connector->profile.keeps_order) && a->connector->base.queue->ready_count)
         connector_kick(&a->connector->base);
     if (!a->out_in_turn || mta_out_item(a->out)->content_len < SHORT)
         return;

@@ -235,6 +235,15 @@ static int64_t again_after(const struct x400_connector *c, const struct mta_item
     return delay < longest ? delay : longest;
 }
 
+/* After so many failures the item itself is probably at fault, and must not block its queue. */
+bool x400_send_keeps_place(const struct x400_assoc *a)
+{
+    enum { RETRIES_IN_PLACE = 5 };
+
+    return a->connector->profile.keeps_order &&
+           mta_out_item(a->out)->retries_in_place < RETRIES_IN_PLACE;
+}
+
 void x400_send_lost(struct x400_assoc *a, enum x400_loss loss, const char *text)
 {
     struct x400_connector *c = a->connector;
@@ -261,7 +270,9 @@ void x400_send_lost(struct x400_assoc *a, enum x400_loss loss, const char *text)
     }
     failed.not_kept = loss == X400_PUT_OFF && c->profile.reroutes_deferred;
     failed.broke = loss != X400_PUT_OFF;
-    if (failed.broke) /* else the others go on; a peer that wants none refuses the bind */
+    failed.keeps_place = x400_send_keeps_place(a);
+    /* Otherwise the others go on; a peer that wants none refuses the bind. */
+    if (failed.broke || failed.keeps_place)
         x400_connector_broke(c);
     mta_out_failed(&a->out, &failed);
 }

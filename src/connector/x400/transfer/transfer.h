@@ -35,6 +35,8 @@ void x400_send_poll(struct x400_assoc *a);
 int64_t x400_send_check(struct x400_assoc *a);
 void x400_send_done(struct x400_assoc *a);
 void x400_send_failed(struct x400_assoc *a, const struct stack_failure *failure);
+/* Says whether the item of a transfer that has failed stays ahead of the others (keep-order). */
+bool x400_send_keeps_place(const struct x400_assoc *a);
 /* The association ended during a transfer. */
 void x400_send_lost(struct x400_assoc *a, enum x400_loss loss, const char *text);
 /* resumed: NULL for a new APDU. */
@@ -86,12 +88,13 @@ int64_t x400_queue_awaited_until(const struct x400_assoc *a);
 
 /* ---- short_messages_first.c ------------------------------------------------------------------ */
 
-/* The item to send next, of at least that urgency. Returns NULL if none is ready, or if it is long
- * and would take the last free association. */
+/* The item to send next, of at least that urgency. Returns NULL if none is ready, or if it would be
+ * one too many. */
 struct mta_item *x400_next_item(const struct x400_connector *c, enum mta_rank worst);
 /* Is something ready, but nothing that one more association would take? */
 bool x400_keeps_one_free(const struct x400_connector *c, enum mta_rank worst);
-/* Would this item take up the association that is kept free for short messages? */
+/* Would this item take up the association that is kept free for short messages, or endanger the
+ * order that the connector keeps? */
 bool x400_is_one_too_many(const struct x400_connector *c, const struct mta_item *item);
 /* Call this when the transfer of a->out begins. in_turn says that it has overtaken no other
  * item. */

@@ -33,7 +33,7 @@ struct passage {
     struct journal_entry entry; /* what all its entries have in common */
     struct cursor plan;
     int64_t left; /* messages in the rest of the plan */
-    bool is_sent;
+    bool has_turn, is_sent;
     struct slice rejected; /* the addressees of those that the channel has set aside */
     bool lacks_subject;    /* So nothing was done, and the siblings are to be asked. */
     struct arena arena;
@@ -242,6 +242,37 @@ static int owe_reports(struct passage *p)
     return X4_OK;
 }
 
+static bool is_distress(struct slice octets)
+{
+    struct aftn_message m;
+    struct arena arena;
+    bool is_ss;
+
+    arena_init(&arena, JOURNAL_MEMORY);
+    is_ss = aftn_read(octets, &arena, &m) >= 0 && aftn_is_distress(&m);
+    arena_free(&arena);
+    return is_ss;
+}
+
+/* A text of many parts takes minutes on a slow line, so whoever waits for the turn gets it between
+ * two of them: the channel itself, or a more urgent APDU on another association. That may also be
+ * a repetition of this APDU, which then carries the plan on. */
+static int give_way(struct passage *p)
+{
+    struct channel *channel = p->station->channel;
+    const int64_t done = channel_parts_done(channel, digest_view(&p->digest));
+    int error;
+
+    if (done < 0)
+        return why_no_state(&p->why);
+    channel_end_turn(channel);
+    error = channel_take_turn(channel, &p->why);
+    p->has_turn = !error;
+    if (!error && channel_parts_done(channel, digest_view(&p->digest)) != done)
+        return why_set(&p->why, X4_EBUSY, "the MTA has offered it again meanwhile");
+    return error;
+}
+
 static int carry_out(struct passage *p)
 {
     struct journal *journal = p->station->journal;
@@ -258,6 +289,8 @@ static int carry_out(struct passage *p)
     if (!p->left)
         return owe_reports(p);
     while ((error = channel_transmit(p->station->channel, &p->why)) == X4_OK && --p->left) {
+        if (!is_distress(p->entry.octets) && (error = give_way(p)) != X4_OK)
+            return error;
         if (prepare_next(p))
             return why_no_state(&p->why);
     }
@@ -265,7 +298,8 @@ static int carry_out(struct passage *p)
     return !error && (p->rejected.len || cursor_left(&p->plan)) ? owe_reports(p) : error;
 }
 
-/* It is called within the turn, while the channel's last number is still this message's. */
+/* Without an error it is called within the turn, while the channel's last number is still this
+ * message's. */
 static void tell(const struct passage *p, int error)
 {
     const struct aftn_procedure procedure = journal_head(p->station->journal).procedure;
@@ -311,10 +345,12 @@ static int pass_in_turn(struct passage *p)
 
     if (error)
         return error;
+    p->has_turn = true;
     error = carry_out(p);
     if (!p->lacks_subject)
         tell(p, error);
-    channel_end_turn(p->station->channel);
+    if (p->has_turn)
+        channel_end_turn(p->station->channel);
     return error;
 }
 
