@@ -258,7 +258,7 @@ static void a_peer_that_stays_busy_is_called_often_and_logged_seldom(void **stat
     struct pair *p = pair_of("open-interval: 5", "");
 
     (void)state;
-    site_change(&p->a, "{\"max-open-retries\": 1000}");
+    site_change(&p->a, "{\"max-open-retries\": 1000, \"reroute-deferred\": true}");
     for (int outage = 1; outage <= 2; outage++) {
         site_change(&p->b, "{\"enabled\": false}");
         pair_advance(p, MINUTE);

@@ -153,7 +153,8 @@ static void keep_failure(struct x400_connector *c, const struct x400_failure *fa
 
 bool x400_failure_is_news(const struct x400_connector *c, enum x400_cause cause)
 {
-    return cause != X400_CAUSE_BUSY || !c->failure || x400_now(c->x) >= c->busy_told_until;
+    return !c->profile.reroutes_deferred || cause != X400_CAUSE_BUSY || !c->failure ||
+           x400_now(c->x) >= c->busy_told_until;
 }
 
 void x400_connector_failed(struct x400_connector *c, const struct x400_assoc *a,
