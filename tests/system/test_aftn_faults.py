@@ -310,3 +310,12 @@ def test_a_third_station_gets_only_what_was_addressed_to_it(circuit):
     [got] = x.centre.take()
     assert (got.text, got.to, got.number) == ('PRIVATE\r\nDUPE', ('BAAAFTAB',), 2)
     x.nothing_more()
+
+
+def test_a_new_row_of_the_tables_holds_for_the_very_next_message(circuit):
+    x = circuit('ack')
+    for letters in 'BAAANEWA', 'BAAANEWB', 'BAAANEWC':
+        user = f'/C=XX/A=ICAO/P=AFTNLAND-1/O=OTHER/S={letters[4:]}'
+        x.mta.ctl('set', 'first', f'users+={letters};{user}')
+        x.mta.ctl('send', '--ats', 'FF', '--from', 'IUTAMHAA', '--to', letters, '--text', 'TEST')
+        assert list(x.centre.take()[0].to) == [letters]

@@ -15,11 +15,12 @@
 static const struct state_table settings_table = {"settings", STATE_FOREVER};
 
 struct in_force {
-    pthread_mutex_t lock; /* The lock guards settings. Only one thread uses the other members. */
+    pthread_mutex_t lock; /* guards settings */
     struct settings *settings;
-    struct digest meaning; /* of the extract from which the settings were made */
-    json_t *version;       /* of x400d's directory when it was read last */
-    struct why logged;     /* the present problem, so that it is logged only once */
+    pthread_mutex_t renewal; /* guards the rest */
+    struct digest meaning;   /* of the extract from which the settings were made */
+    json_t *version;         /* of x400d's directory when it was read last */
+    struct why logged;       /* the present problem, so that it is logged only once */
 };
 
 struct settings *in_force_get(const struct gateway *g, struct why *why)
@@ -131,7 +132,7 @@ static int poll_for_change(const struct gateway *g, bool *changed, struct why *w
     return error;
 }
 
-void in_force_renew(const struct gateway *g, bool reload)
+static void renew(const struct gateway *g, bool reload)
 {
     struct in_force *f = g->in_force;
     struct why why = {""};
@@ -154,12 +155,20 @@ void in_force_renew(const struct gateway *g, bool reload)
     f->logged = why;
 }
 
+void in_force_renew(const struct gateway *g, bool reload)
+{
+    pthread_mutex_lock(&g->in_force->renewal);
+    renew(g, reload);
+    pthread_mutex_unlock(&g->in_force->renewal);
+}
+
 int in_force_open(struct gateway *g, struct why *why)
 {
     g->in_force = malloc(sizeof(*g->in_force));
     if (!g->in_force)
         return why_no_memory(why);
-    *g->in_force = (struct in_force){.lock = PTHREAD_MUTEX_INITIALIZER};
+    *g->in_force =
+        (struct in_force){.lock = PTHREAD_MUTEX_INITIALIZER, .renewal = PTHREAD_MUTEX_INITIALIZER};
     if (!g->api)
         return read_anew(g, why);
     in_force_renew(g, true);

@@ -11,7 +11,7 @@
 int in_force_open(struct gateway *g, struct why *why);
 void in_force_close(struct in_force **in_force);
 /* Takes over what has changed in x400d. With reload set it reads the settings in any case, also
- * from a site file. Only one thread may call it. */
+ * from a site file. It uses the state, so it is called outside a transaction. */
 void in_force_renew(const struct gateway *g, bool reload);
 /* Returns a reference for settings_unref(), or NULL if there are none and mail has to wait. */
 struct settings *in_force_get(const struct gateway *g, struct why *why);

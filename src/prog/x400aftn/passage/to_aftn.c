@@ -35,7 +35,10 @@ struct passage {
     int64_t left; /* messages in the rest of the plan */
     bool has_turn, is_sent;
     struct slice rejected; /* the addressees of those that the channel has set aside */
-    bool lacks_subject;    /* So nothing was done, and the siblings are to be asked. */
+    /* If something is lacking, nothing was done. It is fetched without the turn, for a second try.
+     */
+    enum { LACKS_NOTHING, LACKS_SUBJECT, LACKS_NEWEST_SETTINGS } lacks;
+    bool is_second_try;
     struct arena arena;
     struct why why;
 };
@@ -146,10 +149,12 @@ static int begin_plan(struct passage *p, struct journal_head *head)
     struct journal_entry first;
     int error = convert(p, head->last + 1);
 
-    if (!error && conversion_must_borrow(&p->conversion)) {
-        p->lacks_subject = true;
+    if (!error && conversion_must_borrow(&p->conversion))
+        p->lacks = LACKS_SUBJECT;
+    else if (!error && p->conversion.result.is_refused && !p->is_second_try)
+        p->lacks = LACKS_NEWEST_SETTINGS;
+    if (p->lacks != LACKS_NOTHING)
         return X4_EAGAIN;
-    }
     if (!error)
         error = pack_plan(p);
     if (conversion_is_hopeless(error, &p->arena))
@@ -347,11 +352,30 @@ static int pass_in_turn(struct passage *p)
         return error;
     p->has_turn = true;
     error = carry_out(p);
-    if (!p->lacks_subject)
+    if (p->lacks == LACKS_NOTHING)
         tell(p, error);
     if (p->has_turn)
         channel_end_turn(p->station->channel);
     return error;
+}
+
+/* x400d makes addresses by changed tables at once, and we follow some seconds later. So nobody is
+ * refused before we have looked for a change. */
+static int fetch_and_try_again(struct passage *p)
+{
+    struct conversion *c = &p->conversion;
+    int error = X4_OK;
+
+    if (p->lacks == LACKS_SUBJECT) {
+        conversion_borrow(c, c->result.missed_key, &p->arena);
+    } else {
+        conversion_end(c);
+        in_force_renew(p->gateway, false);
+        error = conversion_begin(c, p->gateway, p->entry.time_ms);
+    }
+    p->lacks = LACKS_NOTHING;
+    p->is_second_try = true;
+    return error ? error : pass_in_turn(p);
 }
 
 /* ---- what gateway/ calls --------------------------------------------------------------------- */
@@ -387,11 +411,8 @@ static int on_apdu(const struct gateway *g, void *session, struct p1_in *apdu,
         error = on_bind(g, session, &p.why);
     if (!error)
         error = pass_in_turn(&p);
-    if (p.lacks_subject) {
-        p.lacks_subject = false;
-        conversion_borrow(&p.conversion, p.conversion.result.missed_key, &p.arena);
-        error = pass_in_turn(&p);
-    }
+    if (p.lacks != LACKS_NOTHING)
+        error = fetch_and_try_again(&p);
     /* Only what has no plan is sure not to reach the centre from here. */
     if (error && state_get(g->state, &plans_table, digest_view(&p.digest), &p.arena, &p.plan.in) !=
                      X4_ENOTFOUND)
