@@ -216,6 +216,27 @@ def test_more_urgent_messages_go_between_the_parts_of_a_long_text(circuit):
             if 'END PART' not in line] == [*lines, 'LAST']
 
 
+@pytest.mark.unrecorded('transfers are cut off')
+def test_a_repetition_takes_over_a_text_that_is_still_leaving(circuit):
+    x = circuit('ack')
+    keep, is_taken_over = x.centre.keep, threading.Event()
+
+    def slowly(octets):
+        is_taken_over.wait(0.5)
+        return keep(octets)
+    x.centre.keep = slowly
+    lines = [f'{n:060}' for n in range(2000)]
+    x.tester.transfer(*(x.tester.ats(outward(text)) for text in ('\r\n'.join(lines), 'LAST')))
+    wait_for(lambda: x.centre.received, 'the first part')
+    x.mta.kill()
+    x.mta.start()
+    wait_for(lambda: 'offered it again' in str(x.gateway.events(20522)), 'the first passage ends')
+    is_taken_over.set()
+    x.mta.wait_idle()
+    assert [line for m in x.centre.received for line in m.text.splitlines()
+            if 'END PART' not in line] == [*lines, 'LAST']
+
+
 def test_the_way_out_for_distress_in_doubt_is_named_and_works(circuit):
     x = circuit('ack', node={'ack-timeout': 1}, second=[{'space': AFTNLANDS[0], 'cost': 50}])
     x.nothing_more()

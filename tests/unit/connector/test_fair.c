@@ -400,6 +400,28 @@ static void in_order_one_holds_up_the_others_only_for_a_while(void **state)
     }
 }
 
+static void in_order_a_long_one_has_more_attempts_up_to_a_limit(void **state)
+{
+    static const struct {
+        size_t kib;
+        unsigned in_place;
+    } cases[] = {{20, 15}, {300, 105}};
+    static struct choker c;
+
+    (void)state;
+    for (size_t i = 0; i < sizeof(cases) / sizeof(*cases); i++) {
+        struct site *a = choker_start(&c, HANGS_UP, "keep-order: true, resume-transfers: false");
+
+        site_send(a, &(struct parcel){.octets = cases[i].kib * KIB});
+        site_send(a, &short_one);
+        for (int ms = 0; ms < 10 * MINUTE && !c.whole; ms += SECOND)
+            pair_advance(c.pair, SECOND);
+        assert_int_equal(c.whole, 1);
+        assert_in_range(c.chokes, cases[i].in_place + 1, cases[i].in_place + 3);
+        choker_end(&c);
+    }
+}
+
 /* Only the long one asks for a report, so the report shows which has arrived. */
 static void in_order_a_broken_transfer_is_not_overtaken(void **state)
 {
@@ -443,6 +465,7 @@ int main(void)
         cmocka_unit_test(its_calls_cause_no_storm),
         cmocka_unit_test(what_does_not_fit_is_refused_at_the_start),
         cmocka_unit_test(in_order_one_holds_up_the_others_only_for_a_while),
+        cmocka_unit_test(in_order_a_long_one_has_more_attempts_up_to_a_limit),
         cmocka_unit_test(in_order_a_broken_transfer_is_not_overtaken),
     };
 

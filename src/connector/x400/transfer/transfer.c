@@ -235,13 +235,17 @@ static int64_t again_after(const struct x400_connector *c, const struct mta_item
     return delay < longest ? delay : longest;
 }
 
-/* After so many failures the item itself is probably at fault, and must not block its queue. */
+/* After so many failures the item itself is probably at fault, and must not block its queue. A
+ * long one is allowed more, because it meets more breaks by chance. An AFTN gateway gets on with a
+ * text part by part although each transfer breaks or times out, and P1 does not show that. */
 bool x400_send_keeps_place(const struct x400_assoc *a)
 {
-    enum { RETRIES_IN_PLACE = 5 };
+    enum { RETRIES_IN_PLACE = 5, OCTETS_PER_EXTRA = 2 * KIB, EXTRAS_MAX = 100 };
+    const struct mta_item *item = mta_out_item(a->out);
+    const uint64_t extras = item->content_len / OCTETS_PER_EXTRA;
 
     return a->connector->profile.keeps_order &&
-           mta_out_item(a->out)->retries_in_place < RETRIES_IN_PLACE;
+           item->retries_in_place < RETRIES_IN_PLACE + (extras < EXTRAS_MAX ? extras : EXTRAS_MAX);
 }
 
 void x400_send_lost(struct x400_assoc *a, enum x400_loss loss, const char *text)
