@@ -93,13 +93,14 @@ static size_t messages_for_each(const struct x400_connector *c)
     return c->round_trip_ms >= FAR_MS && threshold > FAR_MESSAGES ? FAR_MESSAGES : threshold;
 }
 
-/* If every association is taken up by a long transfer, their number; else 0. */
+/* If every association is taken up by a long transfer, their number; else 0. With keep-order any
+ * transfer counts, because only what is more urgent gets a further association. */
 static unsigned all_taken_up(const struct x400_connector *c)
 {
     unsigned n = 0;
 
     LIST_FOR(const struct x400_assoc, a, &c->associations, in_connector)
-        n += !a->urgent && a->out && a->out_long_at == INT64_MAX;
+        n += !a->urgent && a->out && (a->out_long_at == INT64_MAX || c->profile.keeps_order);
     return n && n >= usable(c, false) ? n : 0;
 }
 

@@ -422,6 +422,24 @@ static void in_order_a_long_one_has_more_attempts_up_to_a_limit(void **state)
     }
 }
 
+static void in_order_only_what_is_more_urgent_goes_beside_a_transfer(void **state)
+{
+    static struct choker c;
+    struct site *a = choker_start(&c, STALLS, "keep-order: true");
+
+    (void)state;
+    site_send(a, &(struct parcel){.octets = 20 * KIB});
+    site_send(a, &short_one);
+    pair_advance(c.pair, SECOND / 2);
+    assert_int_equal(c.calls, 1);
+    site_send(a, &(struct parcel){.octets = 100, .priority = MTS_URGENT});
+    pair_advance(c.pair, SECOND / 2);
+    assert_int_equal(c.whole, 1);
+    pair_advance(c.pair, 10 * SECOND);
+    assert_int_equal(c.whole, 1);
+    choker_end(&c);
+}
+
 /* Only the long one asks for a report, so the report shows which has arrived. */
 static void in_order_a_broken_transfer_is_not_overtaken(void **state)
 {
@@ -466,6 +484,7 @@ int main(void)
         cmocka_unit_test(what_does_not_fit_is_refused_at_the_start),
         cmocka_unit_test(in_order_one_holds_up_the_others_only_for_a_while),
         cmocka_unit_test(in_order_a_long_one_has_more_attempts_up_to_a_limit),
+        cmocka_unit_test(in_order_only_what_is_more_urgent_goes_beside_a_transfer),
         cmocka_unit_test(in_order_a_broken_transfer_is_not_overtaken),
     };
 
