@@ -63,8 +63,11 @@ def alarms(x):
 
 def find_all_after_30_days(x):
     """The message of each closed case, by each of the four keys that it has."""
+    def messages():
+        return [case['message'] for case in x.ask('/v1/aftn/cases', closed=1)['items']]
+    wait_for(lambda: not any(entry['open'] for entry in messages()), 'all have been passed on')
     x.calendar.advance(30 * DAY - 3600)
-    entries = [case['message'] for case in x.ask('/v1/aftn/cases', closed=1)['items']]
+    entries = messages()
     assert entries
     for entry in entries:
         keys = [entry[key] for key in ('origin', 'addressees', 'mts-id', 'number') if entry.get(key)]
