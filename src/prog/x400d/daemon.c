@@ -4,6 +4,7 @@
 #include "api/forwarding/forwarding.h"
 #include "base/error.h"
 #include "base/heap.h"
+#include "clock/clock.h"
 #include "conf/node/node.h"
 #include "confine/confine.h"
 #include "confine/privileges.h"
@@ -360,7 +361,7 @@ static void tell_not_started(struct daemon *d, int error)
     const char *why = *d->why ? d->why : x4_strerror(error);
 
     if (d->log)
-        LOG_EVENT(d->log, wall(d), EVENT_START_FAILED, EV_STR("detail", why));
+        LOG_EVENT(d->log, clock_wall_ms(), EVENT_START_FAILED, EV_STR("detail", why));
     if (!logs_to_stderr(d))
         fprintf(stderr, "x400d: cannot start: %s\n", why);
 }
@@ -371,10 +372,6 @@ int x400d_run(struct daemon *d)
 
     if (!error)
         error = notifiers_fork(d);
-    if (!error) {
-        d->io = io_uv_new();
-        error = d->io ? X4_OK : X4_ENOMEM;
-    }
     if (!error)
         error = daemon_blame_configuration(
             daemon_open_log("x400d", &d->node, &d->log, d->why, sizeof(d->why)));
@@ -385,7 +382,10 @@ int x400d_run(struct daemon *d)
             .core_dumps = conf_bool(&d->node, "core-dumps"),
             .log = d->log,
         });
-        error = start(d);
+        /* libuv chooses its system calls when it makes a loop, so the filter must be in force by
+         * then. Otherwise it would settle on io_uring, and abort when that is refused. */
+        d->io = io_uv_new();
+        error = d->io ? start(d) : X4_ENOMEM;
     }
     if (d->store)
         storage_log_wal_damage(d);
