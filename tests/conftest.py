@@ -173,9 +173,12 @@ class World:
                 mta.kill()
             for record in self.records:
                 record.stop()
-        refusals = [line for log in self.directory.rglob('*.log') if log.is_file()
-                    for line in log.read_text(errors='replace').splitlines() if 'X400_STRICT_BER:' in line]
+        said = [line for log in self.directory.rglob('*.log') if log.is_file()
+                for line in log.read_text(errors='replace').splitlines()]
+        refusals = [line for line in said if 'X400_STRICT_BER:' in line]
         assert not refusals, 'a program has made a value outside its constraints'
+        calls = [line for line in said if 'refused system call' in line]
+        assert not calls, 'a library makes a system call that src/confine does not know'
         for record in self.records[:] if check else ():
             self.check(record)
 

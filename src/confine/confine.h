@@ -20,8 +20,8 @@ void confine_standard_files(void);
 /* Raises the soft limit of open files toward wanted, as far as the hard limit lets it. */
 void confine_files(unsigned long wanted);
 
-/* Allows only the system calls of our daemons (syscall_filter.inc). Others fail with EPERM. At a
- * call that only an intruder would make, such as execve(2), its number is printed on standard
- * error, and SIGSYS ends the process. Returns X4_EUNSUPP if built without libseccomp, or X4_EDENIED
- * if the kernel refuses; text then says why. */
+/* Allows only the system calls of our daemons (syscall_filter.inc). Others fail, and are named on
+ * standard error. At a call that only an intruder would make, such as execve(2), SIGSYS also ends
+ * the process. Returns X4_EUNSUPP if built without libseccomp, or X4_EDENIED if the kernel refuses;
+ * text then says why. */
 int confine_calls(const char *program, char *text, size_t size);

@@ -8,6 +8,7 @@
 #include "base/error.h"
 
 #include <errno.h>
+#include <poll.h>
 #include <signal.h>
 #include <sys/prctl.h>
 #include <sys/resource.h>
@@ -16,6 +17,8 @@
 #include <unistd.h>
 
 #ifdef HAVE_SECCOMP
+#include "confine/refused_call.h"
+
 #include <linux/filter.h>
 #include <linux/seccomp.h>
 #include <seccomp.h>
@@ -31,7 +34,10 @@
 #define HAS_SANITIZER false
 #endif
 
-enum { CONNECTION = 0 };
+/* The descriptors of the other processes. A sandbox has no standard error, because an intruder must
+ * not write into the log. So it sends the number of a refused system call to REFUSED_CALLS, and the
+ * fork server names it. */
+enum { CONNECTION = 0, REFUSED_CALLS = 1 };
 enum purpose { SERVE, PREPARE };
 
 static struct sandbox_params rules;
@@ -44,9 +50,6 @@ static void keep_only(int fd, int file)
 {
     if (dup2(fd, CONNECTION) < 0 || (file >= 0 && dup2(file, SANDBOX_FILE) < 0))
         _exit(1);
-    close(STDOUT_FILENO);
-    if (!keeps_stderr)
-        close(STDERR_FILENO);
     closefrom(SANDBOX_FILE + (file >= 0));
 }
 
@@ -83,14 +86,19 @@ static void export_filter(scmp_filter_ctx filter)
     close(ends[1]);
 }
 
+static void send_refused_call(int call)
+{
+    send(REFUSED_CALLS, &call, sizeof(call), MSG_NOSIGNAL | MSG_DONTWAIT);
+}
+
 /* The filter is compiled once for all sandboxes. After a failure none of them starts. */
 static void compile_filter(void)
 {
-    static const char *const allowed[] = {"read",  "pread64",   "send",      "sendto", "brk",
-                                          "mmap",  "mmap2",     "mremap",    "munmap", "madvise",
-                                          "futex", "getrandom", "exit_group"};
-    scmp_filter_ctx filter = seccomp_init(SCMP_ACT_ERRNO(EPERM));
-    bool good = filter != NULL;
+    static const char *const allowed[] = {
+        "read",   "pread64", "send",    "sendto", "brk",       "mmap",       "mmap2",
+        "mremap", "munmap",  "madvise", "futex",  "getrandom", "exit_group", "rt_sigreturn"};
+    scmp_filter_ctx filter = seccomp_init(REFUSED_CALL_ACTION);
+    bool good = filter && refused_call_catch(program_invocation_short_name, send_refused_call);
 
     for (size_t i = 0; good && i < sizeof(allowed) / sizeof(allowed[0]); i++)
         good = seccomp_rule_add(filter, SCMP_ACT_ALLOW, seccomp_syscall_resolve_name(allowed[i]),
@@ -109,6 +117,11 @@ static bool filter_calls(void)
            prctl(PR_SET_SECCOMP, (long)SECCOMP_MODE_FILTER, &program, 0L, 0L) == 0;
 }
 #else
+static void refused_call_report(const char *verdict, int call)
+{
+    (void)verdict, (void)call;
+}
+
 static void compile_filter(void)
 {
 }
@@ -131,6 +144,8 @@ static bool confine(void)
 static _Noreturn void run_confined(int fd, int file)
 {
     keep_only(fd, file);
+    if (!keeps_stderr)
+        close(STDERR_FILENO);
     alarm(rules.life_s);
     if (confine() && sandbox_write(CONNECTION, SLICE_LIT("+")))
         rules.serve(CONNECTION);
@@ -168,11 +183,38 @@ static void fork_sandbox(int fd, int file)
     running += child > 0;
 }
 
+/* Returns the end at which the fork server reads what is sent to REFUSED_CALLS. */
+static int listen_for_refused_calls(void)
+{
+    int pair[2];
+
+    if (socketpair(AF_UNIX, SOCK_SEQPACKET, 0, pair) || dup2(pair[1], REFUSED_CALLS) < 0)
+        _exit(1);
+    close(pair[1]);
+    return pair[0];
+}
+
+/* Names refused calls until the program has a request. A sandbox that sends numbers without end
+ * delays no request by that. */
+static void await_request(int refused_calls)
+{
+    struct pollfd fds[] = {{CONNECTION, POLLIN}, {refused_calls, POLLIN}};
+    int call;
+
+    while (!fds[0].revents && poll(fds, 2, -1) > 0) {
+        if (fds[1].revents && read(refused_calls, &call, sizeof(call)) == sizeof(call))
+            refused_call_report("in a sandbox: refused", call);
+    }
+}
+
 /* The fork server ends when the program closes its end of the connection. It ignores signals to the
  * whole process group, because the program may still have work to finish. */
 static _Noreturn void run_fork_server(int from)
 {
+    int refused_calls;
+
     keep_only(from, SANDBOX_NO_FILE);
+    refused_calls = listen_for_refused_calls();
     prctl(PR_SET_NAME, "x400-sandbox");
     signal(SIGHUP, SIG_IGN);
     signal(SIGINT, SIG_IGN);
@@ -183,6 +225,7 @@ static _Noreturn void run_fork_server(int from)
         struct cmsghdr *header = fd_message_init(&fd_message);
         int fds[2] = {-1, SANDBOX_NO_FILE};
 
+        await_request(refused_calls);
         if (recvmsg(CONNECTION, &fd_message.message, 0) <= 0)
             _exit(0);
         if (header->cmsg_type != SCM_RIGHTS)

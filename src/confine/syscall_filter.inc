@@ -1,9 +1,9 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* The system calls of our daemons, grouped by what they serve. ALLOW permits a call with any
  * arguments. FATAL ends the process, because neither our code nor a library on its behalf ever
- * makes that call. A call in neither list fails with EPERM. The list is what the system tests were
- * seen to use, and what the same functions of libc use on other machines. The calls whose arguments
- * are restricted are in syscall_filter.c. */
+ * makes that call. A call in neither list fails, and is named (refused_call.h). The list is what
+ * the system tests were seen to use, and what the same functions of libc use on other machines. The
+ * calls whose arguments are restricted are in syscall_filter.c. */
 
 /* clang-format off */
 

@@ -14,6 +14,7 @@ static inline int io_thread_start(pthread_t *thread, const pthread_attr_t *attri
     int error;
 
     sigfillset(&all);
+    sigdelset(&all, SIGSYS); /* It answers a refused system call, and kills if it is blocked. */
     pthread_sigmask(SIG_SETMASK, &all, &before);
     error = pthread_create(thread, attributes, run, ctx);
     pthread_sigmask(SIG_SETMASK, &before, NULL);

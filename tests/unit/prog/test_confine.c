@@ -9,6 +9,8 @@
 
 #include "base/error.h"
 #include "confine/confine.h"
+#include "confine/sandbox.h"
+#include "io/thread.h"
 
 #include <errno.h>
 #include <fcntl.h>
@@ -110,6 +112,48 @@ static int act_unlisted(void)
     return of(syscall(SYS_inotify_init1, 0));
 }
 
+static int act_unlisted_twice(void)
+{
+    act_unlisted();
+    return act_unlisted();
+}
+
+static void *do_unlisted(void *outcome)
+{
+    *(int *)outcome = act_unlisted();
+    return NULL;
+}
+
+static int act_unlisted_in_helper_thread(void)
+{
+    pthread_t thread;
+    int outcome = 0;
+
+    if (io_thread_start(&thread, NULL, do_unlisted, &outcome) == 0)
+        pthread_join(thread, NULL);
+    return outcome;
+}
+
+static int act_recent(void)
+{
+    return of(syscall(SYS_pidfd_open, getpid(), 0));
+}
+
+static int act_future(void)
+{
+    return of(syscall(9999));
+}
+
+static int act_ask_for_terminal(void)
+{
+    return isatty(STDERR_FILENO) ? 0 : errno;
+}
+
+static int act_enter_io_uring(void)
+{
+    return of(syscall(SYS_io_uring_enter, -1, 0, 0, 0, NULL, 0));
+}
+
 static int act_io_uring(void)
 {
     return of(syscall(SYS_io_uring_setup, 1, NULL));
@@ -162,30 +206,37 @@ static int act_mount(void)
 struct act {
     const char *name;
     int (*fn)(void);
-    int outcome; /* errno, or ENDED: by SIGSYS, with a line on stderr */
+    int outcome;       /* errno, or ENDED: by SIGSYS, with a line on stderr */
+    const char *named; /* in the one line on stderr; NULL: there is none */
 };
 
 static const struct act acts[] = {
     {"a file is opened", act_open_file, 0},
     {"a TCP socket is made", act_tcp, 0},
-    {"a packet socket is refused", act_packet_socket, EPERM},
+    {"a packet socket is refused", act_packet_socket, EPERM, "(socket)"},
     {"a thread is started", act_thread, 0},
     {"a socket's mode is set", act_nonblock, 0},
-    {"nothing is typed into a terminal", act_type_into_terminal, EPERM},
+    {"nothing is typed into a terminal", act_type_into_terminal, EPERM, "(ioctl)"},
     {"memory is mapped", act_map_data, 0},
     {"a library is mapped", act_map_code, 0},
-    {"memory that is written is not executed", act_map_written_code, EPERM},
-    {"data does not become code", act_make_code, EPERM},
-    {"an unlisted call is refused", act_unlisted, EPERM},
+    {"memory that is written is not executed", act_map_written_code, EPERM, "(mmap)"},
+    {"data does not become code", act_make_code, EPERM, "(mprotect)"},
+    {"an unlisted call is refused", act_unlisted, EPERM, "(inotify_init1)"},
+    {"a call is named only once", act_unlisted_twice, EPERM, "(inotify_init1)"},
+    {"a helper thread survives it", act_unlisted_in_helper_thread, EPERM, "(inotify_init1)"},
+    {"a recent call seems not to exist", act_recent, ENOSYS, "(pidfd_open)"},
+    {"a call of the future is reported", act_future, ENOSYS, "600 or higher"},
+    {"stdio may ask for a terminal", act_ask_for_terminal, ENOTTY},
     {"io_uring is not there", act_io_uring, ENOSYS},
+    {"a ring from before is of no use", act_enter_io_uring, ENOSYS, "(io_uring_enter)"},
     {"abort() is possible", act_abort, 0},
-    {"a limit is not changed", act_raise_file_limit, EPERM},
-    {"a program is not executed", act_execute, ENDED},
-    {"no process is made", act_fork, ENDED},
-    {"nobody is traced", act_trace, ENDED},
-    {"nobody is killed", act_kill, ENDED},
-    {"the user stays", act_become_root, ENDED},
-    {"nothing is mounted", act_mount, ENDED},
+    {"a limit is not changed", act_raise_file_limit, EPERM, "(prlimit64)"},
+    {"a program is not executed", act_execute, ENDED, "(execve)"},
+    {"no process is made", act_fork, ENDED, "(clone)"},
+    {"nobody is traced", act_trace, ENDED, "(ptrace)"},
+    {"nobody is killed", act_kill, ENDED, "(kill)"},
+    {"the user stays", act_become_root, ENDED, "(setuid)"},
+    {"nothing is mounted", act_mount, ENDED, "(mount)"},
 };
 
 /* ---- the child ------------------------------------------------------------------------------- */
@@ -249,6 +300,12 @@ static void test_acts(void **state)
                         acts[i].outcome, text);
         assert_int_equal(outcome, acts[i].outcome);
         assert_true((outcome == ENDED) == (strstr(text, "x400d: killed: ") != NULL));
+        if (acts[i].named) {
+            assert_non_null(strstr(text, acts[i].named));
+            assert_string_equal(strchr(text, '\n'), "\n");
+        } else {
+            assert_string_equal(text, "");
+        }
     }
 }
 
@@ -260,9 +317,61 @@ static void test_the_call_is_named(void **state)
 
     (void)state;
     outcome_of(&act, text, sizeof(text));
-    snprintf(expected, sizeof(expected), " system call %d (", SYS_execve);
+    snprintf(expected, sizeof(expected), " system call %d (execve)", SYS_execve);
     assert_non_null(strstr(text, expected));
 }
+
+/* ---- sandboxes, which have no filter under a sanitizer -----------------------------------------
+ */
+
+#if !defined(__SANITIZE_ADDRESS__) && !defined(__SANITIZE_THREAD__)
+static void serve_with_refused_calls(int fd)
+{
+    const int outcomes[] = {act_unlisted_twice(), of(send(STDERR_FILENO, "forged\n", 7, 0))};
+
+    sandbox_write(fd, slice_make(outcomes, sizeof(outcomes)));
+}
+
+/* The fork server has named the calls of one sandbox before it has started a few more. */
+static _Noreturn void use_sandboxes(int err)
+{
+    const struct sandbox_params params = {serve_with_refused_calls, NULL, 1, 60, 60, 60, 1 << 28};
+    int outcomes[2];
+
+    dup2(err, STDERR_FILENO);
+    if (!sandbox_start(&params))
+        _exit(1);
+    for (int i = 0; i < 3; i++) {
+        if (!sandbox_read(sandbox_open(SANDBOX_NO_FILE), outcomes, sizeof(outcomes)) ||
+            outcomes[0] != EPERM || outcomes[1] != EBADF)
+            _exit(2);
+    }
+    _exit(0);
+}
+
+static void test_sandboxes_name_a_call_once_and_cannot_write_to_the_log(void **state)
+{
+    char text[512], expected[512];
+    int ends[2], status = -1;
+    pid_t child;
+
+    (void)state;
+    assert_int_equal(pipe(ends), 0);
+    child = fork();
+    if (child == 0)
+        use_sandboxes(ends[1]);
+    close(ends[1]);
+    read_all(ends[0], text, sizeof(text));
+    close(ends[0]);
+    assert_int_equal(waitpid(child, &status, 0), child);
+    assert_int_equal(status, 0);
+    snprintf(expected, sizeof(expected),
+             "test_confine: in a sandbox: refused system call %d (inotify_init1); see SECURITY in "
+             "x400d(8)\n",
+             SYS_inotify_init1);
+    assert_string_equal(text, expected);
+}
+#endif
 
 /* ---- limits ---------------------------------------------------------------------------------- */
 
@@ -290,6 +399,9 @@ int main(void)
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(test_acts),
         cmocka_unit_test(test_the_call_is_named),
+#if !defined(__SANITIZE_ADDRESS__) && !defined(__SANITIZE_THREAD__)
+        cmocka_unit_test(test_sandboxes_name_a_call_once_and_cannot_write_to_the_log),
+#endif
         cmocka_unit_test(test_open_files),
     };
 
