@@ -20,10 +20,16 @@ enum {
     POLL_MS = 200, /* how soon a stop is noticed */
     UNREAD_ENOUGH = 64 * KIB,
     UNREAD_MAX = MIB,
+    HEAD_MAX = 256 * KIB,
     JSON_MAX = 16 * MIB,
 };
 
 /* ---- libcurl --------------------------------------------------------------------------------- */
+
+/* An older libcurl refuses this option at run time. Only a console with peers uses it. */
+#if !CURL_AT_LEAST_VERSION(7, 77, 0)
+#define CURLOPT_CAINFO_BLOB ((CURLoption)(CURLOPTTYPE_BLOB + 309))
+#endif
 
 /* The library is loaded when it is needed, because it depends on two dozen other libraries. x400gw
  * forks a converter for each message from a process that never needs them, and copying their
@@ -31,7 +37,7 @@ enum {
 /* clang-format off */
 #define LIBCURL_FUNCTIONS(X)                                                                       \
     X(global_init) X(global_cleanup) X(getdate) X(slist_append) X(slist_free_all)                  \
-    X(easy_init) X(easy_cleanup) X(easy_setopt) X(easy_getinfo) X(easy_header) X(easy_pause)       \
+    X(easy_init) X(easy_cleanup) X(easy_setopt) X(easy_getinfo) X(easy_pause)                      \
     X(easy_strerror) X(multi_init) X(multi_cleanup) X(multi_add_handle) X(multi_remove_handle)     \
     X(multi_perform) X(multi_poll) X(multi_info_read)
 /* clang-format on */
@@ -89,6 +95,7 @@ struct api_call {
     void *ctx;
     int64_t patience_ms, moved_ms;
     struct slice unsent;
+    struct buf head; /* the header lines of the answer, each as a C string */
     struct buf unread;
     unsigned status;
     int connect_error;
@@ -118,7 +125,13 @@ static size_t take_header(const char *line, size_t size, size_t count, void *ctx
     long status = 0;
 
     curl.easy_getinfo(call->easy, CURLINFO_RESPONSE_CODE, &status);
-    if ((*line == '\r' || *line == '\n') && status >= 200)
+    if (status < 200 || call->status) /* An interim answer, or a trailer. */
+        return size * count;
+    buf_slice(&call->head, slice_trim(slice_make(line, size * count), " \t\r\n"));
+    buf_u8(&call->head, '\0');
+    if (call->head.error)
+        return 0;
+    if (*line == '\r' || *line == '\n')
         call->status = (unsigned)status;
     return size * count;
 }
@@ -272,6 +285,7 @@ struct api_call *api_call_open(const struct api_request *request)
 
     if (!call)
         return NULL;
+    buf_init(&call->head, HEAD_MAX);
     buf_init(&call->unread, UNREAD_MAX);
     call->own_connection = request->connection ? NULL : api_connection_new();
     call->connection = request->connection ? request->connection : call->own_connection;
@@ -303,6 +317,7 @@ void api_call_close(struct api_call **call)
     api_connection_free(&c->own_connection);
     if (c->closed)
         c->closed(c->ctx);
+    buf_free(&c->head);
     buf_free(&c->unread);
     free(c);
     *call = NULL;
@@ -342,9 +357,16 @@ unsigned api_call_status(struct api_call *call)
 
 const char *api_call_header(struct api_call *call, const char *name)
 {
-    struct curl_header *header;
+    const size_t len = strlen(name);
 
-    return curl.easy_header(call->easy, name, 0, CURLH_HEADER, -1, &header) ? NULL : header->value;
+    for (size_t at = 0; call->status && at < call->head.len;) {
+        const char *line = (const char *)call->head.p + at;
+
+        if (strncasecmp(line, name, len) == 0 && line[len] == ':')
+            return line + len + 1 + strspn(line + len + 1, " \t");
+        at += strlen(line) + 1;
+    }
+    return NULL;
 }
 
 int64_t api_call_date(struct api_call *call)

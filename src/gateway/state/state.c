@@ -45,6 +45,7 @@ enum statement {
     WITHDRAW,
     LIST,
     ADD,
+    SUM,
     SWEEP,
     BEGIN,
     COMMIT,
@@ -54,7 +55,7 @@ enum statement {
 static const char *const texts[STATEMENTS] = {
     [GET] = "SELECT value FROM kept WHERE kind = ?2 AND key = ?3 AND expires_ms > ?1",
     /* REPLACE would move the row, and so change twice as many pages. */
-    [PUT] = ("INSERT INTO kept VALUES (?2, ?3, ?4, ?5) ON CONFLICT DO UPDATE SET"
+    [PUT] = ("INSERT INTO kept VALUES (?2, ?3, ?4, ?5) ON CONFLICT (kind, key) DO UPDATE SET"
              " expires_ms = ?4, value = ?5"),
     [DELETE] = "DELETE FROM kept WHERE kind = ?2 AND key = ?3",
     [SCAN] = ("SELECT key, value FROM kept WHERE kind = ?2 AND key >= ?3"
@@ -64,9 +65,10 @@ static const char *const texts[STATEMENTS] = {
     [WITHDRAW] = "DELETE FROM kept WHERE rowid = ?5",
     [LIST] = ("SELECT value FROM kept WHERE kind = ?2 AND key > ?3"
               " AND key < CAST(?3 || 'g' AS BLOB) AND expires_ms > ?1 ORDER BY key"),
-    [ADD] = ("INSERT INTO kept VALUES (?2, ?3, ?4, ?5) ON CONFLICT DO UPDATE SET"
+    [ADD] = ("INSERT INTO kept VALUES (?2, ?3, ?4, ?5) ON CONFLICT (kind, key) DO UPDATE SET"
              " value = iif(expires_ms > ?1, value, 0) + ?5,"
-             " expires_ms = iif(expires_ms > ?1, expires_ms, ?4) RETURNING value"),
+             " expires_ms = iif(expires_ms > ?1, expires_ms, ?4)"),
+    [SUM] = "SELECT value FROM kept WHERE kind = ?2 AND key = ?3",
     [SWEEP] = ("DELETE FROM kept WHERE rowid IN"
                " (SELECT rowid FROM kept WHERE expires_ms <= ?1 LIMIT 2000)"),
     /* After it has read, a transaction would fail instead of waiting for the writer's lock. */
@@ -452,9 +454,14 @@ int64_t state_add(struct state *s, const struct state_table *table, struct slice
 {
     sqlite3_stmt *q = begin(s, ADD, table, key);
     int64_t sum = 0;
+    int result;
 
     sqlite3_bind_int64(q, VALUE, amount);
-    while (sqlite3_step(q) == SQLITE_ROW)
+    result = run(q);
+    if (result)
+        return unlock(s, result);
+    q = bound(s, SUM, table, key);
+    if (sqlite3_step(q) == SQLITE_ROW)
         sum = sqlite3_column_int64(q, 0);
     return end(s, q) ? X4_EIO : sum;
 }

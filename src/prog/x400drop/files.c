@@ -12,6 +12,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <sys/file.h>
+#include <sys/random.h>
 #include <unistd.h>
 
 enum { PLAIN_MAX = 128, ENDING_MAX = 16, JSON_MAX = 16 * MIB };
@@ -52,12 +53,15 @@ struct path new_id(void)
     enum { TIME_DIGITS = 9, DIGITS = 16, BASE = 32 };
     static const char digits[] = "0123456789ABCDEFGHJKMNPQRSTVWXYZ";
     uint64_t now = (uint64_t)clock_wall_ms();
+    uint64_t chance;
     struct path id = {""};
 
+    if (getentropy(&chance, sizeof(chance)))
+        abort(); /* Two files with the same identifier would be taken for one. */
     for (size_t i = TIME_DIGITS; i-- > 0; now /= BASE)
         id.text[i] = digits[now % BASE];
-    for (size_t i = TIME_DIGITS; i < DIGITS; i++)
-        id.text[i] = digits[arc4random_uniform(BASE)];
+    for (size_t i = TIME_DIGITS; i < DIGITS; i++, chance /= BASE)
+        id.text[i] = digits[chance % BASE];
     return id;
 }
 

@@ -77,10 +77,11 @@ int content_settle(struct engine_sqlite *e, int64_t object_id)
 }
 
 /* Frees the blocks unless another object shares them. */
-static int free_blocks(struct engine_sqlite *e, struct slice blocks)
+static int free_blocks(struct engine_sqlite *e, int64_t object_id, struct slice blocks)
 {
-    const int rc = query_find(
-        QUERY(&e->writer, SQL_ANY_OWNER, AS_BLOB(slice_sub(blocks, 0, CONTENTS_NUMBER))));
+    const int rc =
+        query_find(QUERY(&e->writer, SQL_OTHER_OWNER,
+                         AS_BLOB(slice_sub(blocks, 0, CONTENTS_NUMBER)), AS_INT(object_id)));
 
     return rc != X4_ENOTFOUND ? rc : contents_free(&e->contents, blocks);
 }
@@ -88,13 +89,15 @@ static int free_blocks(struct engine_sqlite *e, struct slice blocks)
 /* Frees the blocks of the object, and chunks received for it. */
 static int free_places(struct engine_sqlite *e, int64_t object_id)
 {
-    struct query q = QUERY(&e->writer, SQL_TAKE_PLACES, AS_INT(object_id));
+    struct query q = QUERY(&e->writer, SQL_OWN_BLOCKS, AS_INT(object_id));
     int failed = X4_OK;
     int rc;
 
     while (query_row(&q))
-        failed = free_blocks(e, query_get(&q, 0));
+        failed = free_blocks(e, object_id, query_get(&q, 0));
     rc = query_end_with(&q, failed);
+    if (!rc)
+        rc = query_run(QUERY(&e->writer, SQL_DELETE_PLACES, AS_INT(object_id)));
     return rc ? rc : contents_drop(&e->contents, object_id);
 }
 

@@ -40,8 +40,10 @@ STATEMENT(SQL_SHARE_INSIDE,
 STATEMENT(SQL_SHARE_PLACES, "INSERT INTO places (object_id, length, blocks)"
     " SELECT o.id, p.length, p.blocks FROM places AS p, objects AS o"
     " WHERE p.object_id = $1 AND o.id = $2")
-STATEMENT(SQL_TAKE_PLACES, "DELETE FROM places WHERE object_id = $1 RETURNING blocks")
-STATEMENT(SQL_ANY_OWNER, "SELECT 1 FROM places WHERE " FIRST_BLOCK " = $1 LIMIT 1")
+STATEMENT(SQL_OWN_BLOCKS, "SELECT blocks FROM places WHERE object_id = $1")
+STATEMENT(SQL_DELETE_PLACES, "DELETE FROM places WHERE object_id = $1")
+STATEMENT(SQL_OTHER_OWNER,
+    "SELECT 1 FROM places WHERE " FIRST_BLOCK " = $1 AND object_id <> $2 LIMIT 1")
 STATEMENT(SQL_SCAN_PLACES, "SELECT object_id, length, blocks FROM places")
 STATEMENT(SQL_SCAN_PLACES_BY_CONTENT,
     "SELECT object_id, length, blocks, " FIRST_BLOCK " AS content FROM places UNION ALL"
