@@ -4,9 +4,8 @@
 
 PREFIX ?= /usr/local
 FUZZ_SECONDS ?= 20
-# What is installed: tests need not be built for that.
+# A demo builds only the programs that it needs.
 program = src/prog/$(1)/$(1)
-PROGRAMS = $(foreach name,x400d x400-admin x400aftn x400ctl x400drop x400dump x400gw x400load x400ua,$(call program,$(name)))
 CLUSTER_PROGRAMS = $(foreach name,x400d x400ctl x400load,$(call program,$(name)))
 FUZZ_TARGETS ?=
 SIM_FROM ?= 1
@@ -14,6 +13,8 @@ SIMULATOR = X400_STRICT_BER=1 X400_STRICT_READS=1 build/tests/sim/x400sim
 # Files for "make lint"; none: all. With LINTED=yes "make test-all" also reads what has changed.
 FILES ?=
 LINTED ?=
+# The release of Debian for "make fresh": 12, 13 or testing.
+DEBIAN ?= 13
 
 .PHONY: help build page dist demo demo-access demo-aftn demo-cluster demo-mail demo-web test test-all test-cluster asan lint fuzz coverage bench sim sim-long install uninstall deb fresh deps clean
 
@@ -40,7 +41,7 @@ help:
 	@echo "make uninstall  removes these; configuration and store stay"
 	@echo "make deb      Debian packages, into build-deb/"
 	@echo "make dist     a source archive that builds without npm, into build/"
-	@echo "make fresh    proves in a fresh Debian 12 that packages, installation and demo work"
+	@echo "make fresh    proves in a fresh Debian, DEBIAN=$(DEBIAN), that packages, installation and demos work"
 	@echo "make deps     only install the packages for all of these"
 	@echo "make clean    remove the build directories"
 
@@ -79,7 +80,7 @@ demo-mail:
 	@examples/demo/mail build
 
 demo-web: page
-	$(call build_quietly,,$(PROGRAMS))
+	$(call build_quietly,,$(foreach name,x400d x400ctl x400-admin,$(call program,$(name))))
 	@examples/demo/web build
 
 test:
@@ -88,7 +89,7 @@ test:
 
 # The sum of the rest includes what has failed before.
 test-all:
-	@tools/deps build test-all page npm browser mail lint
+	@tools/deps build test-all page npm browser mail lint fresh
 	@$(MAKE) --no-print-directory test RECORDED=yes || true
 	@tools/run-tests rest $(if $(LINTED),--lint)
 
@@ -135,9 +136,9 @@ sim-long: build
 install:
 	tools/deps build
 	-tools/deps page
-	tools/setup build-release --prefix=$(PREFIX) --sysconfdir=/etc
-	ninja -C build-release $(PROGRAMS) web/page
-	meson install -C build-release --no-rebuild
+	tools/setup build-release -Dtests=disabled --prefix=$(PREFIX) --sysconfdir=/etc
+	meson install -C build-release
+	@grep -h 'LEFT OUT' build-release/meson-logs/meson-log.txt || true
 
 uninstall:
 	tools/uninstall build-release
@@ -151,12 +152,12 @@ dist:
 	tools/setup build
 	meson dist -C build --no-tests
 
-fresh: deb
-	tools/deps fresh
-	tools/prove-fresh
+fresh:
+	tools/deps build fresh
+	tools/prove-fresh $(DEBIAN)
 
 deps:
-	tools/deps build test-all lint fuzz page npm browser mail
+	tools/deps build test-all fresh lint fuzz page npm browser mail
 
 clean:
 	rm -rf build build-asan build-clang build-coverage build-deb build-fresh build-fuzz build-release build-tsan

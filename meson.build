@@ -1,9 +1,9 @@
 project('x400d', 'c',
-  version: '0.3.0',
+  version: '0.4.0',
   license: 'Apache-2.0',
-  meson_version: '>= 1.0',
-  default_options: ['c_std=gnu17', 'warning_level=3', 'werror=true', 'buildtype=debugoptimized',
-                    'b_ndebug=false', 'sysconfdir=/etc'])
+  meson_version: '>= 0.61',
+  default_options: ['c_std=gnu17', 'warning_level=3', 'buildtype=debugoptimized', 'b_ndebug=false',
+                    'sysconfdir=/etc'])
 
 cc = meson.get_compiler('c')
 add_project_arguments(cc.get_supported_arguments(
@@ -38,22 +38,38 @@ endif
 
 src_inc = include_directories('src')
 dep_threads = dependency('threads')
-dep_uv = dependency('libuv')
-dep_sqlite = dependency('sqlite3')
-dep_pq = dependency('libpq', version: '>= 15')
+
+# Each version is the first that has what is named beside it. docs/building.md repeats them.
+assert(cc.has_function('closefrom'), 'x400d needs glibc 2.34 or later')
+dep_uv = dependency('libuv', version: '>= 1.32')                   # uv_tcp_close_reset()
+dep_sqlite = dependency('sqlite3', version: '>= 3.32')             # iif()
 dep_yaml = dependency('yaml-0.1')
-dep_jansson = dependency('jansson')
-dep_microhttpd = dependency('libmicrohttpd')
-dep_curl = dependency('libcurl')
-dep_crypto = dependency('libcrypto')
+dep_jansson = dependency('jansson', version: '>= 2.14')            # json_object_getn()
+dep_microhttpd = dependency('libmicrohttpd', version: '>= 0.9.71') # enum MHD_Result
+dep_curl = dependency('libcurl', version: '>= 7.71')               # CURLOPT_SSLCERT_BLOB
+dep_crypto = dependency('libcrypto', version: '>= 3.0')            # providers
 dep_ssl = dependency('libssl', version: '>= 3.0')
-dep_gnutls = dependency('gnutls')
-dep_crypt = dependency('libcrypt')
-dep_gmime = dependency('gmime-3.0', include_type: 'system')
+dep_gnutls = dependency('gnutls', version: '>= 3.6.3')             # TLS 1.3
+dep_crypt = dependency('libcrypt', version: '>= 4.3')              # yescrypt
 dep_unistring = cc.find_library('unistring', has_headers: ['uninorm.h'])
-dep_seccomp = dependency('libseccomp', required: get_option('seccomp'))
+dep_seccomp = dependency('libseccomp', version: '>= 2.4.2',        # the name clone3
+  required: get_option('seccomp'))
 dep_systemd = dependency('libsystemd', required: get_option('systemd'))
-dep_cmocka = dependency('cmocka', required: get_option('tests'))
+dep_pq = dependency('libpq', version: '>= 14',                     # pipeline mode
+  required: get_option('postgresql'))
+dep_gmime = dependency('gmime-3.0', version: '>= 3.2.1',           # GMIME_CRIT_INVALID_HEADER_NAME
+  include_type: 'system', required: get_option('mail-gateway'))
+
+fs = import('fs')
+with_postgresql = dep_pq.found()
+with_mail_gateway = dep_gmime.found()
+with_aftn_gateway = get_option('aftn-gateway').allowed()
+with_page = find_program('esbuild', required: get_option('page').require(
+  fs.is_dir('web/node_modules/preact') or fs.is_dir('web/vendor/preact'),
+  error_message: 'its libraries are missing: run "npm ci" in web/')).found()
+dep_cmocka = dependency('cmocka', required: get_option('tests').require(
+  with_postgresql and with_mail_gateway and with_aftn_gateway,
+  error_message: 'the tests need the options postgresql, mail-gateway and aftn-gateway'))
 
 subdir('src')
 subdir('tools')
@@ -64,3 +80,15 @@ subdir('web')
 if dep_cmocka.found()
   subdir('tests')
 endif
+
+# For each option: what it builds, whether that is built, and what it needs.
+foreach option, part : {
+    'postgresql': ['store in PostgreSQL', with_postgresql, 'libpq 14'],
+    'mail-gateway': ['gateway to Internet mail', with_mail_gateway, 'GMime 3.2.1'],
+    'aftn-gateway': ['gateway to the AFTN', with_aftn_gateway, ''],
+    'page': ['page of the web console', with_page, 'esbuild, and "npm ci" in web/'],
+    'seccomp': ['filter of system calls', dep_seccomp.found(), 'libseccomp 2.4.2'],
+    'systemd': ['journal and readiness, which the units await', dep_systemd.found(), 'libsystemd']}
+  why = get_option(option).disabled() ? f'-D@option@=disabled' : 'needs ' + part[2]
+  summary(part[0], part[1] ? 'built' : 'LEFT OUT: ' + why, section: 'Optional parts')
+endforeach

@@ -1,19 +1,42 @@
 # What an installed x400d needs beside its programs.
 prefix = get_option('prefix')
+datadir = prefix / get_option('datadir')
 paths = configuration_data({
+  'datadir': datadir,
   'sbindir': prefix / get_option('sbindir'),
   'sysconfdir': prefix / get_option('sysconfdir'),
 })
-foreach unit : ['x400d.service', 'x400-admin.service', 'x400drop.service', 'x400gw.service']
+units = ['x400d.service', 'x400-admin.service', 'x400drop.service']
+demos = ['run', 'web', 'access']
+demo_files = ['common.sh', 'london.yaml', 'paris.yaml', 'berne.yaml']
+
+if with_postgresql
+  demos += 'cluster'
+endif
+if with_mail_gateway
+  units += 'x400gw.service'
+  demos += ['mail', 'postfix']
+  demo_files += ['internet.yaml', 'letter.eml', 'receipt.eml']
+  install_data('x400gw-postfix', install_mode: 'rwxr-xr-x', install_dir: paths.get('sbindir'))
+endif
+if with_aftn_gateway
+  demos += 'aftn'
+  # The first AFTN circuit has a plain unit, and each further one an instance.
+  foreach unit, suffix : {'x400aftn.service': '', 'x400aftn@.service': '-%i'}
+    values = configuration_data({'suffix': suffix})
+    values.merge_from(paths)
+    configure_file(input: 'x400aftn.service.in', output: unit, configuration: values,
+      install: true, install_dir: prefix / 'lib/systemd/system')
+  endforeach
+endif
+
+foreach unit : units
   configure_file(input: unit + '.in', output: unit, configuration: paths,
     install: true, install_dir: prefix / 'lib/systemd/system')
 endforeach
-# The first AFTN circuit has a plain unit, and each further one an instance.
-foreach unit, suffix : {'x400aftn.service': '', 'x400aftn@.service': '-%i'}
-  values = configuration_data({'suffix': suffix})
-  values.merge_from(paths)
-  configure_file(input: 'x400aftn.service.in', output: unit, configuration: values,
-    install: true, install_dir: prefix / 'lib/systemd/system')
+foreach name : demos + demo_files
+  install_data('../examples/demo' / name, install_dir: datadir / 'x400d/demo',
+    install_mode: name in demos ? 'rwxr-xr-x' : 'rw-r--r--')
 endforeach
 install_data('x400d.sysusers', rename: 'x400d.conf', install_dir: prefix / 'lib/sysusers.d')
 install_data('x400d.tmpfiles', rename: 'x400d.conf', install_dir: prefix / 'lib/tmpfiles.d')
@@ -22,17 +45,11 @@ install_data('x400d.logrotate', rename: 'x400d',
 install_data('../examples/node.yaml', '../examples/site.yaml', '../examples/cluster-site.yaml',
   '../examples/admin.yaml',
   '../examples/active-site.yaml', '../examples/keepalived.conf',
-  install_dir: prefix / get_option('datadir') / 'doc/x400d/examples')
-install_data('../examples/demo/run', '../examples/demo/web', '../examples/demo/mail',
-  '../examples/demo/postfix', '../examples/demo/cluster', '../examples/demo/access',
-  '../examples/demo/aftn',
-  install_mode: 'rwxr-xr-x',
-  install_dir: prefix / get_option('datadir') / 'x400d/demo')
-install_data('../examples/demo/london.yaml', '../examples/demo/paris.yaml',
-  '../examples/demo/berne.yaml', '../examples/demo/common.sh', '../examples/demo/internet.yaml',
-  '../examples/demo/letter.eml', '../examples/demo/receipt.eml',
-  install_dir: prefix / get_option('datadir') / 'x400d/demo')
-install_data('x400d.rules.yml', install_dir: prefix / get_option('datadir') / 'x400d/prometheus')
-install_data('x400gw-postfix', install_mode: 'rwxr-xr-x', install_dir: paths.get('sbindir'))
-install_data('x400ctl.bash', rename: 'x400ctl',
-  install_dir: prefix / get_option('datadir') / 'bash-completion/completions')
+  install_dir: datadir / 'doc/x400d/examples')
+install_data('x400d.rules.yml', install_dir: datadir / 'x400d/prometheus')
+
+install_data('x400ctl.bash', rename: 'x400ctl', install_dir: datadir / 'bash-completion/completions')
+configure_file(input: 'x400ctl.zsh.in', output: '_x400ctl', configuration: paths,
+  install: true, install_dir: datadir / 'zsh/site-functions')
+configure_file(input: 'x400ctl.fish.in', output: 'x400ctl.fish', configuration: paths,
+  install: true, install_dir: datadir / 'fish/vendor_completions.d')

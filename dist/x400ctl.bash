@@ -1,7 +1,8 @@
 # shellcheck shell=bash
 # SPDX-License-Identifier: Apache-2.0
 # bash completion for x400ctl. Commands, options and what they take come from its own help, names of
-# objects, items and connectors from the MTA if it answers.
+# objects, items and connectors from the MTA if it answers. zsh and fish run this file as a program, so that
+# all shells offer the same: see its end.
 
 # Last values of the DNs of a class's objects; blanks become hyphens, which x400ctl reads as blanks.
 # A name that JSON has to escape, such as one with a direction character, is not offered.
@@ -32,12 +33,14 @@ _x400ctl_values() { # PLACEHOLDER DOC
 _x400ctl_reply() { # PLACEHOLDER DOC CURRENT
     if [[ $1 == FILE || $1 == PATH ]]; then
         compopt -o filenames 2>/dev/null
+        wants_file=yes
         mapfile -t COMPREPLY < <(compgen -f -- "$3")
     else
         # Not compgen -W, which would run a $(command) in a name.
         local value
         while IFS= read -r value; do
-            [[ $value == "$3"* ]] && COMPREPLY+=("$(printf %q "$value")")
+            # shellcheck disable=SC2059 # the format is %q or %s
+            [[ $value == "$3"* ]] && COMPREPLY+=("$(printf "$quoting" "$value")")
         done < <(_x400ctl_values "$1" "$2")
     fi
 }
@@ -72,13 +75,15 @@ _x400ctl_assignment() { # OBJECT CURRENT
         -- "$current")
 }
 
-_x400ctl_complete() {
+# Fills COMPREPLY. Its caller has the variables command, help, quoting and wants_file.
+_x400ctl_find() {
     local current=${COMP_WORDS[COMP_CWORD]} previous=${COMP_WORDS[COMP_CWORD - 1]}
     local -a words=() usage=() _x400ctl=("${COMP_WORDS[0]}")
-    local commands word help line i command taken=1
+    local commands word line i taken=1
 
-    commands=$("${_x400ctl[@]}" --help 2>/dev/null |
-        sed -n '/^commands:/,/^options of/s/^  \([a-z]* \{0,1\}[a-z]*\).*/\1/p' | sed 's/ *$//')
+    help=$("${_x400ctl[@]}" --help 2>/dev/null)
+    commands=$(sed -n '/^commands:/,/^options of/s/^  \([a-z-]* \{0,1\}[a-z-]*\).*/\1/p' <<<"$help" |
+        sed 's/ *$//')
     for ((i = 1; i < COMP_CWORD; i++)); do
         word=${COMP_WORDS[i]}
         [[ $word == --socket ]] && _x400ctl+=(--socket "${COMP_WORDS[i + 1]}")
@@ -127,4 +132,38 @@ _x400ctl_complete() {
     ((${#usage[@]} > 0 && i >= ${#usage[@]})) && i=$((${#usage[@]} - 1))
     _x400ctl_reply "${usage[i]-}" '' "$current"
 }
-complete -F _x400ctl_complete x400ctl
+
+_x400ctl_complete() {
+    local command help quoting=%q wants_file
+
+    _x400ctl_find
+}
+
+# Prints what the last word may become, one a line, unquoted, with a tab and its line of the help. The exit
+# status 2 asks the shell to offer files.
+_x400ctl_print() { # x400ctl WORD...
+    local command help quoting=%s wants_file='' candidate row
+    local placeholders='( [][A-Z.=|-]+)* +' rest
+
+    unset COLUMNS # x400ctl would break the lines of its help there.
+    COMP_WORDS=("$@")
+    COMP_CWORD=$(($# - 1))
+    _x400ctl_find
+    [[ -z $wants_file ]] || return 2
+    for candidate in "${COMPREPLY[@]}"; do
+        # The help of a command begins with a capital, so "queue" does not get the line of "queue list".
+        row=${command:+$command }$candidate rest=$'([[:upper:]][^\n]*)'
+        [[ $candidate == --* ]] && row=$candidate rest=$'([^ ][^\n]*)'
+        if [[ $help =~ $'\n'"  $row"$placeholders$rest ]]; then
+            printf '%s\t%s\n' "$candidate" "${BASH_REMATCH[2]}"
+        else
+            printf '%s\n' "$candidate"
+        fi
+    done
+}
+
+if (return 0 2>/dev/null); then # Only a file that is sourced may return.
+    complete -F _x400ctl_complete x400ctl
+else
+    _x400ctl_print "$@"
+fi

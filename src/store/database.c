@@ -32,7 +32,9 @@ const struct database_module *database_load(char *text, size_t size)
     const struct database_module *module = library ? dlsym(library, "database_postgresql") : NULL;
 
     if (!module)
-        snprintf(text, size, "a database needs the package x400d-postgresql: %s", dlerror());
+        snprintf(text, size,
+                 "a database needs the package x400d-postgresql, or a build with libpq: %s",
+                 dlerror());
     else if (strcmp(module->version, X400D_VERSION) != 0)
         snprintf(text, size, "%s has version %s, this program " X400D_VERSION, path,
                  module->version);

@@ -43,6 +43,8 @@ BELOW_PREFIX = {
     'lib/sysusers.d/x400d.conf': DATA,
     'lib/tmpfiles.d/x400d.conf': DATA,
     'share/bash-completion/completions/x400ctl': DATA,
+    'share/fish/vendor_completions.d/x400ctl.fish': DATA,
+    'share/zsh/site-functions/_x400ctl': DATA,
     'share/x400d/prometheus/x400d.rules.yml': DATA,
     'share/x400d/demo/run': PROGRAM,
     'share/x400d/demo/access': PROGRAM,
@@ -283,7 +285,8 @@ def test_packages_that_the_programs_need(tree):
     found = run('dpkg', '-S', *(f'*/{library}' for library in needed))
     assert found.returncode == 0, found.stderr
     owners = {line.split(':')[0] for line in found.stdout.splitlines()}
-    assert {name for name in owners if not name.startswith('libc6')} == packages('run')
+    entries = {name: entry for entry in packages('run') for name in entry.split('|')}
+    assert {entries.get(name, name) for name in owners if not name.startswith('libc6')} == packages('run')
 
 
 def test_debian_packages_are_of_this_version_and_build_with_these_libraries():
@@ -298,6 +301,4 @@ def test_make_names_the_places():
     """meson would take another directory for the node file with each new prefix."""
     shown = run('make', '-n', 'install', 'PREFIX=/opt/x', cwd=ROOT)
     assert re.search(r'tools/setup .* --prefix=/opt/x --sysconfdir=/etc$', shown.stdout, re.M)
-    built = re.search(r'^ninja -C build-release (.*)$', shown.stdout, re.M)[1].split()
-    assert sorted(pathlib.Path(path).name for path in built) == \
-        sorted(pathlib.Path(name).name for name in [*PROGRAMS, 'page'])
+    assert '\nmeson install -C build-release\n' in shown.stdout, 'which builds all that it installs'

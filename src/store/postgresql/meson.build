@@ -3,8 +3,12 @@ module_directory = get_option('prefix') / get_option('libdir') / 'x400d'
 version_arg = '-DX400D_VERSION="@0@"'.format(meson.project_version())
 dep_lib_database = declare_dependency(
   link_with: static_library('database', '../database.c', include_directories: src_inc,
-    c_args: [version_arg, '-DMODULE_DIRECTORY="@0@"'.format(module_directory)]),
-  dependencies: dependency('dl'))
+    c_args: [version_arg, '-DMODULE_DIRECTORY="@0@"'.format(module_directory)]))
+
+if not with_postgresql
+  module_postgresql = []
+  subdir_done()
+endif
 
 lib_postgresql = static_library('postgresql',
   'engine.c', 'maintenance.c', 'watcher.c',
