@@ -125,7 +125,7 @@ def test_a_centre_for_air_navigation_can_be_set_up(tmp_path):
 def test_every_page_is_listed_and_followed():
     pages = {page.stem for page in GUIDE.glob('*.md')} - {'README'}
     assert set(re.findall(r'\]\(([\w-]+)\.md', (GUIDE / 'README.md').read_text())) == pages
-    assert pages - set(PAGES) == {'ideas', 'cluster', 'gateway', 'aftn'}
+    assert pages - set(PAGES) == {'ideas', 'cluster', 'gateway', 'aftn', 'container'}
 
 
 def test_the_page_on_exchange_names_what_exists():

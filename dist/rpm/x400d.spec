@@ -1,0 +1,211 @@
+# SPDX-License-Identifier: Apache-2.0
+# The same packages as debian/control has. "rpmbuild -tb" builds them from the archive of "make dist".
+# A distribution that lacks what a part needs leaves it out, as with "--without postgresql".
+%bcond_without postgresql
+%bcond_without mail_gateway
+%bcond_without page
+
+%{!?_unitdir:%global _unitdir %{_prefix}/lib/systemd/system}
+%{!?_sysusersdir:%global _sysusersdir %{_prefix}/lib/sysusers.d}
+%{!?_tmpfilesdir:%global _tmpfilesdir %{_prefix}/lib/tmpfiles.d}
+%global units x400d.service x400-admin.service x400drop.service
+
+Name:           x400d
+Version:        0.4.0
+Release:        1%{?dist}
+Summary:        X.400 message transfer agent for TCP/IP networks and clusters
+# The page of the web console includes Preact.
+License:        Apache-2.0 AND MIT
+Source0:        %{name}-%{version}.tar.xz
+
+BuildRequires:  gcc
+BuildRequires:  libunistring-devel
+BuildRequires:  meson >= 0.61
+BuildRequires:  pkgconfig(gnutls) >= 3.6.3
+BuildRequires:  pkgconfig(jansson) >= 2.14
+BuildRequires:  pkgconfig(libcrypt) >= 4.3
+BuildRequires:  pkgconfig(libcrypto) >= 3.0
+BuildRequires:  pkgconfig(libcurl) >= 7.71
+BuildRequires:  pkgconfig(libmicrohttpd) >= 0.9.71
+BuildRequires:  pkgconfig(libseccomp) >= 2.4.2
+BuildRequires:  pkgconfig(libssl) >= 3.0
+BuildRequires:  pkgconfig(libsystemd)
+BuildRequires:  pkgconfig(libuv) >= 1.32
+BuildRequires:  pkgconfig(sqlite3) >= 3.32
+BuildRequires:  pkgconfig(yaml-0.1)
+BuildRequires:  systemd-rpm-macros
+%if %{with postgresql}
+BuildRequires:  pkgconfig(libpq) >= 14
+%endif
+%if %{with mail_gateway}
+BuildRequires:  pkgconfig(gmime-3.0) >= 3.2.1
+%endif
+%if %{with page}
+BuildRequires:  /usr/bin/esbuild
+BuildRequires:  mandoc
+%endif
+
+# The programs load libcurl when they need it, so rpm does not find it by itself.
+Requires:       libcurl.so.4%[0%{?__isa_bits} == 64 ? "()(64bit)" : ""]
+Requires(post): systemd
+Recommends:     ca-certificates
+Recommends:     logrotate
+Suggests:       pacemaker
+
+%description
+x400d relays X.400 messages, probes and reports over P1 (RFC 1006), in the
+modes 1984, 1988 in X.410 mode, and 1988 normal mode, and delivers to
+mailboxes of its own.
+
+With the web console x400-admin, the command x400ctl, the decoder x400dump,
+the user agent x400ua, the load generator x400load, manual pages, systemd
+units and a resource agent for Pacemaker.
+
+%package -n x400gw
+Summary:        Gateway between X.400 and Internet mail
+Requires:       %{name}%{?_isa} = %{version}-%{release}
+Recommends:     postfix
+
+%description -n x400gw
+x400gw converts messages, delivery reports and read receipts by RFC 2156 and
+RFC 2157 (MIXER). It speaks P1 with x400d or another X.400 MTA, and LMTP and
+SMTP with a mail server such as Postfix.
+
+%package -n x400aftn
+Summary:        Gateway between X.400 (AMHS) and the AFTN
+Requires:       %{name}%{?_isa} = %{version}-%{release}
+
+%description -n x400aftn
+x400aftn converts the messages of air navigation by ICAO Doc 9880. It speaks
+P1 with x400d, and keeps a channel to an AFTN centre over TCP or by files.
+
+%package postgresql
+Summary:        X.400 message transfer agent - store in PostgreSQL
+Requires:       %{name}%{?_isa} = %{version}-%{release}
+Suggests:       keepalived
+
+%description postgresql
+The module with which several x400d nodes form one MTA over a PostgreSQL
+database. A single node and an active/passive pair do not need it.
+
+%package doc
+Summary:        X.400 message transfer agent - documentation
+BuildArch:      noarch
+
+%description doc
+The guide, and how x400d works inside and is worked on: architecture,
+protocols, store, API, events, security.
+
+%prep
+%autosetup
+
+%build
+%{?set_build_flags}
+meson setup build --buildtype=plain --auto-features=enabled -Db_pie=true \
+    --prefix=%{_prefix} --sbindir=%{_sbindir} --libdir=%{_libdir} --sysconfdir=%{_sysconfdir} \
+    %{!?with_postgresql:-Dpostgresql=disabled} \
+    %{!?with_mail_gateway:-Dmail-gateway=disabled} \
+    %{!?with_page:-Dpage=disabled}
+meson compile -C build %{?_smp_mflags}
+
+%install
+meson install -C build --no-rebuild --destdir %{buildroot}
+install -m 644 README.md %{buildroot}%{_datadir}/doc/x400d
+cp -r ARCHITECTURE.md HACKING.md docs %{buildroot}%{_datadir}/doc/x400d
+
+%check
+examples/demo/run build
+
+%post
+# No file of the packages belongs to these users, so they need not exist earlier.
+systemd-sysusers %{_sysusersdir}/x400d.conf || :
+systemd-tmpfiles --create %{_tmpfilesdir}/x400d.conf || :
+%systemd_post %{units}
+
+%preun
+%systemd_preun %{units}
+
+%postun
+%systemd_postun_with_restart %{units}
+
+%post -n x400gw
+%systemd_post x400gw.service
+
+%preun -n x400gw
+%systemd_preun x400gw.service
+
+%postun -n x400gw
+%systemd_postun_with_restart x400gw.service
+
+%post -n x400aftn
+%systemd_post x400aftn.service
+
+%preun -n x400aftn
+%systemd_preun x400aftn.service
+
+%postun -n x400aftn
+%systemd_postun_with_restart x400aftn.service
+
+%files
+%license LICENSE
+%config(noreplace) %{_sysconfdir}/logrotate.d/x400d
+%{_bindir}/x400ctl
+%{_bindir}/x400dump
+%{_bindir}/x400load
+%{_bindir}/x400ua
+%{_sbindir}/x400-admin
+%{_sbindir}/x400d
+%{_sbindir}/x400drop
+%{_unitdir}/x400-admin.service
+%{_unitdir}/x400d.service
+%{_unitdir}/x400drop.service
+%{_sysusersdir}/x400d.conf
+%{_tmpfilesdir}/x400d.conf
+%{_prefix}/lib/ocf/
+%{_datadir}/bash-completion/
+%{_datadir}/fish/
+%{_datadir}/zsh/
+%{_datadir}/x400d/
+%exclude %{_datadir}/x400d/demo/aftn
+%if %{with mail_gateway}
+%exclude %{_datadir}/x400d/demo/mail
+%endif
+%dir %{_datadir}/doc/x400d
+%doc %{_datadir}/doc/x400d/README.md
+%doc %{_datadir}/doc/x400d/examples/
+%{_mandir}/man1/x400*
+%{_mandir}/man[58]/x400-*
+%{_mandir}/man[58]/x400d*
+%{_mandir}/man7/ocf_x400d_x400d.7*
+
+%if %{with mail_gateway}
+%files -n x400gw
+%{_sbindir}/x400gw
+%{_sbindir}/x400gw-postfix
+%{_unitdir}/x400gw.service
+%{_datadir}/x400d/demo/mail
+%{_mandir}/man[58]/x400gw*
+%endif
+
+%files -n x400aftn
+%{_sbindir}/x400aftn
+%{_unitdir}/x400aftn.service
+%{_unitdir}/x400aftn@.service
+%{_datadir}/x400d/demo/aftn
+%{_mandir}/man[58]/x400aftn*
+
+%if %{with postgresql}
+%files postgresql
+%{_libdir}/x400d/
+%endif
+
+%files doc
+%license LICENSE
+%dir %{_datadir}/doc/x400d
+%doc %{_datadir}/doc/x400d/ARCHITECTURE.md
+%doc %{_datadir}/doc/x400d/HACKING.md
+%doc %{_datadir}/doc/x400d/docs/
+
+%changelog
+* Mon Dec 28 2026 x400d maintainers <maintainers@x400d.invalid> - 0.4.0-1
+- debian/changelog in the source says what an upgrade changes.
