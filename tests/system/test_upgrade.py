@@ -8,14 +8,14 @@ import types
 import pytest
 
 from conformance.test_recovery import Resumer
-from harness import p1client
+from harness import p1client, p7client as p7
 from harness.api import Api
-from harness.ber import decode, tlv
+from harness.ber import decode, integer, tlv
 from harness.mta import wait_for
 from harness.p1server import P1Server
 from harness.received import Received
 from harness.site import Place, site
-from upgrade import recording, store
+from upgrade import peers, recording, store, users
 from upgrade.compare import missing
 
 DUPLICATE, RESUMED = 20030, 20350  # event numbers
@@ -191,3 +191,59 @@ def test_nothing_that_was_done_once_is_done_again(upgraded):
     assert {user: len(mta.entries(user)) for user in before} == before
     mta.ctl('mailbox', 'confirm', 'dan', unconfirmed)
     wait_for(lambda: len(mta.entries('ann')) == before['ann'] + 1, 'the receipt arrives')
+
+
+@over('0.1.0', '0.2.0')
+def test_users_keep_their_numbers_their_settings_and_their_mail(upgraded, request):
+    mta, was = upgraded
+    file, _ = request.node.callspec.params['upgraded']
+    was = was['users']
+    with users.terminals(mta) as terminals:
+        eva = terminals.p7('eva', password=users.OWN_PASSWORD)
+        assert p7.number_in(eva.bound, 5), 'the bind tells of the missed alert'
+        listed = eva.list(children=True)
+        # The last entry gets its number only now: after the deleted 6, and after a leap in a restored dump.
+        last = listed[-1].number
+        assert last > 1_000_000 if file.name == 'database.dump.xz' else last == 7
+        assert set(listed[0].values) == {p7.SUBJECT, p7.STATUS}
+        assert {entry.number: entry[p7.STATUS].number() for entry in listed} == \
+            {1: p7.PROCESSED, 2: p7.LISTED, 3: p7.NEW, 4: p7.NEW, 5: p7.NEW, last: p7.NEW}
+        assert eva.fetch(1, p7.CONTENT)[p7.CONTENT].octets().hex() == was['fetched']
+        users.send(mta, 'eva', 'no alert')
+        users.send(mta, 'eva', 'alert', 'x', '--priority', 'urgent')
+        identifier, entry = eva.alert()
+        assert (identifier, entry.number, entry[p7.SUBJECT].octets()) == (users.ALERT, last + 2, b'alert')
+
+        fay = terminals.p3('fay', password=users.OWN_PASSWORD)
+        assert b'short' in fay.take().content
+        fay.register(tlv(0xa1, integer(2 * users.LONGEST)))
+        assert b'too long' in fay.take().content
+        before = len(mta.queue())
+        fay.cancel(types.SimpleNamespace(identifier=bytes.fromhex(was['deferred'])))
+        wait_for(lambda: len(mta.queue()) == before - 1, 'the deferred message is cancelled')
+    assert not missing(was['remains'], mta.ctl('remains', 'list')) and not mta.entries('gus')
+    mta.ctl('remains', 'give', was['remains'][0]['id'], 'gus')
+    assert ids(mta.entries('gus')) == [was['left']]
+
+
+@over('0.1.0', '0.2.0')
+def test_what_it_had_learned_of_peers_holds_and_a_discarded_message_is_sent_again(upgraded, request):
+    mta, was = upgraded
+    file, copied = request.node.callspec.params['upgraded']
+    # PostgreSQL has guesses only in the rows of its queues, which a copy leaves behind.
+    keeps_guesses = not (copied and file.name == 'database.dump.xz')
+    learned = {name: one for name, one in was['peers']['learned'].items()
+               if keeps_guesses or not one['guessed']}
+    assert not missing(learned, peers.learned(mta))
+    for name in sorted(learned.keys() - {'madrid'}):
+        with peers.running(mta, name) as peer:
+            peers.send_with_extension(mta, name)
+            assert len(peer.received) == 1 and not peer.unread, name
+    discarded = Received(bytes.fromhex(was['peers']['discarded']))
+    with peers.running(mta, 'madrid') as madrid:
+        next(madrid.local_ids)  # The recording has used the first.
+        peers.speak(mta, madrid, madrid.internal_trace())
+        wait_for(lambda: madrid.received, 'the kept copy is sent')
+        peers.wait_sent(mta, 'madrid')
+        [again] = madrid.take()
+    assert (again.identifier, again.content) == (discarded.identifier, discarded.content)

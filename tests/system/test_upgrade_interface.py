@@ -5,7 +5,7 @@ import re
 
 import pytest
 
-from upgrade import commands, console, interface, openapi, recording, settings, store
+from upgrade import aftn, commands, console, interface, openapi, recording, settings, store, tours
 from upgrade.compare import fields, narrowed
 
 FIRST = recording.HERE / '0.1.0'  # its recording has no description, and a part of the rest
@@ -83,14 +83,21 @@ def test_the_fields_of_json_output(world, release):
         check(release, {'json': commands.json_answers(mta, was)})
 
 
+@pytest.mark.parametrize('release', recording.releases('aftn.json'), ids=lambda path: path.name)
+def test_the_fields_of_json_output_about_people_users_and_the_aftn(world, release):
+    check(release, {'json-of-a-site': tours.of_a_site(world)})
+    with aftn.opened(world, release) as (x, _):
+        check(release, {'aftn': interface.of_the_aftn(x)})
+
+
 @each_release
 def test_the_routes_of_the_console(world, release):
     check(release, {'console': console.routes(world)})
 
 
 @each_release
-def test_its_files_of_settings_are_taken_and_the_manuals_keep_their_word(release, tmp_path):
-    assert not settings.refused(recording.read(release / 'interface.json')['settings'], tmp_path)
+def test_its_files_of_settings_are_taken_and_the_manuals_keep_their_word(world, release):
+    assert not settings.refused(recording.read(release / 'interface.json')['settings'], world)
     check(release, interface.of_the_manuals(recording.ROOT / 'man'))
 
 

@@ -1,20 +1,25 @@
 # SPDX-License-Identifier: Apache-2.0
-"""The command lines of the six programs: options, exit statuses, and the fields of --json."""
+"""The command lines of the programs: options, exit statuses, and the fields of --json."""
 import json
 import re
 import subprocess
 
+from harness.circuit import AftnGateway
 from harness.console import X400ADMIN
+from harness.drop import X400DROP
 from harness.gateway import X400GW, gateway_objects
 from harness.mta import HANGS, X400CTL, X400D, X400DUMP, X400LOAD, wait_for
 from harness.p1server import P1Server
 from harness.site import Place, connector
+from test_x400ua import X400UA
 from upgrade import recording
 from upgrade.compare import fields
 
-PROGRAMS = {path.name: path for path in (X400D, X400CTL, X400DUMP, X400LOAD, X400GW, X400ADMIN)}
+PROGRAMS = {path.name: path for path in (X400D, X400CTL, X400DUMP, X400LOAD, X400GW, X400ADMIN, X400UA,
+                                         X400DROP, AftnGateway.program)}
 CARL = Place('paris', port=1, country='FR').user('carl')
-NO_JSON = ('top', 'mailbox export')  # a screen, and octets
+# The first shows a screen, two write octets, and the last needs a damaged store.
+UNTOURED = ('top', 'mailbox export', 'remains export', 'archive delete')
 
 
 def run(*command):
@@ -31,14 +36,15 @@ def options(program, *words):
     return sorted(found)
 
 
-def command_names():
-    overview = run(X400CTL, '--help').stdout.split('commands:')[1].split('options of every command')[0]
+def command_names(program):
+    overview = run(program, '--help').stdout.split('commands:')[1].split('options of every command')[0]
     return re.findall(r'^  ([a-z]+(?: [a-z]+)*)', overview, re.M)
 
 
 def usage():
-    return {'options': {name: options(program) for name, program in PROGRAMS.items()},
-            'commands': {name: options(X400CTL, *name.split()) for name in command_names()}}
+    commands = {name: options(X400CTL, *name.split()) for name in command_names(X400CTL)}
+    commands |= {f'x400ua {name}': options(X400UA, name) for name in command_names(X400UA)}
+    return {'options': {name: options(program) for name, program in PROGRAMS.items()}, 'commands': commands}
 
 
 def documented_statuses(manuals):
@@ -62,17 +68,23 @@ def statuses(mta, was):
         'p1-listen': f'{mta.place.address}:1', 'mta': f'{mta.place.address}:1'}))
     (here / 'console.yaml').write_text(json.dumps(dict.fromkeys(('control', 'state'), str(here / 'none'))))
     ctl = [X400CTL, '--socket', mta.socket]
+    (here / 'ann.yaml').write_text(json.dumps({'server': f'{mta.place.address}:1', 'user': CARL}))
+    (here / 'password').write_text('secret\n')
+    ua = [X400UA, 'status', '--password-file', here / 'password', '--profile']
     cases = {
         **{f'{name} --version': [program, '--version'] for name, program in PROGRAMS.items()},
         **{f'{name} with an unknown option': [program, '--no-such'] for name, program in PROGRAMS.items()},
         **{f'{name} with a wrong setting': [PROGRAMS[name], '-t', '-c', here / 'wrong.yaml']
-           for name in ('x400d', 'x400gw', 'x400-admin')},
+           for name in ('x400d', 'x400gw', 'x400-admin', 'x400aftn', 'x400drop')},
         'x400d on a store that is in use': [X400D, '-c', mta.config],
         'x400gw without a place for its state': [X400GW, '-c', here / 'gateway.yaml'],
         'x400-admin without x400d': [X400ADMIN, '-c', here / 'console.yaml', '--remove-totp', 'ada'],
         'x400ctl about an unknown object': [*ctl, 'show', '/o=Nowhere'],
         'x400ctl without x400d': [X400CTL, '--socket', here / 'none', 'status'],
         'x400ctl with a wrong configuration': [*ctl, 'set', 'to paris', 'window-size=0'],
+        'x400ua without a server': [*ua, here / 'ann.yaml'],
+        'x400ua with a wrong setting': [*ua, here / 'wrong.yaml'],
+        'x400ctl health without x400d': [X400CTL, '--socket', here / 'none', 'health'],
         'x400dump of a cut APDU': [X400DUMP, '-t', 'tree', here / 'cut.ber'],
         'x400dump of no file': [X400DUMP, here / 'none'],
         'x400load that is refused': [X400LOAD, '--to', f'{mta.place.address}:{mta.listening_port()}',
@@ -84,13 +96,13 @@ def statuses(mta, was):
 
 
 class Tour:
-    """Runs every command of x400ctl on an MTA over a recorded store, and notes the fields of --json."""
+    """Runs commands of x400ctl, and notes the fields of --json. Its own parts need a recorded store."""
 
     def __init__(self, mta, was):
         self.mta, self.was, self.seen = mta, was, {}
 
-    def ctl(self, command, *arguments):
-        code, out, err = self.mta.run('--json', *command.split(), *arguments)
+    def ctl(self, command, *arguments, **options):
+        code, out, err = self.mta.run('--json', *command.split(), *arguments, **options)
         assert code == 0, f'x400ctl {command}: {out}{err}'
         return self.note(command, out)
 

@@ -121,6 +121,7 @@ class Tour:
         self.ask('GET', '/decode/part', of=f'{box}/{entry}/content', path=reading['parts'][1]['path'])
         subjects = self.ask('GET', '/decode/subjects', of=f'{box}/heads', ids=entry)
         self.seen['GET /decode/subjects ids of']['fields'] = fields({'{id}': subjects[str(entry)]})
+        self.ask('GET', '/export/archive', filter='direction:sent')
         later = {**form, 'attachments': [], 'in-reply-to': reading['id'], 'bcc': [],
                  'forward': {'mailbox': place.mailbox('bob'), 'id': entry},
                  'deferred-until-ms': clock.now_ms() + 3600_000}

@@ -133,6 +133,7 @@ def on_its_way(x):
 def returned(x):
     """The gateway has stopped; gives the report that x400d has for it once that mail is given up."""
     taken = []
+    x.to_gateway.close()  # The tap has the gateway's port.
     with contextlib.closing(P1Server(x.gate, taken.append)):
         x.mta.ctl('queue', 'return', '--connector', 'to paris')
         x.mta.ctl('connector', 'open', 'to gate')

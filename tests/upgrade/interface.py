@@ -5,7 +5,7 @@ import json
 import re
 
 from harness.api import Api
-from upgrade import commands, console, openapi, recording, settings, store
+from upgrade import aftn, commands, console, openapi, recording, settings, store, tours
 from upgrade.compare import LOWER_BOUNDS, UPPER_BOUNDS
 
 OF_ATTRIBUTES = ('type', 'x-type', 'x-unit', 'x-reload', 'enum', 'default', *LOWER_BOUNDS, *UPPER_BOUNDS)
@@ -59,7 +59,7 @@ def given(source):
 
 
 def events(mta, source):
-    """{number: [severity, its fields]}, of all three daemons."""
+    """{number: [severity, its fields]}, of all daemons."""
     unnamed = given(source)
     return {str(kind['number']): [kind['severity'], sorted({*re.findall(r'\{([a-z0-9-]+)\}', kind['text']),
                                                             *unnamed.get(kind['name'], ())})]
@@ -90,6 +90,13 @@ def of_a_database(world, mta):
     return {'metrics': metrics(mta), 'json': commands.forget_a_node(mta, other)}
 
 
+def of_the_aftn(x):
+    """What only an MTA with a running gateway has. The tour starts that."""
+    answers = tours.of_the_position(x)
+    return {'json': answers, 'metrics': {name: about for name, about in metrics(x.mta).items()
+                                         if name.startswith(('x400d_aftn', 'x400d_gateway'))}}
+
+
 def of_the_manuals(manuals):
     return {'documented-settings': settings.documented(manuals),
             'documented-statuses': commands.documented_statuses(manuals)}
@@ -105,7 +112,7 @@ def common(one, other):
 
 
 def record(world, out, checkout):
-    """Needs the recorded store and dump."""
+    """Needs the recorded store, dump and AFTN states."""
     base, toured = world.directory, None
     for n in range(TOURS):
         world.directory = base / str(n)
@@ -115,14 +122,19 @@ def record(world, out, checkout):
         world.directory = base / f'{n}-tour'
         with store.opened(world, out / 'store.tar.xz') as (mta, was):
             seen = {'json': commands.json_answers(mta, was), 'console': console.routes(world)}
+        seen['json-of-a-site'] = tours.of_a_site(world)
+        with aftn.opened(world, out) as (x, _):
+            seen['aftn'] = of_the_aftn(x)
         toured = common(toured or seen, seen)
     with store.opened(world, out / 'database.dump.xz') as (mta, _):
         promised['database'] = of_a_database(world, mta)
-    gaps = [*settings.unsampled(checkout / 'man'), *settings.refused(settings.SAMPLES, base),
-            *(set(commands.command_names()) - {*toured['json'], *promised['database']['json'],
-                                               *commands.NO_JSON})]
+    usage = commands.usage()
+    gaps = [*settings.unsampled(checkout / 'man'), *settings.refused(settings.SAMPLES, world),
+            *set(usage['commands']).difference(toured['json'], toured['json-of-a-site'],
+                                               toured['aftn']['json'], promised['database']['json'],
+                                               commands.UNTOURED)]
     assert not gaps, f'the recording would lack these: {gaps}'
     recording.write(out / 'openapi.json', document)
     recording.write(out / 'interface.json', {
-        **promised, **toured, **commands.usage(), **of_the_manuals(checkout / 'man'),
+        **promised, **toured, **usage, **of_the_manuals(checkout / 'man'),
         'settings': settings.SAMPLES})

@@ -3,7 +3,8 @@
 """record.py CHECKOUT [PART...]: writes down what a release stored and promised; see README.md.
 
 CHECKOUT is a checkout of that release, built in its directory "build". Run it as root.
-The parts are sqlite, postgresql, console, gateway, in-flight and interface; the default is all."""
+The parts are sqlite, postgresql, console, gateway, in-flight, aftn, drop and interface.
+The default is all."""
 import calendar
 import os
 import pathlib
@@ -25,12 +26,13 @@ def record(checkout, wanted):
     sys.path[0:1] = [str(HERE.parent), str(HERE.parent / 'system')]
     from conftest import World
     from harness.mta import X400D
-    from upgrade import clock, console, gateway, in_flight, interface, store
+    from upgrade import aftn, clock, console, drop, gateway, in_flight, interface, store
 
     out = HERE / subprocess.check_output([X400D, '--version'], text=True).split()[1]
     out.mkdir(exist_ok=True)
     parts = {'sqlite': store.record_sqlite, 'postgresql': store.record_postgresql,
              'console': console.record, 'gateway': gateway.record, 'in-flight': in_flight.record,
+             'aftn': aftn.record, 'drop': drop.record,
              'interface': lambda world, out: interface.record(world, out, checkout)}
     for name in wanted or parts:
         world = World(PLACE / name, record=False)

@@ -7,6 +7,7 @@ import tarfile
 
 HERE = pathlib.Path(__file__).resolve().parent
 ROOT = HERE.parents[1]
+NOWHERE = 1  # a port: an MTA over the recording calls nobody until a test says where its neighbours are
 
 
 def releases(name):

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: Apache-2.0
-"""The files of settings of the three daemons.
+"""The files of settings of the daemons.
 
 No program lists its keys. So a recording has sample files, which use every key of the manual page, with
 the lowest and the highest values that it takes; today's programs must take them too."""
@@ -11,25 +11,36 @@ import re
 import string
 import subprocess
 
+from harness.circuit import AftnGateway
 from harness.console import X400ADMIN
+from harness.drop import X400DROP
 from harness.gateway import X400GW, gateway_objects
 from harness.mta import HANGS, X400D
 from harness.site import Place, site
 
-PROGRAMS = {'x400d': X400D, 'x400-admin': X400ADMIN, 'x400gw': X400GW}
+PROGRAMS = {'x400d': X400D, 'x400-admin': X400ADMIN, 'x400gw': X400GW, 'x400aftn': AftnGateway.program,
+            'x400drop': X400DROP}
 LOG = [{'to': 'stderr', 'level': 'debug'}, {'to': 'system', 'level': 'warning'}, {'to': 'stderr'},
        {'to': '$here/events.jsonl', 'level': 'error'}, {'to': '$here/more.jsonl', 'level': 'info'}]
 NODE = {'store': '$here/store', 'socket': '$here/control', 'seed': '$here/site.yaml'}
 CONSOLE = {'control': '$here/control', 'state': '$here/state'}
 GATEWAY = {**CONSOLE, 'remote-mta-name': 'L', 'remote-password': 'p'}
+TLS = {'tls': 'required', 'certificate': '$here/certificate.pem', 'private-key': '$here/key.pem',
+       'passphrase-file': '$here/secret'}
+AFTN = {**GATEWAY, 'circuit-in': 'BIA', 'circuit-out': 'IBA', 'centre-address': 'BAAAYFYX'}
+PARTNER = {'addresses': ['S=EDI; P=BISTRO; A= ; C=FR']}
+DROP = {'mailbox': 'ann', 'folders': '$here', 'control': '$here/running/control', 'partners': {'p': PARTNER}}
 SAMPLES = {
     'x400d': [
         NODE,
         {**NODE, 'node-name': 'n', 'database-limit': 0, 'socket-mode': '0600', 'seccomp': 'off',
-         'core-dumps': False, 'log': []},
+         'core-dumps': False, 'log': [], 'notify-level': 'all', 'notify-delay': 0, 'notify-timeout': 1},
         {**NODE, 'node-name': 'n' * 64, 'database-limit': 67108864, 'socket-mode': '0666', 'seccomp': 'on',
          'core-dumps': True, 'log': LOG, 'server': '/o=Test/ou=london/cn=Configuration/cn=Servers/cn=london',
-         'socket-group': '$group', 'admin-user': '$user', 'gateway-user': 'nobody', 'user': '$user'}],
+         'socket-group': '$group', 'admin-user': '$user', 'gateway-user': 'nobody', 'user': '$user',
+         'aftn-user': 'daemon', 'drop-user': 'bin', 'notify-command': '/bin/cat', 'notify-level': 'critical',
+         'notify-webhook': 'https://127.0.0.1:1/hook', 'notify-proxy': 'http://127.0.0.1:1',
+         'notify-delay': 86400, 'notify-timeout': 300}],
     'x400-admin': [
         CONSOLE,
         {**CONSOLE, 'listen': ['127.0.0.1:0', '$here/http'], 'tls': False, 'public-status': False,
@@ -38,6 +49,7 @@ SAMPLES = {
          'names': [f'mta{n}.example.org' for n in range(32)], 'certificate': '$here/certificate.pem',
          'key': '$here/key.pem', 'client-ca': '$here/certificate.pem', 'page': '$here', 'seccomp': 'on',
          'request-timeout': 120, 'log': LOG, 'session': {'idle': 10080, 'longest': 10080},
+         'passphrase-file': '$here/secret',
          'proxy': {'from': ['127.0.0.1'], 'secret-file': '$here/secret', 'header': 'X-User'},
          'peers': [{'name': 'PARIS', 'url': 'https://127.0.0.1:1', 'certificate': '$here/certificate.pem',
                     'standby': True}]}],
@@ -45,14 +57,42 @@ SAMPLES = {
         GATEWAY,
         {**GATEWAY, 'lmtp': '127.0.0.1:1', 'smtp': '127.0.0.1:1', 'mta-name': 'G', 'password': '',
          'max-message-size': 1, 'minimum-free-disk': 0, 'rate-limit': 0, 'timeout': 1, 'partial-timeout': 1,
-         'seccomp': 'off', 'log': []},
+         'seccomp': 'off', 'log': [], 'tls': 'off', 'messages-per-converter': 1},
         {**GATEWAY, 'lmtp': '$here/lmtp', 'socket-mode': '0666', 'socket-group': '$group',
          'smtp': '$here/smtp', 'p1-listen': '[::1]:1', 'mta': '[::1]:1', 'mta-t-selector': 'x' * 32,
          'mta-name': 'G' * 32, 'password': 'p' * 62, 'remote-mta-name': 'L' * 32, 'remote-password': 'p' * 62,
          'max-message-size': 2000000, 'minimum-free-disk': 1000000000, 'rate-limit': 1000000, 'timeout': 3600,
-         'partial-timeout': 604800, 'seccomp': 'on', 'log': LOG},
+         'partial-timeout': 604800, 'seccomp': 'on', 'log': LOG, 'policy': '$here/policy',
+         'messages-per-converter': 10000},
+        {**GATEWAY, **TLS, 'trust-anchors': '$here/certificate.pem', 'remote-certificate-name': 'L',
+         'allow-tls12': False},
+        {**GATEWAY, **TLS, 'remote-certificates': '$here/certificate.pem', 'allow-tls12': True},
         {'remote-mta-name': 'L', 'remote-password': 'p', 'state': '$here/state',
          'directory': '$here/gateway.yaml', 'gateway': 'Internet'}],
+    'x400aftn': [
+        {**AFTN, 'call': '127.0.0.1:1', 'digits': 3, 'heading-time': 'minutes'},
+        {**AFTN, 'files-in': '$here', 'files-out': '$here/running', 'ack': False, 'ack-timeout': 1,
+         'digits': 0, 'format': 'ita-2', 'heading-time': 'none', 'text-max': 200, 'line-max': 69,
+         'compact-part-marks': False, 'full-ia5': False, 'check-interval': 0, 'check-tolerance': 0,
+         'mta-alarm': 1, 'request-diversion': False, 'journal-retention': 30, 'mta-name': 'G', 'password': '',
+         'max-message-size': 1, 'minimum-free-disk': 0, 'timeout': 1, 'seccomp': 'off', 'log': []},
+        {**AFTN, **TLS, 'trust-anchors': '$here/certificate.pem', 'call': '[::1]:1', 'call-from': '::1',
+         'listen': '[::1]:5000', 'peer': [f'127.0.0.{n + 1}' for n in range(16)], 'ack': True,
+         'ack-timeout': 3600, 'digits': 4, 'format': 'ia-5', 'heading-time': 'seconds', 'text-max': 60000,
+         'line-max': 59900, 'compact-part-marks': True, 'full-ia5': True, 'check-interval': 86400,
+         'check-tolerance': 3600, 'mta-alarm': 86400, 'request-diversion': True, 'journal-retention': 3650,
+         'mta': '[::1]:1', 'p1-listen': '[::1]:10103', 'mta-t-selector': 'x' * 32, 'gateway': 'G1',
+         'max-message-size': 2000000, 'timeout': 3600, 'seccomp': 'on', 'log': LOG}],
+    'x400drop': [
+        {**DROP, 'settle': 0, 'settle-unseen': 0, 'size-limit': 1, 'keep': 1, 'silence-alarm': 2,
+         'seccomp': False, 'log': []},
+        {**DROP, 'settle': 3600, 'settle-unseen': 86400, 'size-limit': 2000, 'keep': 3650,
+         'silence-alarm': 10080, 'seccomp': True, 'log': LOG, 'partners': {
+             form: {'addresses': [f'S={form}{n}; A= ; C=FR' for n in range(count)], 'send-as': form, **more}
+             for form, count, more in (
+                 ('text', 32, {'report': 'delivery', 'receipt': True, 'subject': 's' * 128}),
+                 ('ia5', 1, {'report': 'non-delivery', 'receipt': False, 'priority': 'normal'}),
+                 ('file', 1, {'priority': 'urgent'}), ('binary', 1, {'priority': 'non-urgent'}))}}],
 }
 
 
@@ -68,17 +108,17 @@ def documented(manuals):
             elif part.startswith('.El'):
                 key = None
                 outer.pop()
-            elif named := re.match(r'\.It Ic (\S+)\n', part):
-                key = named[1]
-                default = re.search(r'\b[Dd]efault\s(?:\.Pa )?(?!none|standard)(\S*[^\s.,;:])', part)
-                keys['.'.join([*outer[1:], key])] = default and default[1]
+            elif named := re.match(r'\.It Ic (\S+(?: , \S+)*)(?: Pq (.*))?\n', part):
+                default = re.search(r'\b[Dd]efault\s(?:\.Pa )?(?!none|standard|the\b)(\S*[^\s.,;:])', part)
+                for key in named[1].split(' , '):
+                    keys['.'.join([*outer[1:], key])] = named[2] or default and default[1]
     return found
 
 
 def keys_of(sample):
     inner = {key: value[0] if isinstance(value, list) and value else value for key, value in sample.items()}
-    return {*sample, *(f'{key}.{name}' for key, value in inner.items() if isinstance(value, dict)
-                       for name in value)}
+    return {*sample, *(key for partner in sample.get('partners', {}).values() for key in partner),
+            *(f'{key}.{name}' for key, value in inner.items() if isinstance(value, dict) for name in value)}
 
 
 def unsampled(manuals):
@@ -86,17 +126,25 @@ def unsampled(manuals):
             if not any(key in keys_of(sample) for sample in SAMPLES[program])]
 
 
-def refused(samples, here):
+def make_certificate(here):
+    """Its key is key.pem."""
+    subprocess.run(['openssl', 'req', '-x509', '-newkey', 'ec', '-pkeyopt', 'ec_paramgen_curve:P-256',
+                    '-nodes', '-subj', '/CN=mta.example.org', '-keyout', here / 'key.pem',
+                    '-out', here / 'certificate.pem'], check=True, capture_output=True)
+    return here / 'certificate.pem'
+
+
+def refused(samples, world):
     """What the programs say against the samples."""
-    london = Place('london', port=1)
+    here, london = world.directory, Place('london', port=1)
     file = site(london, stack={'port': 0})
+    if 'x400drop' in samples:  # It asks x400d about its mailbox.
+        world.mta(london, file, 'running').start().ctl('set', 'ann', 'drop-folders=true')
     (here / 'site.yaml').write_text(json.dumps(file))
     file['objects'].update(gateway_objects(london, Place('gate', port=1)))
     (here / 'gateway.yaml').write_text(json.dumps(file))
     (here / 'secret').write_text('sixteen or more characters\n')
-    subprocess.run(['openssl', 'req', '-x509', '-newkey', 'ec', '-pkeyopt', 'ec_paramgen_curve:P-256',
-                    '-nodes', '-subj', '/CN=mta.example.org', '-keyout', here / 'key.pem',
-                    '-out', here / 'certificate.pem'], check=True, capture_output=True)
+    make_certificate(here)
     names = {'here': here, 'user': pwd.getpwuid(os.getuid()).pw_name,
              'group': grp.getgrgid(os.getgid()).gr_name}
     said = []

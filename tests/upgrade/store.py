@@ -13,10 +13,10 @@ from harness.mta import wait_for
 from harness.p1client import NORMAL, P1Client
 from harness.p1server import P1Server
 from harness.site import Place, site
-from upgrade import clock, recording
+from upgrade import clock, peers, recording, users
+from upgrade.recording import NOWHERE
 
 LARGE = 'A line of a text that fills several chunks.\r\n' * 2500
-NOWHERE = 1  # a port: an MTA over the recording calls nobody until a test says where its neighbours are
 CONFIRMED = 70  # checkpoints of 1 KiB of the half-received transfer, which is more than one chunk
 OPERATOR = 'name=otto; role=operator'
 CONSOLE = 'name=x400-admin; role=console'
@@ -201,7 +201,8 @@ def fill(mta):
     sent = submit(mta)
     facts = {'address': london.address, 'neighbour': paris.address, 'doubter': rome.address, 'sent': sent,
              'keyed': submit_with_key(mta), 'received': receive(mta), 'half': receive_half(mta),
-             'in-doubt': leave_in_doubt(mta), 'marked': operate(mta)}
+             'in-doubt': leave_in_doubt(mta), 'users': users.fill(mta), 'peers': peers.fill(mta),
+             'marked': operate(mta)}
     boxes = {london.mailbox(user): [{**entry, 'sha256': content_digest(mta, user, entry['entry'])}
                                     for entry in mta.entries(user)] for user in ('ann', 'bob', 'dan')}
     return {**facts, 'mailboxes': boxes, 'administration': administration(mta, facts['marked']),

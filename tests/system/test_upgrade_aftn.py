@@ -1,0 +1,133 @@
+# SPDX-License-Identifier: Apache-2.0
+"""The state of an earlier x400aftn opens whole, and what was on its way arrives once. tests/upgrade/aftn.py
+says what is in it."""
+import shutil
+
+import pytest
+
+from harness import aftn as line, amhs
+from harness.aftn import CENTRE, Message, service
+from harness.mta import wait_for
+from harness.received import DELIVERED, REPORT, Received
+from upgrade import aftn, recording
+from upgrade.compare import missing
+
+UNKNOWN_NAME = (1, 0)
+NOTIFICATION = 0xa1  # the tag of such a content
+
+pytestmark = pytest.mark.unrecorded('the exchanges of other tests')
+
+
+@pytest.fixture(params=recording.releases('aftn.json'), ids=lambda path: path.name)
+def upgraded(world, request):
+    with aftn.opened(world, request.param) as opened:
+        yield opened
+
+
+def apdu(was, name):
+    return Received(bytes.fromhex(was[name]))
+
+
+def go_on(x):
+    """Starts G1. Gives what it had still to pass to the centre, and to the AMHS."""
+    x.gateway.start()
+    return x.centre.take(5), x.tester.wait(3)
+
+
+def test_the_journal_and_the_cases_are_whole_and_can_be_searched(upgraded):
+    """G1 reaches neither the centre nor the MTA's P1, so nothing changes."""
+    x, was = upgraded
+    x.centre.close()
+    x.gateway.configure({'mta': f'{x.here.address}:{recording.NOWHERE}'})
+    x.gateway.start()
+    old, new = was['positions']['G1'], aftn.position(x)
+    assert not missing(old, new)
+    assert new['numbers'] == old['numbers']
+    assert {case['case'] for case in x.cases()} == {n for n, c in old['cases'].items() if 'closed' not in c}
+    for number, entry in old['entries'].items():
+        for key in {'origin', 'number'} & entry.keys():
+            assert number in [found['entry'] for found in x.journal(entry[key])]
+    assert [entry['origin'] for entry in x.journal('text:outward')] == [aftn.OUTWARD.origin]
+    assert not missing(was['channel'], aftn.channel(x))
+
+
+def test_what_was_on_its_way_arrives_once_and_the_numbers_go_on(upgraded):
+    x, was = upgraded
+    next_in, next_out = was['next']['G1']
+    on_the_line, in_the_amhs = go_on(x)
+    _, unconfirmed = line.read(bytes.fromhex(was['unconfirmed']), line.IA5)
+    assert vars(on_the_line[0]) == vars(unconfirmed)
+    assert [message.number for message in on_the_line] == list(range(next_out, next_out + 5))
+    parts = [was['first-part'], *(m.text for m in on_the_line if m.origin == aftn.SPLIT.origin)]
+    assert '\r\n'.join(part.rpartition('\r\n')[0] for part in parts) == aftn.SPLIT.text
+    assert [m.text for m in on_the_line if m.originator == line.GATEWAY] == \
+        ['URGENT FOR THE LINE', 'SVC OWED TO THE LINE']
+    assert aftn.QUEUED in on_the_line
+
+    [report] = [got for got in in_the_amhs if got.kind == REPORT]
+    assert (report.subject, *report.outcomes.values()) == (apdu(was, 'split').identifier, DELIVERED)
+    messages = {message.text: message for message in map(amhs.read, set(in_the_amhs) - {report})}
+    assert messages.keys() == {'OWED', 'OWED TO THE MTA'} and messages['OWED'] == aftn.OWED
+
+    x.centre.send(aftn.OWED, next_in - 1)  # The centre has missed the last ACK.
+    assert 'already-ms' in x.order(aftn.ORDER)
+    x.nothing_more()
+    assert {case['case'] for case in x.cases()} < was['positions']['G1']['cases'].keys()
+
+
+def test_old_messages_are_repeated_and_answered_and_old_cases_are_closed(upgraded):
+    x, was = upgraded
+    go_on(x)
+    for named in f'IBA{was["outward-number"]:04}', aftn.OUTWARD.origin:
+        x.centre.send(service(f'SVC QTA RPT {named}'))
+    assert x.centre.texts(2) == ['OUTWARD', 'OUTWARD\r\nDUPE']
+    x.centre.send(Message(f'SVC ADS {aftn.OUTWARD.origin}\r\nUNKNOWN BAAAFTAA', originator=CENTRE))
+    [report] = x.tester.wait()
+    assert (report.subject, *report.outcomes.values()) == (apdu(was, 'outward').identifier, UNKNOWN_NAME)
+    x.tester.report(apdu(was, 'inward'), UNKNOWN_NAME)
+    assert x.centre.texts() == [f'SVC ADS {aftn.INWARD.origin}\r\nGG AAAAMHAA\r\nUNKNOWN AAAAMHAA']
+
+    case = x.case('unknown-originator')
+    x.order({'case': case, 'action': 'tell-originator'})
+    assert x.centre.texts()[0].startswith(f'SVC YOUR {aftn.STRANGER.origin} NOT DELIVERED')
+    assert case not in [still['case'] for still in x.cases()]
+    x.order({'case': x.case('not-delivered'), 'action': 'again'})
+    assert x.tester.messages()[0].text == 'TOO LATE'
+    x.nothing_more()
+
+
+def test_acknowledgements_are_still_awaited_and_the_killed_gateway_passes_its_own_on(upgraded):
+    x, was = upgraded
+    go_on(x)
+    x.cases()  # G1 now answers questions.
+    x.second.start()
+    [receipt] = x.tester.wait()
+    assert (receipt.content[0], receipt.originator) == (NOTIFICATION, amhs.address('BAAAFTAB'))
+    assert amhs.this_ipm(receipt) == amhs.this_ipm(apdu(was, 'distress-out'))
+    assert not missing(was['positions']['G2'], aftn.position(x, 'G2'))
+    x.second_centre.send(Message('NEXT'))
+    assert x.tester.messages() == [Message('NEXT')]
+
+    def overdue():
+        found = {case['address']: case['case'] for case in x.cases() if case['kind'] == 'unacknowledged'}
+        return len(found) >= 3 and found
+    x.calendar.advance(5 * 60)
+    cases = wait_for(overdue, 'all distress messages are overdue')
+    assert cases.keys() == {'AAAAMHAA', 'BAAAFTAC', CENTRE}  # The last is for the SS that the operator wrote.
+    assert was['positions']['G1']['cases'].keys().isdisjoint(cases.values())
+    x.tester.notify(apdu(was, 'distress-in'))
+    assert x.centre.texts() == [f'R {aftn.DISTRESS_IN.origin}']
+    x.nothing_more()
+    assert not x.second_centre.received
+
+
+def test_an_old_backup_is_restored_and_known_for_a_copy(upgraded):
+    x, was = upgraded
+    shutil.rmtree(x.gateway.state)
+    status, said = x.gateway.run('--restore', x.directory / 'aftn/G1.backup')
+    assert status == 0, said
+    x.gateway.start()
+    x.case('restored')
+    old = was['positions']['G1']['numbers']
+    assert [entry.get('number') for entry in x.entries()][:len(old)] == old
+    assert len(x.journal('action:withheld')) == 3 and not x.centre.received

@@ -1,0 +1,124 @@
+# SPDX-License-Identifier: Apache-2.0
+"""The fields of --json of the commands that need more than the recorded store: those that set a site up and
+look after its people, those of the control position, and x400ua's."""
+import json
+
+from harness.amc import TABLES
+from harness.amhs import address
+from harness.mta import wait_for
+from harness.office import PASSWORD, Terminals
+from harness.site import Place, free_port, site
+from test_x400ua import Person
+from upgrade.aftn import OUTWARD
+from upgrade.commands import CARL, Tour
+from upgrade.settings import make_certificate
+
+
+def set_up(tour):
+    here, place = tour.mta.directory, tour.mta.place
+    tour.ctl('health')
+    tour.ctl('notify test')
+    tour.ctl('init', 'O=Rome; P=ROME; A= ; C=IT', '--directory', here / 'rome', '--host', 'rome.example.org')
+    (here / 'password').write_text(PASSWORD)
+    tour.ctl('add connector', 'Paris', '--host', place.address, '--port', 1, '--space', 'C=FR',
+             '--password-file', here / 'password')
+    tour.ctl('partner', 'Paris')
+    tour.ctl('add gateway', 'x400.example.com', '--directory', here, '--host', place.address)
+    tour.ctl('add alias', 'info@x400.example.com', 'ann')
+
+
+def people(tour):
+    mta, sheet = tour.mta, tour.mta.directory / 'people.csv'
+    tour.ctl('add mailbox', 'Cy Smith', '--deputy', 'ann')
+    tour.ctl('add contact', 'Carl', CARL)
+    tour.ctl('add list', 'Sales', '--member', 'ann', '--owner', 'ann')
+    tour.ctl('member add', 'Sales', 'Carl', 'bob')
+    tour.ctl('member remove', 'Sales', 'bob')
+    tour.ctl('rename', 'Cy Smith', 'Cy Jones')
+    sheet.write_text('Surname,Given name\nBrown,Dan\nGreen,Eva\n')
+    tour.ctl('import', sheet)
+    tour.ctl('people')
+    tour.ctl('people', 'ann')
+    for name in 'Dan Brown', 'Eva Green':
+        mta.send('ann', [name])
+        tour.ctl('leave', name, '--keep-mail')
+    first, second = tour.ctl('remains list')
+    tour.ctl('remains list', first['id'])
+    tour.ctl('remains give', first['id'], 'Cy Jones')
+    tour.ctl('remains delete', second['id'])
+    tour.ctl('archive prune', '--before', '2020-01-01')
+
+
+def user_agent(tour, ann):
+    def ua(command, *arguments, **options):
+        return tour.note(f'x400ua {command}', ann(command, *arguments, '--json', **options))
+
+    ua('setup')
+    ua('send', '--to', 'ann', '--bcc', 'bob', '--subject', 'x', '--text', 'x', '--receipt')
+    ua('send', '--to', 'ann', '--text', 'x', '--ats', 'GG', '--optional-data', 'A')
+    ua('probe', '--to', 'bob')
+    ua('cancel', ua('send', '--to', 'bob', '--text', 'x', '--deferred', '+1d')['mts-id'])
+    ua('acknowledge', 1)
+    wait_for(lambda: len(tour.mta.entries('ann')) == 4, 'the report and the receipt have arrived')
+    ua('wait')
+    ua('status')
+    ua('list', '--ats-fields')
+    ua('fetch', '--all', '--into', 'fetched')
+    ua('delete', 4)
+    ua('receive', 'received', '--count', 3)
+    ua('password', typed='another horse\n')
+
+
+def users(tour):
+    mta, host = tour.mta, tour.mta.place.address
+    port = free_port(host)
+    tour.ctl('user listen', '--address', host, '--port', port)
+    tour.ctl('user password', 'ann', text_input=b'a correct horse\n')
+    with Terminals(mta.place, host, port) as terminals:
+        terminals.p7('ann', password='a correct horse')
+        tour.ctl('user list')
+    ann = Person(mta.directory / 'ann', f'{host}:{port}', mta.place.user('ann'))
+    ann.env['X400UA_PASSWORD'] = 'a correct horse'
+    user_agent(tour, ann)
+    mta.ctl('set', 'Users', f'certificate={make_certificate(mta.directory)}',
+            f'private-key={mta.directory}/key.pem')
+    tour.ctl('certificates')
+
+
+def of_a_site(world):
+    place = Place('london')
+    mta = world.mta(place, site(place, server={'archive': True}), 'site')
+    mta.config.write_text(json.dumps({**json.loads(mta.config.read_text()), 'notify-command': '/bin/cat'}))
+    tour = Tour(mta.start(), {})
+    for part in set_up, people, users:
+        part(tour)
+    return tour.seen
+
+
+def of_the_position(x):
+    """Over the recorded AFTN states. The line stays down, so that what waits for it is shown."""
+    tour, g1 = Tour(x.mta, {}), ('--gateway', 'G1')
+    x.centre.close()
+    x.gateway.start()
+    case = x.case('unknown-originator')
+    entry = x.journal(OUTWARD.origin)[0]['entry']
+    wait_for(lambda: x.mta.ctl('gateway', 'show', 'G1')['state'] == 'blocked', 'G1 has told of its line')
+    tour.ctl('gateway list')
+    tour.ctl('gateway show', 'G1')
+    for command, *arguments in (
+            ['status'], ['cases'], ['cases', '--closed'], ['case', case], ['find', 'AAAAMHAA'],
+            ['show', entry], ['export', 'AAAAMHAA', '--directory', x.directory / 'inquiry'],
+            ['act', case, 'confirm'], ['again', entry], ['again', entry],
+            ['correct', entry, '--to', 'BAAAFTAB'], ['write', '--text', 'SVC TEST'], ['close'],
+            ['numbers', '--next-in', 700], ['open']):
+        tour.ctl(f'aftn {command}', *arguments, *g1)
+    tour.ctl('aftn import', '--at', '2030-01-17', TABLES)
+    tour.ctl('aftn tables')
+    tour.ctl('aftn user', 'IUTATWRX', 'control')
+    for written in 'BAAAFTAA', address('BCAAFTAA'):
+        tour.ctl('aftn map', written)
+    tour.ctl('aftn route', 'to G2', 'AFTNLAND-2', '--cost', 50)
+    tour.ctl('aftn setup', 'IUTAYFYI', f'call={x.here.address}:1', 'centre-address=BAAAYFYX',
+             'circuit-in=DIA', 'circuit-out=IDA', '--name', 'G3', '--directory', x.mta.directory,
+             '--host', x.here.address)
+    return tour.seen
