@@ -1,7 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Lists the classes and attributes that release 0.2.0 lacks, and refuses them during a rolling
- * upgrade (novelties.h). test_upgrade_interface.py holds the list to the last recorded release.
- * When another is recorded, the list begins anew, and OLD_SCHEMA becomes its schema. */
+ * upgrade (novelties.h). test_upgrade_interface.py holds the list to the recorded releases. 0.3.0
+ * lacks nothing. It has today's schema, so the first new attribute needs a way to tell its nodes
+ * from ours, such as a new schema. */
 #include "management/config/novelties.h"
 
 #include "base/error.h"
