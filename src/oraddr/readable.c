@@ -15,8 +15,9 @@
 static char escaped_at(struct slice text)
 {
     static const char letters[] = "aupb", characters[] = "@_%!";
-    const char *letter =
-        text.len >= 3 && text.p[0] == '(' && text.p[2] == ')' ? strchr(letters, text.p[1]) : NULL;
+    const char *letter = text.p && text.len >= 3 && text.p[0] == '(' && text.p[2] == ')'
+                             ? strchr(letters, text.p[1])
+                             : NULL;
 
     return (char)(letter ? characters[letter - letters] : 0);
 }

@@ -3,6 +3,7 @@
  * libmicrohttpd parses it. */
 #include "api/spec/target.h"
 
+#include <stdint.h>
 #include <string.h>
 
 bool api_target_fits(const char *target, size_t max)
@@ -16,7 +17,7 @@ bool api_target_fits(const char *target, size_t max)
 
 void api_target_drop_query(const char *target)
 {
-    char *mark = strchr(target, '?');
+    char *mark = strchr((char *)(uintptr_t)target, '?');
 
     if (mark)
         mark[1] = '\0';

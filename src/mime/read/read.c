@@ -475,7 +475,11 @@ static void read_outermost(struct mime_reader *r)
     GMimeObject *object;
 
     r->message.whole = r->source;
+#ifdef HAVE_GMIME_DESTROY_NOTIFY
+    g_mime_parser_options_set_warning_callback(r->options, note_warning, r, NULL);
+#else
     g_mime_parser_options_set_warning_callback(r->options, note_warning, r);
+#endif
     object = parse(r);
     if (object) {
         read_entity(r, object, &none, &r->message);
