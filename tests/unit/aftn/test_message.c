@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Seeded properties: any text can be fitted and split, and what the writer writes the reader reads.
- */
+ * Single cases show the edges that chance does not reach. */
 #include "aftn/framer.h"
 #include "aftn/text.h"
 
@@ -97,9 +97,67 @@ static void what_is_written_is_read(void **state)
     arena_free(&arena);
 }
 
+static void zczc_starts_a_message_only_on_a_line_of_ita2(void **state)
+{
+    const struct slice whole =
+        SLICE_LIT("\1IBA001\r\nGG BAAAFTAA\r\n181030 AAAAMHAA\r\n\2YOUR ZCZC IS LOST\r\n\v\3");
+    struct slice rest = whole;
+
+    (void)state;
+    assert_true(slice_eq(aftn_framer_take(&(struct aftn_framer){AFTN_IA5}, &rest), whole));
+    rest = whole;
+    assert_non_null(aftn_framer_take(&(struct aftn_framer){AFTN_ITA2}, &rest).p);
+    assert_true(slice_has_prefix(rest, "C IS LOST"));
+}
+
+static void a_filing_time_is_a_minute_of_a_month(void **state)
+{
+    static const char *const good[] = {"010000", "181059", "312400"};
+    static const char *const bad[] = {"001030", "321030", "181060", "182401", "18103", "18103O"};
+
+    (void)state;
+    for (size_t i = 0; i < sizeof(good) / sizeof(*good); i++)
+        assert_true(aftn_is_filing_time(slice_str(good[i])));
+    for (size_t i = 0; i < sizeof(bad) / sizeof(*bad); i++)
+        assert_false(aftn_is_filing_time(slice_str(bad[i])));
+}
+
+static void the_overhead_is_what_is_written_around_the_text(void **state)
+{
+    struct slice addressees[AFTN_ADDRESSEES];
+
+    (void)state;
+    for (size_t i = 0; i < AFTN_ADDRESSEES; i++)
+        addressees[i] = SLICE_LIT("BAAAFTAA");
+    for (unsigned n = 0; n < 4 * AFTN_ADDRESSEES; n++) {
+        const enum aftn_format format = n % 2 ? AFTN_ITA2 : AFTN_IA5;
+        const struct aftn_message m = {{"IBA", 1, 4},
+                                       slice_str(n / 2 % 2 ? "GG" : "SS"),
+                                       addressees,
+                                       1 + n / 4,
+                                       .service_indication = SLICE_LIT("0123456789"),
+                                       .filing_time = SLICE_LIT("181030"),
+                                       .originator = SLICE_LIT("AAAAMHAA"),
+                                       .optional_data = SLICE_LIT("2.1-"),
+                                       .text = SLICE_LIT("TEXT")};
+        struct buf line;
+
+        buf_init(&line, AFTN_OCTETS);
+        aftn_write(&m, format, &line);
+        assert_int_equal(line.error, X4_OK);
+        assert_int_equal(aftn_overhead(&m, format), line.len - m.text.len);
+        buf_free(&line);
+    }
+}
+
 int main(void)
 {
-    const struct CMUnitTest tests[] = {cmocka_unit_test(what_is_written_is_read)};
+    const struct CMUnitTest tests[] = {
+        cmocka_unit_test(what_is_written_is_read),
+        cmocka_unit_test(zczc_starts_a_message_only_on_a_line_of_ita2),
+        cmocka_unit_test(a_filing_time_is_a_minute_of_a_month),
+        cmocka_unit_test(the_overhead_is_what_is_written_around_the_text),
+    };
 
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

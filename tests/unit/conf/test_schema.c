@@ -184,6 +184,15 @@ static void near_names_are_suggested(void **state)
     assert_ptr_equal(conf_class_find("stack"), conf_class(CONF_STACK));
 }
 
+static void a_name_is_below_another_only_by_whole_steps(void **state)
+{
+    (void)state;
+    assert_true(conf_dn_is_below("/o=Acme/ou=London/cn=Recipients", "/O=ACME/ou=london"));
+    assert_false(conf_dn_is_below("/o=Acme/ou=Londonderry/cn=Recipients", "/o=Acme/ou=London"));
+    assert_false(conf_dn_is_below("/o=Acme", "/o=Acme"));
+    assert_false(conf_dn_is_below("/o=Acme", "/o=Acme/ou=London"));
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -192,6 +201,7 @@ int main(void)
         cmocka_unit_test(values_are_inherited_from_the_site),
         cmocka_unit_test(getters_give_what_was_written),
         cmocka_unit_test(near_names_are_suggested),
+        cmocka_unit_test(a_name_is_below_another_only_by_whole_steps),
     };
 
     return cmocka_run_group_tests(tests, NULL, NULL);

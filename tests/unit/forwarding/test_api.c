@@ -124,6 +124,19 @@ static void test_a_short_page_of_one_node_hides_no_rows(void **state)
     json_decref(answers);
 }
 
+static void test_a_page_ends_with_the_shortest_of_the_nodes(void **state)
+{
+    json_t *answers = json_pack("{s:{s:[{s:s}], s:s}, s:{s:[{s:s}], s:s}}", "a", "items", "cursor",
+                                "7_1", "next", "7_1", "b", "items", "cursor", "3_2", "next", "3_2");
+    json_t *page = merge_pages(answers, NULL);
+
+    (void)state;
+    assert_string_equal(column(json_object_get(page, "items"), "cursor"), "3_2 ");
+    assert_text(page, "next", "3_2");
+    json_decref(page);
+    json_decref(answers);
+}
+
 static void test_orders_reach_the_home_through_any_node(void **state)
 {
     const char *id;
@@ -752,6 +765,7 @@ int main(void)
         CASE(test_a_stopped_job_tells_what_stays_held),
         CASE(test_a_draft_with_a_password_is_not_kept),
         CASE(test_metrics_add_up_and_show_a_dead_node_until_it_is_forgotten),
+        CASE(test_a_page_ends_with_the_shortest_of_the_nodes),
     };
 
     return cmocka_run_group_tests(tests, NULL, NULL);

@@ -273,6 +273,30 @@ static void test_a_search_skips_what_expires_meanwhile(void **state)
     }
 }
 
+static void test_a_repetition_may_order_its_members_otherwise(void **state)
+{
+    const char *first = mts_id(begin(0, "key", "text"));
+
+    (void)state;
+    trio_key = "key";
+    assert_string_equal(mts_id(trio_begin(1, "POST /v1/messages",
+                                          "{'recipients':[{'address':'" ANN "'}],"
+                                          "'content-type':'p2','originator':'" ANN "'}\ntext")),
+                        first);
+    assert_int_equal(count("message"), 1);
+}
+
+static void test_contents_need_a_right_of_their_own(void **state)
+{
+    (void)state;
+    trio_role = "administrator";
+    ask(0, "GET " BOX, NULL, 403);
+    trio_role = "administrator; contents=no";
+    ask(0, "GET " BOX, NULL, 403);
+    trio_role = "viewer; contents=yes";
+    ask(0, "GET " BOX, NULL, 200);
+}
+
 #define CASE(test) cmocka_unit_test_setup_teardown(test, trio_start, trio_end)
 
 int main(void)
@@ -288,6 +312,8 @@ int main(void)
         CASE(test_two_nodes_confirm_once),
         CASE(test_a_rule_goes_on_when_the_database_is_back),
         CASE(test_a_search_skips_what_expires_meanwhile),
+        CASE(test_a_repetition_may_order_its_members_otherwise),
+        CASE(test_contents_need_a_right_of_their_own),
     };
 
     return cmocka_run_group_tests(tests, NULL, NULL);

@@ -186,17 +186,33 @@ static void a_shift_in_ia5_does_not_garble_the_rest(void **state)
 static void accents_find_their_letter_across_blocks(void **state)
 {
     (void)state;
+    /* The decoder holds the last octets of a block back, so the text must go on for longer. */
     for (size_t n = IPM_BLOCK - 12; n <= IPM_BLOCK; n++) {
-        const struct ipm_source part =
-            joined(S("\xa0\x80\x31\0\x36\x80"), S("\x04\x01x"), n, S("\x04\x04u\u0308.\0\0\0\0"));
+        const struct ipm_source part = joined(S("\xa0\x80\x31\0\x36\x80"), S("\x04\x01x"), n,
+                                              S("\x04\x0eu\u0308 and so on.\0\0\0\0"));
         const struct slice text = text_for(
             all_of(&part), (struct ipm_target){ONLY_GENERAL, .refused_sets = 1 << CHARSET_UTF8});
 
-        assert_same(slice_from(text, n), S("ü."));
+        assert_same(slice_from(text, n), S("ü and so on."));
         assert_false(result.lost);
         arena_free(&arena);
         (void)set_up(NULL);
     }
+}
+
+/* The first has Latin-1 where T.61 belongs, so nobody can be sure that it was read rightly. */
+static void a_guess_at_the_set_counts_as_loss(void **state)
+{
+    const struct ipm_target target = {ONLY_GENERAL};
+
+    (void)state;
+    assert_same(text_for(S(TLV("\xa5", "\x31\0" TLV("\x30", "\x14\x07Gu\xdfrohr"))), target),
+                S("Gußrohr"));
+    assert_true(result.lost);
+    assert_int_equal(result.replaced, 0);
+    assert_same(text_for(S(TLV("\xa5", "\x31\0" TLV("\x30", "\x14\x07Gu\xfbrohr"))), target),
+                S("Gußrohr"));
+    assert_false(result.lost);
 }
 
 int main(void)
@@ -210,6 +226,7 @@ int main(void)
         TEST(asian_text_is_converted_whole_or_not_at_all),
         TEST(a_shift_in_ia5_does_not_garble_the_rest),
         TEST(accents_find_their_letter_across_blocks),
+        TEST(a_guess_at_the_set_counts_as_loss),
     };
 
     return cmocka_run_group_tests(tests, NULL, NULL);

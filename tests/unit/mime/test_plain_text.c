@@ -381,6 +381,7 @@ static void flowed_paragraphs(void **state)
         {"a \r\n\r\nb \r\n", "a \r\nb \r\n"},
         {" From \r\n >x\r\n  y\r\n", "From >x\r\n y\r\n"},
         {"> a \r\n>b \r\n>> c\r\n> \r\nd", "> a b \r\n>> c\r\n>\r\nd"},
+        {">> a \r\n> b \r\nc", ">> a \r\n> b \r\nc"},
         {"a \r\n-- \r\nAnn\r\n> -- \r\n> Bob", "a \r\n-- \r\nAnn\r\n> -- \r\n> Bob"},
     };
 

@@ -218,6 +218,8 @@ static void malformed_messages_lose_no_text(void **state)
     PARSE(
         "Content-Type: text\r\nContent-Transfer-Encoding: quoted-printable\r\n\r\na= \r\n=3d=zz=");
     expect_source(&tree->text, "a==zz");
+    PARSE("Content-Transfer-Encoding: quoted-printable\r\n\r\na=\t \r\nb");
+    expect_source(&tree->text, "ab");
 }
 
 static void signed_bodies_keep_their_octets(void **state)

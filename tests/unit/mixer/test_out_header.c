@@ -39,6 +39,26 @@ static void the_envelope_can_stop_a_message(void **state)
     outgoing_fails(&o, 1, 5);
 }
 
+static void an_extension_stops_a_message_if_critical_for_transfer_or_delivery(void **state)
+{
+    for (unsigned bit = MTS_FOR_SUBMISSION; bit <= MTS_FOR_DELIVERY; bit++) {
+        const uint8_t criticality = (uint8_t)(0x80 >> bit);
+        struct outgoing o = outgoing_new(*state, NULL);
+        struct ber_list *all = &o.envelope->extensions;
+        struct mts_extension *label;
+
+        outgoing_extend(&o, all, MTS_EXT_MESSAGE_SECURITY_LABEL,
+                        &(struct mts_security_label){.classification = {true, 4}});
+        label = BER_ITEM(*all, struct mts_extension, all->count - 1);
+        label->raw = SLICE_NONE;
+        label->criticality = (struct ber_bits){slice_make(&criticality, 1)};
+        if (bit == MTS_FOR_SUBMISSION)
+            expect_field(outgoing_send(&o), "From", "Ann Smith <" ANN_MAIL ">");
+        else
+            outgoing_fails(&o, MTS_UNABLE_TO_TRANSFER, MTS_UNSUPPORTED_CRITICAL_FUNCTION);
+    }
+}
+
 static void strangers_do_not_reach_the_internet(void **state)
 {
     struct outgoing o = outgoing_new(
@@ -405,6 +425,7 @@ int main(void)
         RIG_TEST(an_x400_user_cannot_borrow_an_internet_address),
         RIG_TEST(a_repetition_has_the_same_octets),
         RIG_TEST(carried_names_and_parameters_forge_nothing),
+        RIG_TEST(an_extension_stops_a_message_if_critical_for_transfer_or_delivery),
     };
 
     return cmocka_run_group_tests(tests, NULL, NULL);
