@@ -3,6 +3,7 @@
 import pathlib
 import re
 import subprocess
+import sys
 
 import pytest
 from harness.mta import BUILD
@@ -227,5 +228,15 @@ def test_usage(args):
 
 
 def test_faults_can_still_be_planted():
-    """tests/sim/mutate names places in the source, which must keep up with it."""
-    subprocess.run([SOURCE / 'tests/sim/mutate', '--check'], check=True)
+    """tests/planted names places in the source, which must keep up with it."""
+    subprocess.run([SOURCE / 'tests/planted/run', '--check'], check=True)
+
+
+def test_a_fault_that_no_test_finds_is_a_failure():
+    table = {'conf-week': {'a harmless change': [('src/conf/schema/week.c', 'end > start', 'start < end')]}}
+    program = (f'import runpy, unit_faults; unit_faults.BY_TEST = {table}; '
+               'runpy.run_path("run", run_name="__main__")')
+    done = subprocess.run([sys.executable, '-B', '-c', program, '--read-only', 'a harmless change'],
+                          cwd=SOURCE / 'tests/planted', capture_output=True, text=True, check=False)
+    assert done.returncode == 1
+    assert done.stdout.endswith('not found by the test conf-week\nplanted: a harmless change: failed\n')

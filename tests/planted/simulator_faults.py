@@ -1,32 +1,13 @@
-#!/usr/bin/env python3
 # SPDX-License-Identifier: Apache-2.0
-"""Plants faults in the source, one at a time, and shows which run of the simulator finds each, by which
-invariant. Exit status 1: one was not found. Only a changed copy of a file is compiled, and linked with
-what the build directory has. mutate.found remembers the runs, which are tried first the next time."""
-import argparse
-import functools
-import os
-import pathlib
-import re
-import shlex
-import shutil
-import subprocess
-import sys
-import tempfile
-
-ROOT = pathlib.Path(__file__).resolve().parents[2]
-BUILD = ROOT / os.environ.get('X400D_BUILD', 'build')
-PROGRAM = 'tests/sim/x400sim'
-FOUND = ROOT / 'tests/sim/mutate.found'
-PLANS = ROOT / 'tests/sim/seeds'
-# name: [(file, what is there, what is put in its place)]
-MUTATIONS = {
+"""The faults that the simulator must find, as name: [(file, what is there, what is put in its place)]."""
+FAULTS = {
     'acknowledged before it is durable': [
         ('src/connector/x400/transfer/transfer.c', 'a->pending = mta_in_end(&a->in, secured, a);',
          '{ (void)secured; mta_in_end(&a->in, NULL, NULL);'
          ' stack_receive_secured(a->stack, x400_now(a->x)); }')],
     'a call falls back to the clear': [
-        ('src/connector/x400/security/tls_policy.c', 'if (p->tls == CONF_TLS_OFF)', 'if (p->tls != CONF_TLS_REQUIRED)')],
+        ('src/connector/x400/security/tls_policy.c', 'if (p->tls == CONF_TLS_OFF)',
+         'if (p->tls != CONF_TLS_REQUIRED)')],
     'any certificate will do for a caller': [
         ('src/connector/x400/security/tls_policy.c', '    if (is_only_1_3(p->stack) && ',
          '    if (!a->initiator) return true;\n    if (is_only_1_3(p->stack) && ')],
@@ -37,11 +18,14 @@ MUTATIONS = {
     'a receipt on its way to the disk is overlooked': [
         ('src/mta/receipt/receipt.c', 's->entry == entry)', 's->entry == -entry)')],
     'a receipt is sent unasked': [
-        ('src/mta/receipt/receipt.c', 'ipm_requests_of(o->notice.specifier) & request;', 'o->notice.specifier && request;')],
+        ('src/mta/receipt/receipt.c', 'ipm_requests_of(o->notice.specifier) & request;',
+         'o->notice.specifier && request;')],
     'reports are not archived': [
-        ('src/mta/retain/archive.c', 'if (!mta->settings->archive)', 'if (!mta->settings->archive || !mts_apdu_envelope(d->apdu))')],
+        ('src/mta/retain/archive.c', 'if (!mta->settings->archive)',
+         'if (!mta->settings->archive || !mts_apdu_envelope(d->apdu))')],
     'a checkpoint is confirmed before it is durable': [
-        ('src/mta/accept/checkpoints.c', 'r->secured(r->ctx, r->being_saved,', 'r->secured(r->ctx, r->checkpoint,')],
+        ('src/mta/accept/checkpoints.c', 'r->secured(r->ctx, r->being_saved,',
+         'r->secured(r->ctx, r->checkpoint,')],
     'the chunks before a checkpoint are not synced': [
         ('src/store/sqlite/partials.c', 'e->adopted |= p->chunks > 0;', '')],
     'nothing is synced': [
@@ -53,8 +37,10 @@ MUTATIONS = {
          '    if (1)\n        return X4_OK;\n    if (!file || file->pMethods->xShmMap')],
     'duplicates are not known': [
         ('src/mta/dedup/repeated_apdu.c', '    if (!decoded || !make_timeless_digest(',
-         '    if (!w->mta->node.ops->claims_exact_octets)\n        return false;\n    if (!decoded || !make_timeless_digest('),
-        ('src/mta/work/lookups.c', '            store_claim_digest(txn, key, d->until_ms);', '            (void)key;')],
+         '    if (!w->mta->node.ops->claims_exact_octets)\n        return false;\n'
+         '    if (!decoded || !make_timeless_digest('),
+        ('src/mta/work/lookups.c', '            store_claim_digest(txn, key, d->until_ms);',
+         '            (void)key;')],
     'what is sent again is always a duplicate': [
         ('src/mta/accept/inbound.c', '!mta_resend_accept(w, in->apdu_digest))', 'true)')],
     'an identifier says all of an object': [
@@ -71,11 +57,13 @@ MUTATIONS = {
         ('src/mta/dedup/dedup.c', '    if (w->kind != STORE_MESSAGE)',
          '    if (w->kind != STORE_MESSAGE || strstr(dn, "Recipients"))')],
     'a member is passed over': [
-        ('src/mta/decide/expand.c', '!error && is_due(w, &member)', '!error && n != 5 && is_due(w, &member)')],
+        ('src/mta/decide/expand.c', '!error && is_due(w, &member)',
+         '!error && n != 5 && is_due(w, &member)')],
     'the owner of a list is not told': [
         ('src/mta/report/list_report.c', 'if (any_failed && policy.owner_failures)', 'if (0)')],
     'mail is collected too seldom': [
-        ('src/connector/x400/calling/mail_collection.c', 'k->waiting_since + k->interval_ms', 'k->waiting_since + 2 * k->interval_ms')],
+        ('src/connector/x400/calling/mail_collection.c', 'k->waiting_since + k->interval_ms',
+         'k->waiting_since + 2 * k->interval_ms')],
     'what is relayed is converted': [
         ('src/mta/convert/rules.c', 'if (capabilities.convert_relayed || w->next_history.composed)',
          'if (mta_work_envelope(w)->original_eits)')],
@@ -88,7 +76,8 @@ MUTATIONS = {
     'a quota forgets open transactions': [
         ('src/store/sqlite/quota.c', '        fill->at_most++;', '        (void)fill;')],
     'anybody may sign a bind': [
-        ('src/connector/x400/security/strong_bind.c', 'TLS_SIGNER, &t->proof->verdict))', 'TLS_SIGNER, &t->proof->verdict) || t->signer)')],
+        ('src/connector/x400/security/strong_bind.c', 'TLS_SIGNER, &t->proof->verdict))',
+         'TLS_SIGNER, &t->proof->verdict) || t->signer)')],
     'a transfer is resumed with octets from the wrong place': [
         ('src/connector/x400/transfer/resume_sending.c', 'a->out_offset = b->mark.offset;',
          'a->out_offset = b->mark.offset - 1;')],
@@ -131,7 +120,8 @@ MUTATIONS = {
         ('src/connector/x400/state/association.c', 'return x->joined_count >= (unsigned)conf_int(',
          'return x->joined_count > 1 + (unsigned)conf_int(')],
     'too many connections are taken': [
-        ('src/connector/common/guard.c', 'if (call->connections >= g->of[call->callers].limits.connections) {',
+        ('src/connector/common/guard.c',
+         'if (call->connections >= g->of[call->callers].limits.connections) {',
          'if (call->connections >= 2 + g->of[call->callers].limits.connections) {')],
     'daylight saving is not known': [
         ('src/connector/common/schedule.c', 'return INT64_MAX;\n    while', 'return INT64_MAX;\n'
@@ -142,7 +132,8 @@ MUTATIONS = {
     'what an operator returns has another reason': [
         ('src/mta/requeue/operator.c', '.reason = reason,', '.reason = reason ? MTS_TRANSFER_FAILURE : 1,')],
     'what an operator deletes comes back': [
-        ('src/mta/requeue/item_decision.c', '    store_end_item(w->txn, w->replaced->id, w->replaced->object_id);\n',
+        ('src/mta/requeue/item_decision.c',
+         '    store_end_item(w->txn, w->replaced->id, w->replaced->object_id);\n',
          '    if (w->report.count || !list_empty(&w->items))\n'
          '        store_delete_item(w->txn, w->replaced->id, w->replaced->object_id);\n')],
     'memory is not given back': [
@@ -173,7 +164,8 @@ MUTATIONS = {
     'a report is given up after failed calls': [
         ('src/mta/requeue/reroute.c', 'attempts > max && item->kind != STORE_REPORT;', 'attempts > max;')],
     'who cannot be reached is called unknown': [
-        ('src/mta/requeue/reroute.c', '.diagnostic = MTS_CONGESTION,', '.diagnostic = MTS_UNRECOGNISED_OR_NAME,')],
+        ('src/mta/requeue/reroute.c', '.diagnostic = MTS_CONGESTION,',
+         '.diagnostic = MTS_UNRECOGNISED_OR_NAME,')],
     'what was rerouted is taken for a loop': [
         ('src/mta/decide/decide.c', '    loop = check_loop(w, trace, &internal);\n',
          '    loop = check_loop(w, trace, &internal);\n'
@@ -190,26 +182,32 @@ OF_CLUSTERS = {
     'rule 3: queues are not read again after a death': [
         ('src/mta/active/members.c', '        mta_items_read_again(mta);', '        ;')],
     'rule 4: queues are not read again when notifications were lost': [
-        ('src/mta/active/node.c', 'case STORE_NOTIFY_MISSED: mta_items_read_again(mta);', 'case STORE_NOTIFY_MISSED:')],
+        ('src/mta/active/node.c', 'case STORE_NOTIFY_MISSED: mta_items_read_again(mta);',
+         'case STORE_NOTIFY_MISSED:')],
     'rule 5: notifications are dropped while a queue is read': [
-        ('src/mta/active/node.c', '(mta_is_home(q)) /* rule 5', '(mta_is_home(q) && !q->ownership.reading) /*')],
+        ('src/mta/active/node.c', '(mta_is_home(q)) /* rule 5',
+         '(mta_is_home(q) && !q->ownership.reading) /*')],
     'rule 6: a queue in use is given away': [
         ('src/mta/active/placement.c', 'if (is_in_use(q) || ', 'if (')],
     'rule 7: an old poll counts': [
         ('src/mta/active/published_state.c', 'if (row->moves < t->moves)', 'if (false)')],
     'rule 8: only notifications tell a node of its queues': [
         ('src/mta/active/node.c', '    mta_published_read(mta, poll);',
-         '    if (c->poll_again || c->polls == 1)\n        mta_published_read(mta, poll);\n    c->poll_again = false;'),
+         '    if (c->poll_again || c->polls == 1)\n        mta_published_read(mta, poll);\n'
+         '    c->poll_again = false;'),
         ('src/mta/active/node.c', '    mta->cluster->poll_again = false;\n',
          '    mta->cluster->poll_again &= poll != NULL;\n')],
     'a commit in doubt is run again': [
         ('src/store/writer.c', 'if (w->out || committed)', 'if (w->out)')],
     'the lease counts from the completion': [
-        ('src/store/shared.c', 'lease = from_ms + STORE_LEASE_MS', 'lease = s->now(s->now_ctx) + STORE_LEASE_MS')],
+        ('src/store/shared.c', 'lease = from_ms + STORE_LEASE_MS',
+         'lease = s->now(s->now_ctx) + STORE_LEASE_MS')],
     'a slow commit freezes a node': [
-        ('src/mta/active/node.c', 'return mta->node.state < MTA_NODE_FROZEN && c->is_shown_alive', 'return false && c->is_shown_alive')],
+        ('src/mta/active/node.c', 'return mta->node.state < MTA_NODE_FROZEN && c->is_shown_alive',
+         'return false && c->is_shown_alive')],
     'silence counts while the store is away': [
-        ('src/mta/active/members.c', 'if (!is_continuous || may_be_as_slow_as_we(mta, &m, our_heartbeat))', 'if (false)')],
+        ('src/mta/active/members.c', 'if (!is_continuous || may_be_as_slow_as_we(mta, &m, our_heartbeat))',
+         'if (false)')],
     'a node knows only its own receptions': [
         ('src/mta/accept/partials.c', 'if (k || store_epoch_of(', 'if (s || store_epoch_of(')],
     'a silent node is taken late': [
@@ -236,7 +234,8 @@ OF_HARDSHIPS = {
             ('src/management/storage/removed_mailboxes.c', '    else\n        store_move_deliveries(',
              '    else if (0)\n        store_move_deliveries(')],
         'a report goes to who has the address now': [
-            ('src/mta/report/report.c', 'if (holder.object && !holder.list.dn)', 'if (holder.object && !mailbox)')],
+            ('src/mta/report/report.c', 'if (holder.object && !holder.list.dn)',
+             'if (holder.object && !mailbox)')],
         'a successor gets a returned content': [
             ('src/mta/report/report.c', '!holder.object && w->content_len)', '!holder.object && false)')],
     },
@@ -287,123 +286,12 @@ OF_HARDSHIPS = {
         'users see undisclosed recipients': [
             ('src/p3/delivery.c', '!p1_hides_others(transfer)', 'true')],
         "a user gets the first recipient's envelope": [
-            ('src/p3/delivery.c', 'fields->this_recipient = r->name;', 'fields->this_recipient = (r - recipient)->name;')],
+            ('src/p3/delivery.c', 'fields->this_recipient = r->name;',
+             'fields->this_recipient = (r - recipient)->name;')],
         **OF_USERS_IN_CLUSTERS,
     },
 }
 OF_CLUSTERS.update(OF_USERS_IN_CLUSTERS)
-MUTATIONS.update(OF_CLUSTERS)
+FAULTS.update(OF_CLUSTERS)
 for faults in OF_HARDSHIPS.values():
-    MUTATIONS.update(faults)
-
-
-def run(*command, cwd=PLANS):
-    return subprocess.run([str(c) for c in command], cwd=cwd, capture_output=True, text=True,
-                          errors='replace', stdin=subprocess.DEVNULL, check=False)
-
-
-def make(*command):
-    done = run(*command, cwd=BUILD)
-    if done.returncode:
-        sys.exit((done.stdout + done.stderr)[-3000:])
-    return done.stdout
-
-
-def plant(name):
-    """The changed texts by file."""
-    texts = {}
-    for file, old, new in MUTATIONS[name]:
-        text = texts.get(file) or (ROOT / file).read_text()
-        if text.count(old) != 1:
-            sys.exit(f'{name}: {file} has {text.count(old)} places with: {old}')
-        texts[file] = text.replace(old, new)
-    return texts
-
-
-def build_mutant(name, commands, scratch):
-    """The linker takes nothing from a library that an object before it has defined."""
-    objects = []
-    for file, text in plant(name).items():
-        source = scratch / file.replace('/', '_')
-        source.write_text(text)
-        objects.append(source.with_suffix('.o'))
-        words = shlex.split(next(c for c in commands if c.endswith('/' + file)))
-        make(*words[:words.index('-MD')], '-w', '-O0', '-g0', '-o', objects[-1], '-c', source)
-    words = shlex.split(commands[-1])
-    at = words.index('-o')
-    make(*words[:at], *['-fuse-ld=lld'] * bool(shutil.which('ld.lld')), '-s', '-o', scratch / 'x400sim',
-         *objects, *words[at + 2:])
-    return scratch / 'x400sim'
-
-
-def failure(program, arguments):
-    """The invariant that does not hold, or None."""
-    done = run(program, '--quiet', *arguments.split())
-    told = re.search(r': (\S+) does not hold', done.stdout)
-    return told[1] if told else 'a crash' if done.returncode < 0 else None
-
-
-@functools.cache
-def holds(arguments):
-    return not failure(BUILD / PROGRAM, arguments)
-
-
-def suspects(mutant, name, last, options):
-    """Arguments of runs that may find the fault."""
-    kind = ['--cluster'] * (name in OF_CLUSTERS)
-    kind += [f'--with={hardship}' for hardship, faults in OF_HARDSHIPS.items() if name in faults]
-    if last:
-        yield last
-    told = run(mutant, *kind, '--runs', options.runs, '--jobs', options.jobs).stdout
-    for seed in re.findall(r'^seed (\d+):', told, re.M):
-        yield ' '.join([*kind, '--seed', seed])
-    told = run(mutant, '--quiet', '--replay', *sorted(p.name for p in PLANS.glob('*.plan'))).stdout
-    for plan in re.findall(r'^(\S+\.plan): \S+ does not hold', told, re.M):
-        yield f'--replay {plan}'
-
-
-def find(mutant, name, last, options):
-    for arguments in suspects(mutant, name, last, options):
-        invariant = failure(mutant, arguments)
-        if not invariant:
-            continue
-        if not holds(arguments):
-            sys.exit(f'x400sim {arguments} fails without a planted fault')
-        print(f'{name}: {invariant} ({arguments})', flush=True)
-        return arguments
-    print(f'{name}: NOT FOUND by {options.runs} seeds and the kept plans', flush=True)
-    return None
-
-
-def parse_options():
-    parser = argparse.ArgumentParser(description=__doc__)
-    parser.add_argument('words', nargs='*', help='only faults whose names have one of these')
-    parser.add_argument('--check', action='store_true', help='only see that each fits, and has a run')
-    parser.add_argument('--runs', type=int, default=400, help='seeds to try for each (400)')
-    parser.add_argument('--jobs', type=int, default=2, help='so many at the same time (2)')
-    options = parser.parse_args()
-    options.names = [name for name in MUTATIONS if any(word in name for word in options.words or [''])]
-    if not options.names:
-        parser.error('no fault has such a name')
-    return options
-
-
-def main():
-    options = parse_options()
-    found = dict(line.rsplit(': ', 1) for line in FOUND.read_text().splitlines())
-    for name in options.names:
-        plant(name)
-    if options.check:
-        return '\n'.join(f'{name}: was never found' for name in options.names if name not in found) or 0
-    make('ninja', '-j', options.jobs, PROGRAM)
-    commands = make('ninja', '-t', 'commands', PROGRAM).splitlines()
-    for name in options.names:
-        with tempfile.TemporaryDirectory() as scratch:
-            mutant = build_mutant(name, commands, pathlib.Path(scratch))
-            found[name] = find(mutant, name, found.get(name), options)
-        FOUND.write_text(''.join(f'{each}: {found[each]}\n' for each in MUTATIONS if found.get(each)))
-    return 0 if all(found[name] for name in options.names) else 1
-
-
-if __name__ == '__main__':
-    sys.exit(main())
+    FAULTS.update(faults)
