@@ -299,6 +299,76 @@ static void only_a_loop_is_stopped(void **state)
     assert_int_equal(rounds_of_loop(HOUR_MS / 10, true), 0);
 }
 
+static struct slice object_of(const char *vector)
+{
+    json_t *v = load(vector);
+    const struct slice apdu = object_write(at(v, "given"));
+
+    json_decref(v);
+    return apdu;
+}
+
+/* Nothing goes to the AFTN by itself, but the operator is offered this text. */
+static void expect_proposal(struct mtcu_result r, enum mtcu_case_kind kind, const char *text)
+{
+    MUST(!r.message_count && r.case_count == 1 && r.cases->answer);
+    assert_int_equal(r.cases->kind, kind);
+    assert_string_equal(arena_str(&arena, r.cases->answer->addressees[0]), "BAAAFTAA");
+    assert_string_equal(arena_str(&arena, r.cases->answer->text), text);
+}
+
+static void distress_for_the_gateway_itself_goes_to_the_operator(void **state)
+{
+    const struct mtcu_result r = from_line(
+        fixture_new(), SLICE_LIT("\1BIA0001\r\nSS IUTAYFYG\r\n181030 BAAAFTAA\r\n\2HELP\r\n\v\3"));
+
+    (void)state;
+    expect_proposal(r, MTCU_FOR_OPERATOR, "R 181030 BAAAFTAA");
+    assert_true(r.cases->is_alarm && !r.apdu_count);
+}
+
+static void an_answer_that_a_silent_gateway_may_know_goes_to_the_operator(void **state)
+{
+    struct fixture *f = fixture_new();
+    struct mtcu_result r;
+
+    (void)state;
+    f->mtcu.silent_sibling = "G2";
+    expect_proposal(to_aftn(f, object_of("m30-receipt.json")), MTCU_SIBLING_SILENT,
+                    "R DDHHMM BAAAFTAA");
+    r = to_aftn(f, object_of("m33-other-report.json"));
+    MUST(r.case_count == 1 && r.missed_key);
+    assert_int_equal(r.cases->kind, MTCU_SIBLING_SILENT);
+    assert_string_equal(r.cases->address, "AAAAMHZZ");
+}
+
+static void a_rejection_is_reported_for_those_who_were_not_taken(void **state)
+{
+    const struct slice octets = object_of("m01-plain.json");
+    struct fixture *f = fixture_new();
+    struct mtcu_rejection rejection = {NOW_MS, slice_str(to_aftn(f, octets).origin),
+                                       SLICE_LIT("BAAAFTAA")};
+    const struct mts_reported_recipient *reported;
+    struct mts_apdu message, report;
+    struct mtcu_result r;
+
+    (void)state;
+    MUST(!mts_apdu_decode(octets, &arena, &message, NULL));
+    MUST(!mtcu_report_rejection(&f->mtcu, &message, rejection, &arena, &r));
+    assert_int_equal(r.apdu_count, 0);
+
+    rejection.taken = SLICE_LIT("");
+    MUST(!mtcu_report_rejection(&f->mtcu, &message, rejection, &arena, &r));
+    MUST(r.apdu_count == 1 && !mts_apdu_decode(r.apdus[0], &arena, &report, NULL));
+    assert_true(
+        mts_identifier_equal(&report.report.content.subject, mts_apdu_identifier(&message)));
+    reported = report.report.content.recipients.items;
+    assert_int_equal(reported->last_trace.report_type.which, MTS_REPORT_NON_DELIVERY);
+
+    MUST(!mtcu_report_rejection(&f->mtcu, &report, rejection, &arena, &r));
+    assert_int_equal(r.apdu_count, 0);
+}
+
 /* Too little memory must never look like a fault of the message. */
 static void a_full_arena_is_an_error(void **state)
 {
@@ -334,6 +404,9 @@ int main(void)
         cmocka_unit_test(the_mta_sees_a_header_in_general_text),
         cmocka_unit_test(only_a_loop_is_stopped),
         cmocka_unit_test(a_full_arena_is_an_error),
+        cmocka_unit_test(distress_for_the_gateway_itself_goes_to_the_operator),
+        cmocka_unit_test(an_answer_that_a_silent_gateway_may_know_goes_to_the_operator),
+        cmocka_unit_test(a_rejection_is_reported_for_those_who_were_not_taken),
     };
 
     fixture_clear();

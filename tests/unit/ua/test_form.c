@@ -1,0 +1,137 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* What somebody has typed becomes submissions, or a refusal that names the field. */
+#include "forms.h"
+
+#include "ua/ats.h"
+#include "ua/reading.h"
+
+#define ATS TO_BOB ",'text':'X','ats':'SS'"
+
+static void a_refusal_names_the_field(void **state)
+{
+    static const char *const cases[][4] = {
+        {TO_BOB ",'bbc':[]", "bbc", "there is no such field"},
+        {"'to':'Bob'", "to", "wrong type"},
+        {"'text':'x'", "to", "at least one recipient"},
+        {"'cc':[1]", "cc", "must be text"},
+        {"'bcc':['/Z=1/']", "bcc", "/Z=1/: "},
+        {TO_BOB ",'priority':'high'", "priority", "must be urgent, normal or non-urgent"},
+        {TO_BOB ",'in-reply-to':{'local':'a@b'}", "in-reply-to", "not an IPM identifier"},
+        {TO_BOB ",'attachments':[{'name':'a','length':4}]", "attachments", "file 1 lacks", "abc"},
+        {TO_BOB ",'attachments':[{'name':'a','length':-1}]", "attachments", "file 1 lacks", "abc"},
+        {TO_BOB ",'attachments':[{'name':'a','length':1}]", "attachments", "2 octets", "abc"},
+        {TO_BOB ",'forward':{}", "forward", "only interpersonal messages", "abc"},
+        {TO_BOB ",'deferred-until-ms':1797613259999", "deferred-until-ms", "has passed"},
+        {TO_BOB ",'deferred-until-ms':2797613260000", "deferred-until-ms", "ten years"},
+        {TO_BOB ",'deferred-until-ms':1797613260000,'probe':true", "deferred-until-ms", "a probe"},
+        {TO_BOB ",'text':'X','ats':'XX'", "ats", "one of the priorities"},
+        {TO_BOB ",'ats':'GG'", "text", "cannot be empty"},
+        {TO_BOB ",'ats':'GG','text':'ä'", "text", "only ASCII"},
+        {ATS ",'attachments':[{'name':'a','length':3}]", "ats", "carries one text", "abc"},
+        {ATS ",'priority':'normal'", "priority", "decides that of its envelope"},
+        {ATS ",'filing-time':'321030'", "filing-time", "day, hour and minute"},
+        {ATS ",'optional-data':'a\\nb'", "optional-data", "one line"},
+        {ATS ",'optional-data':'1234567890123456789012345678901234567890123456789'",
+         "optional-data", "48 with the priority SS"},
+    };
+
+    (void)state;
+    for (size_t i = 0; i < COUNT(cases); i++) {
+        struct ua_form *form = form_of(cases[i][0], slice_str(cases[i][3]));
+
+        if (ua_form_read(form) || !strstr(form->why, cases[i][2]))
+            fail_msg("%s: \"%s\"", cases[i][0], form->why);
+        assert_string_equal(form->field, cases[i][1]);
+        json_decref(form->json);
+    }
+}
+
+static void only_its_recipient_learns_of_a_blind_copy(void **state)
+{
+    static const char form[] = TO_BOB ",'cc':['" ANN "'],'bcc':['" EVE "'],'text':'x'";
+    const struct slice open = submitted(
+        form, SLICE_NONE, 0, "{'recipients':[{'address':'" BOB "'},{'address':'" ANN "'}]}");
+    const struct slice blind =
+        submitted(form, SLICE_NONE, 1, "{'recipients':[{'address':'" EVE "'}]}");
+
+    (void)state;
+    assert_null(slice_find(open, S("Eve")));
+    expect_json(ua_reading(blind, NOW_MS),
+                "{'to':[{'address':'" BOB "'}],'bcc':[{'address':'" EVE "'}]}");
+}
+
+static void a_probe_has_the_length_of_its_message(void **state)
+{
+    const struct slice content = submitted(TO_BOB ",'text':'x'", SLICE_NONE, 0,
+                                           "{'recipients':[{'report':'non-delivery'}]}");
+    const char *envelope = arena_printf(
+        &arena, "{'content-length':%zu,'recipients':[{'report':'delivery'}]}", content.len);
+
+    (void)state;
+    assert_int_equal(submitted(TO_BOB ",'text':'x','probe':true", SLICE_NONE, 0, envelope).len, 0);
+}
+
+static void distress_is_urgent_and_shows_in_the_title(void **state)
+{
+    const struct slice content =
+        submitted(ATS ",'optional-data':'1.A'", SLICE_NONE, 0, "{'priority':'urgent'}");
+
+    (void)state;
+    expect_json(
+        ua_reading(content, NOW_MS),
+        "{'ats':{'priority':'SS','filing-time':'181701','optional-data':'1.A','distress':true},"
+        "'parts':[{'text':'X'}]}");
+    expect_json(ua_subject(content), "'SS 181701 X'");
+    expect_json(
+        ua_subject(submitted(ATS ",'subject':'Help','filing-time':'170900'", SLICE_NONE, 0, "{}")),
+        "'SS 170900 Help'");
+}
+
+static void the_answer_to_distress_is_no_distress(void **state)
+{
+    const struct ipm_new_part text = ua_text_part(S("ROGER"), UA_TYPED);
+    const struct ua_ats_request reply = {.answered = &(struct ats){ATS_SS}, .now_ms = NOW_MS};
+    struct ipm_message message = {.parts = &text, .part_count = 1};
+    struct ats ats;
+
+    (void)state;
+    assert_null(ua_make_ats(&reply, &message, &ats).field);
+    assert_int_equal(ats.priority, ATS_DD);
+    assert_false(ats.is_extended);
+}
+
+static void an_interchange_keeps_its_octets(void **state)
+{
+    const unsigned latin = 1u << CHARSET_8859_1;
+
+    (void)state;
+    assert_false(ua_text_part(S("Dear Bob"), UA_TYPED).is_data);
+    assert_true(ua_text_part(S("UNB+UNOC:3+ä'"), UA_TYPED).is_data);
+    assert_true(ua_text_part(S("UNB+UNOC:3+ä'"), UA_TYPED).sets & latin);
+    assert_false(ua_text_part(S("UNB+UNOC:3+ä'"), UA_FROM_FILE).sets & latin);
+    assert_int_equal(ua_text_part(S("UNB+UNOC:3+ä\x0f'"), UA_FROM_FILE).kind, IPM_PART_FILE);
+}
+
+static void a_subject_is_measured_in_characters(void **state)
+{
+    (void)state;
+    assert_true(ua_subject_fits(arena_printf(&arena, "ä%255d", 1)));
+    assert_false(ua_subject_fits(arena_printf(&arena, "a%256d", 1)));
+    assert_true(ua_subject_is_teletex("Grüße"));
+    assert_false(ua_subject_is_teletex("日本"));
+}
+
+int main(void)
+{
+    const struct CMUnitTest tests[] = {
+        TEST(a_refusal_names_the_field),
+        TEST(only_its_recipient_learns_of_a_blind_copy),
+        TEST(a_probe_has_the_length_of_its_message),
+        TEST(distress_is_urgent_and_shows_in_the_title),
+        TEST(the_answer_to_distress_is_no_distress),
+        TEST(an_interchange_keeps_its_octets),
+        TEST(a_subject_is_measured_in_characters),
+    };
+
+    return cmocka_run_group_tests(tests, NULL, NULL);
+}
