@@ -36,6 +36,8 @@ finish() {
         echo "The demo failed. What the MTAs said:"
         tail -n 20 "$scratch"/*/log
     fi
+    # The logs are about to go, and such a line says that this machine's libraries are new to us.
+    grep -rhs --include='*log' 'refused system call' "$scratch" || true
     rm -rf "$scratch"
     exit $status
 }

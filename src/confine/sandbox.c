@@ -86,8 +86,17 @@ static void export_filter(scmp_filter_ctx filter)
     close(ends[1]);
 }
 
+/* Some refusals are expected, and not worth a line: iconv looks for modules that we do not need,
+ * qsort() asks for the size of the memory, and the others are what a failed assertion tries. */
 static void send_refused_call(int call)
 {
+    static const char *const expected[] = {"openat", "sysinfo",      "write",
+                                           "writev", "getpid",       "gettid",
+                                           "tgkill", "rt_sigaction", "rt_sigprocmask"};
+
+    for (size_t i = 0; i < sizeof(expected) / sizeof(expected[0]); i++)
+        if (seccomp_syscall_resolve_name(expected[i]) == call)
+            return;
     send(REFUSED_CALLS, &call, sizeof(call), MSG_NOSIGNAL | MSG_DONTWAIT);
 }
 

@@ -31,7 +31,7 @@ enum { CONNECTION = 3, LOOK_MS = 20, OUTPUT_KEPT = 200, COMMAND_FILES = 1024, CA
 
 static _Noreturn void fail(int status, const char *text)
 {
-    dprintf(STDERR_FILENO, "%s", text);
+    dprintf(STDOUT_FILENO, "%s", text);
     _exit(status);
 }
 
@@ -105,7 +105,7 @@ static _Noreturn void call_webhook(const struct conf_object *node, struct slice 
 
 struct worker {
     pid_t pid;
-    int output; /* the pipe from its standard output and error; -1 at its end */
+    int output; /* the pipe from its standard output, and a command's error; -1 at its end */
     char printed[OUTPUT_KEPT + 1];
     int status;
 };
@@ -128,7 +128,8 @@ static bool start_worker(struct worker *w, enum notifier_kind kind, const struct
     if (w->pid == 0) {
         setpgid(0, 0);
         handle_stop_signals(SIG_DFL);
-        if (dup2(ends[1], STDOUT_FILENO) < 0 || dup2(ends[1], STDERR_FILENO) < 0)
+        if (dup2(ends[1], STDOUT_FILENO) < 0 ||
+            (kind == NOTIFIER_COMMAND && dup2(ends[1], STDERR_FILENO) < 0))
             _exit(CANNOT_RUN);
         closefrom(CONNECTION);
         (kind == NOTIFIER_COMMAND ? become_command : call_webhook)(node, notification);
@@ -216,8 +217,10 @@ _Noreturn void notifier_serve(int fd, enum notifier_kind kind, const struct conf
     handle_stop_signals(SIG_IGN);
     signal(SIGPIPE, SIG_IGN);
     signal(SIGCHLD, SIG_DFL);
-    for (int standard = STDIN_FILENO; standard <= STDERR_FILENO; standard++)
-        dup2(nothing, standard);
+    dup2(nothing, STDIN_FILENO);
+    dup2(nothing, STDOUT_FILENO);
+    if (kind == NOTIFIER_COMMAND) /* The worker of a webhook names refused system calls there. */
+        dup2(nothing, STDERR_FILENO);
     if (dup2(fd, CONNECTION) < 0)
         _exit(1);
     closefrom(CONNECTION + 1);

@@ -18,6 +18,7 @@
 #include <sched.h>
 #include <signal.h>
 #include <stdio.h>
+#include <stdlib.h>
 #include <string.h>
 #include <sys/ioctl.h>
 #include <sys/mman.h>
@@ -328,8 +329,13 @@ static void test_the_call_is_named(void **state)
 static void serve_with_refused_calls(int fd)
 {
     const int outcomes[] = {act_unlisted_twice(), of(send(STDERR_FILENO, "forged\n", 7, 0))};
+    static char words[500][8];
 
-    sandbox_write(fd, slice_make(outcomes, sizeof(outcomes)));
+    /* None of these is worth a line. */
+    qsort(words, 500, sizeof(words[0]), (int (*)(const void *, const void *))strcmp);
+    if (act_open_file() == EPERM)
+        sandbox_write(fd, slice_make(outcomes, sizeof(outcomes)));
+    abort();
 }
 
 /* The fork server has named the calls of one sandbox before it has started a few more. */
@@ -339,6 +345,7 @@ static _Noreturn void use_sandboxes(int err)
     int outcomes[2];
 
     dup2(err, STDERR_FILENO);
+    signal(SIGSEGV, SIG_DFL); /* A confined abort() ends with it, and cmocka would go on. */
     if (!sandbox_start(&params))
         _exit(1);
     for (int i = 0; i < 3; i++) {
