@@ -21,8 +21,9 @@ if get_option('b_sanitize') == 'address,undefined' and cc.get_id() == 'gcc'
 endif
 # UBSan checks code where it is compiled, and would only test the tests. ASan must know their buffers too.
 test_compiling = get_option('b_sanitize') == 'address,undefined' ? ['-fno-sanitize=undefined'] : []
-dep_cmocka = declare_dependency(dependencies: dep_cmocka, compile_args: ['-O0', test_compiling],
-  link_args: test_linking)
+# cmocka 2 deprecates assert_in_range() in favour of macros that cmocka 1 lacks.
+dep_cmocka = declare_dependency(dependencies: dep_cmocka,
+  compile_args: ['-O0', '-DCMOCKA_DISABLE_DEPRECATION_WARNINGS', test_compiling], link_args: test_linking)
 
 subdir('memory_store')
 subdir('sim')

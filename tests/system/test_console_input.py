@@ -56,8 +56,11 @@ def test_the_page_is_served_and_nothing_beside_it(consoles, tmp_path):
     client = Client(consoles(page=tmp_path / 'page'), headers={'Sec-Fetch-Site': 'cross-site'})
     for path in ('/', '/directory/o=A%20B?x', '/.hidden', f'/{tmp_path}/beside', '/' + 'a' * 5000):
         assert client.get(path) == b'page/index.html'
-    for path in ('/../beside', '/%2e%2e%2fbeside', '/index.html%00', '/%zz'):
+    for path in ('/../beside', '/%2e%2e%2fbeside'):
         assert client.refusal('GET', path) == (400, 'syntax')
+    for path in ('/index.html%00', '/%zz'):  # a new libmicrohttpd refuses such a path itself, in HTML
+        answer = client.ask('GET', path)
+        assert answer.status == 400 and (isinstance(answer.body, bytes) or answer.body['error'] == 'syntax')
     for path, cache in (('/', 'no-cache'), ('/main-7QZ2K4XA.js', 'immutable'), ('/session', 'no-store')):
         headers = client.ask('GET', path).headers
         assert cache in headers['Cache-Control']
@@ -123,7 +126,6 @@ def test_malformed_and_oversized_requests(consoles):
     for request, status in (
             ('GET / HTTP/1.1\r\n', 400), (f'GET /{head}Host: other.example\r\n', 400), (f'GET *{head}', 400),
             (f'TRACE /{head}', 405), (f'GET /{"a" * 17000}{head}', 400),
-            (f'GET /api/v1/status?a b{head}', 400),
             (f'GET /{head}X: {"a" * 50000}\r\n', 431),
             (f'GET /api/v1/status{head}Range: a\rX400-As: b\r\n', 400),
             (f'POST /session{head}Content-Length: 1\r\nTransfer-Encoding: chunked\r\n', 400),
@@ -133,6 +135,9 @@ def test_malformed_and_oversized_requests(consoles):
         with dial(console) as line:
             line.sendall(f'{request}\r\n'.encode())
             assert line.recv(12) == b'HTTP/1.1 %d' % status, (request[:40], request[-60:])
+    with dial(console) as line:  # libmicrohttpd 1.0 answers itself with a redirect (RFC 9112 3.2)
+        line.sendall(f'GET /api/v1/status?a b{head}\r\n'.encode())
+        assert line.recv(12) in (b'HTTP/1.1 400', b'HTTP/1.1 301')
     for body in (bytes(5000), iter([bytes(3000)] * 3)):
         assert ada.refusal('POST', '/session', body) == (413, 'too-large')
     for body in (b'', b'[]', b'[' * 4000, b'{"name":"\xff"}', b'{"name":"ada\\u0000"}'):

@@ -284,7 +284,7 @@ def test_packages_that_the_programs_need(tree):
         needed |= {name.decode() for name in named}
     found = run('dpkg', '-S', *(f'*/{library}' for library in needed))
     assert found.returncode == 0, found.stderr
-    owners = {line.split(':')[0] for line in found.stdout.splitlines()}
+    owners = {line.split(':')[0] for line in found.stdout.splitlines() if not line.startswith('diversion ')}
     entries = {name: entry for entry in packages('run') for name in entry.split('|')}
     assert {entries.get(name, name) for name in owners if not name.startswith('libc6')} == packages('run')
 

@@ -440,7 +440,7 @@ static void lack_of_memory_gives_no_other_address(void **state)
             until_failure = n;
             error = address_to_internet(MAPPER, x400, ADDRESS_HEADING, &arena, &r);
             if (error != X4_ENOMEM)
-                assert_string_equal(r.internet.p, wanted);
+                assert_string_equal((const char *)r.internet.p, wanted);
         }
         until_failure = 0;
     }

@@ -69,7 +69,8 @@ static void join_chunks(struct buf *body)
 
 void http_receive(int fd, struct http_answer *answer)
 {
-    char block[65536], *end;
+    char block[65536];
+    const char *end;
     ssize_t n;
 
     *answer = (struct http_answer){.status = 0};

@@ -42,6 +42,8 @@ static void tear_down(struct scene *s)
     pair_free(&s->pair);
 }
 
+#undef stop /* cmocka 2 has a macro of this name. */
+
 /* Stops; seconds until all is drained. */
 static int64_t stop(struct scene *s)
 {

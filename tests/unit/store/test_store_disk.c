@@ -50,6 +50,8 @@ static int start(struct world *w)
     return store_open(&w->f.params, &w->f.store, w->f.text, sizeof(w->f.text));
 }
 
+#undef stop /* cmocka 2 has a macro of this name. */
+
 static void stop(struct world *w)
 {
     store_close(&w->f.store);

@@ -130,7 +130,7 @@ static void beside_a_node_of_release_0_2_all_look_every_two_seconds(void **state
 
 static void a_watcher_may_end_any_watch(void **state)
 {
-    struct watcher second, third;
+    static struct watcher second, third;
 
     (void)state;
     watch(&second, a.store, ANNA);
