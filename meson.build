@@ -59,6 +59,9 @@ dep_pq = dependency('libpq', version: '>= 14',                     # pipeline mo
   required: get_option('postgresql'))
 dep_gmime = dependency('gmime-3.0', version: '>= 3.2.1',           # GMIME_CRIT_INVALID_HEADER_NAME
   include_type: 'system', required: get_option('mail-gateway'))
+if dep_microhttpd.version().version_compare('< 0.9.74') # It has older names for two statuses.
+  add_project_arguments('-DMHD_HTTP_CONTENT_TOO_LARGE=413', '-DMHD_HTTP_UNPROCESSABLE_CONTENT=422', language: 'c')
+endif
 
 fs = import('fs')
 with_postgresql = dep_pq.found()
