@@ -17,9 +17,6 @@ def has_database(item):
 def pytest_collection_modifyitems(items):
     for item in filter(has_database, items):
         item.add_marker(pytest.mark.needs('postgresql'))
-    if Form.distance_ms:  # the others have no database, or take too long to run twice
-        items[:] = [item for item in items if has_database(item)
-                    and 'passive' not in item.name and item.path.name != 'test_patroni.py']
 
 
 @pytest.fixture(scope='session')
@@ -56,6 +53,7 @@ def build(namespaces, tmp_path, form, request):
                 made.show()
             assert not made.crashes
             assert not any(postgresql.PASSWORD in n.log.read_text() for n in made.nodes if n.process)
+            assert not any('refused system call' in n.log.read_text() for n in made.nodes if n.process)
 
 
 @pytest.fixture

@@ -83,7 +83,7 @@ def follow(machine, examples):
     shell(move)
     assert 'postgresql://' in shell('x400ctl status') and 'moves-along' in shell('x400ctl export --secrets')
     said = machine.run('journalctl', '-u', 'x400d').stdout
-    assert 'taken for dead' in said and postgresql.PASSWORD not in said
+    assert 'taken for dead' in said and postgresql.PASSWORD not in said and 'refused system call' not in said
 
 
 @pytest.mark.needs('full form', 'systemd', 'postgresql', 'namespaces')

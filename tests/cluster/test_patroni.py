@@ -18,6 +18,7 @@ def test_switchover_and_a_killed_primary_lose_nothing(template, build, form):
         form.figure(f'longest pause at {what}, s', max(b - a for a, b in zip(times, times[1:])))
 
     lab = build(Active)
+    lab.form.distance_ms = 0  # whatever X400D_FAR says: this test is slow enough
     patroni = lab.enter_context(Patroni(lab.network, template, lab.directory, 'sink'))
     traffic = lab.with_database(patroni.open()).open().traffic()
 

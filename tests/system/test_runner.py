@@ -48,7 +48,7 @@ def test_a_test_passes_only_in_all_its_runs(first, then, line, tmp_path):
 
 def test_a_stage_that_crashes_or_runs_nothing_has_failed():
     for script in 'echo lint: a: passed; kill -SEGV $$', 'true':
-        ran = stages.Lint('lint', ['sh', '-c', script]).run()
+        ran = stages.Checks('lint', ['sh', '-c', script]).run()
         assert Verdict.FAILED in [result.verdict for result in ran]
 
 

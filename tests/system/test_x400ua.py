@@ -9,7 +9,7 @@ import subprocess
 
 import pytest
 
-from harness import p3client as p3, p7client as p7, rose, vectors
+from harness import p3client as p3, p7client as p7, rose, sanitizers, vectors
 from harness.ber import ia5, integer, tlv
 from harness.drop import ORDER, Drop
 from harness.mta import BUILD, HANGS, X400LOAD, wait_for
@@ -34,7 +34,7 @@ class Person:
 
     def start(self, *words, prefix=()):
         self.started.append(subprocess.Popen(
-            [*prefix, X400UA, *map(str, words)], cwd=self.home, env=self.env, text=True,
+            [*prefix, sanitizers.program(X400UA), *map(str, words)], cwd=self.home, env=self.env, text=True,
             stdin=subprocess.PIPE, stdout=subprocess.PIPE, stderr=subprocess.PIPE))
         return self.started[-1]
 

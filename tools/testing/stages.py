@@ -13,6 +13,14 @@ from collections.abc import Iterator, Sequence
 from .results import Result, Verdict
 
 LOGS = pathlib.Path('build/test-logs')
+MEMORY = '/dev/shm'
+
+
+def has_room_in_memory() -> bool:
+    if not os.access(MEMORY, os.W_OK):
+        return False
+    found = os.statvfs(MEMORY)
+    return found.f_bavail * found.f_frsize > 8 << 30 and not found.f_flag & os.ST_NOEXEC
 
 
 class Stage:
@@ -24,10 +32,21 @@ class Stage:
         self.log = LOGS / (re.sub(r'\W+', '-', name.lower()).strip('-') + '.log')
         self.needed: list[Stage] = []
         self.processor_seconds = 0.0
+        self.scratch_parent: str | None = None
         self.scratch: pathlib.Path  # made by run()
 
     def needing(self, *builds: 'Stage') -> 'Stage':
         self.needed += builds
+        return self
+
+    def in_memory(self) -> 'Stage':
+        """Flushing to a disk takes a sixth of a system test's processor time, and no kill can tell."""
+        self.scratch_parent = MEMORY if has_room_in_memory() else None
+        return self
+
+    def in_idle_time(self) -> 'Stage':
+        """For a stage that only computes: it must not hold up those that also have timers to wait for."""
+        self.command = ['nice', '-n', '10', *self.command]
         return self
 
     def command_in(self, scratch: str) -> list[str]:
@@ -35,7 +54,7 @@ class Stage:
 
     def run(self) -> list[Result]:
         """Its temporary files stay in self.scratch."""
-        scratch = tempfile.mkdtemp(prefix='x400-')
+        scratch = tempfile.mkdtemp(prefix='x400-', dir=self.scratch_parent)
         self.scratch = pathlib.Path(scratch)
         os.chmod(scratch, 0o1777)  # some tests start programs as other users
         env = {**os.environ, 'TMPDIR': scratch, **self.env}
@@ -176,9 +195,10 @@ class Page(Stage):
                 yield Result(task, Verdict.FAILED, 'no test of this task has run')
 
 
-class Lint(Stage):
-    LINTER = re.compile(r'^(lint: .*): (passed|failed|skipped)$', re.M)
+class Checks(Stage):
+    """A tool that gives its verdict on each linter or planted fault in a line."""
+    CHECK = re.compile(r'^((?:lint|planted): .*): (passed|failed|skipped)$', re.M)
 
     def read(self) -> Iterator[Result]:
-        for name, word in self.LINTER.findall(self.said()):
+        for name, word in self.CHECK.findall(self.said()):
             yield Result(name, Verdict[word.upper()], '' if word == 'passed' else self.said().strip())

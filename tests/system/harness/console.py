@@ -48,7 +48,7 @@ class Console:
 
     def start(self):
         with open(self.log, 'wb') as log:
-            self.process = subprocess.Popen([sanitizers.daemon(X400ADMIN), '-c', self.config],
+            self.process = subprocess.Popen([sanitizers.program(X400ADMIN), '-c', self.config],
                                             stdout=log, stderr=log)
         found = wait_for(self.listens, 'x400-admin listens')
         self.url, self.port = found[1], int(found[2])
@@ -92,6 +92,8 @@ class Client:
         self.headers = {'X-X400': '1', **(headers or {})}
         secure = console.url.startswith('https')
         self.tls = ssl.create_default_context(cafile=console.certificate) if secure else None
+        if secure:  # Python 3.13 asks more of a test's authority than browsers do
+            self.tls.verify_flags &= ~ssl.VERIFY_X509_STRICT
         if certificate:
             self.tls.load_cert_chain(*certificate)
 

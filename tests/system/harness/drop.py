@@ -43,7 +43,7 @@ class Drop(Daemon):
 
     def run(self, *options, **environment):
         """(exit status, all that it has printed)"""
-        program = X400DROP if 'LD_PRELOAD' in environment else sanitizers.daemon(X400DROP)
+        program = X400DROP if 'LD_PRELOAD' in environment else sanitizers.program(X400DROP)
         done = subprocess.run([*self.prefix, program, '-c', self.config, *options], stdout=subprocess.PIPE,
                               stderr=subprocess.STDOUT, env={**os.environ, **environment}, timeout=HANGS,
                               check=False)

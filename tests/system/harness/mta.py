@@ -85,7 +85,7 @@ class Daemon:
 
     def spawn(self, program=X400D, options=()):
         with open(self.log, 'ab') as log:
-            command = [*self.prefix, sanitizers.daemon(program), '-c', self.config, *options]
+            command = [*self.prefix, sanitizers.program(program), '-c', self.config, *options]
             self.process = subprocess.Popen(command, stdin=subprocess.DEVNULL, stdout=log, stderr=log)
 
     def check_running(self):
@@ -196,8 +196,9 @@ class Mta(Daemon):
 
     def run(self, *arguments, text_input=None, binary=False):
         """x400ctl as it is: (exit status, stdout, stderr)."""
-        done = subprocess.run([*self.prefix, X400CTL, '--socket', self.socket,
-                               *map(str, arguments)], input=text_input, capture_output=True,
+        words = [*map(str, arguments)]
+        done = subprocess.run([*self.prefix, sanitizers.x400ctl(X400CTL, words), '--socket', self.socket,
+                               *words], input=text_input, capture_output=True,
                               timeout=HANGS, check=False)
         out = done.stdout if binary else done.stdout.decode(errors='replace')
         return done.returncode, out, done.stderr.decode(errors='replace')

@@ -1,9 +1,10 @@
 # SPDX-License-Identifier: Apache-2.0
-"""Daemons from a build with sanitizers, which X400D_SANITIZED names.
+"""Programs from a build with sanitizers, which X400D_SANITIZED names.
 
-x400d, x400gw and x400-admin then come from there. The commands that a test calls, often hundreds of times,
-stay those of the plain build. Every finding of every process is written to a file, and a test fails if there
-is one: also when the process was a converter that nobody waited for, or was expected to fail."""
+The daemons and x400ua then come from there, and so does x400ctl when it reads what strangers have written.
+For its other commands, which a test may call hundreds of times, it stays that of the plain build. Every
+finding of every process is written to a file, and a test fails if there is one: also when the process was a
+converter that nobody waited for, or was expected to fail."""
 import contextlib
 import os
 import pathlib
@@ -18,13 +19,19 @@ OPTIONS = {'ASAN_OPTIONS': 'detect_stack_use_after_return=1:handle_abort=1',
            'UBSAN_OPTIONS': 'halt_on_error=1:abort_on_error=1',
            'TSAN_OPTIONS': f'second_deadlock_stack=1:suppressions={SUPPRESSIONS}'}
 
+READING_COMMANDS = {'read', 'reply', 'export', 'show', 'track', 'import', 'send', 'case', 'find'}
+
 active = False  # a sanitizer keeps freed memory for a while, so bounds on memory hold only without one
 
 
-def daemon(plain):
+def program(plain):
     """The program to start in place of that one of the plain build."""
     plain = pathlib.Path(plain)
     return BUILD / 'src/prog' / plain.name / plain.name if active else plain
+
+
+def x400ctl(plain, words):
+    return program(plain) if READING_COMMANDS.intersection(words) else plain
 
 
 def settings(off=False):
