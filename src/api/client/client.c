@@ -276,7 +276,8 @@ static void prepare(struct api_call *call, const struct api_request *request)
     curl.easy_setopt(easy, CURLOPT_HEADERDATA, call);
     curl.easy_setopt(easy, CURLOPT_WRITEFUNCTION, take_answer);
     curl.easy_setopt(easy, CURLOPT_WRITEDATA, call);
-    curl.multi_add_handle(call->connection, easy);
+    if (!call->failed) /* libcurl would clear the text that says why. */
+        curl.multi_add_handle(call->connection, easy);
 }
 
 struct api_call *api_call_open(const struct api_request *request)
