@@ -11,7 +11,7 @@ add_project_arguments(cc.get_supported_arguments(
     '-Wold-style-definition', '-Wpointer-arith', '-Wcast-qual', '-Wcast-align', '-Wvla', '-Wundef',
     '-Wwrite-strings', '-Wimplicit-fallthrough', '-Wnull-dereference', '-Wlogical-op',
     '-Wno-missing-field-initializers', '-fstack-protector-strong', '-fno-strict-aliasing',
-    '-fno-semantic-interposition'),
+    '-fno-semantic-interposition', '-Wno-enum-float-conversion'), # Our constants are enums.
   '-D_GNU_SOURCE', language: 'c')
 
 # A sanitizer's report needs line numbers only, and its first finding ends the program.

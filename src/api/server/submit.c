@@ -95,7 +95,7 @@ static bool decode_base64(const char *text, struct buf *out)
     size_t digits = 0, padding = 0;
 
     for (; *text; text++) {
-        uint8_t octet;
+        uint8_t octet = 0;
 
         if (*text == '=')
             padding++;

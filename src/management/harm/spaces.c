@@ -78,7 +78,8 @@ static enum directory_level level_of_space(struct harms *h, struct slice space)
         const bool is_empty = part->text.len == 0 || slice_eq(part->text, SLICE_LIT(" "));
 
         if (part->attr <= OR_OU && !is_empty && !has_wildcard(part->text))
-            level = (enum directory_level)(DIRECTORY_LEVEL_COUNTRY + part->attr + part->index);
+            level = (enum directory_level)(DIRECTORY_LEVEL_COUNTRY + (unsigned)part->attr +
+                                           part->index);
     }
     return level;
 }
