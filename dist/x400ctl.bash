@@ -37,10 +37,11 @@ _x400ctl_reply() { # PLACEHOLDER DOC CURRENT
         mapfile -t COMPREPLY < <(compgen -f -- "$3")
     else
         # Not compgen -W, which would run a $(command) in a name.
-        local value
+        # x400ctl takes a name in any case and with blanks, so what was typed can stay as it is.
+        local value typed=${3// /-}
         while IFS= read -r value; do
             # shellcheck disable=SC2059 # the format is %q or %s
-            [[ $value == "$3"* ]] && COMPREPLY+=("$(printf "$quoting" "$value")")
+            [[ ${value,,} == "${typed,,}"* ]] && COMPREPLY+=("$(printf "$quoting" "$3${value:${#3}}")")
         done < <(_x400ctl_values "$1" "$2")
     fi
 }

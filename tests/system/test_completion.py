@@ -15,7 +15,7 @@ DIST = pathlib.Path(__file__).resolve().parents[2] / 'dist'
 CASES = {'que': 'queue', 'queue rer': 'reroute', 'queue release --n': '--now', 'connector show ': 'to-paris',
          'probe --report d': 'delivery', 'send --attach ord': 'order.edi',
          'set to-paris remote-mta-n': 'remote-mta-name=', 'set to-paris schedule=n': 'schedule=never',
-         'mailbox read x': 'x$(:>ran)'}
+         'ping TO': 'TO-paris', 'ping to\\ p': 'to paris', 'mailbox read x': 'x$(:>ran)'}
 # zsh completes only at a terminal. There Ctrl-T appends the line's last word to a file, and clears the line.
 ZSHRC = r'''
 fpath=(~ $fpath); autoload compinit; compinit -u -D
