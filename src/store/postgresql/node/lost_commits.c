@@ -125,14 +125,15 @@ static void print_time(int64_t ms, char text[TIME_TEXT])
 }
 
 /* The text is later searched for in the JSON of events, so it must have no character that JSON
- * would escape. The span ends a little after the last sample, because a node that was killed may
- * still have committed then. */
+ * would escape. The span begins a little before its sample, because a message that was under way
+ * then has an earlier time in its sender's records. It ends a little after the last sample, because
+ * a node that was killed may still have committed then. */
 static void describe(const struct engine_pg *e, const struct pg_history *h, int64_t from_ms,
                      char text[ENGINE_TEXT])
 {
     char from[TIME_TEXT], to[TIME_TEXT];
 
-    print_time(from_ms, from);
+    print_time(from_ms - SECOND_MS, from);
     print_time(h->samples[h->count - 1].wall_ms + 2 * SECOND_MS, to);
     snprintf(text, ENGINE_TEXT,
              "what node %.64s stored from %s to %s; it was restored, or a standby that lagged took"
