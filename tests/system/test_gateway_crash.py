@@ -221,6 +221,16 @@ def test_mail_that_kills_its_converter_twice_is_refused_and_stops_no_other(cross
 
 
 @pytest.mark.plain('it waits until the converter is confined')
+def test_nothing_is_refused_for_good_while_all_converters_fail(crossing):
+    x = crossing()
+    for _ in range(3):
+        with concurrent.futures.ThreadPoolExecutor() as pool, next_converter_killed(x.gateway):
+            answer = pool.submit(x.codes, letter('sound'))
+        assert answer.result() == ['451 4.3.0']
+    assert x.codes(letter('sound')) == [OK]
+
+
+@pytest.mark.plain('it waits until the converter is confined')
 def test_a_message_that_kills_its_converter_twice_is_returned_and_stops_no_other(crossing):
     x = crossing()
     x.mta.ctl('set', 'to gate', 'transfer-interval=3600')

@@ -266,7 +266,8 @@ static int ask_converter(struct conversion *c, const struct request *request, bo
 
 /* A used converter may have been killed while it waited, or damaged by an earlier message, and has
  * spent some of its time and memory. So only what a fresh one says counts against a message. Even
- * its first failure may be the machine's fault, so only the second is final. Frees the request. */
+ * that may be the machine's fault. So a failure does not count while all conversions fail, and only
+ * the second that counts is final. Frees the request. */
 static int convert(struct conversion *c, struct request *request)
 {
     bool was_used;
@@ -277,7 +278,9 @@ static int convert(struct conversion *c, struct request *request)
         error = ask_converter(c, request, true, &was_used);
     }
     buf_free(&request->body);
-    if (error == FAILED &&
+    if (!error)
+        converter_pool_note_result(c->gateway->context, false);
+    if (error == FAILED && !converter_pool_note_result(c->gateway->context, true) &&
         state_add(c->gateway->state, &failures_table, digest_view(&c->digest), 1) >= ATTEMPTS)
         return X4_EUNSUPP;
     return error;

@@ -5,6 +5,7 @@
 #include "prog/x400gw/converter/pool.h"
 
 #include <assert.h>
+#include <stdatomic.h>
 #include <stdlib.h>
 #include <unistd.h>
 
@@ -16,6 +17,7 @@ struct converter_pool {
     size_t at_once;
     int64_t uses_max, patience_ms;
     uint64_t generation;
+    atomic_bool last_has_failed;
     size_t busy_count, idle_count;
     struct converter_handle idle[]; /* the first has waited longest */
 };
@@ -43,6 +45,11 @@ void converter_pool_free(struct converter_pool **pool)
         converter_pool_retire(*pool);
     free(*pool);
     *pool = NULL;
+}
+
+bool converter_pool_note_result(struct converter_pool *pool, bool has_failed)
+{
+    return atomic_exchange(&pool->last_has_failed, has_failed);
 }
 
 static struct converter_handle remove_idle(struct converter_pool *pool, size_t at)

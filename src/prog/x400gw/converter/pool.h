@@ -38,6 +38,9 @@ int converter_pool_take(struct converter_pool *pool, struct converter_needs need
 void converter_pool_give_back(struct converter_pool *pool, const struct converter_handle *handle,
                               bool fit);
 
+/* Notes whether a conversion has failed, and returns whether the one before it had. */
+bool converter_pool_note_result(struct converter_pool *pool, bool has_failed);
+
 /* Ends the converters that have been idle for at least idle_ms. */
 void converter_pool_release(struct converter_pool *pool, int64_t idle_ms);
 /* Sees to it that no converter that is alive now gets another message. */
