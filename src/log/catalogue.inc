@@ -297,19 +297,22 @@ EVENT(MALFORMED_RECIPIENT, 20120, WARNING, X400,
       "Inform the originator or the peer's operator.")
 EVENT(DELIVERY_REPORT_MADE, 20121, INFO, X400,
       "{mts-id}: delivery report {report-mts-id} on {to} generated for {originator} (recipients: {recipients})", "")
+EVENT(KEPT_COPY_HELD, 20122, WARNING, X400,
+      "{mts-id}: held for {connector}, whose peer confirmed it before the upgrade, and has discarded it if it is PP",
+      "Ask the peer's operator. For PP set extensions to explicit, and release the item. Any other MTA has the message: set extensions to all, and delete the item.")
 EVENT(EXTENSIONS_LEFT_OUT, 20140, WARNING, X400,
       "{mts-id}: sent to {connector} without its non-critical extensions: the peer rejects extensions in every encoding",
-      "Ask the peer's operator for the reason. Extensions are tried again within an hour; with extensions: all they are never left out.")
+      "Only release 0.3 does this. Upgrade the node.")
 EVENT(PERHAPS_UNREAD, 20141, WARNING, X400,
       "{connector}: the peer encodes extensions as PP does, and has confirmed objects with extensions in X.411's form; PP discards those in X.410 mode",
-      "Those that are still kept are sent again (20142). Ask the peer's operator whether older ones arrived.")
+      "From now on it gets its own form. Events 20144 name the earlier objects: have them sent again.")
 EVENT(UNREAD_SENT_AGAIN, 20142, INFO, X400,
       "{mts-id}: queued again for {connector}, whose peer has confirmed it and cannot have read it", "")
 EVENT(ENCODING_PROBE, 20143, INFO, X400,
       "{mts-id}: probe queued for {connector}, whose peer has never sent anything: its report will show whether it has read the objects with extensions that it has confirmed", "")
-EVENT(ENCODING_PROBE_UNANSWERED, 20144, WARNING, X400,
-      "{connector}: the peer has confirmed objects with extensions, but has never sent anything and answers no probe; if it is PP, it has discarded them",
-      "Ask the peer's operator. For PP set extensions to explicit, which sends the kept objects again; for any other MTA set it to all.")
+EVENT(PERHAPS_DISCARDED, 20144, WARNING, X400,
+      "{connector}: the peer has confirmed {mts-id} in X.410 mode, but has never shown that it reads its extensions; PP discards such mail. Set extensions to explicit for PP, and to all for any other MTA",
+      "Ask the peer's operator which MTA it is. If it is PP, have the messages that these events name sent again.")
 EVENT(LOG_LOST, 20150, WARNING, INTERNAL,
       "{count} events are missing in {sink}, which was blocked",
       "Look for a stopped journal, a pipe without a reader or a disk that hangs.")

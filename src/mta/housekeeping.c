@@ -10,8 +10,8 @@
 #include "mta/receipt/receipt.h"
 #include "mta/requeue/batch.h"
 #include "mta/routing/loop_cache.h"
+#include "mta/routing/routing.h"
 #include "mta/send/send.h"
-#include "mta/send/silent_discard.h"
 #include "mta/spool/send_clearance.h"
 
 enum { CLEAN_UP_MS = 3600 * 1000 };
@@ -26,7 +26,7 @@ static void clean_up(struct mta *mta, int64_t now)
 
     mta->next_expire_ms = now + (grace_ms > 0 ? grace_ms : CLEAN_UP_MS);
     mta_receipts_catch_up(mta->receipts);
-    mta_sweep_start(mta->discard_review);
+    mta_sweep_start(mta->kept_copies);
     if (grace_ms > 0)
         return;
     mta_sweep_start(mta->archive_expiry);
@@ -72,7 +72,6 @@ void mta_housekeeping(void *ctx)
     complete_failed(mta);
     mta_retry_deletes(mta);
     mta_damage_review(mta);
-    mta_discard_review_if_due(mta);
     if (mta->loop_cache->second != now / SECOND_MS)
         mta_loop_cache_free(mta->loop_cache);
     mta_envelope_cache_forget(&mta->spool->envelopes, mta_now(mta) - MTA_HOUSEKEEPING_MS);

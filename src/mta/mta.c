@@ -15,7 +15,6 @@
 #include "mta/retain/pin.h"
 #include "mta/routing/loop_cache.h"
 #include "mta/send/send.h"
-#include "mta/send/silent_discard.h"
 
 #include <stdlib.h>
 
@@ -84,7 +83,7 @@ int mta_new(const struct mta_params *params, struct mta **out)
     mta->archive_expiry = mta_sweep_new(mta, &mta_archive_expiry);
     mta->mailbox_expiry = mta_sweep_new(mta, &mta_mailbox_expiry);
     mta->pin_expiry = mta_sweep_new(mta, &mta_pin_expiry);
-    mta->discard_review = mta_sweep_new(mta, &mta_discard_review);
+    mta->kept_copies = mta_sweep_new(mta, &mta_kept_copies);
     mta->receipts = mta_receipts_new(mta);
     mta->accept->refresh = mta_refresh_new(mta);
     mta->works->lanes = mta_lookup_lanes_new(mta);
@@ -94,7 +93,7 @@ int mta_new(const struct mta_params *params, struct mta **out)
         mta->quarantine = mta_queue_of(mta, QUARANTINE_QUEUE);
     }
     if (!mta->deferred || !mta->quarantine || !mta->archive_expiry || !mta->mailbox_expiry ||
-        !mta->pin_expiry || !mta->discard_review || !mta->receipts || !mta->accept->refresh ||
+        !mta->pin_expiry || !mta->kept_copies || !mta->receipts || !mta->accept->refresh ||
         !mta->works->lanes) {
         mta_free(&mta);
         return X4_ENOMEM;
@@ -133,7 +132,7 @@ void mta_free(struct mta **handle)
     mta_sweep_free(&mta->archive_expiry);
     mta_sweep_free(&mta->mailbox_expiry);
     mta_sweep_free(&mta->pin_expiry);
-    mta_sweep_free(&mta->discard_review);
+    mta_sweep_free(&mta->kept_copies);
     mta_receipts_free(&mta->receipts);
     mta_loop_cache_free(mta->loop_cache);
     mta_spool_free(mta);

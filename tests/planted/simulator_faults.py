@@ -247,7 +247,19 @@ OF_HARDSHIPS = {
     },
     'label': {
         'refusals cost a message its label': [
-            ('src/mta/convert/extension_encoding.c', 'carries |= MTA_CARRIES_LABEL;', 'carries |= 0;')],
+            ('src/mta/send/outbound.c', '.extensions = peer->extensions,',
+             '.extensions = o->item->refusals > 1 ? P1_EXTENSIONS_CRITICAL : peer->extensions,')],
+    },
+    'bad-minutes': {
+        'refusals bring the tags of PP': [
+            ('src/mta/convert/copy_form.c', 'peer->adapt_extensions && is_explicit(traits)',
+             'peer->adapt_extensions && (is_explicit(traits) || item->refusals > 1)')],
+        'refusals strip a message': [
+            ('src/mta/send/outbound.c', '.extensions = peer->extensions,',
+             '.extensions = o->item->refusals > 3 ? P1_EXTENSIONS_CRITICAL : peer->extensions,')],
+        'refusals return a message': [
+            ('src/connector/x400/profile/profile.c', '"max-transfer-retries") : -1;',
+             '"max-transfer-retries") : 2;')],
     },
     'choking': {
         'a long message stops the others': [

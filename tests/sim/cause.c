@@ -213,7 +213,7 @@ static bool has_used_up(const struct sim_world *w, const struct sim_note *g, boo
             continue;
         if (n->seen == SIM_CALL_FAILED && !by_calls)
             continue;
-        if (++failures[n->peer] > sim_site_retries(w->plan, by_calls))
+        if (++failures[n->peer] > sim_site_retries(w->plan))
             return true;
     }
     return false;

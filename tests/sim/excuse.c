@@ -59,9 +59,6 @@ static const struct {
         {"expired-in-doubt",
          "a transfer was in doubt, and no association opened in the extra hour that such a "
          "letter is given"},
-    [SIM_X_KEPT_AND_REFUSED] =
-        {"kept-and-refused",
-         "a robot kept the letter without confirming it, and refused the next two copies"},
     [SIM_X_CANNOT_ASK] =
         {"cannot-ask",
          "a transfer was in doubt, and the letter could not be offered again in 1984 P1 "
@@ -83,10 +80,6 @@ static const struct {
         {"other-octets",
          "a robot got a second copy with other octets, because that had reached the robot's "
          "neighbour by another way"},
-    [SIM_X_DENIED_TWICE] =
-        {"denied-twice",
-         "a robot seemed to refuse the letter twice, and then got it with its extensions "
-         "changed"},
     [SIM_X_RESULT_LOST] = {"result-lost", "a delivery by P3 was the last before a node was taken "
                                           "for dead or its association broke, or a node "
                                           "or disk of its MTA failed within a minute of it"},

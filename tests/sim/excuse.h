@@ -32,14 +32,12 @@ enum sim_excuse {
     /* for two outcomes */
     SIM_X_GIVEN_UP_IN_DOUBT,
     SIM_X_EXPIRED_IN_DOUBT,
-    SIM_X_KEPT_AND_REFUSED,
     SIM_X_CANNOT_ASK,
     SIM_X_ORDERED_IN_DOUBT,
     SIM_X_SECOND_COPY,
     SIM_X_SENT_AGAIN,
     SIM_X_FAILED_TWICE,
     SIM_X_OTHER_OCTETS,
-    SIM_X_DENIED_TWICE,
     SIM_X_RESULT_LOST,
     /* for the rest */
     SIM_X_TERMS_CHANGED,

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* The end of a world: faults are over, everything drains, and what is left is looked at. */
 #include "mta/send/send.h"
-#include "mta/send/silent_discard.h"
+#include "mta/work/work.h"
 #include "operate.h"
 #include "store/sqlite/wal_audit.h"
 
@@ -27,6 +27,7 @@ void sim_heal(struct sim_world *w)
         struct sim_node *n = &w->node[i];
 
         sim_pki_install(n, SIM_GOOD);
+        sim_site_tell_of_pp(n->site);
         sim_disk_cut_after(n->disk, 0);
         sim_disk_set_capacity(n->disk, 0);
         sim_disk_fail(n->disk, 0, 0, 0);
@@ -41,41 +42,6 @@ void sim_heal(struct sim_world *w)
     sim_say(w, NULL, "all faults are over");
 }
 
-struct discarded {
-    char connector[16]; /* the end of its DN */
-    bool found;
-};
-
-/* The label of a row begins with the DN of the connector and its NUL. */
-static bool find_discarded(void *ctx, const struct store_delivery *row)
-{
-    struct discarded *d = ctx;
-
-    d->found = slice_find(row->envelope, slice_make(d->connector, strlen(d->connector) + 1));
-    return !d->found;
-}
-
-/* If a probe or its report gets lost, the next one follows only after an hour. */
-static bool keeps_what_pp_has_discarded(const struct sim_world *w)
-{
-    for (unsigned i = 1; i <= SIM_ROBOTS; i++) {
-        const struct sim_robot *r = &w->robot[i];
-        const struct sim_node *n;
-        struct discarded d = {.found = false};
-
-        if (!r->entry || sim_get(r->entry, "pp") != SIM_PP)
-            continue;
-        snprintf(d.connector, sizeof(d.connector), "=%s", r->name);
-        n = &w->node[sim_get(r->entry, "a")];
-        sim_node_allow_reads(n);
-        store_scan_deliveries_after(n->store, SLICE_LIT(MTA_DISCARD_COPIES), 0, find_discarded, &d);
-        sim_node_forbid_reads(n);
-        if (d.found)
-            return true;
-    }
-    return false;
-}
-
 bool sim_is_quiet(const struct sim_world *w)
 {
     if (!list_empty(&w->ledger.open) || !sim_robots_are_quiet(w) || !sim_collect_is_quiet(w))
@@ -85,15 +51,14 @@ bool sim_is_quiet(const struct sim_world *w)
 
         if (!n->running || store_pending(n->store) ||
             !list_empty(&n->mta->send->unfinished_deletes) ||
-            !list_empty(&n->mta->spool->rows.requests) || n->mta->send->discard_review_at ||
-            w->place[i].restore_at >= 0)
+            !list_empty(&n->mta->spool->rows.requests) || w->place[i].restore_at >= 0)
             return false;
         for (struct mta_queue *q = mta_next_queue(n->mta, NULL); q; q = mta_next_queue(n->mta, q)) {
             if (q->count && q != n->mta->quarantine)
                 return false;
         }
     }
-    return sim_cluster_is_quiet(w) && sim_terminals_are_idle(w) && !keeps_what_pp_has_discarded(w);
+    return sim_cluster_is_quiet(w) && sim_terminals_are_idle(w);
 }
 
 void sim_tell_waiting(struct sim_world *w)
@@ -194,11 +159,11 @@ static void check_quarantine(struct sim_world *w, struct sim_node *n)
     }
 }
 
-/* Nothing comes back from the disk. A peer that is still silent is probed anew after a start. */
+/* Nothing comes back from the disk. */
 static void check_drained(struct sim_world *w, struct sim_node *n)
 {
     for (struct mta_queue *q = mta_next_queue(n->mta, NULL); q; q = mta_next_queue(n->mta, q)) {
-        if (q->count > q->profile.unanswered_probes && q != n->mta->quarantine)
+        if (q->count && q != n->mta->quarantine)
             sim_violated(w, "stays-drained", 0, "%zu items are in queue %s of %s again", q->count,
                          q->dn, n->name);
     }

@@ -559,44 +559,19 @@ static void make_faults(struct making *m, const struct sim_choice *choice, int64
     }
 }
 
-static bool has_entry(const struct making *m, const char *kind)
+/* In X.410 mode PP discards what it cannot read, so the operator has to say beforehand that it is
+ * PP. In normal mode mail waits until PP has written an extension, or he heeds the warning. */
+static void make_habits(struct making *m)
 {
-    for (size_t i = 0; i < m->plan->count; i++) {
-        if (m->plan->entry[i].kind == sim_kind_find(kind))
-            return true;
-    }
-    return false;
-}
-
-/* In X.410 mode PP discards what it cannot read, and the MTA learns of that only from an extension
- * that PP sends. It keeps its copies for their lifetime, and while it has room. */
-static void make_pp_speak(struct making *m, int64_t robot, int64_t span)
-{
-    struct sim_entry *e = make_letter(m, between(m, 0, span));
-
-    *sim_arg(e, "node") = SIM_ROBOT_NODE + robot;
-    *sim_arg(e, "broken") = 0;
-    *sim_arg(e, "latest") = 10 * HOUR;
-}
-
-static void make_habits(struct making *m, int64_t span)
-{
-    const struct sim_entry *world = &m->plan->entry[0];
-    const bool keeps_copies =
-        sim_get(world, "extensions") && !sim_get(world, "timeout") && !has_entry(m, "full");
-
     for (size_t i = 0; i < m->plan->count; i++) {
         struct sim_entry *e = &m->plan->entry[i];
 
         if (e->kind != sim_kind_find("robot"))
             continue;
         *sim_arg(e, "restamps") = percent(m, 25);
-        if (keeps_copies && sim_get(e, "mode") == 1 && percent(m, 50)) {
-            const bool has_trace = percent(m, 50);
-
-            *sim_arg(e, "pp") = has_trace ? SIM_PP : SIM_PP_WITHOUT_TRACE;
-            if (!has_trace)
-                make_pp_speak(m, sim_get(e, "robot"), span);
+        if (sim_get(e, "pp") || (sim_get(e, "mode") == 1 && percent(m, 25))) {
+            *sim_arg(e, "pp") = percent(m, 50) ? SIM_PP : SIM_PP_WITHOUT_TRACE;
+            *sim_arg(e, "told") = sim_get(e, "mode") == 1 ? SIM_TOLD_AT_FIRST : SIM_TOLD_AT_LAST;
         }
     }
 }
@@ -630,7 +605,7 @@ void sim_generate(uint64_t seed, const struct sim_choice *choice, struct sim_pla
         make_faults(&m, choice, span + span / 4);
     make_manners(&m, span + span / 4);
     make_extensions(&m);
-    make_habits(&m, span);
+    make_habits(&m);
     if (!m.dense) {
         sim_collect_generate(plan);
         sim_pki_generate(plan, span, sim_is_chosen(choice, "certificate"));

@@ -192,7 +192,6 @@ static struct sim_entry *add_manner(struct making *m, int64_t at, const char *ki
     return e;
 }
 
-/* Four refusals use up the encodings that lose nothing. */
 static void make_label(struct making *m, int robot)
 {
     const int sender = find_robot(m, robot);
@@ -229,6 +228,32 @@ static void make_choking(struct making *m, int robot)
         *sim_arg(e, "priority") = between(m, NORMAL, NON_URGENT);
     }
     add_manner(m, at + 200 * SECOND, "answers", robot, 0);
+}
+
+/* Letters from another robot have an extension that is not critical. In between the robot writes
+ * itself, from which the MTA learns while its copies are in doubt. */
+static void make_bad_minutes(struct making *m, int robot)
+{
+    const int sender = find_robot(m, robot);
+    int64_t at = any_time(m);
+
+    *sim_arg(m->plan->entry, "extensions") = 1;
+    for (int spells = between(m, 1, 2); spells > 0; spells--) {
+        const int length = between(m, 10 * SECOND, 150 * SECOND);
+
+        add_manner(m, at, "answers", robot, SIM_AILS);
+        for (int n = 0; n < 3; n++) {
+            const bool is_relayed = sender && n < 2;
+            const int from = is_relayed ? SIM_ROBOT_NODE + sender : any_node(m);
+
+            *sim_arg(add_letter(m, at + between(m, 0, n * length / 2), from, user_of(robot, n)),
+                     "correlator") = is_relayed;
+        }
+        add_letter(m, at + between(m, 0, length), SIM_ROBOT_NODE + robot,
+                   (int)of_robot(m, robot, "a") * 100);
+        add_manner(m, at + length, "answers", robot, 0);
+        at += length + between(m, SECOND, 60 * SECOND);
+    }
 }
 
 static void make_overrun(struct making *m, int robot)
@@ -364,6 +389,7 @@ static const struct hardship {
     {"circle", 3, "robot", NULL, make_circle, "a robot submits anew what a deputy sends it"},
     {"redirection", 3, "robot", NULL, make_redirection, "a robot redirects back, without the mark"},
     {"users", 8, NULL, make_users, NULL, "terminals submit and take mail over P3 and P7"},
+    {"bad-minutes", 8, "robot", NULL, make_bad_minutes, "a healthy robot fails for a while"},
 };
 enum { HARDSHIPS = sizeof(hardships) / sizeof(hardships[0]) };
 

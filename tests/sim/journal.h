@@ -48,7 +48,6 @@ struct sim_note {
     int64_t reason, diagnostic;
     int64_t item, association;
     int64_t recipients; /* SIM_REPORTED: how many; address is that of the first */
-    size_t extensions;  /* SIM_ROBOT_TOOK: the octets of those that came with it */
     bool discarded;     /* SIM_TRANSFER_FAILED: by the sender */
     bool only_receives; /* SIM_OPENED: the node can send nothing over it */
     bool lags;          /* SIM_GIVEN_UP: a change of the directory has yet to reach this member */

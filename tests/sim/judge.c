@@ -131,31 +131,14 @@ static const struct sim_note *taken_before(const struct case_ *c, const struct s
     return before;
 }
 
-/* A line that is cut before the robot has read any of it looks to the sender like the robot's
- * hang-up. Four of those count as two denials (docs/internals/connectors.md). */
-static bool seemed_denied_twice(const struct case_ *c, uint64_t id, const struct sim_note *again)
-{
-    unsigned failures = 0;
-
-    SIM_NOTES(n, c->world)
-    {
-        failures += n < again && n->seen == SIM_TRANSFER_FAILED && n->id == id && !n->discarded &&
-                    n->node == again->node && sim_robot_at(c->world, n->peer);
-    }
-    return c->letter->denials > 1 || failures >= 4;
-}
-
 /* An MTA that relays knows an APDU again by its octets, and so does a robot. What it has taken
  * twice therefore differed, and that must have a reason. */
-static bool excuse_repetition(const struct case_ *c, const struct sim_note *first,
-                              const struct sim_note *again)
+static bool excuse_repetition(const struct case_ *c, const struct sim_note *again)
 {
     const uint64_t id = again->report ? again->report : c->id;
 
     if (sim_arrivals(c->world, id, again->node) > 1 && sim_has_second_copy(c->world, id))
         return excuse(c, SIM_X_OTHER_OCTETS);
-    if (first->extensions != again->extensions && seemed_denied_twice(c, id, again))
-        return excuse(c, SIM_X_DENIED_TWICE);
     /* It was given up in doubt, and its originator has sent it once more. Dropping that copy could
      * lose the message. */
     return !again->report && c->given_up && c->taken_up && excuse(c, SIM_X_SENT_AGAIN);
@@ -169,7 +152,7 @@ static bool is_delivered_once(const struct case_ *c)
     {
         const struct sim_note *first = is_taken(c, n) && !n->report ? taken_before(c, n) : NULL;
 
-        if (first && !excuse_repetition(c, first, n))
+        if (first && !excuse_repetition(c, n))
             return false;
     }
     return true;
@@ -203,7 +186,7 @@ static bool is_reported_once(const struct case_ *c)
     {
         const struct sim_note *first = is_taken(c, n) && n->report ? taken_before(c, n) : NULL;
 
-        if (first && !excuse_repetition(c, first, n))
+        if (first && !excuse_repetition(c, n))
             return false;
         if (first && n->reason == SIM_NO_FAILURE)
             deliveries--;
@@ -242,10 +225,7 @@ static bool excuse_both(const struct case_ *c)
         if (is_told(c, n) && sim_excuse_doubt(c->world, c->letter, n))
             return true;
     }
-    /* The refusal of a whole copy ends the doubt. */
-    return sim_robot_at(c->world, c->letter->entry->to[c->number - 1] / 100) &&
-           c->letter->denials > 1 && c->fate->reason == MTS_TRANSFER_FAILURE &&
-           excuse(c, SIM_X_KEPT_AND_REFUSED);
+    return false;
 }
 
 static bool is_consistent(const struct case_ *c)

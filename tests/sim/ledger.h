@@ -44,7 +44,6 @@ struct sim_letter {
     int64_t accepted_ms; /* by the clock of its node */
     int64_t again_ms;    /* when the last copy that it sent once more was on its way */
     unsigned agains;     /* how many of them were accepted */
-    unsigned denials;    /* how often a robot was sent some of it, and did not confirm it */
     struct sim_fate fate[SIM_TO];
     struct sim_steered steered[SIM_TO];
 };

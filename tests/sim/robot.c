@@ -272,7 +272,7 @@ static void act_not_sent(struct sim_visit *v, const struct stack_event *ev)
 
 static void act_start(struct sim_visit *v, const struct stack_event *ev)
 {
-    sim_visit_leave(v);
+    buf_reset(&v->apdu);
     if (ev->u.resumed)
         v->manner->resumed(v);
 }
@@ -392,7 +392,6 @@ static struct sim_visit *visit_new(struct sim_robot *r, const struct sim_manner 
 static void visit_free(struct sim_visit *v)
 {
     let_go(v);
-    sim_visit_leave(v);
     list_remove(&v->link);
     sim_peer_free(&v->peer);
     buf_free(&v->apdu);

@@ -43,7 +43,6 @@ struct sim_visit {
     bool over;
     bool done;            /* what the manner wants has been done */
     struct buf apdu;      /* that comes */
-    bool confirmed;       /* it is */
     struct sim_post *out; /* that goes; NULL: none */
     size_t said;          /* of it */
 };
@@ -51,7 +50,7 @@ struct sim_visit {
 /* An APDU that a robot is to send. */
 struct sim_post {
     struct list link;
-    struct sim_letter *letter; /* NULL: one that it passes on, or a report on the MTA's own probe */
+    struct sim_letter *letter; /* NULL: one that it passes on */
     struct buf apdu;
     bool on_its_way;
     int64_t again_ms; /* since when it is to go once more; 0: it goes for the first time */
@@ -126,19 +125,10 @@ static inline enum sim_broken sim_broken(const struct sim_entry *e)
     return (enum sim_broken)((uint64_t)sim_get(e, "broken") % SIM_BROKEN_KINDS);
 }
 
-/* Is it the identifier of a probe that an MTA has made itself, and so of no letter? */
-struct mts_identifier;
-bool sim_names_probe_of_mta(const struct mts_identifier *id);
-
 /* The argument "pp" gives a robot the habits of PP 6.0. It writes and reads the types of extensions
  * with an explicit tag only. Any other form makes it abort in normal mode, and in X.410 mode it
- * confirms the APDU and discards it. The MTA learns of that only from an extension that the robot
- * sends, and has to keep its copies until then. So a generated plan with such a robot in X.410 mode
- * has no full disk and no short lifetime.
- *
- * With pp=1 the plan lets the robot send an extension at some time. With pp=2 all that it sends has
- * an internal trace, as from the real PP, and the report on a probe of the MTA may be all that it
- * ever sends. */
+ * confirms the APDU and discards it. With pp=2 all that it sends has an internal trace, as from the
+ * real PP. */
 enum sim_pp { SIM_NOT_PP, SIM_PP_WITHOUT_TRACE, SIM_PP };
 
 /* The value of a letter's security label: "confidential". */
@@ -146,7 +136,13 @@ enum sim_pp { SIM_NOT_PP, SIM_PP_WITHOUT_TRACE, SIM_PP };
 
 /* The first of each is how it should be. Any plan may have the common ones, the others are for
  * hardships.c. */
-enum { SIM_COMMON_ANSWERS = 17, SIM_REFUSES = SIM_COMMON_ANSWERS, SIM_CHOKES, SIM_ANSWERS };
+enum {
+    SIM_COMMON_ANSWERS = 17,
+    SIM_REFUSES = SIM_COMMON_ANSWERS,
+    SIM_CHOKES,
+    SIM_AILS,
+    SIM_ANSWERS
+};
 enum { SIM_COMMON_CALLS = 14, SIM_OVERRUNS = SIM_COMMON_CALLS, SIM_CALLS };
 extern const struct sim_manner sim_when_called[SIM_ANSWERS], sim_when_calling[SIM_CALLS];
 
@@ -163,8 +159,8 @@ void sim_visit_go_on(struct sim_visit *v);
 void sim_visit_say(struct sim_visit *v, size_t len);
 /* Takes over an APDU that has come, if it is new. False: it cannot read its extensions. */
 bool sim_robot_take(struct sim_robot *robot, struct slice apdu);
-/* Another APDU comes, or none: notes it when the last one has not been confirmed. */
-void sim_visit_leave(struct sim_visit *v);
+/* Judges the form of an APDU that has come, and is not taken. */
+void sim_robot_inspect(struct sim_robot *robot, struct slice apdu);
 /* Appends the APDU of a letter: the same each time, if it is whole and the robot does not stamp
  * the trace anew. */
 void sim_robot_write(struct sim_robot *robot, struct sim_letter *letter, struct buf *out);

@@ -3,7 +3,6 @@
 #include "base/error.h"
 #include "base/limits.h"
 #include "cause.h"
-#include "mta/convert/extension_encoding.h"
 #include "mts/amend.h"
 #include "p1/p1_in.h"
 #include "p1/p1_out.h"
@@ -77,6 +76,7 @@ static void put_stored(const struct writing *w, struct buf *out)
         .recipient_count = e->to_count,
         .content_type = {.which = MTS_CONTENT_BUILT_IN, .built_in = MTS_CONTENT_P2},
         .content_identifier = slice_str(w->content_id),
+        .correlator = sim_get(e, "correlator") ? SLICE_LIT("mine") : SLICE_NONE,
         .priority = (enum mts_priority)(sim_get(e, "priority") % 3),
         .indicators = (uint8_t)((sim_get(e, "disclose") ? DISCLOSE : 0) |
                                 (sim_get(e, "return") ? RETURN : 0)),
@@ -212,22 +212,10 @@ struct reading {
     struct mts_apdu apdu;
     struct buf content;
     struct sim_letter *letter;
-    uint64_t report;   /* sim_id() of a report itself */
-    size_t extensions; /* of the envelope, and for a report of its content */
+    uint64_t report; /* sim_id() of a report itself */
 };
 
-/* In octets, so that another encoding shows too. */
-static size_t size_of(const struct ber_list *extensions)
-{
-    size_t size = 0;
-
-    for (size_t i = 0; i < extensions->count; i++)
-        size += BER_ITEM(*extensions, struct mts_extension, i)->raw.len;
-    return size;
-}
-
-static void note(struct reading *r, int64_t number, const struct ber_list *extensions,
-                 struct sim_taken taken)
+static void note(struct reading *r, int64_t number, struct sim_taken taken)
 {
     struct sim_robot *robot = r->robot;
     struct sim_taken *all = realloc(robot->taken, (robot->taken_count + 1) * sizeof(*robot->taken));
@@ -247,8 +235,7 @@ static void note(struct reading *r, int64_t number, const struct ber_list *exten
                                       .recipient = number,
                                       .node = (int)sim_get(robot->entry, "a"),
                                       .report = r->report,
-                                      .reason = taken.delivered ? SIM_NO_FAILURE : taken.reason,
-                                      .extensions = r->extensions + size_of(extensions)});
+                                      .reason = taken.delivered ? SIM_NO_FAILURE : taken.reason});
     robot->taken = all;
     robot->taken[robot->taken_count++] = taken;
 }
@@ -276,22 +263,14 @@ static void find_letter(struct reading *r, const struct mts_identifier *id, stru
         snprintf(r->letter->mts_id, sizeof(r->letter->mts_id), "%s", print_id(r, id));
 }
 
-bool sim_names_probe_of_mta(const struct mts_identifier *id)
-{
-    return slice_find(id->local, SLICE_LIT(MTA_ENCODING_PROBE_SUFFIX));
-}
-
 static void read_report(struct reading *r)
 {
     const struct mts_report_content *c = &r->apdu.report.content;
 
-    if (sim_names_probe_of_mta(&c->subject) && !mts_report_user_count(&r->apdu.report))
-        return; /* it has not passed the MTA that has asked for it */
     find_letter(r, &c->subject, c->content_identifier);
     if (!r->letter)
         return;
     r->report = sim_id(slice_str(print_id(r, &r->apdu.report.envelope.identifier)));
-    r->extensions = size_of(&r->apdu.report.envelope.extensions) + size_of(&c->extensions);
     if (sim_robot_at(r->robot->world, sim_get(r->letter->entry, "node")) != r->robot)
         sim_violated(r->robot->world, "right-mailbox", r->letter->serial, "%s got a report on it",
                      r->robot->name);
@@ -305,7 +284,7 @@ static void read_report(struct reading *r)
             continue;
         sim_robot_say(r->robot, "hears that recipient %lld of letter %u %s", (long long)one->number,
                       r->letter->serial, delivered ? "has it" : "does not get it");
-        note(r, one->number, &one->extensions,
+        note(r, one->number,
              (struct sim_taken){.is_report = true,
                                 .delivered = delivered,
                                 .reason = delivered ? 0 : type->non_delivery.reason,
@@ -367,6 +346,18 @@ static void check_label(const struct reading *r, const struct mts_envelope *env)
                      r->robot->name);
 }
 
+/* The correlator is an extension that is not critical, and only 1984 P1 may lose it. */
+static void check_unstripped(const struct reading *r, const struct mts_envelope *env)
+{
+    struct sim_world *w = r->robot->world;
+
+    if (sim_get(r->letter->entry, "correlator") &&
+        !mts_extension_find(&env->extensions, MTS_EXT_CONTENT_CORRELATOR) &&
+        !sim_went_by_1984(w, sim_letter_id(r->letter), false))
+        sim_violated(w, "unstripped", r->letter->serial, "%s gets it without its correlator",
+                     r->robot->name);
+}
+
 static void take_recipient(struct reading *r, const struct mts_recipient *one)
 {
     const struct sim_entry *e = r->letter->entry;
@@ -383,7 +374,7 @@ static void take_recipient(struct reading *r, const struct mts_recipient *one)
     else if (to % 100 == SIM_REDIRECTING_USER && mts_apdu_kind(&r->apdu) == MTS_MESSAGE)
         redirect_back(r, *one, sim_returns_lead(robot->world->plan, to));
     else
-        note(r, one->number, &one->extensions, (struct sim_taken){.delivered = true});
+        note(r, one->number, (struct sim_taken){.delivered = true});
 }
 
 static void read_message(struct reading *r, const struct mts_envelope *env)
@@ -391,8 +382,8 @@ static void read_message(struct reading *r, const struct mts_envelope *env)
     find_letter(r, &env->identifier, env->content_identifier);
     if (!r->letter)
         return;
-    r->extensions = size_of(&env->extensions);
     check_label(r, env);
+    check_unstripped(r, env);
     if (mts_apdu_kind(&r->apdu) == MTS_MESSAGE)
         sim_ledger_compare(r->robot->world, r->letter, buf_view(&r->content), r->robot->name);
     for (size_t i = 0; i < env->recipients.count; i++) {
@@ -401,42 +392,6 @@ static void read_message(struct reading *r, const struct mts_envelope *env)
         if (mts_responsible(one))
             take_recipient(r, one);
     }
-}
-
-static bool is_probe_of_mta(const struct mts_apdu *apdu)
-{
-    return mts_apdu_kind(apdu) == MTS_PROBE && sim_names_probe_of_mta(&apdu->probe.identifier);
-}
-
-/* Such a probe is no letter of the ledger, and neither is the report. */
-static void answer_probe(struct reading *r)
-{
-    const struct sim_robot *robot = r->robot;
-    const int64_t now_ms = robot->io->ops->wall(robot->io);
-    const struct mts_identity own = {.mta_name = slice_str(robot->name),
-                                     .gdi = mts_gdi_make("GB", " ", robot->name)};
-    const struct mts_passage passage = {
-        .own = &own, .arrival_ms = now_ms, .deferred_ms = MTS_NO_TIME};
-    const struct p1_relay relay = relay_of(robot, &passage);
-    const struct mts_report_params params = {
-        .own = &own,
-        .identifier = {.gdi = own.gdi,
-                       .local = slice_str(arena_printf(&r->arena, "%s.report.%zu", robot->name,
-                                                       robot->digest_count))},
-        .now_ms = now_ms,
-        .subject = &r->apdu,
-        .subject_arrival_ms = now_ms,
-        .outcomes = &(struct mts_outcome){.delivered = true, .delivery_ms = now_ms},
-        .outcome_count = 1,
-    };
-    struct buf stored;
-
-    sim_robot_say(robot, "answers a probe of the MTA itself");
-    buf_init(&stored, LIMIT_ENVELOPE);
-    if (mts_report_build(&params, MTS_REPORT_AUDITED, &r->arena, &stored) ||
-        p1_out_prefix(buf_view(&stored), 0, &relay, &sim_robot_post(r->robot)->apdu))
-        abort();
-    buf_free(&stored);
 }
 
 static void keep_content(void *ctx, struct slice octets)
@@ -462,32 +417,49 @@ static bool decode(struct reading *r, struct slice octets)
     return !error;
 }
 
-static bool all_are_explicit(const struct ber_list *extensions)
+static bool all_are(const struct ber_list *extensions, bool explicit)
 {
     for (size_t i = 0; i < extensions->count; i++) {
         struct ber_tlv type;
 
         if (ber_single(BER_ITEM(*extensions, struct mts_extension, i)->type, &type) ||
-            !type.constructed)
+            type.constructed != explicit)
             return false;
     }
     return true;
 }
 
-/* PP reads the type of an extension only with an explicit tag. */
-static bool suits_pp(const struct mts_apdu *apdu)
+/* PP reads the type of an extension only with an explicit tag, which is malformed for all others.
+ */
+static bool suits_robot(const struct reading *r)
 {
-    const struct mts_envelope *env = mts_apdu_envelope(apdu);
-    const struct mts_report_content *c = &apdu->report.content;
-    bool suits = env ? all_are_explicit(&env->extensions)
-                     : all_are_explicit(&apdu->report.envelope.extensions) &&
-                           all_are_explicit(&c->extensions);
+    const bool is_pp = sim_get(r->robot->entry, "pp");
+    const struct mts_envelope *env = mts_apdu_envelope(&r->apdu);
+    const struct mts_report_content *c = &r->apdu.report.content;
+    bool suits =
+        all_are(mts_apdu_extensions(&r->apdu), is_pp) && (env || all_are(&c->extensions, is_pp));
 
     for (size_t i = 0; suits && i < (env ? env->recipients.count : c->recipients.count); i++)
-        suits = all_are_explicit(
-            env ? &BER_ITEM(env->recipients, struct mts_recipient, i)->extensions
-                : &BER_ITEM(c->recipients, struct mts_reported_recipient, i)->extensions);
+        suits =
+            all_are(env ? &BER_ITEM(env->recipients, struct mts_recipient, i)->extensions
+                        : &BER_ITEM(c->recipients, struct mts_reported_recipient, i)->extensions,
+                    is_pp);
+    if (!suits && !is_pp)
+        sim_violated(r->robot->world, "well-formed", 0, "%s is offered the explicit tags of PP",
+                     r->robot->name);
     return suits;
+}
+
+void sim_robot_inspect(struct sim_robot *robot, struct slice apdu)
+{
+    struct reading r = {.robot = robot};
+
+    arena_init(&r.arena, LIMIT_ENVELOPE_ARENA);
+    buf_init(&r.content, APDU_MAX);
+    if (decode(&r, apdu))
+        suits_robot(&r);
+    buf_free(&r.content);
+    arena_free(&r.arena);
 }
 
 static bool is_new(struct sim_robot *r, struct slice apdu)
@@ -516,15 +488,13 @@ bool sim_robot_take(struct sim_robot *robot, struct slice apdu)
     arena_init(&r.arena, LIMIT_ENVELOPE_ARENA);
     buf_init(&r.content, APDU_MAX);
     decoded = decode(&r, apdu);
-    readable = !decoded || !sim_get(robot->entry, "pp") || suits_pp(&r.apdu);
+    readable = !decoded || suits_robot(&r);
     if (!readable)
         sim_robot_say(robot, "cannot read the extensions of this APDU");
     else if (!is_new(robot, apdu))
         sim_robot_say(robot, "has had this APDU before");
     else if (decoded && mts_apdu_kind(&r.apdu) == MTS_REPORT)
         read_report(&r);
-    else if (decoded && is_probe_of_mta(&r.apdu))
-        answer_probe(&r);
     else if (decoded)
         read_message(&r, mts_apdu_envelope(&r.apdu));
     buf_free(&r.content);
@@ -540,30 +510,5 @@ void sim_visit_take(struct sim_visit *v)
         stack_abort(v->peer.stack, RT_ABORT_USER_ERROR, sim_peer_now(&v->peer));
         return;
     }
-    v->confirmed =
-        stack_receive_secured(v->peer.stack, sim_peer_now(&v->peer)) == X4_OK && v->peer.conn;
-}
-
-/* The letter is known by its content-identifier, which is among the first octets. */
-static void deny(struct sim_ledger *ledger, struct slice apdu)
-{
-    static const char word[] = "SIM ";
-    const uint8_t *at = apdu.len ? memmem(apdu.p, apdu.len, word, sizeof(word) - 1) : NULL;
-    char id[MTS_UB_CONTENT_ID + 1];
-    unsigned serial = 0;
-
-    if (!at)
-        return;
-    snprintf(id, sizeof(id), "%.*s",
-             SLICE_ARG(slice_sub(apdu, (size_t)(at - apdu.p), sizeof(id) - 1)));
-    if (sscanf(id, "SIM %u", &serial) == 1 && serial >= 1 && serial <= ledger->count)
-        ledger->letter[serial - 1]->denials++;
-}
-
-void sim_visit_leave(struct sim_visit *v)
-{
-    if (!v->confirmed)
-        deny(&v->robot->world->ledger, buf_view(&v->apdu));
-    v->confirmed = false;
-    buf_reset(&v->apdu);
+    stack_receive_secured(v->peer.stack, sim_peer_now(&v->peer));
 }

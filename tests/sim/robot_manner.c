@@ -190,6 +190,24 @@ static void refuse_resume(struct sim_visit *v)
     }
 }
 
+/* A healthy MTA in passing trouble. Each transfer fails in another way, and now and then it has
+ * kept the copy all the same. It recovers within an association too. */
+static void ail(struct sim_visit *v)
+{
+    if (v->robot->called.manner != v->manner) {
+        sim_visit_take(v);
+        return;
+    }
+    sim_robot_inspect(v->robot, buf_view(&v->apdu));
+    switch (sim_robot_draw(v->robot) % 8) {
+    case 0: take_and_give_up(v); break;
+    case 1: sim_peer_hang_up(&v->peer, false); break;
+    case 2: stack_abort(v->peer.stack, RT_ABORT_USER_ERROR, now(v)); break;
+    case 3: stack_receive_failed(v->peer.stack, true, now(v)); break;
+    default: stack_receive_failed(v->peer.stack, false, now(v)); break;
+    }
+}
+
 const struct sim_manner sim_when_called[SIM_ANSWERS] = {
     {.name = "answers as it should"},
     {.name = "says nothing", .tcp = say_nothing},
@@ -212,6 +230,7 @@ const struct sim_manner sim_when_called[SIM_ANSWERS] = {
      .resumed = refuse_resume},
     [SIM_REFUSES] = {.name = "refuses so many labelled APDUs", .whole = refuse_labels},
     [SIM_CHOKES] = {.name = "hangs up in what is longer", .heard = hang_up_in_transfer},
+    [SIM_AILS] = {.name = "has a bad minute", .whole = ail},
 };
 
 /* ---- when it calls --------------------------------------------------------------------------- */

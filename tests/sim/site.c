@@ -229,11 +229,11 @@ int64_t sim_site_timeout(const struct sim_plan *plan)
     return minutes ? minutes : 40 * 24 * 60;
 }
 
-int64_t sim_site_retries(const struct sim_plan *plan, bool of_calls)
+int64_t sim_site_retries(const struct sim_plan *plan)
 {
     const int64_t patience = sim_get(sim_site_world(plan), "patience");
 
-    return patience ? patience : of_calls ? 100000 : 1000;
+    return patience ? patience : INT64_MAX;
 }
 
 static void put_gdi(const struct sim_plan *plan, int node, struct buf *out)
@@ -244,12 +244,29 @@ static void put_gdi(const struct sim_plan *plan, int node, struct buf *out)
         buf_printf(out, "{country: GB, admd: ' ', prmd: P%d}", node);
 }
 
+/* It has the length of "explicit", which later takes its place in the text. */
+#define AUTO_FOR_NOW "'auto'  "
+
+static const char *extensions_of(const struct sim_plan *plan, const struct sim_entry *e)
+{
+    if (e->kind == sim_kind_find("robot") && sim_get(e, "told"))
+        return sim_get(e, "told") == SIM_TOLD_AT_FIRST ? "explicit" : AUTO_FOR_NOW;
+    return sim_get(sim_site_world(plan), "extensions") ? "auto" : "all";
+}
+
+void sim_site_tell_of_pp(char *text)
+{
+    while (text && (text = strstr(text, AUTO_FOR_NOW)) != NULL)
+        memcpy(text, "explicit", sizeof(AUTO_FOR_NOW) - 1);
+}
+
 /* What the connectors to nodes and to robots have in common: the entry has arguments of the same
  * names. */
 static void put_protocol(const struct sim_plan *plan, const struct sim_entry *e, int64_t mode,
                          struct buf *out)
 {
     static const char *const modes[] = {"1988-normal", "1988-x410", "1984"};
+    const int64_t retries = sim_site_retries(plan);
 
     buf_printf(out,
                "    conformance: %s, two-way-alternate: %s,\n"
@@ -260,12 +277,13 @@ static void put_protocol(const struct sim_plan *plan, const struct sim_entry *e,
                sim_get(e, "checkpoint"), 1 + sim_get(e, "associations"), sim_get(e, "urgent"),
                1 + sim_get(e, "threshold"));
     buf_printf(out,
-               "    max-open-retries: %" PRId64 ", max-transfer-retries: %" PRId64 ",\n"
                "    open-interval: 20, transfer-interval: 10, recovery-timeout: 10,\n"
                "    association-lifetime: 30, disconnect-timeout: 20,\n"
                "    extensions: %s,\n",
-               sim_site_retries(plan, true), sim_site_retries(plan, false),
-               sim_get(sim_site_world(plan), "extensions") ? "auto" : "all");
+               extensions_of(plan, e));
+    if (retries != INT64_MAX)
+        buf_printf(out, "    max-open-retries: %" PRId64 ", max-transfer-retries: %" PRId64 ",\n",
+                   retries, retries);
 }
 
 static void put_times(const struct sim_entry *e, struct buf *out)

@@ -36,11 +36,15 @@ unsigned sim_site_nodes(const struct sim_plan *plan);
 int sim_site_hops(const struct sim_plan *plan, int from, int to);
 /* Has the node a route over this neighbour to the target? Both may be robots. */
 bool sim_site_leads(const struct sim_plan *plan, int node, int neighbour, int target);
-/* What all sites allow: minutes in a queue, and failed calls or transfers. */
+/* What all sites allow: minutes in a queue, and failed calls or transfers (INT64_MAX: any). */
 int64_t sim_site_timeout(const struct sim_plan *plan);
-int64_t sim_site_retries(const struct sim_plan *plan, bool of_calls);
+int64_t sim_site_retries(const struct sim_plan *plan);
 bool sim_has_clock_set(const struct sim_plan *plan, int node);
 /* The O/R address of a recipient as in struct sim_entry. */
 void sim_site_address(const struct sim_plan *plan, int recipient, char text[SIM_ADDRESS]);
 /* The directory of a node, YAML; the caller's to free(). */
 char *sim_site_text(const struct sim_plan *plan, int node);
+/* The argument "told" of a robot says when the operator sets extensions to explicit for it. */
+enum { SIM_NEVER_TOLD, SIM_TOLD_AT_FIRST, SIM_TOLD_AT_LAST };
+/* Does that in the text of a site, which may be NULL, for SIM_TOLD_AT_LAST. */
+void sim_site_tell_of_pp(char *text);

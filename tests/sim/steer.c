@@ -87,7 +87,7 @@ static void add_recipient(struct subject *s, const struct mts_envelope *env, siz
 
 static void read_report(struct sim_world *w, const struct mts_report_content *c, struct subject *s)
 {
-    s->letter = sim_names_probe_of_mta(&c->subject) ? NULL : letter_of(w, c->content_identifier);
+    s->letter = letter_of(w, c->content_identifier);
     for (size_t i = 0; i < c->recipients.count; i++) {
         const struct mts_reported_recipient *r =
             BER_ITEM(c->recipients, struct mts_reported_recipient, i);
@@ -99,8 +99,7 @@ static void read_report(struct sim_world *w, const struct mts_report_content *c,
 static void read_envelope(struct sim_world *w, const struct mts_envelope *env,
                           const struct mta_recipients *dealt, struct subject *s)
 {
-    s->letter =
-        sim_names_probe_of_mta(&env->identifier) ? NULL : letter_of(w, env->content_identifier);
+    s->letter = letter_of(w, env->content_identifier);
     for (size_t i = 0; i < dealt->count; i++)
         add_recipient(s, env, dealt->index[i]);
 }

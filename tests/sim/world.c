@@ -6,7 +6,7 @@
 #include "chance.h"
 #include "in_doubt.h"
 #include "memory.h"
-#include "mta/send/silent_discard.h"
+#include "mta/core/state.h"
 #include "operate.h"
 
 #include "store/fetch.h"
@@ -137,7 +137,6 @@ static void on_event(void *ctx, const struct event_record *r)
     }
     text[len] = '\0';
     sim_say(w, n, "%d %s", r->entry->number, text);
-    w->has_probed |= r->entry->number == EVENT_ENCODING_PROBE;
     watch_event(n, r);
     sim_trip_event(n, r);
 }
@@ -435,30 +434,17 @@ static void end(struct sim_world *w)
     sim_journal_free(&w->journal);
 }
 
-static bool note_found(void *found, const struct store_delivery *row)
-{
-    (void)row;
-    *(bool *)found = true;
-    return false;
-}
-
-/* The nodes, as a mask, that will delete something: copies which a peer may not have read, or what
- * their hourly clean-up finds to be too old. */
+/* The nodes, as a mask, whose hourly clean-up will delete what is too old. */
 static unsigned nodes_that_delete(struct sim_world *w)
 {
     unsigned nodes = 0;
 
     for (unsigned i = 1; i <= w->nodes; i++) {
         const struct sim_node *n = &w->node[i];
-        bool found;
 
-        if (!n->running || sim_collect_concerns(w, n))
-            continue;
-        found = n->mta->next_expire_ms <= mta_wall(n->mta) + IDLE_MS + PUT_AWAY_MS;
-        sim_node_allow_reads(n);
-        store_scan_deliveries_after(n->store, SLICE_LIT(MTA_DISCARD_COPIES), 0, note_found, &found);
-        sim_node_forbid_reads(n);
-        nodes |= (unsigned)found << i;
+        if (n->running && !sim_collect_concerns(w, n) &&
+            n->mta->next_expire_ms <= mta_wall(n->mta) + IDLE_MS + PUT_AWAY_MS)
+            nodes |= 1u << i;
     }
     return nodes;
 }
@@ -483,8 +469,6 @@ static void idle(struct sim_world *w)
     /* The MTA keeps its answer to a poll, so each terminal must have polled once more. */
     run_until(w, sim_now(w) + (w->terminals.count ? HAND_OVER_MS : PUT_AWAY_MS), NULL);
     run_until(w, sim_now(w) + PUT_AWAY_MS, sim_is_quiet);
-    if (w->has_probed)
-        return;
     sim_check_idle(w);
     deleting = nodes_that_delete(w);
     before = blocks_in_use(w, deleting);
@@ -497,7 +481,7 @@ static void idle(struct sim_world *w)
     allowed = __builtin_popcount(deleting);
     if (sim_get(sim_site_world(w->plan), "pieces"))
         allowed += 2 * (int64_t)w->terminals.count;
-    if (!w->has_probed && after > before + allowed)
+    if (after > before + allowed)
         sim_violated(w, "memory", 0, "%" PRId64 " blocks more after nothing but time has gone by",
                      after - before);
 }
@@ -522,8 +506,6 @@ static void idle_with_cluster(struct sim_world *w)
     int64_t blocks = 0;
 
     run_until(w, sim_now(w) + 2 * PUT_AWAY_MS, sim_is_put_away);
-    if (w->has_probed)
-        return;
     sim_check_idle(w);
     /* A certificate that was mended at the end of the faults is read some seconds later. That is
      * work, so the measurement is repeated, once. So it is for each terminal, which may notice only
@@ -537,7 +519,7 @@ static void idle_with_cluster(struct sim_world *w)
         if (late_work == w->tls_files_read + w->terminals.binds)
             break;
     }
-    if (!w->has_probed && blocks > UNDER_WAY)
+    if (blocks > UNDER_WAY)
         sim_violated(w, "memory", 0, "%" PRId64 " blocks more in an idle cluster", blocks);
 }
 
@@ -548,18 +530,13 @@ static void hand_over(struct sim_world *w)
         sim_terminals_check(w);
 }
 
-/* A probe that gets no answer is repeated, ever more seldom. That is work, so the world drains and
- * idles once more. */
 static void drain_and_idle(struct sim_world *w)
 {
-    do {
-        if (!run_until(w, sim_now(w) + DRAIN_MS, sim_is_quiet) && !w->result->failed)
-            sim_tell_waiting(w);
-        hand_over(w);
-        w->has_probed = false;
-        if (!w->result->failed)
-            (w->cluster.members ? idle_with_cluster : idle)(w);
-    } while (w->has_probed);
+    if (!run_until(w, sim_now(w) + DRAIN_MS, sim_is_quiet) && !w->result->failed)
+        sim_tell_waiting(w);
+    hand_over(w);
+    if (!w->result->failed)
+        (w->cluster.members ? idle_with_cluster : idle)(w);
 }
 
 static void check_memory(struct sim_result *r, const struct sim_memory *before)

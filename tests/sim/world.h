@@ -78,7 +78,6 @@ struct sim_world {
     FILE *out; /* of the trace while it runs, or NULL */
     bool healed;
     unsigned tls_files_read;
-    bool has_probed; /* an MTA has queued a probe of its own since the world began to idle */
 };
 
 /* Runs a plan. out: where the trace goes line by line, or NULL. The result's trace is the caller's

@@ -141,6 +141,7 @@ def test_dense_plans_always_have_the_services():
     ('label', r'refuses so many labelled'),
     ('choking', r'hangs up in what is longer'),
     ('overrun', r'sends beyond the window'),
+    ('bad-minutes', r'has a bad minute(?s:.*) 20023 '),
     ('users', r'terminal \d of \d+ has letter')])
 def test_a_hardship_comes_about(hardship, sign):
     for seed in range(1, 6):
@@ -149,12 +150,6 @@ def test_a_hardship_comes_about(hardship, sign):
         if re.search(sign, done.stdout):
             return
     pytest.fail('no run shows it')
-
-
-def test_an_unanswered_probe_is_told_of():
-    trace = run('--replay', pathlib.Path(__file__).parent / '../sim/seeds/probe-answered-another-way.plan').stdout
-    numbers = [line.split()[2] for line in trace.splitlines() if ' 2014' in line]
-    assert numbers[:3] == ['20143', '20143', '20144']
 
 
 def test_an_unknown_hardship_is_refused():

@@ -1,12 +1,10 @@
 # SPDX-License-Identifier: Apache-2.0
 """What x400d sends, with its defaults, to a peer of which it knows nothing yet, and what it learns."""
-import contextlib
-import json
-import sqlite3
 import time
 
 import pytest
-from harness.apdu import PROBE, extension, extensions
+from harness import apdu
+from harness.apdu import extension, extensions
 from harness.ber import ia5, integer, tlv
 from harness.mta import wait_for
 from harness.p1client import MODES, NORMAL, X410, X1984
@@ -16,7 +14,7 @@ from harness.tester import Tester
 
 LABEL, CORRELATOR, HISTORY = 20, 23, 26
 LABELLED = extensions(extension(LABEL, tlv(0x31, integer(4))), extension(CORRELATOR, ia5('mine')))
-LEFT_OUT, PERHAPS_UNREAD, SENT_AGAIN = 20140, 20141, 20142
+LEFT_OUT, PERHAPS_UNREAD, PERHAPS_DISCARDED = 20140, 20141, 20144
 
 pytestmark = pytest.mark.unrecorded('tshark cannot read extensions as PP encodes them')
 
@@ -89,95 +87,72 @@ def test_what_pp_has_shown_outlasts_a_crash(link, mode):
     assert not it.pp.unread
 
 
-def test_aborts_lead_to_the_other_encoding(link):
-    it = link(NORMAL)
-    it.check_mail_with_extensions()
-    assert len(it.pp.unread) == 4 and len(set(it.pp.unread)) == 1
-    it.mta.restart()
-    learned = it.learned()
-    assert learned['extensions'] == 'explicit' and learned['guessed'] and learned['tried-again-ms']
-    it.check_mail_with_extensions()
-    assert len(it.pp.unread) == 4
-
-
-def test_what_pp_has_confirmed_and_discarded_is_sent_again(link):
-    it = link(X410)
-    sent = it.source.send([it.to, it.here.user('bob'), it.pp.user('olga')], LABELLED)
+@pytest.mark.parametrize('cure', ['setting', 'evidence'])
+def test_aborts_change_nothing_and_health_names_the_setting(link, cure):
+    it = link(NORMAL, **{'transfer-interval': 1, 'recovery-timeout': 1, 'open-interval': 1})
     it.mta.send(it.here.user('ann'), [it.here.user('team')])
-    assert it.arrived() == [] and len(it.pp.unread) == 2 and it.learned()['guessed']
-    it.mta.restart()
-    it.pp_speaks()
-    wait_for(lambda: len(it.pp.received) == 2, 'both are sent again')
-    copy, labelled = sorted(it.arrived(), key=lambda got: LABEL in got.extensions)
-    assert HISTORY in copy.extensions and labelled.content == sent.content
-    assert [r.number for r in labelled.recipients if r.responsible] == [1, 3]
-    it.mta.restart()
-    it.check_mail_with_extensions()
-    assert [len(it.mta.events(number)) for number in (PERHAPS_UNREAD, SENT_AGAIN)] == [1, 2]
-    assert len(it.mta.messages('bob')) == 2
-
-
-@pytest.mark.parametrize('in_our_domain', [False, True])
-def test_a_pp_that_never_sends_is_probed(link, in_our_domain):
-    it = link(X410)
-    if in_our_domain:
-        gdi = {'country': it.here.country, 'admd': ' ', 'prmd': it.here.prmd}
-        it.mta.ctl('set', it.connector, f'remote-gdi={json.dumps(gdi)}')
-    it.mta.send(it.here.user('ann'), [it.here.user('team')])
-    assert it.arrived() == [] and len(it.pp.unread) == 1
-    it.mta.stop()
-    with contextlib.closing(sqlite3.connect(it.mta.store / 'store.db')) as db, db:
-        db.execute('UPDATE deliveries SET delivered_ms = delivered_ms - 2 * 60 * 1000')
-    it.mta.start()
-    wait_for(lambda: it.pp.received, 'the probe comes')
-    [probe] = it.arrived()
-    assert (probe.kind, probe.extensions, probe.originator) == (PROBE, {}, it.here.user('ann'))
-    assert [(r.address, r.indicators[:5]) for r in probe.recipients] == [(it.to, '11100')]
-    it.pp.report(probe, more=[it.pp.internal_trace(0xa1)])
-    wait_for(lambda: it.pp.received, 'the copy is sent again')
+    wait_for(lambda: len(it.pp.unread) >= 5, 'it has been offered five times')
+    status, said, _ = it.mta.run('health')
+    assert status == 1 and 'set extensions to explicit' in said
+    assert len(set(it.pp.unread)) == 1 and it.learned()['extensions'] == 'unknown'
+    if cure == 'setting':
+        it.mta.ctl('set', it.connector, 'extensions=explicit')
+    else:
+        it.pp_speaks()
     [copy] = it.arrived()
-    assert HISTORY in copy.extensions and len(it.pp.unread) == 1 and not it.mta.reports('ann')
+    assert HISTORY in copy.extensions
+    it.check_mail_with_extensions()
+    wait_for(lambda: it.mta.run('health')[0] == 0, 'all is well again')
 
 
-def test_it_is_sent_again_when_the_operator_names_the_encoding(link):
+def test_what_pp_may_have_discarded_is_named_at_once_and_not_sent_twice(link):
     it = link(X410)
-    it.source.send([it.to], LABELLED)
-    assert it.arrived() == []
-    it.mta.ctl('set', it.connector, 'extensions=explicit')
-    wait_for(lambda: it.pp.received, 'it is sent again')
-
-
-def test_it_is_sent_again_over_a_renamed_connector(link):
-    it = link(X410)
-    it.source.send([it.to], LABELLED)
-    assert it.arrived() == []
-    before, after = it.connector.rsplit('/', 1)[1], 'cn=renamed'
-    exported = it.mta.ctl('export', '--secrets')
-    exported['objects'] = {dn.replace(f'Connections/{before}', f'Connections/{after}'): attributes
-                           for dn, attributes in exported['objects'].items()}
-    it.mta.ctl('apply', '--replace', '--force', '-', text_input=json.dumps(exported).encode())
-    it.mta.restart()
+    sent = it.mta.send(it.here.user('ann'), [it.here.user('team')])
+    [event] = it.mta.wait_event(PERHAPS_DISCARDED)
+    assert event['fields']['mts-id'] == sent and 'extensions to explicit' in event['text']
     it.pp_speaks()
-    wait_for(lambda: it.pp.received, 'it is sent again')
-    assert it.mta.events(SENT_AGAIN)[0]['fields']['connector'].endswith(after)
-    assert it.mta.events(PERHAPS_UNREAD)[0]['fields']['connector'].endswith(after)
+    it.mta.wait_event(PERHAPS_UNREAD)
+    it.check_mail_with_extensions()
+    assert len(it.pp.unread) == len(it.mta.events(PERHAPS_DISCARDED)) == 1
 
 
-def test_a_peer_that_keeps_to_x411_gets_nothing_twice(link):
-    it = link(NORMAL, X410)
-    other = it.source.user('otto')
+@pytest.mark.parametrize('setting', ['all', 'explicit'])
+def test_the_setting_wins_and_ends_the_warning(link, setting):
+    it = link(X410, extensions=setting)
+    if setting == 'all':
+        it.pp_speaks()
+    it.source.send([it.to], LABELLED)
+    assert (len(it.arrived()), len(it.pp.unread)) == ((0, 1) if setting == 'all' else (1, 0))
+    assert not it.mta.events(PERHAPS_DISCARDED)
 
-    def kept():
-        with contextlib.closing(sqlite3.connect(it.mta.store / 'store.db')) as db:
-            return db.execute("SELECT count(*) FROM deliveries WHERE mailbox LIKE '(%'").fetchone()[0]
 
-    it.mta.ctl('set', f'{it.here.base}/cn=Distribution Lists/cn=team', f'members=["{other}"]')
-    it.mta.send(it.here.user('ann'), [it.here.user('team')])
-    wait_for(kept, 'the copy is kept')
-    it.source.send([it.here.user('bob')], LABELLED)
-    wait_for(lambda: not kept(), 'it is deleted')
-    it.mta.wait_idle()
-    assert len(it.source.take()) == 1
+def test_only_what_the_peer_has_written_is_evidence(link):
+    it = link(NORMAL)
+    near, far = it.pp.user('tess'), Place('far', country='FR').user('tess')
+
+    def step(user, name=None):
+        return tlv(0x30, apdu.domain(user), ia5(name) if name else b'',
+                   tlv(0x31, apdu.utc(tag=0x80), integer(0, 0x82)))
+
+    def explicit(kind, value):
+        return tlv(0x30, tlv(0xa0, integer(kind)), tlv(0xa2, value))
+
+    def learned_from(way, *fields):
+        envelope = tlv(0x31, apdu.mts_id(way[0], next(it.pp.local_ids)), apdu.orname(way[0]),
+                       integer(apdu.P22, 0x46), tlv(0x69, *map(step, way)),
+                       apdu.recipients([it.here.user('bob')], False), extensions(*fields))
+        it.pp.transfer(tlv(apdu.MESSAGE, envelope, tlv(0x04, b'x')))
+        return it.learned()['extensions']
+
+    tagged = explicit(CORRELATOR, ia5('x'))
+    assert learned_from([far, near], tagged) == 'unknown'
+    assert learned_from([far, near], explicit(38, tlv(0x30, step(far, 'old')))) == 'unknown'
+    assert learned_from([near], explicit(38, tlv(0x30, step(near, 'old'), step(near, 'hub')))) == 'unknown'
+    assert learned_from([near], tagged) == 'explicit'
+    assert learned_from([far, near], extension(CORRELATOR, ia5('x'))) == 'explicit'
+    assert learned_from([far, near], tagged, extension(38, tlv(0x30, step(near, 'hub')))) == 'all'
+    assert learned_from([near], tagged) == 'all'
+    assert learned_from([far, near], explicit(38, tlv(0x30, step(near, 'hub')))) == 'explicit'
 
 
 def test_another_peer_is_unknown_again(link):

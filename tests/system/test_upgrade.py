@@ -40,8 +40,10 @@ def over(*left_out):
 @pytest.fixture
 def upgraded(world, request):
     """(today's MTA over the release's store, what the release said of it)"""
-    with store.opened(world, *request.param) as opened:
-        yield opened
+    with store.opened(world, *request.param) as (mta, was):
+        if 'peers' in was:
+            peers.kept_item(mta, was)
+        yield mta, was
 
 
 def ids(entries):
@@ -52,6 +54,8 @@ def ids(entries):
 def test_the_store_is_whole(upgraded):
     mta, was = upgraded
     queue = {item['item']: item for item in mta.queue()}
+    if 'peers' in was:
+        del queue[peers.kept_item(mta, was)['item']]
     for item in was['queue']:
         if item['mts-id'] == was.get('in-doubt', {}).get('mts-id'):
             item['state'] = 'ready'  # as all that was being sent is after a start
@@ -227,22 +231,20 @@ def test_users_keep_their_numbers_their_settings_and_their_mail(upgraded, reques
 
 
 @over('0.1.0', '0.2.0')
-def test_what_it_had_learned_of_peers_holds_and_a_discarded_message_is_sent_again(upgraded, request):
+def test_guesses_about_peers_are_forgotten_and_a_discarded_message_is_held(upgraded):
     mta, was = upgraded
-    file, copied = request.node.callspec.params['upgraded']
-    # PostgreSQL has guesses only in the rows of its queues, which a copy leaves behind.
-    keeps_guesses = not (copied and file.name == 'database.dump.xz')
-    learned = {name: one for name, one in was['peers']['learned'].items()
-               if keeps_guesses or not one['guessed']}
-    assert not missing(learned, peers.learned(mta))
-    for name in sorted(learned.keys() - {'madrid'}):
-        with peers.running(mta, name) as peer:
-            peers.send_with_extension(mta, name)
-            assert len(peer.received) == 1 and not peer.unread, name
+    assert {name: (one['extensions'], one['guessed']) for name, one in peers.learned(mta).items()} == {
+        'oslo': ('explicit', False), 'lisbon': ('unknown', False), 'madrid': ('unknown', False)}
+    with peers.running(mta, 'oslo') as peer:
+        peers.send_with_extension(mta, 'oslo')
+        assert len(peer.received) == 1 and not peer.unread
     discarded = Received(bytes.fromhex(was['peers']['discarded']))
+    mta.restart()
+    kept = peers.kept_item(mta, was)
+    assert kept['state'] == 'held' and 'extensions' in kept['reason']
     with peers.running(mta, 'madrid') as madrid:
-        next(madrid.local_ids)  # The recording has used the first.
-        peers.speak(mta, madrid, madrid.internal_trace())
+        mta.ctl('set', 'to madrid', 'extensions=explicit')
+        mta.ctl('queue', 'release', kept['item'])
         wait_for(lambda: madrid.received, 'the kept copy is sent')
         peers.wait_sent(mta, 'madrid')
         [again] = madrid.take()

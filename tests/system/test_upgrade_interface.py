@@ -15,6 +15,8 @@ each_release = pytest.mark.parametrize('release', recording.releases('openapi.js
 # The first release enforced the bounds of lists and selectors and the parts of a domain, but its schema did
 # not show them.
 UNSHOWN_BY_THE_FIRST = ('/minItems is new', '/maxItems is new', '/x-max-octets is new', 'gdi/required is new')
+# This default returned mail after passing trouble. The upgrade notes tell of its end.
+CORRECTED = ('/max-transfer-retries/default is gone',)
 
 
 def check(release, today):
@@ -22,7 +24,7 @@ def check(release, today):
     promised = recording.read(release / 'interface.json')
     found = narrowed({part: promised[part] for part in today}, today)
     unshown = UNSHOWN_BY_THE_FIRST if release == FIRST else ()
-    assert not [line for line in found if not line.endswith(unshown)]
+    assert not [line for line in found if not line.endswith(unshown + CORRECTED)]
 
 
 def fields_named(names):

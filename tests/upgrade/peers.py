@@ -55,6 +55,13 @@ def learned(mta):
             for name in PEERS}
 
 
+def kept_item(mta, was):
+    """The item that an upgrade makes of the copy for Madrid."""
+    [item] = wait_for(lambda: [item for item in mta.queue() if item['mts-id'] == was['peers']['kept']],
+                      'the kept copy is in the queue')
+    return item
+
+
 def fill(mta):
     here = mta.place
     for name, (*_, mode) in PEERS.items():

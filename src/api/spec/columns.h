@@ -93,7 +93,7 @@ enum { QUEUE_FILTERS(INDEX) QUEUE_FILTER_COUNT };
       NULL)                                                                                        \
     X("pause", figures.paused ? json_incref(c->pause.json) : NULL, NULL, NULL)                     \
     X("collecting", view.collecting, NULL, NULL)                                                   \
-    X("learned", mta_profile_json(&c->queue->profile, connectors_wall(all)), NULL, NULL)           \
+    X("learned", mta_profile_json(&c->queue->profile), NULL, NULL)                                 \
     X("sent", JSON_NUMBER(c->sent), NULL, NULL)                                                    \
     X("received", JSON_NUMBER(c->received), NULL, NULL)                                            \
     X("refused", JSON_NUMBER(c->refused), NULL, NULL)

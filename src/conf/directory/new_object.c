@@ -203,8 +203,7 @@ static void add_gateway_connector(struct addition *a, json_t *connector, const j
     dn = conf_naming_dn(&a->naming, conf_class(CONF_CONNECTOR), name, &a->spot);
     if (dn && directory_find(a->from, dn))
         conf_error_add(&a->spot, "there is a connector %s already", conf_dn_leaf(dn));
-    /* With "auto", a few broken transfers would bring another encoding. A gateway knows a
-     * repetition by its octets, and would pass that one on as a second message. */
+    /* A gateway of ours is not PP, so no warning needs to suggest that. */
     json_object_set_new(connector, "extensions", json_string("all"));
     json_object_update_new(connector, json_deep_copy(given));
     json_object_set_new(a->objects, dn, connector);
@@ -275,7 +274,7 @@ static void raise_to_aftn_minimums(struct addition *a, const struct conf_object 
  * overtake the plan. With the one for urgent mail there is an association for each priority. */
 static void complete_aftn_gateway(struct addition *a, const json_t *connector)
 {
-    enum { RETRY_S = 5, RETRIES = 1000 };
+    enum { RETRY_S = 5 };
     const struct conf_object *stack =
         directory_find(a->from, x4_json_text_or(connector, "stack", ""));
 
@@ -284,10 +283,9 @@ static void complete_aftn_gateway(struct addition *a, const json_t *connector)
     if (stack && stack->class_->id == CONF_STACK)
         raise_to_aftn_minimums(a, directory_above(a->from, stack, CONF_SERVER));
     add_gateway_connector(a,
-                          json_pack("{s:i, s:i, s:i, s:i, s:b, s:b}", "max-transfer-retries",
-                                    RETRIES, "open-interval", RETRY_S, "transfer-interval", RETRY_S,
-                                    "max-associations", 2, "keep-order", true, "reroute-deferred",
-                                    true),
+                          json_pack("{s:i, s:i, s:i, s:b, s:b}", "open-interval", RETRY_S,
+                                    "transfer-interval", RETRY_S, "max-associations", 2,
+                                    "keep-order", true, "reroute-deferred", true),
                           connector);
 }
 

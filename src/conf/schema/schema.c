@@ -75,8 +75,9 @@ static const char *const downgrade_values[] = {"auto", "always", "never", NULL};
           "Failed attempts to open an association before messages are returned; absent = "         \
           "unlimited: messages wait until they expire",                                            \
           .group = "Retries"),                                                                     \
-        A("max-transfer-retries", INT, 0, 1000, "2", "", LIVE, f,                                  \
-          "Failed attempts to transfer a message over an open association before it is returned"), \
+        A("max-transfer-retries", INT, 0, 1000, NULL, "", LIVE, f,                                 \
+          "Failed attempts to transfer a message over an open association before it is returned; " \
+          "absent = unlimited: it waits until it expires"),                                        \
         A("reroute-deferred", BOOL, 0, 0, "false", "", LIVE, f,                                    \
           "The peer keeps nothing of a message that it defers, so that may take another route"),   \
         A("open-interval", INT, 1, SECONDS_MAX, "600", "s", LIVE, f,                               \
@@ -410,9 +411,9 @@ static const struct conf_attribute connector_attributes[] = {
            "sent"),
     CHOICE("extensions", ENUM, extension_values, "\"auto\"", NEXT, 0,
            "Envelope extensions to send: all, all with an explicit tag on their type (for ISODE "
-           "and PP), or only critical ones; auto = as the peer sends or accepts them, and without "
-           "the non-critical ones only as the last resort, never without a security label; set "
-           "explicit for PP in X.410 mode, where it confirms and discards what it cannot read"),
+           "and PP), or only critical ones; auto = all, with explicit tags once the peer has "
+           "itself written them; set explicit for PP, which aborts over any other form, and in "
+           "X.410 mode confirms and discards it"),
     A("strip-bilateral", BOOL, 0, 0, "false", "", NEXT, 0, "Omit per-domain bilateral information",
       .label = "Strip bilateral information"),
     A("own-domain-beyond", BOOL, 0, 0, "false", "", LIVE, 0,

@@ -25,15 +25,23 @@ static bool is_in_trouble(const struct subject *s, const json_t *gateway, const 
            (!connector || conf_bool(connector, "enabled"));
 }
 
-bool gateway_explains_queue(const struct subject *s)
+const json_t *gateway_of_queue(const struct subject *s)
 {
     const json_t *gateway;
 
     for (size_t i = 0; (gateway = json_array_get(s->gateways, i)) != NULL; i++) {
         if (x4_json_text_is(gateway, "connector", s->queue->dn))
-            return is_in_trouble(s, gateway, "stopped") || is_in_trouble(s, gateway, "blocked");
+            return gateway;
     }
-    return false;
+    return NULL;
+}
+
+bool gateway_explains_queue(const struct subject *s)
+{
+    const json_t *gateway = gateway_of_queue(s);
+
+    return gateway &&
+           (is_in_trouble(s, gateway, "stopped") || is_in_trouble(s, gateway, "blocked"));
 }
 
 static void describe(const struct subject *s, struct finding *f, const char *headline,

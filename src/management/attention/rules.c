@@ -21,6 +21,7 @@
 
 enum { HOUR_MIN = 60 };
 enum { CLOCK_TOLERANCE_S = 30, DISTRESS_PATIENCE_MS = 10 * SECOND_MS };
+enum { FAILURE_PATIENCE_MS = 20 * SECOND_MS };
 
 const char *connector_filter(const struct subject *s, const char *connector, const char *more)
 {
@@ -295,6 +296,36 @@ static bool cannot_open(const struct subject *s, struct finding *f)
     return true;
 }
 
+/* Either some messages have failed again and again, or several have failed for a while, and none
+ * has passed since. Only the second stops the connector's mail. A gateway defers single messages
+ * for the other side's reasons, which is everyday life until they are late. */
+static bool transfers_fail(const struct subject *s, struct finding *f)
+{
+    const struct mta_trouble *t = &s->queue->trouble;
+    const bool all_fail = t->in_a_row >= MTA_FAILURES_TO_TELL && !t->object_id &&
+                          t->last_ms - t->since_ms >= FAILURE_PATIENCE_MS;
+
+    if (!f->count || !(all_fail || s->queue->census.failing) || is_stopped(s) ||
+        gateway_explains_queue(s) || ((t->is_deferral || !t->last_ms) && gateway_of_queue(s)))
+        return false;
+    if (all_fail) {
+        f->level = ATTENTION_STOPPED;
+        f->alarm = true;
+        f->since_ms = t->since_ms;
+    } else {
+        f->count = s->queue->census.failing;
+    }
+    f->headline = mail_is(s, "Mail", all_fail ? "is stopped" : "is not taken");
+    f->text =
+        TEXT("%zu message%s, because transfers keep failing%s%s%s", f->count,
+             f->count == 1 ? " waits" : "s wait", *t->why ? ": " : "", t->why,
+             t->may_be_encoding ? ". If the peer is PP or ISODE, set extensions to explicit" : "");
+    offer_items(s, f, "-state:held", "reroute");
+    if (t->may_be_encoding)
+        offer(f, "edit", "extensions");
+    return true;
+}
+
 static bool cannot_collect(const struct subject *s, struct finding *f)
 {
     if (!s->connector.not_collected || s->connector.activation == MTA_NEVER || is_stopped(s))
@@ -456,6 +487,7 @@ static const struct rule {
     {"gateway-stopped", EACH_GATEWAY, ATTENTION_STOPPED, true, gateway_is_stopped},
     {"gateway-blocked", EACH_GATEWAY, ATTENTION_STOPPED, true, gateway_is_blocked},
     {"folders-stopped", EACH_DROP, ATTENTION_STOPPED, true, drop_is_stopped},
+    {"transfers-fail", EACH_QUEUE, ATTENTION_LATE, false, transfers_fail},
     {"late-urgent", EACH_QUEUE, ATTENTION_LATE, true, is_late},
     {"late-normal", EACH_QUEUE, ATTENTION_LATE, false, is_late},
     {"late-non-urgent", EACH_QUEUE, ATTENTION_LATE, false, is_late},

@@ -59,6 +59,8 @@ const char *connector_filter(const struct subject *s, const char *connector, con
 /* Returns a list in the arena, which is valid until the caller returns to the event loop. */
 const struct incident *incidents_of_alerts(const struct subject *s);
 
+/* The Gateway whose connector has the queue, or NULL. */
+const json_t *gateway_of_queue(const struct subject *s);
 /* Whether the queue is that of a gateway about which a rule says why it takes no mail. */
 bool gateway_explains_queue(const struct subject *s);
 

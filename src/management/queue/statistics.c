@@ -68,6 +68,7 @@ static void count_item(void *ctx, const struct mta_item *item)
         n->held_long += s->held_ms && age > s->held_ms;
         return;
     }
+    n->failing += item->failures >= MTA_FAILURES_TO_TELL;
     n->rank[item->rank].count++;
     n->rank[item->rank].late += n->late_ms[item->rank] && age > n->late_ms[item->rank];
     n->rank[item->rank].oldest_ms = earlier(n->rank[item->rank].oldest_ms, item->arrival_ms);

@@ -10,7 +10,6 @@
 #include "management/storage/removed_mailboxes.h"
 #include "mta/core/node.h"
 #include "mta/retain/archive.h"
-#include "mta/send/silent_discard.h"
 #include "store/inspect.h"
 #include "store/shared.h"
 
@@ -59,7 +58,7 @@ static bool count_object(void *ctx, const struct store_object_summary *kept)
     const int64_t octets = (int64_t)(kept->content_len + kept->envelope_len);
 
     n->all_objects += octets;
-    if (kept->queued || slice_eq(kept->first_mailbox, SLICE_LIT(MTA_DISCARD_COPIES)))
+    if (kept->queued)
         n->octets[QUEUE] += octets;
     if (slice_has_prefix(kept->last_mailbox, "/") ||
         slice_has_prefix(kept->last_mailbox, REMAINS_PREFIX))

@@ -5,7 +5,6 @@
  * each attempt, and all other mail would be refused meanwhile. */
 #include "base/units.h"
 #include "mta/accept/reception.h"
-#include "mta/retain/sweep.h"
 
 /* The check is repeated after this many octets of content, because other receptions use the disk
  * too, and because an APDU with an indefinite length does not announce its size. */
@@ -53,8 +52,6 @@ void mta_check_room(struct mta *mta)
     if (no_room == mta->no_room)
         return;
     mta->no_room = no_room;
-    if (no_room)
-        mta_sweep_start(mta->discard_review);
     LOG_EVENT(mta->log, mta_wall(mta), no_room ? EVENT_DISK_FULL : EVENT_STORE_RECOVERED,
               EV_STR("store", mta->store_name), EV_INT("free", free_octets / MIB),
               EV_INT("limit", mta->settings->min_free / MIB));

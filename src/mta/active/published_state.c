@@ -9,7 +9,6 @@
 #include "base/error.h"
 #include "base/json.h"
 #include "mta/active/active.h"
-#include "mta/send/silent_discard.h"
 
 #include <inttypes.h>
 #include <stdio.h>
@@ -101,14 +100,11 @@ void mta_queue_announce_profile(struct store_txn *txn, const struct mta_queue *q
 
 void mta_queue_learn_profile(struct mta_queue *q, int64_t traits)
 {
-    const int64_t before = packed_profile(q);
-    const bool had_told = q->ownership.known_profile == before;
+    const bool had_told = q->ownership.known_profile == packed_profile(q);
 
     mta_profile_merge(&q->profile, traits);
     if (had_told)
         q->ownership.known_profile = packed_profile(q);
-    if (packed_profile(q) != before)
-        mta_discard_review_soon(q->ownership.mta);
 }
 
 /* ---- reading --------------------------------------------------------------------------------- */
@@ -142,11 +138,11 @@ static void follow_profile(struct mta_queue *q, const struct store_queue *row)
     if (hash != t->row_hash) {
         t->row_hash = hash;
         t->row_profile = number_in(row, "traits", 0);
-        if (t->holding == MTA_AWAY && !q->profile.shown && t->row_profile)
+        if (t->holding == MTA_AWAY && q->profile.reads == MTA_READS_UNKNOWN && t->row_profile)
             mta_queue_learn_profile(q, t->row_profile);
     }
-    t->is_profile_unsaved =
-        t->is_profile_unsaved && q->profile.shown && !mta_profile_is_shown(t->row_profile);
+    t->is_profile_unsaved = t->is_profile_unsaved && q->profile.reads != MTA_READS_UNKNOWN &&
+                            !mta_profile_is_shown(t->row_profile);
 }
 
 /* Finds out which items an earlier home may have sent. After a takeover these are all items that
@@ -323,7 +319,7 @@ static void announce_queue(struct writing *w, struct mta_queue *q)
          (q->ownership.is_profile_unsaved && w->with_lengths)) &&
         begin(w)) {
         q->ownership.known_profile = packed_profile(q);
-        q->ownership.is_profile_unsaved = q->profile.shown;
+        q->ownership.is_profile_unsaved = q->profile.reads != MTA_READS_UNKNOWN;
         store_notify(w->txn, STORE_NOTIFY_PEER, packed_profile(q), mta_queue_tag(q));
     }
 }

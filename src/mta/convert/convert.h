@@ -59,5 +59,3 @@ bool mta_peer_may_have_1988(const struct mta_item *item);
  * got all of it, and so may have it. */
 void mta_peer_failed(struct mta_item *item, uint8_t form, const struct mta_failed *failed,
                      bool whole);
-/* Describes the copy for this peer, which is the result of mta_peer_for(). */
-struct mta_encoding_offer mta_peer_offer(const struct mta_peer *peer, const struct mta_work *w);

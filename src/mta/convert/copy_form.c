@@ -6,7 +6,6 @@
  * the duplicate. */
 #include "mta/convert/extension_encoding.h"
 #include "mta/convert/rules.h"
-#include "mta/retain/sweep.h"
 
 enum { TRAITS_OF_DOMAIN = MTA_TRAIT_ELSEWHERE | MTA_TRAIT_HEARD };
 
@@ -42,18 +41,13 @@ void mta_peer_forget(struct mta *mta, struct mta_queue *queue)
     queue->profile = (struct mta_peer_profile){
         .stored = mta->node.ops->shares_queues ? -1 : queue->profile.stored};
     mta_profile_save(mta, queue);
-    mta_sweep_expect(mta->discard_review);
 }
 
 /* ---- traits ---------------------------------------------------------------------------------- */
 
-static enum p1_extensions encoding_in(int64_t traits)
+static bool is_explicit(int64_t traits)
 {
-    switch (traits & MTA_TRAIT_READS) {
-    case MTA_READS_EXPLICIT: return P1_EXTENSIONS_EXPLICIT;
-    case MTA_READS_CRITICAL: return P1_EXTENSIONS_CRITICAL;
-    default: return traits & MTA_TRAIT_STANDARD ? P1_EXTENSIONS_STANDARD : P1_EXTENSIONS_ALL;
-    }
+    return (traits & MTA_TRAIT_READS) == MTA_READS_EXPLICIT;
 }
 
 static bool records_actions(const struct ber_list *trace)
@@ -75,9 +69,7 @@ static struct mta_peer in_its_domain(const struct mta_peer *peer, const struct m
     const bool is_risky = peer->looks_foreign || (peer->confirms_unread && peer->adapt_extensions);
     struct mta_peer fit = *peer;
 
-    if (mta_is_encoding_probe(w)) {
-        fit.internal_trace = P1_INTERNAL_NONE;
-    } else if (peer->adapt_domain && traits & MTA_TRAIT_ELSEWHERE) {
+    if (peer->adapt_domain && traits & MTA_TRAIT_ELSEWHERE) {
         fit.same_domain = false;
         fit.internal_trace = P1_INTERNAL_FLAGGED;
     } else if (peer->adapt_domain && unheard && is_risky) {
@@ -91,24 +83,20 @@ static struct mta_peer in_its_domain(const struct mta_peer *peer, const struct m
     return fit;
 }
 
-/* A copy that the peer may have keeps its traits, unless the peer cannot have read it. */
-static int64_t traits_for(const struct mta_peer *peer, const struct mta_work *w)
+/* A copy that the peer may have keeps its traits, however often the peer has failed since. Only its
+ * encoding changes: to explicit tags at once, because who writes them has read nothing else, and
+ * back when the peer has denied them. */
+static int64_t traits_for(const struct mta_work *w)
 {
-    static const int64_t traits_of[] = {[P1_EXTENSIONS_ALL] = MTA_READS_UNKNOWN,
-                                        [P1_EXTENSIONS_EXPLICIT] = MTA_READS_EXPLICIT,
-                                        [P1_EXTENSIONS_CRITICAL] = MTA_READS_CRITICAL,
-                                        [P1_EXTENSIONS_STANDARD] = MTA_TRAIT_STANDARD};
     const struct mta_item *item = w->replaced;
     const bool binding = mta_rules_are_binding(item);
     const int64_t stored = w->recipients.history.traits;
-    const int64_t today = mta_profile_traits(&item->queue->profile, mta_wall(w->mta));
-    const int64_t domain = (binding ? stored : today) & TRAITS_OF_DOMAIN;
-    const struct mta_peer fit = in_its_domain(peer, w, domain);
+    const int64_t today = mta_profile_traits(&item->queue->profile);
 
-    if (binding && item->denials < MTA_CONCLUSIVE_DENIALS &&
-        encoding_in(stored) != P1_EXTENSIONS_ALL)
+    if (binding && item->denials < MTA_CONCLUSIVE_DENIALS && is_explicit(stored))
         return stored;
-    return domain | traits_of[mta_encoding_choose(w, &fit)];
+    return ((binding || item->in_doubt ? stored : today) & TRAITS_OF_DOMAIN) |
+           (today & MTA_TRAIT_READS);
 }
 
 /* ---- the form of a copy ---------------------------------------------------------------------- */
@@ -143,11 +131,13 @@ bool mta_peer_may_have_1988(const struct mta_item *item)
     return item->in_doubt && !(item->form & FORM_1984);
 }
 
-/* A peer that had the message would recognize it when it is offered again. So after it has
- * repeatedly refused the copy or hung up, the item is no longer bound to its form. */
+/* After the peer has repeatedly refused the copy or hung up, the item is no longer bound to its
+ * form, so that a setting with which the operator cures that applies to it. Without a new setting
+ * the copy stays the same. */
 void mta_peer_failed(struct mta_item *item, uint8_t form, const struct mta_failed *f, bool whole)
 {
-    const bool denied = f->refused || f->dropped;
+    const bool denied =
+        f->refused || f->dropped || (f->hung_up && (form & FORM_CHOICE) == P1_EXTENSIONS_EXPLICIT);
 
     if (!item->form && whole && !f->refused) {
         item->form = form;
@@ -164,18 +154,23 @@ struct mta_peer mta_peer_for(const struct mta_peer *peer, const struct mta_work 
     const int64_t traits = w->recipients.history.traits;
     struct mta_peer fit = in_its_domain(peer, w, traits);
 
+    if (peer->adapt_extensions && is_explicit(traits))
+        fit.extensions = P1_EXTENSIONS_EXPLICIT;
     /* 1984 P1 can be sent to 1988 systems, but not the reverse. */
-    if (item->form && (!peer->to_1984 || item->form & FORM_1984))
-        return in_form(peer, item->form);
+    if (item->form && (!peer->to_1984 || item->form & FORM_1984)) {
+        struct mta_peer same = in_form(peer, item->form);
+
+        /* PP cannot have read that copy, and in X.410 mode it would discard the next one too. */
+        if (fit.extensions == P1_EXTENSIONS_EXPLICIT && same.extensions != P1_EXTENSIONS_CRITICAL &&
+            mta_encoding_carries(w, same.internal_trace))
+            same.extensions = P1_EXTENSIONS_EXPLICIT;
+        return same;
+    }
     if (mta_rules_are_outdated(w))
         fit.to_p2 = mta_downgrades(mta_rules_unpack(mta_rules_of(w)).downgrade, peer->to_1984);
-    if (peer->adapt_extensions)
-        fit.extensions = encoding_in(traits);
-    /* An item gets the traits of its queue whatever extensions it has, and may be bound to them.
-     * But a security label must never be left out. */
-    if (peer->adapt_extensions && fit.extensions == P1_EXTENSIONS_CRITICAL &&
-        mta_encoding_carries(w, P1_INTERNAL_NONE) & MTA_CARRIES_LABEL)
-        fit.extensions = P1_EXTENSIONS_ALL;
+    if (fit.extensions == P1_EXTENSIONS_ALL &&
+        mta_encoding_carries(w, P1_INTERNAL_NONE) & MTA_CARRIES_EXPLICIT)
+        fit.extensions = P1_EXTENSIONS_STANDARD; /* the tags of PP are not passed on */
     if (fit.extensions == P1_EXTENSIONS_CRITICAL)
         fit.internal_trace = P1_INTERNAL_NONE; /* the internal trace is an extension too */
     return fit;
@@ -187,24 +182,10 @@ bool mta_peer_adapt(const struct mta_peer *peer, struct mta_work *w)
     const struct mta_peer before = mta_peer_for(peer, w);
     struct mta_peer after;
 
-    w->recipients.history.traits = traits_for(peer, w);
+    w->recipients.history.traits = traits_for(w);
     after = mta_peer_for(peer, w);
     if (mta_peer_form(&before) != mta_peer_form(&after) || before.same_domain != after.same_domain)
         return true;
     w->recipients.history.traits = stored;
     return false;
-}
-
-struct mta_encoding_offer mta_peer_offer(const struct mta_peer *peer, const struct mta_work *w)
-{
-    const bool lost_trace = peer->extensions == P1_EXTENSIONS_CRITICAL && peer->same_domain;
-    const enum p1_internal_trace trace = lost_trace ? P1_INTERNAL_ALL : peer->internal_trace;
-
-    return (struct mta_encoding_offer){
-        .encoding = peer->extensions,
-        .carries = peer->to_1984 ? 0 : mta_encoding_carries(w, trace),
-        .hang_ups = w->replaced->queue->profile.hang_ups,
-        .adapts = peer->adapt_extensions,
-        .confirms_unread = peer->confirms_unread,
-    };
 }

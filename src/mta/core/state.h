@@ -41,7 +41,7 @@ struct mta {
     /* spool/, work/, retain/, routing/, requeue/, accept/, send/ and receipt/ */
     struct mta_spool *spool;
     struct mta_works *works;
-    struct mta_sweep *archive_expiry, *mailbox_expiry, *pin_expiry, *discard_review;
+    struct mta_sweep *archive_expiry, *mailbox_expiry, *pin_expiry, *kept_copies;
     struct mta_loop_cache *loop_cache;
     struct mta_batch *batch;
     struct mta_accept *accept;

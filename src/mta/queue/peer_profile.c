@@ -5,35 +5,25 @@
 #include "mta/queue/peer_profile.h"
 
 #include "base/json.h"
-#include "base/units.h"
 #include "mta/core/notes.h"
 #include "mta/core/state.h"
 #include "mta/queue/queue.h"
 
 #define TOPIC SLICE_LIT("peer")
 
-/* The lowest bits of a packed profile are its traits. The highest have until_ms, in seconds. */
-enum { PACKED_SHOWN = 1 << 5, HINT_SHIFT = 6, UNTIL_SHIFT = 8 };
+/* The lowest bits of a packed profile are its traits. Release 0.3 also stored what it had only
+ * guessed; that lacks PACKED_SHOWN, and has higher bits. */
+enum { PACKED_SHOWN = 1 << 5 };
 
-enum mta_reads mta_profile_reads(const struct mta_peer_profile *profile, int64_t now_ms)
+int64_t mta_profile_traits(const struct mta_peer_profile *profile)
 {
-    return profile->until_ms && now_ms >= profile->until_ms ? MTA_READS_UNKNOWN : profile->reads;
-}
-
-static int64_t domain_of(const struct mta_peer_profile *profile)
-{
-    return (profile->elsewhere ? MTA_TRAIT_ELSEWHERE : 0) | (profile->heard ? MTA_TRAIT_HEARD : 0);
-}
-
-int64_t mta_profile_traits(const struct mta_peer_profile *profile, int64_t now_ms)
-{
-    return (int64_t)mta_profile_reads(profile, now_ms) | domain_of(profile);
+    return (int64_t)profile->reads | (profile->elsewhere ? MTA_TRAIT_ELSEWHERE : 0) |
+           (profile->heard ? MTA_TRAIT_HEARD : 0);
 }
 
 int64_t mta_profile_pack(const struct mta_peer_profile *profile)
 {
-    return (int64_t)profile->reads | domain_of(profile) | (profile->shown ? PACKED_SHOWN : 0) |
-           (int64_t)profile->hint << HINT_SHIFT | profile->until_ms / SECOND_MS << UNTIL_SHIFT;
+    return mta_profile_traits(profile) | (profile->reads != MTA_READS_UNKNOWN ? PACKED_SHOWN : 0);
 }
 
 bool mta_profile_is_shown(int64_t packed)
@@ -43,15 +33,10 @@ bool mta_profile_is_shown(int64_t packed)
 
 void mta_profile_merge(struct mta_peer_profile *profile, int64_t packed)
 {
-    const bool is_outdated = profile->shown && !mta_profile_is_shown(packed);
+    const int64_t reads = packed & MTA_TRAIT_READS;
 
-    if (!is_outdated && packed & (MTA_TRAIT_READS | MTA_TRAIT_READS << HINT_SHIFT))
-        profile->hint = (enum mta_reads)(packed >> HINT_SHIFT & MTA_TRAIT_READS);
-    if (!is_outdated && packed & MTA_TRAIT_READS) {
-        profile->reads = (enum mta_reads)(packed & MTA_TRAIT_READS);
-        profile->shown = mta_profile_is_shown(packed);
-        profile->until_ms = (packed >> UNTIL_SHIFT & UINT32_MAX) * SECOND_MS;
-    }
+    if (mta_profile_is_shown(packed) && (reads == MTA_READS_ALL || reads == MTA_READS_EXPLICIT))
+        profile->reads = (enum mta_reads)reads;
     if (packed & (MTA_TRAIT_HEARD | MTA_TRAIT_ELSEWHERE)) {
         profile->heard = true;
         profile->elsewhere = packed & MTA_TRAIT_ELSEWHERE;
@@ -74,7 +59,7 @@ static void saved(void *ctx, int result)
  * in the note as well. */
 void mta_profile_save(struct mta *mta, struct mta_queue *queue)
 {
-    const int64_t packed = mta->node.ops->shares_queues && !queue->profile.shown
+    const int64_t packed = mta->node.ops->shares_queues && queue->profile.reads == MTA_READS_UNKNOWN
                                ? 0
                                : mta_profile_pack(&queue->profile);
     char key[CONF_DN_MAX + 1];
@@ -130,19 +115,15 @@ void mta_profile_forget_domains(struct mta *mta)
 
 /* ---- for the operator ------------------------------------------------------------------------ */
 
-json_t *mta_profile_json(const struct mta_peer_profile *profile, int64_t now_ms)
+/* Nothing is guessed or left out, but clients of release 0.3 expect the members that say so. */
+json_t *mta_profile_json(const struct mta_peer_profile *profile)
 {
     static const char *const names[] = {[MTA_READS_UNKNOWN] = "unknown",
                                         [MTA_READS_ALL] = "all",
-                                        [MTA_READS_EXPLICIT] = "explicit",
-                                        [MTA_READS_CRITICAL] = "critical"};
-    const enum mta_reads reads = mta_profile_reads(profile, now_ms);
+                                        [MTA_READS_EXPLICIT] = "explicit"};
     const char *domain = profile->elsewhere ? "other" : "own";
 
-    return json_pack(
-        "{s:s, s:s, s:b, s:o*, s:I, s:o*}", "domain", profile->heard ? domain : "unknown",
-        "extensions", names[reads], "guessed", reads != MTA_READS_UNKNOWN && !profile->shown,
-        "tried-again-ms", profile->until_ms > now_ms ? json_integer(profile->until_ms) : NULL,
-        "sent-without-extensions", (json_int_t)profile->left_out, "last-without-extensions-ms",
-        profile->left_out ? json_integer(profile->left_out_ms) : NULL);
+    return json_pack("{s:s, s:s, s:b, s:i}", "domain", profile->heard ? domain : "unknown",
+                     "extensions", names[profile->reads], "guessed", false,
+                     "sent-without-extensions", 0);
 }

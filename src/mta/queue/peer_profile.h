@@ -18,26 +18,16 @@ enum mta_reads {
     MTA_READS_UNKNOWN,
     MTA_READS_ALL,      /* extensions as X.411 encodes them */
     MTA_READS_EXPLICIT, /* only with an explicit tag at their type, as PP 6.0 wants */
-    MTA_READS_CRITICAL, /* only critical ones: it refused others in every encoding */
 };
 
 struct mta_peer_profile {
-    enum mta_reads reads; /* see mta_profile_reads() */
-    bool shown;           /* the peer has proved that; otherwise it is our guess */
-    int64_t until_ms;     /* when the guess is tried again; 0: never */
-    enum mta_reads hint;  /* the encoding that it last accepted after refusing another */
+    enum mta_reads reads; /* as the peer has proved it */
     bool heard;           /* it has sent something, so we know its domain */
     bool elsewhere;       /* that domain is not ours */
 
     /* The rest is in memory only. */
-    int64_t stored;         /* mta_profile_pack() of the note; negative: its commit has failed */
-    unsigned hang_ups;      /* hang-ups that were counted as evidence */
-    unsigned evidence;      /* how many of them in a row, each over another object */
-    unsigned open_failures; /* the queue's count of failed opens at the last hang-up */
-    uint64_t left_out;      /* copies that went without extensions */
-    int64_t left_out_ms;    /* when the last of those was sent */
-    unsigned unanswered_probes; /* see encoding_probe.c */
-    int64_t next_probe_at;      /* monotonic */
+    int64_t stored;          /* mta_profile_pack() of the note; negative: its commit has failed */
+    bool may_have_discarded; /* it has confirmed a copy with MTA_RISKS_DISCARD */
 };
 
 /* Traits are the parts of a profile that affect the octets of a copy. Each item is stored with the
@@ -46,15 +36,12 @@ enum {
     MTA_TRAIT_READS = 3, /* enum mta_reads */
     MTA_TRAIT_ELSEWHERE = 1 << 2,
     MTA_TRAIT_HEARD = 1 << 3,
-    MTA_TRAIT_STANDARD = 1 << 4, /* only in items: explicit tags are replaced by standard ones */
 };
-int64_t mta_profile_traits(const struct mta_peer_profile *profile, int64_t now_ms);
-/* What the peer reads. A guess that has expired gives MTA_READS_UNKNOWN. */
-enum mta_reads mta_profile_reads(const struct mta_peer_profile *profile, int64_t now_ms);
+int64_t mta_profile_traits(const struct mta_peer_profile *profile);
 
 /* Packs the durable part of a profile into one number, which is 0 if nothing is known. */
 int64_t mta_profile_pack(const struct mta_peer_profile *profile);
-/* Adds what a packed profile knows. A guess in it does not replace what the peer has shown. */
+/* Adds what a packed profile knows. A guess of release 0.3 in it is ignored. */
 void mta_profile_merge(struct mta_peer_profile *profile, int64_t packed);
 
 /* Does a packed profile say that the peer has proved what it reads? */
@@ -70,4 +57,4 @@ void mta_profile_inherit(struct mta *mta, struct mta_queue *successor,
 /* Forgets for every peer whether it is in our domain, because our domain has changed. */
 void mta_profile_forget_domains(struct mta *mta);
 /* As the API shows it. */
-json_t *mta_profile_json(const struct mta_peer_profile *profile, int64_t now_ms);
+json_t *mta_profile_json(const struct mta_peer_profile *profile);

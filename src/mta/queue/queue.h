@@ -32,8 +32,6 @@ enum mta_place {
     MTA_PLACE_TAKEN
 };
 
-enum { MTA_ENCODINGS = 4 }; /* of enum p1_extensions */
-
 struct mta_content;
 struct mta_request;
 struct mta_rows;
@@ -63,7 +61,7 @@ struct mta_item {
     bool ranked;            /* by an operator */
     bool rewritten;         /* its row has changed since it was made or loaded */
     bool in_doubt; /* the next hop may have it already, and would recognize a duplicate (R2.14e) */
-    bool refused_in_doubt; /* the peer has refused it once while it was in doubt */
+    bool refused_in_doubt; /* it is in doubt, and the peer has refused its last transfer */
     bool unoffered;        /* its row says that the next hop cannot have it, see send_clearance.c */
     bool uncleared;        /* the commit that clears it for sending has not ended */
     uint8_t breaks;        /* associations lost within its transfers */
@@ -76,17 +74,19 @@ struct mta_item {
     bool is_announced;        /* it is being committed for another home */
     uint8_t form;             /* of the copy that it may have, see mta_peer_form(); 0: unknown */
     uint8_t denials;          /* how often the peer has refused that copy */
-    uint8_t strikes[MTA_ENCODINGS]; /* against each encoding of its extensions, see
-                                       extension_encoding.c */
-    bool hung_up;                   /* the peer has hung up on one of these */
-    uint8_t waits;                  /* how often it could not be offered again, see peer_check.c */
-    uint32_t claimed_copy; /* tag of the converted copy whose transfer has its claims; 0: none */
-    uint32_t no_route;     /* mta.route_changes when no other route was found; 0: not tried */
+    uint8_t failures;         /* of its transfers, counted up to MTA_FAILURES_TO_TELL */
+    uint8_t waits;            /* how often it could not be offered again, see peer_check.c */
+    uint32_t claimed_copy;    /* tag of the converted copy whose transfer has its claims; 0: none */
+    uint32_t no_route;        /* mta.route_changes when no other route was found; 0: not tried */
 };
 
-/* A peer that already had a copy would recognize it as a duplicate and confirm it. After so many
- * refusals of the same copy we conclude that it does not have it. */
+/* A copy that the peer may have keeps its octets. After so many refusals it follows a change of the
+ * configuration all the same, because that may be the cure. */
 enum { MTA_CONCLUSIVE_DENIALS = 2 };
+
+/* After so many failed transfers the operator is told, and a refused item may take another route.
+ */
+enum { MTA_FAILURES_TO_TELL = 3 };
 
 /* One broken association is mostly the network's fault. After so many within its transfers, an item
  * is suspected of causing them. */
@@ -111,7 +111,7 @@ struct mta_failed {
     const char *text;
     bool refused;   /* RETRY: the peer refused this item; not a broken connection */
     bool dropped;   /* RETRY: the peer ended the association at this item, and may have it */
-    bool hung_up;   /* RETRY: the peer or the network ended it; a hint for the encoding */
+    bool hung_up;   /* RETRY: the peer or the network ended it, when all had been sent */
     bool not_kept;  /* RETRY: the peer has nothing from this attempt, so it adds no doubt */
     bool uncounted; /* RETRY: it is no attempt that counts towards max_attempts */
     bool broke;     /* RETRY: the association was lost within the transfer */
@@ -164,6 +164,16 @@ struct mta_suspects {
     uint64_t shortest;  /* and the shortest content that had one */
 };
 
+/* The last failed transfers of a queue, for the operator. */
+struct mta_trouble {
+    unsigned in_a_row;         /* since the last one that was confirmed */
+    int64_t since_ms, last_ms; /* the first and the last of those */
+    int64_t object_id;         /* of those; 0: they were of several objects */
+    bool is_deferral;          /* the peer wants the last one later */
+    bool may_be_encoding;      /* PP could not have read the last one */
+    char why[256];
+};
+
 /* How fast a queue sends, and which of its items are being cleared, see spool/send_clearance.c. */
 struct mta_clearance {
     int64_t second;                 /* monotonic */
@@ -196,6 +206,7 @@ struct mta_census {
     int64_t newest_distress_ms;
     size_t distress_in_doubt;
     size_t held_long;
+    size_t failing; /* items that are not held, and have had MTA_FAILURES_TO_TELL */
     size_t expiring;
     int64_t expiring_by_ms;     /* when the last of those expires */
     int64_t late_ms[MTA_RANKS]; /* the ages that count as late; 0: none */
@@ -218,6 +229,7 @@ struct mta_queue {
     size_t count; /* all items */
     size_t ready_count;
     struct mta_suspects suspects;
+    struct mta_trouble trouble;
     struct mta_clearance clearance;
     unsigned pending_io; /* commits and reads after which more items can be sent */
     /* So many items are being stored anew with what has been learnt about the peer, and will return

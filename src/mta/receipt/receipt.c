@@ -493,8 +493,7 @@ struct mta_receipts *mta_receipts_new(struct mta *mta)
                                                .portion = MTA_RECEIPT_PORTION,
                                                .read = mta_receipt_read_portion,
                                                .each = apply_rule,
-                                               .free_carried = mta_receipt_free_carried,
-                                               .always_reads = true};
+                                               .free_carried = mta_receipt_free_carried};
     struct mta_receipts *r = calloc(1, sizeof(*r));
 
     if (!r)

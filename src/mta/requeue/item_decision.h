@@ -62,6 +62,9 @@ bool mta_return_recipients(struct mta_work *work, const struct mta_command *comm
  * or_return is set, returned to its originator with why as the reason. */
 bool mta_item_reroute(struct mta *mta, struct mta_item *item, bool last_resort,
                       const struct mta_failed *why, bool or_return);
+/* The same for an item that its next hop keeps refusing. One in doubt stays for as many attempts as
+ * it would if the next hop could not be reached. */
+bool mta_item_reroute_refused(struct mta *mta, struct mta_item *item, const struct mta_failed *why);
 /* Tries other routes for up to most items of a queue whose connector could not open an association.
  * Returns how many it has tried. */
 size_t mta_queue_reroute(struct mta *mta, struct mta_queue *queue, size_t most);

@@ -198,6 +198,12 @@ static void look_for_routes(struct mta *mta)
     }
 }
 
+bool mta_item_reroute_refused(struct mta *mta, struct mta_item *item, const struct mta_failed *why)
+{
+    look_for_routes(mta);
+    return mta_item_reroute(mta, item, item->refusals > MTA_DOUBT_OPENS, why, false);
+}
+
 void mta_queue_open_failed_early(struct mta *mta, struct mta_queue *q, int max_attempts,
                                  const char *text)
 {

@@ -26,7 +26,6 @@ struct mta_sweep {
     /* The reading thread's while it is fetching: */
     char mailbox[CONF_DN_MAX + 1]; /* "" between passes */
     int64_t after;                 /* the last row of this pass so far */
-    bool with_facts;
     struct mta_sweep_portion portion;
     size_t octets; /* of its labels */
     bool is_cut;   /* more rows may follow it */
@@ -84,7 +83,7 @@ static int read_portion(struct store *reader, void *sweep)
     error = store_scan_deliveries_after(reader, slice_str(s->mailbox), s->after, keep_row, s);
     if (s->lacks_memory)
         return X4_ENOMEM;
-    if (error || !p->count || !(s->with_facts || s->ops->always_reads))
+    if (error || !p->count || !s->ops->read)
         return error == X4_ENOTFOUND ? X4_OK : error;
     scanned = p->count;
     error = s->ops->read(reader, p);
@@ -135,10 +134,6 @@ static bool sweep_row(struct mta_sweep *s, size_t n, struct store_txn **removals
     case MTA_SWEPT_KEEP: break;
     case MTA_SWEPT_BUSY: s->waits++; break;
     case MTA_SWEPT_FAILED: s->failed = true; break;
-    case MTA_SWEPT_NEEDS_FACTS:
-        s->with_facts = true;
-        s->at_end = false;
-        return false;
     case MTA_SWEPT_END: s->at_end = true; return false;
     }
     s->after = row->id;
@@ -159,7 +154,7 @@ static void end_pass(struct mta_sweep *s)
     if (s->failed || s->expects)
         step_in(s, s->failed ? MTA_HOUSEKEEPING_MS : EXPECT_MS);
     *s->mailbox = '\0';
-    s->at_end = s->failed = s->with_facts = false;
+    s->at_end = s->failed = false;
 }
 
 static bool must_stop(struct mta_sweep *s)
@@ -181,7 +176,6 @@ static void sweep_portion(struct mta_sweep *s, int result)
         return;
     }
     s->at_end = !s->is_cut;
-    s->with_facts = false;
     s->waits++;
     for (size_t n = 0; n < s->portion.count && sweep_row(s, n, &removals); n++)
         ;

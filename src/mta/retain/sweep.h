@@ -9,17 +9,16 @@
 enum mta_swept {
     MTA_SWEPT_REMOVE, /* the sweep deletes the row */
     MTA_SWEPT_KEEP,
-    MTA_SWEPT_BUSY,        /* mta_sweep_done() will be called for it */
-    MTA_SWEPT_FAILED,      /* it needs another pass, later */
-    MTA_SWEPT_NEEDS_FACTS, /* the next portion begins with it, after read() has run */
-    MTA_SWEPT_END,         /* this mailbox ends here */
+    MTA_SWEPT_BUSY,   /* mta_sweep_done() will be called for it */
+    MTA_SWEPT_FAILED, /* it needs another pass, later */
+    MTA_SWEPT_END,    /* this mailbox ends here */
 };
 
 struct mta_sweep_portion {
     struct arena arena;
     struct store_delivery *rows;
     size_t count;
-    void *facts;   /* what read() has found out; NULL: it has not run */
+    void *facts;   /* what read() has found out */
     void *carried; /* what read() keeps for later portions of the pass */
 };
 
@@ -29,12 +28,11 @@ struct mta_sweep_ops {
      * first after "", or NULL at the end. */
     const char *(*next_mailbox)(struct mta *mta, const char *dn);
     unsigned portion; /* rows */
-    /* Reads further facts about the entries, on the reading thread, if each() has asked for them.
+    /* Reads further facts about the entries, on the reading thread. It may be NULL.
      * When it has read enough for one fetch, it may lower portion->count, but not to 0. */
     int (*read)(struct store *reader, struct mta_sweep_portion *portion);
     enum mta_swept (*each)(struct mta *mta, const struct mta_sweep_portion *portion, size_t n);
     void (*free_carried)(void *carried); /* at the end of a pass */
-    bool always_reads;                   /* every row needs facts, so each() need not ask */
 };
 
 struct mta_sweep;

@@ -136,8 +136,7 @@ struct mta_item *mta_enqueue_item(struct mta_work *w, struct mta_queue *queue,
         item->refused_in_doubt = w->replaced->refused_in_doubt;
         item->form = w->replaced->form;
         item->denials = w->replaced->denials;
-        memcpy(item->strikes, w->replaced->strikes, sizeof(item->strikes));
-        item->hung_up = w->replaced->hung_up;
+        item->failures = w->replaced->failures;
     }
     item->expires_ms = w->kind == STORE_QUARANTINE ? INT64_MAX : expiry(w);
     list_push_back(&w->items, &item->in_place);
@@ -148,12 +147,13 @@ struct mta_item *mta_enqueue_item(struct mta_work *w, struct mta_queue *queue,
 void mta_enqueue_put_item(struct mta_work *w, const struct mta_item *item, struct slice recipients,
                           const char *reason)
 {
+    const bool is_held = item->queue == w->mta->quarantine || item->taken_from == MTA_PLACE_HELD;
     const struct store_item row = {
         .id = item->id,
         .object_id = item->object_id,
-        .state = item->queue == w->mta->quarantine ? STORE_HELD
-                 : item->next_ms                   ? STORE_DEFERRED
-                                                   : STORE_READY,
+        .state = is_held         ? STORE_HELD
+                 : item->next_ms ? STORE_DEFERRED
+                                 : STORE_READY,
         .attempts = item->attempts,
         .next_ms = item->next_ms,
         .expires_ms = item->expires_ms,
@@ -174,7 +174,7 @@ static struct mta_history history_of(const struct mta_work *w, const struct mta_
         history.setbacks = NULL;
         history.entered_ms = w->replaced ? mta_wall(w->mta) : 0;
         history.rules = mta_rules_for(w, g->queue);
-        history.traits = mta_profile_traits(&g->queue->profile, mta_wall(w->mta));
+        history.traits = mta_profile_traits(&g->queue->profile);
         history.passage =
             w->recipients.history.passage == MTA_PASSAGE_OPEN ? MTA_PASSAGE_OPEN : MTA_PASSAGE_ANEW;
     }

@@ -2,12 +2,11 @@
 /* Deletes queue items that were sent. Nobody waits for the deletion: after a crash the item is sent
  * again, and the peer drops the duplicate. So it is written with the next flush instead of causing
  * one (store_set_lazy()). If it fails it is tried again, because the item would otherwise be sent
- * once more after a later restart, when the peer no longer remembers it. The same transaction keeps
- * a copy of what the peer may have discarded (silent_discard.h). */
+ * once more after a later restart, when the peer no longer remembers it. */
 
 #include "base/units.h"
 #include "mta/send/send.h"
-#include "mta/send/silent_discard.h"
+#include "mta/work/work.h"
 #include "store/database.h"
 
 #include <stdlib.h>
@@ -17,8 +16,6 @@ struct gone {
     struct mta *mta;
     int64_t item_id, object_id;
     struct mta_item *tombstone;
-    size_t label_len;
-    uint8_t discard_label[];
 };
 
 static void gone_free(struct gone *g)
@@ -36,8 +33,6 @@ static void committed(void *ctx, int result)
         gone_free(g);
         return;
     }
-    if (result == X4_ENOTFOUND) /* an earlier commit has succeeded after all */
-        g->label_len = 0;
     if (list_empty(&mta->send->unfinished_deletes)) {
         mta_log_write_failure(mta, result);
         /* The queue cannot move to another node until the deletion is done. So it is retried soon,
@@ -50,21 +45,16 @@ static void committed(void *ctx, int result)
     list_push_back(&mta->send->unfinished_deletes, &g->link);
 }
 
-void mta_delete_sent(struct mta *mta, const struct mta_item *item, struct slice discard_label,
-                     struct store_txn **txn)
+void mta_delete_sent(struct mta *mta, const struct mta_item *item, struct store_txn **txn)
 {
-    struct gone *g = calloc(1, sizeof(*g) + discard_label.len);
+    struct gone *g = calloc(1, sizeof(*g));
 
-    mta_discard_keep_copy(mta, *txn, item->object_id, discard_label);
     store_delete_item(*txn, item->id, item->object_id);
     if (!g) { /* out of memory: this deletion is not tried again */
         store_commit(txn, NULL, NULL);
         return;
     }
     *g = (struct gone){.mta = mta, .item_id = item->id, .object_id = item->object_id};
-    g->label_len = discard_label.len;
-    if (g->label_len)
-        memcpy(g->discard_label, discard_label.p, g->label_len);
     list_init(&g->link);
     g->tombstone = mta->node.ops->tombstone_new(mta, item);
     store_set_lazy(*txn);
@@ -81,7 +71,6 @@ void mta_retry_deletes(struct mta *mta)
         if (!txn)
             continue;
         list_remove(&g->link);
-        mta_discard_keep_copy(mta, txn, g->object_id, slice_make(g->discard_label, g->label_len));
         store_delete_item(txn, g->item_id, g->object_id);
         store_set_lazy(txn);
         store_commit(&txn, committed, g);

@@ -3,7 +3,6 @@
 #include "mta/convert/rules.h"
 #include "mta/dedup/resend.h"
 #include "mta/retain/track.h"
-#include "mta/send/silent_discard.h"
 #include "mta/spool/send_clearance.h"
 
 #include "base/units.h"
@@ -15,6 +14,7 @@
 #include "mta/send/send.h"
 #include "store/stream.h"
 
+#include <stdio.h>
 #include <stdlib.h>
 
 struct mta_out {
@@ -33,8 +33,7 @@ struct mta_out {
     int64_t rest_until; /* monotonic: the store has not answered */
     uint64_t read_to;   /* octets that the connector has read */
     uint32_t association;
-    struct mta_encoding_offer offer;
-    struct buf discard_label; /* empty: the peer will read the copy, or say that it cannot */
+    enum mta_encoding_risk risk;
     uint32_t rules;
     uint8_t form;
     bool damaged; /* a read has found that */
@@ -109,7 +108,6 @@ static void out_free(struct mta_out **out)
     if (!*out)
         return;
     buf_free(&(*out)->prefix);
-    buf_free(&(*out)->discard_label);
     store_stream_free(&(*out)->stream);
     mta_content_free(&(*out)->converted);
     mta_rows_release(&(*out)->rows);
@@ -135,7 +133,7 @@ static struct mta_out *out_new(struct mta_work *w, const struct mta_peer *peer,
     o->mta->spool->rows.sent_at = mta_now(o->mta);
     o->association = peer->association;
     o->form = mta_peer_form(peer);
-    o->offer = mta_peer_offer(peer, w);
+    o->risk = mta_encoding_risk(w, peer);
     o->rules = mta_rules_of(w);
     o->mts_id = strdup(w->mts_id);
     o->originator = strdup(mta_work_originator(w));
@@ -147,10 +145,7 @@ static struct mta_out *out_new(struct mta_work *w, const struct mta_peer *peer,
                               : (struct mta_content_info){.len = w->content_len};
     o->priority = mta_work_priority(w);
     buf_init(&o->prefix, LIMIT_ENVELOPE);
-    buf_init(&o->discard_label, LIMIT_ENVELOPE);
-    if (mta_encoding_may_go_unread(o->item->queue, &o->offer))
-        mta_discard_label(w, &o->discard_label);
-    if (!o->mts_id || !o->originator || !o->to || !o->recipients || o->discard_label.error)
+    if (!o->mts_id || !o->originator || !o->to || !o->recipients)
         out_free(&o);
     return o;
 }
@@ -215,7 +210,8 @@ enum mta_out_outcome mta_out_open(struct mta *mta, struct mta_item *item,
         mta_damage_set_aside(mta, item, error);
         return MTA_OUT_FAILED;
     }
-    if (!error) {
+    decided = !error && mta_is_encoding_probe(w); /* it is not sent, and nothing replaces it */
+    if (!error && !decided) {
         adapted = mta_peer_adapt(asked, w);
         peer = mta_peer_for(asked, w);
         error = mta_peer_check(w, &peer, &converted, &decided);
@@ -385,7 +381,8 @@ void mta_out_sent(struct mta_out **out)
     struct mta *mta = o->mta;
     struct store_txn *txn = store_begin(mta->store);
 
-    mta_encoding_taken(mta, o->item, &o->offer, o->mts_id);
+    mta_encoding_taken(mta, o->item->queue, o->risk, o->mts_id);
+    o->item->queue->trouble.in_a_row = 0;
     mta_clearance_count_sent(mta, o->item->queue);
     mta_suspects_note_sent(mta, o->item->queue);
     mta->counters.sent++;
@@ -401,9 +398,7 @@ void mta_out_sent(struct mta_out **out)
               EV_INT("content-length", o->content.len));
     if (txn) { /* nobody waits for it, see item_delete.c */
         track_sent(o, txn);
-        if (o->discard_label.len)
-            mta_discard_note_sent(mta, o->item->queue);
-        mta_delete_sent(mta, o->item, buf_view(&o->discard_label), &txn);
+        mta_delete_sent(mta, o->item, &txn);
     }
     mta_item_drop(mta, &o->item);
     out_free(out);
@@ -453,6 +448,9 @@ static void retry(struct mta *mta, struct mta_item *item, const struct mta_faile
     }
     if (f->broke)
         mta_suspects_note_break(mta, item);
+    if (f->max_attempts < 0 && tries >= MTA_FAILURES_TO_TELL &&
+        mta_item_reroute_refused(mta, item, f))
+        return;
     item->next_ms = mta_wall(mta) + (early_ms ? early_ms : f->delay_ms);
     mta_queue_move(item, MTA_PLACE_WAITING);
     save_item(mta, item, f->text);
@@ -467,12 +465,31 @@ static void retry_in_place(struct mta *mta, struct mta_item *item, const char *r
     mta_kick(item->queue);
 }
 
-/* The peer got all of it, so it may have it, unless it refused. But a passing fault can make it
- * refuse without looking for the copy that it has taken before; so that takes a second refusal. */
+/* The peer got all of it, so it may have it, unless it refused. But no refusal ends a doubt: a peer
+ * in trouble refuses without looking for the copy that it has taken before. */
 static void review_doubt(struct mta_item *item, bool refused)
 {
-    item->refused_in_doubt = refused && item->in_doubt && !item->refused_in_doubt;
-    item->in_doubt = !refused || item->refused_in_doubt;
+    item->refused_in_doubt = refused && item->in_doubt;
+    item->in_doubt |= !refused;
+}
+
+static void note_trouble(const struct mta_out *o, const struct mta_failed *f)
+{
+    struct mta_item *item = o->item;
+    struct mta_trouble *t = &item->queue->trouble;
+
+    if (item->failures < MTA_FAILURES_TO_TELL)
+        item->failures++;
+    t->last_ms = mta_wall(o->mta);
+    if (t->in_a_row++ == 0) {
+        t->since_ms = t->last_ms;
+        t->object_id = item->object_id;
+    } else if (t->object_id != item->object_id) {
+        t->object_id = 0;
+    }
+    t->is_deferral = !f->refused && !f->broke;
+    t->may_be_encoding = o->risk != MTA_RISKS_NOTHING && !t->is_deferral;
+    snprintf(t->why, sizeof(t->why), "%s", f->text ? f->text : "");
 }
 
 static void end_in_failure(struct mta_out **out, const struct mta_failed *f)
@@ -481,7 +498,6 @@ static void end_in_failure(struct mta_out **out, const struct mta_failed *f)
     struct mta_item *item = o->item;
     struct mta *mta = o->mta;
     const bool whole = o->read_to >= mta_out_len(o);
-    struct mta_failed again = *f;
 
     if (o->damaged) { /* we broke it off, which says nothing about the peer */
         out_free(out);
@@ -490,12 +506,10 @@ static void end_in_failure(struct mta_out **out, const struct mta_failed *f)
     }
     if (f->what == MTA_FAIL_RETRY && whole && !f->not_kept) /* a broken transfer changes nothing */
         review_doubt(item, f->refused);
-    if (!item->in_doubt) /* it may have been put off for the doubt */
-        mta_ages_put(&mta->queues->ages, item, item->expires_ms);
     if (f->what == MTA_FAIL_RETRY)
         mta_peer_failed(item, o->form, f, whole);
-    if (f->refused || f->dropped || f->hung_up)
-        mta_encoding_denied(mta, item, &o->offer, &again);
+    if (f->what == MTA_FAIL_RETRY && !f->uncounted)
+        note_trouble(o, f);
     LOG_EVENT(mta->log, mta_wall(mta), EVENT_TRANSFER_FAILED, EV_STR("mts-id", o->mts_id),
               EV_INT("association", o->association), EV_STR("connector", item->queue->dn),
               EV_STR("detail", f->text));
@@ -509,7 +523,7 @@ static void end_in_failure(struct mta_out **out, const struct mta_failed *f)
         if (f->keeps_place)
             retry_in_place(mta, item, f->text);
         else
-            retry(mta, item, &again);
+            retry(mta, item, f);
         break;
     case MTA_FAIL_ABANDON:
         mta_queue_move(item, MTA_PLACE_READY);

@@ -13,12 +13,12 @@
  * once for the whole queue (mta/queue/failed_opens.h). */
 #pragma once
 
+#include "mta/retain/sweep.h"
 #include "mta/send/outbound.h"
 
 struct mta_send {
     struct list unfinished_deletes; /* of sent items, see item_delete.c */
     int64_t retry_deletes_at;       /* wall clock */
-    int64_t discard_review_at;      /* monotonic, see silent_discard.c; 0: only the hourly one */
 };
 
 /* ---- prefetch.c ------------------------------------------------------------------------------ */
@@ -39,11 +39,14 @@ int mta_peer_check(struct mta_work *w, const struct mta_peer *peer, struct mta_c
  * in the work's arena. */
 int mta_courtesy_copy_form(struct mta_work *w, struct slice *stored);
 
+/* ---- kept_copies.c --------------------------------------------------------------------------- */
+
+extern const struct mta_sweep_ops mta_kept_copies;
+
 /* ---- item_delete.c --------------------------------------------------------------------------- */
 
 /* Deletes an item that was sent, in this transaction, which it commits. If the disk fails, the
- * deletion is tried again. For discard_label see silent_discard.h. */
-void mta_delete_sent(struct mta *mta, const struct mta_item *item, struct slice discard_label,
-                     struct store_txn **txn);
+ * deletion is tried again. */
+void mta_delete_sent(struct mta *mta, const struct mta_item *item, struct store_txn **txn);
 void mta_retry_deletes(struct mta *mta);
 void mta_free_deletes(struct mta *mta);

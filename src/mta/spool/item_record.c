@@ -169,18 +169,13 @@ struct slice mta_recipients_write(struct arena *arena, const struct mta_recipien
 /* Returns NULL if the item has had no setbacks, or memory is short. */
 static struct mta_setbacks *setbacks_of(const struct mta_item *item, struct arena *arena)
 {
-    static const uint8_t no_strikes[MTA_ENCODINGS];
-    const struct slice strikes = slice_make(item->strikes, sizeof(item->strikes));
-    const bool any = item->refusals || item->early_retries || item->breaks ||
-                     !slice_eq(strikes, slice_make(no_strikes, sizeof(no_strikes)));
+    const bool any = item->refusals || item->early_retries || item->breaks;
     struct mta_setbacks *setbacks = any ? arena_alloc(arena, sizeof(*setbacks)) : NULL;
 
     if (setbacks)
         *setbacks = (struct mta_setbacks){.refusals = item->refusals,
                                           .early_retries = item->early_retries,
-                                          .breaks = item->breaks,
-                                          .strikes = strikes,
-                                          .hung_up = item->hung_up};
+                                          .breaks = item->breaks};
     return setbacks;
 }
 
@@ -189,9 +184,9 @@ static void restore_setbacks(const struct mta_setbacks *stored, struct mta_item 
     item->refusals = stored->refusals > 0 && stored->refusals < INT_MAX ? (int)stored->refusals : 0;
     item->early_retries = (uint8_t)stored->early_retries;
     item->breaks = (uint8_t)stored->breaks;
-    item->hung_up = stored->hung_up;
-    if (stored->strikes.len == sizeof(item->strikes))
-        memcpy(item->strikes, stored->strikes.p, sizeof(item->strikes));
+    item->failures =
+        (uint8_t)(item->refusals < MTA_FAILURES_TO_TELL ? item->refusals + item->early_retries
+                                                        : MTA_FAILURES_TO_TELL);
 }
 
 /* Returns the time from which failed opens of the item's queue count as attempts for the item. */

@@ -21,6 +21,7 @@ enum mta_passage {
 struct mta_setbacks {
     struct slice raw;
     int64_t refusals, early_retries, breaks;
+    /* Release 0.3 has stored these two. They are read and ignored. */
     struct slice strikes;
     bool hung_up;
 };

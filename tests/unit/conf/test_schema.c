@@ -52,7 +52,6 @@ static void defaults_are_those_of_exchange(void **state)
         {"checkpoint-size", 30},
         {"window-size", 64},
         {"open-interval", 600},
-        {"max-transfer-retries", 2},
         {"transfer-interval", 120},
         {"recovery-timeout", 60},
         {"association-lifetime", 300},

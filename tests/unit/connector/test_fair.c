@@ -190,7 +190,7 @@ static void a_peer_that_breaks_everything_is_soon_left_in_peace(void **state)
 
 /* ---- first retries --------------------------------------------------------------------------- */
 
-static void a_refused_message_is_retried_soon_and_returned_no_sooner(void **state)
+static void a_refused_message_is_retried_soon_and_not_returned(void **state)
 {
     static struct choker c;
     struct site *a = choker_start(&c, REFUSES_AT_END, "extensions: all");
@@ -202,8 +202,10 @@ static void a_refused_message_is_retried_soon_and_returned_no_sooner(void **stat
     pair_advance(c.pair, 4 * MINUTE);
     assert_int_equal(site_reports(a), 0);
     pair_advance(c.pair, MINUTE);
-    assert_int_equal(site_reports(a), 1);
     assert_int_equal(c.chokes, 5);
+    pair_advance(c.pair, 60 * MINUTE);
+    assert_int_equal(c.chokes, 35);
+    assert_int_equal(site_reports(a), 0);
     choker_end(&c);
 
     a = choker_start(&c, REFUSES_AT_END, "extensions: all, transfer-interval: 120");
@@ -474,7 +476,7 @@ int main(void)
         cmocka_unit_test(they_pass_many_long_ones_which_go_when_they_can),
         cmocka_unit_test(they_pass_many_that_came_just_before),
         cmocka_unit_test(a_peer_that_breaks_everything_is_soon_left_in_peace),
-        cmocka_unit_test(a_refused_message_is_retried_soon_and_returned_no_sooner),
+        cmocka_unit_test(a_refused_message_is_retried_soon_and_not_returned),
         cmocka_unit_test(a_short_outage_costs_seconds_unless_an_interval_is_set),
         cmocka_unit_test(early_calls_grow_and_do_not_count),
         cmocka_unit_test(a_peer_that_stays_busy_is_called_often_and_logged_seldom),

@@ -336,20 +336,16 @@ static void a_call_at_another_node_ends_the_wait_of_the_home(void **state)
     trio_free(&t);
 }
 
-static void a_guess_about_the_peer_outlasts_its_home(void **state)
+static void what_the_peer_has_shown_outlasts_its_home(void **state)
 {
-    const int64_t until_ms = 4000000000000;
     struct trio *t = trio_of("", CALLS(VIRTUAL));
 
     (void)state;
-    trio_queue(t, 0)->profile =
-        (struct mta_peer_profile){.reads = MTA_READS_EXPLICIT, .until_ms = until_ms};
+    trio_queue(t, 0)->profile = (struct mta_peer_profile){.reads = MTA_READS_EXPLICIT};
     trio_advance(t, 2000);
     trio_kill(t, 0);
     trio_advance(t, STORE_LEASE_MS + 1000);
-    assert_int_equal(mta_profile_reads(&trio_queue(t, 1)->profile, until_ms - 1),
-                     MTA_READS_EXPLICIT);
-    assert_int_equal(mta_profile_reads(&trio_queue(t, 1)->profile, until_ms), MTA_READS_UNKNOWN);
+    assert_int_equal(trio_queue(t, 1)->profile.reads, MTA_READS_EXPLICIT);
     trio_free(&t);
 }
 
@@ -688,7 +684,7 @@ int main(void)
         cmocka_unit_test(an_address_that_stays_away_is_a_failure),
         cmocka_unit_test(a_peer_collects_at_any_node),
         cmocka_unit_test(a_call_at_another_node_ends_the_wait_of_the_home),
-        cmocka_unit_test(a_guess_about_the_peer_outlasts_its_home),
+        cmocka_unit_test(what_the_peer_has_shown_outlasts_its_home),
         cmocka_unit_test(a_removed_connector_returns_its_mail_and_loses_its_row),
         cmocka_unit_test(a_home_with_an_old_directory_returns_nothing),
         cmocka_unit_test(a_home_that_can_commit_but_not_read_is_replaced),

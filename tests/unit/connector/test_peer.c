@@ -164,7 +164,8 @@ static void test_peer_in_trouble_is_given_time(void **state)
  * after max-transfer-retries, as if the peer had said no. */
 static void test_message_that_breaks_the_association(void **state)
 {
-    struct pair *p = pair_of("remote-hosts: [10.0.0.9], transfer-interval: 60", "");
+    struct pair *p =
+        pair_of("remote-hosts: [10.0.0.9], transfer-interval: 60, max-transfer-retries: 2", "");
     struct robot r;
 
     (void)state;
@@ -195,7 +196,8 @@ static void test_setbacks_outlast_a_restart(void **state)
 
     (void)state;
     for (int restarts = 0; restarts < 2; restarts++) {
-        struct pair *p = pair_of("remote-hosts: [10.0.0.9], transfer-interval: 60", "");
+        struct pair *p =
+            pair_of("remote-hosts: [10.0.0.9], transfer-interval: 60, max-transfer-retries: 2", "");
         struct robot r;
 
         robot_init(&r, p->net, "10.0.0.9", "PARIS");
@@ -218,8 +220,9 @@ static void test_setbacks_outlast_a_restart(void **state)
  * does not make them wait for max-open-retries, as it can be reached. */
 static void test_messages_that_break_the_association(void **state)
 {
-    struct pair *p =
-        pair_of("remote-hosts: [10.0.0.9], conformance: 1984, transfer-interval: 60", "");
+    struct pair *p = pair_of("remote-hosts: [10.0.0.9], conformance: 1984, transfer-interval: 60, "
+                             "max-transfer-retries: 2",
+                             "");
     struct robot r;
 
     (void)state;

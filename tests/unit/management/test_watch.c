@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Attention, pauses and series over hours and days of virtual time. */
-#include "../connector/pair.h"
+#include "../connector/robot.h"
 #include "../mta/cached.h"
 #include "management/control.h"
 #include "mta/core/state.h"
@@ -108,6 +108,34 @@ static void assert_attention(const char *expected)
     }
     assert_string_equal(buf_cstr(&text), expected);
     buf_free(&text);
+}
+
+static void test_failing_transfers_are_told_and_return_nothing(void **state)
+{
+    struct robot r;
+
+    (void)state;
+    start("remote-hosts: [10.0.0.9], late-normal: 0", "");
+    robot_init(&r, p->net, "10.0.0.9", "PARIS");
+    r.longest = 2000;
+    site_send(&p->a, &(struct parcel){.octets = 5000});
+    pair_advance(p, 2 * SECOND);
+    assert_attention("");
+    pair_advance(p, MINUTE);
+    submit(1, MTS_NORMAL);
+    pair_advance(p, 10 * SECOND);
+    assert_int_equal(r.received, 1);
+    assert_attention("late transfers-fail 1");
+    r.longest = 1;
+    submit(2, MTS_NORMAL);
+    pair_advance(p, 3 * HOUR);
+    assert_attention("stopped transfers-fail 3");
+    r.longest = 0;
+    pair_advance(p, 15 * MINUTE);
+    assert_attention("");
+    assert_int_equal(r.received, 4);
+    assert_int_equal(site_reports(&p->a), 0);
+    robot_free(&r);
 }
 
 static void test_mail_is_late_by_its_priority_and_fades_when_sent(void **state)
@@ -331,6 +359,7 @@ int main(void)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test_teardown(test_mail_is_late_by_its_priority_and_fades_when_sent, end),
+        cmocka_unit_test_teardown(test_failing_transfers_are_told_and_return_nothing, end),
         cmocka_unit_test_teardown(test_failing_collection_needs_attention_without_mail, end),
         cmocka_unit_test_teardown(test_held_mail_is_not_late_but_not_forgotten, end),
         cmocka_unit_test_teardown(test_asking_more_often_does_not_count_a_long_queue_faster, end),

@@ -166,7 +166,7 @@ static void assert_denied(struct bench *b, const char *encodings, const struct m
     struct mta_failed failed = *how;
     struct slice before = SLICE_NONE;
 
-    failed.max_attempts = 2; /* the default */
+    failed.max_attempts = -1; /* the default */
     for (const char *e = encodings; *e; e++) {
         struct mta_out *out;
         const struct slice octets = next(b, &neighbour, &out);
@@ -189,157 +189,64 @@ static void assert_taken(struct bench *b, char encoding)
     bench_settle(b);
 }
 
-static void learn_that_none_are_read(struct bench *b)
-{
-    for (int i = 0; i < 2; i++) {
-        relay(b);
-        assert_denied(b, "SSEE", &refused);
-        assert_int_equal(bench_has_event(b, 20140), i > 0);
-        assert_taken(b, '-');
-        assert_true(bench_has_event(b, 20140));
-    }
-}
-
-static void extensions_are_left_out_last_and_for_an_hour(void **state)
+static void passing_trouble_changes_and_returns_nothing(void **state)
 {
     struct bench *b = *state;
 
-    learn_that_none_are_read(b);
-    bench_restart(b);
-    relay(b);
-    assert_taken(b, '-');
-    bench_advance(b, HOUR);
-    relay(b);
-    assert_taken(b, 'S');
-}
-
-static void a_passing_fault_tells_nothing_of_the_peer(void **state)
-{
-    static const char *const faults[] = {"S", "SS", "SSE", "SSEE"};
-    struct bench *b = *state;
-
-    for (size_t i = 0; i < sizeof(faults) / sizeof(faults[0]); i++) {
+    for (int i = 0; i < 4; i++) {
         mta_peer_forget(b->mta, mta_queue_of(b->mta, TO_PARIS));
-        relay(b);
-        assert_denied(b, faults[i], &refused);
-        assert_taken(b, "SEE-"[i]);
-        assert_int_equal(bench_has_event(b, 20140), i == 3);
-        relay(b);
+        if (i < 2)
+            relay(b);
+        else
+            relay_with(b, LABEL);
+        assert_denied(b, "SSSSSSSSSSSS", i % 2 ? &refused : &hung_up);
+        bench_restart(b);
+        assert_int_equal(mta_queue_of(b->mta, TO_PARIS)->profile.reads, MTA_READS_UNKNOWN);
         assert_taken(b, 'S');
     }
 }
 
-static void a_label_is_never_left_out(void **state)
+static void hang_ups_over_many_messages_prove_nothing(void **state)
 {
     struct bench *b = *state;
+    struct mta_out *out;
 
-    relay_with(b, LABEL);
-    assert_denied(b, "SSEES", &refused);
-    assert_int_equal(bench_queued(b, TO_PARIS), 0); /* it has failed */
+    for (int i = 0; i < 10; i++)
+        relay(b);
+    for (int i = 0; i < 9; i++) {
+        assert_int_equal(encoding_of(next(b, &neighbour, &out)), 'S');
+        mta_out_failed(&out, &hung_up);
+    }
+    assert_taken(b, 'S');
 }
 
-/* Also if it was queued, and may have been sent, while others went without extensions. */
-static void a_label_outlasts_what_was_concluded(void **state)
+static void the_tags_of_pp_are_not_passed_on(void **state)
 {
     struct bench *b = *state;
+    struct mta_out *out;
 
-    learn_that_none_are_read(b);
-    relay_with(b, LABEL);
+    relay_with(b, LABEL_EXPLICIT);
     bench_restart(b);
     assert_taken(b, 'S');
-}
-
-/* It has come from PP, and goes to a peer that knows X.411's form only. */
-static void explicit_types_are_encoded_anew(void **state)
-{
-    struct bench *b = *state;
-
-    relay(b);
-    assert_taken(b, 'S');
     relay_with(b, LABEL_EXPLICIT);
-    assert_denied(b, "EE", &refused);
-    assert_taken(b, 'S');
-}
-
-/* A peer that ends the association over each of many: the next one is tried in another way. */
-static void a_long_queue_waits_for_no_single_message(void **state)
-{
-    struct bench *b = *state;
-    struct mta_out *out;
-
-    for (int i = 0; i < 9; i++)
-        relay(b);
-    for (int i = 0; i < 8; i++) {
-        assert_int_equal(encoding_of(next(b, &neighbour, &out)), i < 4 ? 'S' : 'E');
-        mta_out_failed(&out, &hung_up);
-    }
-    assert_taken(b, '-');
-    assert_true(bench_has_event(b, 20140));
-}
-
-/* It may be that message which the peer cannot bear. */
-static void one_message_casts_no_suspicion_on_others(void **state)
-{
-    struct mta_failed for_long = hung_up;
-    struct bench *b = *state;
-    struct mta_out *out;
-
-    for_long.delay_ms = HOUR;
-    relay(b);
-    assert_denied(b, "SSSSE", &hung_up);
-    next(b, &neighbour, &out);
-    mta_out_failed(&out, &for_long);
-    relay(b);
-    assert_taken(b, 'S');
-}
-
-static void a_peer_that_goes_down_has_refused_nothing(void **state)
-{
-    const struct slice trace = SLICE_LIT(INTERNAL_TRACE_TYPE);
-    struct bench *b = *state;
-    struct mta_out *out;
-
-    for (int i = 0; i < 8; i++) {
-        relay(b);
-        assert_true(holds(next(b, &neighbour, &out), trace));
-        mta_out_failed(&out, &hung_up);
-        mta_queue_of(b->mta, TO_PARIS)->open_failures++;
-    }
-}
-
-static void transfers_that_end_together_are_one_refusal(void **state)
-{
-    struct bench *b = *state;
-    struct mta_out *out[4];
-
-    for (int i = 0; i < 4; i++) {
-        relay(b);
-        next(b, &neighbour, &out[i]);
-    }
-    for (int i = 0; i < 4; i++)
-        mta_out_failed(&out[i], &hung_up);
-    relay(b);
-    assert_true(holds(next(b, &neighbour, out), SLICE_LIT(INTERNAL_TRACE_TYPE)));
-    mta_out_sent(out);
-    assert_false(bench_has_event(b, 20140));
-}
-
-/* Who has taken them once refuses something else. */
-static void a_refusal_is_not_always_about_extensions(void **state)
-{
-    const struct slice trace = SLICE_LIT(INTERNAL_TRACE_TYPE);
-    struct bench *b = *state;
-    struct mta_out *out;
-
-    relay(b);
-    next(b, &neighbour, &out);
+    assert_int_equal(
+        encoding_of(next(b, &(struct mta_peer){.extensions = P1_EXTENSIONS_ALL}, &out)), 'S');
     mta_out_sent(&out);
-    relay(b);
-    next(b, &neighbour, &out);
-    mta_out_failed(&out, &refused);
-    bench_advance(b, 2000);
-    assert_true(holds(next(b, &neighbour, &out), trace));
-    mta_out_sent(&out);
+}
+
+/* The numbers are as release 0.3 packs them: a guess has its end, and lacks the bit of a proof. */
+static void stored_guesses_are_forgotten(void **state)
+{
+    const int64_t until = INT64_C(4000000000) << 8;
+    struct mta_peer_profile profile = {.heard = false};
+
+    (void)state;
+    for (int64_t guess = 1; guess <= 3; guess++) {
+        mta_profile_merge(&profile, until | guess << 6 | MTA_TRAIT_HEARD | guess);
+        assert_int_equal(mta_profile_pack(&profile), MTA_TRAIT_HEARD);
+    }
+    mta_profile_merge(&profile, 1 << 5 | MTA_READS_EXPLICIT);
+    assert_int_equal(profile.reads, MTA_READS_EXPLICIT);
 }
 
 /* ---- copies that may have arrived ------------------------------------------------------------ */
@@ -360,7 +267,7 @@ static void assert_same_again(struct bench *b, const struct mta_peer *peer, stru
 static void what_may_have_arrived_goes_again_in_the_same_octets(void **state)
 {
     const struct mta_peer before = {
-        .same_domain = true, .internal_trace = P1_INTERNAL_ALL, .adapt_extensions = true};
+        .same_domain = true, .internal_trace = P1_INTERNAL_ALL, .adapt_domain = true};
     const struct mta_peer after = {.internal_trace = P1_INTERNAL_NONE,
                                    .extensions = P1_EXTENSIONS_CRITICAL,
                                    .strip_bilateral = true,
@@ -373,45 +280,44 @@ static void what_may_have_arrived_goes_again_in_the_same_octets(void **state)
     relay(b);
     first = next(b, &before, &out);
     mta_out_failed(&out, &broke_off);
-    paris->profile.reads = MTA_READS_EXPLICIT;
+    paris->profile.elsewhere = true;
     assert_same_again(b, &before, first, &broke_off);
     assert_same_again(b, &after, first, &broke_off);
     bench_restart(b);
     assert_same_again(b, &after, first, &refused);
-    assert_same_again(b, &after, first, &refused); /* it would have said that it has it */
+    assert_same_again(b, &after, first, &refused); /* now the new settings may be the cure */
     bench_advance(b, 2000);
     assert_false(holds(next(b, &after, &out), SLICE_LIT(INTERNAL_TRACE_TYPE)));
     mta_out_sent(&out);
 }
 
-/* A peer that hangs up over extensions gets them four times, then in the other encoding. That needs
- * no more of max-transfer-retries than the default, and no transfer-interval. */
-static void who_always_hangs_up_does_not_have_it(void **state)
+/* The peer has kept the first copy, and in its bad minute we learn that it is in another domain. */
+static void refusals_do_not_change_a_copy_in_doubt(void **state)
 {
-    struct mta_failed slowly = hung_up;
+    struct mta_failed again = refused;
+    struct mta_peer peer = neighbour;
     struct bench *b = *state;
     struct mta_out *out;
     struct slice first;
 
-    slowly.max_attempts = 2;
-    slowly.delay_ms = 600 * 1000;
+    again.max_attempts = -1;
+    peer.adapt_domain = true;
     relay(b);
-    first = next(b, &neighbour, &out);
-    assert_int_equal(encoding_of(first), 'S');
+    first = next(b, &peer, &out);
     mta_out_failed(&out, &hung_up);
-    for (int i = 0; i < 3; i++) {
-        bench_advance(b, 10 * 1000);
-        assert_same_again(b, &neighbour, first, &slowly);
-    }
-    bench_advance(b, 11 * 1000);
-    assert_taken(b, 'E');
-    assert_false(bench_has_event(b, 20140));
-    bench_restart(b);
+    mta_queue_of(b->mta, TO_PARIS)->profile.elsewhere = true;
+    for (int i = 0; i < 6; i++)
+        assert_same_again(b, &peer, first, &again);
+}
+
+static void a_copy_that_pp_cannot_have_read_binds_nothing(void **state)
+{
+    struct bench *b = *state;
+
     relay(b);
+    assert_denied(b, "S", &broke_off);
+    mta_queue_of(b->mta, TO_PARIS)->profile.reads = MTA_READS_EXPLICIT;
     assert_taken(b, 'E');
-    bench_advance(b, 24 * HOUR);
-    relay(b);
-    assert_taken(b, 'S');
 }
 
 /* An abandoned transfer stores nothing, like a crash in the midst of it. */
@@ -442,9 +348,8 @@ static void a_crash_changes_no_copy(void **state)
     mta_queue_of(b->mta, TO_PARIS)->profile.elsewhere = true;
     assert_int_equal(encoding_of(assert_same_after_crash(b, &peer)), '-');
     mta_peer_forget(b->mta, mta_queue_of(b->mta, TO_PARIS));
-    relay(b); /* only tried */
-    assert_denied(b, "SS", &refused);
-    assert_true(holds(assert_same_after_crash(b, &peer), explicit));
+    relay_with(b, LABEL_EXPLICIT);
+    assert_int_equal(encoding_of(assert_same_after_crash(b, &peer)), 'S');
 }
 
 static void known_traits_cost_no_commit(void **state)
@@ -487,9 +392,9 @@ static void a_copy_of_1984_stays_one(void **state)
     assert_int_equal(content_type(b, &old), MTS_CONTENT_P2); /* the other way round it cannot */
 }
 
-/* What may have arrived has an hour more, in which the peer can say so. When it has said no twice,
- * that is over at once. */
-static void the_extra_hour_ends_with_the_doubt(void **state)
+/* What may have arrived has an hour more, in which the peer can say so. A peer in trouble refuses
+ * without looking, so that does not end the hour. */
+static void refusals_do_not_end_the_extra_hour(void **state)
 {
     const struct mta_peer paris = {.same_domain = false};
     const struct mta_failed later = {.what = MTA_FAIL_RETRY,
@@ -513,6 +418,8 @@ static void the_extra_hour_ends_with_the_doubt(void **state)
     next(b, &paris, &out);
     mta_out_failed(&out, &later);
     bench_advance(b, MINUTE);
+    assert_int_equal(mta_counters(b->mta)->expired, 0);
+    bench_advance(b, HOUR - 20 * MINUTE);
     assert_int_equal(mta_counters(b->mta)->expired, 1);
     assert_int_equal(bench_queued(b, TO_PARIS), 0);
 }
@@ -571,33 +478,23 @@ int main(void)
     const struct CMUnitTest tests[] = {
         cmocka_unit_test_setup_teardown(contents_become_p2, bench_setup, bench_teardown),
         cmocka_unit_test_setup_teardown(others_stay_as_they_are, bench_setup, bench_teardown),
-        cmocka_unit_test_setup_teardown(extensions_are_left_out_last_and_for_an_hour, bench_setup,
+        cmocka_unit_test_setup_teardown(passing_trouble_changes_and_returns_nothing, bench_setup,
                                         bench_teardown),
-        cmocka_unit_test_setup_teardown(a_passing_fault_tells_nothing_of_the_peer, bench_setup,
+        cmocka_unit_test_setup_teardown(hang_ups_over_many_messages_prove_nothing, bench_setup,
                                         bench_teardown),
-        cmocka_unit_test_setup_teardown(a_label_is_never_left_out, bench_setup, bench_teardown),
-        cmocka_unit_test_setup_teardown(a_label_outlasts_what_was_concluded, bench_setup,
+        cmocka_unit_test_setup_teardown(the_tags_of_pp_are_not_passed_on, bench_setup,
                                         bench_teardown),
-        cmocka_unit_test_setup_teardown(explicit_types_are_encoded_anew, bench_setup,
-                                        bench_teardown),
-        cmocka_unit_test_setup_teardown(one_message_casts_no_suspicion_on_others, bench_setup,
-                                        bench_teardown),
-        cmocka_unit_test_setup_teardown(a_long_queue_waits_for_no_single_message, bench_setup,
-                                        bench_teardown),
-        cmocka_unit_test_setup_teardown(transfers_that_end_together_are_one_refusal, bench_setup,
-                                        bench_teardown),
-        cmocka_unit_test_setup_teardown(a_refusal_is_not_always_about_extensions, bench_setup,
-                                        bench_teardown),
+        cmocka_unit_test_setup_teardown(stored_guesses_are_forgotten, bench_setup, bench_teardown),
         cmocka_unit_test_setup_teardown(what_may_have_arrived_goes_again_in_the_same_octets,
                                         bench_setup, bench_teardown),
-        cmocka_unit_test_setup_teardown(a_peer_that_goes_down_has_refused_nothing, bench_setup,
+        cmocka_unit_test_setup_teardown(refusals_do_not_change_a_copy_in_doubt, bench_setup,
+                                        bench_teardown),
+        cmocka_unit_test_setup_teardown(a_copy_that_pp_cannot_have_read_binds_nothing, bench_setup,
                                         bench_teardown),
         cmocka_unit_test_setup_teardown(a_crash_changes_no_copy, bench_setup, bench_teardown),
         cmocka_unit_test_setup_teardown(known_traits_cost_no_commit, bench_setup, bench_teardown),
-        cmocka_unit_test_setup_teardown(who_always_hangs_up_does_not_have_it, bench_setup,
-                                        bench_teardown),
         cmocka_unit_test_setup_teardown(a_copy_of_1984_stays_one, bench_setup, bench_teardown),
-        cmocka_unit_test_setup_teardown(the_extra_hour_ends_with_the_doubt, bench_setup,
+        cmocka_unit_test_setup_teardown(refusals_do_not_end_the_extra_hour, bench_setup,
                                         bench_teardown),
         cmocka_unit_test_setup_teardown(extensions_are_sent_as_the_peer_sends_them, bench_setup,
                                         bench_teardown),

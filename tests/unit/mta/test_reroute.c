@@ -389,9 +389,33 @@ static void what_may_have_arrived_goes_nowhere_else(void **state)
     fail_transfer(b, true, &not_taken); /* perhaps without looking for it */
     fail_open(b, TO_BERLIN);
     assert_queued(b, 0, 1);
-    fail_transfer(b, true, &not_taken); /* now it is known */
+    fail_transfer(b, true, &not_taken); /* and so again */
     fail_open(b, TO_BERLIN);
+    assert_queued(b, 0, 1);
+}
+
+static void refuse_without_limit(struct bench *b, int times)
+{
+    struct mta_failed refused = not_taken;
+
+    refused.max_attempts = -1;
+    while (times-- > 0)
+        fail_transfer(b, true, &refused);
+}
+
+static void what_is_refused_takes_another_route_but_in_doubt_only_at_last(void **state)
+{
+    struct bench *b = *state;
+
+    bench_submit(b, &(struct letter){.recipients = {EVA}}, CONTENT);
+    refuse_without_limit(b, 3);
     assert_queued(b, 1, 0);
+    bench_submit(b, &(struct letter){.recipients = {EVA}}, CONTENT);
+    fail_transfer(b, true, &line_lost);
+    refuse_without_limit(b, 144);
+    assert_queued(b, 1, 1);
+    refuse_without_limit(b, 1);
+    assert_queued(b, 2, 0);
 }
 
 static struct letter short_lived(const struct bench *b)
@@ -435,9 +459,8 @@ static void what_cannot_have_arrived_is_given_up_in_time(void **state)
     const struct letter letter = short_lived(b);
 
     bench_submit(b, &letter, CONTENT);
-    fail_transfer(b, true, &line_lost);
-    fail_transfer(b, true, &not_taken); /* perhaps without looking for it */
-    fail_transfer(b, true, &not_taken); /* now it is known */
+    fail_transfer(b, false, &line_lost);
+    fail_transfer(b, true, &not_taken);
     bench_advance(b, MINUTE_MS);
     assert_queued(b, 0, 0);
     assert_returned(b, MTS_TRANSFER_FAILURE, MTS_MAXIMUM_TIME_EXPIRED);
@@ -770,6 +793,7 @@ int main(void)
         T(no_retry_is_awaited_at_a_removed_connector),
         T(refusals_used_up_send_it_another_way),
         T(what_may_have_arrived_goes_nowhere_else),
+        T(what_is_refused_takes_another_route_but_in_doubt_only_at_last),
         T(what_may_have_arrived_is_not_given_up_at_once),
         T(what_may_have_arrived_is_given_up_after_an_hour),
         T(what_cannot_have_arrived_is_given_up_in_time),

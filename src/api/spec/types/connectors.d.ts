@@ -49,7 +49,7 @@ declare namespace Api {
     domain: 'unknown' | 'own' | 'other';
     /** Which extensions of the envelope the peer can read. */
     extensions: 'unknown' | 'all' | 'explicit' | 'critical';
-    /** The value of extensions is only a guess. */
+    /** Always false, except from a node of release 0.3, which alone uses the next three too. */
     guessed: boolean;
     /** When the guess ends, and extensions are offered as at first. */
     'tried-again-ms'?: Instant;

@@ -77,7 +77,8 @@ static void load_times(struct x400_profile *p, const struct conf_object *o)
     const bool limited = conf_value(o, "max-open-retries") != NULL;
 
     p->max_open_retries = limited ? (int)conf_int(o, "max-open-retries") : MTA_OPENS_UNLIMITED;
-    p->max_transfer_retries = (int)conf_int(o, "max-transfer-retries");
+    p->max_transfer_retries =
+        conf_value(o, "max-transfer-retries") ? (int)conf_int(o, "max-transfer-retries") : -1;
     p->open_interval_ms = conf_int(o, "open-interval") * SECOND_MS;
     p->transfer_interval_ms = conf_int(o, "transfer-interval") * SECOND_MS;
     p->reroutes_deferred = conf_bool(o, "reroute-deferred");

@@ -51,8 +51,8 @@ struct x400_profile {
     bool strong;                     /* binds are signed, and have no passwords */
     unsigned checkpoint_kib, window;
     bool resumes;
-    int max_open_retries; /* MTA_OPENS_UNLIMITED: all that a message's age allows */
-    int max_transfer_retries;
+    int max_open_retries;     /* MTA_OPENS_UNLIMITED: all that a message's age allows */
+    int max_transfer_retries; /* negative: likewise */
     int64_t open_interval_ms, transfer_interval_ms, recovery_ms, lifetime_ms, disconnect_ms;
     unsigned threshold, max_associations, urgent_associations;
     int64_t timeout_ms_per_kib[3]; /* index enum mts_priority */

@@ -1,0 +1,116 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* Empties the system mailbox in which release 0.3 kept what a peer had confirmed in X.410 mode, in
+ * case that peer was PP and had discarded it. Deleting such a copy could lose a message, and
+ * sending it could double one. So unless the peer is known to keep to X.411, the copy becomes a
+ * held item of its connector, and the operator decides. */
+#include "mta/routing/routing.h"
+#include "mta/send/send.h"
+
+#include <inttypes.h>
+#include <stdio.h>
+#include <stdlib.h>
+
+#define WHY_HELD                                                                                   \
+    "the peer has confirmed it; if that is PP, set extensions to explicit and release it, "        \
+    "otherwise delete it"
+
+struct kept_object {
+    int error; /* of reading it */
+    struct store_object object;
+};
+
+static int read_object(struct store *reader, struct mta_sweep_portion *p)
+{
+    struct kept_object *kept = arena_alloc(&p->arena, sizeof(*kept));
+
+    if (!kept)
+        return X4_ENOMEM;
+    kept->error = store_get_object(reader, p->rows->object_id, &p->arena, &kept->object);
+    p->facts = kept;
+    return X4_OK;
+}
+
+/* The label of an entry has the connector's DN and the peer's name, each with its NUL, and then the
+ * recipients as an item has them. Returns the next text, or NULL. */
+static const char *take_text(struct slice *label)
+{
+    const uint8_t *text = label->p, *end = label->len ? memchr(text, '\0', label->len) : NULL;
+
+    if (!end)
+        return NULL;
+    *label = slice_from(*label, (size_t)(end - text) + 1);
+    return (const char *)text;
+}
+
+static int load(struct mta_work *w, const struct kept_object *kept, struct slice recipients)
+{
+    int error = mta_read_result(w->mta, kept->error);
+
+    if (error)
+        return error;
+    w->object_exists = true;
+    w->stored = kept->object.envelope;
+    w->arrival_ms = kept->object.arrival_ms;
+    w->content_len = kept->object.content_len;
+    w->kind = kept->object.kind;
+    w->source = arena_str(w->arena, kept->object.source);
+    error = w->source ? mta_work_decode(w, NULL) : X4_ENOMEM;
+    return error ? error : mta_recipients_read(recipients, w->arena, &w->recipients);
+}
+
+/* The item does not expire while it is held, because a report of failure would mostly be wrong. The
+ * claim lets only one commit succeed if the upkeep has just moved to another node. */
+static int hold(struct mta_work *w, const struct store_delivery *row, struct mta_queue *queue)
+{
+    struct slice recipients;
+    struct mta_item *item;
+    char key[32];
+
+    w->recipients.history.form = 0;
+    w->next_history = w->recipients.history;
+    recipients = mta_recipients_write(w->arena, &w->recipients);
+    item = mta_enqueue_item(w, queue, recipients);
+    if (!item)
+        return X4_ENOMEM;
+    item->taken_from = MTA_PLACE_HELD;
+    item->expires_ms = INT64_MAX;
+    mta_enqueue_put_item(w, item, recipients, WHY_HELD);
+    store_delete_delivery(w->txn, row->id, row->object_id);
+    snprintf(key, sizeof(key), "unread %" PRId64, row->id);
+    w->mta->node.ops->claim(w->txn, slice_str(key),
+                            mta_wall(w->mta) + w->mta->settings->duplicate_ms);
+    MTA_WORK_EVENT(w, EVENT_KEPT_COPY_HELD, EV_STR("mts-id", w->mts_id),
+                   EV_STR("connector", queue->dn));
+    return w->error;
+}
+
+static enum mta_swept take_out(struct mta *mta, const struct mta_sweep_portion *portion, size_t n)
+{
+    const struct store_delivery *row = &portion->rows[n];
+    struct slice label = row->envelope;
+    const char *connector = take_text(&label), *peer = take_text(&label);
+    struct mta_queue *queue = peer ? mta_queue_of(mta, connector) : NULL;
+    struct mta_pending *pending;
+    struct mta_work *w;
+    int error;
+
+    if (!peer || (queue && queue->profile.reads == MTA_READS_ALL))
+        return MTA_SWEPT_REMOVE;
+    pending = queue ? calloc(1, sizeof(*pending)) : NULL;
+    w = pending ? mta_work_new(mta, row->object_id) : NULL;
+    error = w ? load(w, portion->facts, label) : X4_ENOMEM;
+    if (!error)
+        error = hold(w, row, queue);
+    if (error) {
+        free(pending);
+    } else {
+        pending->done = mta_sweep_done;
+        pending->ctx = mta->kept_copies;
+        mta_work_commit(w, pending);
+    }
+    mta_work_free(&w);
+    return error ? MTA_SWEPT_KEEP : MTA_SWEPT_BUSY; /* the next pass comes within an hour */
+}
+
+const struct mta_sweep_ops mta_kept_copies = {
+    .mailbox = "(perhaps unread)", .portion = 1, .read = read_object, .each = take_out};
