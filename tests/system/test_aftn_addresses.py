@@ -105,7 +105,9 @@ def test_files_however_they_were_saved(centre, tmp_path):
     ('Caas', 'XX;ICAO;X;Y;AA*', ":1: 'AA*' is no location"),
     ('UserAddresses', 'AAAATWRX;S=Duty', 'C is missing'),
     ('Notes', 'Dear colleagues', 'has neither domains'),
-], ids=range(8))
+    ('Register', 'ED;DE;VIAT;LAND;CASS\n' + REGISTER, ":1: 'CASS' is no addressing scheme"),
+    ('UserAddresses', 'AAAATWRX;tower\nAAAATWRY;/S=a/PRMD=K/ADMD=ICAO/C=XX/', ':1: '),
+], ids=range(10))
 def test_a_wrong_row_is_named(centre, tmp_path, name, text, told):
     (tmp_path / name).write_text(text)
     err = refused(centre, CONFIG, 'aftn', 'import', tmp_path / name)

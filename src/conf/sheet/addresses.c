@@ -91,7 +91,7 @@ json_t *import_or_address(struct import *im, const char *text)
 /* Outlook copies an address as "Ann Smith <ann@example.com>". NULL after an error was added. */
 static json_t *internet_address(struct import *im, const char *text)
 {
-    const char *bracket = strrchr(text, '<');
+    const char *bracket = strchr(text, '<');
     const struct slice bare = bracket && text[strlen(text) - 1] == '>'
                                   ? slice_trim(slice_str(bracket), "<> ")
                                   : slice_str(text);
@@ -376,8 +376,10 @@ void import_addresses(struct import *im, struct row *row)
 
     read_column(im, row, SHEET_ADDRESSES, found);
     read_column(im, row, SHEET_EMAIL, found);
-    if (!is_contact)
+    if (!is_contact && im->header.is_exchange)
         read_column(im, row, SHEET_TARGET, found);
+    else if (!is_contact && row_text(im, row, SHEET_TARGET))
+        import_pass_over(im, "These are no contacts, so their targets are not taken", row->name);
     read_column(im, row, SHEET_SECONDARY, found);
     if (is_contact)
         find_target(im, row, found);

@@ -5,6 +5,7 @@
 #include "conf/sheet/amc.h"
 
 #include "base/ascii.h"
+#include "base/scan.h"
 #include "base/words.h"
 #include "conf/document/document.h"
 #include "conf/sheet/cells.h"
@@ -125,6 +126,13 @@ static bool take_titles(struct reading *r)
 /* Tells a first row that is wrong from a heading, a date or titles that we do not know. */
 static bool looks_like_data(const struct reading *r)
 {
+    /* The column of the country has two capitals in it, and that of a user's letters eight. */
+    const size_t telling = r->table == AMHS_DOMAINS ? 1 : 0;
+
+    if (r->count >= forms[r->table].count &&
+        r->cells[telling].len == (r->table == AMHS_USERS ? 8 : 2) &&
+        scan_has_only(r->cells[telling], "ABCDEFGHIJKLMNOPQRSTUVWXYZ"))
+        return true;
     for (size_t i = 0; i < r->count; i++) {
         if (words_find("XX|ICAO", r->cells[i]) >= 0 ||
             (slice_find(r->cells[i], SLICE_LIT("=")) && !slice_has_prefix(r->cells[i], "sep=")))

@@ -3,6 +3,7 @@
  * one cell. */
 #include "conf/sheet/cells.h"
 
+#include "base/words.h"
 #include "text/text_file.h"
 
 #include <limits.h>
@@ -191,11 +192,23 @@ static bool is_escape(struct slice text, size_t at)
     return text.p[at] == '\\' && at + 1 < text.len && strchr("\\%;,", text.p[at + 1]);
 }
 
-static size_t value_len(struct slice text, const char *separators)
+/* Active Directory and PowerShell join addresses by characters that occur within them too, so only
+ * the next type shows where one ends. */
+static bool precedes_type(struct slice text, size_t at)
+{
+    struct slice rest = slice_sub(text, at + 1, sizeof("CCMAIL:"));
+
+    return strchr(";,| ", text.p[at]) && slice_find(rest, SLICE_LIT(":")) &&
+           words_find("SMTP|X400|X500|SIP|EUM|SPO|EX|MS|CCMAIL|NOTES|GWISE|FAX",
+                      slice_trim(slice_take_until(&rest, ':'), " ")) >= 0;
+}
+
+static size_t value_len(struct slice text, const char *separators, bool has_types)
 {
     size_t len = 0;
 
-    while (len < text.len && !strchr(separators, text.p[len]))
+    while (len < text.len && !strchr(separators, text.p[len]) &&
+           !(has_types && precedes_type(text, len)))
         len += is_escape(text, len) ? 2 : 1;
     return len;
 }
@@ -203,17 +216,19 @@ static size_t value_len(struct slice text, const char *separators)
 struct sheet_values sheet_values_of(const char *cell, bool is_plain)
 {
     const struct slice text = slice_str(cell);
+    const bool has_types = cell && cell[strcspn(cell, ":=")] == ':';
 
-    if (!is_plain || value_len(text, "%\n=") < text.len)
-        return (struct sheet_values){text, "%\n"};
-    return (struct sheet_values){text, value_len(text, ";") < text.len ? ";" : ","};
+    if (!is_plain || value_len(text, "%\n=", false) < text.len)
+        return (struct sheet_values){text, "%\n", has_types};
+    return (struct sheet_values){text, value_len(text, ";", false) < text.len ? ";" : ",",
+                                 has_types};
 }
 
 bool sheet_next_value(struct sheet_values *values, struct buf *out)
 {
     buf_reset(out);
     while (values->rest.len && !out->len && !out->error) {
-        const size_t len = value_len(values->rest, values->separators);
+        const size_t len = value_len(values->rest, values->separators, values->has_types);
         const struct slice value = slice_trim(slice_sub(values->rest, 0, len), BLANKS);
 
         for (size_t i = 0; i < value.len; i++) {

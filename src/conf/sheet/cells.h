@@ -41,6 +41,7 @@ const char *sheet_column_letters(int column, char letters[SHEET_LETTERS]);
 struct sheet_values {
     struct slice rest;
     const char *separators;
+    bool has_types; /* A value also ends before "SMTP:" or the like. */
 };
 struct sheet_values sheet_values_of(const char *cell, bool is_plain);
 /* Replaces the content of the buffer by the next value that is not empty. False: no more. */

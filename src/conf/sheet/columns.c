@@ -60,6 +60,11 @@ static const struct meaning {
     {SHEET_MORE_SENDERS, BOTH, "Accept messages from DL|DL-Mem-Submit-Perms", "accept-from"},
     {SHEET_MORE_SENDERS, BOTH, "Reject messages from DL|DL-Mem-Reject-Perms", "reject-from"},
     {SHEET_ATTRIBUTE, BOTH, "notes|comment", "note"},
+    /* Active Directory, and the PowerShell of later Exchange. Their other titles are plain ones. */
+    {SHEET_CLASS, PLAIN, "objectClass|RecipientType"},
+    {SHEET_SURNAME, PLAIN, "sn"},
+    {SHEET_ADDRESSES, PLAIN, "proxyAddresses", "addresses"},
+    {SHEET_TARGET, PLAIN, "ExternalEmailAddress", "target"},
     /* German and French. "Adresse" is not among them, because it is usually the street. */
     {SHEET_NAME, PLAIN, "Nom|Nom complet"},
     {SHEET_LOGIN, PLAIN, "Benutzername|Nom d'utilisateur"},
@@ -155,7 +160,8 @@ static struct candidate judge_row(struct sheet_reader *r)
 
             c.is_empty = false;
             c.known += slice_present(m.title);
-            c.is_exchange |= role == SHEET_CLASS && m.meaning.forms == EXCHANGE;
+            c.is_exchange |= role == SHEET_CLASS && m.meaning.forms == EXCHANGE &&
+                             words_find("objectClass", r->text) < 0;
             identifies |= role >= SHEET_NAME && role <= SHEET_TARGET;
         }
         if (!r->has_more)
@@ -256,15 +262,15 @@ static void find_surname(struct sheet_header *header)
 void sheet_read_titles(struct sheet_reader *r, struct sheet_header *header, json_t *others,
                        struct conf_errors *errors)
 {
-    for (unsigned cells = 0; sheet_read_cell(r);) {
+    while (sheet_read_cell(r)) {
         const struct match m = match_title(r->text, header->is_exchange ? EXCHANGE : PLAIN, 0);
 
         if (r->fault) {
             conf_error_at(errors, r->row, r->column, "%s", r->fault);
             return;
         }
-        if (r->column > TITLE_OCTETS || (r->text.len && ++cells > TITLE_CELLS)) {
-            conf_error_at(errors, r->row, r->column, "more than %d columns", TITLE_CELLS);
+        if (r->column > TITLE_OCTETS || (r->text.len && r->column > SHEET_WIDTH_MAX)) {
+            conf_error_at(errors, r->row, r->column, "more than %d columns", SHEET_WIDTH_MAX);
             return;
         }
         if (slice_present(m.title))
@@ -272,8 +278,10 @@ void sheet_read_titles(struct sheet_reader *r, struct sheet_header *header, json
         else if (r->text.len)
             pass_over(r, header->is_exchange, others, errors);
         header->width = r->text.len ? r->column : header->width;
+        header->has_title[header->width] = true;
         if (!r->has_more)
             break;
     }
+    header->row = r->row;
     find_surname(header);
 }

@@ -37,13 +37,15 @@ struct sheet_column {
     char title[64];        /* as it is written */
 };
 
-enum { SHEET_COLUMNS_MAX = 64, SHEET_CLASSES = 3 };
+enum { SHEET_COLUMNS_MAX = 64, SHEET_WIDTH_MAX = 1000, SHEET_CLASSES = 3 };
 extern const enum conf_class_id sheet_classes[SHEET_CLASSES];
 
 /* The columns that are taken, from left to right. */
 struct sheet_header {
     bool is_exchange;
-    int width; /* the number of the last column that has a title */
+    int row;
+    bool has_title[SHEET_WIDTH_MAX + 1]; /* by the number of a column */
+    int width;                           /* the number of the last column that has a title */
     struct sheet_column columns[SHEET_COLUMNS_MAX];
     size_t count;
 };

@@ -143,6 +143,10 @@ static json_t *remarks_of(struct import *im)
     const char *accented = json_string_value(json_array_get(im->sample, 1));
     json_t *remarks = json_array();
 
+    if (im->header.row > 1) /* Sorting a sheet may have moved its titles down. */
+        import_append(
+            im, remarks,
+            json_sprintf("The titles are in row %d; nothing above them is read.", im->header.row));
     if (plain)
         import_append(im, remarks,
                       json_sprintf("Addresses are made from the names, such as %s.", plain));
@@ -308,6 +312,7 @@ static void make_objects(struct import *im)
         if (row->action == ROW_PUT || row->action == ROW_DELETE)
             import_drop_aliases(im, row);
     }
+    import_sift_contacts(im);
     for (size_t i = 0; i < im->count && !im->failed; i++) {
         if (im->rows[i].action == ROW_PUT)
             import_put_aliases(im, &im->rows[i]);

@@ -59,8 +59,9 @@ void import_attributes(struct import *im, struct row *row);
 /* addresses.c: sets O/R addresses and a contact's target, and collects the Internet addresses. */
 void import_addresses(struct import *im, struct row *row);
 /* internet.c: makes aliases of those. All that are given up go first, so that one import can pass
- * an address on to somebody else. */
+ * an address on to somebody else. A contact gets new ones only in the site's own domains. */
 void import_drop_aliases(struct import *im, const struct row *row);
+void import_sift_contacts(struct import *im);
 void import_put_aliases(struct import *im, const struct row *row);
 /* parties.c: sets the attributes that name other recipients; then follows the column "member of",
  * and takes those who are deleted out of their lists. */

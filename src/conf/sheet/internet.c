@@ -70,19 +70,72 @@ static void name_alias(const struct import *im, const char *internet, char *dn, 
                  hash_caseless(HASH_START, slice_str(internet)));
 }
 
+static struct slice domain_of(const char *internet)
+{
+    const char *at = strrchr(internet, '@');
+
+    return slice_str(at ? at + 1 : internet);
+}
+
 /* The mail server passes on the gateway's domain with its subdomains, but knows of no alias. */
-static void note_domain(struct import *im, const char *internet)
+static bool is_at_gateway(const struct import *im, struct slice domain)
 {
     const struct slice own = slice_str(conf_str(im->aliases.gateway, "domain"));
-    const char *at = strrchr(internet, '@');
-    const struct slice domain = slice_str(at ? at + 1 : internet);
     const size_t above = domain.len > own.len ? domain.len - own.len : 0;
+
+    return slice_eq_nocase(slice_from(domain, above), own) &&
+           (!above || domain.p[above - 1] == '.');
+}
+
+static void note_domain(struct import *im, json_t *domains, const char *internet)
+{
     char key[CONF_DN_MAX + 1];
 
-    if (slice_eq_nocase(slice_from(domain, above), own) && (!above || domain.p[above - 1] == '.'))
-        return;
-    conf_dn_key(domain, key);
-    import_set(im, im->other_domains, key, json_true());
+    conf_dn_key(domain_of(internet), key);
+    if (!is_at_gateway(im, domain_of(internet)))
+        import_set(im, domains, key, json_true());
+}
+
+/* An alias for an outsider's own address would make that person's mail look local. */
+static void sift_contact(struct import *im, const struct row *row, const json_t *own_domains)
+{
+    const struct slice home = domain_of(x4_json_text_or(row->json, "target", ""));
+    char key[CONF_DN_MAX + 1];
+
+    for (size_t i = json_array_size(row->internet); i-- > 0;) {
+        const char *internet = json_string_value(json_array_get(row->internet, i));
+        const struct slice domain = domain_of(internet);
+
+        conf_dn_key(domain, key);
+        if (is_at_gateway(im, domain) || sheet_alias_find(&im->aliases, internet) ||
+            (json_object_get(own_domains, key) && !slice_eq_nocase(domain, home)))
+            continue;
+        import_pass_over(
+            im, "These addresses of contacts are in foreign domains, and are not taken", internet);
+        json_array_remove(row->internet, i);
+    }
+}
+
+void import_sift_contacts(struct import *im)
+{
+    json_t *own_domains = json_object(); /* under which the site's own people send */
+
+    for (size_t i = 0; i < im->aliases.count; i++) {
+        const struct sheet_alias *alias = &im->aliases.by_owner[i];
+
+        if (alias->is_main && alias->owner && alias->owner->class_->id != CONF_CONTACT)
+            note_domain(im, own_domains, alias->internet);
+    }
+    for (size_t i = 0; i < im->count; i++) {
+        if (json_array_size(im->rows[i].internet) && im->rows[i].class_->id != CONF_CONTACT)
+            note_domain(im, own_domains,
+                        json_string_value(json_array_get(im->rows[i].internet, 0)));
+    }
+    for (size_t i = 0; i < im->count; i++) {
+        if (im->rows[i].internet && im->rows[i].class_->id == CONF_CONTACT)
+            sift_contact(im, &im->rows[i], own_domains);
+    }
+    json_decref(own_domains);
 }
 
 /* Only one alias can map a person's mail towards the Internet. old may be NULL. */
@@ -101,7 +154,7 @@ static void put_alias(struct import *im, const struct row *row, const char *inte
         json_object_del(json, "direction");
     if (!old) {
         name_alias(im, internet, dn, sizeof(dn));
-        note_domain(im, internet);
+        note_domain(im, im->other_domains, internet);
     }
     import_set(im, im->objects, old ? old->object->dn : dn, json);
 }

@@ -151,7 +151,7 @@ static json_t *party_of(struct import *im, const struct cell *cell, const char *
         return json_incref(had);
     if (words_find("SMTP|mailto", type) >= 0 || (strchr(address, '@') && !strchr(address, '=')))
         return internet_party(im, cell, address);
-    if (name == item &&
+    if (name == item && !strstr(item, ",DC=") && /* A name of LDAP is no O/R address. */
         (strpbrk(address, "=*") || (im->naming.aftn && conf_is_aftn_address(address))))
         return address_party(im, cell, address);
     refuse_unknown(im, cell->row, cell->column, name, NULL);

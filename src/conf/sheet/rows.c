@@ -5,6 +5,7 @@
 #include "conf/sheet/import.h"
 
 #include "base/json.h"
+#include "base/scan.h"
 #include "base/words.h"
 #include "conf/directory/parties.h"
 #include "oraddr/attr.h"
@@ -258,16 +259,18 @@ static int choose(struct import *im, const struct row *row, enum sheet_role role
 
 static enum row_action find_class(struct import *im, struct row *row)
 {
-    static const char words[] = "mailbox|list|contact|user|dl|remote|person|distribution-list|"
-                                "remote-address|mailbox|distribution list|custom recipient";
+    static const char words[] =
+        "mailbox|list|contact|user|dl|remote|person|distribution-list|"
+        "remote-address|mailbox|distribution list|custom recipient|"
+        "user|group|MailUser|UserMailbox|MailUniversalDistributionGroup|MailContact";
     const char *cell = row_text(im, row, SHEET_CLASS);
     int found;
 
     if (!cell)
         return ROW_PUT;
-    if (im->header.is_exchange && words_index(words, cell) < 0 &&
-        words_index("Container|Public-Folder|Mailbox-Agent|Agent|Addr-Type|View-Container", cell) >=
-            0) {
+    if (words_index("Container|Public-Folder|Mailbox-Agent|Agent|Addr-Type|View-Container|"
+                    "computer|organizationalUnit|publicFolder",
+                    cell) >= 0) {
         import_pass_over(im, "Rows of these classes are left out", cell);
         return ROW_LEFT_OUT;
     }
@@ -275,6 +278,10 @@ static enum row_action find_class(struct import *im, struct row *row)
                    im->header.is_exchange ? "Mailbox, dl or Remote" : "mailbox, list or contact");
     if (found >= 0)
         row->class_ = conf_class(sheet_classes[found % SHEET_CLASSES]);
+    /* Active Directory gives a target to a user whose mailbox is elsewhere. */
+    if (!im->header.is_exchange && words_index("user", cell) == 0 &&
+        given_text(im, row, SHEET_TARGET))
+        row->class_ = conf_class(CONF_CONTACT);
     return found < 0 ? ROW_UNUSED : ROW_PUT;
 }
 
@@ -418,17 +425,30 @@ static const char *separator_name(uint8_t separator)
                               : "tab";
 }
 
+/* csvde writes each value that has more than ASCII in this form. */
+static bool has_hexadecimal(struct slice cell)
+{
+    return (slice_has_prefix(cell, "X'") && scan_hex_octet(slice_from(cell, 2)) >= 0) ||
+           slice_find(cell, SLICE_LIT(";X'"));
+}
+
 /* Spreadsheets drop empty cells at the end of a row, so it may be short. row->cells stays NULL if
  * the row is empty. */
 static void read_cells(struct import *im, struct sheet_reader *r, struct row *row)
 {
     const struct sheet_header *h = &im->header;
+    char letters[SHEET_LETTERS];
     bool is_wrong = false;
 
     for (size_t next = 0; !im->failed && sheet_read_cell(r);) {
         const bool is_taken = next < h->count && h->columns[next].number == r->column;
 
         row->number = r->row;
+        if (is_taken && has_hexadecimal(r->text))
+            r->fault = "X'...' is csvde's hexadecimal form; export with Export-Csv -Encoding UTF8";
+        if (r->text.len && r->column < h->width && !h->has_title[r->column])
+            import_pass_over(im, "These columns have no title, and are not taken",
+                             sheet_column_letters(r->column, letters));
         if (r->fault)
             conf_error_at(im->errors, r->row, r->column, "%s", r->fault);
         else if (r->text.len && r->column > h->width && !is_wrong)

@@ -315,6 +315,82 @@ static void exports_of_exchange(void **state)
     check_all(examples, COUNT(examples), true);
 }
 
+static void outsiders_keep_their_own_addresses(void **state)
+{
+#define TITLES         "Obj-Class,Directory Name,E-mail Address,E-mail Addresses\n"
+#define ERIN           "Remote,Erin,SMTP:erin@example.org,X400:" X400 "s=Erin;%"
+#define ADDED          "added contact Erin, target: erin@example.org, addresses: S=Erin" SPACE "\n"
+#define ALIAS(a, name) "added alias " a ", internet-address: " a ", or-address: S=" name SPACE "\n"
+#define FOREIGN        "These addresses of contacts are in foreign domains, and are not taken: "
+    static const struct example examples[] = {
+        {TITLES ERIN "SMTP:e@example.net%smtp:e@x400.example.com\n",
+         ALIAS("e@x400.example.com", "Erin") ADDED FOREIGN "e@example.net.\n"},
+        {TITLES ERIN "SMTP:e@example.com\n", ALIAS("e@example.com", "Erin") ADDED},
+        {TITLES ERIN "SMTP:e@example.net\ndl,sales,,SMTP:s@example.net\n",
+         ALIAS("e@example.net", "Erin") ALIAS("s@example.net", "sales") ADDED},
+        {TITLES ERIN "SMTP:e@example.org\ndl,sales,,SMTP:s@example.org\n",
+         ALIAS("s@example.org", "sales") ADDED FOREIGN "e@example.org.\n"},
+        {"name,target\nbob,b@example.org\n",
+         "These are no contacts, so their targets are not taken: bob.\n"},
+    };
+
+    (void)state;
+    check_all(examples, COUNT(examples), true);
+}
+
+static void exports_of_active_directory(void **state)
+{
+#define CY                                                                                         \
+    ALIAS("cy@example.com", "Young")                                                               \
+    "added mailbox cy, addresses: S=Young" SPACE "\n"                                              \
+    "Addresses of these types are not taken: "
+    static const struct example examples[] = {
+        {"objectClass,name,proxyAddresses\nuser,cy,sip:c@example.com;"
+         "X400:c=GB\\;a= \\;p=ACME\\;o=London\\;s=Young\\;;SMTP:cy@example.com\n",
+         CY "sip.\n"},
+        {"#TYPE Mailbox\nRecipientType,Alias,EmailAddresses\nUserMailbox,cy,"
+         "X500:/o=Old Firm/cn=cy SMTP:cy@example.com X400:" X400 "s=Young;\n",
+         CY "X500.\n"},
+        {"objectClass,name,targetAddress\ngroup,team\nuser,di,SMTP:di@example.org\ncomputer,pc\n",
+         "added contact di, target: di@example.org\n"
+         "added list team, addresses: S=team" SPACE "\n"
+         "Rows of these classes are left out: computer.\n"},
+        {"name,objectGUID,unauthOrig\nX'4ac3b6'\nbob,X'00ff',\"CN=Al,DC=example\"\n",
+         "row 2, column A (name): X'...' is csvde's hexadecimal form; export with Export-Csv "
+         "-Encoding UTF8\n"
+         "row 3, column C (unauthOrig): there is no mailbox, list or contact 'CN=Al,DC=example', "
+         "in the sheet or in the site\n"},
+    };
+
+    (void)state;
+    check_all(examples, COUNT(examples), true);
+}
+
+static void no_cell_vanishes_unnamed(void **state)
+{
+    static const struct example examples[] = {
+        {"name,,,quota\nann,,a@example.com,9\n",
+         "These columns have no title, and are not taken: C.\n"},
+        {"name,e-mail\nbob,B <b@x.org> R <r@x.org>\n",
+         "row 2, column B (e-mail): 'B <b@x.org> R <r@x.org>' is not an Internet address such as "
+         "ann@example.com\n"},
+    };
+    struct directory *site = with(directory_empty(), plain_site);
+    struct sheet_import sorted = {.saved = SLICE_LIT("bob,5\nname,quota\nsales\n")};
+    struct conf_errors errors;
+
+    (void)state;
+    check_all(examples, COUNT(examples), true);
+    conf_errors_init(&errors, NULL);
+    assert_int_equal(sheet_import(site, &sorted, &errors), X4_OK);
+    assert_string_equal(
+        json_string_value(json_array_get(json_object_get(sorted.report, "remarks"), 0)),
+        "The titles are in row 2; nothing above them is read.");
+    json_decref(sorted.report);
+    directory_unref(&sorted.after);
+    directory_unref(&site);
+}
+
 static void mistakes_have_their_place(void **state)
 {
     static const struct example examples[] = {
@@ -423,6 +499,9 @@ int main(void)
         cmocka_unit_test(plain_sheets),
         cmocka_unit_test(internet_addresses_become_aliases),
         cmocka_unit_test(exports_of_exchange),
+        cmocka_unit_test(outsiders_keep_their_own_addresses),
+        cmocka_unit_test(exports_of_active_directory),
+        cmocka_unit_test(no_cell_vanishes_unnamed),
         cmocka_unit_test(mistakes_have_their_place),
         cmocka_unit_test(awkward_values_survive_an_export),
         cmocka_unit_test(no_cell_starts_a_formula),
