@@ -64,6 +64,8 @@ static int read_mapping(struct reader *r, struct slice text)
         line.table = prefix_first ? ADDRESS_OR_TO_DOMAIN : ADDRESS_DOMAIN_TO_OR;
     if (!closed || !or_text_valid(first) || !or_text_valid(second))
         return refuse(r, "must have two fields of text, each ended by #");
+    if (scan_has_any(text, "$") && scan_has_any(text, "#"))
+        return refuse(r, "has a second mapping, which needs a line of its own");
     if (prefix_first != (line.table == ADDRESS_OR_TO_DOMAIN || line.table == ADDRESS_OR_TO_GATEWAY))
         return refuse(r, "has its fields in the wrong order for this table");
     buf_reset(&r->domain);
