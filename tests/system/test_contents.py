@@ -186,3 +186,27 @@ def test_an_answer_goes_to_the_author_and_not_to_who_sent_it_for_him(world, tmp_
     mta.ctl('mailbox', 'reply', 'bob', 'last', '--text', 'thanks')
     mta.wait_messages('ann', 1)
     assert len(mta.messages('bob')) == 3
+
+
+def test_a_file_is_sent_as_a_content_only_if_nothing_is_lost(world, tmp_path):
+    def sent(content_type, *more):
+        return mta.run('send', '--from', ann, '--to', ann, '--content', file, '--content-type', content_type,
+                       *more)[::2]
+
+    mta, file = world.single(), tmp_path / 'content'
+    ann = mta.place.user('ann')
+    mta.ctl('set', mta.place.server, 'archive=true')
+    mta.send(ann, [mta.place.user('bob')], 'Order', 'text', '--report', 'delivery')
+    mta.wait_reports('ann', 1)
+    for kind in 'message', 'report':
+        entry = mta.ctl('archive', 'list', '--filter', f'kind:{kind}')[0]
+        file.write_bytes(mta.run('archive', 'export', entry['id'], binary=True)[1])
+        code, said = sent('p22')
+        assert code == 2 and 'has an envelope' in said
+    assert sent('unidentified') == (0, '')
+    file.write_bytes(mta.run('mailbox', 'export', 'bob', 'last', binary=True)[1])
+    assert sent('p22') == (0, '')
+    assert '--sensitivity cannot be used' in sent('p22', '--sensitivity', 'private')[1]
+    file.write_text("UNB+UNOA:2+A+B'")
+    code, said = sent('edi')
+    assert code == 0 and 'is no content of type edi' in said

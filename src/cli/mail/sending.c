@@ -3,6 +3,8 @@
  * once for its open recipients and once for each blind copy. */
 #include "cli/mail/draft.h"
 
+#include "base/words.h"
+#include "ipm/source/elements.h"
 #include "ua/submission.h"
 
 #include <string.h>
@@ -180,9 +182,10 @@ static int send_all(struct sending *s)
 static bool is_consistent(const struct args *args)
 {
     static const char *const composing[] = {
-        "subject", "text",          "text-file",     "attach",    "bilateral",
-        "forward", "forward-entry", "in-reply-to",   "obsoletes", "related",
-        "ats",     "filing-time",   "optional-data", "extended",  "bulletin"};
+        "subject", "text",          "text-file",       "attach",     "bilateral",
+        "forward", "forward-entry", "in-reply-to",     "obsoletes",  "related",
+        "ats",     "filing-time",   "optional-data",   "extended",   "bulletin",
+        "receipt", "non-receipt",   "reply-requested", "importance", "sensitivity"};
 
     if (!args_option(args, "content")) {
         if (args_option(args, "content-type"))
@@ -202,8 +205,45 @@ static bool is_consistent(const struct args *args)
     return true;
 }
 
+/* An MTS-APDU (X.411 12.2) begins like an IPM, but its SET is followed by a string or by a SET. */
+static bool is_apdu(struct ipm_elements *e, const struct ipm_element *whole)
+{
+    struct ipm_element part = {0};
+
+    return !ipm_element_next(e, whole, &part) && part.tag == BER_T_SET &&
+           !ipm_element_next(e, whole, &part) &&
+           (part.tag == BER_T_OCTET_STRING || part.tag == BER_T_SET);
+}
+
+/* MTAs pass any content, so only the recipient would find that it is not of its type. A damaged
+ * one may be meant, as for a test. A file that cannot be opened is left to the submitter. */
+static int check_content(const char *path, const char *type)
+{
+    FILE *file = words_index("p2|p22|edi|2|22|35", type) >= 0 ? fopen(path, "rbe") : NULL;
+    struct ipm_source content;
+    struct ipm_elements e = {.source = &content, .patient = true};
+    struct ipm_element whole;
+    int status = EXIT_DONE;
+
+    if (!file)
+        return EXIT_DONE;
+    if (!file_source(file, &content))
+        status = complain(EXIT_USAGE, "%s: not a file of known length", path);
+    else if (ipm_element_only(&e, &whole) ||
+             (whole.tag != BER_CONTEXT(0) && whole.tag != BER_CONTEXT(1)))
+        complain(0, "warning: %s is no content of type %s, and is sent as it is", path, type);
+    else if (is_apdu(&e, &whole))
+        status = complain(EXIT_USAGE,
+                          "%s has an envelope, as from archive export; --content "
+                          "takes a content alone, as from mailbox export",
+                          path);
+    fclose(file);
+    return status;
+}
+
 int send_message(const struct submitter *submitter, json_t **sent)
 {
+    const char *content = args_option(submitter->args, "content");
     struct sending s = {.submitter = submitter};
     int status = EXIT_DONE;
 
@@ -212,7 +252,9 @@ int send_message(const struct submitter *submitter, json_t **sent)
         s.envelope = make_envelope(submitter->args, "non-delivery");
     if (!s.envelope)
         return EXIT_USAGE;
-    if (!args_option(submitter->args, "content"))
+    if (content)
+        status = check_content(content, args_option(submitter->args, "content-type"));
+    else
         s.draft = draft_new(submitter, &status);
     if (status == EXIT_DONE)
         status = send_all(&s);
