@@ -29,16 +29,18 @@ uid_t privileges_user(const char *name)
     return user ? user->pw_uid : (uid_t)-1;
 }
 
-/* Of the capabilities that the process has, only the one for low ports stays. */
-static int keep_bind_service(void)
+/* Of the capabilities that the process has, only these stay. Root keeps all. */
+static int keep_capabilities(__u32 wanted)
 {
     struct __user_cap_header_struct header = {.version = _LINUX_CAPABILITY_VERSION_3};
     struct __user_cap_data_struct data[_LINUX_CAPABILITY_U32S_3] = {{.effective = 0}};
     __u32 kept;
 
+    if (geteuid() == 0)
+        return 0;
     if (syscall(SYS_capget, &header, data))
         return -1;
-    kept = data[0].permitted & 1u << CAP_NET_BIND_SERVICE;
+    kept = data[0].permitted & wanted;
     memset(data, 0, sizeof(data));
     data[0].effective = kept;
     data[0].permitted = kept;
@@ -71,10 +73,16 @@ int privileges_drop(const char *user, char *text, size_t size)
         snprintf(text, size, "cannot become user %s: there is no such user", user);
         return X4_EDENIED;
     }
-    if ((pw && geteuid() != pw->pw_uid && become(pw)) || (geteuid() != 0 && keep_bind_service())) {
+    if ((pw && geteuid() != pw->pw_uid && become(pw)) ||
+        keep_capabilities(1u << CAP_NET_BIND_SERVICE)) {
         snprintf(text, size, "cannot become user %s: %s", user ? user : "of its own",
                  strerror(errno));
         return X4_EDENIED;
     }
     return X4_OK;
+}
+
+int privileges_drop_low_ports(void)
+{
+    return keep_capabilities(0) ? X4_EDENIED : X4_OK;
 }

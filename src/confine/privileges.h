@@ -16,3 +16,5 @@ uid_t privileges_user(const char *name);
  * Unless the process is then root, it gives up every capability but that for low ports. It can
  * never gain others by execve(2). After X4_EDENIED, text says why that was not possible. */
 int privileges_drop(const char *user, char *text, size_t size);
+/* Gives up that last capability too, in a process that never listens. X4_OK or X4_EDENIED. */
+int privileges_drop_low_ports(void);

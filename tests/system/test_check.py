@@ -108,13 +108,13 @@ def test_the_lowest_version_of_the_machine_holds_for_the_database(mta, monkeypat
     own = Certificate(mta.directory, 'database')
     tls = context(own, own, server=True, newest=ssl.TLSVersion.TLSv1_2)
     tls.verify_mode = ssl.CERT_NONE
-    for version in '1.2', '1.3':
+    for version, more in ('1.2', ''), ('1.3', ''), ('1.3', '&ssl_min_protocol_version=TLSv1.2'):
         monkeypatch.setenv('OPENSSL_CONF', str(machine_rules(own.home, f'MinProtocol = TLSv{version}')))
         with socket.create_server((mta.place.address, 0)) as server, \
                 concurrent.futures.ThreadPoolExecutor() as pool:
             server.settimeout(HANGS)
             address, port = server.getsockname()
-            change(mta, store=f'postgresql://mta@{address}:{port}/x?sslmode=require&gssencmode=disable')
+            change(mta, store=f'postgresql://mta@{address}:{port}/x?sslmode=require&gssencmode=disable{more}')
             answered = pool.submit(shakes_hands)
             assert run(mta, '-t')[0] == FAILED
             assert answered.result() == (version == '1.2')

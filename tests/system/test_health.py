@@ -6,6 +6,7 @@ import json
 import pathlib
 import re
 import signal
+import ssl
 import subprocess
 import urllib.request
 
@@ -15,7 +16,7 @@ from harness.api import Api
 from harness.console import fingerprint
 from harness.mta import HANGS, wait_for
 from harness.notified import Webhook, notify_by, script
-from harness.pki import AUTHORITY, Certificate, context
+from harness.pki import AUTHORITY, Certificate, context, machine_rules
 from harness.site import Place, free_port, site
 
 pytestmark = pytest.mark.unrecorded
@@ -139,6 +140,18 @@ def test_a_webhook_is_not_called_without_a_trusted_certificate_and_may_need_a_pr
         notify_by(mta, webhook='http://127.0.0.1:1/behind', proxy=proxy.origin).restart()
         assert mta.run('notify', 'test')[0] == 0
         assert proxy.paths == ['http://127.0.0.1:1/behind']
+
+
+def test_webhook_and_proxy_must_have_the_lowest_version_of_the_machine(world, monkeypatch):
+    place = Place('london')
+    mta = world.mta(place, site(place))
+    own = Certificate(world.directory, 'hook')
+    with Webhook(tls=context(own, own, server=True, newest=ssl.TLSVersion.TLSv1_2)) as old:
+        monkeypatch.setenv('OPENSSL_CONF', str(machine_rules(own.home, 'MinProtocol = TLSv1.3')))
+        for proxy in None, old.origin:
+            notify_by(mta, webhook=old.url, proxy=proxy).start()
+            assert 'protocol version' in Api(mta).post('/v1/notifications/test')[0]['error']
+            mta.stop()
 
 
 def test_wrong_settings_are_refused_without_showing_the_secret(world, tmp_path):

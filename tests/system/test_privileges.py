@@ -12,6 +12,7 @@ import tempfile
 import pytest
 
 from harness.mta import HANGS, X400D, Mta, wait_for
+from harness.notified import notify_by, script
 from harness.site import Place, site
 
 BIND_SERVICE = 1 << 10
@@ -74,6 +75,12 @@ def test_user_and_rights(owned):
     assert not less_protected(owned)
     owned.ctl('set', owned.place.stack, 'port=103')
     assert any(event['fields']['local'].endswith(':103') for event in owned.wait_event(20010, 2))
+
+
+@pytest.mark.needs('root')
+def test_the_notifier_has_no_capability(owned):
+    command = script(owned.directory, 'grep -q "^CapPrm:.0*$" /proc/$PPID/status')
+    assert notify_by(owned, command=command).start().run('notify', 'test')[0] == 0
 
 
 @pytest.mark.needs('root')

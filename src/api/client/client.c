@@ -226,11 +226,11 @@ static bool set_pem(CURL *easy, CURLoption option, struct slice pem)
 static void aim_at_remote(struct api_call *call, const struct api_remote *remote)
 {
     CURL *easy = call->easy;
+    const long lowest = remote->only_tls_1_3 ? CURL_SSLVERSION_TLSv1_3 : CURL_SSLVERSION_TLSv1_2;
 
     curl.easy_setopt(easy, CURLOPT_URL, remote->url);
-    curl.easy_setopt(
-        easy, CURLOPT_SSLVERSION,
-        (long)(remote->only_tls_1_3 ? CURL_SSLVERSION_TLSv1_3 : CURL_SSLVERSION_TLSv1_2));
+    curl.easy_setopt(easy, CURLOPT_SSLVERSION, lowest);
+    curl.easy_setopt(easy, CURLOPT_PROXY_SSLVERSION, lowest);
     if ((remote->certificates.len && (!set_pem(easy, CURLOPT_SSLCERT_BLOB, remote->certificates) ||
                                       !set_pem(easy, CURLOPT_SSLKEY_BLOB, remote->key))) ||
         (remote->trusted.len && !set_pem(easy, CURLOPT_CAINFO_BLOB, remote->trusted)))

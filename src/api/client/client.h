@@ -36,8 +36,8 @@ struct api_remote {
     const char *proxy;              /* the URL of one; NULL: none */
     struct slice certificates, key; /* empty: we show none */
     struct slice trusted;           /* empty: the system's authorities */
-    bool is_pinned; /* trusted is the server's own certificate, good under any name */
-    bool only_tls_1_3;
+    bool is_pinned;    /* trusted is the server's own certificate, good under any name */
+    bool only_tls_1_3; /* Pass on tls_machine_needs_1_3(), since libcurl overrides the machine. */
 };
 
 enum { API_HEADERS = 10 };

@@ -11,6 +11,8 @@
 #include "base/units.h"
 #include "clock/clock.h"
 #include "confine/confine.h"
+#include "confine/privileges.h"
+#include "tls/export.h"
 
 #include <errno.h>
 #include <fcntl.h>
@@ -74,7 +76,8 @@ static _Noreturn void become_command(const struct conf_object *node, struct slic
 static _Noreturn void call_webhook(const struct conf_object *node, struct slice notification)
 {
     const struct api_remote remote = {.url = conf_str(node, "notify-webhook"),
-                                      .proxy = conf_str(node, "notify-proxy")};
+                                      .proxy = conf_str(node, "notify-proxy"),
+                                      .only_tls_1_3 = tls_machine_needs_1_3()};
     const struct api_request request = {
         .remote = &remote,
         .method = "POST",
@@ -221,7 +224,7 @@ _Noreturn void notifier_serve(int fd, enum notifier_kind kind, const struct conf
     dup2(nothing, STDOUT_FILENO);
     if (kind == NOTIFIER_COMMAND) /* The worker of a webhook names refused system calls there. */
         dup2(nothing, STDERR_FILENO);
-    if (dup2(fd, CONNECTION) < 0)
+    if (dup2(fd, CONNECTION) < 0 || privileges_drop_low_ports())
         _exit(1);
     closefrom(CONNECTION + 1);
     while ((len = recv(CONNECTION, notification, sizeof(notification), 0)) > 0) {

@@ -39,7 +39,7 @@ int storage_choose_for(const struct daemon *d, const char *place, const char *se
         unsetenv("HOME");
     /* libpq's default minimum is TLS 1.2, which would override the machine's stricter one. */
     if (tls_machine_needs_1_3())
-        setenv("PGSSLMINPROTOCOLVERSION", "TLSv1.3", 0);
+        setenv("PGSSLMINPROTOCOLVERSION", "TLSv1.3", 1);
     s->engine = module->engine;
     s->name = s->address;
     return X4_OK;

@@ -69,6 +69,8 @@ static const struct pg_statement about = {
  * connect. */
 static PGconn *start(const struct opening *o, const struct pg_server *server)
 {
+    /* x400d puts the machine's minimum there, which no address or service file may lower. */
+    const char *lowest = getenv("PGSSLMINPROTOCOLVERSION");
     /* The address (dbname) may override the options listed before it. GSS encryption is off because
      * Kerberos would ask the kernel's keyring. */
     const char *const options[][2] = {
@@ -78,6 +80,7 @@ static PGconn *start(const struct opening *o, const struct pg_server *server)
         {"keepalives_interval", "1"},
         {"gssencmode", "disable"},
         {"dbname", o->address.uri},
+        {"ssl_min_protocol_version", lowest && strcmp(lowest, "TLSv1.3") == 0 ? lowest : NULL},
         {"target_session_attrs", server ? "any" : "invalid"},
         {"password", server ? NULL : "not looked up"},
         {"client_encoding", "SQL_ASCII"}, /* no conversion, so none can be missing */
