@@ -76,7 +76,7 @@ def test_whole_and_beyond_the_mailbox(bed, tmp_path):
     assert bed.iut.run('archive', 'export', '--directory', out)[0] == 2
 
     assert all('in the archive' in event['text'] for event in bed.iut.wait_event(CONTENT_READ, 6))
-    assert any(f'{sent["user"]} is searching the archive for invoice' in e['text']
+    assert any(f'{sent["user"]} is searching the archive for (withheld)' in e['text']
                for e in bed.iut.events(SEARCHED))
     rights = {path: operation['x-rights'] for _, path, operation in Api(bed.iut).operations()}
     assert 'contents' in rights['/v1/archive'] and 'contents' in rights['/v1/archive/{id}']

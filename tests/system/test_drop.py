@@ -104,7 +104,7 @@ def test_what_cannot_be_sent_comes_back(mta):
         drop.put('gone', name, octets)
     assert drop.once().states('gone') == ['refused'] * 4 + ['not-delivered']
     assert {p.name: p.read_bytes() for p in drop.folders.glob('gone/failed/*')} == files
-    assert 'gone/failed' in matters(mta)['folders']
+    assert matters(mta)['folders'].endswith('gone/failed'), 'the name of a file is its subject'
     drop.put('gone', 'order.edi', b'second')
     first, second = drop.once().statuses('gone', 'order.edi')
     assert (first['reason-code'], first['diagnostic-code']) == (1, 0)

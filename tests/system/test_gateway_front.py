@@ -3,14 +3,12 @@
 import base64
 import concurrent.futures
 import contextlib
-import json
 import os
 import pathlib
 import random
 import signal
 import socket
 import subprocess
-import sys
 import threading
 
 import pytest
@@ -21,7 +19,6 @@ from harness.crossing import letter
 from harness.gateway import CONFIGURED, gateway_dn
 from harness.mta import HANGS, memory_kib, wait_for
 from harness.p1client import P1Error
-from harness.site import Place, site
 
 OK = '250 2.0.0'
 NOT_CONFIGURED, BIND_REFUSED, BUSY, DEFERRED = 20503, 20505, 20506, 20522
@@ -282,21 +279,3 @@ def test_mistakes_in_the_node_file_are_named(crossing):
         gateway.configure(change)
         status, said = gateway.run('-t')
         assert status == 78 and text in said
-
-
-@unrecorded
-@pytest.mark.needs('root')
-def test_the_gateway_user_may_only_view_and_observe_though_it_is_in_the_group(world):
-    place = Place('london')
-    mta = world.mta(place, site(place))
-    mta.config.write_text(json.dumps({**json.loads(mta.config.read_text()), 'socket-group': 'nogroup',
-                                      'gateway-user': 'nobody'}))
-    mta.start().directory.chmod(0o755)
-    script = ('import socket\n'
-              'for line in b"GET /v1/export", b"GET /v1/export?secrets=1", b"POST /v1/observations":\n'
-              ' s = socket.socket(socket.AF_UNIX)\n'
-              ' s.connect("control"); s.sendall(b"%s HTTP/1.0\\r\\n\\r\\n" % line)\n'
-              ' print(int(s.recv(12)[9:]))')
-    for user, expected in ('nobody', ['200', '403', '400']), ('daemon', ['200', '200', '400']):
-        assert subprocess.check_output([sys.executable, '-I', '-c', script], cwd=mta.directory, user=user,
-                                       group='nogroup', text=True, timeout=HANGS).split() == expected

@@ -19,9 +19,9 @@ struct admin_params {
                          * lets them in */
     bool has_console;
     uid_t console; /* this uid asks on behalf of people: x400-admin */
-    uid_t gateway; /* this uid may only read and observe, even if it is in the group: x400gw */
-    uid_t aftn;    /* likewise, and this one also takes the control position's orders: x400aftn */
-    uid_t drop;    /* likewise, this one may only do what drop_user.c lists: x400drop */
+    /* The users of x400gw, x400aftn and x400drop may only do what programs.c lists, even if they
+     * are in the group. */
+    uid_t gateway, aftn, drop;
     const char *version;
     const struct admin_backend *backend;
     void *backend_ctx;

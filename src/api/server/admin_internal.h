@@ -152,10 +152,10 @@ bool admin_peer_may(struct admin_reply *reply, unsigned rights, char *why, size_
 /* The same; false after an event and an error reply. */
 bool request_admit(struct request *request, unsigned rights, const char *method, const char *path);
 
-/* ---- drop_user.c ----------------------------------------------------------------------------- */
+/* ---- programs.c ------------------------------------------------------------------------------ */
 
-/* Whether x400drop asks, and for something that it needs. */
-bool admin_drop_user_may(struct request *request);
+/* Whether the program that asks (API_PROGRAM) needs this request. If not, why says so. */
+bool admin_program_may(const struct request *request, char *why, size_t size);
 /* Checks that whoever asks may submit this envelope; false after an event and an error reply. */
 bool admin_admit_originator(struct request *request, const json_t *envelope);
 

@@ -1,7 +1,7 @@
 lib_admin = static_library('admin',
   [
     'admin.c', 'browse.c', 'call.c', 'change.c', 'clients.c', 'confirm.c', 'etag.c', 'export.c',
-    'drop_user.c', 'outdated.c', 'password.c',
+    'outdated.c', 'password.c', 'programs.c',
    'export_sheet.c', 'follow.c', 'forwarded.c', 'idempotency.c', 'metrics.c', 'openapi.c', 'peer.c',
    'ping.c', 'reply.c', 'request.c', 'stream.c', 'submit.c',
     api_schemas,

@@ -7,6 +7,8 @@
 #include <sys/socket.h>
 
 enum { GROUPS_MAX = 1024, HEADER_MAX = 4 * ADMIN_USER_MAX };
+/* A node of release 0.3.0 demands these rights when a gateway's request is passed on to it. */
+enum { OF_GATEWAYS = API_VIEW | API_OBSERVE };
 
 /* Is the group among the peer's supplementary ones? */
 static bool has_group(int fd, gid_t group)
@@ -52,10 +54,9 @@ static struct peer peer_of(const struct admin *admin, struct MHD_Connection *con
         peer.rights = API_EVERYTHING | API_OBSERVE | API_AFTN;
     else if (peer.console)
         peer.rights = 0;
-    else if (ids.uid == params->aftn)
-        peer.rights = API_VIEW | API_OBSERVE | API_AFTN;
-    else if (ids.uid == params->gateway)
-        peer.rights = API_VIEW | API_OBSERVE;
+    else if (ids.uid == params->aftn || ids.uid == params->gateway)
+        peer.rights = OF_GATEWAYS | (ids.uid == params->aftn ? API_AFTN_GATEWAY | API_AFTN : 0U) |
+                      (ids.uid == params->gateway ? API_MAIL_GATEWAY : 0U);
     else if (ids.uid == params->drop)
         peer.rights = API_DROP;
     return peer;
@@ -63,7 +64,8 @@ static struct peer peer_of(const struct admin *admin, struct MHD_Connection *con
 
 bool admin_peer_is_viewer(const struct admin *admin, struct MHD_Connection *connection)
 {
-    return (peer_of(admin, connection).rights & ~(unsigned)API_OBSERVE) == API_VIEW;
+    return (peer_of(admin, connection).rights & ~(unsigned)(API_OBSERVE | API_MAIL_GATEWAY)) ==
+           API_VIEW;
 }
 
 static bool is_name(struct slice name)
@@ -123,8 +125,6 @@ bool admin_peer_may(struct admin_reply *reply, unsigned rights, char *why, size_
         snprintf(why, size,
                  "%s is not the admin-user of the node file, so it may not ask for others",
                  peer.name);
-    else if (has == API_DROP)
-        snprintf(why, size, "the drop-user may only use the mailboxes that have drop-folders");
     else if (!has)
         snprintf(why, size, "the admin-user must send the header X400-As with a name and a role");
     else if (person || (rights & (API_CONSOLE | API_OBSERVE)))

@@ -153,8 +153,11 @@ bool request_admit(struct request *request, unsigned rights, const char *method,
     const struct admin *admin = request->reply.admin;
     const unsigned secrets = request_flag(request, "secrets") ? API_CONFIGURE : 0;
     char why[2 * ADMIN_USER_MAX];
+    bool is_allowed = may(&request->reply, rights | secrets, why, sizeof(why));
 
-    if (may(&request->reply, rights | secrets, why, sizeof(why)) || admin_drop_user_may(request))
+    if (request->reply.rights & API_PROGRAM)
+        is_allowed = admin_program_may(request, why, sizeof(why));
+    if (is_allowed)
         return true;
     LOG_EVENT(admin->params.log, admin_wall_ms(admin), EVENT_ADMIN_DENIED,
               EV_STR("user", request->reply.user), EV_STR("method", method), EV_STR("path", path));

@@ -12,8 +12,13 @@ enum api_right {
     API_CONFIGURE = 8, /* change the directory, accounts included; export passwords */
     API_CONSOLE = 16,  /* x400-admin itself: read the accounts, write the audit */
     API_OBSERVE = 32,  /* x400-admin and gateways: hand in what they observe */
-    API_DROP = 64,     /* x400drop: no route names it, see api/server/drop_user.c */
     API_AFTN = 128,    /* x400aftn: no route names it, see management/gateways/relay.c */
+    /* These mark the users of our programs, and confine them to api/server/programs.c. */
+    API_DROP = 64,
+    API_MAIL_GATEWAY = 256,
+    API_AFTN_GATEWAY = 512,
+    API_GATEWAY = API_MAIL_GATEWAY | API_AFTN_GATEWAY,
+    API_PROGRAM = API_DROP | API_GATEWAY,
     API_MAILBOX = API_CONTENTS | API_OPERATE,
     API_EVERYTHING = API_VIEW | API_CONTENTS | API_OPERATE | API_CONFIGURE,
 };

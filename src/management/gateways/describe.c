@@ -4,6 +4,7 @@
  * attention all say the same. */
 #include "management/gateways/known.h"
 
+#include "api/spec/rights.h"
 #include "base/units.h"
 #include "conf/node/keys.h"
 #include "management/common/cluster_view.h"
@@ -191,7 +192,9 @@ json_t *gateways_list(struct control *c)
 void control_gateways(void *ctx, const struct admin_query *query, struct admin_reply *reply)
 {
     (void)query;
-    admin_reply_json(reply, gateways_list(ctx));
+    /* A gateway asks only to learn that this release takes its observations. */
+    admin_reply_json(reply,
+                     admin_reply_rights(reply) & API_GATEWAY ? json_array() : gateways_list(ctx));
 }
 
 void control_aftn_channels(void *ctx, const struct admin_query *query, struct admin_reply *reply)

@@ -6,6 +6,7 @@
  * speaks is called only if there is a doubt that the connector reaches it. */
 #include "management/gateways/known.h"
 
+#include "api/spec/rights.h"
 #include "base/limits.h"
 #include "base/units.h"
 #include "management/common/cluster_view.h"
@@ -533,11 +534,14 @@ void gateways_observe(struct control *c, const json_t *body, struct admin_reply 
     const char *fault = told ? records_fault(body) : "gateway: must be an ObservedGateway";
     struct gateways *all = gateways_in_force(c);
     struct known_gateway *k = all && !fault ? who_tells(all, given) : NULL;
+    const unsigned kinds = admin_reply_rights(reply) & API_GATEWAY;
 
     if (fault) {
         admin_reply_error(reply, X4_EINVAL, "%s", fault);
     } else if (!k) {
         admin_reply_error(reply, X4_ENOTFOUND, "the configuration has no such gateway");
+    } else if (kinds == (k->is_aftn ? API_MAIL_GATEWAY : API_AFTN_GATEWAY)) {
+        admin_reply_error(reply, X4_EDENIED, "permission denied: that is another kind of gateway");
     } else if (control_commits_wait(c)) { /* The gateway keeps them, and has a limit for that. */
         admin_reply_error(reply, X4_EAGAIN, "the database does not answer");
     } else {

@@ -2,6 +2,7 @@
 /* Describes a queued item for the API, as a row of the queue's list or alone with its envelope:
  * what it is, where it is going, what it waits for, and when it will expire. The columns are listed
  * in api/spec/columns.h, and this file has the functions that give their values. */
+#include "api/spec/rights.h"
 #include "base/error.h"
 #include "management/common/handlers.h"
 #include "management/gateways/gateways.h"
@@ -205,6 +206,8 @@ static void show_item(struct lookup *q)
     body = q->description ? json_incref(q->description)
                           : json_pack("{s:s}", "problem", "the envelope cannot be read");
     put_columns(&(struct shown){q->c, item, &q->item, body}, body);
+    if (!(admin_reply_rights(q->reply) & API_CONTENTS)) /* It is often made from the subject. */
+        json_object_del(body, "content-identifier");
     if (item->in_doubt)
         json_object_set_new(body, "in-doubt", json_true());
     admin_reply_json(q->reply, body);

@@ -2,6 +2,7 @@
 /* Answers /v1/queue with one page of items. The search ranks all matching items by the wanted
  * order. Then the reading thread describes the envelopes of the page, and the event loop adds what
  * each item waits for. A cursor is the sort key and the id of the last row. */
+#include "api/spec/rights.h"
 #include "base/error.h"
 #include "management/common/handlers.h"
 #include "management/object/object.h"
@@ -202,7 +203,8 @@ void control_queue(void *ctx, const struct admin_query *query, struct admin_repl
     if (!p)
         return;
     p->queue.found = rank;
-    p->queue.next = go_on_to_page;
+    if (!(admin_reply_rights(reply) & API_GATEWAY)) /* A gateway needs only the total. */
+        p->queue.next = go_on_to_page;
     p->after = admin_query_int(query, "after", 0);
     s->rest = end_page;
     search_check(s, ranking_init(&p->ranking, limit, &s->task.arena));

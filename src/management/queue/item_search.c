@@ -43,7 +43,7 @@ enum {
 };
 
 /* Commands act on what matches, so a word without a field must select the same items whatever the
- * user's rights. That is why subject and message-id, which only some users may see, are searched
+ * user's rights. That is why the last three fields, which only some users may see, are searched
  * only if a term names the field. */
 const struct filter_field queue_fields[] = {
     [STATE] = {"state", FILTER_WORD, API_ITEM_STATES, "state of the item"},
@@ -58,7 +58,7 @@ const struct filter_field queue_fields[] = {
     [FROM] = {"from", FILTER_TEXT, NULL, "originator"},
     [TO] = {"to", FILTER_TEXT, NULL, "any recipient"},
     [ID] = {"id", FILTER_TEXT, NULL, "MTS identifier"},
-    [CONTENT_ID] = {"content-id", FILTER_TEXT, NULL, "content identifier"},
+    [CONTENT_ID] = {"content-id", FILTER_TEXT, NULL, "content identifier", FILTER_CONTENTS_BY_NAME},
     [SUBJECT] = HEADING_SUBJECT_FIELD(FILTER_CONTENTS_BY_NAME),
     [MESSAGE_ID] = HEADING_ID_FIELD(FILTER_CONTENTS_BY_NAME),
     {0},

@@ -9,9 +9,16 @@
 
 enum { BAD_REQUEST = 400 };
 
+/* A word that names no field may be meant for a subject, if it is looked for there. */
 static bool is_about_contents(const struct search *s, const struct filter_term *term)
 {
-    return term->field != FILTER_ANY_FIELD && s->source->fields[term->field].reach != FILTER_OPEN;
+    const struct filter_field *field = s->source->fields;
+
+    if (term->field != FILTER_ANY_FIELD)
+        return field[term->field].reach != FILTER_OPEN;
+    while (field->name && field->reach != FILTER_CONTENTS)
+        field++;
+    return field->name && s->sees_contents;
 }
 
 static void refuse_syntax(const struct filter_error *why, struct admin_reply *reply)
@@ -32,6 +39,12 @@ static bool has_rights(struct search *s, struct admin_reply *reply)
             admin_reply_error(reply, X4_EDENIED, "filter: %s may not search by %s; it takes %s",
                               admin_reply_user(reply), s->source->fields[t->field].name,
                               api_right_holder(API_CONTENTS));
+            return false;
+        }
+        /* Even the number of matches would tell a gateway who writes to whom. */
+        if ((admin_reply_rights(reply) & API_GATEWAY) &&
+            (t->field == FILTER_ANY_FIELD || strcmp(s->source->fields[t->field].name, "id") != 0)) {
+            admin_reply_error(reply, X4_EDENIED, "filter: a gateway may search only by id");
             return false;
         }
     }
@@ -77,9 +90,10 @@ const char *search_redacted_filter(struct search *s)
 
     for (const struct filter_term *t; text && (t = next_about_contents(s, rest.p));) {
         const size_t before = (size_t)(t->typed.p - rest.p);
+        const char *name = t->field == FILTER_ANY_FIELD ? "" : s->source->fields[t->field].name;
 
-        text = arena_printf(&s->task.arena, "%s%.*s%s%s:(withheld)", text, (int)before, rest.p,
-                            t->negated ? "-" : "", s->source->fields[t->field].name);
+        text = arena_printf(&s->task.arena, "%s%.*s%s%s%s(withheld)", text, (int)before, rest.p,
+                            t->negated ? "-" : "", name, *name ? ":" : "");
         rest = slice_from(rest, before + t->typed.len);
     }
     text = text ? arena_printf(&s->task.arena, "%s%.*s", text, SLICE_ARG(rest)) : NULL;

@@ -125,7 +125,7 @@ void search_answer(struct search *s);
  * of its functions but clear() is called on the loop any more. */
 void search_run(struct search *s, void (*ended)(void *ctx, int error), void *ctx);
 /* Returns the filter in a form that may be logged. People who may not read contents can read
- * events, so the values of terms that name a field of the contents are withheld. */
+ * events, so the values of terms that look into contents are withheld. */
 const char *search_redacted_filter(struct search *s);
 /* Answers with the fields that this user can search, as a list of FilterField. */
 void search_answer_fields(const struct filter_field *fields, struct admin_reply *reply);

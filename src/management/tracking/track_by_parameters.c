@@ -3,12 +3,15 @@
  * filter. With an MTS identifier it lists the raw tracking records of that message. Otherwise it
  * turns the parameters originator and recipient into a filter, and runs the search of
  * tracking.c. */
+#include "api/spec/rights.h"
 #include "base/error.h"
 #include "base/json.h"
 #include "base/limits.h"
+#include "base/scan.h"
 #include "management/common/handlers.h"
 #include "management/tracking/step_text.h"
 #include "management/tracking/tracking.h"
+#include "mixer/address/message_id.h"
 #include "oraddr/attr.h"
 #include "oraddr/charset.h"
 
@@ -33,6 +36,16 @@ static int scan_records(struct search *s, struct store *reader)
                                   take_record, s);
 }
 
+/* Most identifiers can be guessed, so a gateway learns only which steps a message took, and when.
+ * Those that x400gw makes are digests of its mail, and of these it needs the arrivals. */
+static bool shows_detail(const struct tracking_search *t, const struct store_track *record)
+{
+    return !(t->rights & API_GATEWAY) ||
+           ((t->rights & API_MAIL_GATEWAY) && track_is_arrival(record) &&
+            t->wanted.local.len == MESSAGE_ID_SHORT_DIGEST &&
+            scan_has_only(t->wanted.local, "abcdefghijklmnopqrstuvwxyz234567"));
+}
+
 /* A record's detail may hide an excerpt of the content, such as the subject, in a JSON member whose
  * name occurs twice. Parsing keeps only the second, so the excerpt is never shown
  * (docs/internals/search.md). */
@@ -40,11 +53,13 @@ static bool show_record(struct search *s, void *row)
 {
     const struct store_track *t = row;
     struct tracking_search *tracking = (struct tracking_search *)s;
-    json_t *detail = x4_json_parse(t->detail);
+    json_t *detail = shows_detail(tracking, t) ? x4_json_parse(t->detail) : NULL;
     json_t *record = json_pack("{s:I, s:o, s:o, s:o}", "time-ms", (json_int_t)t->time_ms, "action",
                                control_text(t->action), "detail", detail ? detail : json_object(),
                                "mts-id", control_text(t->mts_id));
 
+    if (!tracking->shows_content_ids)
+        json_object_del(json_object_get(record, "detail"), "content-id");
     if (track_is_arrival(t) || track_begins_report(t))
         tracking->is_at_report = track_begins_report(t);
     track_add_step_text(record, tracking->is_at_report);

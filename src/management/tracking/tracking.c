@@ -45,7 +45,7 @@ static const struct filter_field fields[] = {
     [KIND] = {"kind", FILTER_WORD, "message|probe|report",
               "reports are listed only if this names them"},
     [PRIORITY] = {"priority", FILTER_WORD, API_PRIORITIES, "priority of the envelope"},
-    [CONTENT_ID] = {"content-id", FILTER_TEXT, NULL, "content identifier"},
+    [CONTENT_ID] = {"content-id", FILTER_TEXT, NULL, "content identifier", FILTER_CONTENTS},
     [ATS] = {"ats", FILTER_WORD, "SS|DD|FF|GG|KK", "priority of an ATS message"},
     [FILED] = {"filed", FILTER_TEXT, NULL, "filing time of an ATS message, such as 181030"},
     [FROM] = {"from", FILTER_TEXT, NULL, "O/R address of the originator"},
@@ -90,6 +90,8 @@ static bool test_envelope(struct search *s, const json_t *json, size_t field,
 {
     const char *text = x4_json_text(json, field == FROM ? "originator" : fields[field].name);
 
+    if (field == CONTENT_ID && !tracking_of(s)->shows_content_ids)
+        return false;
     if (field == TO || field == OUTCOME)
         return test_recipients(s, json, field, term);
     if (field == FROM)
@@ -360,6 +362,8 @@ static bool show(struct search *s, void *ctx)
         json_object_set_new(m->json, "more-recipients", json_integer((json_int_t)(count - most)));
     cut_recipients(s, m->recipients, most);
     add_causes(m->recipients);
+    if (!tracking_of(s)->shows_content_ids)
+        json_object_del(m->json, "content-id");
     if (row->heading.subject)
         json_object_set_new(m->json, "subject", json_string(row->heading.subject));
     if (row->heading.local)
@@ -380,6 +384,9 @@ void *tracking_new(struct control *c, const struct search_source *source, const 
 
     if (t) {
         t->server = mta_server(control_mta(c));
+        t->rights = reply ? admin_reply_rights(reply) : 0;
+        /* Records of earlier releases have them whatever track-subjects said. */
+        t->shows_content_ids = (t->rights & API_CONTENTS) && conf_bool(t->server, "track-subjects");
         arena_init(&t->texts, CONTROL_ARENA);
     }
     return t;
@@ -458,7 +465,7 @@ void control_track_messages(void *ctx, const struct admin_query *query, struct a
 
     if (!t)
         return;
-    if (admin_query_flag(query, "subjects") && (admin_reply_rights(reply) & API_CONTENTS))
+    if (admin_query_flag(query, "subjects") && (t->rights & API_CONTENTS))
         reveal_subjects(t, ctx, reply);
     search_read_page(&t->search, query);
     t->search.rest = end_page;

@@ -37,6 +37,8 @@ struct tracking_search {
     size_t recipients_most;       /* in a row of the answer */
     bool lists_reports;           /* the filter asks for them, by kind:report */
     bool shows_subjects;          /* rows have subject and ipm; see reveal_subjects() */
+    bool shows_content_ids;       /* They are often made from subjects, and so are as secret. */
+    unsigned rights;              /* of who asks */
     bool is_at_report;            /* the records that are being listed are those of a report */
 
     /* The message that is being read, which may take several portions. */

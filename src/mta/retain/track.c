@@ -257,7 +257,8 @@ void mta_track_arrival(struct mta_work *w, struct mta_submitter by, struct slice
     }
     if (env && env->priority != MTS_NORMAL)
         json_object_set_new(detail, "priority", json_string(mta_priority_name((int)env->priority)));
-    if (env && env->content_identifier.len)
+    /* Gateways and user agents make it from the subject. */
+    if (env && env->content_identifier.len && w->mta->settings->track_subjects)
         json_object_set_new(detail, "content-id", peer_text(env->content_identifier));
     /* The report on a relayed message may take another way back, so none is awaited. */
     track_with_recipients(w, submitted ? "submitted" : "transfer-in", describe(w, detail),

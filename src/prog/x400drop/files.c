@@ -309,10 +309,12 @@ int folder_remove(struct drop *d, struct path path)
     return remove_name(d, path, AT_REMOVEDIR);
 }
 
+/* The text reaches people who may not read subjects, and a file's name usually is one. */
 static int object_to_visited(struct drop *d, int folder, const char *name, void *path)
 {
     (void)folder;
-    return drop_fail(d, X4_EEXIST, "there are files in %s, such as %s", (const char *)path, name);
+    (void)name;
+    return drop_fail(d, X4_EEXIST, "there are files in %s", (const char *)path);
 }
 
 int folder_check_empty(struct drop *d, struct path path)
