@@ -131,17 +131,17 @@ task(18, async (world) => {
 
 test('tracking is exported and copied, and shown while a peer is down', async (world) => {
   const { admin, paris, mtsId } = await offices();
-  const vera = await world.signIn(admin, 'vera', '/track?q=overdue:yes');
-  await vera.sees('No report is overdue');
-  await vera.type(mtsId, vera.field('Filter'));
-  await vera.sees(vera.row('carl'));
-  assert.match(await exported(vera), /"'=Invoice 7".*S=carl.*"not-delivered"/);
+  const otto = await world.signIn(admin, 'otto', '/track?q=overdue:yes');
+  await otto.sees('No report is overdue');
+  await otto.type(mtsId, otto.field('Filter'));
+  await otto.sees(otto.row('carl'));
+  assert.match(await exported(otto), /"'=Invoice 7".*S=carl.*"not-delivered"/);
   await paris.stop();
-  await vera.click(vera.row('carl'));
-  await vera.sees('PARIS could not be asked');
-  await vera.click('Copy for their hotline');
-  await vera.sees('Copied');
-  assert.match(await vera.clipboard(), /S=carl; .*P=PARIS; .*, not delivered, unable-to-transfer/);
+  await otto.click(otto.row('carl'));
+  await otto.sees('PARIS could not be asked');
+  await otto.click('Copy for their hotline');
+  await otto.sees('Copied');
+  assert.match(await otto.clipboard(), /S=carl; .*P=PARIS; .*, not delivered, unable-to-transfer/);
 });
 
 test('the log book follows, pauses, and acknowledges only what was seen', async (world) => {
