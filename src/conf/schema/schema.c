@@ -184,8 +184,8 @@ static const struct conf_attribute server_attributes[] = {
       .group = "Records"),
     A("tracking-retention", INT, 1, 3650, "30", "d", LIVE, 0, "How long tracking records are kept"),
     A("track-subjects", BOOL, 0, 0, "true", "", LIVE, 0,
-      "Keep subject and Message-ID in tracking records, where those who may read contents can "
-      "search for them"),
+      "Keep subject, content identifier and Message-ID in tracking records, where those who may "
+      "read contents can search for them"),
     A("event-retention", INT, 1, 3650, "30", "d", LIVE, 0, "How long events are kept in the store"),
     A("keep-message-events", BOOL, 0, 0, "false", "", LIVE, 0,
       "Also keep the events of each message in the store; they are always in the log, and tracking "
@@ -471,11 +471,10 @@ static const struct conf_attribute node_attributes[] = {
       "User of x400-admin, who may use the API only on behalf of accounts; absent = x400-admin, if "
       "that user exists"),
     A("gateway-user", TEXT, 1, 64, NULL, "", RESTART, 0,
-      "User of x400gw, who may only view and tell its state, even as a member of socket-group; "
-      "absent = x400gw, if "
-      "that user exists"),
+      "User of x400gw, who may only ask for what that needs, even as a member of socket-group; "
+      "absent = x400gw, if that user exists"),
     A("aftn-user", TEXT, 1, 64, NULL, "", RESTART, 0,
-      "User of x400aftn, who may only view, tell its state and take orders, even as a member of "
+      "User of x400aftn, who may only ask for what that needs, even as a member of "
       "socket-group; absent = x400aftn, if that user exists"),
     A("drop-user", TEXT, 1, 64, NULL, "", RESTART, 0,
       "User of x400drop, who may only use the mailboxes that have drop-folders, even as a member "
