@@ -489,6 +489,10 @@ EVENT(GATEWAY_MAIL_DEFERRED, 20512, WARNING, X400,
       "The mail server tries again; mailq shows what waits.")
 EVENT(GATEWAY_MAIL_ENDS, 20513, INFO, X400,
       "mail from <{sender}> to {recipient} ends at the gateway: {detail}", "")
+EVENT(GATEWAY_SOURCE_UNTOLD, 20514, WARNING, CONFIG,
+      "the mail server does not tell {lmtp} which senders it knows, so all count as strangers: run x400gw-postfix again",
+      "Mail goes on, but none enters under the address of an X.400 user. Run x400gw-postfix with all "
+      "domains, and reload Postfix. Another mail server must send XFORWARD SOURCE.")
 EVENT(GATEWAY_TO_INTERNET, 20520, INFO, X400,
       "{mts-id}: to the Internet as {message-id} (recipients: {recipients}, {size} octets): {reply}", "")
 EVENT(GATEWAY_RETURNED, 20521, INFO, X400,

@@ -251,6 +251,23 @@ int api_preview_route(struct api *api, const struct api_question *q, struct why 
     return result;
 }
 
+int api_is_local(struct api *api, const struct or_address *address, bool *is_local, struct why *why)
+{
+    json_t *answer = NULL;
+    struct buf to;
+    int error;
+
+    buf_init(&to, LIMIT_ORADDR_TEXT);
+    error = or_address_print(address, OR_TEXT_B, &to) || !buf_cstr(&to)
+                ? why_no_memory(why)
+                : get_route(api, (struct route_query){buf_cstr(&to)}, &answer, why);
+    *is_local = x4_json_text(answer, "mailbox") || x4_json_text(answer, "list") ||
+                json_array_size(json_object_get(answer, "redirections"));
+    json_decref(answer);
+    buf_free(&to);
+    return error == X4_ESYNTAX ? X4_OK : error;
+}
+
 static int get_track(struct api *api, struct slice id, json_t **records, struct why *why)
 {
     struct buf target;

@@ -38,6 +38,9 @@ enum api_prospect {
 /* Asks what x400d would do now with a message for this recipient, assuming that the message may be
  * redirected to the default recipient. Returns an enum api_prospect, or an error. */
 int api_preview_route(struct api *api, const struct api_question *question, struct why *why);
+/* Asks whether a mailbox or a list of x400d has this address. */
+int api_is_local(struct api *api, const struct or_address *address, bool *is_local,
+                 struct why *why);
 /* Asks whether x400d has taken a transfer with this MTS identifier, or with this local part of one.
  * Appends the tracking records of those arrivals to the array, or returns X4_ENOTFOUND. */
 int api_find_arrival(struct api *api, struct slice id, json_t *arrivals, struct why *why);
