@@ -24,12 +24,26 @@ enum attribute {
     CODE_PAGE = 0x9007,
 };
 
+/* These attributes repeat the header of the mail, or say how Outlook stores and draws things:
+ * sender, subject, times, status, identifiers, priority, icon, recipients, original class and
+ * version. */
+static const uint16_t ROUTINE[] = {0x0006, 0x0009, 0x0600, 0x8000, 0x8004, 0x8005, 0x8006,
+                                   0x8007, 0x8009, 0x800a, 0x800b, 0x800d, 0x8011, 0x8012,
+                                   0x8013, 0x8020, 0x9001, 0x9004, 0x9006, 0};
+/* Every mail has dozens of named properties. These hold what its author has entered: the time at
+ * which a task is due, place and start of an appointment, voting buttons, a vote, and a request to
+ * follow up. */
+static const uint16_t ENTERED[] = {0x8105, 0x8208, 0x820d, 0x8520, 0x8524, 0x8530, 0};
+
 enum property {
+    CLASS = 0x001a,
     TEXT = 0x1000,
     RTF = 0x1009,
     HTML = 0x1013,
     DATA = 0x3701,
     LONG_NAME = 0x3707,
+    PATH = 0x3708,
+    LONG_PATH = 0x370d,
     HTML_CODE_PAGE = 0x3fde,
     FIRST_NAMED = 0x8000
 };
@@ -122,14 +136,30 @@ static unsigned fixed_size(unsigned type)
     return type < sizeof(sizes) ? sizes[type] : 0;
 }
 
-/* Skips the name of a named property, which is a GUID followed by a string or a number. */
-static void skip_name(struct tnef *t, struct span *in)
+static bool is_among(uint32_t number, const uint16_t *list)
 {
-    (void)take(t, in, 16);
-    if (take_number(t, in))
-        (void)take_counted(t, in);
-    else
-        (void)take_number(t, in);
+    while (*list && *list != number)
+        list++;
+    return *list != 0;
+}
+
+static bool is_empty(struct property_value p)
+{
+    return p.octets.end - p.octets.at <= (p.type == UNICODE ? 2 : 1);
+}
+
+/* Takes the name of a named property, which is a GUID followed by a string or a number. Returns
+ * whether the property is for what an author enters. */
+static bool take_name(struct tnef *t, struct span *in)
+{
+    enum { PUBLIC_STRINGS = 0x20329 }; /* categories, and the fields of forms */
+    const uint32_t set = take_number(t, in);
+
+    (void)take(t, in, 12);
+    if (!take_number(t, in))
+        return is_among(take_number(t, in), ENTERED);
+    (void)take_counted(t, in);
+    return set == PUBLIC_STRINGS;
 }
 
 static struct property_value take_property(struct tnef *t, struct span *in)
@@ -137,36 +167,42 @@ static struct property_value take_property(struct tnef *t, struct span *in)
     const uint32_t tag = take_number(t, in);
     const unsigned id = tag >> 16, type = tag & (MULTIPLE - 1), size = fixed_size(type);
     struct span value = {0};
-    uint64_t count;
+    const bool is_entered = id >= FIRST_NAMED && take_name(t, in);
+    uint64_t count = size && !(tag & MULTIPLE) ? 1 : take_number(t, in);
 
-    if (id >= FIRST_NAMED)
-        skip_name(t, in);
-    count = size && !(tag & MULTIPLE) ? 1 : take_number(t, in);
     if (size) {
         value = take(t, in, count * size);
+        t->has_more |= is_entered;
         return (struct property_value){id == HTML_CODE_PAGE ? id : 0, type, value};
     }
     t->broken |= type != OBJECT && type != STRING && type != UNICODE && type != BINARY;
+    t->has_more |= count > 1 && id < FIRST_NAMED; /* Only the last value is used. */
     for (; count && !t->broken; count--)
         value = take_counted(t, in);
+    t->has_more |= is_entered && !is_empty((struct property_value){id, type, value});
     return (struct property_value){id, type, value};
 }
 
 static void note_of_file(struct tnef *t, struct property_value p)
 {
-    if (p.id == LONG_NAME && p.octets.end - p.octets.at > 2)
+    if (p.id == LONG_NAME && !is_empty(p))
         t->file.name = text_of(t, p.octets, p.type == UNICODE ? "UTF-16LE" : t->code_page);
     else if (p.id == DATA && p.type == BINARY)
         t->file.data = p.octets;
     else if (p.id == DATA)
         t->file.is_object = true; /* a message or an OLE object, in Outlook's own form */
+    else if ((p.id == PATH || p.id == LONG_PATH) && !is_empty(p))
+        t->has_more |= t->file.data.at == t->file.data.end; /* a link in place of a file */
 }
 
 static void note_of_message(struct tnef *t, struct property_value p)
 {
-    if (p.octets.end - p.octets.at <= 2)
+    if (is_empty(p))
         return;
-    if (p.id == TEXT && t->plain.type != UNICODE)
+    if (p.id == CLASS)
+        t->has_more |= !mime_name_in(text_of(t, p.octets, p.type == UNICODE ? "UTF-16LE" : "UTF-8"),
+                                     "IPM.Note|IPM.Microsoft Mail.Note");
+    else if (p.id == TEXT && t->plain.type != UNICODE)
         t->plain = p;
     else if ((p.id == RTF || p.id == HTML) && p.id > t->rich.id)
         t->rich = p;
@@ -181,7 +217,7 @@ static void read_message_properties(struct tnef *t, struct span in)
         return;
     for (uint32_t count = take_number(t, &in); count && !t->broken; count--)
         note_of_message(t, take_property(t, &in));
-    t->has_more |= t->broken;
+    t->has_more |= t->broken || in.end - in.at > sizeof(uint32_t);
     t->broken = false;
 }
 
@@ -203,7 +239,7 @@ static struct ipm_source source_of(struct tnef *t, struct span in)
 static void end_file(struct tnef *t)
 {
     if (t->file.is_object || !t->file.data.end)
-        t->has_more |= t->file.begun;
+        t->has_more |= t->file.begun || t->file.is_object;
     else
         add_file(t, t->file.name ? t->file.name : "", source_of(t, t->file.data));
     t->file = (struct packed_file){.begun = true};
@@ -287,17 +323,18 @@ static void add_texts(struct tnef *t)
 static void read_attribute(struct tnef *t, enum attribute which, struct span value)
 {
     switch (which) {
-    case MESSAGE_CLASS:
-        t->has_more |=
-            !mime_name_in(text_of(t, value, "UTF-8"), "IPM.Note|IPM.Microsoft Mail.Note");
-        break;
+    case MESSAGE_CLASS: note_of_message(t, (struct property_value){CLASS, STRING, value}); break;
     case CODE_PAGE:
         g_snprintf(t->code_page, sizeof(t->code_page), "CP%u", take_number(t, &value));
         break;
     case MESSAGE_TEXT: note_of_message(t, (struct property_value){TEXT, STRING, value}); break;
     case MESSAGE_PROPERTIES: read_message_properties(t, value); break;
     case FILE_BEGIN: end_file(t); break;
-    case FILE_DATA: t->file.data = value; break;
+    case FILE_DATA:
+        if (t->file.data.end) /* a further file, whose beginning was not marked */
+            end_file(t);
+        t->file.data = value;
+        break;
     case FILE_TITLE:
         if (!t->file.name)
             t->file.name = text_of(t, value, t->code_page);
@@ -306,6 +343,7 @@ static void read_attribute(struct tnef *t, enum attribute which, struct span val
         for (uint32_t count = take_number(t, &value); count && !t->broken; count--)
             note_of_file(t, take_property(t, &value));
         break;
+    default: t->has_more |= !is_among(which, ROUTINE);
     }
 }
 
@@ -332,5 +370,6 @@ void mime_reader_tnef(struct mime_reader *r, struct mime_entity *leaf)
     if (t.broken)
         g_array_set_size(t.files, 0);
     leaf->packed = mime_reader_array(r, t.files, &leaf->packed_count);
+    leaf->is_winmail = true;
     leaf->unpacked = !t.broken && !t.has_more;
 }

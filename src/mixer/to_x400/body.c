@@ -502,6 +502,7 @@ static void make_body(struct inbound *in, const struct mime_entity *entity, bool
                            out);
         inbound_list_parameters(in, entity, &out->extensions.fields);
         add_parts_except(&b, entity, SIZE_MAX);
+        inbound_add_epilogue(in, entity, &b.parts);
     } else if (!in->strict && needs_naming_line(in, entity)) {
         add_documents(&b, entity);
     } else {
@@ -581,6 +582,8 @@ static void add_entity(struct body *b, const struct mime_entity *entity)
         add_related(b, entity);
     else
         add_parts_except(b, entity, SIZE_MAX);
+    if (b->in->strict && entity->kind == MIME_LEAF && !stays_mime(b->in, entity))
+        inbound_add_epilogue(b->in, entity, &b->parts);
     if (b->in->strict)
         return;
     if (entity->epilogue)

@@ -140,6 +140,7 @@ void inbound_add_original(struct inbound *in, struct inbound_file file, size_t f
  * it? */
 bool inbound_may_repeat(const struct inbound *in, const struct mime_entity *text);
 void inbound_add_leaf(struct inbound *in, const struct mime_entity *leaf, struct buf *parts);
+void inbound_add_epilogue(struct inbound *in, const struct mime_entity *entity, struct buf *parts);
 void inbound_add_harpoon(struct inbound *in, const struct mime_entity *entity, struct buf *parts);
 /* Adds a signed or encrypted entity unchanged, as a file that mail programs can open. It is marked
  * as the original of the parts that were added since parts had the length from. */

@@ -286,6 +286,18 @@ static void add_file(struct inbound *in, const struct mime_entity *leaf, struct 
     inbound_add_file(in, (struct inbound_file){.leaf = leaf}, parts);
 }
 
+/* The strict mapping has no place for words behind an entity. They become a file of no type, which
+ * no mail program takes for the best of some alternatives. */
+void inbound_add_epilogue(struct inbound *in, const struct mime_entity *entity, struct buf *parts)
+{
+    struct mime_entity file = {.type = {mixer_media_unknown.type}, .disposition = {"attachment"}};
+
+    if (!entity->epilogue)
+        return;
+    file.body = entity->epilogue->body;
+    inbound_add_file(in, (struct inbound_file){&file, inbound_own_name(in, "footer.txt")}, parts);
+}
+
 /* ---- originals ------------------------------------------------------------------------------- */
 
 /* The parts are encoded and decoded again, so that the digest covers exactly the octets that the
@@ -454,6 +466,20 @@ bool inbound_may_repeat(const struct inbound *in, const struct mime_entity *text
            (!max || 2 * in->mail->message->whole.len + MARGIN <= max);
 }
 
+/* People take a winmail.dat for litter, so a remark says when it is not. The file takes the place
+ * of that remark on the way back. */
+static void add_winmail(struct inbound *in, const struct mime_entity *leaf, struct buf *parts)
+{
+    const size_t from = parts->len;
+
+    inbound_add_remark(in,
+                       "[The next attachment has more than could be unpacked, such as an "
+                       "appointment. Outlook can read it.]",
+                       parts);
+    inbound_add_original(in, (struct inbound_file){leaf, .kind = MIXER_WAS_ALTERNATIVE}, from,
+                         parts);
+}
+
 /* Adds what was unpacked from a leaf, and the leaf itself if it was not fully unpacked. We can only
  * guess that some lines of a text are an encoded file, so such a text is also attached as it
  * came. */
@@ -469,7 +495,9 @@ static void add_unpacked(struct inbound *in, const struct mime_entity *leaf, str
         if (!inbound_is_shown(&leaf->packed[i], INBOUND_LETTERS))
             inbound_add_leaf(in, &leaf->packed[i], parts);
     }
-    if (!leaf->unpacked || !parts->len)
+    if (leaf->is_winmail && !leaf->unpacked)
+        add_winmail(in, leaf, parts);
+    else if (!leaf->unpacked || !parts->len)
         add_file(in, leaf, parts);
     else if (inbound_is_shown(leaf, "text/plain") && inbound_may_repeat(in, leaf))
         inbound_add_original(

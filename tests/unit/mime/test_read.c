@@ -347,6 +347,43 @@ static void winmail_is_unpacked(void **state)
     assert_int_equal(tree->packed_count, 2);
 }
 
+static void winmail_says_when_it_holds_more(void **state)
+{
+#define ONE       "\1\0\0\0"
+#define NAMED(id) ONE "\x1e\0\0\x80guidguidguidguid\0\0\0\0" id "\0\0" ONE "\4\0\0\0Yes\0"
+    const struct {
+        bool is_whole;
+        unsigned attribute;
+        struct slice value;
+    } cases[] = {
+        {true, 0x9003, SLICE_LIT(ONE "\x1e\0\x1a\0" ONE "\x08\0\0\0IPM.Note")},
+        {false, 0x9003, SLICE_LIT(ONE "\x1e\0\x1a\0" ONE "\x08\0\0\0IPM.Task")},
+        {true, 0x9003, SLICE_LIT(NAMED("\x54\x85"))},  /* Outlook's version */
+        {false, 0x9003, SLICE_LIT(NAMED("\x24\x85"))}, /* a vote */
+        {false, 0x9003,
+         SLICE_LIT(ONE "\3\0\0\x80\x29\3\2\0guidguidguid" ONE "\4\0\0\0n\0\0\0" ONE)},
+        {false, 0x9003, SLICE_LIT("\0\0\0\0uncounted")},
+        {true, 0x8004, SLICE_LIT("subject")},
+        {false, 0x0007, SLICE_LIT("the end of a meeting")},
+        {false, 0x9005, SLICE_LIT(ONE "\x1e\0\x0d\x37" ONE "\4\0\0\0S:a\0")}, /* a link */
+    };
+    size_t before;
+
+    (void)state;
+    buf_text(&input, "Content-Type: application/ms-tnef\r\n\r\n\x78\x9f\x3e\x22\1\1");
+    put_attribute(0x800c, SLICE_LIT("7\0"));
+    put_attribute(0x800f, SLICE_LIT("one"));
+    put_attribute(0x800f, SLICE_LIT(""));
+    before = input.len;
+    for (size_t i = 0; i < sizeof(cases) / sizeof(*cases); i++) {
+        input.len = before;
+        put_attribute(cases[i].attribute, cases[i].value);
+        assert_int_equal(try_parse(buf_view(&input)), X4_OK);
+        assert_int_equal(tree->packed_count, 3);
+        assert_int_equal(tree->unpacked, cases[i].is_whole);
+    }
+}
+
 static void winmail_gives_its_richest_text(void **state)
 {
 #define RTF(size)                                                                                  \
@@ -391,6 +428,7 @@ int main(void)
         TEST(signed_bodies_keep_their_octets),      TEST(reports_have_groups_of_fields),
         TEST(a_failing_source_is_no_empty_message), TEST(winmail_is_unpacked),
         TEST(winmail_gives_its_richest_text),       TEST(limits_hold),
+        TEST(winmail_says_when_it_holds_more),
     };
 
     mime_read_prepare();

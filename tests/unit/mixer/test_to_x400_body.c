@@ -467,6 +467,13 @@ static void other_structures(void **state)
            "a.txt\r\n#0V%T\r\n`\r\nend\r\n)");
     EXPECT(TWO(mixed, TEXT("See"), LEAF("application/ms-tnef", "?")),
            "ia5-text(See) winmail.dat(?)");
+    EXPECT(QUOTED LEAF("application/ms-tnef", "x=9F>=22kkunreadable.."),
+           "ia5-text([The next attachment has more than could be unpacked, such as an appointment. "
+           "Outlook can read it.]\r\n) winmail.dat(x\x9f>\"kkunreadable..)");
+    rig->settings.strict = true;
+    EXPECT(TWO(mixed, TEXT("A"), TEXT("B")) "Not an offer",
+           "ia5-text(A) ia5-text(B) footer.txt(Not an offer)");
+    rig->settings.strict = false;
     EXPECT(EXTERNAL, "ia5-text(MIME-Version: 1.0\r\n" EXTERNAL ")");
     EXPECT(LEAF("message/partial; number=1", "P"), "part-1.bin(P)");
     EXPECT(LEAF("message/delivery-status", "A: b"), "ia5-text(A: b)");
