@@ -141,7 +141,8 @@ def test_what_cannot_be_decoded_is_acknowledged_only_with_a_copy_or_a_report(cro
 def test_callers_that_talk_nonsense_or_hang_up_leave_no_thread_behind(crossing):
     x = crossing()
     threads = pathlib.Path(f'/proc/{x.gateway.process.pid}/task')
-    before, chance = len(os.listdir(threads)), random.Random(1)
+    with contextlib.closing(x.lmtp()):  # once it answers, all its lasting threads have started
+        before, chance = len(os.listdir(threads)) - 1, random.Random(1)
     for size in 0, 3, 100, 100000:
         for connection in (socket.create_connection((x.gate.address, x.gate.port)), x.lmtp().sock,
                            x.call().transport.socket):
