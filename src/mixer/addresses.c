@@ -12,6 +12,14 @@ int mixer_address_to_x400(const struct mixer *m, const char *internet, enum addr
     return address_to_x400(&mapper, slice_str(internet), role, m->arena, out);
 }
 
+int mixer_sender_to_x400(const struct mixer *m, const char *internet, enum address_role role,
+                         struct address_result *out)
+{
+    const struct address_mapper mapper = {m->settings->map, m->memory, .is_claim = !m->is_vouched};
+
+    return address_to_x400(&mapper, slice_str(internet), role, m->arena, out);
+}
+
 int mixer_address_to_internet(const struct mixer *m, const struct or_address *x400,
                               enum address_role role, struct address_result *out)
 {
@@ -32,7 +40,7 @@ static int map_sender(const struct mixer *m, const char *reverse_path, struct ad
 {
     *r = (struct address_result){
         .refusal = address_check_sender(m->settings->map, slice_str(reverse_path))};
-    return r->refusal ? X4_OK : mixer_address_to_x400(m, reverse_path, ADDRESS_ORIGINATOR, r);
+    return r->refusal ? X4_OK : mixer_sender_to_x400(m, reverse_path, ADDRESS_ORIGINATOR, r);
 }
 
 int mixer_check_sender(const struct mixer *m, const char *reverse_path, struct smtp_reply *verdict)

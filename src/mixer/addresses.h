@@ -9,6 +9,9 @@
 
 int mixer_address_to_x400(const struct mixer *m, const char *internet, enum address_role role,
                           struct address_result *out);
+/* The same for an address in whose name a mail comes, which depends on m->is_vouched. */
+int mixer_sender_to_x400(const struct mixer *m, const char *internet, enum address_role role,
+                         struct address_result *out);
 int mixer_address_to_internet(const struct mixer *m, const struct or_address *x400,
                               enum address_role role, struct address_result *out);
 /* Turns a refusal into an SMTP reply. */

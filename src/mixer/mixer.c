@@ -137,11 +137,13 @@ int mixer_to_x400(const struct mixer *m, const struct mixer_mail *mail,
     const struct mime_entity *part = report_part(mail->message, DSN_PARTS "|" MDN_PARTS);
     const struct mixer_notice notice = notice_of(mail, part);
     struct mixer_mail addressed = *mail;
+    struct mixer judged = *m;
     int error = X4_OK;
 
+    judged.is_vouched &= !mime_find(mail->message, MIXER_STRANGER_FIELD);
     if (mail->envelope->recipient_count == 1 && (part || !*mail->envelope->reverse_path))
         error = mixer_find_addressee(m, &notice, &addressed.addressee);
-    return error ? error : pass_mail(m, &addressed, part, sink, verdicts);
+    return error ? error : pass_mail(&judged, &addressed, part, sink, verdicts);
 }
 
 /* ---- to the Internet ------------------------------------------------------------------------- */

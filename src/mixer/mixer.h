@@ -30,7 +30,15 @@ struct mixer {
     const struct mixer_memory *memory;
     struct arena *arena; /* of all that the conversion makes */
     int64_t now_ms;      /* for expiry, and in place of a time that the input does not have */
+    /* The mail server has authenticated the sender, or has the mail from its own networks. Only
+     * then can a sender or an author become an X.400 user. */
+    bool is_vouched;
 };
+
+/* A mail with this field is never vouched for. The mail server adds it to the mail of strangers,
+ * and so does the gateway, because filters, lists and forwards hand such mail in again from within.
+ * A sender who writes it gains nothing. */
+#define MIXER_STRANGER_FIELD "X400-Unverified"
 
 /* ---- to X.400 -------------------------------------------------------------------------------- */
 

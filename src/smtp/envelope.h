@@ -19,6 +19,10 @@ enum smtp_notify {
 
 enum smtp_ret { SMTP_RET_NONE, SMTP_RET_FULL, SMTP_RET_HDRS };
 
+/* Where the mail server says that it has the mail from (SOURCE in Postfix's XFORWARD_README). LOCAL
+ * stands for its own machine and networks, and for clients that it has authenticated. */
+enum smtp_source { SMTP_SOURCE_UNTOLD, SMTP_SOURCE_REMOTE, SMTP_SOURCE_LOCAL };
+
 struct smtp_recipient {
     const char *address; /* "postmaster" alone needs no domain */
     unsigned notify;     /* enum smtp_notify */
@@ -36,6 +40,7 @@ struct smtp_envelope {
     uint64_t size;  /* the client's estimate; 0: not given */
     struct smtp_recipient *recipients;
     size_t recipient_count;
+    enum smtp_source source;
 };
 
 /* 5.1.1 is {5, 1, 1}. */

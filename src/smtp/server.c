@@ -37,6 +37,7 @@ struct smtp_server {
     uint64_t max_size;
     size_t max_recipients;
     bool lmtp;
+    enum smtp_source source; /* of the next transaction alone */
     unsigned errors;
     struct wire_input in;
     struct buf out;
@@ -89,9 +90,11 @@ static void greet(struct smtp_server *s, struct slice client, bool lmtp, bool ex
     if (extended)
         buf_printf(&s->out,
                    "250-PIPELINING\r\n250-8BITMIME\r\n250-SMTPUTF8\r\n250-DSN\r\n"
+                   "250-XFORWARD SOURCE\r\n"
                    "250-ENHANCEDSTATUSCODES\r\n250-MT-PRIORITY MIXER\r\n250 SIZE %" PRIu64 "\r\n",
                    s->max_size);
     s->lmtp = lmtp;
+    s->source = SMTP_SOURCE_UNTOLD;
     enter(s, IDLE, SMTP_SERVER_NOTHING);
 }
 
@@ -110,6 +113,12 @@ static void on_helo(struct smtp_server *s, struct slice text)
     greet(s, text, false, false);
 }
 
+static void on_xforward(struct smtp_server *s, struct slice text)
+{
+    s->source = scan_is(text, "SOURCE=LOCAL") ? SMTP_SOURCE_LOCAL : SMTP_SOURCE_REMOTE;
+    say(s, "250 2.0.0 Ok");
+}
+
 static bool too_long(const struct smtp_server *s, uint64_t size)
 {
     return s->max_size && size > s->max_size;
@@ -122,6 +131,8 @@ static void on_mail(struct smtp_server *s, struct slice text)
     arena_reset(&s->arena);
     rc = smtp_mail_parse(text, &s->arena, &s->envelope);
     s->envelope.recipients = s->recipients;
+    s->envelope.source = s->source;
+    s->source = SMTP_SOURCE_UNTOLD;
     if (rc)
         say(s, refusal(rc, "501 5.1.7 Bad syntax of the sender's address"));
     else if (!s->envelope.smtputf8 && !text_is_ascii(slice_str(s->envelope.reverse_path)))
@@ -166,6 +177,7 @@ static void on_rset(struct smtp_server *s, struct slice text)
 {
     (void)text;
     say(s, "250 2.0.0 Ok");
+    s->source = SMTP_SOURCE_UNTOLD;
     enter(s, IDLE, SMTP_SERVER_NOTHING);
 }
 
@@ -197,10 +209,11 @@ static const struct command {
     {"MAIL", {NULL,     on_mail, NULL,      NULL},    "503 5.5.1 MAIL comes once, after a hello"},
     {"RCPT", {NULL,     NULL,    on_rcpt,   on_rcpt}, "503 5.5.1 No sender was accepted"},
     {"DATA", {NULL,     NULL,    NULL,      on_data}, "503 5.5.1 No recipient was accepted"},
-    {"RSET", {NULL,     NULL,    on_rset,   on_rset}, "250 2.0.0 Ok"},
+    {"RSET", {NULL,     on_rset, on_rset,   on_rset}, "250 2.0.0 Ok"},
     {"NOOP", {NULL,     NULL,    NULL,      NULL},    "250 2.0.0 Ok"},
     {"VRFY", {NULL,     NULL,    NULL,      NULL},    "252 2.0.0 Try RCPT"},
     {"QUIT", {on_quit,  on_quit, on_quit,   on_quit}},
+    {"XFORWARD", {NULL, on_xforward, NULL,  NULL},    "503 5.5.1 XFORWARD comes before MAIL"},
     {"POST", {on_http,  on_http, on_http,   on_http}},
     {NULL,   {NULL,     NULL,    NULL,      NULL},    "500 5.5.2 Unknown command"},
     /* clang-format on */
@@ -306,6 +319,19 @@ void smtp_server_answer(struct smtp_server *s, const struct smtp_reply *reply)
         next = ++s->answers == *count ? IDLE : ASKED_MESSAGE;
     }
     enter(s, next, SMTP_SERVER_NOTHING);
+}
+
+int smtp_server_readdress(struct smtp_server *s, const char *address)
+{
+    struct smtp_recipient *r = &s->recipients[s->envelope.recipient_count - 1];
+    const char *orcpt = r->orcpt ? r->orcpt : arena_printf(&s->arena, "rfc822;%s", r->address);
+    const char *kept = arena_str(&s->arena, slice_str(address));
+
+    assert(s->state == ASKED_RECIPIENT);
+    if (!orcpt || !kept)
+        return X4_ENOMEM;
+    *r = (struct smtp_recipient){kept, r->notify, orcpt};
+    return X4_OK;
 }
 
 void smtp_server_shut(struct smtp_server *s, const struct smtp_reply *reply)

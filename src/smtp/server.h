@@ -48,5 +48,8 @@ const struct smtp_envelope *smtp_server_envelope(const struct smtp_server *serve
  * could not refuse just some recipients. So an SMTP transaction takes one recipient, and further
  * ones get 452. */
 void smtp_server_answer(struct smtp_server *server, const struct smtp_reply *reply);
+/* Gives the recipient who waits for an answer another address. The old one becomes the ORCPT,
+ * unless there is one. Error: X4_ENOMEM. */
+int smtp_server_readdress(struct smtp_server *server, const char *address);
 /* Ends the session in any state with a reply of code 421, as after a timeout. CLOSE follows. */
 void smtp_server_shut(struct smtp_server *server, const struct smtp_reply *reply);

@@ -4,6 +4,7 @@ X.400 user agent. README.md says what each test proves."""
 import email.message
 import email.policy
 import email.utils
+import itertools
 import json
 import re
 import subprocess
@@ -19,6 +20,7 @@ from harness.steps import SmtpTap, Tap, hang_up
 
 pytestmark = pytest.mark.needs('postfix')
 POLICY = email.policy.SMTP.clone(max_line_length=998)
+SOURCE_UNTOLD = 20514
 FILES = {'Übersicht.pdf': b'%PDF-1.4\r\n', 'empty.bin': b'', 'all.bin': bytes(range(256)) * 400,
          'dots and lines.dat': b'\r\n.\r\n\n.\n', 'order.edi': b"UNB+UNOA:1'"}
 
@@ -192,13 +194,65 @@ def test_nobody_is_taken_whom_the_mta_would_refuse(planned):
 
 def test_an_alias_of_postfix_in_our_domain_needs_no_mailbox(planned):
     """The entry for the parent domain lets nobody else pass."""
-    planned.postfix.configure(f'virtual_alias_maps = inline:{{ example.com=virtual, abuse@{MAPPED}={DAVE} }}')
+    planned.postfix.configure(
+        f'virtual_alias_maps = inline:{{ example.com=virtual, abuse@{MAPPED}={DAVE}, @all.{MAPPED}={DAVE} }}',
+        f'canonical_maps = inline:{{ david@{MAPPED}={DAVE} }}', 'recipient_delimiter = +',
+        f'recipient_canonical_maps = inline:{{ root={DAVE} }}', f'myorigin = {MAPPED}',
+        f'transport_maps = inline:{{ fax@{MAPPED}=virtual:, old.{MAPPED}=virtual: }}')
     planned.postfix.configure('-F', '*/inet/chroot = y')
     office = planned.start()
-    assert rcpt(office, CAROL, f'nobody@{MAPPED}') == '550 5.1.1'
+    for name in 'nobody@', 'nobody+shop@', 'root@sales.', 'nobody@sales.':
+        assert rcpt(office, CAROL, name + MAPPED) == '550 5.1.1', name
+    for name in 'abuse+shop@', 'anybody@all.', 'david@', 'root@', 'fax+123@', 'anybody@old.':
+        assert rcpt(office, CAROL, name + MAPPED) == '250 2.1.5', name
     with office.postfix.session(OUTSIDE) as client:
         assert not client.send_message(letter(f'Abuse@{MAPPED}'))
     assert office.postfix.take('dave', 1)[0]['Subject'] == 'Lunch'
+
+
+def test_an_address_may_have_an_extension(office):
+    """Ann's name has a plus, and so is not Bob's."""
+    office.mta.ctl('set', 'ann', f'addresses={office.place.user("bob+ann")}')
+    with office.postfix.session(OUTSIDE) as client:
+        for name in 'bob+shop', 'bob+a_b+c', 'bob+ann':
+            assert not client.send_message(letter(f'{name}@{MAPPED}', Disposition_Notification_To=CAROL))
+    for user, count, name in ('bob', 1, 'bob'), ('bob', 2, 'bob'), ('ann', 1, 'bob+ann'):
+        shown = office.read(user, count)
+        assert f'S={name};' in line(shown, 'To') and 'receipt' in shown
+    forward(office, 'bob', DAVE)
+    assert [rcpt(office, CAROL, f'{name}+shop@{MAPPED}') for name in ('bob', 'al')] == \
+        ['250 2.1.5', '550 5.1.1']
+
+
+def test_only_senders_whom_postfix_knows_are_x400_users(planned):
+    """All write as Bob. Dave's mailbox stands for a filter that hands mail in again from within."""
+    def is_bob():
+        shown = office.read('ann', next(numbers))
+        names = line(shown, 'From'), office.mta.messages('ann')[-1]['originator']
+        [verdict] = {'O=MailGate' not in name for name in names}
+        return verdict
+
+    planned.add_login()
+    office, numbers = planned.start(), itertools.count(1)
+    office.mail(letter(From=BOB))
+    assert is_bob()
+    with office.postfix.session(OUTSIDE) as client:
+        client.login('bob', 'secret')
+        client.send_message(letter(From=BOB))
+    assert is_bob()
+    with office.postfix.session(OUTSIDE) as client:
+        client.send_message(letter(DAVE, From=BOB))
+        client.send_message(letter(From=BOB))
+    assert not is_bob()
+    office.mail(*office.postfix.take('dave', 1), to_addrs=[ANN])
+    assert not is_bob()
+    office.mta.ctl('mailbox', 'reply', 'ann', 'last', '--text', 'Was that you?')
+    assert 'Was that you?' in office.read('bob')
+
+    office.mta.ctl('set', 'ann', 'accept-from=bob')
+    assert rcpt(office, BOB, ANN) == '550 5.7.1'
+    office.mail(letter(From=BOB))
+    assert is_bob() and not office.gateway.events(SOURCE_UNTOLD)
 
 
 def test_each_internet_recipient_is_reported(planned):

@@ -10,7 +10,7 @@ from harness.crossing import SENDER, letter
 from harness.mta import HANGS, wait_for
 
 FRIEND = 'zoe@example.org'
-NO_POLICY = 20507
+NO_POLICY, SOURCE_UNTOLD = 20507, 20514
 
 
 def request(sender, recipient):
@@ -76,6 +76,14 @@ def test_what_the_mta_would_return_is_refused_at_rcpt(crossing, world):
                   'default-recipients': [{'space': here.space, 'to': default}]}
         x.mta.ctl('apply', '-', text_input=json.dumps({'objects': {here.server: server}}).encode())
         assert policy(SENDER, 'nobody') == wanted
+
+
+def test_a_mail_server_that_vouches_for_nobody_is_told_once(crossing):
+    x = crossing()
+    for subject in 'one', 'two':
+        assert x.codes(letter(subject), ['ann'], x.internet('bob')) == ['250 2.0.0']
+    assert ['O=MailGate' in message['originator'] for message in x.mta.messages('ann')] == [True] * 2
+    assert len(x.gateway.events(SOURCE_UNTOLD)) == 1
 
 
 def test_postfix_is_answered_however_its_questions_are_cut(crossing, world):

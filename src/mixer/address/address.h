@@ -56,6 +56,9 @@ struct address_result {
 struct address_mapper {
     const struct address_map *map;
     const struct mixer_memory *memory; /* NULL: short addresses are made, but not kept or read */
+    /* The Internet address is only a stranger's claim, so it must not become that of an
+     * X.400 user. */
+    bool is_claim;
 };
 
 /* If the address is refused, these return X4_OK and set out->refusal; in a heading, the caller then

@@ -111,6 +111,7 @@ struct address_task {
     const struct address_map *map;
     const struct mixer_memory *memory;
     enum address_role role;
+    bool is_claim;       /* see struct address_mapper */
     struct arena *arena; /* for the task alone: a heading may have thousands of addresses */
     struct address_mailbox mailbox;
     const struct address_row *row; /* the line for the domain; NULL: none */

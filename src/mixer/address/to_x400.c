@@ -211,6 +211,31 @@ static int check_recipient(struct address_task *t)
     return address_has_dda(&attributes) ? refuse(t, &address_encapsulated) : X4_OK;
 }
 
+/* Does the recognised address name somebody on the Internet all the same? An alias does if it puts
+ * a foreign address right under the gateway's own, for systems without domain-defined attributes.
+ * Returns X4_ENOTFOUND if not. */
+static int check_claim(struct address_task *t)
+{
+    struct or_attributes attributes;
+    struct address_prefix prefix;
+    struct slice ours, theirs;
+
+    if (t->result.rule == ADDRESS_BY_NULL_SENDER)
+        return X4_OK;
+    if (t->result.rule != ADDRESS_BY_ALIAS || at_our_domains(t))
+        return X4_ENOTFOUND;
+    if (or_address_attributes(&t->result.x400.address, t->arena, &attributes))
+        return X4_ENOMEM;
+    prefix = address_prefix_of(&attributes);
+    if (address_prefix_key(&t->map->prefix, t->arena, &ours) ||
+        address_prefix_key(&prefix, t->arena, &theirs))
+        return X4_ENOMEM;
+    /* A prefix that has a domain has X.400 users too. */
+    return slice_eq(ours, theirs) && !address_find(t->map, ADDRESS_OR_TO_DOMAIN, ours)
+               ? X4_OK
+               : X4_ENOTFOUND;
+}
+
 static int map(struct address_task *t, struct slice internet)
 {
     int error = X4_OK;
@@ -231,6 +256,12 @@ static int map(struct address_task *t, struct slice internet)
         return error == X4_ESYNTAX ? refuse(t, &address_malformed) : error;
     t->row = address_find_domain(t->map, ADDRESS_DOMAIN_TO_OR, t->mailbox.domain);
     error = address_recognize(t);
+    if (!error && t->is_claim)
+        error = check_claim(t);
+    if (error == X4_ENOTFOUND && t->is_claim) {
+        t->result = (struct address_result){.internet = t->result.internet};
+        t->row = NULL; /* Nor may it stand below the prefix of a mapped domain. */
+    }
     if (error == X4_ENOTFOUND)
         return encapsulate(t);
     return error || t->result.refusal || t->role != ADDRESS_RECIPIENT ? error : check_recipient(t);
@@ -259,6 +290,7 @@ int address_to_x400(const struct address_mapper *mapper, struct slice internet,
     struct address_task t = {.map = mapper->map,
                              .memory = mapper->memory,
                              .role = role,
+                             .is_claim = mapper->is_claim,
                              .arena = &scratch,
                              .result.internet = SLICE_LIT("")};
     int error;

@@ -3,7 +3,9 @@
  * RFC 2156 5.1.8). The report is built from the envelope that the gateway stored when the message
  * left. This file also finds the X.400 sender whom a DSN or another bounce is for. */
 #include "base/limits.h"
+#include "base/scan.h"
 #include "mime/entity.h"
+#include "mixer/addresses.h"
 #include "mixer/date.h"
 #include "mixer/notice/codes.h"
 #include "mixer/notice/notice.h"
@@ -90,11 +92,20 @@ int mixer_find_addressee(const struct mixer *m, const struct mixer_notice *notic
 static int load_envelope(struct reading *r, const char *envelope)
 {
     struct mixer_findings *f = &r->findings;
-    const int error = mixer_find_envelope(r->m, envelope, &f->subject.apdu);
+    struct address_result from;
+    int error = mixer_find_envelope(r->m, envelope, &f->subject.apdu);
 
     r->envelope = envelope;
     if (error || !f->subject.apdu)
         return error;
+    /* If the message had entered as a stranger's under a user's Internet address, a report would
+     * only be routed back here. The user gets the DSN as a message instead. */
+    error = mixer_address_to_internet(r->m, &f->subject.apdu->message.envelope.originator.address,
+                                      ADDRESS_ORIGINATOR, &from);
+    if (error || (from.rule == ADDRESS_BY_DDA && scan_is(from.internet, r->sender))) {
+        f->subject.apdu = NULL;
+        return error;
+    }
     f->outcomes = arena_array(r->m->arena, f->subject.apdu->message.envelope.recipients.count,
                               sizeof(*f->outcomes));
     return f->outcomes ? X4_OK : X4_ENOMEM;

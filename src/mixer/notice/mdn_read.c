@@ -9,6 +9,7 @@
 #include "mixer/date.h"
 #include "mixer/identifier.h"
 #include "mixer/notice/notice.h"
+#include "mixer/notice/sent.h"
 #include "mixer/to_x400/message.h"
 #include "mts/submit.h"
 
@@ -68,32 +69,56 @@ static bool may_be_looping(const struct mixer *m, const struct mixer_notice *not
     return strcasecmp(second_half(notice->groups, "MDN-Gateway"), m->settings->domain) == 0;
 }
 
-/* Sets the intended recipient from Original-Recipient, if that is not the sender of the MDN. */
-static int read_intended(const struct mixer *m, const struct mime_entity *fields, const char *from,
+/* A receipt counts as that of its intended recipient. So a stranger is believed about that
+ * recipient only if the message has left for that address through this gateway. */
+static int check_intended(const struct mixer *m, const struct mixer_notice *notice, bool *believed)
+{
+    const char *sender = notice->mail->envelope->recipients->address;
+    struct mixer_sent_recipient sent = {.place_count = 0};
+    struct slice envid;
+    int error = mixer_find_envid(m, mixer_answered_id(notice), sender, &envid);
+
+    if (!error)
+        error = mixer_find_recipient(m, envid, sender,
+                                     mime_find_raw(notice->groups, "Original-Recipient"), &sent);
+    *believed = m->is_vouched || sent.place_count > 0;
+    return error;
+}
+
+/* Sets the intended recipient from Original-Recipient, if that is not the sender of the MDN.
+ * Returns X4_EDENIED for an O/R address that is not believed. */
+static int read_intended(const struct mixer *m, const struct mixer_notice *notice, const char *from,
                          struct ipm_notification *ipn)
 {
+    const struct mime_entity *fields = notice->groups;
     const struct mime_mailbox mailbox = {.address = second_half(fields, "Original-Recipient")};
     struct ipm_person *person = arena_alloc(m->arena, sizeof(*person));
     struct address_result mapped;
     struct or_address address;
+    bool believed;
     int error;
 
     if (!person)
         return X4_ENOMEM;
-    if (!*mailbox.address || strcasecmp(mailbox.address, from) == 0)
+    if (!*mailbox.address)
         return X4_OK;
+    error = check_intended(m, notice, &believed);
+    if (error)
+        return error;
     if (!mime_name_in(mime_find_raw(fields, "Original-Recipient"), "x400*")) {
-        ipn->intended = person;
-        return mixer_person_to_x400(m, &mailbox, person);
+        error = mixer_person_to_x400(m, &mailbox, !believed, person);
+        if (!slice_eq_nocase(person->or_name, ipn->originator->or_name))
+            ipn->intended = person;
+        return error;
     }
     error = or_address_check(slice_str(mailbox.address), m->arena, &address, NULL);
     if (error)
         return error == X4_ENOMEM ? error : X4_OK;
     person->address = mailbox.address;
-    error = mixer_address_to_x400(m, from, ADDRESS_HEADING, &mapped);
+    error = mixer_sender_to_x400(m, from, ADDRESS_HEADING, &mapped);
     if (!error && !or_address_equal(&address, &mapped.x400.address))
         ipn->intended = person;
-    return error;
+    return ipn->intended && !believed ? X4_EDENIED : error;
 }
 
 static int submit(const struct mixer *m, const struct mixer_notice *notice,
@@ -144,16 +169,16 @@ int mixer_mdn_to_x400(const struct mixer *m, const struct mixer_notice *notice,
     if (!from || id.len == 0 || !read_disposition(notice->groups, &ipn) ||
         may_be_looping(m, notice))
         return X4_OK;
-    error = mixer_address_to_x400(m, from->address, ADDRESS_ORIGINATOR, &sender);
+    error = mixer_sender_to_x400(m, from->address, ADDRESS_ORIGINATOR, &sender);
     if (error || sender.refusal)
         return error;
     error = mixer_id_to_x400(m, id, &ipn.subject_ipm);
     if (!error)
-        error = mixer_person_to_x400(m, from, &originator);
+        error = mixer_person_to_x400(m, from, true, &originator);
     if (!error)
-        error = read_intended(m, notice->groups, from->address, &ipn);
+        error = read_intended(m, notice, from->address, &ipn);
     if (error)
-        return error;
+        return error == X4_EDENIED ? X4_OK : error;
     buf_init(&content, LIMIT_ENVELOPE);
     error = ipm_compose_notification(&ipn, &content);
     if (!error) {

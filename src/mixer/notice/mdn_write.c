@@ -89,7 +89,8 @@ static void put_non_receipt(struct notice_writer *w, const struct ipm_non_receip
                  non_receipt->reason == AUTO_FORWARDED ? "dispatched" : "deleted");
 }
 
-/* One member of an AbsenceAdvice or a ChangeOfAddressAdvice. What cannot be read is left out. */
+/* One member of an AbsenceAdvice or a ChangeOfAddressAdvice. What cannot be read is shown as BER.
+ */
 static void put_advice(struct notice_writer *w, bool is_absence, const struct ber_tlv *member)
 {
     struct mixer_time t;
@@ -107,10 +108,14 @@ static void put_advice(struct notice_writer *w, bool is_absence, const struct be
         if (!error && part.about.kind == IPM_PART_TEXT &&
             (error = ipm_readable_text(&part, SIZE_MAX, w->m->arena, &text)) == X4_OK)
             utf8_put_safe(text, 0, &w->words);
+        else
+            ber_dump_tree(member->raw, 1, NULL, &w->words);
         buf_u8(&w->words, '\n');
     } else if (ber_find(member->value, ber_type_or_name.tag, &formal) == X4_OK) {
         error = ber_decode(&ber_type_or_name, formal.raw, w->m->arena, &name, NULL, NULL);
         address = error ? NULL : notice_address(w, &name, ADDRESS_HEADING);
+    } else {
+        ber_dump_tree(member->raw, 1, NULL, &w->words);
     }
     if (address)
         buf_printf(&w->words, " %s\n", address);

@@ -233,7 +233,7 @@ static bool read_expansion(struct inbound *in, const char *value, struct mts_dl_
     address = mime_next_id(&mailbox);
     if (address.len)
         text = inbound_keep(in, address.p, address.len);
-    if (!text || !inbound_ok(in, mixer_address_to_x400(in->m, text, ADDRESS_ORIGINATOR, &list)))
+    if (!text || !inbound_ok(in, mixer_sender_to_x400(in->m, text, ADDRESS_ORIGINATOR, &list)))
         return false;
     *out = (struct mts_dl_expansion){.name = list.x400,
                                      .time = slice_str(inbound_utctime(in, date + 1))};
@@ -241,7 +241,7 @@ static bool read_expansion(struct inbound *in, const char *value, struct mts_dl_
 }
 
 /* X.400 sends reports to the last list and lets it vouch for the message. So the history counts
- * only if that list is the reverse path, which the mail server has checked. */
+ * only if that list is the reverse path, and its lists are mapped as senders are. */
 static void add_expansions(struct inbound *in, struct mts_envelope *envelope)
 {
     struct mts_dl_expansion items[HISTORY_MAX];

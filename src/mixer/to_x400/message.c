@@ -131,7 +131,7 @@ static void convert(struct posting *p)
         const struct mime_mailbox sender = {.address = in->mail->envelope->reverse_path};
         struct ipm_person person;
 
-        inbound_ok(in, mixer_person_to_x400(in->m, &sender, &person));
+        inbound_ok(in, mixer_person_to_x400(in->m, &sender, true, &person));
         p->ipm.originator = inbound_keep(in, &person, sizeof(person));
     }
     if (asks_for_receipt(in)) {
@@ -165,8 +165,8 @@ static struct smtp_reply prepare(struct posting *p)
         return smtp_reply_make(554, "5.4.6",
                                "mail loop: the message has been converted to X.400 %d times",
                                MIXER_CONVERSIONS_MAX);
-    if (!inbound_ok(in, mixer_address_to_x400(in->m, in->mail->envelope->reverse_path,
-                                              ADDRESS_ORIGINATOR, &from)))
+    if (!inbound_ok(in, mixer_sender_to_x400(in->m, in->mail->envelope->reverse_path,
+                                             ADDRESS_ORIGINATOR, &from)))
         return refusal_at_limit(in);
     if (from.refusal)
         return mixer_address_reply(from.refusal);

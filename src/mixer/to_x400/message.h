@@ -14,7 +14,7 @@ int mixer_message_to_x400(const struct mixer *m, const struct mixer_mail *mail,
                           const struct mixer_apdu_sink *sink, struct smtp_reply *verdicts);
 
 /* Converts a mailbox into a person of an X.400 heading. If X.400 cannot hold the address, the
- * person has only a free-form name. Errors: X4_ENOMEM, and those of the stored tables
- * (address/memory.h). */
-int mixer_person_to_x400(const struct mixer *m, const struct mime_mailbox *mailbox,
+ * person has only a free-form name. is_sender says that the mail comes in this name. Errors:
+ * X4_ENOMEM, and those of the stored tables (address/memory.h). */
+int mixer_person_to_x400(const struct mixer *m, const struct mime_mailbox *mailbox, bool is_sender,
                          struct ipm_person *out);

@@ -2,6 +2,7 @@
 /* Converts the mailboxes in From, To and similar fields into O/R descriptors (RFC 2156 4.7.1): an
  * O/R name for the address, and as much of the display name as T.61 can hold. */
 #include "base/limits.h"
+#include "base/scan.h"
 #include "ipm/show/internet_mail.h"
 #include "mixer/addresses.h"
 #include "mixer/to_x400/inbound.h"
@@ -76,7 +77,8 @@ static void put_free_form_name(const struct mime_mailbox *mailbox, bool has_form
 
 /* Only the encoded O/R name is kept, to save memory, because a heading may have thousands of
  * them. */
-static int formal_name(const struct mixer *m, const char *address, struct slice *tlv)
+static int formal_name(const struct mixer *m, const char *address, bool is_sender,
+                       struct slice *tlv)
 {
     struct arena arena;
     struct mixer scratch = *m;
@@ -85,21 +87,22 @@ static int formal_name(const struct mixer *m, const char *address, struct slice 
 
     arena_init(&arena, LIMIT_ENVELOPE_ARENA);
     scratch.arena = &arena;
-    error = mixer_address_to_x400(&scratch, address, ADDRESS_HEADING, &result);
+    error = is_sender ? mixer_sender_to_x400(&scratch, address, ADDRESS_HEADING, &result)
+                      : mixer_address_to_x400(&scratch, address, ADDRESS_HEADING, &result);
     if (!error && !result.refusal)
         error = mts_encode(&ber_type_or_name, &result.x400, m->arena, tlv);
     arena_free(&arena);
     return error;
 }
 
-int mixer_person_to_x400(const struct mixer *m, const struct mime_mailbox *mailbox,
+int mixer_person_to_x400(const struct mixer *m, const struct mime_mailbox *mailbox, bool is_sender,
                          struct ipm_person *out)
 {
     struct buf name = inbound_list();
     int error;
 
     *out = (struct ipm_person){0};
-    error = mailbox->address ? formal_name(m, mailbox->address, &out->or_name) : X4_OK;
+    error = mailbox->address ? formal_name(m, mailbox->address, is_sender, &out->or_name) : X4_OK;
     put_free_form_name(mailbox, slice_present(out->or_name), &name);
     if (!error)
         error = name.error;
@@ -125,19 +128,43 @@ static bool is_whole(const struct mime_mailbox *mailbox, const struct ipm_person
            (!mailbox->name || (exact && len > 0 && len <= FREE_FORM_MAX));
 }
 
+/* If a recipient was given as Bob+shop@ and has become Bob@, the heading must name Bob too.
+ * Otherwise he would not be asked for a receipt, and a reply to all would fail. */
+static const char *without_extension(const struct smtp_envelope *e, const char *address)
+{
+    const char *domain = address ? strrchr(address, '@') : NULL;
+
+    for (size_t i = 0; domain && i < e->recipient_count; i++) {
+        const struct smtp_recipient *r = &e->recipients[i];
+        const struct slice user = slice_make(r->address, strcspn(r->address, "@"));
+        struct slice original = slice_str(r->orcpt);
+
+        if (scan_skip(&original, "rfc822;") && scan_is(original, address) &&
+            original.len > strlen(r->address) && slice_starts_with_nocase(original, user) &&
+            !scan_span(slice_from(original, user.len), SCAN_ALNUM) &&
+            scan_is(slice_str(domain), r->address + user.len))
+            return r->address;
+    }
+    return address;
+}
+
 struct ipm_people inbound_people(struct inbound *in, const struct mime_entity *message,
                                  const char *field, bool *cut)
 {
     const bool formal_only = mime_name_in(field, "Reply-To"); /* X.420 ReplyRecipientsSubfield */
+    const bool is_sender = mime_name_in(field, "From|Sender");
     struct buf list = inbound_list();
     struct ipm_people people;
 
     for (const struct mime_header_field *f = NULL; (f = mime_find_next(message, field, f));) {
         for (size_t i = 0; i < f->mailbox_count && !in->error; i++) {
             struct ipm_person person;
+            struct mime_mailbox mailbox = f->mailboxes[i];
 
-            inbound_ok(in, mixer_person_to_x400(in->m, &f->mailboxes[i], &person));
-            *cut |= !is_whole(&f->mailboxes[i], &person);
+            if (!is_sender)
+                mailbox.address = without_extension(in->mail->envelope, mailbox.address);
+            inbound_ok(in, mixer_person_to_x400(in->m, &mailbox, is_sender, &person));
+            *cut |= !is_whole(&mailbox, &person) || mailbox.address != f->mailboxes[i].address;
             if (slice_present(person.or_name) || (person.free_form_name && !formal_only))
                 buf_append(&list, &person, sizeof(person));
             else

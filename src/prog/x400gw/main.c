@@ -43,6 +43,7 @@ static const struct conf_attribute keys[] = {
     KEY("socket-group", TEXT, 1, 64, NULL, ""),
     NODE_SOCKET("smtp", "\"/var/spool/postfix/public/x400in\""),
     KEY("policy", PATH, 1, 107, NULL, ""),
+    KEY("recipient-delimiter", TEXT, 0, 8, "\"+\"", ""),
     KEY("rate-limit", INT, 0, 1000000, "0", ""),
     KEY("partial-timeout", INT, 1, 604800, "86400", "s"),
     KEY("messages-per-converter", INT, 1, 10000, "100", ""),

@@ -8,8 +8,10 @@ import os
 import pathlib
 import signal
 import smtplib
+import socketserver
 import subprocess
 import tempfile
+import threading
 
 from .gateway import DOMAIN, Gateway, gateway_dn, gateway_objects
 from .mta import HANGS, Mta, wait_for
@@ -83,6 +85,16 @@ class Postfix:
         return mails
 
 
+class AnyPassword(socketserver.StreamRequestHandler):
+    """Speaks as much of Dovecot's authentication protocol as Postfix needs."""
+
+    def handle(self):
+        self.wfile.write(b'VERSION\t1\t0\nMECH\tPLAIN\tplaintext\nSPID\t1\nDONE\n')
+        for request in self.rfile:
+            if request.startswith(b'AUTH'):
+                self.wfile.write(b'OK\t%s\tuser=somebody\n' % request.split()[1])
+
+
 class Office(contextlib.ExitStack):
     """Ann and Bob are users of the MTA, Carol and Dave of Postfix. Nothing runs before start()."""
 
@@ -121,6 +133,15 @@ class Office(contextlib.ExitStack):
         maps = self.postfix.configure('-h', 'transport_maps').strip()
         self.postfix.configure(f'transport_maps = {maps} inline:{{ {domain}=remote:[{INSIDE}]:{port} }}')
         wait_for(lambda: listens(port), 'the remote host listens')
+
+    def add_login(self):
+        """Clients of Postfix can authenticate."""
+        server = self.enter_context(socketserver.ThreadingTCPServer((INSIDE, 0), AnyPassword))
+        server.daemon_threads = True
+        threading.Thread(target=server.serve_forever, args=(0.05,), daemon=True).start()
+        self.callback(server.shutdown)
+        self.postfix.configure('smtpd_sasl_auth_enable = yes', 'smtpd_sasl_type = dovecot',
+                               f'smtpd_sasl_path = inet:{INSIDE}:{server.server_address[1]}')
 
     def x400(self, address):
         """An Internet address for X.400 users."""

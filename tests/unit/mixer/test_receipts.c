@@ -224,6 +224,11 @@ static void advices_are_texts(void **state)
     expect_within(leave(*state, rig_message(*state, ANN, JO, NULL), moved),
                   "new address:\r\n x4."); /* O=o alone has a short address */
     expect_within(((struct rig *)*state)->mails->data, "\r\nfrom Fri, 01 Jan 2027");
+    expect_within(
+        leave(*state, rig_message(*state, ANN, JO, NULL),
+              SLICE_LIT("\xa1\x21\x6b\x03\x13\x01Z\xa0\x1a\xa2\x18\x30\x16\x06\x04\x56\x01\x13\x00"
+                        "\x30\x0e\x8e\x0con sick list")),
+        "on sick list");
     expect_within(mail, "is away:\r\non leave");
     assert_null(slice_find(mail, SLICE_LIT("Disposition")));
 }

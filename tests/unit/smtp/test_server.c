@@ -137,6 +137,16 @@ static void nothing_stays_of_the_last_transaction(void **state)
           "250 250 250 250 250 503");
     assert_string_equal(envelope->reverse_path, "");
     assert_null(envelope->envid);
+
+#define LOCAL "LHLO c\r\nXFORWARD SOURCE=LOCAL\r\n"
+    gives(LOCAL "MAIL FROM:<>\r\n", "250 250 250");
+    assert_int_equal(envelope->source, SMTP_SOURCE_LOCAL);
+    gives(LOCAL "XFORWARD SOURCE=[UNAVAILABLE]\r\nMAIL FROM:<>\r\n", "250 250 250 250");
+    assert_int_equal(envelope->source, SMTP_SOURCE_REMOTE);
+    gives(LOCAL "MAIL FROM:<unknown@b>\r\nMAIL FROM:<>\r\n", "250 250 550 250");
+    assert_int_equal(envelope->source, SMTP_SOURCE_UNTOLD);
+    gives(LOCAL "RSET\r\nMAIL FROM:<>\r\nXFORWARD SOURCE=LOCAL\r\n", "250 250 250 250 503");
+    assert_int_equal(envelope->source, SMTP_SOURCE_UNTOLD);
 }
 
 static void bad_arguments_are_refused(void **state)

@@ -319,6 +319,7 @@ int convert_mail(struct conversion *c, struct slice version, const struct smtp_e
     pack_octets(&request.body, version);
     buf_slice(&request.body, digest_view(&c->digest));
     pack_envelope(&request.body, envelope);
+    buf_u8(&request.body, c->is_vouched);
     return convert(c, &request);
 }
 

@@ -27,6 +27,7 @@ struct conversion {
     const struct gateway *gateway;
     struct spool *input;
     struct digest digest; /* The caller sets it. */
+    bool is_vouched;      /* The caller sets it for a mail; see struct mixer. */
     struct arena arena;
     struct list products;
     struct arena product_memory;

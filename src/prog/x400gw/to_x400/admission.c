@@ -10,7 +10,7 @@
 
 enum { ADDRESS_MEMORY = 1024 * 1024 };
 
-struct smtp_reply to_x400_check_sender(const struct gateway *g, const char *reverse_path)
+struct smtp_reply to_x400_check_sender(const struct gateway *g, const struct smtp_envelope *mail)
 {
     const struct mixer_memory memory = mapping_memory(g->state);
     struct smtp_reply reply;
@@ -22,8 +22,9 @@ struct smtp_reply to_x400_check_sender(const struct gateway *g, const char *reve
     if (!s)
         return smtp_reply_make(451, "4.3.5", "%s", why.text);
     arena_init(&arena, ADDRESS_MEMORY);
-    error = mixer_check_sender(&(struct mixer){s->derived, &memory, &arena, clock_wall_ms()},
-                               reverse_path, &reply);
+    error = mixer_check_sender(&(struct mixer){s->derived, &memory, &arena, clock_wall_ms(),
+                                               mail->source == SMTP_SOURCE_LOCAL},
+                               mail->reverse_path, &reply);
     if (error)
         reply = smtp_reply_make(451, "4.3.0", "%s", x4_strerror(error));
     arena_free(&arena);
@@ -57,6 +58,11 @@ static struct smtp_reply reply_for(enum api_prospect prospect, const struct or_a
     return reply;
 }
 
+static struct smtp_reply mta_is_away(const struct why *why)
+{
+    return smtp_reply_make(451, "4.4.1", "the X.400 MTA is not available: %s", why->text);
+}
+
 static struct recipient_answer at_once(struct smtp_reply reply)
 {
     return (struct recipient_answer){.reply = reply};
@@ -75,7 +81,7 @@ static struct recipient_answer ask_mta(const struct gateway *g, const struct mix
     int prospect;
 
     if (*reverse_path) {
-        const int error = mixer_address_to_x400(m, reverse_path, ADDRESS_ORIGINATOR, &from);
+        const int error = mixer_sender_to_x400(m, reverse_path, ADDRESS_ORIGINATOR, &from);
 
         if (error)
             return at_once(smtp_reply_make(451, "4.3.0", "%s", x4_strerror(error)));
@@ -87,8 +93,7 @@ static struct recipient_answer ask_mta(const struct gateway *g, const struct mix
     question.may_recall = stage == MAIL_BACKLOGGED;
     prospect = api_preview_route(g->api, &question, &why);
     if (prospect < 0)
-        return at_once(
-            smtp_reply_make(451, "4.4.1", "the X.400 MTA is not available: %s", why.text));
+        return at_once(mta_is_away(&why));
     if (prospect == API_FULL && !*reverse_path)
         prospect = API_GOES_ON;
     return (struct recipient_answer){reply_for((enum api_prospect)prospect, question.recipient),
@@ -97,12 +102,52 @@ static struct recipient_answer ask_mta(const struct gateway *g, const struct mix
                                                    prospect != API_UNKNOWN};
 }
 
+/* Says how surely an address is somebody's: 0 if it has no O/R address, 2 if the configuration
+ * names it or mail has left under it, and else 1. It may also return an error. */
+static int certainty_of(const struct gateway *g, const struct mixer *m, const char *address,
+                        struct why *why)
+{
+    struct address_result to;
+    bool known = false;
+    int error = mixer_address_to_x400(m, address, ADDRESS_RECIPIENT, &to);
+
+    if (error || to.refusal)
+        return error;
+    if (to.rule != ADDRESS_BY_TABLE)
+        return 2;
+    error = mixer_awaits_notices(m, address, &known);
+    if (!error && !known && g->api)
+        error = api_is_local(g->api, &to.x400.address, &known, why);
+    return error ? error : 1 + known;
+}
+
+/* Turns Bob+shop@ into Bob@, as Postfix does for its own users. A name in X.400 may have a plus
+ * too, so the whole address wins in case of doubt, and a spelt O/R address is never cut. */
+static int cut_extension(const struct gateway *g, const struct mixer *m, const char **address,
+                         struct why *why)
+{
+    const char *whole = *address, *domain = strrchr(whole, '@'), *base;
+    const size_t len = strcspn(whole, conf_str(&g->node, "recipient-delimiter"));
+    int of_whole, of_base;
+
+    if (!domain || whole + len >= domain || memchr(whole, '=', len))
+        return X4_OK;
+    base = arena_printf(m->arena, "%.*s%s%s", (int)len, whole, *whole == '"' ? "\"" : "", domain);
+    of_whole = base ? certainty_of(g, m, whole, why) : X4_ENOMEM;
+    of_base = of_whole < 0 ? of_whole : certainty_of(g, m, base, why);
+    if (of_base > of_whole)
+        *address = base;
+    return of_base < 0 ? of_base : X4_OK;
+}
+
 /* An address that no longer leads anywhere still takes notices about mail that it has sent. That
  * holds only for the null sender, because any other mail would be refused after its data, and
  * bounce. */
-struct recipient_answer to_x400_check_recipient(const struct gateway *g, const char *reverse_path,
+struct recipient_answer to_x400_check_recipient(const struct gateway *g,
+                                                const struct smtp_envelope *mail,
                                                 const char *recipient, enum mail_stage stage)
 {
+    const char *reverse_path = mail->reverse_path, *given = recipient;
     const struct mixer_memory memory = mapping_memory(g->state);
     struct recipient_answer answer = {.after_data = false};
     struct or_name name;
@@ -116,16 +161,22 @@ struct recipient_answer to_x400_check_recipient(const struct gateway *g, const c
     if (!s)
         return at_once(smtp_reply_make(451, "4.3.5", "%s", why.text));
     arena_init(&arena, ADDRESS_MEMORY);
-    m = (struct mixer){s->derived, &memory, &arena, clock_wall_ms()};
-    error = mixer_check_recipient(&m, reverse_path, recipient, &name, &answer.reply);
+    m = (struct mixer){s->derived, &memory, &arena, clock_wall_ms(),
+                       mail->source == SMTP_SOURCE_LOCAL};
+    error = cut_extension(g, &m, &recipient, &why);
+    if (!error)
+        error = mixer_check_recipient(&m, reverse_path, recipient, &name, &answer.reply);
     if (!error && smtp_reply_positive(&answer.reply) && g->api && !or_address_absent(&name.address))
         answer = ask_mta(
             g, &m, reverse_path,
             (struct api_question){.recipient = &name.address, .connector = s->connector}, stage);
     if (!error && smtp_reply_permanent(&answer.reply) && !*reverse_path)
         error = mixer_awaits_notices(&m, recipient, &awaits);
+    if (recipient != given)
+        snprintf(answer.address, sizeof(answer.address), "%s", recipient);
     if (error)
-        answer.reply = smtp_reply_make(451, "4.3.0", "%s", x4_strerror(error));
+        answer.reply = error == X4_ENET ? mta_is_away(&why)
+                                        : smtp_reply_make(451, "4.3.0", "%s", x4_strerror(error));
     else if (awaits)
         answer.reply =
             smtp_reply_make(250, "2.1.5", "ok, for notices about mail from this address");

@@ -80,8 +80,7 @@ static int find_recipient(struct search *s, size_t i)
     int error;
 
     arena_reset(s->mixer.arena);
-    error =
-        mixer_check_recipient(&s->mixer, e->reverse_path, e->recipients[i].address, &name, &reply);
+    error = mixer_check_recipient(&s->mixer, "", e->recipients[i].address, &name, &reply);
     buf_init(&text, LIMIT_ORADDR_TEXT);
     if (!error && !or_address_absent(&name.address) &&
         or_address_print(&name.address, OR_TEXT_B, &text) == X4_OK)

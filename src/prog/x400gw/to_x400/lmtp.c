@@ -8,6 +8,7 @@
 #include "mime/guard.h"
 #include "smtp/server.h"
 
+#include <stdatomic.h>
 #include <stdlib.h>
 #include <unistd.h>
 
@@ -52,19 +53,26 @@ static void answer(struct session *s, const char *recipient, struct smtp_reply r
 
 static void on_sender(struct session *s)
 {
+    static atomic_flag has_warned = ATOMIC_FLAG_INIT;
+    const struct smtp_envelope *e = smtp_server_envelope(s->server);
+
+    if (e->source == SMTP_SOURCE_UNTOLD && !atomic_flag_test_and_set(&has_warned))
+        GATEWAY_EVENT(s->gateway, EVENT_GATEWAY_SOURCE_UNTOLD,
+                      EV_STR("lmtp", conf_str(&s->gateway->node, "lmtp")));
     s->refusal.code = 0;
     free(s->put_off);
     s->put_off = NULL;
-    answer(s, "anybody",
-           to_x400_check_sender(s->gateway, smtp_server_envelope(s->server)->reverse_path));
+    answer(s, "anybody", to_x400_check_sender(s->gateway, e));
 }
 
 static struct smtp_reply reply_to_last_recipient(struct session *s, const struct smtp_envelope *e)
 {
     const size_t last = e->recipient_count - 1;
     const struct recipient_answer got =
-        to_x400_check_recipient(s->gateway, e->reverse_path, e->recipients[last].address, s->stage);
+        to_x400_check_recipient(s->gateway, e, e->recipients[last].address, s->stage);
 
+    if (*got.address && smtp_server_readdress(s->server, got.address))
+        return smtp_reply_make(451, "4.3.0", "out of memory");
     if (!got.after_data)
         return got.reply;
     if (!s->put_off)

@@ -1,7 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Answers Postfix's policy requests (SMTPD_POLICY_README), by which it asks about a recipient while
  * the sender is still waiting for its reply. A refusal that comes later, over LMTP, would become a
- * bounce, and that goes to an address which anybody may have claimed.
+ * bounce, and that goes to an address which anybody may have claimed. Postfix asks only about the
+ * mail of strangers.
  *
  * A request is lines of name=value and an empty line. The reply is a result of access(5). */
 #include "prog/x400gw/to_x400/to_x400.h"
@@ -66,9 +67,10 @@ static struct smtp_reply judge(const struct gateway *g, struct slice request)
     buf_init(&from, LIMIT_SMTP_LINE);
     buf_init(&to, LIMIT_SMTP_LINE);
     if (write_path(sender, &from) && write_path(recipient, &to))
-        reply = to_x400_check_recipient(g, sender.len ? buf_cstr(&from) : "", buf_cstr(&to),
-                                        MAIL_OFFERED)
-                    .reply;
+        reply =
+            to_x400_check_recipient(g, &(struct smtp_envelope){sender.len ? buf_cstr(&from) : ""},
+                                    buf_cstr(&to), MAIL_OFFERED)
+                .reply;
     else if (from.error == X4_ENOMEM || to.error == X4_ENOMEM)
         reply = smtp_reply_make(451, "4.3.0", "out of memory");
     else

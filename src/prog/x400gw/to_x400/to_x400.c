@@ -119,6 +119,7 @@ static int make_attempt(struct passage *p, const struct attempt *a)
 
     p->offered = false;
     conversion_init(&c, p->gateway, p->data);
+    c.is_vouched = p->envelope->source == SMTP_SOURCE_LOCAL;
     verdicts = arena_array(&c.arena, a->envelope.recipient_count, sizeof(*verdicts));
     if (!verdicts)
         return why_no_memory(&p->why);

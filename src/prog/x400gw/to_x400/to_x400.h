@@ -27,11 +27,14 @@ struct recipient_answer {
      * repetition of one that the recipient got before the reason for the refusal arose, and only
      * its data can tell. */
     bool after_data;
+    /* If not empty, the mail goes to this address: the given one without its extension. */
+    char address[LIMIT_SMTP_LINE];
 };
 
-struct smtp_reply to_x400_check_sender(const struct gateway *g, const char *reverse_path);
+struct smtp_reply to_x400_check_sender(const struct gateway *g, const struct smtp_envelope *mail);
 /* This also refuses a sender whom to_x400_check_sender() would refuse. */
-struct recipient_answer to_x400_check_recipient(const struct gateway *g, const char *reverse_path,
+struct recipient_answer to_x400_check_recipient(const struct gateway *g,
+                                                const struct smtp_envelope *mail,
                                                 const char *recipient, enum mail_stage stage);
 /* Converts the mail and gives it to the MTA. verdicts has an entry for each recipient, all zeros at
  * first. refusals is NULL or has as many entries; one with a code becomes the verdict, unless the
