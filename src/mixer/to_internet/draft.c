@@ -90,6 +90,16 @@ struct buf *draft_item(struct draft *d)
     return &d->value;
 }
 
+void draft_drop_repeated(struct draft *d, size_t before)
+{
+    const struct slice last = slice_from(buf_view(&d->value), before + strlen(", "));
+
+    for (struct slice rest = slice_sub(buf_view(&d->value), 0, before); rest.len;) {
+        if (slice_eq(slice_trim(slice_take_until(&rest, ','), " "), last))
+            d->value.len = before;
+    }
+}
+
 void draft_built(struct draft *d, const char *name)
 {
     mime_put_built(&d->text, name, &d->value);

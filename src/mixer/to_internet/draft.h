@@ -62,6 +62,8 @@ void *draft_array(struct draft *d, size_t count, size_t size);
 void draft_field(struct draft *d, const char *name, const char *value); /* NULL: none */
 /* Begins a further item of a comma-separated list in d->value, and returns that buffer. */
 struct buf *draft_item(struct draft *d);
+/* Removes the item that was added since the value had this length, if it is there twice. */
+void draft_drop_repeated(struct draft *d, size_t before);
 /* Makes a field of d->value, unless that is empty. */
 void draft_built(struct draft *d, const char *name);
 void draft_time(struct draft *d, const char *name, struct slice utctime); /* unreadable: none */

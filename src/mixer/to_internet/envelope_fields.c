@@ -3,6 +3,8 @@
  * Priority, DL-Expansion-History and X400-MTS-Identifier (RFC 2156 5.3.6). */
 #include "mixer/to_internet/draft.h"
 
+#include "mixer/addresses.h"
+
 #include <inttypes.h>
 
 struct ber_list draft_history(struct draft *d, const struct ber_list *extensions, int number)
@@ -30,11 +32,10 @@ static void put_expansions(struct draft *d)
     }
 }
 
-static void put_discarded(struct draft *d)
+static void add_discarded(struct draft *d, const struct ber_list *extensions)
 {
-    const struct ber_list *extensions = &d->envelope->extensions;
-
-    for (size_t i = 0; i < extensions->count; i++) {
+    for (size_t i = 0; i < extensions->count && d->value.len < MIME_LINE_MAX; i++) {
+        const size_t before = d->value.len;
         const struct mts_extension *e = BER_ITEM(*extensions, struct mts_extension, i);
         const struct mts_extension_id id = mts_extension_id(e);
         const struct mts_extension_info *info = mts_extension_info(id.standard);
@@ -43,6 +44,18 @@ static void put_discarded(struct draft *d)
             trace_add_oid(draft_item(d), id.oid);
         else if (!envelope_honours(e))
             buf_printf(draft_item(d), "%s(%" PRId64 ")", info ? info->name : "", id.standard);
+        draft_drop_repeated(d, before);
+    }
+}
+
+static void put_discarded(struct draft *d)
+{
+    add_discarded(d, &d->envelope->extensions);
+    for (size_t i = 0; i < d->envelope->recipients.count; i++) {
+        const struct mts_recipient *r = BER_ITEM(d->envelope->recipients, struct mts_recipient, i);
+
+        if (mts_responsible(r))
+            add_discarded(d, &r->extensions);
     }
     draft_built(d, "Discarded-X400-MTS-Extensions");
 }
@@ -104,6 +117,24 @@ static void put_details(struct draft *d, const struct ipm_heading *heading)
     draft_built(d, "Original-Encoded-Information-Types");
 }
 
+/* The mail server takes our mail as its own, and an alias may lead it back to X.400. A name that
+ * came from the Internet or from another domain must not be vouched for after that detour. */
+static void mark_stranger(struct draft *d)
+{
+    const struct mts_envelope *e = d->envelope;
+    struct address_result from;
+    bool is_own = draft_ok(d, mixer_address_to_internet(d->m, &e->originator.address,
+                                                        ADDRESS_ORIGINATOR, &from)) &&
+                  from.rule != ADDRESS_BY_DDA && from.rule != ADDRESS_BY_NULL_SENDER &&
+                  !(from.rule == ADDRESS_BY_ALIAS && trace_count_conversions(&e->trace));
+
+    for (size_t i = 0; is_own && i < e->trace.count; i++)
+        is_own = mts_gdi_equal(&BER_ITEM(e->trace, struct mts_trace_element, i)->gdi,
+                               &d->m->settings->own.gdi);
+    if (!is_own)
+        draft_field(d, MIXER_STRANGER_FIELD, "sender");
+}
+
 void draft_envelope_fields(struct draft *d, const struct draft_message *message)
 {
     const struct slice date = carried_find(&message->fields, "date");
@@ -113,6 +144,7 @@ void draft_envelope_fields(struct draft *d, const struct draft_message *message)
     draft_built(d, "X400-MTS-Identifier");
     if (d->m->settings->all_x400_headers)
         put_details(d, message->ipm.heading);
+    mark_stranger(d);
     put_expansions(d);
     put_requests(d);
     put_discarded(d);

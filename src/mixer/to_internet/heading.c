@@ -134,6 +134,22 @@ static void put_marks(struct draft *d, const struct draft_message *message)
         draft_field(d, "Autoforwarded", "TRUE");
 }
 
+/* Names each type of extension that these recipients have, such as a precedence, once. */
+static void add_recipient_extensions(struct draft *d, struct ber_list recipients)
+{
+    for (size_t i = 0; i < recipients.count; i++) {
+        const struct ber_list all =
+            BER_ITEM(recipients, struct ipm_recipient_specifier, i)->recipient_extensions;
+
+        for (size_t k = 0; k < all.count && d->value.len < MIME_LINE_MAX; k++) {
+            const size_t before = d->value.len;
+
+            trace_add_oid(draft_item(d), BER_ITEM(all, struct ipm_extension, k)->type);
+            draft_drop_repeated(d, before);
+        }
+    }
+}
+
 static void put_extensions(struct draft *d, const struct draft_message *message)
 {
     static const char *const submitted[] = {NULL, "no", "auto-generated", "auto-replied"};
@@ -162,6 +178,8 @@ static void put_extensions(struct draft *d, const struct draft_message *message)
             !carried_is_old_list(e->others[i].type))
             trace_add_oid(draft_item(d), e->others[i].type);
     }
+    add_recipient_extensions(d, message->ipm.heading->primary_recipients);
+    add_recipient_extensions(d, message->ipm.heading->copy_recipients);
     draft_built(d, "Discarded-X400-IPMS-Extensions");
 }
 

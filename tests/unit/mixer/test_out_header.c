@@ -148,6 +148,7 @@ static void requests_and_histories_pass(void **state)
                                        {.name = *rig_name(rig, "S=sales; " WORKS), .time = NOW}};
     struct ber_list *extensions = &o.envelope->extensions;
     const struct mime_entity *mail;
+    struct mts_extension *check;
 
     o.ipm.to.items = &max;
     o.envelope->priority = MTS_URGENT;
@@ -159,6 +160,11 @@ static void requests_and_histories_pass(void **state)
     outgoing_extend(&o, extensions, MTS_EXT_DL_EXPANSION_HISTORY, &(struct ber_list){lists, 2});
     outgoing_extend(&o, extensions, MTS_EXT_LATEST_DELIVERY_TIME, &NOW);
     outgoing_extend(&o, extensions, MTS_EXT_ORIGINATOR_CERTIFICATE, &SLICE_LIT("\x30\0"));
+    outgoing_extend(&o, &recipient(&o, 0)->extensions, MTS_EXT_CONTENT_INTEGRITY_CHECK,
+                    &SLICE_LIT("\x30\0"));
+    check = BER_ITEM(recipient(&o, 0)->extensions, struct mts_extension, 1);
+    check->raw = SLICE_NONE;
+    check->criticality = (struct ber_bits){0};
     mail = outgoing_send(&o);
     assert_string_equal(rig->mails->envelope.reverse_path, "sales@works.acme.example.com");
     assert_string_equal(rig->mails->envelope.recipients->orcpt, "x400;/S=Max/O=works" ACME);
@@ -171,7 +177,8 @@ static void requests_and_histories_pass(void **state)
     expect_field(mail, "Conversion", "Prohibited");
     expect_field(mail, "Deferred-Delivery", NOW_TEXT);
     expect_field(mail, "Latest-Delivery-Time", NOW_TEXT);
-    expect_field(mail, "Discarded-X400-MTS-Extensions", "originator-certificate(15)");
+    expect_field(mail, "Discarded-X400-MTS-Extensions",
+                 "originator-certificate(15), content-integrity-check(18)");
     expect_field(mail, "X400-Originator|X400-Recipients|X400-Content-*", NULL);
 
     rig->settings.all_x400_headers = true;
@@ -290,6 +297,16 @@ static void the_rarer_fields_of_a_heading_pass(void **state)
     expect_field(
         outgoing_send(&o), "To",
         "\"Stone, Jo\" <jo@example.org> (Tel +44 \\(0\\)1) (Reply requested), The Board:;");
+
+    /* Two recipients have the same extension. */
+#define SPECIFIER "\x31\x0d\xa0\3\x80\1J\xa3\6\x30\4\6\2\x2a\4"
+    assert_int_equal(
+        rig_to_internet(
+            o.rig, o.apdu,
+            SLICE_LIT("\xa0\x29\x31\x25\x6b\3\x13\1Z\xa2\x1e" SPECIFIER SPECIFIER "\x30\0")),
+        X4_OK);
+    expect_field(rig_parse(o.rig, o.rig->mails->data), "Discarded-X400-IPMS-Extensions",
+                 "(1)(2)(4)");
 }
 
 /* Our own library refuses to write line ends into most strings, so they are put in afterwards. */
