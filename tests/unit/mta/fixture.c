@@ -191,10 +191,11 @@ static void note_event(void *ctx, const struct event_record *record)
 
 bool bench_has_event(const struct bench *b, int number)
 {
-    char text[16];
-
-    snprintf(text, sizeof(text), " %d", number);
-    return b->events && strstr(b->events, text) != NULL;
+    for (char *p = b->events; p && (p = strchr(p, ' '));) {
+        if (strtol(p + 1, &p, 10) == number)
+            return true;
+    }
+    return false;
 }
 
 static struct directory *make_directory(const char *server_extra, const char *berlin_extra)
