@@ -300,6 +300,12 @@ EVENT(DELIVERY_REPORT_MADE, 20121, INFO, X400,
 EVENT(KEPT_COPY_HELD, 20122, WARNING, X400,
       "{mts-id}: held for {connector}, whose peer confirmed it before the upgrade, and has discarded it if it is PP",
       "Ask the peer's operator. For PP set extensions to explicit, and release the item. Any other MTA has the message: set extensions to all, and delete the item.")
+EVENT(ORIGINATOR_BORROWED, 20130, WARNING, SECURITY,
+      "{mts-id}: a message came over {connector} in the name of {originator}, which belongs to '{owner}'; it is taken, because the connector has no originators, but that name passes no accept-from (logged once an hour)",
+      "Set originators of the connector to all that this peer may speak for; others are then refused. With * it may speak for everybody.")
+EVENT(ORIGINATOR_REFUSED, 20131, WARNING, SECURITY,
+      "{mts-id}: a message was refused, because {originator} is not among the originators of {connector} (logged once an hour)",
+      "If this peer may speak for that name, add it to originators. Otherwise tell the peer's operator.")
 EVENT(EXTENSIONS_LEFT_OUT, 20140, WARNING, X400,
       "{mts-id}: sent to {connector} without its non-critical extensions: the peer rejects extensions in every encoding",
       "Only release 0.3 does this. Upgrade the node.")

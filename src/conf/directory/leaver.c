@@ -52,7 +52,8 @@ static json_t *without_leaver(struct leaving *l, const struct conf_object *holde
         if (!is_leaver(l, holder, attribute->type, item))
             l->failed |= json_array_append(rest, json_array_get(items, n)) != 0;
     }
-    if (json_array_size(rest) == 0 && strcmp(attribute->name, "accept-from") == 0)
+    if (json_array_size(rest) == 0 && (strcmp(attribute->name, "accept-from") == 0 ||
+                                       strcmp(attribute->name, "originators") == 0))
         l->failed |=
             json_array_append_new(rest, json_string(conf_recipient_address(l->leaver))) != 0;
     return rest;

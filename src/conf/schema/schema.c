@@ -101,16 +101,15 @@ static const char *const downgrade_values[] = {"auto", "always", "never", NULL};
           "Time allowed for each KiB of a non-urgent message", .label = "Non-urgent messages"),    \
         LATE_ATTRIBUTES(f)
 
-/* Of connectors, lists and mailboxes; see mta/config/restrictions.h. */
+/* Of lists and mailboxes; see mta/config/restrictions.h. */
 #define RESTRICTIONS                                                                               \
     A("accept-from", SENDERS, 0, 10000, "[]", "", LIVE, 0,                                         \
-      "Only these may send: mailboxes, lists with their members, and address spaces; none = "      \
-      "everybody",                                                                                 \
+      "Only these may send to it: mailboxes, lists with their members, and address spaces; "       \
+      "none = everybody",                                                                          \
       .page = "Delivery Restrictions", .label = "Accept messages from",                            \
       .example = "C=GB; P=ACME"),                                                                  \
         A("reject-from", SENDERS, 0, 10000, "[]", "", LIVE, 0,                                     \
-          "These may not send, even if accept-from has them; a connector also refuses what "       \
-          "they pass on to a deputy",                                                              \
+          "These may not send to it, even if accept-from has them",                                \
           .label = "Reject messages from", .example = "C=GB; P=ACME; O=Sales")
 
 #define NOTE                                                                                       \
@@ -390,7 +389,7 @@ static const struct conf_attribute connector_attributes[] = {
       .label = "Convert relayed messages"),
     CHOICE("downgrade-content", ENUM, downgrade_values, "\"auto\"", NEXT, 0,
            "Send contents of type 22 (P22) as type 2 (P2); auto = over associations with 1984 P1"),
-    RESTRICTIONS,
+    CONNECTOR_RESTRICTIONS,
     CHOICE("conformance", ENUM, conformance_values, "\"1988-normal\"", NEXT, 0,
            "Protocol of outgoing associations; incoming ones use the protocol that the peer chose",
            .page = "Advanced"),

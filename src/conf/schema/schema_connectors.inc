@@ -21,13 +21,28 @@
     A("message-size-limit", INT, 0, KIB_MAX, "0", "KiB", LIVE, 0,                                  \
       "Largest content to send over this connector; 0 = no limit")
 
+#define CONNECTOR_RESTRICTIONS                                                                     \
+    A("accept-from", SENDERS, 0, 10000, "[]", "", LIVE, 0,                                         \
+      "Outgoing mail: only these may send over this connector: mailboxes, lists with their "       \
+      "members, and address spaces; none = everybody",                                             \
+      .page = "Delivery Restrictions", .label = "Outgoing: only from", .example = "C=GB; P=ACME"), \
+        A("reject-from", SENDERS, 0, 10000, "[]", "", LIVE, 0,                                     \
+          "Outgoing mail: these may not send over this connector, or pass mail to a deputy "       \
+          "behind it, even if accept-from has them",                                               \
+          .label = "Outgoing: never from", .example = "C=GB; P=ACME; O=Sales"),                    \
+        A("originators", SENDERS, 0, 10000, "[]", "", LIVE, 0,                                     \
+          "Incoming mail: the other MTA may send only in these names; none = in any, but that "    \
+          "of a local user or another partner raises a warning and passes no accept-from",         \
+          .label = "Incoming: only from", .example = "C=FR; A= ; P=BISTRO")
+
 /* The MTA reads these attributes of every connector, whatever its kind. The class of X.400
  * connectors does not use this macro: it lists them one by one, and has a stack in place of the
  * server. */
 #define CONNECTOR_ATTRIBUTES                                                                       \
     A("enabled", BOOL, 0, 0, "true", "", LIVE, 0, "false = messages stay in the queue"),           \
         REFERENCE("server", SERVER, LIVE, CONF_REQUIRED, "Server on which the connector runs"),    \
-        CONNECTOR_SIZE_LIMIT, LATE_ATTRIBUTES(CONF_INHERIT), ADDRESS_SPACES, RESTRICTIONS, NOTE
+        CONNECTOR_SIZE_LIMIT, LATE_ATTRIBUTES(CONF_INHERIT), ADDRESS_SPACES,                       \
+        CONNECTOR_RESTRICTIONS, NOTE
 
 /* Makes a class of a row of CONF_CONNECTOR_CLASSES. */
 #define ATTRIBUTES(...) ((const struct conf_attribute[]){__VA_ARGS__, CONNECTOR_ATTRIBUTES})
