@@ -110,6 +110,16 @@ def test_long_bodies_pass_both_ways_without_being_held(consoles):
         got.read()
 
 
+def test_an_operator_sends_only_in_local_names(consoles):
+    console = consoles()
+    own = envelope(console.mta.place)
+    foreign = json.dumps(json.loads(own) | {'originator': 'S=Martin; P=BISTRO; A= ; C=FR'}).encode() + b'\n'
+    otto, ada = console.person('otto', 'operator'), console.person('ada', 'administrator')
+    for path, content in (('/api/v1/messages', b'text'), ('/api/v1/probes', b'')):
+        for person, sent, status in ((otto, own, 200), (otto, foreign, 403), (ada, foreign, 200)):
+            assert person.ask('POST', path, sent + content).status == status
+
+
 def test_half_an_upload_is_not_submitted(consoles):
     console = consoles()
     place, otto = console.mta.place, console.person('otto', 'operator')

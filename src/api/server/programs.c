@@ -72,17 +72,22 @@ bool admin_program_may(const struct request *request, char *why, size_t size)
     return false;
 }
 
+/* Whoever may change the directory could give himself any address, so he is not held to one. */
 bool admin_admit_originator(struct request *request, const json_t *envelope)
 {
     const struct admin *admin = request->reply.admin;
+    const char *originator = x4_json_text(envelope, "originator");
+    const bool is_drop = request->reply.rights == API_DROP;
 
-    if (request->reply.rights != API_DROP ||
-        conf_drop_mailbox_at(request_directory(request), x4_json_text(envelope, "originator")))
+    if ((request->reply.rights & API_CONFIGURE) ||
+        (is_drop ? conf_drop_mailbox_at(request_directory(request), originator)
+                 : conf_recipient_at(request_directory(request), originator)))
         return true;
     LOG_EVENT(admin->params.log, admin_wall_ms(admin), EVENT_ADMIN_DENIED,
               EV_STR("user", request->reply.user), EV_STR("method", request->route->method),
               EV_STR("path", request->route->path));
-    admin_reply_error(&request->reply, X4_EDENIED,
-                      "permission denied: the originator is no mailbox that has drop-folders");
+    admin_reply_error(&request->reply, X4_EDENIED, "permission denied: the originator is %s",
+                      is_drop ? "no mailbox that has drop-folders"
+                              : "no address of this MTA; only an administrator may use others");
     return false;
 }

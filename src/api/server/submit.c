@@ -154,7 +154,8 @@ void admin_post_probe(struct request *request)
 {
     json_t *envelope = request_json_object(request);
 
-    if (envelope && admin_digest_envelope(request, envelope))
+    if (envelope && admin_admit_originator(request, envelope) &&
+        admin_digest_envelope(request, envelope))
         backend(request)->probe(backend_ctx(request), envelope, &request->reply);
     json_decref(envelope);
 }

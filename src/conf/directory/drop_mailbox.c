@@ -10,8 +10,7 @@ bool conf_is_drop_mailbox(const struct conf_object *object)
     return object && object->class_->id == CONF_MAILBOX && conf_bool(object, "drop-folders");
 }
 
-const struct conf_object *conf_drop_mailbox_at(const struct directory *directory,
-                                               const char *address)
+const struct conf_object *conf_recipient_at(const struct directory *directory, const char *address)
 {
     const struct conf_object *found = NULL;
     struct or_address parsed;
@@ -25,5 +24,13 @@ const struct conf_object *conf_drop_mailbox_at(const struct directory *directory
         found = directory_find_address(directory, buf_cstr(&key));
     buf_free(&key);
     arena_free(&arena);
+    return found;
+}
+
+const struct conf_object *conf_drop_mailbox_at(const struct directory *directory,
+                                               const char *address)
+{
+    const struct conf_object *found = conf_recipient_at(directory, address);
+
     return conf_is_drop_mailbox(found) ? found : NULL;
 }
