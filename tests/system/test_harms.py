@@ -29,7 +29,7 @@ FILES = {'certificate': '/none/mta.pem', 'trust-anchors': '/none/ca.pem'}
 
 def site_file():
     hub = {'address-spaces': ['C=GB', 'P=LONDON; A= ; C=GB', BRANCH, 'DDA:RFC-822=*', 'X121=23*']}
-    paris = {'tls': 'required', 'authentication': 'strong', 'accept-from': ['ann']}
+    paris = {'tls': 'required', 'authentication': 'strong', 'accept-from': ['ann'], 'originators': [THEIRS]}
     made = site(HERE, [(PARIS, paris), (HUB, hub)], USERS, {'archive': True}, {'tls': 'optional', **FILES})
     made['objects'][ALL] = {'addresses': [HERE.user('all')], 'members': USERS}
     made['objects'][FEW] = {'addresses': [HERE.user('few')], 'members': ['ann', f'S=cy; {OURS}']}
@@ -84,6 +84,12 @@ HARMFUL = [
     ('security-lowered', {TO_PARIS: {'tls': 'off'}}, 'in the clear'),
     ('security-lowered', {TO_PARIS: {'tls': 'outgoing'}}, 'no longer required'),
     ('security-lowered', {TO_PARIS: {'authentication': None}}, 'strong to simple'),
+    ('wrong-direction', {TO_PARIS: {'reject-from': [THEIRS]}}, 'will still come in'),
+    ('wrong-direction', {TO_PARIS: {'accept-from': [PARIS.space]}}, 'set originators'),
+    ('wrong-direction', {TO_HUB: {'reject-from': [BRANCH]}}, 'is for outgoing mail'),
+    ('wrong-direction', {TO_PARIS: {'address-spaces': [PARIS.space, {'space': BRANCH, 'cost': 50}],
+                                    'reject-from': [BRANCH]}}, 'lies behind'),
+    ('security-lowered', {TO_PARIS: {'originators': []}}, 'in any name'),
     ('security-lowered', {TO_PARIS: {'accept-from': []}}, 'everybody may send'),
     ('security-lowered', {TO_HUB: {'remote-mta-password': None}}, 'needs no password'),
     ('security-lowered', {TO_HUB: {'identify-by': ['mta-name']}}, 'asks for less'),
@@ -118,6 +124,8 @@ HARMFUL = [
 ]
 
 ORDINARY = [
+    {TO_HUB: {'accept-from': ['ann', 'C=GB', OURS, 'O=Other; P=LONDON; A= ; C=GB'],
+              'reject-from': [THEIRS, '*']}},
     {HERE.server: {'mta-password': 'new'}, TO_HUB: {'local-mta-password': 'old'}},
     {ANN: {'access': 'submit', 'receipts': 'on-reading'}},
     {FOR_USERS: {'serves': 'users', 'local-addresses': ['127.0.0.1', '::1']}},

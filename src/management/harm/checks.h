@@ -10,6 +10,7 @@ enum harm_kind {
     HARM_ADDRESSES_CLAIMED,
     HARM_ROUTE_LOST,
     HARM_SECURITY_LOWERED,
+    HARM_WRONG_DIRECTION,
     HARM_IDENTITY_CHANGED,
     HARM_CALLS_ITSELF,
     HARM_ARCHIVE_CUT,
@@ -81,7 +82,7 @@ bool harm_space_is_shared(const struct mta_settings *settings);
  * removed. */
 typedef void harm_check_fn(struct harms *h, const struct conf_object *before,
                            const struct conf_object *after);
-harm_check_fn harm_check_claims, harm_check_routes; /* spaces.c */
+harm_check_fn harm_check_claims, harm_check_routes, harm_check_direction; /* spaces.c */
 harm_check_fn harm_check_security, harm_check_identity, harm_check_archive,
     harm_check_retention;                                                  /* settings.c */
 harm_check_fn harm_check_receipts, harm_check_partner;                     /* settings.c */

@@ -26,6 +26,8 @@ static const struct {
                          harm_check_routes},
     [HARM_SECURITY_LOWERED] = {"security-lowered", "protections are lowered", ~0u,
                                harm_check_security},
+    [HARM_WRONG_DIRECTION] = {"wrong-direction", "restrictions are for the other direction",
+                              OF(CONNECTOR), harm_check_direction},
     [HARM_IDENTITY_CHANGED] = {"identity-changed", "names, passwords and ports change",
                                OF(SERVER) | OF(STACK), harm_check_identity},
     [HARM_CALLS_ITSELF] = {"calls-itself", "connectors name this MTA", OF(CONNECTOR),

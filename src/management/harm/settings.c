@@ -103,6 +103,8 @@ static const struct {
      "its second factor is removed, so the password alone signs in"},
     {CONF_CLASS_COUNT, "accept-from", is_emptied,
      "accept-from becomes empty, which means that everybody may send"},
+    {CONF_CONNECTOR, "originators", is_emptied,
+     "originators becomes empty, so incoming mail is taken in any name"},
     {CONF_GATEWAY, "allow-from", is_emptied,
      "allow-from becomes empty, which means that everybody on the Internet may send"},
 };

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* The checks of where mail goes: local addresses that take a partner's mail or lie in a domain that
- * is not ours, and address spaces that lose their last route.
+ * is not ours, restrictions of a connector that name its own partner, and address spaces that lose
+ * their last route.
  *
  * The domain, organization and units of an address are together its "unit". Unless
  * share-address-space is set, one local address claims its whole unit: mail for unknown names in it
@@ -228,6 +229,47 @@ void harm_check_claims(struct harms *h, const struct conf_object *before,
     for (size_t i = 0; after == s->server && i < s->next_hop_count; i++)
         harm_each_new_value(h, NULL, directory_find(s->directory, s->next_hops[i].dn),
                             "address-spaces", check_space);
+}
+
+/* ---- a restriction for the wrong direction --------------------------------------------------- */
+
+/* Mail never leaves by the connector that it came from, so the senders behind it are not meant. A
+ * wide space, such as that of a hub, also has our own senders and those of other partners. */
+static void check_sender(struct harms *h, const struct harm_value *value)
+{
+    const struct directory *directory = h->after->directory;
+    const char *space = conf_party_address(directory, value->object, value->text);
+    const enum directory_level level = level_of_space(h, slice_str(space));
+    struct route_candidates routes;
+    struct harm_address a;
+    struct mts_gdi own;
+    bool is_behind = false;
+
+    if (!space || !sample_of_space(h, space, &a) ||
+        route_lookup(h->after->routes, &a.address, &h->arena, &routes) || !routes.count)
+        return;
+    if (!a.address.ddas.count &&
+        (!a.address.standard.country_name.which || !level ||
+         directory_find_within(directory, a.key, level) ||
+         (level_of_space(h, routes.items[0].space) <= DIRECTORY_LEVEL_PRMD &&
+          nearest_own_domain(h, &a.address, &own) == 0)))
+        return; /* it may mean senders of our own */
+    for (size_t i = 0; i < routes.count && routes.items[i].group == 0; i++)
+        is_behind |= h->after->next_hops[routes.items[i].target].dn == value->object->dn;
+    if (is_behind)
+        harm_report(h, HARM_WRONG_DIRECTION, value->object,
+                    "%s is for outgoing mail, but %s lies behind this connector, so %s. To limit "
+                    "incoming mail, set originators",
+                    value->attribute, value->text,
+                    strcmp(value->attribute, "accept-from") == 0 ? "it lets nobody here send there"
+                                                                 : "its mail will still come in");
+}
+
+void harm_check_direction(struct harms *h, const struct conf_object *before,
+                          const struct conf_object *after)
+{
+    harm_each_new_value(h, before, after, "accept-from", check_sender);
+    harm_each_new_value(h, before, after, "reject-from", check_sender);
 }
 
 /* ---- a space that is taken away -------------------------------------------------------------- */

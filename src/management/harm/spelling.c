@@ -44,8 +44,9 @@ void harm_check_spelling(struct harms *h, const struct conf_object *before,
                          const struct conf_object *after)
 {
     static const char *const attributes[] = {
-        "addresses",   "address-spaces", "members",    "deputy",           "owner",     "target",
-        "accept-from", "reject-from",    "or-address", "internet-address", "or-prefix", "domain"};
+        "addresses", "address-spaces", "members",     "deputy",     "owner",
+        "target",    "accept-from",    "reject-from", "or-address", "internet-address",
+        "or-prefix", "domain",         "originators"};
     struct look_alike first;
     const bool is_new_name = after && (!before || before == h->renamed);
     const char *plain = is_new_name ? plain_spelling(h, conf_dn_leaf(after->dn), &first) : NULL;
