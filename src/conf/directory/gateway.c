@@ -172,6 +172,22 @@ const struct address_map *conf_gateway_map(const struct directory *directory,
     return NULL;
 }
 
+int conf_gateway_sample_address(const struct directory *directory,
+                                const struct conf_object *gateway, struct arena *arena,
+                                struct or_address *out)
+{
+    const struct address_mapper mapper = {conf_gateway_map(directory, gateway), NULL};
+    const struct slice anybody = SLICE_LIT("anybody@example.invalid");
+    struct address_result to;
+    const int error =
+        mapper.map ? address_to_x400(&mapper, anybody, ADDRESS_HEADING, arena, &to) : X4_ENOTFOUND;
+
+    if (error || to.refusal)
+        return error ? error : X4_ENOTFOUND;
+    *out = to.x400.address;
+    return X4_OK;
+}
+
 const struct conf_object *conf_gateway_find(const struct directory *directory, const char *name,
                                             struct buf *why)
 {

@@ -14,6 +14,10 @@ const struct conf_object *conf_gateway_find(const struct directory *directory, c
 /* The address map of a gateway, which lives as long as the snapshot. */
 const struct address_map *conf_gateway_map(const struct directory *directory,
                                            const struct conf_object *gateway);
+/* Maps somebody's Internet address. Its route shows which connector leads to the gateway. */
+int conf_gateway_sample_address(const struct directory *directory,
+                                const struct conf_object *gateway, struct arena *arena,
+                                struct or_address *out);
 
 /* Describes what becomes of an Internet or O/R address as originator, in a heading and as
  * recipient, and what mapping the result back gives. *out is a GatewayMap of the API. X4_ESYNTAX:

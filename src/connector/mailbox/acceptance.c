@@ -41,11 +41,10 @@ static void test_conditions(struct mta_lookups *lookups, const struct conf_objec
         v->delivered = v->keeps = true;
 }
 
-int mailbox_screen(void *ctx, const void *mailbox, const struct mts_envelope *envelope,
+int mailbox_screen(void *ctx, const void *mailbox, struct mta_senders senders,
                    struct mta_lookups *lookups, struct mta_verdict *v)
 {
-    const enum mta_permission permission =
-        envelope ? mta_permission(ctx, mailbox, envelope) : MTA_PERMITTED;
+    const enum mta_permission permission = mta_permission(ctx, mailbox, senders);
 
     *v = (struct mta_verdict){.delivered = true};
     if (permission == MTA_PERMITTED) {

@@ -24,19 +24,15 @@ static bool leads_to_a_server(const struct directory *directory, const char *con
 void gateway_find_connector(struct mta *mta, const struct conf_object *gateway,
                             struct known_gateway *k)
 {
-    const struct address_mapper mapper = {conf_gateway_map(mta_directory(mta), gateway), NULL};
     struct mta_route_explained route = {.count = 0};
-    struct address_result to;
+    struct or_address to;
     struct arena arena;
 
     arena_init(&arena, CONTROL_ARENA);
     *k->routed = '\0';
-    if (mapper.map &&
-        !address_to_x400(&mapper, SLICE_LIT("anybody@example.invalid"), ADDRESS_HEADING, &arena,
-                         &to) &&
-        !to.refusal &&
-        !mta_route_explain(mta, &(struct mta_route_question){&to.x400.address}, &arena, &route) &&
-        route.count && route.candidate[0].matched)
+    if (!conf_gateway_sample_address(mta_directory(mta), gateway, &arena, &to) &&
+        !mta_route_explain(mta, &(struct mta_route_question){&to}, &arena, &route) && route.count &&
+        route.candidate[0].matched)
         snprintf(k->routed, sizeof(k->routed), "%s", route.candidate[0].connector);
     k->is_elsewhere = *k->routed && leads_to_a_server(mta_directory(mta), k->routed);
     arena_free(&arena);

@@ -78,7 +78,7 @@ static int descend(struct expansion *w, struct level *at, const struct conf_obje
 static struct row enter(struct expansion *w, struct level *at, const struct conf_object *list)
 {
     const struct mta_list_refusal r =
-        mta_list_refusal(w->mta, list, sent_as(w, at), w->size, at->depth);
+        mta_list_refusal(w->mta, list, (struct mta_senders){sent_as(w, at)}, w->size, at->depth);
 
     w->error = r.error || r.why ? r.error : descend(w, at, list);
     return (struct row){r.why ? FAILS : LIST, list->dn, r.why};

@@ -142,10 +142,10 @@ struct mta_reporting_list mta_reporting_list_of(const struct directory *director
 }
 
 struct mta_list_refusal mta_list_refusal(struct mta *mta, const struct conf_object *list,
-                                         const struct mts_envelope *env, uint64_t length,
-                                         size_t depth)
+                                         struct mta_senders senders, uint64_t length, size_t depth)
 {
-    const enum mta_permission permission = env ? mta_permission(mta, list, env) : MTA_PERMITTED;
+    const struct mts_envelope *env = senders.envelope;
+    const enum mta_permission permission = mta_permission(mta, list, senders);
     const uint64_t limit = (uint64_t)conf_int(list, "message-size-limit") * KIB;
 
     if (permission == MTA_PERMISSION_NOMEM)

@@ -63,13 +63,11 @@ struct mta_reporting_list {
 struct mta_reporting_list mta_reporting_list_of(const struct directory *directory,
                                                 const struct conf_object *list);
 
-/* Why a list does not accept a message that has already passed `depth` lists. If the envelope is
- * NULL, the sender is not checked. */
+/* Why a list does not accept a message that has already passed `depth` lists. */
 struct mta_list_refusal {
     int64_t diagnostic;
     const char *why; /* NULL: the list accepts the message */
     int error;       /* X4_OK, X4_ENOMEM */
 };
 struct mta_list_refusal mta_list_refusal(struct mta *mta, const struct conf_object *list,
-                                         const struct mts_envelope *envelope, uint64_t length,
-                                         size_t depth);
+                                         struct mta_senders senders, uint64_t length, size_t depth);

@@ -61,6 +61,8 @@ void mta_set_kinds(struct mta *mta, struct mta_kinds kinds);
 bool mta_kind_serves(const struct mta_kind *kind, const struct conf_object *connector);
 /* The next hop behind a connector of the directory in force. False: there is no such connector. */
 bool mta_describe_next_hop(const struct mta *mta, const char *dn, struct mta_next_hop *out);
+/* Has the connector address spaces, and none that an address of our own domain could match? */
+bool mta_has_only_foreign_spaces(const struct conf_object *connector, const struct mts_gdi *own);
 struct mta_peer_address mta_peer_of(const struct mta *mta, const struct conf_object *connector);
 /* Would mta_configure() of a new MTA with these kinds and this server_dn succeed? */
 int mta_try_directory(struct mta_kinds kinds, const char *server_dn, struct directory *directory,

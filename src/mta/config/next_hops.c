@@ -208,6 +208,18 @@ bool mta_describe_next_hop(const struct mta *mta, const char *dn, struct mta_nex
     return o != NULL;
 }
 
+bool mta_has_only_foreign_spaces(const struct conf_object *o, const struct mts_gdi *own)
+{
+    const size_t count = conf_count(o, "address-spaces");
+    const struct route_home home = {own->country.value, own->admd.value, own->prmd.value};
+
+    for (size_t i = 0; i < count; i++) {
+        if (!route_space_is_abroad(slice_str(conf_item(o, "address-spaces", i)), &home))
+            return false;
+    }
+    return count > 0;
+}
+
 struct mta_peer_address mta_peer_of(const struct mta *mta, const struct conf_object *connector)
 {
     const struct mta_kind *kind = kind_of(mta, connector);

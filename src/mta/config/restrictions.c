@@ -11,28 +11,26 @@ bool mta_has_restrictions(const struct conf_object *object)
     return conf_count(object, "accept-from") > 0 || conf_count(object, "reject-from") > 0;
 }
 
-/* Returns 1 if the attribute covers one of the senders, 0 if it does not, or X4_ENOMEM. */
-static int has_sender(struct mta_settings *s, const struct conf_object *object,
-                      const char *attribute, const struct or_name *const senders[MTA_SENDERS])
-{
-    int found = 0;
-
-    for (size_t i = 0; i < MTA_SENDERS && senders[i] && !found; i++)
-        found =
-            conf_has_sender(s->directory, object, attribute, &senders[i]->address, &s->senders[i]);
-    return found;
-}
-
 static enum mta_permission judge(struct mta_settings *s, const struct conf_object *object,
-                                 const struct or_name *const senders[MTA_SENDERS])
+                                 const struct or_name *const names[MTA_SENDERS], unsigned borrowed)
 {
-    const int rejected = has_sender(s, object, "reject-from", senders);
-    const int accepted =
-        conf_count(object, "accept-from") ? has_sender(s, object, "accept-from", senders) : 1;
+    enum mta_permission permission =
+        conf_count(object, "accept-from") ? MTA_NOT_ACCEPTED : MTA_PERMITTED;
 
-    if (rejected < 0 || accepted < 0)
-        return MTA_PERMISSION_NOMEM;
-    return rejected ? MTA_REJECTED : accepted ? MTA_PERMITTED : MTA_NOT_ACCEPTED;
+    for (size_t i = 0; i < MTA_SENDERS && names[i]; i++) {
+        const struct or_address *address = &names[i]->address;
+        int found = conf_has_sender(s->directory, object, "reject-from", address, &s->senders[i]);
+
+        if (found > 0)
+            return MTA_REJECTED;
+        if (!found && permission != MTA_PERMITTED)
+            found = conf_has_sender(s->directory, object, "accept-from", address, &s->senders[i]);
+        if (found < 0)
+            return MTA_PERMISSION_NOMEM;
+        if (found)
+            permission = borrowed & 1u << i ? MTA_BORROWED : MTA_PERMITTED;
+    }
+    return permission;
 }
 
 /* Reads the list that has expanded the message last. The other names of the history are skipped
@@ -54,22 +52,23 @@ static int read_last_list(const struct mts_envelope *envelope, struct arena *are
 }
 
 enum mta_permission mta_permission(struct mta *mta, const struct conf_object *object,
-                                   const struct mts_envelope *envelope)
+                                   struct mta_senders senders)
 {
-    const struct or_name *senders[MTA_SENDERS] = {&envelope->originator};
+    const struct or_name *names[MTA_SENDERS] = {NULL};
     enum mta_permission permission = MTA_PERMISSION_NOMEM;
     struct or_name list;
     struct arena arena;
     int error;
 
-    if (!mta_has_restrictions(object))
+    if (!senders.envelope || !mta_has_restrictions(object))
         return MTA_PERMITTED;
+    names[0] = &senders.envelope->originator;
     arena_init(&arena, LIMIT_ENVELOPE_ARENA);
-    error = read_last_list(envelope, &arena, &list);
+    error = read_last_list(senders.envelope, &arena, &list);
     if (!error)
-        senders[1] = &list;
+        names[1] = &list;
     if (error != X4_ENOMEM || arena.full)
-        permission = judge(mta->settings, object, senders);
+        permission = judge(mta->settings, object, names, senders.borrowed);
     arena_free(&arena);
     return permission;
 }
@@ -117,6 +116,8 @@ const char *mta_permission_text(enum mta_permission permission)
         [MTA_PERMITTED] = "the sender is permitted",
         [MTA_REJECTED] = "the sender is in reject-from",
         [MTA_NOT_ACCEPTED] = "the sender is not in accept-from",
+        [MTA_BORROWED] = "the sender is in accept-from, but the message came over a connector that "
+                         "does not have that name among its originators",
         [MTA_PERMISSION_NOMEM] = "out of memory",
     };
 

@@ -6,19 +6,22 @@
 #pragma once
 
 #include "mta/config/config.h"
+#include "mta/core/local.h"
 
 enum mta_permission {
     MTA_PERMITTED,
     MTA_REJECTED,     /* by reject-from */
     MTA_NOT_ACCEPTED, /* by accept-from */
+    MTA_BORROWED,     /* accept-from has only a name that is borrowed */
     MTA_PERMISSION_NOMEM,
 };
 
 bool mta_has_restrictions(const struct conf_object *object);
 /* A message has up to two senders: its originator, and the list that expanded it last. Neither may
- * be in the object's reject-from, and one must be in accept-from unless that is empty. */
+ * be in the object's reject-from, and one whose name is not borrowed must be in accept-from unless
+ * that is empty. */
 enum mta_permission mta_permission(struct mta *mta, const struct conf_object *object,
-                                   const struct mts_envelope *envelope);
+                                   struct mta_senders senders);
 /* When a recipient is redirected to a list, the copies for the members begin a new redirection
  * history, which no longer shows who has redirected. This chain keeps those earlier recipients. It
  * exists only within the transaction that expands the lists. */

@@ -81,6 +81,32 @@ static void make_limits(struct mta_settings *s)
     s->ages.absolute_ms = ABSOLUTE_AGE;
 }
 
+static bool lists_senders(const struct conf_object *o)
+{
+    return o && (json_array_size(json_object_get(o->json, "accept-from")) ||
+                 json_array_size(json_object_get(o->json, "originators")));
+}
+
+static void count_change(void *count, enum directory_change change,
+                         const struct conf_object *before, const struct conf_object *after)
+{
+    (void)change;
+    *(int *)count += lists_senders(after) - lists_senders(before);
+}
+
+static int count_sender_lists(const struct mta_settings *in_force, const struct directory *d)
+{
+    int count = in_force ? in_force->sender_lists : 0;
+
+    if (in_force)
+        directory_diff(in_force->directory, d, count_change, &count);
+    for (enum conf_class_id id = 0; !in_force && id < CONF_NODE; id++) {
+        for (const struct conf_object *o = NULL; (o = directory_next(d, id, o));)
+            count += lists_senders(o);
+    }
+    return count;
+}
+
 const struct conf_object *mta_settings_server(const struct mta_settings *settings)
 {
     return settings->server;
@@ -106,6 +132,7 @@ int mta_prepare(struct mta *mta, struct directory *directory, struct mta_setting
         make_limits(s);
         s->has_lists = directory_next(directory, CONF_LIST, NULL) != NULL;
         s->has_contacts = directory_next(directory, CONF_CONTACT, NULL) != NULL;
+        s->sender_lists = count_sender_lists(mta->settings, directory);
         error = mta_routes_make(mta, s, text, size);
     }
     if (error)

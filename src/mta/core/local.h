@@ -23,6 +23,15 @@ struct mta_delivery {
     bool no_limits; /* a dead letter: accept it whatever it is */
 };
 
+enum { MTA_BORROWED_ORIGINATOR = 1, MTA_BORROWED_LIST = 2 };
+
+/* The senders of a message, for delivery restrictions (config/restrictions.h). */
+struct mta_senders {
+    const struct mts_envelope *envelope; /* NULL: no restrictions apply */
+    unsigned
+        borrowed; /* MTA_BORROWED_...: the message came from a peer that may not use the name */
+};
+
 /* The result of a delivery. */
 struct mta_verdict {
     bool delivered;
@@ -41,9 +50,8 @@ struct mta_local {
     int (*find)(void *ctx, const struct or_address *address, const void **mailbox);
     /* The mailbox with this DN, or NULL. */
     const void *(*find_dn)(void *ctx, const char *dn);
-    /* Would the mailbox accept a message or probe now? If envelope is NULL, the sender is not
-     * checked. */
-    int (*screen)(void *ctx, const void *mailbox, const struct mts_envelope *envelope,
+    /* Would the mailbox accept a message or probe now? */
+    int (*screen)(void *ctx, const void *mailbox, struct mta_senders senders,
                   struct mta_lookups *lookups, struct mta_verdict *verdict);
     void (*deliver)(void *ctx, const void *mailbox, const struct mta_delivery *delivery,
                     struct mta_verdict *verdict);

@@ -189,6 +189,14 @@ static bool has_too_many(const struct mta_work *w, struct mta_refusal *r)
     return recipient_count(w) > LIMIT_RECIPIENTS;
 }
 
+static bool has_foreign_originator(struct mta_work *w, struct mta_refusal *r)
+{
+    *r = (struct mta_refusal){
+        MTS_RESTRICTED_DELIVERY, MTS_NO_DIAGNOSTIC,
+        "the MTA that it came from may not send in the name of this originator"};
+    return !mta_names_admit(w);
+}
+
 /* ---- recipients ------------------------------------------------------------------------------ */
 
 static void delivered(struct mta_work *w, uint32_t i, const struct mta_verdict *v, const char *dn)
@@ -304,7 +312,7 @@ static void to_mailbox(struct mta_work *w, uint32_t i, const void *mailbox)
     const char *dn = local->dn(local->ctx, mailbox);
     struct mta_verdict v;
     const int error =
-        local->screen(local->ctx, mailbox, mta_work_abridged(w), mta_work_lookups(w), &v);
+        local->screen(local->ctx, mailbox, mta_work_senders(w), mta_work_lookups(w), &v);
 
     if (error)
         w->error = error;
@@ -476,7 +484,7 @@ static bool is_settled(struct mta_work *w)
     struct mta_refusal r;
 
     if (is_expired(w, &r) || is_critical(w, &r) || is_looping(w, &r) || is_too_long(w, &r) ||
-        has_too_many(w, &r)) {
+        has_too_many(w, &r) || has_foreign_originator(w, &r)) {
         struct mta_refusal *kept = mta_work_array(w, 1, sizeof(*kept));
 
         if (kept)
@@ -535,5 +543,6 @@ bool mta_decide(struct mta_work *w)
     if (w->decide.decided < recipient_count(w))
         return false;
     mta_enqueue_groups(w);
+    mta_names_note_exit(w);
     return w->report.count <= MTA_RECIPIENTS_AT_ONCE && mta_report_some(w);
 }

@@ -26,6 +26,14 @@ int mta_decide_further(struct mta_work *parent, const struct mts_envelope *envel
 /* The same for the courtesy copies of deputies (redirect.h). */
 int mta_decide_courtesy_copy(struct mta_work *parent, const struct mts_envelope *envelope);
 
+/* ---- borrowed_names.c ------------------------------------------------------------------------ */
+
+/* Notes in the work's history which senders of a new message or probe are borrowed, and warns of
+ * that. False: the originators of its connector refuse it. */
+bool mta_names_admit(struct mta_work *work);
+/* Remembers the senders of a message that has been routed, in case it comes back. */
+void mta_names_note_exit(struct mta_work *work);
+
 /* ---- failure.c ------------------------------------------------------------------------------- */
 
 /* Fails a recipient. It is redirected if it has an alternate recipient. Otherwise the failure is

@@ -338,7 +338,7 @@ static void take(struct mta_work *w, const struct expansion *draft, struct ber_l
 static bool accepts(struct mta_work *w, uint32_t i, const struct conf_object *list, size_t depth)
 {
     const struct mta_list_refusal r =
-        mta_list_refusal(w->mta, list, mta_work_abridged(w), mta_work_length(w), depth);
+        mta_list_refusal(w->mta, list, mta_work_senders(w), mta_work_length(w), depth);
 
     if (r.error)
         w->error = r.error;

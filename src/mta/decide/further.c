@@ -17,6 +17,7 @@ struct further {
     struct slice stored;
     const struct mta_redirectors *redirectors;
     bool is_courtesy_copy;
+    int64_t borrowed;
     struct mta_work *work; /* made only when its turn comes, as thousands may be waiting */
 };
 
@@ -39,6 +40,7 @@ static int begin_further(struct mta_work *parent, struct further *f)
     w->next_history.is_distress = parent->next_history.is_distress;
     w->next_history.composed = parent->next_history.composed;
     w->next_history.is_courtesy_copy = f->is_courtesy_copy;
+    w->next_history.borrowed = f->borrowed;
     mta_derive_put(parent, w, true);
     return X4_OK;
 }
@@ -85,6 +87,9 @@ static int make_further(struct mta_work *parent, struct mta_work *runner,
     if (!*out)
         return parent->error = X4_ENOMEM;
     **out = (struct further){{.step = decide_further, .release = release_further}, stored};
+    (*out)->borrowed = parent->next_history.borrowed;
+    if (actions == MTS_DL_OPERATION) /* now the last list is our own */
+        (*out)->borrowed &= MTA_BORROWED_ORIGINATOR;
     parent->root->decide.derived_octets += stored.len;
     return X4_OK;
 }

@@ -247,6 +247,7 @@ static bool decide_again(struct mta_work *w, const struct mta_command *command)
     for (size_t i = 0; i < w->recipients.count; i++)
         mta_decide_recipient(w, w->recipients.index[i]);
     mta_enqueue_groups(w);
+    mta_names_note_exit(w);
     return true;
 }
 

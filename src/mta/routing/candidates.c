@@ -68,9 +68,9 @@ static enum mta_no_route obstacle(struct mta *mta, const struct mta_next_hop *ho
                                   const struct mta_route_query *query,
                                   const struct mts_recipient *redirect)
 {
-    enum mta_permission permission = hop->restricted && query->sent_as
-                                         ? mta_permission(mta, hop->restricted, query->sent_as)
-                                         : MTA_PERMITTED;
+    const struct mta_senders senders = {query->sent_as, query->borrowed};
+    enum mta_permission permission =
+        hop->restricted ? mta_permission(mta, hop->restricted, senders) : MTA_PERMITTED;
 
     if (hop->restricted && permission == MTA_PERMITTED && redirect)
         permission = mta_permission_redirected(mta, hop->restricted, redirect);

@@ -32,7 +32,8 @@ static int end_at_list(struct mta *mta, const struct mta_route_question *q,
                        const struct conf_object *list, struct mta_route_resolved *out)
 {
     const int is_empty = out->count ? mta_list_reaches_nobody(mta_directory(mta), list) : 0;
-    const struct mta_list_refusal r = mta_list_refusal(mta, list, q->sent_as, q->content_len, 0);
+    const struct mta_list_refusal r =
+        mta_list_refusal(mta, list, (struct mta_senders){q->sent_as}, q->content_len, 0);
 
     out->route = (struct mta_route_explained){
         .list = list->dn, .chosen = -1, .no_route = is_empty > 0 ? MTA_TO_AN_EMPTY_LIST : r.why};
@@ -103,8 +104,8 @@ static int follow(struct mta_lookups *lookups, struct mta_route_question q, stru
     if (!error && route->no_route)
         out->obstacle = MTA_OBSTACLE_RESTRICTED;
     if (!error && route->mailbox && v.delivered)
-        error = local->screen(local->ctx, local->find_dn(local->ctx, route->mailbox), q.sent_as,
-                              lookups, &v);
+        error = local->screen(local->ctx, local->find_dn(local->ctx, route->mailbox),
+                              (struct mta_senders){q.sent_as}, lookups, &v);
     if (error || v.delivered) {
         out->copy_to = v.keeps ? v.deputy : NULL;
         return error;

@@ -8,10 +8,7 @@
 
 enum { LOOKUP_ARENA = 4 * 1024 * 1024 };
 
-/* Does an address belong to our own mailboxes' address space without being a mailbox? Unless that
- * space is shared with other systems (share-address-space), no connector may take it: one with a
- * wide address space would cause a loop. */
-static int is_unassigned(struct mta *mta, const struct or_address *to, bool *unassigned)
+int mta_is_unassigned(struct mta *mta, const struct or_address *to, bool *unassigned)
 {
     const struct conf_object *near = NULL;
     const int error = conf_bool(mta->settings->server, "share-address-space")
@@ -22,11 +19,20 @@ static int is_unassigned(struct mta *mta, const struct or_address *to, bool *una
     return error;
 }
 
+bool mta_is_in_domain(const struct or_address *address, const struct mts_gdi *domain)
+{
+    const struct or_standard_attributes *s = &address->standard;
+
+    return or_domain_name_equal(&s->country_name, &domain->country) &&
+           or_domain_name_equal(&s->private_domain_name, &domain->prmd) &&
+           (domain->prmd.which ||
+            or_domain_name_equal(&s->administration_domain_name, &domain->admd));
+}
+
 /* Is the address in our own domain, and in no part of it that a connector has been given? Then
  * nobody wonders why it is not routed. */
 static bool is_plainly_ours(const struct mta *mta, const struct or_address *to, struct arena *arena)
 {
-    const struct mts_gdi *own = &mta->settings->identity.gdi;
     const struct or_standard_attributes *s = &to->standard;
     const struct or_address domain = {
         .standard = {.country_name = s->country_name,
@@ -34,9 +40,7 @@ static bool is_plainly_ours(const struct mta *mta, const struct or_address *to, 
                      .private_domain_name = s->private_domain_name}};
     struct route_matches of_address, of_domain;
 
-    return or_domain_name_equal(&s->country_name, &own->country) &&
-           or_domain_name_equal(&s->private_domain_name, &own->prmd) &&
-           (own->prmd.which || or_domain_name_equal(&s->administration_domain_name, &own->admd)) &&
+    return mta_is_in_domain(to, &mta->settings->identity.gdi) &&
            route_match(mta->settings->routes, to, arena, &of_address) == X4_OK &&
            route_match(mta->settings->routes, &domain, arena, &of_domain) == X4_OK &&
            of_address.count <= of_domain.count;
@@ -67,7 +71,7 @@ static struct mta_hop_candidate best_route(struct mta *mta, const struct mta_rou
     struct route_matches all = {.count = 0};
     struct arena arena;
     bool unassigned;
-    int error = is_unassigned(mta, query->to, &unassigned);
+    int error = mta_is_unassigned(mta, query->to, &unassigned);
 
     arena_init(&arena, LOOKUP_ARENA);
     if (!error && !unassigned)
@@ -152,6 +156,7 @@ struct mta_route_query mta_route_query_for(struct mta_work *w, uint32_t recipien
     query.content_len = mta_work_length(w);
     query.recipient = recipient;
     query.sent_as = env;
+    query.borrowed = (unsigned)w->next_history.borrowed;
     query.redirectors = w->routing.redirectors;
     query.choices = &w->routing.choices;
     w->routing.choices.arena = w->arena;
@@ -312,7 +317,7 @@ int mta_route_explain(struct mta *mta, const struct mta_route_question *q, struc
 
     *out = (struct mta_route_explained){.chosen = -1};
     if (!error && !mailbox)
-        error = is_unassigned(mta, q->to, &e.unassigned);
+        error = mta_is_unassigned(mta, q->to, &e.unassigned);
     if (!error)
         error = route_match(mta->settings->routes, q->to, arena, &matching);
     if (error)

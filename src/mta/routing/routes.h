@@ -17,6 +17,7 @@ struct mta_route_query {
     uint64_t content_len; /* 0 for reports, which have no size limit (R4.8b) */
     const struct mts_envelope *envelope; /* to see whether it has a 1984 form; NULL: a report */
     const struct mts_envelope *sent_as;  /* for delivery restrictions; NULL: none apply */
+    unsigned borrowed;                   /* as in struct mta_senders */
     const struct mta_redirectors *redirectors; /* also for restrictions; or NULL */
     const struct mts_report *report;           /* to see where it has been; NULL: not a report */
     uint32_t recipient;                        /* index in the envelope */
@@ -44,6 +45,13 @@ struct mta_route {
     bool to_1984;            /* as in struct mta_next_hop */
     enum mta_trace_visibility trace;
 };
+
+/* Does an address belong to our own mailboxes' address space without being a mailbox? Unless that
+ * space is shared with other systems (share-address-space), no connector may take it: one with a
+ * wide address space would cause a loop. */
+int mta_is_unassigned(struct mta *mta, const struct or_address *to, bool *unassigned);
+/* A private domain is the same under any ADMD. */
+bool mta_is_in_domain(const struct or_address *address, const struct mts_gdi *domain);
 
 /* The best usable route. */
 struct mta_route mta_find_route(struct mta *mta, const struct mta_route_query *query);

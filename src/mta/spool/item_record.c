@@ -73,6 +73,8 @@ static const struct ber_field history_fields[] = {
               BER_DEFAULT, 0),
     BER_FIELD("distress", struct mta_history, is_distress, &ber_type_boolean, BER_CONTEXT(31),
               BER_DEFAULT, 0),
+    BER_FIELD("borrowed", struct mta_history, borrowed, &ber_type_integer, BER_CONTEXT(40),
+              BER_DEFAULT, 0),
     /* The seal must come last, because it is the checksum of all that precedes it. */
     BER_FIELD("seal", struct mta_history, seal, &ber_type_octet_string, BER_CONTEXT(29),
               BER_OPTIONAL, 0),

@@ -46,6 +46,7 @@ struct mta_history {
     bool composed;         /* by a user agent of this MTA */
     bool is_distress;      /* an ATS message with the priority SS */
     bool is_courtesy_copy; /* for the deputy of a mailbox that has kept the message */
+    int64_t borrowed;      /* as in struct mta_senders */
     struct ber_optint rank; /* enum mta_rank that an operator has given it */
     int64_t entered_ms;     /* when it came to its queue from another; 0: it has been in no other */
     /* failed opens up to this time are already in its attempts, or do not count; 0: none */

@@ -159,8 +159,8 @@ static bool take_track(void *fact, const struct store_track *record)
     return f->u.track_ms == MTS_NO_TIME;
 }
 
-/* These are read one by one, because only a report to an address that has changed hands needs
- * them. */
+/* These are read one by one, because only a report to an address that has changed hands and a
+ * message in a borrowed name need them. */
 static int read_tracks(struct store *reader, struct wanted_fact *q, size_t count)
 {
     for (size_t n = 0; n < count; n++) {

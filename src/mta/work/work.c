@@ -163,6 +163,11 @@ const struct mts_envelope *mta_work_abridged(struct mta_work *w)
     return w->memo.abridged;
 }
 
+struct mta_senders mta_work_senders(struct mta_work *w)
+{
+    return (struct mta_senders){mta_work_abridged(w), (unsigned)w->next_history.borrowed};
+}
+
 int64_t mta_work_recipient_number(const struct mta_work *w, uint32_t recipient)
 {
     return mta_work_fields(w, recipient)->number;

@@ -19,6 +19,8 @@
 
 /* ---- the work (work.c) ----------------------------------------------------------------------- */
 
+enum { MTA_WARNED = 32 };
+
 /* What the MTA keeps about all works. */
 struct mta_works {
     struct list deciding;             /* new objects that are being decided upon in portions */
@@ -28,6 +30,8 @@ struct mta_works {
     struct mta_lookup_lanes *lanes;   /* see lookups.h */
     struct mta_serializer serializer; /* see serialize.h */
     size_t loaded_octets;             /* of envelopes, since the present batch began */
+
+    uint8_t warned[MTA_WARNED][MTA_DIGEST]; /* see decide/borrowed_names.c */
 };
 
 /* What has been worked out from the envelope, each when it was first needed. */
@@ -120,6 +124,8 @@ const struct mts_recipient *mta_work_fields(const struct mta_work *work, size_t 
  * and searching these again for each recipient would multiply the cost. The result must never be
  * copied or sent. */
 const struct mts_envelope *mta_work_abridged(struct mta_work *work);
+/* What delivery restrictions look at. */
+struct mta_senders mta_work_senders(struct mta_work *work);
 /* Length of a message's content, or the length that a probe states (R5.2). */
 uint64_t mta_work_length(const struct mta_work *work);
 /* X.411 priority; reports travel as urgent. */

@@ -2,7 +2,6 @@
 #include "connector/x400/profile/profile.h"
 
 #include "base/units.h"
-#include "route/route.h"
 
 #include <stdio.h>
 
@@ -21,18 +20,6 @@ static void load_hosts(struct x400_profile *p, const struct conf_object *o)
     p->host_count = 0;
     for (size_t i = 0; i < conf_count(o, "remote-hosts") && i < X400_HOSTS; i++)
         load_host(&p->host[p->host_count++], conf_item(o, "remote-hosts", i), p->remote_port);
-}
-
-static bool has_only_foreign_spaces(const struct conf_object *o, const struct mts_gdi *own)
-{
-    const size_t count = conf_count(o, "address-spaces");
-    const struct route_home home = {own->country.value, own->admd.value, own->prmd.value};
-
-    for (size_t i = 0; i < count; i++) {
-        if (!route_space_is_abroad(slice_str(conf_item(o, "address-spaces", i)), &home))
-            return false;
-    }
-    return count > 0;
 }
 
 /* Properties of the copies for this peer. By default, internal trace information does not leave the
@@ -63,7 +50,7 @@ static void load_peer(struct x400_profile *p, const struct conf_object *o,
         .extensions = extensions[sent],
         .adapt_extensions = sent == CONF_EXTENSIONS_AUTO,
         .adapt_domain = !p->remote_gdi_known && trace == CONF_TRACE_AUTO,
-        .looks_foreign = has_only_foreign_spaces(o, &own->gdi),
+        .looks_foreign = mta_has_only_foreign_spaces(o, &own->gdi),
         .confirms_unread = p->mode == STACK_X410_1988,
     };
     if (trace == CONF_TRACE_STRIP)

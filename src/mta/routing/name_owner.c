@@ -1,0 +1,170 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* Tells whether the peer behind a connector may send in a name. The attribute originators settles
+ * that. Without it, a peer speaks for all whose mail we would give to it, even as a last resort,
+ * and only a name that is plainly somebody else's counts against it. */
+#include "mta/routing/name_owner.h"
+
+#include "conf/directory/gateway.h"
+#include "mta/routing/routes.h"
+
+struct arrival {
+    struct mta_work *work;
+    const struct mta_settings *settings;
+    const struct conf_object *connector;
+    struct mta_next_hop hop;
+    struct arena arena;
+};
+
+/* An address that cannot be looked up matches nothing. Only a lack of memory fails the work. */
+static bool is_ok(struct arrival *a, int error)
+{
+    if (error == X4_ENOMEM && !a->arena.full)
+        a->work->error = error;
+    return !error;
+}
+
+static struct route_matches spaces_of(struct arrival *a, const struct or_address *address)
+{
+    struct route_matches spaces;
+
+    return is_ok(a, route_match(a->settings->routes, address, &a->arena, &spaces))
+               ? spaces
+               : (struct route_matches){.count = 0};
+}
+
+/* Several connectors may lead to one partner. Within our domain only the MTA's name shows that. */
+static bool leads_to_peer(const struct arrival *a, const struct route_match *space)
+{
+    for (size_t i = 0; i < space->count; i++) {
+        const struct mta_next_hop *hop = &a->settings->next_hops[space->rows[i].target];
+
+        if (hop->dn == a->hop.dn ||
+            (hop->has_domain && a->hop.trace == MTA_TRACE_EXTERNAL
+                 ? mts_gdi_equal(&hop->domain, &a->hop.domain)
+                 : hop->mta_name &&
+                       slice_eq_nocase(slice_str(hop->mta_name), slice_str(a->hop.mta_name))))
+            return true;
+    }
+    return false;
+}
+
+/* An Internet gateway brings the mail of our own users whom the mail server has authenticated. */
+static bool is_from_gateway(struct arrival *a)
+{
+    const struct directory *d = a->settings->directory;
+
+    for (const struct conf_object *o = NULL; (o = directory_next(d, CONF_GATEWAY, o));) {
+        struct route_matches spaces = {.count = 0};
+        struct or_address anybody;
+
+        if (is_ok(a, conf_gateway_sample_address(d, o, &a->arena, &anybody)))
+            spaces = spaces_of(a, &anybody);
+        if (spaces.count && leads_to_peer(a, &spaces.items[0]))
+            return true;
+    }
+    return false;
+}
+
+/* An AFTN gateway writes in the name of its control position. The directory does not say which
+ * connector is the gateway's, so any may be that does not name another domain. */
+static bool is_from_position(struct arrival *a, const struct or_name *name)
+{
+    const struct directory *d = a->settings->directory;
+    const struct conf_object *o = NULL;
+    struct mta_party position;
+
+    while (a->hop.trace != MTA_TRACE_EXTERNAL && (o = directory_next(d, CONF_AFTN_GATEWAY, o))) {
+        const void *mailbox = mta_work_mailbox(a->work, &name->address);
+
+        if (is_ok(a, mta_party_read(d, o, conf_str(o, "control-position"), &a->arena, &position)) &&
+            (or_address_equal(&position.name.address, &name->address) ||
+             (mailbox && mailbox == position.object)))
+            return true;
+    }
+    return false;
+}
+
+/* The MTAs of our own domain pass on each other's mail and that of their partners, whatever our
+ * own routes to these are. */
+static bool is_from_other_site(struct arrival *a, bool is_in_own_domain)
+{
+    const struct ber_list *trace = &mta_work_envelope(a->work)->trace;
+    const struct mts_gdi *own = &a->settings->identity.gdi;
+    const bool is_inside =
+        a->hop.has_domain ? a->hop.trace != MTA_TRACE_EXTERNAL : mts_trace_ends_with(trace, own);
+
+    if (is_in_own_domain)
+        return is_inside || a->hop.own_domain_beyond || is_from_gateway(a);
+    return is_inside && !mts_trace_begins_with(trace, own) && !is_from_gateway(a) &&
+           (a->hop.has_domain || !mta_has_only_foreign_spaces(a->connector, own));
+}
+
+static const struct conf_object *remote_owner(struct arrival *a, const struct or_address *address)
+{
+    const struct mta_settings *s = a->settings;
+    const bool is_in_own_domain = mta_is_in_domain(address, &s->identity.gdi);
+    const struct route_matches spaces = spaces_of(a, address);
+    const struct mta_next_hop *best =
+        spaces.count ? &s->next_hops[spaces.items[0].rows[0].target] : NULL;
+
+    for (size_t i = 0; i < spaces.count; i++) {
+        if (leads_to_peer(a, &spaces.items[i]))
+            return NULL;
+    }
+    if ((a->hop.has_domain && mta_is_in_domain(address, &a->hop.domain)) ||
+        is_from_other_site(a, is_in_own_domain))
+        return NULL;
+    /* A default route, which even an empty address matches, gives its peer only its own domain. */
+    if (best && (spaces.count > spaces_of(a, &(struct or_address){.ddas.count = 0}).count ||
+                 (best->has_domain && mta_is_in_domain(address, &best->domain))))
+        return directory_find(s->directory, best->dn);
+    return is_in_own_domain ? s->server : NULL;
+}
+
+/* The notices of an AFTN gateway, which go from the control position to itself, need no entry. */
+static bool is_listed(struct arrival *a, const struct or_name *name)
+{
+    struct mta_work *w = a->work;
+    const int found = conf_has_sender(a->settings->directory, a->connector, "originators",
+                                      &name->address, &w->mta->settings->senders[0]);
+
+    if (found < 0)
+        w->error = found;
+    return found || (mta_work_envelope(w)->recipients.count == 1 && is_from_position(a, name) &&
+                     or_address_equal(&mta_work_fields(w, 0)->name.address, &name->address));
+}
+
+static const struct conf_object *find_owner(struct arrival *a, const struct or_name *name)
+{
+    const struct mta_settings *s = a->settings;
+    struct mta_party party = mta_work_party(a->work, name);
+    const struct conf_object *owner;
+    struct mta_verdict contact;
+    bool is_local = true;
+
+    if (mta_party_forwards(&party, &contact) && /* a contact's mail comes from its target */
+        !is_ok(a, mta_party_read(s->directory, party.object, contact.deputy, &a->arena, &party)))
+        return s->server;
+    if (!party.object)
+        is_ok(a, mta_is_unassigned(a->work->mta, &party.name.address, &is_local));
+    if (conf_count(a->connector, "originators"))
+        return is_listed(a, name) ? NULL : is_local ? s->server : a->connector;
+    if (is_local)
+        owner = is_from_gateway(a) ? NULL : s->server;
+    else
+        owner = remote_owner(a, &party.name.address);
+    return owner && !is_from_position(a, name) ? owner : NULL;
+}
+
+const struct conf_object *mta_name_owner(struct mta_work *w, const struct conf_object *connector,
+                                         const struct or_name *name)
+{
+    struct arrival a = {w, w->mta->settings, connector};
+    const struct conf_object *owner;
+
+    mta_describe_next_hop(w->mta, connector->dn, &a.hop);
+    arena_init(&a.arena, LIMIT_ENVELOPE_ARENA);
+    owner = find_owner(&a, name);
+    arena_free(&a.arena);
+    return owner;
+}
