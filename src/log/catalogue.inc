@@ -319,6 +319,9 @@ EVENT(ENCODING_PROBE, 20143, INFO, X400,
 EVENT(PERHAPS_DISCARDED, 20144, WARNING, X400,
       "{connector}: the peer has confirmed {mts-id} in X.410 mode, but has never shown that it reads its extensions; PP discards such mail. Set extensions to explicit for PP, and to all for any other MTA",
       "Ask the peer's operator which MTA it is. If it is PP, have the messages that these events name sent again.")
+EVENT(LABEL_NOT_CARRIED, 20145, WARNING, X400,
+      "{mts-id}: cannot go to {to} with 1984 P1, as P2 or with extensions: critical, because {detail}",
+      "It takes another route or is returned. If the peer may get such mail without its label, set drop-labels-up-to on the connector.")
 EVENT(LOG_LOST, 20150, WARNING, INTERNAL,
       "{count} events are missing in {sink}, which was blocked",
       "Look for a stopped journal, a pipe without a reader or a disk that hangs.")

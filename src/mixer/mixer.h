@@ -17,6 +17,7 @@
 #include "ipm/source/pieces.h"
 #include "mixer/address/memory.h"
 #include "mixer/settings.h"
+#include "mts/label.h"
 #include "mts/report.h"
 #include "smtp/envelope.h"
 
@@ -104,7 +105,7 @@ enum mixer_fate {
 struct mixer_outcome {
     enum mixer_fate fate;
     int reason, diagnostic; /* FAILED: enum mts_reason, enum mts_diagnostic */
-    char text[MIXER_TEXT];  /* for people; may be empty */
+    char text[MIXER_TEXT];  /* for people, or empty. PASSED: the labels that went as text */
 };
 
 /* All of it is valid during the sink's call only. */

@@ -26,6 +26,7 @@ struct mixer_settings {
     const char *authentication_host; /* its Authentication-Results go into the field list */
 
     /* to the Internet */
+    int label_limit; /* drop-labels-up-to, see mts_may_drop() */
     bool all_x400_headers;
     bool heading_comments; /* telephone numbers and "Reply requested" behind addresses */
 

@@ -24,6 +24,7 @@ struct conversion {
 
     const struct mts_apdu *apdu; /* the input, if it is from the AMHS */
     const struct mts_envelope *envelope;
+    struct mts_marking marking; /* the security labels of envelope and heading */
     /* One for each recipient that we are responsible for. It says "delivered" until it is refused.
      */
     struct mts_outcome *outcomes;
@@ -99,6 +100,7 @@ void mtcu_convert_report(struct conversion *c);
 enum refusal {
     REFUSE_CONTENT_TYPE,
     REFUSE_CRITICAL,
+    REFUSE_LABEL,
     REFUSE_PHYSICAL,
     REFUSE_TOO_LATE,
     REFUSE_MALFORMED,

@@ -44,6 +44,7 @@ struct mtcu {
     bool has_compact_marks; /* of parts: see aftn/text.h */
     bool full_ia5;          /* Lower case and all signs of IA-5 pass. */
 
+    int label_limit;         /* drop-labels-up-to, see mts_may_drop() */
     bool cuts_optional_data; /* Otherwise a message with too much of it is refused. */
     bool converts_latin1;    /* A text in ISO 8859-1 loses its accents, and is not refused. */
     /* Says whether an addressee has the extended service. NULL: the gateway writes only the basic

@@ -17,6 +17,7 @@ static const struct {
 } refusals[] = {
     [REFUSE_CONTENT_TYPE] = {MTS_UNABLE_TO_TRANSFER, MTS_CONTENT_TYPE_NOT_SUPPORTED, NULL},
     [REFUSE_CRITICAL] = {MTS_UNABLE_TO_TRANSFER, MTS_UNSUPPORTED_CRITICAL_FUNCTION, NULL},
+    [REFUSE_LABEL] = {MTS_UNABLE_TO_TRANSFER, MTS_UNSUPPORTED_CRITICAL_FUNCTION, NULL},
     [REFUSE_PHYSICAL] = {MTS_PHYSICAL_RENDITION_NOT_PERFORMED, MTS_UNSUPPORTED_CRITICAL_FUNCTION,
                          NULL},
     [REFUSE_TOO_LATE] = {MTS_UNABLE_TO_TRANSFER, MTS_MAXIMUM_TIME_EXPIRED, NULL},
@@ -71,6 +72,9 @@ void mtcu_refuse(struct conversion *c, struct mts_outcome *outcome, enum refusal
                                     .reason = refusals[why].reason,
                                     .diagnostic = refusals[why].diagnostic,
                                     .supplementary = refusals[why].supplementary};
+    if (why == REFUSE_LABEL) /* All are refused, and share the text of the first. */
+        outcome->supplementary = outcome == c->outcomes ? mts_marking_refusal(&c->marking, c->arena)
+                                                        : c->outcomes->supplementary;
     if (!c->out->is_refused)
         c->out->action =
             mtcu_text(c, "refused %d/%d (%s)", (int)outcome->reason, (int)outcome->diagnostic,

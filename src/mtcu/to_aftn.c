@@ -73,6 +73,24 @@ static struct slice without_last_line_end(const struct conversion *c, const stru
     return text;
 }
 
+/* Makes the marking the first line. It loses its parentheses, because to the computers of air
+ * traffic services they enclose a message. An acknowledgement has a fixed form, and gets none. */
+static struct slice with_marking(struct conversion *c, struct slice text)
+{
+    struct buf marked;
+
+    if (!c->marking.rank || aftn_service_read(text).kind == AFTN_SVC_RECEIPT)
+        return text;
+    buf_init(&marked, c->arena->max);
+    for (const char *p = c->marking.words; *p; p++) {
+        if (*p != '(' && *p != ')')
+            buf_u8(&marked, *p == ';' ? ',' : (uint8_t)*p);
+    }
+    buf_text(&marked, "\r\n");
+    buf_slice(&marked, text);
+    return mtcu_keep(c, &marked);
+}
+
 /* D4.5.2.2.9. Folding makes a text longer, so it is measured afterwards. */
 static bool convert_text(struct conversion *c, const struct ipm_opened *ipm, const struct ats *ats,
                          struct slice *text)
@@ -90,7 +108,7 @@ static bool convert_text(struct conversion *c, const struct ipm_opened *ipm, con
         return false;
     *text = to_ia5(c, without_last_line_end(c, ipm, *text), &losses);
     buf_init(&fitted, c->arena->max);
-    losses |= aftn_text_fit(*text, &rules, &fitted);
+    losses |= aftn_text_fit(with_marking(c, *text), &rules, &fitted);
     *text = mtcu_keep(c, &fitted);
     return mtcu_check_losses(c, losses) &&
            (text->len <= longest_text(c->mtcu) || mtcu_refuse_all(c, REFUSE_TEXT_LENGTH));
@@ -328,6 +346,8 @@ static void convert_content(struct conversion *c, struct slice content)
         mtcu_ok(c, error);
     if (!error && mtcu_ok(c, ats_read(&ipm, c->arena, &ats)))
         describe(c, &ipm, &ats);
+    if (!error)
+        c->marking = ipm.marking;
     if (!c->error && mtcu_check_envelope(c)) {
         if (error)
             mtcu_refuse_all(c, error == X4_ELIMIT ? REFUSE_TEXT_LENGTH : REFUSE_MALFORMED);
@@ -336,6 +356,10 @@ static void convert_content(struct conversion *c, struct slice content)
         else
             convert_message(c, &ipm, &ats);
     }
+    if (c->marking.rank && c->out->message_count)
+        c->out->action = mtcu_text(c, "%s, its security label %s: %s", c->out->action,
+                                   c->out->is_acknowledgement ? "was dropped" : "went only as text",
+                                   c->marking.words);
     if (ats_is_distress(&ats) && c->out->is_refused)
         mtcu_add_case(c, MTCU_IRREGULAR_DISTRESS, NULL,
                       mtcu_text(c, "A distress message from %s was %s. A report has been sent.",

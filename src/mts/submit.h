@@ -24,6 +24,7 @@ struct mts_submission {
     const struct mts_eits *eits;          /* NULL: unspecified */
     struct slice content_identifier;      /* PrintableString 1..16, or absent */
     struct slice correlator;              /* IA5 text, or absent */
+    struct slice label;                   /* the ExtensionField of a security label, or absent */
     enum mts_priority priority;
     uint8_t indicators;     /* bits of PerMessageIndicators: bit n is 0x80 >> n */
     int64_t deferred_ms;    /* or MTS_NO_TIME */

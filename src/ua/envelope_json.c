@@ -2,8 +2,10 @@
 /* Describes the parts that transfer envelopes and delivery envelopes have in common. */
 #include "ua/envelope_json.h"
 
+#include "base/error.h"
 #include "base/limits.h"
 #include "mts/report.h"
+#include "text/transfer.h"
 #include "ua/failure_cause.h"
 #include "ua/json_text.h"
 
@@ -68,6 +70,39 @@ json_t *ua_reported(const struct mts_reported_recipient *r, json_t *supplementar
         json_object_set_new(out, "intended", ua_address(r->originally_intended));
     json_object_set_new(out, "redirections", ua_redirections(&r->extensions, now));
     return out;
+}
+
+json_t *ua_marking(struct mts_marking marking)
+{
+    return marking.rank ? ua_text(slice_str(marking.words)) : NULL;
+}
+
+int ua_put_label(json_t *out, const struct ber_list *extensions, struct arena *arena)
+{
+    const struct mts_extension *e = mts_extension_find(extensions, MTS_EXT_MESSAGE_SECURITY_LABEL);
+    uint8_t *digits = e ? arena_alloc(arena, 2 * e->raw.len) : NULL;
+
+    if (!digits)
+        return e ? X4_ENOMEM : X4_OK;
+    return json_object_update_new(out, json_pack("{s:o, s:s%}", "security-label",
+                                                 ua_marking(mts_marking_of(extensions)),
+                                                 "security-label-field", (char *)digits,
+                                                 base64_write(e->raw, digits)))
+               ? X4_ENOMEM
+               : X4_OK;
+}
+
+json_t *ua_marked_title(const char *words, json_t *title)
+{
+    json_t *marked;
+
+    if (!words || !*words)
+        return title;
+    marked = json_sprintf("[%.*s] %s",
+                          SLICE_ARG(slice_trim(slice_make(words, strcspn(words, "(;")), " ")),
+                          json_is_string(title) ? json_string_value(title) : "");
+    json_decref(title);
+    return marked;
 }
 
 void ua_put_lists(json_t *out, const struct ber_list *extensions, bool of_report,

@@ -4,6 +4,7 @@
 #pragma once
 
 #include "mts/envelope.h"
+#include "mts/label.h"
 
 #include <jansson.h>
 
@@ -14,6 +15,12 @@ json_t *ua_redirections(const struct ber_list *extensions, int64_t now);
 /* What a report says of one recipient. It takes over supplementary, the reporter's own words, which
  * may be NULL. */
 json_t *ua_reported(const struct mts_reported_recipient *r, json_t *supplementary, int64_t now);
+/* The words of a marking; NULL: there is no label. */
+json_t *ua_marking(struct mts_marking marking);
+/* Adds an envelope's label, in words and as a reply repeats it. X4_ENOMEM. */
+int ua_put_label(json_t *out, const struct ber_list *extensions, struct arena *arena);
+/* Returns "[SECRET] title" for a row of a list, and takes title over. Both may be NULL. */
+json_t *ua_marked_title(const char *words, json_t *title);
 /* Adds the distribution lists that the object has passed. */
 void ua_put_lists(json_t *out, const struct ber_list *extensions, bool of_report,
                   struct arena *arena, int64_t now);

@@ -6,6 +6,7 @@
 #include "base/limits.h"
 #include "ber/constraint.h"
 #include "mts/amend.h"
+#include "text/transfer.h"
 
 #include <stdio.h>
 #include <stdlib.h>
@@ -49,6 +50,7 @@ static const struct member envelope_members[] = {
     {"alternate-recipient-allowed", JSON_TRUE},
     {"redirection-prohibited", JSON_TRUE},
     {"return-content", JSON_TRUE},
+    {"security-label-field", JSON_STRING},
     {NULL, JSON_NULL},
 };
 static const struct member recipient_members[] = {{"address", JSON_STRING},
@@ -284,6 +286,24 @@ static void read_indicators(struct ua_envelope_reader *r)
     r->s.dl_expansion_prohibited = x4_json_flag(r->json, "expansion-prohibited");
 }
 
+/* The whole ExtensionField is repeated, so that the label stays as critical as it was. */
+static int read_label(struct ua_envelope_reader *r)
+{
+    const char *text = x4_json_text(r->json, "security-label-field");
+    uint8_t *octets = text ? arena_alloc(r->arena, strlen(text) + 1) : NULL;
+    struct mts_extension field;
+
+    if (!octets)
+        return text ? X4_ENOMEM : X4_OK;
+    r->s.label =
+        slice_make(octets, base64_read(&(struct base64_reader){0, 0}, slice_str(text), octets));
+    if (ber_decode(&ber_type_extension_field, r->s.label, r->arena, &field, NULL, NULL) ||
+        mts_extension_id(&field).standard != MTS_EXT_MESSAGE_SECURITY_LABEL)
+        return problem(r, "security-label-field", text,
+                       "is not the extension of a label in base64");
+    return X4_OK;
+}
+
 static int64_t read_time(const struct ua_envelope_reader *r, const char *name)
 {
     const json_t *v = json_object_get(r->json, name);
@@ -321,5 +341,5 @@ int ua_envelope_begin(struct ua_envelope_reader *r)
         error = read_content_type(r);
     if (!error)
         error = read_information_types(r);
-    return error;
+    return error ? error : read_label(r);
 }

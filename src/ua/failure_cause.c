@@ -60,8 +60,11 @@ static const struct cause {
     {"protocol-violation", "The envelope breaks the rules of X.411", tell_sender},
 };
 
-/* A gateway to the AFTN says more than its diagnostic, in words that ICAO Doc 9880 prescribes. */
-static const struct cause aftn_causes[] = {
+/* A gateway to the AFTN says more than its diagnostic, in words that ICAO Doc 9880 prescribes. So
+ * does a refusal for a security label. */
+static const struct cause told_causes[] = {
+    {"drop-labels-up-to", "The way there cannot carry the message's security label",
+     "Use a connector of 1988, or see drop-labels-up-to of the connector or gateway."},
     {"AFTN due to unrecognized originator", "The sender has no AFTN address",
      "Send it from a mailbox that has eight letters."},
     {"AFTN due to ATS-Message-Header", "It is not a valid ATS message",
@@ -78,9 +81,9 @@ json_t *ua_failure_cause(const char *reason, const char *diagnostic, const char 
     const char *name = diagnostic ? diagnostic : reason ? reason : "no reason was given";
     char words[80];
 
-    for (size_t i = 0; supplementary && i < sizeof(aftn_causes) / sizeof(aftn_causes[0]); i++) {
-        if (strstr(supplementary, aftn_causes[i].name))
-            return cause_json(&aftn_causes[i]);
+    for (size_t i = 0; supplementary && i < sizeof(told_causes) / sizeof(told_causes[0]); i++) {
+        if (strstr(supplementary, told_causes[i].name))
+            return cause_json(&told_causes[i]);
     }
     for (size_t i = 0; i < sizeof(causes) / sizeof(causes[0]); i++) {
         if (strcmp(causes[i].name, name) == 0)

@@ -31,6 +31,7 @@ static const struct member {
     {"deferred-until-ms", JSON_INTEGER, {NULL}},
     {"in-reply-to", JSON_OBJECT, {NULL}},
     {"forward", JSON_OBJECT, {NULL}},
+    {"security-label-field", JSON_STRING, {NULL}},
     {"ats", JSON_STRING, {NULL}},
     {"filing-time", JSON_STRING, {NULL}},
     {"optional-data", JSON_STRING, {NULL}},
@@ -269,9 +270,10 @@ static json_t *envelope_of(const struct ua_form *f, const struct ipm_person *bli
         json_array_append_new(recipients, ua_recipient(f->to[i].address, report));
     for (size_t i = 0; !blind && i < f->message.cc.count; i++)
         json_array_append_new(recipients, ua_recipient(f->cc[i].address, report));
-    return json_pack("{s:s, s:o, s:s*, s:O*}", "originator", f->originator, "recipients",
+    return json_pack("{s:s, s:o, s:s*, s:O*, s:s*}", "originator", f->originator, "recipients",
                      recipients, "priority", x4_json_text(f->json, "priority"), "deferred-until-ms",
-                     json_object_get(f->json, "deferred-until-ms"));
+                     json_object_get(f->json, "deferred-until-ms"), "security-label-field",
+                     x4_json_text(f->json, "security-label-field"));
 }
 
 /* The content is composed for a probe too, because a probe states the length and the types of the

@@ -14,6 +14,7 @@
 #include "text/spelling.h"
 #include "text/transfer.h"
 #include "ua/ats.h"
+#include "ua/envelope_json.h"
 #include "ua/json_text.h"
 #include "ua/reply_check.h"
 
@@ -239,6 +240,7 @@ static json_t *part_json(struct reader *r, const struct ipm_opened *c, size_t i,
                         (json_int_t)download.len, "text", part_text_json(r, &view), "note",
                         view.note, "problem", ipm_warning(part, &r->arena), "forwarded",
                         forwarded_json(r, part, path));
+    json_object_set_new(out, "security-label", ua_marking(ipm_part_marking(part)));
     r->shortened |= !out;
     return out;
 }
@@ -276,6 +278,9 @@ static json_t *content_json(struct reader *r, struct slice content, const char *
                     "subject", subject_json(&c), "from",
                     person_json(r, c.heading ? c.heading->originator : c.ipn->originator), "fields",
                     r->depth == 0 || !c.heading ? fields_json(r, readable) : NULL, "parts", parts);
+    json_object_set_new(out, "security-label", ua_marking(c.marking));
+    json_object_set_new(out, "senders-marking",
+                        ua_text(slice_sub(ipm_mail_marking(&c), 0, MTS_MARKING_MAX)));
     json_object_set_new(out, "ats", ua_ats_json(&ats));
     if (c.heading)
         put_heading(r, &c, out);
@@ -285,10 +290,12 @@ static json_t *content_json(struct reader *r, struct slice content, const char *
 json_t *ua_reading(struct slice content, int64_t now_ms)
 {
     struct reader r = {.text_left = TEXT_SHOWN, .rows_left = ROWS_SHOWN, .now_ms = now_ms};
+    const struct ipm_source source = ipm_source_of(&content);
     json_t *out;
 
     arena_init(&r.arena, LIMIT_ENVELOPE_ARENA + content.len);
     out = content_json(&r, content, "");
+    json_object_set_new(out, "security-label", ua_marking(ipm_content_marking(&source)));
     json_object_set_new(out, "shortened", json_boolean(r.shortened));
     arena_free(&r.arena);
     return out;
@@ -304,7 +311,7 @@ json_t *ua_subject(struct slice content)
     arena_init(&arena, LIMIT_ENVELOPE_ARENA);
     out = open_readable(&content, &arena, &c) ? NULL : subject_json(&c);
     arena_free(&arena);
-    out = ua_ats_title(&ats, out);
+    out = ua_marked_title(c.marking.words, ua_ats_title(&ats, out));
     return out ? out : json_null();
 }
 

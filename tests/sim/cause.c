@@ -271,7 +271,9 @@ static enum sim_excuse cause_of(const struct sim_world *w, const struct sim_lett
     case MTS_CONTENT_TOO_LONG:
         return sim_get(l->entry, "size") > g->size_limit ? SIM_X_TOO_LONG : SIM_EXCUSES;
     case MTS_UNABLE_TO_DOWNGRADE:
-        return sim_get(l->entry, "latest") && g->speaks_1984 ? SIM_X_NO_1984_FORM : SIM_EXCUSES;
+        return (sim_get(l->entry, "latest") || l->is_labelled) && g->speaks_1984
+                   ? SIM_X_NO_1984_FORM
+                   : SIM_EXCUSES;
     case MTS_LOOP_DETECTED:
         if (has_come_twice(w, g) && has_made_detour(w, g))
             return SIM_X_DETOUR;

@@ -21,8 +21,8 @@ static const struct {
                         "the letter was above a size limit in force at the MTA that gave it up"},
     [SIM_X_NO_1984_FORM] =
         {"no-1984-form",
-         "the letter has a latest delivery time, and the MTA that gave it up spoke 1984 P1 to "
-         "a peer"},
+         "the letter has a latest delivery time or a label, and the MTA that gave it up spoke "
+         "1984 P1 to a peer"},
     [SIM_X_DETOUR] = {"detour",
                       "the letter took an alternate route and came to the same MTA again"},
     [SIM_X_COPY_LIKE_A_LOOP] =

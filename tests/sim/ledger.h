@@ -40,6 +40,7 @@ struct sim_letter {
     const struct sim_terminal *terminal; /* that submits it, or NULL */
     enum sim_letter_state state;
     char mts_id[128];
+    bool is_labelled;    /* It has left its robot with a security label. */
     int64_t written_ms;  /* by the clock of its node or robot */
     int64_t accepted_ms; /* by the clock of its node */
     int64_t again_ms;    /* when the last copy that it sent once more was on its way */

@@ -194,6 +194,7 @@ void sim_robot_write(struct sim_robot *r, struct sim_letter *l, struct buf *out)
     buf_init(&stored, LIMIT_ENVELOPE);
     fill_in(&w);
     put_stored(&w, &stored);
+    l->is_labelled = has_label(l) && !relay.to_1984;
     if (p1_out_prefix(has_label(l) ? with_label(&w, buf_view(&stored)) : buf_view(&stored), len,
                       &relay, out))
         abort();
@@ -336,14 +337,11 @@ static void check_label(const struct reading *r, const struct mts_envelope *env)
 {
     struct sim_world *w = r->robot->world;
 
-    if (!has_label(r->letter) ||
+    if (!r->letter->is_labelled ||
         mts_extension_find(&env->extensions, MTS_EXT_MESSAGE_SECURITY_LABEL))
         return;
-    if (sim_went_by_1984(w, sim_letter_id(r->letter), false))
-        sim_excuse(w, SIM_X_HISTORY_LOST, r->letter->serial);
-    else
-        sim_violated(w, "label-kept", r->letter->serial, "%s gets it without its security label",
-                     r->robot->name);
+    sim_violated(w, "label-kept", r->letter->serial, "%s gets it without its security label",
+                 r->robot->name);
 }
 
 /* The correlator is an extension that is not critical, and only 1984 P1 may lose it. */

@@ -302,7 +302,8 @@ def test_another_message_store(scripted):
 
     alice.start('list', '--json')
     server.accept()
-    server.refuse(p7.LIST, 21, value('p7-error-attribute').encoded())
+    for _ in 'labels', 'attributes of X.420':
+        server.refuse(p7.LIST, 21, value('p7-error-attribute').encoded())
     assert p7.SUBJECT not in server.answer(p7.LIST, value('p7-list-result').encoded()).encoded()
     server.release()
     assert [json.loads(line)['kind'] for line in alice.end().splitlines()] == ['message', 'report']

@@ -44,6 +44,7 @@ declare namespace Console {
     /** What it is, if it only repeats a text that is shown. */
     note?: string;
     forwarded?: Reading;
+    'security-label'?: string;
     /** Why it cannot be read, or not without loss. The download is then as it was sent. */
     problem?: string;
   }
@@ -54,6 +55,10 @@ declare namespace Console {
     kind: 'message' | 'notification' | 'other';
     /** Something is left out, because the content is long or its end is malformed. */
     shortened?: boolean;
+    /** In words. Those of the outermost content include all within it. */
+    'security-label'?: string;
+    /** What Internet mail says in SIO-Label. */
+    'senders-marking'?: string;
     id?: IpmId;
     subject?: string;
     from?: Person;
@@ -108,6 +113,8 @@ declare namespace Console {
     'deferred-until-ms'?: Api.Instant;
     'in-reply-to'?: IpmId;
     forward?: { mailbox: Api.Dn; id: Api.Id };
+    /** Of the envelope that is answered or forwarded. */
+    'security-label-field'?: string;
     probe?: boolean;
     /** Makes it an ATS message, and takes the place of priority. */
     ats?: AtsPriority;

@@ -39,6 +39,7 @@
     X("until-ms", JSON_NUMBER(q->waits.until), NULL, NULL)                                         \
     X("reason", reason_of(q), NULL, NULL)                                                          \
     X("mts-id", envelope_member(q, "mts-id"), "+MTS-ID", table_add_mts_id)                         \
+    X("security-label", envelope_member(q, "security-label"), NULL, NULL)                          \
     X("source", envelope_member(q, "source"), NULL, NULL)                                          \
     X("from", envelope_member(q, "source"), NULL, NULL) /* its name in release 0.1.0 */            \
     X("content-length", envelope_member(q, "content-length"), NULL, NULL)                          \

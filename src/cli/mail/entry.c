@@ -7,6 +7,7 @@
 #include "ipm/show/internet_mail.h"
 #include "mts/identifier_text.h"
 #include "oraddr/oraddr.h"
+#include "ua/envelope_json.h"
 
 #include <string.h>
 
@@ -16,6 +17,19 @@ enum { SLOW_MS = 60 * 1000 }; /* if delivery took longer, its time is shown too 
 bool entry_is_report(const json_t *entry)
 {
     return x4_json_text_is(entry, "kind", "report");
+}
+
+const char *entry_label(const json_t *entry)
+{
+    return x4_json_text_or(entry, "security-label", x4_json_text(entry, "content-security-label"));
+}
+
+void table_add_marked(struct table *table, const json_t *entry, const char *subject)
+{
+    json_t *title = ua_marked_title(entry_label(entry), json_string_nocheck(subject));
+
+    table_add(table, json_string_value(title));
+    json_decref(title);
 }
 
 /* Prints what a report says of one recipient: "Not delivered to X: why". */
@@ -238,6 +252,8 @@ void show_entry(const json_t *entry, struct slice beginning, bool envelope)
     size_t i;
     json_t *result;
 
+    show_line("Label:", x4_json_text(entry, "security-label"));
+    show_line("Label within:", x4_json_text(entry, "content-security-label"));
     json_object_del(rest, "text");
     if (envelope)
         show_envelope(rest);

@@ -6,6 +6,7 @@
 #pragma once
 
 #include "cli/options/options.h"
+#include "cli/output/output.h"
 #include "file/source.h"
 #include "mts/time.h"
 
@@ -37,6 +38,10 @@ json_t *probe_envelope(const struct args *args);
 enum { ENTRY_LABEL_WIDTH = 14 };
 
 bool entry_is_report(const json_t *entry);
+/* The words of the envelope's security label, else those of the content's, or NULL. */
+const char *entry_label(const json_t *entry);
+/* Adds a cell with a subject, which may be NULL, behind the entry's label. */
+void table_add_marked(struct table *table, const json_t *entry, const char *subject);
 /* Prints a message or report as a mail program would, or with its whole envelope. Its member "text"
  * is the content as ipm_show() gives it, and beginning is enough of the content for its heading. */
 void show_entry(const json_t *entry, struct slice beginning, bool envelope);

@@ -38,6 +38,9 @@ static const char *const character_set_values[] = {
     "iso-8859-1",  "iso-8859-2", "iso-8859-3", "iso-8859-4", "iso-8859-5",
     "iso-8859-6",  "iso-8859-7", "iso-8859-8", "iso-8859-9", "iso-8859-10",
     "iso-8859-15", "utf-8",      "other",      NULL};
+/* Their order is that of the ranks in mts/label.h. */
+static const char *const label_values[] = {"none",         "unmarked", "unclassified", "restricted",
+                                           "confidential", "secret",   "top-secret",   NULL};
 static const char *const downgrade_values[] = {"auto", "always", "never", NULL};
 
 /* One attribute: name, type, min, max, default as JSON, unit, reload, flags, doc; then, if it has
@@ -53,6 +56,10 @@ static const char *const downgrade_values[] = {"auto", "always", "never", NULL};
         .name = (n), .type = CONF_##t, .values = (v), .def = (d), .unit = "", .reload = CONF_##r,  \
         .flags = (f), .doc = __VA_ARGS__                                                           \
     }
+#define DROP_LABELS(where)                                                                         \
+    CHOICE("drop-labels-up-to", ENUM, label_values, "\"none\"", LIVE, 0,                           \
+           "Highest classification whose security label may become mere text " where "; "          \
+           "other labelled messages do not go this way")
 #define REFERENCE(n, c, r, f, ...)                                                                 \
     {                                                                                              \
         .name = (n), .type = CONF_DN, .refers = CONF_##c, .unit = "", .reload = CONF_##r,          \
@@ -389,6 +396,7 @@ static const struct conf_attribute connector_attributes[] = {
       .label = "Convert relayed messages"),
     CHOICE("downgrade-content", ENUM, downgrade_values, "\"auto\"", NEXT, 0,
            "Send contents of type 22 (P22) as type 2 (P2); auto = over associations with 1984 P1"),
+    DROP_LABELS("with 1984 P1, in P2 or with extensions: critical"),
     CONNECTOR_RESTRICTIONS,
     CHOICE("conformance", ENUM, conformance_values, "\"1988-normal\"", NEXT, 0,
            "Protocol of outgoing associations; incoming ones use the protocol that the peer chose",

@@ -20,6 +20,7 @@ static const struct conf_attribute aftn_gateway_attributes[] = {
     A("convert-latin1", BOOL, 0, 0, "true", "", LIVE, 0,
       "Send text in ISO 8859-1 to the AFTN without its accents; false = refuse it",
       .label = "Convert Latin-1"),
+    DROP_LABELS("in the AFTN"),
     A("cut-optional-data", BOOL, 0, 0, "true", "", LIVE, 0,
       "Cut optional data that is too long for the AFTN; false = refuse the message",
       .label = "Cut optional data"),

@@ -80,6 +80,7 @@ static const struct conf_attribute gateway_attributes[] = {
            .page = "To the Internet", .label = "X.400 headers"),
     A("heading-comments", BOOL, 0, 0, "false", "", LIVE, 0,
       "Write telephone numbers and requests for a reply as comments behind addresses"),
+    DROP_LABELS("in Internet mail"),
     NOTE,
 };
 

@@ -11,6 +11,8 @@
 
 #include <assert.h>
 
+#define SIGNATURES SLICE_LIT("\x56\x01\x05\x03") /* body-part-signatures */
+
 static int put_unchanged(struct ipm_conversion *c, const struct ipm_element *element)
 {
     ipm_pieces_run(c->out, element->at, element->end - element->at);
@@ -23,8 +25,11 @@ static int put_edited(struct ipm_conversion *c, const struct ipm_element *elemen
                       int (*edit)(struct ipm_edit *e, struct slice in, struct buf *out),
                       struct buf *fields)
 {
-    struct ipm_edit e = {
-        .arena = c->arena, .first_edition = c->target.first_edition, .fields = fields};
+    struct ipm_edit e = {.arena = c->arena,
+                         .first_edition = c->target.first_edition,
+                         .fields = fields,
+                         .dropped = &c->unwritten,
+                         .all_dropped = &c->result->dropped};
     struct slice tlv;
     struct buf edited;
     int error;
@@ -45,8 +50,9 @@ static int put_edited(struct ipm_conversion *c, const struct ipm_element *elemen
 
 /* ---- messages -------------------------------------------------------------------------------- */
 
-/* Sets *found if the heading has the extension body-part-signatures. */
-static int find_signatures(struct ipm_conversion *c, const struct ipm_element *heading, bool *found)
+/* Sets *found if the heading has this extension. */
+static int find_extension(struct ipm_conversion *c, const struct ipm_element *heading,
+                          struct slice oid, bool *found)
 {
     struct ipm_element field = {.end = 0}, extension = {.end = 0};
     int error = X4_OK;
@@ -60,11 +66,22 @@ static int find_signatures(struct ipm_conversion *c, const struct ipm_element *h
         error = ipm_element_next(&c->elements, &extension, &type);
         if (!error)
             error = ipm_element_load(&c->elements, &type, IPM_PARAMETERS_MAX, c->arena, &tlv);
-        if (!error && slice_eq(slice_from(tlv, (size_t)(type.value - type.at)),
-                               SLICE_LIT("\x56\x01\x05\x03")))
+        if (!error && slice_eq(slice_from(tlv, (size_t)(type.value - type.at)), oid))
             *found = true;
     }
     return error == X4_ENOTFOUND ? X4_OK : error;
+}
+
+/* Sets *found if the heading may name body parts by their places, which a text in front of them
+ * would shift. */
+static int find_places(struct ipm_conversion *c, const struct ipm_element *heading, bool *found)
+{
+    const struct slice oids[] = {SIGNATURES, ipm_oid_security_label, ipm_oid_military_labels};
+    int error = X4_OK;
+
+    for (size_t i = 0; !error && i < sizeof(oids) / sizeof(oids[0]); i++)
+        error = find_extension(c, heading, oids[i], found);
+    return error;
 }
 
 /* Begins the walk over a message. opened_part marks the TLV of the body part that forwards it. */
@@ -76,6 +93,7 @@ static int enter(struct ipm_conversion *c, const struct ipm_element *ipm, size_t
                               .is_signed = c->depth > 0 && c->level[c->depth - 1].is_signed};
     struct ipm_element heading;
     struct buf fields;
+    bool marks_last = c->depth > 0 && !c->target.to_1984; /* It is the outer message's then. */
     int error = c->depth > IPM_NESTING_MAX
                     ? X4_ELIMIT
                     : ipm_locate_pair(&c->elements, ipm, &heading, &level.body);
@@ -83,7 +101,9 @@ static int enter(struct ipm_conversion *c, const struct ipm_element *ipm, size_t
     if (!error && (heading.tag != BER_T_SET || level.body.tag != BER_T_SEQUENCE))
         error = X4_ESYNTAX;
     if (!error && ipm_refuses_any(&c->target))
-        error = find_signatures(c, &heading, &level.is_signed);
+        error = find_extension(c, &heading, SIGNATURES, &level.is_signed);
+    if (!error && c->unwritten.rank && !c->target.to_1984)
+        error = find_places(c, &heading, &marks_last);
     if (error)
         return error;
     buf_init(&fields, LIMIT_ENVELOPE);
@@ -92,6 +112,8 @@ static int enter(struct ipm_conversion *c, const struct ipm_element *ipm, size_t
     if (fields.len)
         ipm_fields_to_1984(c, buf_view(&fields));
     buf_free(&fields);
+    if (!marks_last)
+        ipm_put_marking(c);
     c->level[c->depth++] = level;
     return error;
 }
@@ -116,6 +138,8 @@ static int leave(struct ipm_conversion *c)
     const struct ipm_element all = {.end = c->out->source.len};
 
     assert(!c->text && !c->interchange);
+    if (!c->depth)
+        ipm_put_marking(c);
     if (!c->target.to_1984 && c->adapted == level->adapted_before) {
         ipm_pieces_undo(c->out, level->opened_part);
         return put_unchanged(c, c->depth ? &c->level[c->depth - 1].part : &all);
@@ -209,8 +233,10 @@ static int begin(struct ipm_conversion *c)
         return error;
     if (error) /* the content is not one well-formed TLV */
         return X4_ESYNTAX;
-    if (object.tag == BER_CONTEXT(0))
+    if (object.tag == BER_CONTEXT(0)) {
+        c->unwritten = c->result->dropped = c->target.dropped;
         return enter(c, &object, 0);
+    }
     if (object.tag == BER_CONTEXT(1))
         return put_edited(c, &object, ipm_notification_to_1984, NULL);
     return X4_ESYNTAX;

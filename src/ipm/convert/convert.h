@@ -12,6 +12,7 @@
 
 #include "ipm/source/pieces.h"
 #include "mts/common.h"
+#include "mts/label.h"
 #include "text/charset.h"
 
 /* The kinds of body part that can be converted. The numbers are stored, so they cannot change. */
@@ -37,6 +38,7 @@ struct ipm_target {
     /* Texts are decoded and given substitutes as in release 0.2, so that a message queued by that
      * release is sent again with the same octets. */
     bool first_edition;
+    struct mts_marking dropped; /* the labels that the envelope loses, which become a text */
 };
 
 static inline bool ipm_refuses_any(const struct ipm_target *target)
@@ -71,6 +73,7 @@ struct ipm_converted {
     bool extended;          /* an extended body part was made, which needs type 22 */
     /* Something was lost: characters, a file's name, the type of a part, or heading fields. */
     bool lost;
+    struct mts_marking dropped; /* the labels that have become texts, the target's too */
     uint64_t replaced;          /* characters that the new set does not have */
     enum ipm_obstacle obstacle; /* the reason, if the conversion fails with X4_EUNSUPP */
 };

@@ -6,6 +6,7 @@
 
 #include "base/limits.h"
 #include "ber/edit.h"
+#include "ipm/open/open.h"
 #include "ipm/open/part.h"
 #include "oraddr/to_1984.h"
 #include "text/decoder.h"
@@ -259,7 +260,7 @@ static int drop_extensions(void *ctx, const struct ber_tlv *tlv, struct buf *out
     (void)out;
     while (in.len) {
         struct ipm_extension extension;
-        struct ber_tlv item;
+        struct ber_tlv item, type;
         bool has_value;
         int error = ber_next(&in, &item);
 
@@ -267,6 +268,12 @@ static int drop_extensions(void *ctx, const struct ber_tlv *tlv, struct buf *out
             return error;
         has_value = !ber_decode(&ipm_type_extension, item.raw, e->arena, &extension, NULL, NULL) &&
                     slice_present(extension.value);
+        if (ber_next(&item.value, &type) == X4_OK) { /* A malformed label counts too. */
+            const struct ipm_extension label = {.type = type.value, .value = item.value};
+
+            ipm_add_heading_labels(&label, e->dropped, NULL);
+            ipm_add_heading_labels(&label, e->all_dropped, NULL);
+        }
         if (has_value && slice_eq(extension.type, ipm_oid_extended_subject))
             subject = extension.value;
         if (!has_value || !slice_eq(extension.type, ipm_oid_field_list) ||
@@ -381,6 +388,9 @@ int ipm_forwarding_to_1984(struct ipm_edit *e, struct slice parameters, struct b
     static const struct ber_edit_rule rules[] = {{BER_CONTEXT(1), edit_delivery_envelope},
                                                  {.tag = BER_TAG_NONE}};
 
+    if (ipm_add_forwarding_labels(parameters, e->dropped) ||
+        ipm_add_forwarding_labels(parameters, e->all_dropped))
+        return X4_ENOMEM;
     return edit_tlv(e, parameters, rules, out);
 }
 

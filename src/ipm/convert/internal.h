@@ -26,6 +26,7 @@ struct ipm_conversion {
     struct ipm_converted *result;
     struct ipm_level level[IPM_NESTING_MAX + 1];
     unsigned depth;
+    struct mts_marking unwritten;      /* dropped labels whose text is still to be written */
     unsigned adapted;                  /* refused body parts that were converted so far */
     struct ipm_recoding *text;         /* in progress, or NULL */
     struct spelling_census *census;    /* counts the characters of that text */
@@ -72,6 +73,8 @@ int ipm_bilateral_to_file(struct ipm_conversion *c, const struct ipm_located *x)
 int ipm_extended_to_1984(struct ipm_conversion *c, const struct ipm_located *x);
 /* Appends a text of the RFC 822 header fields that a heading carried. */
 void ipm_fields_to_1984(struct ipm_conversion *c, struct slice fields);
+/* Appends a text with the words of c->unwritten, if there are any. */
+void ipm_put_marking(struct ipm_conversion *c);
 /* Returns the tag of the basic body part of this type, or the tag of extended body parts if the
  * type has no basic form. */
 uint32_t ipm_basic_tag(enum ipm_extended type);

@@ -356,3 +356,15 @@ void ipm_fields_to_1984(struct ipm_conversion *c, struct slice fields)
     ipm_pieces_put(c->out, fields);
     ipm_frame_close(&frame);
 }
+
+void ipm_put_marking(struct ipm_conversion *c)
+{
+    char line[MTS_MARKING_MAX + sizeof("\r\n")];
+
+    if (!c->unwritten.rank)
+        return;
+    snprintf(line, sizeof(line), "%s\r\n", c->unwritten.words);
+    put_text(c, slice_str(line));
+    c->unwritten = (struct mts_marking){.rank = 0};
+    c->adapted++;
+}

@@ -8,7 +8,7 @@
  * unchanged. */
 #pragma once
 
-#include "base/arena.h"
+#include "mts/label.h"
 
 /* ---- what is small enough to be edited in memory (heading_to_1984.c) ------------------------- */
 
@@ -17,6 +17,7 @@ struct ipm_edit {
     bool first_edition; /* see struct ipm_target */
     bool lost;
     struct buf *fields; /* gets the RFC 822 header fields that a heading carried, a line each */
+    struct mts_marking *dropped, *all_dropped; /* Both get the labels of a heading. */
 };
 
 /* Each takes a TLV and appends its 1984 form. */

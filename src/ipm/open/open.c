@@ -38,6 +38,8 @@ static int open_heading(struct slice tlv, struct arena *arena, struct ipm_opened
         error = read_subject(heading, arena, &out->subject);
     if (!error)
         out->heading = heading;
+    for (size_t i = 0; !error && i < out->extensions.other_count; i++)
+        ipm_add_heading_labels(&out->extensions.others[i], &out->marking, out);
     return error;
 }
 
@@ -75,8 +77,8 @@ static int open_message(struct ipm_elements *e, const struct ipm_element *ipm,
     if (!error)
         error = ipm_element_load(e, &first, LIMIT_ENVELOPE, e->arena, &tlv);
     if (!error)
-        error = open_heading(tlv, e->arena, out);
-    return error ? error : open_body(e, &body, out);
+        error = open_body(e, &body, out); /* first, so that the heading can label the parts */
+    return error ? error : open_heading(tlv, e->arena, out);
 }
 
 /* Copies a notification without the message that it returns, because that may be of any size. */

@@ -13,6 +13,7 @@
 #include "ipm/source/pieces.h"
 #include "ipm/types/names.h"
 #include "ipm/types/types.h"
+#include "mts/label.h"
 #include "text/decoder.h"
 
 struct ipm_opened_part {
@@ -24,6 +25,7 @@ struct ipm_opened_part {
     enum ipm_extended type;  /* also set for the basic parts that we open, and for a fax */
     struct slice parameters; /* TLV; absent: none */
     struct slice delivered;  /* MESSAGE, NOTIFICATION: UTCTime; absent: not stated */
+    struct slice label;      /* TLV of the security label that the heading gives it, or absent */
     struct ipm_source tlv;   /* the whole BodyPart */
     /* What this holds depends on the kind. For TEXT it is UTF-8 without NULs, with the line ends as
      * they came and a form feed between pages. For FILE (which includes an unknown extended type
@@ -43,6 +45,7 @@ struct ipm_opened {
     struct ipm_extensions extensions;  /* strings are unchecked, but have lost their NULs */
     struct ipm_opened_part *parts;
     size_t part_count;
+    struct mts_marking marking; /* all labels in the heading, those of the parts too */
 
     const struct ipm_ipn *ipn;  /* a notification without its returned-ipm; else NULL */
     struct ipm_source returned; /* the returned-ipm as a content; len 0: none */
@@ -58,6 +61,19 @@ int ipm_open_beginning(struct slice beginning, struct arena *arena, struct ipm_o
 /* Opens the TLV of one BodyPart. If it is malformed within, that is recorded as its problem and is
  * not an error. */
 int ipm_open_body_part(struct slice tlv, struct arena *arena, struct ipm_opened_part *out);
+
+/* Adds the security labels in an extension of a heading, of X.420 or of P772. The body parts of
+ * message, which may be NULL, are given theirs. */
+void ipm_add_heading_labels(const struct ipm_extension *extension, struct mts_marking *marking,
+                            struct ipm_opened *message);
+/* Adds the label of the envelope in the parameters of a forwarded message. X4_ENOMEM. */
+int ipm_add_forwarding_labels(struct slice parameters, struct mts_marking *marking);
+/* Adds the labels of a message, and of all that it forwards or returns. What is malformed is passed
+ * over; the other errors are those of ipm_open(). */
+int ipm_add_all_labels(const struct ipm_opened *message, struct mts_marking *marking);
+/* The markings for a reader: of a body part, and of a whole content, which may be a signed one. */
+struct mts_marking ipm_part_marking(const struct ipm_opened_part *part);
+struct mts_marking ipm_content_marking(const struct ipm_source *content);
 
 /* The encoded information types of a content, each once: X.411's names of the built-in ones
  * ("ia5-text", "unknown"), dotted object identifiers of the others. Includes forwarded messages. */

@@ -71,6 +71,15 @@ static struct slice decoded(const char *text, struct arena *arena)
     return out;
 }
 
+struct slice ipm_mail_marking(const struct ipm_opened *message)
+{
+    const char *field = ipm_mail_field(message, "SIO-Label");
+    const char *found = field && !strchr(field, '\\') ? strcasestr(field, "marking=\"") : NULL;
+    struct slice rest = slice_from(slice_str(found), strlen("marking=\""));
+
+    return found ? slice_take_until(&rest, '"') : slice_str(field);
+}
+
 struct slice ipm_mail_text(const struct ipm_opened *message, const char *name, struct arena *arena)
 {
     return decoded(ipm_mail_field(message, name), arena);

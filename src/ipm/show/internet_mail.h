@@ -28,6 +28,9 @@ const char *ipm_mail_field(const struct ipm_opened *message, const char *name);
 /* Like ipm_mail_field(), but in UTF-8 with encoded words decoded. The slice is absent if there is
  * no such field or memory is short. */
 struct slice ipm_mail_text(const struct ipm_opened *message, const char *name, struct arena *arena);
+/* The marking in SIO-Label (RFC 7444), or the whole field if it has no plain one, or absent. It is
+ * only what the sender says, and never counts as a label. */
+struct slice ipm_mail_marking(const struct ipm_opened *message);
 
 struct ipm_mailbox {
     struct slice name;    /* UTF-8; empty: none */

@@ -248,6 +248,8 @@ static void show_extensions(struct show *s, const struct ber_list *list)
 
         if (slice_eq(e->type, ipm_oid_extended_subject))
             continue; /* shown as the subject */
+        if (slice_eq(e->type, ipm_oid_security_label) || slice_eq(e->type, ipm_oid_military_labels))
+            continue; /* shown first */
         if (s->ats.priority && is_of_ats(e->type))
             continue;
         if (slice_eq(e->type, ipm_oid_languages) &&
@@ -325,6 +327,9 @@ static void show_heading(struct show *s, const struct ipm_opened *content)
 {
     const struct ipm_heading *h = content->heading;
 
+    if (content->marking.rank && (s->depth || !(s->what & IPM_SHOW_BELOW_MARKING)))
+        show_text(s, "Label:", slice_str(content->marking.words));
+    show_text(s, "Sender marks:", ipm_mail_marking(content));
     show_id(s, "Message:", &h->this_ipm);
     show_origin(s, content);
     take_names(s, content, "To");
@@ -370,6 +375,7 @@ static void show_part_line(struct show *s, const struct ipm_opened_part *opened,
 {
     const struct ipm_part *part = &opened->about;
     const char *warning = ipm_warning(opened, s->arena);
+    const struct mts_marking marking = ipm_part_marking(opened);
     struct ipm_source octets = opened->data;
 
     (void)ipm_extract(opened, IPM_EXTRACT_USUAL, s->arena, &octets); /* only for its length */
@@ -399,6 +405,8 @@ static void show_part_line(struct show *s, const struct ipm_opened_part *opened,
         buf_printf(s->out, " (%s)", note);
     put_name_doubts(s, opened);
     buf_u8(s->out, '\n');
+    if (marking.rank)
+        show_text(s, "Label:", slice_str(marking.words));
 }
 
 /* Returns why it cannot be shown, or NULL. */

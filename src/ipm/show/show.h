@@ -10,6 +10,7 @@
 #include "ipm/ipm.h"
 
 enum { IPM_SHOW_HEADINGS = 1, IPM_SHOW_TEXT = 2, IPM_SHOW_ALL = 3 };
+enum { IPM_SHOW_BELOW_MARKING = 16 }; /* The caller has shown the marking of the whole content. */
 /* Appends the content in a form for people: headings, texts, a line per attachment; forwarded
  * messages indented. now_ms decides the century of its times. Errors: those of ipm_open(),
  * X4_ENOMEM. */

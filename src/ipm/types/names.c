@@ -167,6 +167,10 @@ const struct slice ipm_oid_authorization_time = {extensions[5].oid, sizeof(exten
 const struct slice ipm_oid_originators_reference = {extensions[11].oid, sizeof(extensions[11].oid)};
 const struct slice ipm_oid_precedence_policy = {extensions[12].oid, sizeof(extensions[12].oid)};
 const struct slice ipm_oid_precedence = {extensions[18].oid, sizeof(extensions[18].oid)};
+const struct slice ipm_oid_security_label = {extensions[4].oid, sizeof(extensions[4].oid)};
+/* 1.3.26.0.4406.0.2.17, of STANAG 4406 */
+static const uint8_t military_labels[] = {0x2b, 26, 0, 0xa2, 0x36, 0, 2, 17};
+const struct slice ipm_oid_military_labels = {military_labels, sizeof(military_labels)};
 
 /* 1.0.8571.5.3, 1.0.8571.5.1, 1.0.8571.2.4 (ISO 8571-2) and 2.1.1 */
 const struct slice ipm_oid_unstructured_binary = {(const uint8_t *)"\x28\xc2\x7b\x05\x03", 5};

@@ -149,9 +149,9 @@ static json_t *describe(struct search *s, const struct store_row *stored)
 
 static bool offer_entry(struct search *s, void *ctx, const struct store_row *stored)
 {
-    static const char *const shown[] = {"kind",           "mts-id",   "originator",
-                                        "content-length", "priority", "content-type",
-                                        "subject-mts-id", "results",  "content-type-text"};
+    static const char *const shown[] = {
+        "kind",         "mts-id",         "originator", "content-length",    "priority",
+        "content-type", "subject-mts-id", "results",    "content-type-text", "security-label"};
     struct row *row = ctx;
     json_t *whole = describe(s, stored);
     bool goes_on;

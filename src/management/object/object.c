@@ -248,6 +248,8 @@ static json_t *quarantined_json(const struct store_object *object, struct arena 
         mta_quarantine_read(object, arena, &apdu) ? mts_apdu_envelope(&apdu) : NULL;
     json_t *out = env ? message_json(env, arena, now) : json_object();
 
+    if (env)
+        (void)ua_put_label(out, &env->extensions, arena);
     json_object_set_new(out, "problem", json_string("an APDU that could not be decoded"));
     return out;
 }
@@ -268,6 +270,11 @@ int control_object_describe(const struct store_object *object, int64_t now_ms, j
     if (out && object->kind != STORE_QUARANTINE)
         ua_put_lists(out, mts_apdu_extensions(&apdu), mts_apdu_kind(&apdu) == MTS_REPORT, &arena,
                      now_ms);
+    if (out && object->kind != STORE_QUARANTINE &&
+        ua_put_label(out, mts_apdu_extensions(&apdu), &arena)) {
+        json_decref(out); /* It must not pass for a message without a label. */
+        out = NULL;
+    }
     if (out) {
         json_object_set_new(out, "mts-id", control_text(object->mts_id));
         json_object_set_new(out, "kind", json_string(mta_kind_name(object->kind)));

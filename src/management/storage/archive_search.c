@@ -12,6 +12,7 @@
 #include "management/storage/name_history.h"
 #include "mta/retain/archive.h"
 #include "mta/retain/stored_mail.h"
+#include "ua/envelope_json.h"
 
 enum { NAMES_SHOWN = 10 };
 
@@ -87,15 +88,19 @@ static json_t *recipient_json(const struct mts_apdu *apdu, size_t i)
 static json_t *kind_json(const struct archive *a)
 {
     const struct mts_envelope *env = mts_apdu_envelope(&a->mail.apdu);
+    struct mts_marking marking = a->mail.ipm.marking;
 
+    mts_marking_add_envelope(&marking, mts_apdu_extensions(&a->mail.apdu), true);
     if (!env)
-        return json_pack("{s:s, s:o}", "kind", "report", "subject-mts-id",
+        return json_pack("{s:o*, s:s, s:o}", "security-label", ua_marking(marking), "kind",
+                         "report", "subject-mts-id",
                          control_mts_id(&a->mail.apdu.report.content.subject));
-    return json_pack(
-        "{s:s, s:o, s:s, s:o*, s:s*, s:o*}", "kind", a->mail.ipm.ipn ? "notification" : "message",
-        "originator", control_address(&env->originator.address), "priority",
-        mta_priority_name((int)env->priority), "subject", json_string(a->heading.subject), "ipm",
-        a->heading.local, "content-type-text", control_content_type_text(&env->content_type));
+    return json_pack("{s:o*, s:s, s:o, s:s, s:o*, s:s*, s:o*}", "security-label",
+                     ua_marking(marking), "kind", a->mail.ipm.ipn ? "notification" : "message",
+                     "originator", control_address(&env->originator.address), "priority",
+                     mta_priority_name((int)env->priority), "subject",
+                     json_string(a->heading.subject), "ipm", a->heading.local, "content-type-text",
+                     control_content_type_text(&env->content_type));
 }
 
 static int read_mail(struct archive *a, const struct store_row *stored)

@@ -20,8 +20,11 @@ static const struct step {
      "Submitted[ by {user}][ over {protocol}], {size:content-length}[, {request:report-requests}]"},
     {"transfer-in", "idle", "Accepted over {name:from}", "Report accepted over {name:from}"},
     {"transfer-out", "idle",
-     "Sent over {name:connector}[ for {people:recipients}][, converted to {converted}]",
-     "Report sent over {name:connector}"},
+     "Sent over {name:connector}[ for {people:recipients}][, converted to {converted}]"
+     "[, with its security label only as text: {label-as-text}]"
+     "[, without its security label: {label-dropped}]",
+     "Report sent over {name:connector}"
+     "[, without any returned content and without its security label: {label-dropped}]"},
     {"delivered", "ok", "Delivered to mailbox {name:mailbox}"},
     {"handed-over", "ok", "Handed over by {protocol} to the user agent of mailbox {name:mailbox}",
      "Report handed over by {protocol} to the user agent of mailbox {name:mailbox}"},

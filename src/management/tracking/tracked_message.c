@@ -214,7 +214,7 @@ static void add_arrival(struct tracked_message *m, const struct store_track *t,
 {
     static const char *const copied[] = {
         "kind",       "originator",   "from",       "user", "content-length", "priority",
-        "content-id", "content-type", "last-trace", "ats",  "filed"};
+        "content-id", "content-type", "last-trace", "ats",  "filed",          "security-label"};
     const json_t *names = json_object_get(detail, "recipients");
     const json_t *each;
     size_t i;

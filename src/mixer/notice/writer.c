@@ -10,6 +10,7 @@
 #include "mixer/identifier.h"
 #include "mixer/outcome.h"
 #include "mixer/to_internet/message.h"
+#include "mts/label.h"
 #include "text/decoder.h"
 
 /* The two boundaries differ, because a notice that we send may return a message which contains a
@@ -85,6 +86,11 @@ const char *notice_address(struct notice_writer *w, const struct or_name *name,
 void notice_trace(struct notice_writer *w, const struct ber_list *trace,
                   const struct ber_list *extensions)
 {
+    const struct mts_marking marking = mts_marking_of(extensions);
+
+    w->is_labelled = marking.rank > 0;
+    if (w->is_labelled && mts_may_drop(&marking, w->m->settings->label_limit))
+        buf_printf(&w->words, "%s\n\n", marking.words);
     notice_note_error(w, mixer_put_trace(w->m, trace, extensions, &w->header));
     mime_put_field(&w->header, "Date", slice_str(mixer_date(mixer_trace_time(w->m, trace)).text));
 }
@@ -93,7 +99,7 @@ void notice_trace(struct notice_writer *w, const struct ber_list *trace,
  * anybody being told. */
 void notice_return_content(struct notice_writer *w, const struct ipm_source *content)
 {
-    if (content && content->len > 0 && content->len <= LIMIT_MIXER_RETURNED) {
+    if (!w->is_labelled && content && content->len > 0 && content->len <= LIMIT_MIXER_RETURNED) {
         const int error = mixer_write_returned(w->m, content, NULL);
 
         if (!error)

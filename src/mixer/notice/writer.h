@@ -17,6 +17,7 @@ struct notice_writer {
     struct buf value;  /* of the field that is being built */
     const struct ipm_source *returned;
     const char *returned_header; /* if nothing is returned; may be NULL */
+    bool is_labelled;            /* Its envelope has a security label, so it returns no content. */
     int error;
 };
 
@@ -33,8 +34,8 @@ void notice_quote(struct notice_writer *w, const char *words, struct slice telet
 /* Returns the Internet address of an O/R name, or NULL if it has none. */
 const char *notice_address(struct notice_writer *w, const struct or_name *name,
                            enum address_role role);
-/* Writes the X400-Received fields and Date. They come first in the header, so call this before
- * adding other header fields. */
+/* Writes the X400-Received fields and Date, and takes note of a label. They come first in the
+ * header, so call this before adding other header fields. */
 void notice_trace(struct notice_writer *w, const struct ber_list *trace,
                   const struct ber_list *extensions);
 /* Attaches the returned content if it is small and can be converted, and then says so in the text.

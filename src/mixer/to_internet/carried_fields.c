@@ -22,7 +22,7 @@ static const char forbidden[] =
 static const char single[] =
     "date|subject|in-reply-to|references|supersedes|expires|reply-by|importance|x-priority|"
     "priority|sensitivity|autoforwarded|auto-submitted|incomplete-copy|conversion*|delivery-date|"
-    "deferred-delivery|latest-delivery-time";
+    "deferred-delivery|latest-delivery-time|sio-label";
 
 static struct slice unfolded(struct draft *d, struct slice value)
 {

@@ -41,6 +41,10 @@ struct draft {
     size_t copy_place;   /* of the fields that differ between copies */
     struct draft_body *bodies, **last_body;
 
+    struct mts_marking marking; /* all security labels of the message */
+    bool lacks_marking;         /* Its words are yet to be written, as a part of their own. */
+    unsigned marked_multipart;  /* holds that part and the body; 0: there is none */
+
     const char *message_id;
     char delimiter[32]; /* what all our boundary lines begin with */
     unsigned parts, multiparts, open_multiparts, depth;
@@ -141,6 +145,13 @@ void draft_add_person(struct draft *d, const struct ipm_or_descriptor *person);
  * message always counts as known, because nobody relies on its header. */
 bool draft_is_known_mail(struct draft *d);
 void draft_people(struct draft *d, const struct draft_message *message);
+
+/* marking.c */
+/* Refuses a message whose labels may not be dropped. Otherwise it writes SIO-Label, and puts the
+ * marking in front of the first text if that is prose. */
+void draft_labels(struct draft *d, struct draft_message *message);
+/* If it was not, this follows the header, and begins d->marked_multipart. */
+void draft_marking_part(struct draft *d);
 
 /* heading.c */
 void draft_heading(struct draft *d, const struct draft_message *message);

@@ -74,6 +74,7 @@ static int check_message(const struct mixer *m, const struct mts_envelope *envel
 {
     const int64_t latest = mts_latest_delivery_time(envelope, m->now_ms);
     const uint64_t max = m->settings->max_content;
+    const struct mts_marking marking = mts_marking_of(&envelope->extensions);
     struct address_result from;
     const int error =
         mixer_address_to_internet(m, &envelope->originator.address, ADDRESS_ORIGINATOR, &from);
@@ -96,6 +97,9 @@ static int check_message(const struct mixer *m, const struct mts_envelope *envel
     else if (from.refusal)
         mixer_outcome_fail(out, MTS_UNABLE_TO_TRANSFER, MTS_INVALID_ARGUMENTS, "originator: %s",
                            from.refusal->text);
+    else if (!mts_may_drop(&marking, m->settings->label_limit))
+        mixer_outcome_fail(out, MTS_UNABLE_TO_TRANSFER, MTS_UNSUPPORTED_CRITICAL_FUNCTION, "%s",
+                           mts_marking_refusal(&marking, m->arena));
     check_extensions(&envelope->extensions, out);
     return X4_OK;
 }

@@ -193,4 +193,5 @@ void draft_heading(struct draft *d, const struct draft_message *message)
     put_extensions(d, message);
     carried_put_message_fields(d, &message->fields);
     draft_field(d, "MIME-Version", "1.0");
+    draft_marking_part(d);
 }

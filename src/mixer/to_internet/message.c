@@ -5,6 +5,7 @@
  * this file first. */
 #include "mixer/to_internet/message.h"
 
+#include "mixer/outcome.h"
 #include "mixer/to_internet/draft.h"
 
 static void refuse_malformed(struct draft *d)
@@ -20,6 +21,7 @@ static void convert_ipm(struct draft *d, struct draft_message *message)
     }
     draft_trace(d);
     draft_envelope_fields(d, message);
+    draft_labels(d, message);
     draft_message(d, message);
 }
 
@@ -35,6 +37,7 @@ static void unwrap_smime(struct draft *d, struct draft_message *message)
         body.from = carried_read(d, &d->content, &message->fields);
     draft_trace(d);
     draft_envelope_fields(d, message);
+    draft_labels(d, message);
     draft_heading(d, message);
     if (!is_mime)
         draft_file(d, "application/pkcs7-mime", "smime.p7m", &d->content);
@@ -67,6 +70,12 @@ static void convert(struct draft *d, const struct mixer_mail_sink *sink,
         convert_ipm(d, &message);
     else
         unwrap_smime(d, &message);
+    if (d->marked_multipart)
+        draft_end_multipart(d, d->marked_multipart);
+    for (size_t i = 0; d->marking.rank && i < count; i++) {
+        if (addresses[i])
+            mixer_outcome_set(&outcomes[i], MIXER_PASSED, d->marking.words);
+    }
     if (draft_ok(d, X4_OK))
         draft_send(d, message.ipm.heading, addresses, sink);
 }
@@ -97,10 +106,12 @@ int mixer_write_returned(const struct mixer *m, const struct ipm_source *content
     struct draft d;
 
     draft_init(&d, m, NULL, content);
-    if (draft_open(&d, &d.content, &message) && message.ipm.heading)
+    if (draft_open(&d, &d.content, &message) && message.ipm.heading) {
+        draft_labels(&d, &message);
         draft_message(&d, &message);
-    else
+    } else {
         refuse_malformed(&d);
+    }
     if (draft_ok(&d, X4_OK) && sink)
         draft_write(&d, SLICE_NONE, sink);
     draft_free(&d);

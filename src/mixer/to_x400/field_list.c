@@ -9,7 +9,7 @@
 #include "mixer/original.h"
 #include "mixer/to_x400/inbound.h"
 
-static const char USUAL[] = "Comments|Keywords|Resent-*|List-*";
+static const char USUAL[] = "Comments|Keywords|Resent-*|List-*|SIO-Label";
 
 /* These fields have a place of their own in the heading or the envelope. */
 static const char MAPPED[] =

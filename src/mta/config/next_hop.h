@@ -26,6 +26,8 @@ struct mta_next_hop {
     bool closed; /* nothing is sent there for now: disabled, or schedule never */
     enum mta_trace_visibility trace;
     struct mta_capabilities capabilities;
+    int extensions;         /* CONF_EXTENSIONS_... */
+    int label_limit;        /* drop-labels-up-to, see mts_may_drop() */
     const char *own_name;   /* our MTA name in copies sent there; NULL: the server's */
     const char *mta_name;   /* of the next hop, for the traces of other copies; NULL: not known */
     bool has_domain;        /* the operator has configured the next hop's domain */

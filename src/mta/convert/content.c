@@ -16,6 +16,8 @@ enum {
     SUMMED_IN_A_STEP = 16 * 1024,
 };
 
+#define P772 SLICE_LIT("\x2b\x1a\x00\xa2\x36\x00\x04\x01") /* 1.3.26.0.4406.0.4.1 */
+
 struct mta_content {
     struct mta_content_ops ops; /* must come first, see spool.h */
     unsigned users;             /* its owner, and a fetch or streams */
@@ -62,7 +64,8 @@ static int read_stored(void *ctx, uint64_t offset, void *to, size_t len, size_t 
 
 static bool differs(const struct mta_content *c)
 {
-    return c->result == X4_OK && (c->made.converted || (c->conversion && c->target.to_1984));
+    return c->result == X4_OK &&
+           (c->made.converted || c->made.dropped.rank || (c->conversion && c->target.to_1984));
 }
 
 static int sum_further(struct mta_content *c)
@@ -333,9 +336,20 @@ static int judge(struct mta_content *c, const struct mts_envelope *env, struct m
 
 /* ---- for the copy ---------------------------------------------------------------------------- */
 
+struct mts_marking mta_labels_lost(const struct mta_work *w, const struct mta_peer *peer)
+{
+    struct mts_marking lost = {.rank = 0};
+
+    if (peer->to_1984 || peer->extensions == P1_EXTENSIONS_CRITICAL)
+        mts_marking_add_envelope(&lost, mts_apdu_extensions(&w->apdu), peer->to_1984);
+    return lost;
+}
+
 /* Describes what the next hop accepts. Returns false if no conversion can be needed. Only
- * interpersonal contents are ever converted. */
-static bool find_target(const struct mta_work *w, bool to_p2, struct ipm_target *out)
+ * interpersonal contents are ever converted. One of P772 is built like them, so it can at least be
+ * given the text of a dropped label. */
+static bool find_target(const struct mta_work *w, const struct mta_peer *peer,
+                        struct ipm_target *out)
 {
     const struct mts_content_type *type = &mta_work_envelope(w)->content_type;
     const struct mta_capabilities capabilities = mta_rules_unpack(mta_rules_of(w));
@@ -343,9 +357,15 @@ static bool find_target(const struct mta_work *w, bool to_p2, struct ipm_target 
     *out = (struct ipm_target){.refused_forms = capabilities.refused_forms,
                                .refused_sets = capabilities.refused_sets,
                                .first_edition = capabilities.first_edition,
-                               .basic_only = to_p2,
-                               .to_1984 = to_p2 && type->built_in == MTS_CONTENT_P22};
-    return mts_is_interpersonal(mta_work_envelope(w)) && (out->to_1984 || ipm_refuses_any(out));
+                               .basic_only = peer->to_p2,
+                               .to_1984 = peer->to_p2 && type->built_in == MTS_CONTENT_P22};
+    out->dropped = mta_labels_lost(w, peer);
+    if (out->dropped.rank && !peer->to_1984 && is_protected(mta_work_envelope(w)))
+        out->dropped = (struct mts_marking){.rank = 0}; /* A text would break the signature. */
+    if (mts_is_interpersonal(mta_work_envelope(w)))
+        return out->to_1984 || ipm_refuses_any(out) || out->dropped.rank;
+    *out = (struct ipm_target){.dropped = out->dropped};
+    return out->dropped.rank && slice_eq(type->extended, P772);
 }
 
 int mta_content_open(struct mta_work *w, const struct mta_peer *peer, struct mta_failed *why,
@@ -356,11 +376,12 @@ int mta_content_open(struct mta_work *w, const struct mta_peer *peer, struct mta
     int error;
 
     *out = NULL;
-    if (!find_target(w, peer->to_p2, &target))
+    if (!find_target(w, peer, &target))
         return X4_OK;
     /* Associations of 1984 and of 1988 may take turns at the item. The examination for each is
      * kept, so that neither undoes the other's work. */
     while (*kept && ((*kept)->target.basic_only != target.basic_only ||
+                     (*kept)->target.dropped.rank != target.dropped.rank ||
                      (*kept)->may_come_back != peer->same_domain))
         kept = &(*kept)->other;
     if (*kept && !(*kept)->busy && (*kept)->result == X4_EBUSY) /* the store did not answer then */
@@ -391,6 +412,7 @@ struct mta_content_info mta_content_info(const struct mta_content *c)
         .needs_p22 = c->made.extended,
         .types = c->types,
         .summary = c->conversion ? c->summary : NULL,
+        .dropped = c->made.dropped.rank ? &c->made.dropped : NULL,
     };
 }
 

@@ -7,7 +7,11 @@
 
 #include "mta/convert/convert.h"
 #include "mta/work/work.h"
+#include "mts/label.h"
 #include "store/stream.h"
+
+/* The security labels that the envelope loses on its way to this peer. */
+struct mts_marking mta_labels_lost(const struct mta_work *w, const struct mta_peer *peer);
 
 /* Examines the content by the conversion rules of the work's item. With X4_OK and *out NULL it goes
  * as it is. X4_EUNSUPP: the conversion is prohibited or impossible, and *why says so. X4_EAGAIN: a
@@ -28,6 +32,7 @@ struct mta_content_info {
     bool needs_p22;
     struct slice types;  /* the converted encoded information types as a TLV, or absent */
     const char *summary; /* says for people what the body has become, or NULL */
+    const struct mts_marking *dropped; /* the labels that have become texts, or NULL */
 };
 /* The result is valid as long as the content. */
 struct mta_content_info mta_content_info(const struct mta_content *content);

@@ -5,6 +5,7 @@
 #include "mta/dedup/resend.h"
 #include "mta/retain/track.h"
 #include "mta/routing/former_holder.h"
+#include "mts/label.h"
 
 #include "mta/decide/decide.h"
 #include "mta/dedup/dedup.h"
@@ -339,6 +340,7 @@ static void no_way(struct mta_work *w, uint32_t i, enum mta_no_route why)
                                 "the content exceeds the size limit of every way"},
         [MTA_ROUTE_1984] = {MTS_UNABLE_TO_TRANSFER, MTS_UNABLE_TO_DOWNGRADE,
                             "the next hop speaks 1984 P1 and the object has no 1984 form"},
+        [MTA_ROUTE_LABEL] = {MTS_UNABLE_TO_TRANSFER, MTS_UNABLE_TO_DOWNGRADE, NULL},
         [MTA_ROUTE_NO_ADDRESS] = {MTS_UNABLE_TO_TRANSFER, MTS_UNRECOGNISED_OR_NAME,
                                   "a directory name without an O/R address leads nowhere"},
     };
@@ -351,6 +353,15 @@ static void no_way(struct mta_work *w, uint32_t i, enum mta_no_route why)
                                      w->arena)
             : r->text;
 
+    if (why == MTA_ROUTE_LABEL) {
+        const struct mts_marking lost = mts_marking_of(&mta_work_abridged(w)->extensions);
+
+        detail = mts_marking_refusal(&lost, w->arena);
+        MTA_WORK_EVENT(w, EVENT_LABEL_NOT_CARRIED, EV_STR("mts-id", w->mts_id),
+                       EV_STR("to", mta_work_recipient(w, i)), EV_STR("detail", detail));
+        mta_fail_recipient(w, i, r->reason, r->diagnostic, detail);
+        return;
+    }
     MTA_WORK_EVENT(w, EVENT_UNROUTABLE, EV_STR("mts-id", w->mts_id),
                    EV_INT("recipient", mta_work_recipient_number(w, i)),
                    EV_STR("to", mta_work_recipient(w, i)),

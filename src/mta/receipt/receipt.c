@@ -190,10 +190,12 @@ static int write_content(const struct notification *o, struct buf *out)
 }
 
 /* A notification has the priority and content type of its subject, and allows neither reports nor
- * conversion. */
+ * conversion. If it returns the message, it has its security label too. */
 static int write_envelope(const struct notification *o, struct buf *out)
 {
     const struct mts_envelope *env = &o->facts->mail->apdu.message.envelope;
+    const struct mts_extension *label =
+        mts_extension_find(&env->extensions, MTS_EXT_MESSAGE_SECURITY_LABEL);
     struct mts_submission s = {
         .kind = MTS_MESSAGE,
         .own = mta_identity(o->mta),
@@ -201,6 +203,7 @@ static int write_envelope(const struct notification *o, struct buf *out)
         .originator = o->notice.recipient,
         .recipients = &(struct mts_submit_recipient){&env->originator, .report = MTS_NO_REPORT},
         .recipient_count = 1,
+        .label = label && o->facts->content.len ? label->raw : SLICE_NONE,
         .content_type = {.which = MTS_CONTENT_BUILT_IN, .built_in = env->content_type.built_in},
         .priority = env->priority == MTS_URGENT || env->priority == MTS_NON_URGENT
                         ? (enum mts_priority)env->priority

@@ -6,6 +6,7 @@
 #include "mta/retain/track.h"
 
 #include "mta/retain/compact_json.h"
+#include "mts/label.h"
 #include "text/transfer.h"
 
 enum {
@@ -218,9 +219,12 @@ static void move_text(json_t *detail, const char *name, struct buf *text)
 static json_t *describe(const struct mta_work *w, json_t *detail)
 {
     const struct mts_envelope *env = mts_apdu_envelope(&w->apdu);
+    const struct mts_marking marking = mts_marking_of(mts_apdu_extensions(&w->apdu));
     struct buf text;
 
     buf_init(&text, LIMIT_ORADDR_TEXT);
+    if (marking.rank)
+        json_object_set_new(detail, "security-label", json_string(marking.words));
     if (env)
         mts_content_type_print(&env->content_type, &text);
     else

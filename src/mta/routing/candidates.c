@@ -8,6 +8,7 @@
 #include "mta/config/restrictions.h"
 #include "mta/config/settings.h"
 #include "mta/core/state.h"
+#include "mts/label.h"
 #include "p1/p1_out.h"
 
 #include <stdlib.h>
@@ -84,6 +85,13 @@ static enum mta_no_route obstacle(struct mta *mta, const struct mta_next_hop *ho
         return permission == MTA_PERMISSION_NOMEM ? MTA_ROUTE_NOMEM : MTA_ROUTE_RESTRICTED;
     if (hop->size_limit && query->content_len > hop->size_limit)
         return MTA_ROUTE_TOO_LONG;
+    if (query->envelope && (hop->to_1984 || hop->extensions == CONF_EXTENSIONS_CRITICAL)) {
+        struct mts_marking lost = {.rank = 0};
+
+        mts_marking_add_envelope(&lost, &query->envelope->extensions, hop->to_1984);
+        if (!mts_may_drop(&lost, hop->label_limit))
+            return MTA_ROUTE_LABEL;
+    }
     if (!hop->to_1984 || !query->envelope)
         return MTA_ROUTE_FOUND;
     switch (p1_downgrade_check(query->envelope, query->recipient, NULL)) {

@@ -36,6 +36,7 @@ enum mta_no_route {
     MTA_ROUTE_RESTRICTED, /* the sender may not use any connector left */
     MTA_ROUTE_TOO_LONG,   /* it exceeds the size limit of every connector left (R2.11) */
     MTA_ROUTE_1984,       /* it has no 1984 form, which every connector left needs (R9.4) */
+    MTA_ROUTE_LABEL,      /* every connector left would lose its security label */
     MTA_ROUTE_NOMEM,      /* out of memory */
 };
 

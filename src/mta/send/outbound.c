@@ -27,6 +27,7 @@ struct mta_out {
     struct buf prefix;             /* the APDU up to the content */
     struct mta_content *converted; /* NULL: as stored */
     struct mta_content_info content;
+    struct mts_marking lost;     /* the labels of the envelope that the copy lacks */
     struct store_stream *stream; /* of a content that is not in memory */
     void (*fetched)(void *ctx);
     void *fetched_ctx;
@@ -143,6 +144,9 @@ static struct mta_out *out_new(struct mta_work *w, const struct mta_peer *peer,
     *converted = NULL;
     o->content = o->converted ? mta_content_info(o->converted)
                               : (struct mta_content_info){.len = w->content_len};
+    o->lost = mta_labels_lost(w, peer);
+    if (o->lost.rank && w->kind == STORE_REPORT) /* What it returns must not go unlabelled. */
+        o->content.len = 0;
     o->priority = mta_work_priority(w);
     buf_init(&o->prefix, LIMIT_ENVELOPE);
     if (!o->mts_id || !o->originator || !o->to || !o->recipients)
@@ -368,11 +372,14 @@ static void track_sent(struct mta_out *o, struct store_txn *txn)
 {
     const struct mta_tracked t = {
         .mts_id = o->mts_id, .action = "transfer-out", .recipients = o->recipients};
+    const struct mts_marking *lost = o->content.dropped ? o->content.dropped : &o->lost;
 
     mta_track_recipients(o->mta, txn, &t,
-                         json_pack("{s:s, s:I, s:s*}", "connector", o->item->queue->dn,
+                         json_pack("{s:s, s:I, s:s*, s:s*}", "connector", o->item->queue->dn,
                                    "content-length", (json_int_t)o->content.len, "converted",
-                                   o->content.summary));
+                                   o->content.summary,
+                                   o->content.dropped ? "label-as-text" : "label-dropped",
+                                   lost->rank ? lost->words : NULL));
 }
 
 void mta_out_sent(struct mta_out **out)

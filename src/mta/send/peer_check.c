@@ -83,6 +83,27 @@ static void find_without_1984_form(struct mta_work *w, struct rejected *rejected
     buf_free(&why);
 }
 
+/* Routing has looked only at the envelope, and only at associations that we open. */
+static void find_lost_labels(struct mta_work *w, const struct mts_marking *lost,
+                             struct rejected *rejected)
+{
+    const char *connector = w->replaced->queue->dn;
+    struct mta_next_hop hop;
+
+    if (!lost || !lost->rank ||
+        (mta_describe_next_hop(w->mta, connector, &hop) && mts_may_drop(lost, hop.label_limit)))
+        return;
+    rejected->any = true;
+    rejected->failed = (struct mta_failed){.reason = MTS_UNABLE_TO_TRANSFER,
+                                           .diagnostic = MTS_UNABLE_TO_DOWNGRADE,
+                                           .text = mts_marking_refusal(lost, w->arena)};
+    LOG_EVENT(w->mta->log, mta_wall(w->mta), EVENT_LABEL_NOT_CARRIED, EV_STR("mts-id", w->mts_id),
+              EV_STR("to", mta_work_recipients(w)), EV_STR("connector", connector),
+              EV_STR("detail", rejected->failed.text));
+    for (size_t i = 0; i < w->recipients.count; i++)
+        rejected->recipient[i] = true;
+}
+
 /* Replaces the item by one with the conversion rules of today. */
 static void renew_rules(struct mta_work *w)
 {
@@ -157,6 +178,7 @@ static bool decide_rejected(struct mta_work *w, const struct mta_command *comman
 static int find_rejected(struct mta_work *w, const struct mta_peer *peer,
                          struct mta_content **converted, bool *decided)
 {
+    const struct mts_marking lost = mta_labels_lost(w, peer);
     int error = X4_OK;
     struct rejected rejected = {
         .recipient = arena_array(w->arena, w->recipients.count + 1, sizeof(*rejected.recipient))};
@@ -167,11 +189,15 @@ static int find_rejected(struct mta_work *w, const struct mta_peer *peer,
         return X4_OK;
     find_too_long(w, peer, &rejected);
     rejected.waits = !rejected.any && must_wait(w->replaced, peer);
+    if (!rejected.any)
+        find_lost_labels(w, &lost, &rejected);
     if (!rejected.any && peer->to_1984)
         find_without_1984_form(w, &rejected);
     if (!rejected.any) {
         error = mta_content_open(w, peer, &rejected.failed, converted);
-        if (error != X4_EUNSUPP)
+        if (*converted)
+            find_lost_labels(w, mta_content_info(*converted).dropped, &rejected);
+        if (error != X4_EUNSUPP && !rejected.any)
             return error;
         if (mta_rules_are_outdated(w) &&
             !(rejected.waits && w->replaced->form)) { /* no copy was made under the old rules */
@@ -179,7 +205,8 @@ static int find_rejected(struct mta_work *w, const struct mta_peer *peer,
             *decided = true;
             return X4_OK;
         }
-        log_unconvertible(w, &rejected.failed);
+        if (error)
+            log_unconvertible(w, &rejected.failed);
         for (size_t i = 0; i < w->recipients.count; i++)
             rejected.recipient[i] = true;
     }

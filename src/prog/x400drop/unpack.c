@@ -5,6 +5,7 @@
 
 #include "ipm/open/interchange.h"
 #include "ipm/show/extract.h"
+#include "ua/envelope_json.h"
 #include "ua/json_text.h"
 
 enum { FILES_MAX = 999, FORWARDED_MAX = 8 };
@@ -93,8 +94,9 @@ static struct path name_of(const struct arrival *a, const struct pieces *all, si
 static json_t *describe(const struct arrival *a, const char *partner, const struct pieces *all,
                         size_t i)
 {
-    static const char *const copied[] = {"mts-id",   "content-type",   "content-identifier",
-                                         "priority", "subject-mts-id", "results"};
+    static const char *const copied[] = {"mts-id",        "content-type",   "content-identifier",
+                                         "priority",      "subject-mts-id", "results",
+                                         "security-label"};
     const struct piece *piece = &all->items[i];
     const struct ipm_heading *heading = a->opened.heading;
     json_t *about =
@@ -121,6 +123,7 @@ int unpack(struct drop *d, const struct arrival *arrival)
     json_t *manifest = json_pack("{s:s, s:s, s:s*, s:[]}", "partner", partner, "fingerprint",
                                  arrival->fingerprint.text, "mts-id",
                                  x4_json_text(arrival->entry, "mts-id"), "files");
+    const struct mts_marking marking = ipm_content_marking(&arrival->content);
     struct pieces all = {.count = 0};
     int error = find_pieces(d, arrival, &all);
 
@@ -128,6 +131,7 @@ int unpack(struct drop *d, const struct arrival *arrival)
         const struct path name = name_of(arrival, &all, i);
         json_t *about = describe(arrival, partner, &all, i);
 
+        json_object_set_new(about, "content-security-label", ua_marking(marking));
         error = file_save(d, path_of(UNPACKING "/%s", name.text), &all.items[i].octets);
         if (!error)
             error = file_save_json(d, path_of(UNPACKING "/%s.json", name.text), about);

@@ -10,6 +10,7 @@
 #include "mts/identifier_text.h"
 #include "prog/x400ua/describe.h"
 #include "ua/ats.h"
+#include "ua/envelope_json.h"
 #include "ua/json_text.h"
 
 #include <ctype.h>
@@ -131,7 +132,7 @@ static void show(struct arrival *a, struct ipm_source content)
     struct slice beginning;
 
     if (content.len)
-        put_text(a, &content, IPM_SHOW_AS_MAIL);
+        put_text(a, &content, IPM_SHOW_AS_MAIL | IPM_SHOW_BELOW_MARKING);
     if (ipm_source_run(&content, 0, content.len < HEADING_MAX ? content.len : HEADING_MAX,
                        &a->arena, &content) ||
         ipm_source_load(&content, HEADING_MAX, &a->arena, &beginning))
@@ -163,6 +164,8 @@ static void tell_kept(const json_t *entry, const char *kind)
     json_array_foreach(json_object_get(entry, "results"), i, result) has_failure |=
         !x4_json_flag(result, "delivered");
     person_text(x4_json_text(entry, "originator"), person);
+    if (entry_label(entry))
+        printf("[%s] ", entry_label(entry));
     if (entry_is_report(entry))
         print_line(stdout, "A %sdelivery report %s in %s", has_failure ? "non-" : "", verb, folder);
     else if (ats)
@@ -297,6 +300,8 @@ bool arrival_finish(struct arrival *a)
     if (ipm_open(&content, &parts, &opened))
         opened = (struct ipm_opened){.heading = NULL};
     json_object_set_new(a->entry, "content-length", json_integer((json_int_t)content.len));
+    json_object_set_new(a->entry, "content-security-label",
+                        ua_marking(ipm_content_marking(&content)));
     json_object_set_new(a->entry, "subject", ua_text(slice_str(opened.subject)));
     if (ats_read(&opened, &parts, &ats) == X4_OK)
         json_object_set_new(a->entry, "ats", ua_ats_json(&ats));

@@ -3,6 +3,7 @@
 #include "prog/x400ua/describe.h"
 
 #include "clock/clock.h"
+#include "ipm/open/open.h"
 #include "ipm/open/part.h"
 #include "mts/content_type.h"
 #include "ua/envelope_json.h"
@@ -66,6 +67,7 @@ static void put_message(json_t *out, const struct p3_message_delivery *message, 
     json_object_set_new(out, "submitted-ms", ua_time(f->submission_time, now));
     json_object_set_new(out, "delivered-ms", ua_time(message->time, now));
     put_content(out, &type, f->content_identifier);
+    (void)ua_put_label(out, &f->extensions, arena);
     ua_put_lists(out, &f->extensions, false, arena, now);
 }
 
@@ -85,6 +87,7 @@ static void put_report(json_t *out, const struct mts_report_content *report, str
     json_object_set_new(out, "subject-mts-id", describe_identifier(&report->subject));
     json_object_set_new(out, "results", results);
     put_content(out, &report->content_type, report->content_identifier);
+    (void)ua_put_label(out, &report->extensions, arena);
     ua_put_lists(out, &report->extensions, true, arena, now);
 }
 
@@ -112,11 +115,29 @@ const enum ms_attribute_id listed_attributes[LISTED_ATTRIBUTES] = {
     MS_ATTR_MESSAGE_IDENTIFIER,
     MS_ATTR_SUBJECT_SUBMISSION_IDENTIFIER,
     MS_ATTR_SUBJECT,
-    MS_ATTR_IPM_ENTRY_TYPE};
+    MS_ATTR_IPM_ENTRY_TYPE,
+    MS_ATTR_MESSAGE_SECURITY_LABEL,
+    MS_ATTR_IPM_SECURITY_LABEL};
+
+static json_t *listed_labels(const struct ms_entry_information *entry)
+{
+    const struct slice of_envelope = ms_information_values(entry, MS_ATTR_MESSAGE_SECURITY_LABEL);
+    const struct ipm_extension of_heading = {
+        .type = ipm_oid_security_label,
+        .value = ms_information_values(entry, MS_ATTR_IPM_SECURITY_LABEL)};
+    struct mts_marking marking = {.rank = 0};
+
+    if (of_envelope.len)
+        mts_marking_add(&marking, of_envelope, MTS_LABEL_PLAIN);
+    if (of_heading.value.len)
+        ipm_add_heading_labels(&of_heading, &marking, NULL);
+    return ua_marking(marking);
+}
 
 json_t *describe_listed(const struct ms_entry_information *entry)
 {
-    json_t *out = json_pack("{s:I}", "number", (json_int_t)entry->number);
+    json_t *out = json_pack("{s:I, s:o*}", "number", (json_int_t)entry->number, "security-label",
+                            listed_labels(entry));
     struct mts_identifier identifier;
     struct or_name name;
     struct arena arena;

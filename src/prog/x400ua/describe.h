@@ -11,8 +11,8 @@ json_t *describe_identifier(const struct mts_identifier *identifier);
 /* The envelope of a message, or a report. */
 json_t *describe_object(const struct agent_object *object);
 
-/* An entry of a list that has asked for these attributes. The last two are of X.420, and a store
- * may know only the others. */
-enum { LISTED_ATTRIBUTES = 10, GENERAL_ATTRIBUTES = 8 };
+/* An entry of a list that has asked for these attributes. A store may not know the last two, which
+ * are labels, nor the two of X.420 before them. */
+enum { LISTED_ATTRIBUTES = 12, UNLABELLED_ATTRIBUTES = 10, GENERAL_ATTRIBUTES = 8 };
 extern const enum ms_attribute_id listed_attributes[LISTED_ATTRIBUTES];
 json_t *describe_listed(const struct ms_entry_information *entry);

@@ -69,8 +69,9 @@ static int visit_selected(struct ctl *ctl, size_t attributes, visit_fn *visit,
         json_array_clear(page.entries);
         status = session_await(s, agent_list(s->agent, &selection, listed_attributes, attributes),
                                take_page, &page);
-        if (s->error_code == MS_ATTRIBUTE_ERROR && attributes == LISTED_ATTRIBUTES) {
-            attributes = GENERAL_ATTRIBUTES;
+        if (s->error_code == MS_ATTRIBUTE_ERROR && attributes > GENERAL_ATTRIBUTES) {
+            attributes =
+                attributes == LISTED_ATTRIBUTES ? UNLABELLED_ATTRIBUTES : GENERAL_ATTRIBUTES;
             status = EXIT_DONE;
         } else if (status != EXIT_DONE) {
             complain(0, "the entries cannot be listed: %s", s->failure);
@@ -133,7 +134,8 @@ static void print_entry(const struct ctl *ctl, const json_t *entry, struct table
     table_add_time(table, entry, "delivered-ms");
     table_add_member(table, entry, "content-length");
     table_add_person(table, entry, "originator");
-    table_add(table, notification || entry_is_report(entry)
+    table_add_marked(table, entry,
+                     notification || entry_is_report(entry)
                          ? remark
                          : x4_json_text_or(entry, "title", x4_json_text(entry, "subject")));
 }

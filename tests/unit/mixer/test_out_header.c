@@ -29,7 +29,7 @@ static void the_envelope_can_stop_a_message(void **state)
     outgoing_extend(&o, &o.envelope->extensions, MTS_EXT_MESSAGE_SECURITY_LABEL,
                     &(struct mts_security_label){.classification = {true, 4}});
     outgoing_fails(&o, 1, 18);
-    expect_within(slice_str(o.rig->outcomes->text), "message-security-label");
+    expect_within(slice_str(o.rig->outcomes->text), "drop-labels-up-to cannot allow: SECRET");
     o.rig->settings.max_content = 10;
     outgoing_fails(&o, 1, 7);
     o.envelope->content_type.built_in = MTS_CONTENT_EDI;
@@ -51,6 +51,7 @@ static void an_extension_stops_a_message_if_critical_for_transfer_or_delivery(vo
                         &(struct mts_security_label){.classification = {true, 4}});
         label = BER_ITEM(*all, struct mts_extension, all->count - 1);
         label->raw = SLICE_NONE;
+        label->type = SLICE_LIT("\x80\x01\x63"); /* A label has rules of its own. */
         label->criticality = (struct ber_bits){slice_make(&criticality, 1)};
         if (bit == MTS_FOR_SUBMISSION)
             expect_field(outgoing_send(&o), "From", "Ann Smith <" ANN_MAIL ">");

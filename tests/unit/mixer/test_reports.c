@@ -438,6 +438,24 @@ static void a_dsn_returns_the_content_but_relays_none(void **state)
     assert_string_equal(mime_find_raw(dsn->parts[1].groups, "Original-Envelope-Id"), "QQ314159");
 }
 
+static void a_dsn_returns_nothing_that_is_labelled(void **state)
+{
+    struct rig *rig = *state;
+    const struct rig_apdu *subject = send_figures(rig, 0);
+    struct mts_apdu *report = report_on(rig, subject, unknown);
+    struct mts_extension label = {.type = SLICE_LIT("\x80\x01\x14"),
+                                  .value = SLICE_LIT("\x31\x03\x02\x01\x02")};
+    const struct slice in_heading =
+        SLICE_LIT("\xa0\x1a\x31\x16\x6b\x03\x13\x01\x31\xaf\x0f\x30\x0d\x06\x04"
+                  "\x56\x01\x05\x04\x30\x05\xa0\x03\x02\x01\x02\x30\x00");
+
+    expect_within(leave(rig, report, in_heading), "text/rfc822-headers");
+    report->report.envelope.extensions = (struct ber_list){&label, 1};
+    expect_within(leave(rig, report, subject->content), "text/rfc822-headers");
+    rig->settings.label_limit = 3;
+    expect_within(leave(rig, report, subject->content), "\r\n\r\nRESTRICTED\r\n");
+}
+
 /* An IPM of exactly so many octets. */
 static struct slice content_of_length(struct rig *rig, size_t len)
 {
@@ -719,6 +737,7 @@ int main(void)
         RIG_TEST(only_who_has_asked_gets_a_dsn),
         RIG_TEST(a_report_goes_to_who_has_had_the_alias),
         RIG_TEST(a_dsn_returns_the_content_but_relays_none),
+        RIG_TEST(a_dsn_returns_nothing_that_is_labelled),
         RIG_TEST(a_long_content_is_returned_in_neither_direction),
         RIG_TEST(a_report_adds_no_fields_and_tells_others_nothing),
         RIG_TEST(a_member_of_a_list_is_not_taken_for_the_rcpt_of_its_number),

@@ -59,6 +59,13 @@ declare namespace Api {
     notification?: string;
     /** What the body of the copy was converted to, in words. */
     converted?: string;
+    /** In words: the envelope's label, and those that a copy has only as text, or not at all. */
+    'security-label'?: string;
+    'label-as-text'?: string;
+    'label-dropped'?: string;
+    /** Of an ATS message. */
+    ats?: string;
+    filed?: string;
     kind?: string;
     originator?: string;
     /** Absent if normal. */
@@ -156,6 +163,7 @@ declare namespace Api {
 
   interface TrackedMessage {
     'mts-id': string;
+    'security-label'?: string;
     /** The priority and the filing time of an ATS message. */
     ats?: string;
     filed?: string;

@@ -73,6 +73,8 @@ declare namespace Api {
 
   /** What a list shows of an envelope. All members are absent if it cannot be read. */
   interface EnvelopeSummary {
+    /** In words: "SECRET, EXERCISE ONLY (policy 2.999.1, 1 category)". */
+    'security-label'?: string;
     kind?: string;
     'mts-id'?: string;
     'content-length'?: Integer;
@@ -99,6 +101,8 @@ declare namespace Api {
     trace?: TraceElement[];
     'internal-trace'?: TraceElement[];
     extensions?: string[];
+    /** The ExtensionField of the label in base64, for a reply or a forward to repeat. */
+    'security-label-field'?: string;
     'disclose-recipients'?: boolean;
     'encoded-information-types'?: string[];
     /** What the body is now, if an MTA has converted it. */
@@ -181,6 +185,8 @@ declare namespace Api {
     to: string[];
     recipients: Integer;
     priority?: Priority;
+    /** The labels of envelope and heading, in words. */
+    'security-label'?: string;
     subject?: string;
     'content-type-text'?: string;
     /** The IPM identifier of a message, or the one that a notification is about. */
@@ -262,6 +268,8 @@ declare namespace Api {
     'content-length'?: Integer;
     'deferred-until-ms'?: Instant;
     'latest-delivery-ms'?: Instant;
+    /** As an Envelope has it. */
+    'security-label-field'?: string;
     'disclose-recipients'?: boolean;
     'conversion-prohibited'?: boolean;
     'conversion-with-loss-prohibited'?: boolean;

@@ -29,6 +29,8 @@ declare namespace Api {
   }
 
   interface QueueItem extends ItemPlace {
+    /** In words; empty if the envelope has none. */
+    'security-label'?: string;
     kind: string;
     priority: Priority;
     originator: string;

@@ -53,6 +53,8 @@ void x400_describe_next_hop(const struct directory *directory, const struct conf
     out->to_1984 = conf_enum(o, "conformance") == CONF_1984;
     out->closed = out->closed || conf_schedule(o, "schedule", &week) == CONF_NEVER;
     out->capabilities = x400_capabilities(o);
+    out->extensions = conf_enum(o, "extensions");
+    out->label_limit = conf_enum(o, "drop-labels-up-to");
     out->own_name = conf_str(o, "local-mta-name");
     out->mta_name = conf_str(o, "remote-mta-name");
     out->has_domain = conf_gdi(o, "remote-gdi", &gdi);

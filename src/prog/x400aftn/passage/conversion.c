@@ -119,6 +119,7 @@ int conversion_begin(struct conversion *c, const struct gateway *g, int64_t time
                             .splits = conf_bool(s->object, "split-long-texts"),
                             .cuts_optional_data = conf_bool(s->object, "cut-optional-data"),
                             .converts_latin1 = conf_bool(s->object, "convert-latin1"),
+                            .label_limit = conf_enum(s->object, "drop-labels-up-to"),
                             .is_extended = is_extended,
                             .recall = recall,
                             .ctx = c};

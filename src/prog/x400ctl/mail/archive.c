@@ -6,6 +6,7 @@
 #include "conf/directory/directory.h"
 #include "prog/x400ctl/mail/mail.h"
 
+#include "cli/mail/mail.h"
 #include <errno.h>
 #include <limits.h>
 #include <string.h>
@@ -52,12 +53,12 @@ static void add_subject(struct table *table, const json_t *entry, const char *na
         table_add(table, "(damaged in the store)");
     } else if (kind && about && strcmp(kind, "message") != 0) {
         snprintf(text, sizeof(text), "(%s on %s)", kind, about);
-        table_add(table, text);
+        table_add_marked(table, entry, text);
     } else if (type && !x4_json_text(entry, name)) {
         snprintf(text, sizeof(text), "(%s)", type);
-        table_add(table, text);
+        table_add_marked(table, entry, text);
     } else {
-        table_add(table, x4_json_text(entry, name));
+        table_add_marked(table, entry, x4_json_text(entry, name));
     }
 }
 

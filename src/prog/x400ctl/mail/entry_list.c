@@ -5,10 +5,12 @@
 
 #include "base/error.h"
 #include "base/units.h"
+#include "cli/mail/mail.h"
 #include "ipm/ipm.h"
 #include "ipm/open/excerpt.h"
 #include "ipm/open/open.h"
 #include "ua/ats.h"
+#include "ua/envelope_json.h"
 
 #include <stdlib.h>
 #include <string.h>
@@ -87,7 +89,7 @@ static json_t *subject_of(const char *hex)
         subject = json_string(ipm.ipn ? notification_text(ipm.ipn) : ipm.subject);
     arena_free(&arena);
     ats = ats_glance(slice_make(head, len));
-    return ua_ats_title(&ats, subject);
+    return ua_marked_title(ipm.marking.words, ua_ats_title(&ats, subject));
 }
 
 /* Gives the entries from this index on a member "subject". Returns false if that is refused, as it
@@ -155,7 +157,7 @@ static void add_row(struct table *table, const json_t *entry, const json_t *uses
         buf_printf(&subject, "(%s)", x4_json_text(entry, "content-type-text"));
     else
         buf_text(&subject, x4_json_text_or(entry, "subject", ""));
-    table_add(table, buf_cstr(&subject));
+    table_add_marked(table, entry, buf_cstr(&subject));
     buf_free(&subject);
 }
 

@@ -8,6 +8,7 @@
 #include "clock/clock.h"
 #include "ipm/show/internet_mail.h"
 #include "ipm/show/show.h"
+#include "ua/envelope_json.h"
 
 #include <string.h>
 #include <time.h>
@@ -18,16 +19,18 @@ enum { SHOWN_MAX = 64 * 1024 * 1024 };
 /* Writes the content as text. Of a content that a report has returned only the heading is shown,
  * which is enough to recognise the message. With --json, "From:" is always the
  * heading's originator, even if the message was Internet mail. */
-static void describe(const json_t *entry, struct slice content, const struct ctl *ctl,
-                     struct buf *out)
+static void describe(json_t *entry, struct slice content, const struct ctl *ctl, struct buf *out)
 {
     const bool is_short =
         !ctl->json && output_is_for_people() && !args_option(&ctl->args, "envelope");
     const unsigned what = (entry_is_report(entry) ? IPM_SHOW_HEADINGS : IPM_SHOW_ALL) |
-                          (ctl->json ? 0 : IPM_SHOW_AS_MAIL) | (is_short ? IPM_SHOW_INTERNET : 0);
+                          (ctl->json ? 0 : IPM_SHOW_AS_MAIL | IPM_SHOW_BELOW_MARKING) |
+                          (is_short ? IPM_SHOW_INTERNET : 0);
     const char *type = x4_json_text(entry, "content-type-text");
+    const struct ipm_source source = ipm_source_of(&content);
     int result;
 
+    json_object_set_new(entry, "content-security-label", ua_marking(ipm_content_marking(&source)));
     if (type) /* Some other types, such as P772, are built like an interpersonal message. */
         buf_printf(out, "%-*s%s\n", ENTRY_LABEL_WIDTH, "Content:", type);
     result = ipm_show(content, what, clock_wall_ms(), out);

@@ -159,6 +159,7 @@ static int send_reply(struct ctl *ctl, struct reply *r, const json_t *entry,
         return complain(EXIT_REFUSED, "the reply has too many recipients");
     if (answering.problem)
         complain(0, "%s", answering.problem);
+    ctl->label = json_incref(json_object_get(entry, "security-label-field"));
     return cmd_send(ctl);
 }
 

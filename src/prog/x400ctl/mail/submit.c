@@ -81,6 +81,7 @@ static int post_message(struct ctl *ctl, json_t *envelope, const struct ipm_sour
 {
     struct request r = request_begin(ctl, "POST", "/v1/messages");
 
+    json_object_set(envelope, "security-label-field", ctl->label);
     if (content)
         submit_composed(&r, envelope, content);
     else
@@ -103,12 +104,25 @@ static bool split_entry(const char *value, char *mailbox, size_t size, const cha
     return true;
 }
 
+/* A message that forwards another gets the label of its envelope, which has room for only one. */
+static void inherit_label(struct request *r)
+{
+    json_t *label = json_object_get(r->json, "security-label-field");
+
+    if (!r->ctl->label)
+        r->ctl->label = json_incref(label);
+    else if (label && !json_equal(label, r->ctl->label))
+        r->status = complain(EXIT_REFUSED, "--forward-entry: the messages have different security "
+                                           "labels; forward each by itself");
+}
+
 /* The stored content, and when it was delivered. */
 static void fetch_entry(struct request *r, struct buf *content, char delivered[MTS_UTCTIME_LEN + 1])
 {
     if (request_send(r) && !x4_json_text_is(r->json, "kind", "message"))
         r->status = complain(EXIT_REFUSED, "--forward-entry: the entry is a %s, not a message",
                              x4_json_text_or(r->json, "kind", "unknown object"));
+    inherit_label(r);
     mts_utctime_print(x4_json_int(r->json, "delivered-ms"), delivered);
     buf_text(&r->target, "/content");
     request_send(r);
@@ -144,6 +158,8 @@ int cmd_send(struct ctl *ctl)
     if (sent)
         print_result(ctl, sent, show_submitted);
     json_decref(sent);
+    json_decref(ctl->label);
+    ctl->label = NULL;
     return status;
 }
 

@@ -86,6 +86,7 @@ static void tell(const json_t *item)
 {
     const char *dn = x4_json_text_or(item, "connector", "");
 
+    print_member_fact("Label", item, "security-label");
     print_member_fact("Why", item, "reason");
     if (!*x4_json_text_or(item, "reason", ""))
         print_member_fact("Why", item, "problem");
@@ -102,13 +103,15 @@ static void tell(const json_t *item)
 
 static void list(const json_t *item)
 {
+    json_t *shown = json_pack("{s:s*}", "security-label", x4_json_text(item, "security-label"));
     json_t *rest = json_deep_copy(item), *result;
     size_t i;
 
     json_array_foreach(json_object_get(rest, "results"), i, result)
         json_object_del(result, "cause");
-    show_members(rest);
-    json_decref(rest);
+    json_object_update_new(shown, rest);
+    show_members(shown);
+    json_decref(shown);
 }
 
 /* Appends the number of the item that has an MTS identifier, or the local part of one. A message

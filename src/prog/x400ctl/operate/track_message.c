@@ -326,6 +326,7 @@ static void tell(const json_t *story)
         suggest_command("list the messages of the last day", "track", NULL);
         return;
     }
+    print_member_fact("Label", message, "security-label");
     if (x4_json_text(message, "ats"))
         print_fact("ATS", "%s, filed %s", x4_json_text(message, "ats"),
                    x4_json_text_or(message, "filed", ""));

@@ -15,6 +15,7 @@ struct ctl {
     struct arena names;          /* the DNs that short names have turned out to mean */
     struct slice quoted_subject; /* of a reply: see struct ipm_message */
     const struct ats *answered;  /* of a reply: see struct ua_ats_request */
+    json_t *label; /* security-label-field of what is answered or forwarded, or NULL */
 };
 
 /* The headings under which the help lists the commands, in this order. */

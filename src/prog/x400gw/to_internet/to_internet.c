@@ -42,8 +42,9 @@ struct passage {
     struct progress progress;
     struct mixer_outcome *outcomes; /* those of progress */
     bool unrecorded;                /* Some of the progress could not be written. */
-    bool overfull;         /* The last transaction had too many recipients, but settled some. */
-    bool is_deferral_told; /* x400d gets the mail server's reason why it has to wait. */
+    bool overfull;            /* The last transaction had too many recipients, but settled some. */
+    bool is_deferral_told;    /* x400d gets the mail server's reason why it has to wait. */
+    char marking[MIXER_TEXT]; /* the security labels that go as text */
     struct buf id;
     struct buf originator; /* its key, if its rate is limited */
 };
@@ -96,9 +97,14 @@ static void tell_reply(struct passage *p, const struct smtp_reply *r, json_t *re
     const enum reply_result result = smtp_reply_positive(r)    ? REPLY_PASSED
                                      : smtp_reply_permanent(r) ? REPLY_REFUSED
                                                                : REPLY_DEFERRED;
+    const struct mts_marking lost = mts_marking_of(mts_apdu_extensions(&p->apdu));
     struct buf words;
 
     buf_init(&words, LIMIT_SMTP_LINE);
+    if (result == REPLY_PASSED && *p->marking)
+        buf_printf(&words, "its security label went only as text: %s; ", p->marking);
+    else if (result == REPLY_PASSED && lost.rank)
+        buf_printf(&words, "its security label was dropped: %.200s; ", lost.words);
     buf_text(&words, "the mail server says ");
     if (r->status.subject || r->status.detail)
         smtp_reply_write(r, &words);
@@ -408,6 +414,10 @@ static int convert(struct passage *p)
         return why_no_memory(&p->c.why);
     error = convert_object(&p->c, &p->object, outcomes);
     for (size_t i = 0; !error && i < p->count; i++) {
+        if (outcomes[i].fate == MIXER_PASSED && *outcomes[i].text) {
+            memcpy(p->marking, outcomes[i].text, sizeof(p->marking));
+            *outcomes[i].text = '\0'; /* From here on it says why the recipient waits. */
+        }
         if (!p->progress.settled[i])
             p->outcomes[i] = outcomes[i];
     }

@@ -29,6 +29,7 @@ import { Review } from '../changes/review';
 import { fieldHref } from '../connectors/links';
 import { Correspondent } from '../correspondent';
 import { usePaging } from '../mailboxes/paging';
+import { RowLabel } from '../message/label';
 import { asFilter } from '../track/filter';
 import { ArchivedMessage } from './entry';
 
@@ -45,7 +46,7 @@ const CHIPS = {
 
 function subjectOf(row: Row) {
   if (row.damaged) return <State tone="bad">damaged in the store</State>;
-  if (row.kind === 'message' && row.subject) return row.subject;
+  if (row.kind === 'message' && row.subject) return <Text>{row.subject}</Text>;
   const kind = row.kind === 'message' ? (row['content-type-text'] ?? 'no subject') : row.kind;
   return <span class="dim">({kind})</span>;
 }
@@ -76,7 +77,17 @@ const COLUMNS: Column<Row>[] = [
       </>
     ),
   },
-  { title: 'Subject', width: 160, grow: 2, cell: subjectOf },
+  {
+    title: 'Subject',
+    width: 160,
+    grow: 2,
+    cell: (row) => (
+      <>
+        <RowLabel of={row} />
+        {subjectOf(row)}
+      </>
+    ),
+  },
   {
     title: 'Size',
     width: 76,

@@ -14,6 +14,7 @@ import {
   trackLink,
 } from '../message/envelope';
 import '../message/message.css';
+import { Label } from '../message/label';
 import { Octets } from '../message/octets';
 import { Download, Reading, useReading } from '../message/reading';
 
@@ -34,6 +35,7 @@ function Opened({ id, envelope }: Api.ArchivedEnvelope) {
   const tab = tabs.find((one) => one.id === param('tab'))?.id ?? '';
   return (
     <>
+      <Label of={envelope} />
       <Tabs label="Entry" tabs={tabs} current={tab} />
       {!tab && reportOn && (
         <>

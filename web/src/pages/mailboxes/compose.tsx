@@ -7,6 +7,7 @@ import { param, setParams } from '../../router';
 import { may } from '../../session';
 import { Button, Dialog, ErrorNotice, Notice, Section, toast } from '../../ui';
 import { trackLink } from '../message/envelope';
+import { Label } from '../message/label';
 import { TimeLine } from '../track/timeline';
 import { ComposeFields, FIELDS } from './compose-fields';
 import { composing, mailboxChanges, submit, typedRecipients, type Draft } from './draft';
@@ -79,6 +80,7 @@ function Form({ start }: { start: Draft }) {
       submit={{ label: 'Send', need: 'operate', run: () => send(false) }}
     >
       <ComposeFields draft={draft} edit={edit} refusal={error?.body} />
+      {draft.labelled && <Label of={draft.labelled} />}
       {draft.warning && <Notice tone="warn">Mind that {draft.warning}.</Notice>}
       {!FIELDS.includes(error?.body.where ?? '') && <ErrorNotice error={error} />}
     </Dialog>

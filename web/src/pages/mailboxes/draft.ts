@@ -35,6 +35,8 @@ export interface Draft {
   /** As <input type=datetime-local> has it, in UTC. */
   deferred: string;
   about?: Pick<Console.Form, 'in-reply-to' | 'forward'>;
+  /** The envelope whose security label it repeats. */
+  labelled?: Api.Envelope;
 }
 
 /** How the open form began. */
@@ -110,7 +112,9 @@ export function writeReply(
     to: to.map(shortAddress).join('\n'),
     cc: toAll ? [...new Set(others)].map(shortAddress).join('\n') : '',
     subject: prefixed('Re:', reading.subject),
-    text: quoted ? `${visible(quoted, true)}\n\n` : '',
+    labelled: entry,
+    // A label in the content is not repeated, so neither is the text that it covers.
+    text: quoted && !reading['security-label'] ? `${visible(quoted, true)}\n\n` : '',
     about: { 'in-reply-to': isLegal(reading.id) ? reading.id : undefined },
     // Teleprinters have no sign for a quotation, and the answer to distress is no distress itself.
     ...(reading.ats && {
@@ -125,9 +129,15 @@ export function writeReply(
 export function writeForward(
   from: string,
   forward: Console.Form['forward'],
+  labelled: Api.Envelope,
   subject?: string,
 ): void {
-  writeNew(from, { title: 'Forward', subject: prefixed('Fwd:', subject), about: { forward } });
+  writeNew(from, {
+    title: 'Forward',
+    subject: prefixed('Fwd:', subject),
+    about: { forward },
+    labelled,
+  });
 }
 
 const lines = (text: string): string[] =>
@@ -219,6 +229,7 @@ export async function submit(draft: Draft, probe: boolean): Promise<Console.Comp
     receipt: draft.receipt,
     'deferred-until-ms': draft.deferred ? Date.parse(`${draft.deferred}Z`) : undefined,
     probe,
+    'security-label-field': draft.labelled?.['security-label-field'],
     ...draft.about,
   };
   if (!keys.has(draft)) keys.set(draft, crypto.randomUUID());

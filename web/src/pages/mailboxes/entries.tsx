@@ -21,6 +21,7 @@ import {
 } from '../../ui';
 import { Correspondent } from '../correspondent';
 import { whyNotDelivered } from '../message/envelope';
+import { RowLabel } from '../message/label';
 import { mailboxChanges, writeTest } from './draft';
 import { CHANGE, changeEntries, DeleteEntries } from './entry-actions';
 import { mailboxHref } from './names';
@@ -67,6 +68,7 @@ function Subject({ row, subject }: { row: Row; subject?: string | null }) {
     );
   return (
     <>
+      <RowLabel of={row} />
       {row.priority === 'urgent' && (
         <>
           <State tone="warn">urgent</State>{' '}

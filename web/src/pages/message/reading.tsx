@@ -6,6 +6,7 @@ import { encodePath, size } from '../../format';
 import { useApi } from '../../resource';
 import { may } from '../../session';
 import { Button, Empty, Facts, Notice, State, Text, Time } from '../../ui';
+import { Label } from './label';
 
 export const useReading = (source: string | null) =>
   useApi('GET /decode/reading', source ? { query: { of: source } } : null);
@@ -36,6 +37,7 @@ function Part({ part, source }: { part: Console.BodyPart; source: string }) {
   const isShown = part.text !== undefined || part.forwarded;
   return (
     <div class={part.forwarded ? 'stack message-forwarded' : 'stack'}>
+      <Label of={part} title="Label of this part" />
       {part.forwarded && (
         <small>
           Forwarded <Text>{part.forwarded.mail?.['file-name']}</Text>
@@ -97,6 +99,7 @@ export function Reading({ reading, source, originator, via, delivered, converted
   const sender = people(from && [from]);
   const authors = people(reading['authorized-by']);
   const facts = {
+    'Sender’s marking': reading['senders-marking'] && <Text>{reading['senders-marking']}</Text>,
     ...atsFacts(reading),
     Subject: reading.subject && (
       <strong>
@@ -119,6 +122,7 @@ export function Reading({ reading, source, originator, via, delivered, converted
   };
   return (
     <div class="stack message-reading">
+      <Label of={reading} title="Label in the content" />
       {reading.shortened && (
         <Notice tone="warn">
           Not all of it is shown: it is too long for this page, or its end is malformed. The

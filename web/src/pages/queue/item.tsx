@@ -5,6 +5,7 @@ import { nameOf, size } from '../../format';
 import { visible } from '../../text';
 import { Age, Relative, State, type Column, type Tone } from '../../ui';
 import { Correspondent } from '../correspondent';
+import { RowLabel } from '../message/label';
 
 const TONES: Record<Api.ItemState, Tone> = {
   ready: 'idle',
@@ -58,7 +59,12 @@ export const COLUMNS: Column<Api.QueueItem>[] = [
     title: 'From',
     width: 104,
     grow: 2,
-    cell: (item) => <Correspondent address={item.originator} />,
+    cell: (item) => (
+      <>
+        <RowLabel of={item} />
+        <Correspondent address={item.originator} />
+      </>
+    ),
   },
   { title: 'To', width: 104, grow: 2, cell: Recipients },
   {

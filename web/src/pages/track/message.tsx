@@ -21,6 +21,7 @@ import {
 } from '../../ui';
 import { RecentEvents } from '../events/recent';
 import { sentence } from '../events/words';
+import { Label } from '../message/label';
 import { hotlineText, useHistory, type History, type Result } from './history';
 import { Steps } from './timeline';
 import { causeOf, isWaiting, outcomeOf, stepOf } from './words';
@@ -124,6 +125,7 @@ function Summary({ message, results }: { message: Api.TrackedMessage; results: R
   };
   return (
     <>
+      <Label of={message} />
       <Facts facts={facts} />
       <Section title="Recipients">
         <ul class="track-recipients">

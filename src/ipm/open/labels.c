@@ -1,0 +1,176 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* Finds the security labels in a content: in headings, in the envelopes of forwarded messages, and
+ * among the signed attributes of CMS (RFC 2634). */
+#include "ipm/open/internal.h"
+
+#include "base/limits.h"
+#include "ber/edit.h"
+
+#define ESS_LABEL                  SLICE_LIT("\x06\x0b\x2a\x86\x48\x86\xf7\x0d\x01\x09\x10\x02\x02")
+#define FORWARDED_MILITARY_MESSAGE "1.3.26.0.4406.0.7.9"
+
+/* X.420 lists the parts in their order, with [0] for one without a label. P772 has a SET of the
+ * label and, optionally, the number of its part. */
+static void add_part_labels(struct slice list, struct mts_marking *m, struct ipm_opened *message)
+{
+    struct ber_tlv item, member;
+
+    for (int64_t place = 1; list.len && ber_next(&list, &item) == X4_OK; place++) {
+        int64_t number = place;
+
+        if (item.tag == BER_CONTEXT(0) && !item.value.len)
+            continue;
+        if (item.tag == BER_T_SET && ber_find(item.value, BER_CONTEXT(1), &member) == X4_OK)
+            (void)ber_integer_value(member.value, &number);
+        if (item.tag == BER_T_SET && ber_find(item.value, BER_CONTEXT(0), &member) == X4_OK)
+            item = member;
+        mts_marking_add(m, item.raw, MTS_LABEL_PLAIN);
+        if (message && number > 0 && (uint64_t)number <= message->part_count)
+            message->parts[number - 1].label = item.raw;
+    }
+    if (list.len)
+        mts_marking_add(m, SLICE_NONE, MTS_LABEL_PLAIN);
+}
+
+void ipm_add_heading_labels(const struct ipm_extension *e, struct mts_marking *m,
+                            struct ipm_opened *message)
+{
+    struct ber_tlv all, member;
+    int error;
+
+    if (!slice_eq(e->type, ipm_oid_security_label) && !slice_eq(e->type, ipm_oid_military_labels))
+        return;
+    error = ber_single(e->value, &all);
+    while (!error && (error = ber_next(&all.value, &member)) == X4_OK) {
+        if (member.tag == BER_CONTEXT(2))
+            add_part_labels(member.value, m, message);
+        else
+            mts_marking_add(m, member.raw, MTS_LABEL_PLAIN);
+        if (!all.value.len)
+            return;
+    }
+    mts_marking_add(m, SLICE_NONE, MTS_LABEL_PLAIN);
+}
+
+/* Only the extensions are decoded, so that a fault elsewhere in the envelope hides no label. */
+int ipm_add_forwarding_labels(struct slice parameters, struct mts_marking *m)
+{
+    struct ber_list extensions;
+    struct arena arena;
+    struct ber_tlv tlv;
+    int error;
+
+    if (ber_single(parameters, &tlv) || ber_find(tlv.value, BER_CONTEXT(1), &tlv) ||
+        ber_find(tlv.value, BER_CONTEXT(9), &tlv))
+        return X4_OK;
+    arena_init(&arena, LIMIT_ENVELOPE_ARENA);
+    error = ber_decode_member(&ber_type_extensions, &tlv, &arena, &extensions);
+    if (!error)
+        mts_marking_add_envelope(m, &extensions, true);
+    else if (error == X4_ENOMEM)
+        error = arena_error(&arena);
+    arena_free(&arena);
+    return error == X4_ENOMEM ? error : X4_OK;
+}
+
+/* ---- what is forwarded ----------------------------------------------------------------------- */
+
+static bool forwards(const struct ipm_opened_part *part)
+{
+    return part->about.kind == IPM_PART_MESSAGE || part->about.kind == IPM_PART_NOTIFICATION ||
+           (part->oid && strcmp(part->oid, FORWARDED_MILITARY_MESSAGE) == 0);
+}
+
+static int add_opened(const struct ipm_opened *message, struct mts_marking *m, unsigned depth);
+
+/* This looks as deep as any conversion goes. What lies deeper keeps its octets. */
+static int add_content(struct ipm_source content, struct mts_marking *m, unsigned depth)
+{
+    struct arena arena;
+    struct ipm_elements e = {.source = &content, .arena = &arena, .patient = true};
+    struct ipm_element object;
+    struct ipm_opened opened;
+    int error = depth > LIMIT_MIME_DEPTH ? X4_ESYNTAX : ipm_element_only(&e, &object);
+
+    arena_init(&arena, LIMIT_ENVELOPE_ARENA);
+    if (!error && object.tag == BER_T_SEQUENCE) /* a forwarded military message */
+        error = ipm_as_content(&e, &object, BER_CONTEXT(0), &content);
+    if (!error)
+        error = ipm_open(&content, &arena, &opened);
+    if (!error)
+        error = add_opened(&opened, m, depth);
+    arena_free(&arena);
+    return error != X4_ELIMIT && ipm_is_malformed(error) ? X4_OK : error;
+}
+
+static int add_opened(const struct ipm_opened *message, struct mts_marking *m, unsigned depth)
+{
+    int error = message->returned.len ? add_content(message->returned, m, depth + 1) : X4_OK;
+
+    for (size_t i = 0; i < message->extensions.other_count; i++)
+        ipm_add_heading_labels(&message->extensions.others[i], m, NULL);
+    for (size_t i = 0; !error && i < message->part_count; i++) {
+        const struct ipm_opened_part *part = &message->parts[i];
+
+        if (forwards(part) && (error = ipm_add_forwarding_labels(part->parameters, m)) == X4_OK)
+            error = add_content(part->data, m, depth + 1);
+    }
+    return error;
+}
+
+int ipm_add_all_labels(const struct ipm_opened *message, struct mts_marking *m)
+{
+    return add_opened(message, m, 0);
+}
+
+/* ---- for readers ----------------------------------------------------------------------------- */
+
+/* Follows every way from ContentInfo through SignedData and SignerInfo to a signed attribute. */
+static void add_signed(struct ipm_elements *e, const struct ipm_element *parent, size_t depth,
+                       struct mts_marking *m)
+{
+    static const uint32_t path[] = {BER_CONTEXT(0), BER_T_SEQUENCE, BER_T_SET,
+                                    BER_T_SEQUENCE, BER_CONTEXT(0), BER_T_SEQUENCE};
+    struct ipm_element child = {.end = 0};
+    struct ber_tlv tlv;
+
+    while (ipm_element_next(e, parent, &child) == X4_OK) {
+        if (child.tag != path[depth])
+            continue;
+        if (depth + 1 < sizeof(path) / sizeof(path[0]))
+            add_signed(e, &child, depth + 1, m);
+        else if (!ipm_element_load(e, &child, IPM_PARAMETERS_MAX, e->arena, &tlv.raw) &&
+                 !ber_single(tlv.raw, &tlv) && slice_starts_with(tlv.value, ESS_LABEL))
+            mts_marking_add(m, ber_find(tlv.value, BER_T_SET, &tlv) ? SLICE_NONE : tlv.value,
+                            MTS_LABEL_SIGNED);
+    }
+}
+
+struct mts_marking ipm_content_marking(const struct ipm_source *content)
+{
+    struct mts_marking m = {.rank = 0};
+    struct arena arena;
+    struct ipm_elements e = {.source = content, .arena = &arena, .patient = true};
+    struct ipm_element object;
+
+    arena_init(&arena, LIMIT_ENVELOPE_ARENA);
+    if (ipm_element_only(&e, &object) == X4_OK && object.tag == BER_T_SEQUENCE)
+        add_signed(&e, &object, 0, &m);
+    arena_free(&arena);
+    (void)add_content(*content, &m, 0); /* What cannot be opened is not shown either. */
+    return m;
+}
+
+struct mts_marking ipm_part_marking(const struct ipm_opened_part *part)
+{
+    struct mts_marking m = {.rank = 0};
+
+    /* These are not opened for the reader, so their labels are shown on the outside. */
+    if (part->about.kind == IPM_PART_OTHER && (forwards(part) || part->type == IPM_EXT_PKCS7))
+        m = ipm_content_marking(&part->data);
+    if (slice_present(part->label))
+        mts_marking_add(&m, part->label, MTS_LABEL_PLAIN);
+    if (forwards(part))
+        (void)ipm_add_forwarding_labels(part->parameters, &m);
+    return m;
+}

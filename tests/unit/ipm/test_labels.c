@@ -1,0 +1,111 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* The words and ranks of security labels, and the places in a content where they are found. */
+#include "../mts/ber_text.h"
+
+#include "ipm/convert/convert.h"
+#include "ipm/open/open.h"
+
+#define IPM(extensions, body) "31{ 6b{ 13{'1'} } af{" extensions "} } 30{" body "}"
+#define TEXT                  "a0{ 31{} 16{'x'} }"
+#define P772(labels)          "30{ 06{2b1a00a236000211} 30{" labels "} }"
+
+enum { TOP_SECRET = 6, NEVER };
+
+static struct arena arena;
+
+static void a_label_has_words_and_a_lowest_limit(void **state)
+{
+    static const struct {
+        const char *label, *words;
+        int limit;
+    } cases[] = {
+        {"31{ 02{00} }", "UNMARKED", 1},
+        {"a0{ 13{'A' 0a} 06{883707} 02{05} }", "TOP SECRET, A? (policy 2.999.7)", TOP_SECRET},
+        {"31{ 02{01} 31{ 30{} 30{} } }", "UNCLASSIFIED (2 categories)", NEVER},
+        {"31{ 02{06} }", "classification 6", NEVER},
+        {"31{ 13{'STAFF'} }", "no classification, STAFF", NEVER},
+        {"31{ 02{01} 02{04} }", "an unreadable label", NEVER},
+        {"02{01}", "an unreadable label", NEVER},
+        {"31 05 02", "an unreadable label", NEVER},
+    };
+
+    (void)state;
+    for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++) {
+        struct mts_marking m = {.rank = 0};
+
+        mts_marking_add(&m, ber_text(&arena, cases[i].label), MTS_LABEL_PLAIN);
+        for (int limit = 0; limit <= TOP_SECRET; limit++)
+            assert_int_equal(mts_may_drop(&m, limit), limit >= cases[i].limit);
+        mts_marking_add(&m, ber_text(&arena, cases[i].label), MTS_LABEL_CRITICAL);
+        assert_false(mts_may_drop(&m, TOP_SECRET));
+        assert_string_equal(m.words, cases[i].words);
+    }
+}
+
+static void labels_beyond_the_room_for_words_are_not_dropped(void **state)
+{
+    struct mts_marking m = {.rank = 0};
+
+    (void)state;
+    for (int i = 0; i < 100; i++)
+        mts_marking_add(&m, ber_text(&arena, arena_printf(&arena, "31{ 02{01} 13{'%d'} }", i)),
+                        MTS_LABEL_PLAIN);
+    mts_marking_add(&m, ber_text(&arena, "31{ 02{04} }"), MTS_LABEL_PLAIN);
+    assert_false(mts_may_drop(&m, TOP_SECRET));
+    assert_true(slice_has_prefix(slice_str(m.words), "SECRET; "));
+}
+
+static void labels_are_found_wherever_they_are(void **state)
+{
+    static const struct {
+        const char *content, *all, *of_last_part, *lost_in_p2;
+    } cases[] = {
+        {"a0{" IPM(P772("a0{02{01}} a2{ 31{ a0{02{03}} 81{02} } }"), TEXT TEXT) "}",
+         "CONFIDENTIAL; UNCLASSIFIED", "CONFIDENTIAL", "CONFIDENTIAL; UNCLASSIFIED"},
+        {"a0{" IPM("30{ 06{56010504} }", TEXT) "}", "an unreadable label", "",
+         "an unreadable label"},
+        {"a0{" IPM(
+             "", "a9{ 31{ a1{ a9{ 30{ 80{14} a2{ 31{02{04}} } } } } } 30{" IPM("", TEXT) "} }") "}",
+         "SECRET", "SECRET", "SECRET"},
+        {"a0{" IPM("", "af{ 28{ 06{2b1a00a236000709} a0{ 30{" IPM(P772("a0{02{04}}"),
+                                                                  TEXT) "} } } }") "}",
+         "SECRET", "SECRET", ""},
+        {"30{ 06{2a864886f70d010702} a0{ 30{ 02{03} 31{} 30{} 31{ 30{ 02{01} a0{ "
+         "30{ 06{2a864886f70d0109100202} 31{ 31{ 02{02} 0c{c384} } } } } } } } } }",
+         "RESTRICTED, Ä (signature not checked)", NULL, NULL},
+    };
+
+    (void)state;
+    for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++) {
+        struct slice content = ber_text(&arena, cases[i].content);
+        const struct ipm_source source = ipm_source_of(&content);
+        struct mts_marking m = ipm_content_marking(&source);
+        struct ipm_converted made;
+        struct ipm_opened opened;
+
+        assert_string_equal(m.words, cases[i].all);
+        if (!cases[i].of_last_part)
+            continue;
+        assert_int_equal(ipm_open(&source, &arena, &opened), X4_OK);
+        m = ipm_part_marking(&opened.parts[opened.part_count - 1]);
+        assert_string_equal(m.words, cases[i].of_last_part);
+        assert_int_equal(ipm_convert(&source, &(struct ipm_target){.to_1984 = true}, &arena, &made),
+                         X4_OK);
+        assert_string_equal(made.dropped.words, cases[i].lost_in_p2);
+    }
+}
+
+int main(void)
+{
+    const struct CMUnitTest tests[] = {
+        cmocka_unit_test(a_label_has_words_and_a_lowest_limit),
+        cmocka_unit_test(labels_beyond_the_room_for_words_are_not_dropped),
+        cmocka_unit_test(labels_are_found_wherever_they_are),
+    };
+    int failed;
+
+    arena_init(&arena, 1 << 20);
+    failed = cmocka_run_group_tests(tests, NULL, NULL);
+    arena_free(&arena);
+    return failed;
+}

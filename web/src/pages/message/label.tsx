@@ -1,0 +1,31 @@
+// SPDX-License-Identifier: Apache-2.0
+// Security labels, above a message and in the row of a list.
+import { Text } from '../../ui';
+
+interface Props {
+  of: { 'security-label'?: string };
+}
+
+export function Label({ of, title = 'Security label' }: Props & { title?: string }) {
+  const words = of['security-label'];
+  if (!words) return null;
+  return (
+    <div class="message-label">
+      {title}:{' '}
+      <strong>
+        <Text>{words}</Text>
+      </strong>
+    </div>
+  );
+}
+
+/** A row has room only for the highest label, without its policy. */
+export function RowLabel({ of }: Props) {
+  const words = of['security-label'];
+  if (!words) return null;
+  return (
+    <strong title={words}>
+      [<Text>{words.split(/ \(|;/)[0]}</Text>]{' '}
+    </strong>
+  );
+}
