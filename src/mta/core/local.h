@@ -28,8 +28,7 @@ enum { MTA_BORROWED_ORIGINATOR = 1, MTA_BORROWED_LIST = 2 };
 /* The senders of a message, for delivery restrictions (config/restrictions.h). */
 struct mta_senders {
     const struct mts_envelope *envelope; /* NULL: no restrictions apply */
-    unsigned
-        borrowed; /* MTA_BORROWED_...: the message came from a peer that may not use the name */
+    unsigned borrowed;                   /* MTA_BORROWED_...: names that its peer may not use */
 };
 
 /* The result of a delivery. */

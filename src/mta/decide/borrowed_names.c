@@ -143,9 +143,8 @@ bool mta_names_admit(struct mta_work *w)
     if (!owner)
         return true;
     is_refused = conf_count(connector, "originators") > 0;
-    /* All mail of our own users has left from here, so no peer's word is needed for it. */
-    if (is_refused && owner == s->server ? has_left(w, sender(w, 0), SLICE_NONE)
-                                         : is_passed_on(w, connector))
+    /* A history is only the peer's word, which must not get a name past its originators. */
+    if (is_refused ? has_left(w, sender(w, 0), SLICE_NONE) : is_passed_on(w, connector))
         return true;
     if (is_warning_due(w, owner, is_refused))
         MTA_WORK_EVENT(w, is_refused ? EVENT_ORIGINATOR_REFUSED : EVENT_ORIGINATOR_BORROWED,

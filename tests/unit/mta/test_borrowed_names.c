@@ -223,7 +223,7 @@ static void originators_refuse_others(void **state)
     assert_false(reaches_ann(b, bench_expanded_by(b, letter(b, JIM, ANN), BERLIN_LIST, '1')));
     assert_false(reaches_ann(b, bench_expanded_by(b, letter(b, BOB, ANN), LIST_ONE, '1')));
     assert_true(passes(b, EVA));
-    assert_true(reaches_ann(b, bench_expanded_by(b, letter(b, BOB, ANN), BERLIN_LIST, '1')));
+    assert_false(reaches_ann(b, bench_expanded_by(b, letter(b, BOB, ANN), BERLIN_LIST, '1')));
 }
 
 static void honest_ways_are_believed(void **state)
