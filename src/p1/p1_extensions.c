@@ -63,9 +63,7 @@ static int put_field(void *ctx, const struct ber_tlv *field, struct buf *out)
         return ber_edit_within(e, field, explicit, out);
     if (e->relay->extensions == P1_EXTENSIONS_STANDARD)
         return ber_edit_within(e, field, standard, out);
-    if (is_critical(field, &e->arena))
-        buf_slice(out, field->raw);
-    return out->error;
+    return is_critical(field, &e->arena) ? ber_edit_within(e, field, standard, out) : out->error;
 }
 
 static int put_fields(void *ctx, const struct ber_tlv *tlv, struct buf *out)

@@ -232,6 +232,11 @@ static void the_tags_of_pp_are_not_passed_on(void **state)
     assert_int_equal(
         encoding_of(next(b, &(struct mta_peer){.extensions = P1_EXTENSIONS_ALL}, &out)), 'S');
     mta_out_sent(&out);
+    relay_with(b, SLICE_LIT("\x30\x10" LABEL_TYPE_EXPLICIT
+                            "\x81\x02\x05\x20\xa2\x05\x31\x03\x02\x01\x04"));
+    assert_int_equal(
+        encoding_of(next(b, &(struct mta_peer){.extensions = P1_EXTENSIONS_CRITICAL}, &out)), 'S');
+    mta_out_sent(&out);
 }
 
 /* The numbers are as release 0.3 packs them: a guess has its end, and lacks the bit of a proof. */
