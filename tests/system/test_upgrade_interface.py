@@ -61,10 +61,11 @@ def test_routes_fields_attributes_filters_events_and_metrics(world, release):
     with store.opened(world, release / 'store.tar.xz') as (mta, _):
         check(release, interface.of_the_mta(mta, recording.ROOT / 'src'))
         assert not openapi.breaks(recording.read(release / 'openapi.json'), interface.description(mta))
-        # That list protects only the nodes of 0.2.0, so a later release must lack nothing.
         source = (recording.ROOT / 'src/management/config/novelties.c').read_text()
-        listed = set(re.findall(r'\{"([\w-]+)"(?:, "([\w-]+)")?\}', source))
-        assert novelties(release, mta) == (listed if release.name == '0.2.0' else set())
+        listed = {(name, attribute) for since, name, attribute
+                  in re.findall(r'\{"([\d.]+)", "([\w-]+)"(?:, "([\w-]+)")?\}', source) if since > release.name}
+        assert novelties(release, mta) == {(name, attribute) for name, attribute in listed
+                                           if not attribute or (name, '') not in listed}
 
 
 @each_release

@@ -1,39 +1,43 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Lists the classes and attributes that release 0.2.0 lacks, and refuses them during a rolling
- * upgrade (novelties.h). test_upgrade_interface.py holds the list to the recorded releases. 0.3.0
- * lacks nothing. It has today's schema, so the first new attribute needs a way to tell its nodes
- * from ours, such as a new schema. */
+/* Lists the classes and attributes that earlier releases lack, and refuses them during a rolling
+ * upgrade (novelties.h). test_upgrade_interface.py holds the list to the recorded releases. */
 #include "management/config/novelties.h"
 
 #include "base/error.h"
+#include "base/json.h"
 #include "management/common/cluster_view.h"
 
 #include <stdio.h>
 
-enum { OLD_SCHEMA = 1 }; /* of PostgreSQL; a node that knows no later one is of that release */
+enum { OLD_SCHEMA = 1 }; /* of PostgreSQL; a node that knows no later one is of release 0.2 */
 
+/* The newest come first, because most nodes lack them. */
 static const struct novelty novelties[] = {
-    {"aftn-gateway"},
-    {"aftn-tables"},
-    {"aftn-user"},
-    {"contact"},
-    {"connector", "keep-order"},
-    {"connector", "reroute-deferred"},
-    {"mailbox", "access"},
-    {"mailbox", "deliver-to-both"},
-    {"mailbox", "drop-folders"},
-    {"mailbox", "max-associations"},
-    {"mailbox", "password-hash"},
-    {"mailbox", "retention"},
-    {"mta-defaults", "reroute-deferred"},
-    {"server", "access-password"},
-    {"server", "max-user-connections"},
-    {"server", "track-subjects"},
-    {"stack", "client-certificate"},
-    {"stack", "client-private-key"},
-    {"stack", "passphrase-file"},
-    {"stack", "public-hosts"},
-    {"stack", "serves"},
+    {"0.4", "aftn-gateway", "drop-labels-up-to"},
+    {"0.4", "connector", "drop-labels-up-to"},
+    {"0.4", "connector", "originators"},
+    {"0.4", "gateway", "drop-labels-up-to"},
+    {"0.3", "aftn-gateway"},
+    {"0.3", "aftn-tables"},
+    {"0.3", "aftn-user"},
+    {"0.3", "contact"},
+    {"0.3", "connector", "keep-order"},
+    {"0.3", "connector", "reroute-deferred"},
+    {"0.3", "mailbox", "access"},
+    {"0.3", "mailbox", "deliver-to-both"},
+    {"0.3", "mailbox", "drop-folders"},
+    {"0.3", "mailbox", "max-associations"},
+    {"0.3", "mailbox", "password-hash"},
+    {"0.3", "mailbox", "retention"},
+    {"0.3", "mta-defaults", "reroute-deferred"},
+    {"0.3", "server", "access-password"},
+    {"0.3", "server", "max-user-connections"},
+    {"0.3", "server", "track-subjects"},
+    {"0.3", "stack", "client-certificate"},
+    {"0.3", "stack", "client-private-key"},
+    {"0.3", "stack", "passphrase-file"},
+    {"0.3", "stack", "public-hosts"},
+    {"0.3", "stack", "serves"},
 };
 
 static bool has(const struct conf_object *object, const struct novelty *n)
@@ -48,8 +52,9 @@ static void look_at(void *ctx, enum directory_change change, const struct conf_o
     const struct novelty **found = ctx;
 
     (void)change;
-    for (size_t i = 0; !*found && i < sizeof(novelties) / sizeof(*novelties); i++) {
-        if (has(after, &novelties[i]) && !has(before, &novelties[i]))
+    for (size_t i = 0; i < sizeof(novelties) / sizeof(*novelties); i++) {
+        if ((!*found || *found > &novelties[i]) && has(after, &novelties[i]) &&
+            !has(before, &novelties[i]))
             *found = &novelties[i];
     }
 }
@@ -62,13 +67,24 @@ const struct novelty *novelty_find(const struct directory *before, const struct 
     return found;
 }
 
+/* A node publishes its version a moment after its start. Until then only its schema tells. */
+static bool lacks(const struct cluster_node *node, const struct novelty *novelty)
+{
+    json_t *figures = x4_json_parse(node->figures);
+    const char *version = x4_json_text(figures, "version");
+    const bool is_older = version && strverscmp(version, novelty->release) < 0;
+
+    json_decref(figures);
+    return is_older || node->speaks == OLD_SCHEMA;
+}
+
 int novelty_check_nodes(const struct control *c, const struct novelty *novelty, char *text,
                         size_t size)
 {
     const struct cluster_snapshot *view = cluster_snapshot(c);
 
     for (size_t i = 0; novelty && i < view->node_count; i++) {
-        if (view->nodes[i].dead || view->nodes[i].speaks != OLD_SCHEMA)
+        if (view->nodes[i].dead || !lacks(&view->nodes[i], novelty))
             continue;
         snprintf(text, size,
                  "node %s runs an older release, which does not know the %s %s; upgrade all nodes "

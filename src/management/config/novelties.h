@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Keeps what the last release does not know out of the configuration while a node of that release
+/* Keeps what an earlier release does not know out of the configuration while a node of that release
  * runs. Such a node would follow no further change, and so return the mail of each new mailbox, and
  * it could not start again. */
 #pragma once
@@ -8,11 +8,12 @@
 #include "management/common/common.h"
 
 struct novelty {
+    const char *release; /* the first that has it */
     const char *class_name;
     const char *attribute; /* NULL: the whole class is new */
 };
 
-/* Returns one that the change brings in, or NULL. It takes too long for the event loop. */
+/* Returns the newest that the change brings in, or NULL. It takes too long for the event loop. */
 const struct novelty *novelty_find(const struct directory *before, const struct directory *after);
 /* Returns X4_ESTATE, and says why, if there is a novelty and an old node runs. */
 int novelty_check_nodes(const struct control *c, const struct novelty *novelty, char *text,
