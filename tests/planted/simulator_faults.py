@@ -246,6 +246,7 @@ OF_HARDSHIPS = {
             ('src/mta/send/outbound.c', 'if (o->damaged) {', 'if (false) {')],
     },
     'label': {
+        'any label may be dropped': [('src/mts/label.c', 'lost->rank <= limit;', 'limit >= 0;')],
         'refusals cost a message its label': [
             ('src/mta/send/outbound.c', '.extensions = peer->extensions,',
              '.extensions = o->item->refusals > 1 ? P1_EXTENSIONS_CRITICAL : peer->extensions,')],

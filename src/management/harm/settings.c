@@ -66,6 +66,11 @@ static bool loses_evidence(const struct setting *s)
            !proves_by_certificate(s->after);
 }
 
+static bool has_risen(const struct setting *s)
+{
+    return conf_enum(s->after, s->name) > conf_enum(s->before, s->name);
+}
+
 /* What only refines TLS is not worth a line of its own when TLS is not used. */
 static bool is_removed_from_tls(const struct setting *s)
 {
@@ -105,6 +110,8 @@ static const struct {
      "accept-from becomes empty, which means that everybody may send"},
     {CONF_CONNECTOR, "originators", is_emptied,
      "originators becomes empty, so incoming mail is taken in any name"},
+    {CONF_CLASS_COUNT, "drop-labels-up-to", has_risen,
+     "drop-labels-up-to rises, so mail of a higher classification may leave without its label"},
     {CONF_GATEWAY, "allow-from", is_emptied,
      "allow-from becomes empty, which means that everybody on the Internet may send"},
 };
