@@ -184,7 +184,7 @@ def test_only_whole_plain_files_are_taken(mta, drop):
         assert [s['file'] for s in drop.once().statuses('bob')] == ['whole']
         slow.write(b', second half')
     assert drop.once().statuses('bob', 'slow')[0]['size'] == 23
-    assert drop.names(out) == left and 'is not sent' in matters(mta)['folders']
+    assert drop.names(out) == left and 'is not sent, bob/out/...: it ' in matters(mta)['folders']
 
 
 def test_a_file_rests_before_it_is_taken_however_old_it_looks(mta, drop):

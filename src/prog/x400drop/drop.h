@@ -30,6 +30,7 @@ enum {
 /* Something that is wrong until further notice. The text is empty while all is well. */
 struct trouble {
     char text[DROP_WHY_SIZE];
+    char told[DROP_WHY_SIZE]; /* the same without the names of files, for all but the log */
 };
 
 struct partner {

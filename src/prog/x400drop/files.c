@@ -254,7 +254,7 @@ int file_load_json(struct drop *d, struct path path, json_t **out)
     }
     buf_free(&text);
     close(fd);
-    return *out ? X4_OK : drop_fail(d, X4_EDAMAGED, "%s is damaged", path.text);
+    return *out ? X4_OK : drop_fail(d, X4_EDAMAGED, "%s: it is damaged", path.text);
 }
 
 /* ---- folders --------------------------------------------------------------------------------- */
@@ -297,7 +297,7 @@ int folder_each(struct drop *d, struct path path, folder_visit_fn *visit, void *
 static int remove_visited(struct drop *d, int folder, const char *name, void *ctx)
 {
     (void)ctx;
-    return unlinkat(folder, name, 0) ? fail_at(d, "remove", name) : X4_OK;
+    return unlinkat(folder, name, 0) ? fail_at(d, "remove", "a file in " WORK) : X4_OK;
 }
 
 int folder_remove(struct drop *d, struct path path)

@@ -122,9 +122,9 @@ static int attempt(struct drop *d, json_t *shipment, bool was_in_doubt)
         d->has_more |= !error;
         return error;
     }
-    return drop_fail(d, result, "%s for %s waits: %s", x4_json_text_or(shipment, "file", ""),
-                     x4_json_text_or(shipment, "partner", ""),
-                     x4_json_text_or(shipment, "reason", ""));
+    return drop_fail(
+        d, result, "a file waits, %s/out/%s: %s", x4_json_text_or(shipment, "partner", ""),
+        x4_json_text_or(shipment, "file", ""), x4_json_text_or(shipment, "reason", ""));
 }
 
 static int take(struct drop *d, const struct partner *partner, const char *name,

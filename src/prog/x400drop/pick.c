@@ -86,7 +86,7 @@ static bool has_rested(struct drop *d, const struct survey *s, const json_t *see
 static void complain(struct survey *s, const char *name, const char *what)
 {
     if (!*s->complaint.text)
-        s->complaint = path_of("%s/out/%s is not sent: %s", s->partner->name, name, what);
+        s->complaint = path_of("a file is not sent, %s/out/%s: %s", s->partner->name, name, what);
 }
 
 /* Links are not sent, because they can lead to files that only x400drop may read. */
@@ -160,7 +160,8 @@ static int offer(struct drop *d, struct survey *s, const char *name, pick_fn *ta
 
     if (fd < 0) {
         if (fd != X4_ENOTFOUND)
-            complain(s, name, fd == X4_EDENIED ? "x400drop may not read it" : d->why);
+            complain(s, name,
+                     fd == X4_EDENIED ? "x400drop may not read it" : strrchr(d->why, ':') + 2);
         return X4_OK;
     }
     is_ready = is_complete(d, s, name, fd) && !gives_way(d, s, name, fd);

@@ -22,6 +22,17 @@ int drop_fail(struct drop *d, int error, const char *format, ...)
     return error;
 }
 
+/* A file's name becomes a subject, which viewers may not read. It stands behind two folders, as in
+ * "cannot open bob/out/NAME: why", so all from there to the reason is left out. */
+static void withhold_name(const char *text, char told[DROP_WHY_SIZE])
+{
+    const char *slash = strchr(text, '/'), *name = slash ? strchr(slash + 1, '/') : NULL;
+    const char *why = name && strlen(text) < DROP_WHY_SIZE - 1 ? strrchr(name, ':') : NULL;
+
+    snprintf(told, DROP_WHY_SIZE, "%.*s%s%s", name ? (int)(name - text) : DROP_WHY_SIZE - 1, text,
+             name ? "/..." : "", why ? why : "");
+}
+
 void trouble_set(struct drop *d, struct trouble *trouble, bool holds)
 {
     const char *text = holds ? d->why : "";
@@ -34,6 +45,7 @@ void trouble_set(struct drop *d, struct trouble *trouble, bool holds)
         LOG_EVENT(d->log, clock_wall_ms(), EVENT_DROP_TROUBLE_OVER,
                   EV_STR("detail", trouble->text));
     memcpy(trouble->text, text, strlen(text) + 1);
+    withhold_name(text, trouble->told);
     d->has_news = true;
 }
 
@@ -41,18 +53,18 @@ const char *trouble_that_stops(const struct drop *d)
 {
     for (size_t i = 0; i < d->partner_count; i++) {
         if (*d->partners[i].stuck.text)
-            return d->partners[i].stuck.text;
+            return d->partners[i].stuck.told;
     }
-    return *d->unread.text ? d->unread.text : NULL;
+    return *d->unread.text ? d->unread.told : NULL;
 }
 
 const char *trouble_to_look_at(const struct drop *d)
 {
     for (size_t i = 0; i < d->partner_count; i++) {
         if (*d->partners[i].left_in_out.text)
-            return d->partners[i].left_in_out.text;
+            return d->partners[i].left_in_out.told;
         if (*d->partners[i].left_for_a_person.text)
-            return d->partners[i].left_for_a_person.text;
+            return d->partners[i].left_for_a_person.told;
     }
-    return *d->untidy.text ? d->untidy.text : NULL;
+    return *d->untidy.text ? d->untidy.told : NULL;
 }
