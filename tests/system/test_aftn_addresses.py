@@ -94,6 +94,8 @@ def test_files_however_they_were_saved(centre, tmp_path):
     for saved in [text.encode() for text in texts] + [save(texts[-1]) for save in SAVED.values()]:
         (tmp_path / 'Book1.csv').write_bytes(saved)
         assert centre.ctl('aftn', 'import', tmp_path)['changes'] == [], saved
+    told = centre.run('aftn', 'import', tmp_path)[2]
+    assert [n for n in range(1, 9) if f'column {n} is not taken' in told] == [1, 7]
 
 
 @pytest.mark.parametrize('name, text, told', [

@@ -13,11 +13,16 @@ static int read_table(const char *path, json_t *edition, bool is_named)
 {
     struct conf_errors errors;
     struct buf text = {NULL};
+    uint32_t unused = 0;
     int error = X4_ECONFIG;
 
     conf_errors_init(&errors, path);
     if (read_text_file(path, &text))
-        error = amc_read(buf_view(&text), edition, &errors);
+        error = amc_read(buf_view(&text), edition, &unused, &errors);
+    for (int column = 1; !error && unused; column++, unused >>= 1) {
+        if (unused & 1)
+            complain(0, "%s: column %d is not taken", path, column);
+    }
     conf_errors_print(&errors);
     conf_errors_free(&errors);
     buf_free(&text);

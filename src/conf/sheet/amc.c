@@ -44,6 +44,7 @@ struct reading {
     json_t *rows;               /* NULL in a trial */
     struct conf_errors *errors; /* likewise */
     size_t understood;          /* rows, with that of the titles */
+    uint32_t unused;            /* see amc_read() */
     bool has_titles;
     size_t columns[FIELDS_MAX]; /* of the fields, if it has titles */
     struct amhs_tables *judge;  /* finds mistakes while their rows are still known */
@@ -52,6 +53,7 @@ struct reading {
     struct arena arena;
     struct slice cells[CELLS_MAX];
     size_t count, filled;
+    uint32_t taken; /* a bit for each cell */
     struct buf text, why;
 };
 
@@ -67,7 +69,7 @@ static void split_single_cell(struct reading *r)
 static int read_cells(struct reading *r)
 {
     arena_reset(&r->arena);
-    r->count = r->filled = 0;
+    r->count = r->filled = r->taken = 0;
     while (sheet_read_cell(&r->reader)) {
         const struct slice cell = arena_dup(&r->arena, r->reader.text);
 
@@ -152,13 +154,16 @@ static void join_fields(struct reading *r)
             return;
         buf_text(&r->text, i ? ";" : "");
         buf_slice(&r->text, r->cells[column]);
+        r->taken |= 1U << column;
     }
     if (r->table != AMHS_USERS || slice_has_prefix(r->cells[column], "/") ||
         slice_find(r->cells[column], SLICE_LIT(";")))
         return;
     /* An O/R address with semicolons and without quotation marks has spread over several cells. */
-    while (++column < r->count && slice_find(r->cells[column], SLICE_LIT("=")))
+    while (++column < r->count && slice_find(r->cells[column], SLICE_LIT("="))) {
         buf_printf(&r->text, "; %.*s", SLICE_ARG(r->cells[column]));
+        r->taken |= 1U << column;
+    }
 }
 
 static int take_row(struct reading *r)
@@ -178,6 +183,8 @@ static int take_row(struct reading *r)
     if (error)
         return error == X4_ESYNTAX ? X4_OK : error;
     r->understood++;
+    for (size_t i = 0; i < r->count; i++)
+        r->unused |= r->cells[i].len ? 1U << i & ~r->taken : 0;
     if (r->rows && json_array_append_new(r->rows, json_stringn((char *)r->text.p, r->text.len)))
         return X4_ENOMEM;
     return X4_OK;
@@ -233,7 +240,7 @@ static int choose_reading(struct reading *r, const char *name)
     return most || first == last ? X4_OK : X4_ENOTFOUND;
 }
 
-int amc_read(struct slice text, json_t *edition, struct conf_errors *errors)
+int amc_read(struct slice text, json_t *edition, uint32_t *unused, struct conf_errors *errors)
 {
     const char *slash = strrchr(errors->file, '/'), *name = slash ? slash : errors->file;
     struct reading r = {.reader = {text, ';'}, .errors = errors};
@@ -246,6 +253,7 @@ int amc_read(struct slice text, json_t *edition, struct conf_errors *errors)
         json_object_set_new(edition, amhs_table_name(r.table), json_array());
     r.rows = json_object_get(edition, amhs_table_name(r.table));
     error = r.rows ? read_rows(&r) : X4_ENOMEM;
+    *unused = r.unused;
     /* A download that has failed must not empty a table. Titles alone say that it is meant. */
     if (!error && !errors->count && !r.understood)
         conf_error_at(errors, 0, 0, "it has no row of %s", amhs_table_name(r.table));

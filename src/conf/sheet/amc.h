@@ -9,5 +9,6 @@
 /* Appends the rows of a file's text to the member "domains", "locations" or "users" of an object,
  * in the form of the class aftn-tables. The file's name, which is that in `errors`, says which
  * table it is, or else its content does. X4_ECONFIG: errors has the wrong rows. X4_ENOTFOUND: the
- * file is none of the tables. X4_ENOMEM. */
-int amc_read(struct slice text, json_t *edition, struct conf_errors *errors);
+ * file is none of the tables. X4_ENOMEM. *unused gets a bit for each column with values that
+ * are not taken, the lowest for the first. */
+int amc_read(struct slice text, json_t *edition, uint32_t *unused, struct conf_errors *errors);
