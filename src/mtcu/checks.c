@@ -63,6 +63,7 @@ bool mtcu_check_envelope(struct conversion *c)
     if (!mts_is_interpersonal(e) || e->content_type.built_in != MTS_CONTENT_P22)
         return mtcu_refuse_all(c, REFUSE_CONTENT_TYPE);
     mts_marking_add_envelope(&c->marking, &e->extensions, true);
+    mts_marking_add_recipients(&c->marking, e);
     if (!mts_may_drop(&c->marking, c->mtcu->label_limit))
         return mtcu_refuse_all(c, REFUSE_LABEL);
     for (size_t i = 0; i < c->outcome_count; i++) {

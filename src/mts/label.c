@@ -4,6 +4,7 @@
 
 #include "base/error.h"
 #include "base/limits.h"
+#include "mts/amend.h"
 
 #include <stdio.h>
 
@@ -89,11 +90,25 @@ void mts_marking_add(struct mts_marking *m, struct slice tlv, enum mts_label_kin
     arena_free(&arena);
     m->must_stay |=
         rank == UNKNOWN_RANK || kind == MTS_LABEL_CRITICAL || set.value.len > sizeof(m->highest);
-    if (rank > m->rank && !m->must_stay) {
-        m->highest_len = set.value.len;
-        memcpy(m->highest, set.value.p, set.value.len);
+    if (rank > m->rank) {
+        m->highest_len = *words && set.value.len <= sizeof(m->highest) ? set.value.len : 0;
+        if (m->highest_len)
+            memcpy(m->highest, set.value.p, m->highest_len);
     }
     add_words(m, *words ? words : "an unreadable label", rank);
+}
+
+/* The way leads through Token, AsymmetricToken, signed-data and MessageTokenSignedData. */
+static bool find_in_token(struct slice token, struct ber_tlv *label)
+{
+    static const uint32_t path[] = {BER_T_SEQUENCE, BER_CONTEXT(1), BER_T_SEQUENCE, BER_T_SEQUENCE,
+                                    BER_CONTEXT(0), BER_CONTEXT(1), BER_T_SEQUENCE, BER_CONTEXT(2)};
+
+    for (size_t i = 0; i < sizeof(path) / sizeof(path[0]); i++, token = label->value) {
+        if (ber_find(token, path[i], label))
+            return false;
+    }
+    return true;
 }
 
 void mts_marking_add_envelope(struct mts_marking *m, const struct ber_list *extensions,
@@ -103,10 +118,23 @@ void mts_marking_add_envelope(struct mts_marking *m, const struct ber_list *exte
         const struct mts_extension *e = BER_ITEM(*extensions, struct mts_extension, i);
         const bool is_critical = ber_bit(&e->criticality, MTS_FOR_TRANSFER) ||
                                  ber_bit(&e->criticality, MTS_FOR_DELIVERY);
+        const int64_t type = mts_extension_id(e).standard;
+        struct ber_tlv label = {.raw = e->value};
 
-        if (mts_extension_id(e).standard == MTS_EXT_MESSAGE_SECURITY_LABEL &&
+        if ((type == MTS_EXT_MESSAGE_SECURITY_LABEL ||
+             (type == MTS_EXT_MESSAGE_TOKEN && find_in_token(e->value, &label))) &&
             (with_critical || !is_critical))
-            mts_marking_add(m, e->value, is_critical ? MTS_LABEL_CRITICAL : MTS_LABEL_PLAIN);
+            mts_marking_add(m, label.raw, is_critical ? MTS_LABEL_CRITICAL : MTS_LABEL_PLAIN);
+    }
+}
+
+void mts_marking_add_recipients(struct mts_marking *m, const struct mts_envelope *envelope)
+{
+    for (size_t i = 0; envelope && i < envelope->recipients.count; i++) {
+        const struct mts_recipient *r = BER_ITEM(envelope->recipients, struct mts_recipient, i);
+
+        if (mts_responsible(r))
+            mts_marking_add_envelope(m, &r->extensions, true);
     }
 }
 
@@ -116,6 +144,34 @@ struct mts_marking mts_marking_of(const struct ber_list *extensions)
 
     mts_marking_add_envelope(&marking, extensions, true);
     return marking;
+}
+
+struct mts_marking mts_marking_of_apdu(const struct mts_apdu *apdu)
+{
+    struct mts_marking marking = mts_marking_of(mts_apdu_extensions(apdu));
+
+    mts_marking_add_recipients(&marking, mts_apdu_envelope(apdu));
+    return marking;
+}
+
+struct slice mts_marking_field(const struct mts_marking *m, const struct ber_list *extensions,
+                               struct arena *arena)
+{
+    const struct mts_extension *own =
+        mts_extension_find(extensions, MTS_EXT_MESSAGE_SECURITY_LABEL);
+    struct mts_extension made = {.type = SLICE_LIT("\x80\x01\x14")};
+    struct slice field = own ? own->raw : SLICE_NONE;
+    struct buf label;
+
+    if (own || !m->rank)
+        return field;
+    buf_init(&label, LIMIT_ENVELOPE);
+    ber_put_tlv(&label, BER_T_SET, true, slice_make(m->highest, m->highest_len));
+    made.value = buf_view(&label);
+    if (label.error || mts_encode(&ber_type_extension_field, &made, arena, &field))
+        field = SLICE_NONE;
+    buf_free(&label);
+    return field;
 }
 
 bool mts_may_drop(const struct mts_marking *lost, int limit)

@@ -77,17 +77,17 @@ json_t *ua_marking(struct mts_marking marking)
     return marking.rank ? ua_text(slice_str(marking.words)) : NULL;
 }
 
-int ua_put_label(json_t *out, const struct ber_list *extensions, struct arena *arena)
+int ua_put_label(json_t *out, struct mts_marking marking, const struct ber_list *extensions,
+                 struct arena *arena)
 {
-    const struct mts_extension *e = mts_extension_find(extensions, MTS_EXT_MESSAGE_SECURITY_LABEL);
-    uint8_t *digits = e ? arena_alloc(arena, 2 * e->raw.len) : NULL;
+    const struct slice field = mts_marking_field(&marking, extensions, arena);
+    uint8_t *digits = field.len ? arena_alloc(arena, 2 * field.len) : NULL;
 
     if (!digits)
-        return e ? X4_ENOMEM : X4_OK;
+        return marking.rank ? X4_ENOMEM : X4_OK;
     return json_object_update_new(out, json_pack("{s:o, s:s%}", "security-label",
-                                                 ua_marking(mts_marking_of(extensions)),
-                                                 "security-label-field", (char *)digits,
-                                                 base64_write(e->raw, digits)))
+                                                 ua_marking(marking), "security-label-field",
+                                                 (char *)digits, base64_write(field, digits)))
                ? X4_ENOMEM
                : X4_OK;
 }

@@ -17,8 +17,9 @@ json_t *ua_redirections(const struct ber_list *extensions, int64_t now);
 json_t *ua_reported(const struct mts_reported_recipient *r, json_t *supplementary, int64_t now);
 /* The words of a marking; NULL: there is no label. */
 json_t *ua_marking(struct mts_marking marking);
-/* Adds an envelope's label, in words and as a reply repeats it. X4_ENOMEM. */
-int ua_put_label(json_t *out, const struct ber_list *extensions, struct arena *arena);
+/* Adds a marking, in words and as a reply repeats it (mts_marking_field()). X4_ENOMEM. */
+int ua_put_label(json_t *out, struct mts_marking marking, const struct ber_list *extensions,
+                 struct arena *arena);
 /* Returns "[SECRET] title" for a row of a list, and takes title over. Both may be NULL. */
 json_t *ua_marked_title(const char *words, json_t *title);
 /* Adds the distribution lists that the object has passed. */

@@ -278,7 +278,7 @@ static json_t *content_json(struct reader *r, struct slice content, const char *
                     "subject", subject_json(&c), "from",
                     person_json(r, c.heading ? c.heading->originator : c.ipn->originator), "fields",
                     r->depth == 0 || !c.heading ? fields_json(r, readable) : NULL, "parts", parts);
-    json_object_set_new(out, "security-label", ua_marking(c.marking));
+    r->shortened |= ua_put_label(out, c.marking, &(struct ber_list){0}, &r->arena) != X4_OK;
     json_object_set_new(out, "senders-marking",
                         ua_text(slice_sub(ipm_mail_marking(&c), 0, MTS_MARKING_MAX)));
     json_object_set_new(out, "ats", ua_ats_json(&ats));

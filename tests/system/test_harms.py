@@ -89,6 +89,7 @@ HARMFUL = [
     ('wrong-direction', {TO_HUB: {'reject-from': [BRANCH]}}, 'is for outgoing mail'),
     ('wrong-direction', {TO_PARIS: {'address-spaces': [PARIS.space, {'space': BRANCH, 'cost': 50}],
                                     'reject-from': [BRANCH]}}, 'lies behind'),
+    ('security-lowered', {TO_PARIS: {'drop-labels-up-to': 'restricted'}}, 'without its label'),
     ('security-lowered', {TO_PARIS: {'originators': []}}, 'in any name'),
     ('security-lowered', {TO_PARIS: {'accept-from': []}}, 'everybody may send'),
     ('security-lowered', {TO_HUB: {'remote-mta-password': None}}, 'needs no password'),

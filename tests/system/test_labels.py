@@ -7,7 +7,7 @@ import email.policy
 import pytest
 
 from harness import amhs
-from harness.apdu import FOR_DELIVERY, extension, extensions, orname
+from harness.apdu import FOR_DELIVERY, To, extension, extensions, orname, utc
 from harness.api import Api
 from harness.ber import bits, ia5, integer, oid, printable, tlv
 from harness.crossing import letter
@@ -33,6 +33,13 @@ def field(classification, *more, critical=''):
 
 def envelope(*arguments, **options):
     return extensions(field(*arguments, **options))
+
+
+def with_token(address, classification):
+    algorithm = tlv(0x30, oid('2.999.1'))
+    data = tlv(0xa0, integer(2, 0x80), tlv(0xa1, tlv(0x30, label(classification, tag=0xa2))))
+    signed = tlv(0x30, tlv(0x30, algorithm, orname(address), utc(), data), algorithm, bits('1', 0x03))
+    return To(address, [extensions(extension(16, tlv(0x30, oid('2.6.3.6.0', 0x80), tlv(0xa1, signed))))])
 
 
 def heading(classification, *of_parts):
@@ -123,6 +130,35 @@ def test_what_follows_from_a_message_has_its_label(office):
     assert answer.status == 400 and 'security-label-field' in str(answer.body)
 
 
+def test_answers_to_a_label_in_a_token_or_heading(office):
+    mta, ann = office.start().mta, office.user('ann')
+    asks = [tlv(0xa2, tlv(0x31, tlv(0xa0, orname(ann)), bits('11', 0x81))), tlv(0xa8, tlv(0x14, b'Plans'))]
+    for to, labels in (with_token(ann, SECRET), []), (ann, heading(SECRET)):
+        office.peer.send([to], content=ipm(heading=asks + labels))
+        assert mta.run('mailbox', 'read', 'ann', 'last')[1].splitlines()[0].endswith(' SECRET')
+        mta.ctl('mailbox', 'reply', 'ann', 'last', '--text', 'yes')
+        assert field(SECRET) in office.transferred()[0].octets
+        mta.ctl('mailbox', 'confirm', 'ann', 'last')
+        assert b'Plans' not in office.transferred()[0].octets
+
+
+@pytest.mark.parametrize('way', [{'conformance': '1984'}, {'extensions': 'critical'}])
+def test_a_label_in_a_token_is_not_lost(office, way):
+    here, other = office.here, Tester(Place('rome', country='IT'), office.here)
+    link, tess = here.connector(office.peer.place), office.peer.user('tess')
+    team = {'addresses': [office.user('team')], 'members': [tess]}
+    mta = office.start({link: way | {LIMIT: 'restricted'},
+                        f'{here.base}/cn=Distribution Lists/cn=team': team,
+                        here.connector(other.place): connector(here, other.place)}).mta
+    for to, level in (tess, SECRET), (office.user('team'), SECRET), (tess, RESTRICTED):
+        other.send([with_token(to, level)])
+    assert all('SECRET' in event['text'] for event in mta.wait_event(NOT_CARRIED, 2))
+    assert len(office.transferred()) == 1
+    told = 'only as text' if 'conformance' in way else 'without its security label'
+    wait_for(lambda: f'{told}: RESTRICTED' in steps(mta), 'the loss is tracked')
+    other.server.close()
+
+
 def test_a_link_of_1984(office):
     link, tess = office.here.connector(office.peer.place), office.peer.user('tess')
     mta = office.start({link: {'conformance': '1984'}}).mta
@@ -204,6 +240,7 @@ def test_the_aftn(circuit):
     x.wait_connected()
     plain = amhs.outward('TEST')
     for octets in (x.tester.ats(plain, envelope(SECRET)),
+                   x.tester.message([with_token(amhs.address(plain.to[0]), SECRET)]),
                    x.tester.message([amhs.address(plain.to[0])], content=ipm(heading=heading(SECRET)))):
         x.tester.transfer(octets)
         [result] = x.tester.wait()[0].results

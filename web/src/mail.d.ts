@@ -57,6 +57,8 @@ declare namespace Console {
     shortened?: boolean;
     /** In words. Those of the outermost content include all within it. */
     'security-label'?: string;
+    /** The highest label of the heading, as a reply repeats it. */
+    'security-label-field'?: string;
     /** What Internet mail says in SIO-Label. */
     'senders-marking'?: string;
     id?: IpmId;

@@ -42,12 +42,12 @@ unsigned ipm_requests_of(const struct ipm_recipient_specifier *specifier)
 
 /* Quotes the subject, because people do not know their messages by identifier. The field that holds
  * it is a PrintableString. */
-static struct slice quote_subject(struct composer *c, const char *subject)
+static struct slice quote_subject(struct composer *c, const struct ipm_notice *n)
 {
-    struct slice rest = slice_str(subject);
+    struct slice rest = slice_str(n->message->subject);
     struct buf text;
 
-    if (!rest.len)
+    if (!rest.len || n->is_labelled || n->message->marking.rank)
         return SLICE_NONE;
     buf_init(&text, SUPPLEMENTARY_MAX + 1);
     buf_text(&text, "Subject: ");
@@ -96,7 +96,7 @@ int ipm_notify(const struct ipm_notice *n, struct buf *out)
         object.ipn.choice.receipt =
             (struct ipm_receipt){.receipt_time = slice_str(time),
                                  .acknowledgment_mode = n->automatic,
-                                 .suppl_receipt_info = quote_subject(&c, n->message->subject)};
+                                 .suppl_receipt_info = quote_subject(&c, n)};
     else
         object.ipn.choice.non_receipt = (struct ipm_non_receipt){
             .discard_reason = {true, has_expired(heading, n->time_ms) ? EXPIRED : DELETED},

@@ -19,6 +19,7 @@ struct ipm_notice {
     const struct mts_eits *converted;                /* NULL: no conversion took place */
     int64_t time_ms;
     bool automatic;
+    bool is_labelled;      /* by its envelope; the subject of a labelled message is not quoted */
     struct slice returned; /* non-receipt: the whole content, or absent */
 };
 /* Appends the content of the notification. Names and identifier are copied from the message octet

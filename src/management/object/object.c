@@ -249,7 +249,7 @@ static json_t *quarantined_json(const struct store_object *object, struct arena 
     json_t *out = env ? message_json(env, arena, now) : json_object();
 
     if (env)
-        (void)ua_put_label(out, &env->extensions, arena);
+        (void)ua_put_label(out, mts_marking_of_apdu(&apdu), &env->extensions, arena);
     json_object_set_new(out, "problem", json_string("an APDU that could not be decoded"));
     return out;
 }
@@ -271,7 +271,7 @@ int control_object_describe(const struct store_object *object, int64_t now_ms, j
         ua_put_lists(out, mts_apdu_extensions(&apdu), mts_apdu_kind(&apdu) == MTS_REPORT, &arena,
                      now_ms);
     if (out && object->kind != STORE_QUARANTINE &&
-        ua_put_label(out, mts_apdu_extensions(&apdu), &arena)) {
+        ua_put_label(out, mts_marking_of_apdu(&apdu), mts_apdu_extensions(&apdu), &arena)) {
         json_decref(out); /* It must not pass for a message without a label. */
         out = NULL;
     }

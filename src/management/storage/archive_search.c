@@ -91,6 +91,7 @@ static json_t *kind_json(const struct archive *a)
     struct mts_marking marking = a->mail.ipm.marking;
 
     mts_marking_add_envelope(&marking, mts_apdu_extensions(&a->mail.apdu), true);
+    mts_marking_add_recipients(&marking, env);
     if (!env)
         return json_pack("{s:o*, s:s, s:o}", "security-label", ua_marking(marking), "kind",
                          "report", "subject-mts-id",

@@ -22,8 +22,8 @@ const struct address_refusal address_malformed =
     UNKNOWN(553, 1, 3, "the address is not well-formed");
 const struct address_refusal address_too_long =
     UNKNOWN(553, 1, 3, "the address is too long for X.400");
-const struct address_refusal address_not_ascii =
-    UNKNOWN(550, 6, 7, "a local part that is not ASCII needs an alias at the gateway");
+const struct address_refusal address_not_ascii = UNKNOWN(
+    550, 6, 7, "a local part that is not ASCII needs an alias under the gateway's O/R address");
 const struct address_refusal address_unknown =
     UNKNOWN(550, 1, 1, "the address stands for no valid O/R address");
 const struct address_refusal address_leads_back =

@@ -74,11 +74,12 @@ static int check_message(const struct mixer *m, const struct mts_envelope *envel
 {
     const int64_t latest = mts_latest_delivery_time(envelope, m->now_ms);
     const uint64_t max = m->settings->max_content;
-    const struct mts_marking marking = mts_marking_of(&envelope->extensions);
+    struct mts_marking marking = mts_marking_of(&envelope->extensions);
     struct address_result from;
     const int error =
         mixer_address_to_internet(m, &envelope->originator.address, ADDRESS_ORIGINATOR, &from);
 
+    mts_marking_add_recipients(&marking, envelope);
     if (error)
         return error;
     if (trace_count_conversions(&envelope->trace) > MIXER_CONVERSIONS_MAX)

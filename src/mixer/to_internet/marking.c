@@ -38,6 +38,7 @@ void draft_labels(struct draft *d, struct draft_message *message)
 
     if (d->envelope)
         d->marking = mts_marking_of(&d->envelope->extensions);
+    mts_marking_add_recipients(&d->marking, d->envelope);
     if (!draft_ok(d, ipm_add_all_labels(&message->ipm, &d->marking)) || !d->marking.rank)
         return;
     /* Without an envelope it is a returned content, and the report goes without it. */

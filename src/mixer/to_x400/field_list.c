@@ -9,7 +9,8 @@
 #include "mixer/original.h"
 #include "mixer/to_x400/inbound.h"
 
-static const char USUAL[] = "Comments|Keywords|Resent-*|List-*|SIO-Label";
+static const char USUAL[] =
+    "Comments|Keywords|Resent-*|List-*|SIO-Label|X-Protective-Marking|MMHS-*";
 
 /* These fields have a place of their own in the heading or the envelope. */
 static const char MAPPED[] =

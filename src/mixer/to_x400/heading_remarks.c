@@ -46,6 +46,7 @@ void inbound_add_heading_remarks(struct inbound *in, const struct mime_entity *m
                                  const struct ipm_message *heading, struct buf *parts)
 {
     const bool is_answered = message == in->mail->message;
+    const struct mime_header_field *label = mime_find(message, "SIO-Label");
     const bool is_due[MIXER_REMARKS] = {
         [MIXER_REMARK_SUBJECT] = is_in_doubt(message, "Subject"),
         [MIXER_REMARK_NAME] = is_in_doubt(message, "From|Sender|Reply-To|To|Cc"),
@@ -58,5 +59,14 @@ void inbound_add_heading_remarks(struct inbound *in, const struct mime_entity *m
     for (enum mixer_remark r = 0; r < MIXER_REMARKS && !in->strict; r++) {
         if (is_due[r] && !has_interchange(in, message))
             inbound_add_remark(in, mixer_remark(r), parts);
+    }
+    if (label && in->m->settings->no_extra_fields) { /* A marking then comes first in the body. */
+        struct buf rest = *parts;
+
+        *parts = inbound_list();
+        inbound_add_remark(in, inbound_printed(in, inbound_field(in, message, label)), parts);
+        inbound_ok(in, rest.error);
+        buf_slice(parts, buf_view(&rest));
+        buf_free(&rest);
     }
 }

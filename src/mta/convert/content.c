@@ -340,8 +340,12 @@ struct mts_marking mta_labels_lost(const struct mta_work *w, const struct mta_pe
 {
     struct mts_marking lost = {.rank = 0};
 
-    if (peer->to_1984 || peer->extensions == P1_EXTENSIONS_CRITICAL)
-        mts_marking_add_envelope(&lost, mts_apdu_extensions(&w->apdu), peer->to_1984);
+    if (!peer->to_1984 && peer->extensions != P1_EXTENSIONS_CRITICAL)
+        return lost;
+    mts_marking_add_envelope(&lost, mts_apdu_extensions(&w->apdu), peer->to_1984);
+    for (size_t i = 0; mts_apdu_envelope(&w->apdu) && i < w->recipients.count; i++)
+        mts_marking_add_envelope(&lost, &mta_work_fields(w, w->recipients.index[i])->extensions,
+                                 peer->to_1984);
     return lost;
 }
 

@@ -178,6 +178,7 @@ static int write_content(const struct notification *o, struct buf *out)
     struct ipm_notice notice = o->notice;
     struct ber_tlv ipm;
 
+    notice.is_labelled = mts_marking_of_apdu(&f->mail->apdu).rank > 0;
     if (f->mail->object.content_len > o->mta->settings->return_max)
         return ipm_notify(&notice, out);
     if (f->content_error == X4_EDAMAGED)
@@ -194,8 +195,9 @@ static int write_content(const struct notification *o, struct buf *out)
 static int write_envelope(const struct notification *o, struct buf *out)
 {
     const struct mts_envelope *env = &o->facts->mail->apdu.message.envelope;
-    const struct mts_extension *label =
-        mts_extension_find(&env->extensions, MTS_EXT_MESSAGE_SECURITY_LABEL);
+    const struct mts_marking marking = mts_marking_of_apdu(&o->facts->mail->apdu);
+    const struct slice label =
+        mts_marking_field(&marking, &env->extensions, &o->facts->mail->arena);
     struct mts_submission s = {
         .kind = MTS_MESSAGE,
         .own = mta_identity(o->mta),
@@ -203,7 +205,7 @@ static int write_envelope(const struct notification *o, struct buf *out)
         .originator = o->notice.recipient,
         .recipients = &(struct mts_submit_recipient){&env->originator, .report = MTS_NO_REPORT},
         .recipient_count = 1,
-        .label = label && o->facts->content.len ? label->raw : SLICE_NONE,
+        .label = o->facts->content.len ? label : SLICE_NONE,
         .content_type = {.which = MTS_CONTENT_BUILT_IN, .built_in = env->content_type.built_in},
         .priority = env->priority == MTS_URGENT || env->priority == MTS_NON_URGENT
                         ? (enum mts_priority)env->priority
@@ -212,7 +214,9 @@ static int write_envelope(const struct notification *o, struct buf *out)
         .deferred_ms = MTS_NO_TIME,
         .latest_ms = MTS_NO_TIME,
     };
-    int error = mta_new_identifier(o->mta, &o->facts->mail->arena, &s.identifier);
+    int error = marking.rank && !label.len
+                    ? X4_ENOMEM
+                    : mta_new_identifier(o->mta, &o->facts->mail->arena, &s.identifier);
 
     return error ? error : mts_submit(&s, out);
 }

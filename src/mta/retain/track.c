@@ -219,7 +219,7 @@ static void move_text(json_t *detail, const char *name, struct buf *text)
 static json_t *describe(const struct mta_work *w, json_t *detail)
 {
     const struct mts_envelope *env = mts_apdu_envelope(&w->apdu);
-    const struct mts_marking marking = mts_marking_of(mts_apdu_extensions(&w->apdu));
+    const struct mts_marking marking = mts_marking_of_apdu(&w->apdu);
     struct buf text;
 
     buf_init(&text, LIMIT_ORADDR_TEXT);

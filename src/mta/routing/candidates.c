@@ -86,9 +86,12 @@ static enum mta_no_route obstacle(struct mta *mta, const struct mta_next_hop *ho
     if (hop->size_limit && query->content_len > hop->size_limit)
         return MTA_ROUTE_TOO_LONG;
     if (query->envelope && (hop->to_1984 || hop->extensions == CONF_EXTENSIONS_CRITICAL)) {
+        const struct mts_recipient *r =
+            BER_ITEM(query->envelope->recipients, struct mts_recipient, query->recipient);
         struct mts_marking lost = {.rank = 0};
 
         mts_marking_add_envelope(&lost, &query->envelope->extensions, hop->to_1984);
+        mts_marking_add_envelope(&lost, &r->extensions, hop->to_1984);
         if (!mts_may_drop(&lost, hop->label_limit))
             return MTA_ROUTE_LABEL;
     }

@@ -80,6 +80,7 @@ int acknowledge(struct ctl *ctl, const char *name, struct slice envelope, FILE *
         return complain(EXIT_REFUSED, "%s is no interpersonal message", name);
     notice.specifier = find_request(ipm.heading, &delivery.fields, arena);
     notice.converted = delivery.fields.converted_eits;
+    notice.is_labelled = mts_marking_of(&delivery.fields.extensions).rank > 0;
     if (!notice.specifier)
         return complain(EXIT_REFUSED, "%s asks you for no receipt", name);
     buf_init(&receipt, LIMIT_ENVELOPE);

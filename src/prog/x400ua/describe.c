@@ -67,7 +67,7 @@ static void put_message(json_t *out, const struct p3_message_delivery *message, 
     json_object_set_new(out, "submitted-ms", ua_time(f->submission_time, now));
     json_object_set_new(out, "delivered-ms", ua_time(message->time, now));
     put_content(out, &type, f->content_identifier);
-    (void)ua_put_label(out, &f->extensions, arena);
+    (void)ua_put_label(out, mts_marking_of(&f->extensions), &f->extensions, arena);
     ua_put_lists(out, &f->extensions, false, arena, now);
 }
 
@@ -87,7 +87,7 @@ static void put_report(json_t *out, const struct mts_report_content *report, str
     json_object_set_new(out, "subject-mts-id", describe_identifier(&report->subject));
     json_object_set_new(out, "results", results);
     put_content(out, &report->content_type, report->content_identifier);
-    (void)ua_put_label(out, &report->extensions, arena);
+    (void)ua_put_label(out, mts_marking_of(&report->extensions), &report->extensions, arena);
     ua_put_lists(out, &report->extensions, true, arena, now);
 }
 

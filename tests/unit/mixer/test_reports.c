@@ -132,6 +132,19 @@ static void a_dsn_is_matched_however_it_is_spelled(void **state)
     }
 }
 
+static void a_reason_that_only_the_prose_has_is_passed_on(void **state)
+{
+    struct rig *rig = *state;
+    const struct slice dsn =
+        replaced(rig, rig_file(rig, "dsn-01-unknown-user.eml"), "Diagnostic-Code", "X-Other");
+
+    send_g1(rig, rig_message(rig, ANN, JO, NULL));
+    arrive(rig, "", ANN_MAIL, replaced(rig, dsn, "Status: 5.1.1", "Status: 5.0.0"));
+    assert_int_equal(rig->apdu_count, 2);
+    assert_int_equal(mts_apdu_kind(&rig->apdus[0].apdu), MTS_REPORT);
+    expect_plain_message(rig, &rig->apdus[1]);
+}
+
 static void a_dsn_that_no_report_can_tell_is_a_message(void **state)
 {
     struct rig *rig = *state;
@@ -456,6 +469,24 @@ static void a_dsn_returns_nothing_that_is_labelled(void **state)
     expect_within(leave(rig, report, subject->content), "\r\n\r\nRESTRICTED\r\n");
 }
 
+static void a_label_in_a_token_keeps_a_message_from_leaving(void **state)
+{
+    struct rig *rig = *state;
+    const struct slice content = send_g1(rig, rig_message(rig, ANN, JO, NULL));
+    struct mts_apdu *apdu = rig_message(rig, ANN, JO, NULL);
+    struct mts_recipient *jo = apdu->message.envelope.recipients.items;
+    struct mts_extension token = {
+        .type = SLICE_LIT("\x80\x01\x10"),
+        .value = SLICE_LIT(
+            "\x30\x11\xa1\x0f\x30\x0d\x30\x0b\xa0\x09\xa1\x07\x30\x05\xa2\x03\x02\x01\x02")};
+
+    jo->extensions = (struct ber_list){&token, 1};
+    assert_int_equal(rig_to_internet(rig, apdu, content), X4_OK);
+    assert_int_equal(rig->mail_count, 0);
+    rig->settings.label_limit = 3;
+    expect_within(leave(rig, apdu, content), "marking=\"RESTRICTED");
+}
+
 /* An IPM of exactly so many octets. */
 static struct slice content_of_length(struct rig *rig, size_t len)
 {
@@ -723,6 +754,7 @@ int main(void)
     const struct CMUnitTest tests[] = {
         RIG_TEST(dsn_vectors),
         RIG_TEST(a_dsn_is_matched_however_it_is_spelled),
+        RIG_TEST(a_reason_that_only_the_prose_has_is_passed_on),
         RIG_TEST(a_dsn_that_no_report_can_tell_is_a_message),
         RIG_TEST(a_failure_after_a_delivery_report_is_a_message),
         RIG_TEST(expanded_after_a_failure_gives_nothing),
@@ -738,6 +770,7 @@ int main(void)
         RIG_TEST(a_report_goes_to_who_has_had_the_alias),
         RIG_TEST(a_dsn_returns_the_content_but_relays_none),
         RIG_TEST(a_dsn_returns_nothing_that_is_labelled),
+        RIG_TEST(a_label_in_a_token_keeps_a_message_from_leaving),
         RIG_TEST(a_long_content_is_returned_in_neither_direction),
         RIG_TEST(a_report_adds_no_fields_and_tells_others_nothing),
         RIG_TEST(a_member_of_a_list_is_not_taken_for_the_rcpt_of_its_number),

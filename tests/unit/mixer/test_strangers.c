@@ -77,6 +77,20 @@ static void an_alias_under_the_gateways_address_stays(void **state)
     expect_name(rig, &write_as(rig, JO_MAIL)->apdu.message.envelope.originator, JO_ALIAS);
 }
 
+static void a_stranger_beyond_ascii_is_told_the_cure(void **state)
+{
+    struct rig *rig = *state;
+    struct smtp_reply verdict;
+
+    rig_set_alias(rig, "jörg@example.org", ANN);
+    rig->mixer.is_vouched = false;
+    assert_int_equal(mixer_check_sender(&rig->mixer, "jörg@example.org", &verdict), X4_OK);
+    expect_within(slice_str(verdict.text), "alias under the gateway's");
+    rig_set_alias(rig, "jürg@example.org", JO_ALIAS);
+    expect_name(rig, &write_as(rig, "jürg@example.org")->apdu.message.envelope.originator,
+                JO_ALIAS);
+}
+
 /* Returns the originator of the message after it has left, and an alias has led it back. */
 static const struct or_name *after_detour(struct rig *rig, const struct mts_apdu *apdu,
                                           struct slice content)
@@ -151,6 +165,7 @@ int main(void)
     const struct CMUnitTest tests[] = {
         RIG_TEST(no_form_of_address_makes_a_stranger_a_user),
         RIG_TEST(an_alias_under_the_gateways_address_stays),
+        RIG_TEST(a_stranger_beyond_ascii_is_told_the_cure),
         RIG_TEST(a_detour_through_the_mail_server_proves_no_name),
         RIG_TEST(a_stranger_gives_no_receipt_for_a_user),
         RIG_TEST(a_receipt_counts_for_whom_the_message_has_left),

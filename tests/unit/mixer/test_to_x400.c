@@ -370,6 +370,9 @@ static void the_field_list_has_what_is_set(void **state)
     struct rig *rig = *state;
 
     assert_string_equal(listed(rig, message), "List-Id: <l>|");
+    assert_string_equal(
+        listed(rig, "MMHS-Primary-Precedence: 4\r\nX-Protective-Marking: SEC=SECRET\r\n"),
+        "MMHS-Primary-Precedence: 4|X-Protective-Marking: SEC=SECRET|");
     rig->settings.strict = true;
     rig->settings.authentication_host = "mx";
     assert_string_equal(listed(rig, message),

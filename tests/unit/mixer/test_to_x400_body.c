@@ -474,6 +474,10 @@ static void other_structures(void **state)
     EXPECT(TWO(mixed, TEXT("A"), TEXT("B")) "Not an offer",
            "ia5-text(A) ia5-text(B) footer.txt(Not an offer)");
     rig->settings.strict = false;
+    rig->settings.no_extra_fields = true;
+    EXPECT("SIO-Label: marking=\"SECRET\"\r\n" TEXT("A"),
+           "ia5-text(SIO-Label: marking=\"SECRET\"\r\n) ia5-text(A)");
+    rig->settings.no_extra_fields = false;
     EXPECT(EXTERNAL, "ia5-text(MIME-Version: 1.0\r\n" EXTERNAL ")");
     EXPECT(LEAF("message/partial; number=1", "P"), "part-1.bin(P)");
     EXPECT(LEAF("message/delivery-status", "A: b"), "ia5-text(A: b)");

@@ -103,9 +103,21 @@ static void a_tree_tells_damage_from_what_was_not_read(void **state)
                 "[{'length':8,'problem':null},{'depth':1,'offset':2,'length':3,'value':'7'}]");
 }
 
+static void a_heading_gives_its_label_to_reader_and_reply(void **state)
+{
+    const struct slice content =
+        SLICE_LIT("\xa0\x1a\x31\x16\x6b\x03\x13\x01\x31\xaf\x0f\x30\x0d\x06\x04"
+                  "\x56\x01\x05\x04\x30\x05\xa0\x03\x02\x01\x02\x30\x00");
+
+    (void)state;
+    expect_json(ua_reading(content, NOW_MS),
+                "{'security-label':'RESTRICTED','security-label-field':'MAqAARSiBTEDAgEC'}");
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
+        TEST(a_heading_gives_its_label_to_reader_and_reply),
         TEST(a_forwarded_file_is_found_by_its_path),
         TEST(any_content_gives_a_reading),
         TEST(a_reply_can_repeat_the_octets_of_a_subject),

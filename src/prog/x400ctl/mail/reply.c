@@ -9,6 +9,7 @@
 #include "ipm/open/ats.h"
 #include "ipm/write/notification.h"
 #include "mts/identifier_text.h"
+#include "ua/envelope_json.h"
 #include "ua/reply_check.h"
 #include "ua/submission.h"
 
@@ -144,7 +145,7 @@ static void add_references(struct reply *r, const struct ipm_opened *message)
                        : arena_printf(&r->arena, "Re: %s", subject));
 }
 
-static int send_reply(struct ctl *ctl, struct reply *r, const json_t *entry,
+static int send_reply(struct ctl *ctl, struct reply *r, json_t *entry,
                       const struct ipm_opened *message)
 {
     const struct ua_reply_check answering = ua_reply_check(message, &r->arena);
@@ -159,11 +160,14 @@ static int send_reply(struct ctl *ctl, struct reply *r, const json_t *entry,
         return complain(EXIT_REFUSED, "the reply has too many recipients");
     if (answering.problem)
         complain(0, "%s", answering.problem);
+    if (!json_object_get(entry, "security-label-field") &&
+        ua_put_label(entry, message->marking, &(struct ber_list){0}, &r->arena))
+        return complain(EXIT_TEMPORARY, "out of memory");
     ctl->label = json_incref(json_object_get(entry, "security-label-field"));
     return cmd_send(ctl);
 }
 
-static int reply_to(struct ctl *ctl, const json_t *entry, struct slice content)
+static int reply_to(struct ctl *ctl, json_t *entry, struct slice content)
 {
     const size_t given = ctl->args.option_count;
     const struct ats ats = ats_glance(content);

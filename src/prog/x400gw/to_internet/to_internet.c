@@ -97,7 +97,7 @@ static void tell_reply(struct passage *p, const struct smtp_reply *r, json_t *re
     const enum reply_result result = smtp_reply_positive(r)    ? REPLY_PASSED
                                      : smtp_reply_permanent(r) ? REPLY_REFUSED
                                                                : REPLY_DEFERRED;
-    const struct mts_marking lost = mts_marking_of(mts_apdu_extensions(&p->apdu));
+    const struct mts_marking lost = mts_marking_of_apdu(&p->apdu);
     struct buf words;
 
     buf_init(&words, LIMIT_SMTP_LINE);

@@ -35,8 +35,8 @@ export interface Draft {
   /** As <input type=datetime-local> has it, in UTC. */
   deferred: string;
   about?: Pick<Console.Form, 'in-reply-to' | 'forward'>;
-  /** The envelope whose security label it repeats. */
-  labelled?: Api.Envelope;
+  /** The envelope or heading whose security label it repeats. */
+  labelled?: Api.Envelope | Console.Reading;
 }
 
 /** How the open form began. */
@@ -112,8 +112,8 @@ export function writeReply(
     to: to.map(shortAddress).join('\n'),
     cc: toAll ? [...new Set(others)].map(shortAddress).join('\n') : '',
     subject: prefixed('Re:', reading.subject),
-    labelled: entry,
-    // A label in the content is not repeated, so neither is the text that it covers.
+    labelled: [entry, reading].find((one) => one['security-label-field']),
+    // The content may have labels that the reply lacks, so its text is not quoted.
     text: quoted && !reading['security-label'] ? `${visible(quoted, true)}\n\n` : '',
     about: { 'in-reply-to': isLegal(reading.id) ? reading.id : undefined },
     // Teleprinters have no sign for a quotation, and the answer to distress is no distress itself.
