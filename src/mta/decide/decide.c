@@ -354,8 +354,9 @@ static void no_way(struct mta_work *w, uint32_t i, enum mta_no_route why)
             : r->text;
 
     if (why == MTA_ROUTE_LABEL) {
-        const struct mts_marking lost = mts_marking_of(&mta_work_abridged(w)->extensions);
+        struct mts_marking lost = mts_marking_of(&mta_work_abridged(w)->extensions);
 
+        mts_marking_add_envelope(&lost, &mta_work_fields(w, i)->extensions, true);
         detail = mts_marking_refusal(&lost, w->arena);
         MTA_WORK_EVENT(w, EVENT_LABEL_NOT_CARRIED, EV_STR("mts-id", w->mts_id),
                        EV_STR("to", mta_work_recipient(w, i)), EV_STR("detail", detail));

@@ -13,6 +13,7 @@
 #include "mta/dedup/dedup.h"
 #include "mta/report/report.h"
 #include "mts/amend.h"
+#include "mts/label.h"
 
 struct expansion {
     struct mta_task task;
@@ -182,8 +183,12 @@ static int make_pattern(struct mta_work *w, struct expansion *x)
     x->pattern.raw = SLICE_NONE;
     x->recipient_bits = member_requests(&x->pattern.indicators, mta_list_policy(x->list));
     x->pattern.indicators = (struct ber_bits){.octets = slice_make(&x->recipient_bits, 1)};
-    for (size_t i = 0; i < sizeof(for_the_list) / sizeof(for_the_list[0]) && !error; i++)
-        error = mts_extension_set(&x->pattern.extensions, for_the_list[i], NULL, w->arena);
+    for (size_t i = 0; i < sizeof(for_the_list) / sizeof(for_the_list[0]) && !error; i++) {
+        /* A token that holds a security label stays, because the members must see that. */
+        if (for_the_list[i] != MTS_EXT_MESSAGE_TOKEN ||
+            !mts_marking_of(&x->pattern.extensions).rank)
+            error = mts_extension_set(&x->pattern.extensions, for_the_list[i], NULL, w->arena);
+    }
     return error;
 }
 
