@@ -155,7 +155,7 @@ bool request_admit(struct request *request, unsigned rights, const char *method,
     char why[2 * ADMIN_USER_MAX];
     bool is_allowed = may(&request->reply, rights | secrets, why, sizeof(why));
 
-    if (request->reply.rights & API_PROGRAM)
+    if (request->reply.rights & API_PROGRAM && !secrets)
         is_allowed = admin_program_may(request, why, sizeof(why));
     if (is_allowed)
         return true;

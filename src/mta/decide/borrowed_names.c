@@ -19,30 +19,17 @@ static const struct or_name *sender(struct mta_work *w, unsigned n)
     return lists.count ? &BER_ITEM(lists, struct mts_dl_expansion, lists.count - 1)->name : NULL;
 }
 
-/* The mark that the message has left in this name. Without a checksum it holds for any content,
- * since the message may be converted on its way. */
+/* The mark that the message has left in this name. It includes the content, or a peer that has got
+ * one message could send anything under its identifier. */
 static const uint8_t *exit_mark(struct mta_work *w, const struct or_name *name,
-                                struct slice checksum, uint8_t key[MTA_DIGEST])
+                                uint8_t key[MTA_DIGEST])
 {
     const struct slice parts[] = {SLICE_LIT("left as"), slice_str(mta_work_party(w, name).key),
-                                  slice_str(w->mts_id), checksum};
+                                  slice_str(w->mts_id), w->next_history.checksum};
 
     if (mta_digest_of(parts, sizeof(parts) / sizeof(parts[0]), key))
         w->error = X4_ENOMEM;
     return key;
-}
-
-static bool has_left(struct mta_work *w, const struct or_name *name, struct slice checksum)
-{
-    uint8_t key[MTA_DIGEST] = {0};
-
-    return mta_lookup_mark(mta_work_lookups(w), exit_mark(w, name, checksum, key));
-}
-
-/* An empty content has no checksum, and must not pass for any content. */
-static struct slice content_of(const struct mta_work *w)
-{
-    return slice_present(w->next_history.checksum) ? w->next_history.checksum : SLICE_LIT("none");
 }
 
 void mta_names_note_exit(struct mta_work *w)
@@ -51,15 +38,9 @@ void mta_names_note_exit(struct mta_work *w)
     uint8_t key[MTA_DIGEST] = {0};
 
     for (unsigned n = 0; s->sender_lists && w->routing.group_count && n < MTA_SENDERS; n++) {
-        const int64_t until_ms = mta_wall(w->mta) + s->duplicate_ms;
-
-        if (!sender(w, n) || w->next_history.borrowed & 1 << n)
-            continue;
-        mta_lookups_use(mta_work_lookups(w), exit_mark(w, sender(w, n), content_of(w), key),
-                        MTA_DIGEST_PUT, until_ms);
-        if (n == 0 && mta_work_party(w, sender(w, n)).object)
-            mta_lookups_use(mta_work_lookups(w), exit_mark(w, sender(w, n), SLICE_NONE, key),
-                            MTA_DIGEST_PUT, until_ms);
+        if (sender(w, n) && !(w->next_history.borrowed & 1 << n))
+            mta_lookups_use(mta_work_lookups(w), exit_mark(w, sender(w, n), key), MTA_DIGEST_PUT,
+                            mta_wall(w->mta) + s->duplicate_ms);
     }
 }
 
@@ -121,8 +102,10 @@ static const struct conf_object *note_borrowed(struct mta_work *w,
 {
     const struct or_name *name = sender(w, n);
     const struct conf_object *owner = name ? mta_name_owner(w, connector, name) : NULL;
+    uint8_t key[MTA_DIGEST] = {0};
 
-    if (!owner || (w->mta->settings->sender_lists && has_left(w, name, content_of(w))))
+    if (!owner || (w->mta->settings->sender_lists &&
+                   mta_lookup_mark(mta_work_lookups(w), exit_mark(w, name, key))))
         return NULL;
     w->next_history.borrowed |= 1 << n;
     return owner;
@@ -144,7 +127,7 @@ bool mta_names_admit(struct mta_work *w)
         return true;
     is_refused = conf_count(connector, "originators") > 0;
     /* A history is only the peer's word, which must not get a name past its originators. */
-    if (is_refused ? has_left(w, sender(w, 0), SLICE_NONE) : is_passed_on(w, connector))
+    if (!is_refused && is_passed_on(w, connector))
         return true;
     if (is_warning_due(w, owner, is_refused))
         MTA_WORK_EVENT(w, is_refused ? EVENT_ORIGINATOR_REFUSED : EVENT_ORIGINATOR_BORROWED,

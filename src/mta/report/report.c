@@ -241,7 +241,9 @@ static void place(struct mta_work *subject, const struct mts_report_params *p,
                   enum mts_report_class which, struct mta_work *report)
 {
     struct mta *mta = subject->mta;
+    /* The report goes to the owner of the name, and must not bring him a forger's content. */
     const bool with_content =
+        !(subject->next_history.borrowed & MTA_BORROWED_ORIGINATOR) &&
         mts_report_returns_content(p, which, subject->content_len, mta->settings->return_max) &&
         can_return_content(subject);
 

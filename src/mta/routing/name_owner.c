@@ -48,6 +48,12 @@ static bool leads_to_peer(const struct arrival *a, const struct route_match *spa
     return false;
 }
 
+/* Is the best of these spaces more than a default route, which even an empty address matches? */
+static bool is_specific(struct arrival *a, const struct route_matches *spaces)
+{
+    return spaces->count > spaces_of(a, &(struct or_address){.ddas.count = 0}).count;
+}
+
 /* An Internet gateway brings the mail of our own users whom the mail server has authenticated. */
 static bool is_from_gateway(struct arrival *a)
 {
@@ -59,7 +65,7 @@ static bool is_from_gateway(struct arrival *a)
 
         if (is_ok(a, conf_gateway_sample_address(d, o, &a->arena, &anybody)))
             spaces = spaces_of(a, &anybody);
-        if (spaces.count && leads_to_peer(a, &spaces.items[0]))
+        if (is_specific(a, &spaces) && leads_to_peer(a, &spaces.items[0]))
             return true;
     }
     return false;
@@ -90,13 +96,13 @@ static bool is_from_other_site(struct arrival *a, bool is_in_own_domain)
 {
     const struct ber_list *trace = &mta_work_envelope(a->work)->trace;
     const struct mts_gdi *own = &a->settings->identity.gdi;
-    const bool is_inside =
-        a->hop.has_domain ? a->hop.trace != MTA_TRACE_EXTERNAL : mts_trace_ends_with(trace, own);
+    const bool is_inside = a->hop.has_domain ? a->hop.trace != MTA_TRACE_EXTERNAL
+                                             : mts_trace_ends_with(trace, own) &&
+                                                   !mta_has_only_foreign_spaces(a->connector, own);
 
     if (is_in_own_domain)
         return is_inside || a->hop.own_domain_beyond || is_from_gateway(a);
-    return is_inside && !mts_trace_begins_with(trace, own) && !is_from_gateway(a) &&
-           (a->hop.has_domain || !mta_has_only_foreign_spaces(a->connector, own));
+    return is_inside && !mts_trace_begins_with(trace, own) && !is_from_gateway(a);
 }
 
 static const struct conf_object *remote_owner(struct arrival *a, const struct or_address *address)
@@ -114,9 +120,9 @@ static const struct conf_object *remote_owner(struct arrival *a, const struct or
     if ((a->hop.has_domain && mta_is_in_domain(address, &a->hop.domain)) ||
         is_from_other_site(a, is_in_own_domain))
         return NULL;
-    /* A default route, which even an empty address matches, gives its peer only its own domain. */
-    if (best && (spaces.count > spaces_of(a, &(struct or_address){.ddas.count = 0}).count ||
-                 (best->has_domain && mta_is_in_domain(address, &best->domain))))
+    /* A default route gives its peer only its own domain. */
+    if (best &&
+        (is_specific(a, &spaces) || (best->has_domain && mta_is_in_domain(address, &best->domain))))
         return directory_find(s->directory, best->dn);
     return is_in_own_domain ? s->server : NULL;
 }

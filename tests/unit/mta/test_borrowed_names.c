@@ -210,7 +210,7 @@ static void originators_refuse_others(void **state)
 
     set(b, BOX_ANN, "'accept-from': []");
     set(b, TO_BERLIN, "'originators': ['C=DE']");
-    assert_true(reaches_ann(b, altered(b, coming_back(b, EVA))));
+    assert_true(reaches_ann(b, coming_back(b, EVA)));
     for (int i = 0; i < 2; i++) {
         from_bob.kind = i ? MTS_PROBE : MTS_MESSAGE;
         assert_false(reaches_ann(b, bench_foreign(b, &from_bob, CONTENT)));
@@ -219,6 +219,7 @@ static void originators_refuse_others(void **state)
                          MTS_RESTRICTED_DELIVERY);
     }
     assert_int_equal(events(b, REFUSED), 1);
+    assert_false(reaches_ann(b, altered(b, coming_back(b, EVA))));
     assert_false(passes(b, JIM) || passes(b, ITALIAN));
     assert_false(reaches_ann(b, bench_expanded_by(b, letter(b, JIM, ANN), BERLIN_LIST, '1')));
     assert_false(reaches_ann(b, bench_expanded_by(b, letter(b, BOB, ANN), LIST_ONE, '1')));
@@ -268,6 +269,34 @@ static void a_wide_space_gives_no_right_to_local_names(void **state)
     assert_false(passes(b, BOB)); /* who is in the domain of the hub itself */
     set(b, TO_BERLIN, "'address-spaces': ['*'], " OWN_DOMAIN);
     assert_false(passes(b, JIM));
+    set(b, SITE "cn=Configuration/cn=Gateways/cn=G",
+        "'domain': 'x400.example.com', 'or-address': 'O=Gate; P=FAR; A= ; C=NO'");
+    assert_false(passes(b, JIM)); /* nor is it the connector of a gateway that has none */
+}
+
+static void a_trace_makes_no_partner_a_site_of_ours(void **state)
+{
+    const struct mts_gdi own = mts_gdi_make("GB", " ", "ACME");
+    struct bench *b = *state;
+
+    set(b, BOX_ANN, "'accept-from': ['*']");
+    b->neighbour = &own;
+    assert_false(passes(b, LEEDS));
+}
+
+static void no_content_is_returned_to_a_borrowed_name(void **state)
+{
+    struct letter forged = {.originator = BOB,
+                            .recipients = {NOBODY},
+                            .return_content = true,
+                            .report = MTS_NON_DELIVERY_REPORT};
+    struct bench *b = *state;
+
+    bench_receive(b, TO_BERLIN, bench_foreign(b, &forged, CONTENT));
+    assert_false(slice_find(bench_send(b, TO_PARIS), CONTENT));
+    forged.originator = EVA;
+    bench_receive(b, TO_BERLIN, bench_foreign(b, &forged, CONTENT));
+    assert_true(slice_find(bench_send(b, TO_BERLIN), CONTENT));
 }
 
 static void originators_let_the_notices_of_an_aftn_gateway_in(void **state)
@@ -298,6 +327,8 @@ int main(void)
         TEST(originators_refuse_others),
         cmocka_unit_test(honest_ways_are_believed),
         TEST(a_wide_space_gives_no_right_to_local_names),
+        TEST(a_trace_makes_no_partner_a_site_of_ours),
+        TEST(no_content_is_returned_to_a_borrowed_name),
         TEST(originators_let_the_notices_of_an_aftn_gateway_in),
     };
 
