@@ -289,7 +289,7 @@ EVENT(ARRIVED_UNCONFIRMED, 20111, INFO, X400,
       "{mts-id}: a delivery report shows that the message arrived over {connector}, although the peer never "
       "acknowledged it: it is not returned", "")
 EVENT(WAITS_IN_DOUBT, 20112, WARNING, X400,
-      "{mts-id}: {connector} may have the message already, but it cannot be offered again in 1984 P1: it waits for "
+      "{mts-id}: {connector} may have the message already, but it cannot be offered again in 1984 P1 or without its label: it waits for "
       "up to an hour before it is rerouted or returned",
       "If the peer still speaks 1988 P1, set conformance back until the message has gone.")
 EVENT(MALFORMED_RECIPIENT, 20120, WARNING, X400,
@@ -300,6 +300,9 @@ EVENT(DELIVERY_REPORT_MADE, 20121, INFO, X400,
 EVENT(KEPT_COPY_HELD, 20122, WARNING, X400,
       "{mts-id}: held for {connector}, whose peer confirmed it before the upgrade, and has discarded it if it is PP",
       "Ask the peer's operator. For PP set extensions to explicit, and release the item. Any other MTA has the message: set extensions to all, and delete the item.")
+EVENT(PERHAPS_DISCARDED, 20123, WARNING, X400,
+      "{mts-id}: confirmed over {connector} in X.410 mode, but discarded if the peer is PP; set extensions to explicit for PP, and to all for any other MTA",
+      "The peer has never shown which form of extensions it reads. Ask its operator which MTA it is. If it is PP, have the messages that these events name sent again.")
 EVENT(ORIGINATOR_BORROWED, 20130, WARNING, SECURITY,
       "{mts-id}: a message came over {connector} in the name of {originator}, which belongs to '{owner}'; it is taken, because the connector has no originators, but that name passes no accept-from (logged once an hour)",
       "Set originators of the connector to all that this peer may speak for; others are then refused. With * it may speak for everybody.")
@@ -311,14 +314,14 @@ EVENT(EXTENSIONS_LEFT_OUT, 20140, WARNING, X400,
       "Only release 0.3 does this. Upgrade the node.")
 EVENT(PERHAPS_UNREAD, 20141, WARNING, X400,
       "{connector}: the peer encodes extensions as PP does, and has confirmed objects with extensions in X.411's form; PP discards those in X.410 mode",
-      "From now on it gets its own form. Events 20144 name the earlier objects: have them sent again.")
+      "From now on it gets its own form. Events 20123 name the earlier objects: have them sent again.")
 EVENT(UNREAD_SENT_AGAIN, 20142, INFO, X400,
       "{mts-id}: queued again for {connector}, whose peer has confirmed it and cannot have read it", "")
 EVENT(ENCODING_PROBE, 20143, INFO, X400,
       "{mts-id}: probe queued for {connector}, whose peer has never sent anything: its report will show whether it has read the objects with extensions that it has confirmed", "")
-EVENT(PERHAPS_DISCARDED, 20144, WARNING, X400,
-      "{connector}: the peer has confirmed {mts-id} in X.410 mode, but has never shown that it reads its extensions; PP discards such mail. Set extensions to explicit for PP, and to all for any other MTA",
-      "Ask the peer's operator which MTA it is. If it is PP, have the messages that these events name sent again.")
+EVENT(ENCODING_PROBE_UNANSWERED, 20144, WARNING, X400,
+      "{connector}: the peer has confirmed objects with extensions, but has never sent anything and answers no probe; if it is PP, it has discarded them",
+      "Ask the peer's operator. For PP set extensions to explicit, which sends the kept objects again; for any other MTA set it to all.")
 EVENT(LABEL_NOT_CARRIED, 20145, WARNING, X400,
       "{mts-id}: cannot go to {to} with 1984 P1, as P2 or with extensions: critical, because {detail}",
       "It takes another route or is returned. If the peer may get such mail without its label, set drop-labels-up-to on the connector.")

@@ -127,3 +127,22 @@ def test_an_aftn_gateway_is_set_up_only_after_the_last_node_is_new(cold, release
         assert any(b'OUTWARD' in line for line in centre.makefile('rb'))
         centre.sendall(Message('INWARD', to=('IUTAZTZX',)).written('BIA0001'))
         wait_for(lambda: 'BAAA' in str(last.messages('IUTAZTZX')), 'the tower has it', every=0.2)
+
+
+def test_a_node_with_the_same_schema_is_told_by_its_version(cold):
+    """A trigger enters a node of today as one of 0.3.0."""
+    first, *_, last = cold.nodes
+    cold.open()
+    cold.database.sql(f"""
+        CREATE FUNCTION older() RETURNS trigger LANGUAGE plpgsql AS $$ BEGIN
+            NEW.json = convert_to(regexp_replace(convert_from(NEW.json, 'UTF8'), '"version":"[^"]*"',
+                                                 '"version":"0.3.0"'), 'UTF8');
+            RETURN NEW; END $$;
+        CREATE TRIGGER older BEFORE UPDATE ON x400.nodes FOR EACH ROW WHEN (NEW.name = '{last.name}')
+            EXECUTE FUNCTION older();
+        UPDATE x400.nodes SET json = json WHERE name = '{last.name}'""")
+    wait_for(lambda: '0.3.0' in [node.get('version') for node in first.ask('node', 'list')], 'it seems old',
+             every=0.2)
+    with pytest.raises(CtlError, match=f'node {last.name} runs an older release.* originators'):
+        first.ask('set', 'to peer1', 'keep-order=true', 'originators=["*"]')
+    first.ask('set', 'to peer1', 'keep-order=true')

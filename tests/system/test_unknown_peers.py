@@ -14,7 +14,7 @@ from harness.tester import Tester
 
 LABEL, CORRELATOR, HISTORY = 20, 23, 26
 LABELLED = extensions(extension(LABEL, tlv(0x31, integer(4))), extension(CORRELATOR, ia5('mine')))
-LEFT_OUT, PERHAPS_UNREAD, PERHAPS_DISCARDED = 20140, 20141, 20144
+LEFT_OUT, PERHAPS_UNREAD, PERHAPS_DISCARDED = 20140, 20141, 20123
 
 pytestmark = pytest.mark.unrecorded('tshark cannot read extensions as PP encodes them')
 

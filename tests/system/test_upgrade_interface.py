@@ -15,8 +15,11 @@ each_release = pytest.mark.parametrize('release', recording.releases('openapi.js
 # The first release enforced the bounds of lists and selectors and the parts of a domain, but its schema did
 # not show them.
 UNSHOWN_BY_THE_FIRST = ('/minItems is new', '/maxItems is new', '/x-max-octets is new', 'gdi/required is new')
-# This default returned mail after passing trouble. The upgrade notes tell of its end.
-CORRECTED = ('/max-transfer-retries/default is gone',)
+# The upgrade notes tell of these. A limit that nobody had set returned mail after passing trouble, and the
+# optional end of a guess cannot appear where nothing is guessed.
+CORRECTED = ('/max-transfer-retries/default is gone', '.learned.tried-again-ms number is gone',
+             *(f'/aftn setup: .changes[].attributes.max-transfer-retries{part} is gone'
+               for part in (' object', '.from null', '.to number')))
 
 
 def check(release, today):

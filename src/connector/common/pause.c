@@ -174,23 +174,6 @@ static void inherit(struct connector *successor, const char *dn, json_t *pause)
     successor->pause.former = strdup(dn);
 }
 
-/* Changes *dn to the successor of a connector that was renamed. This waits for the store. */
-static int follow_rename(struct mta *mta, const char **dn)
-{
-    struct mta_removal_query removal = {*dn, MTS_NO_TIME};
-    struct arena arena;
-    int error;
-
-    if (directory_find(mta_directory(mta), *dn))
-        return X4_OK;
-    arena_init(&arena, LIMIT_ENVELOPE);
-    error = mta_read_removals(mta_store(mta), &removal, 1, &arena);
-    if (!error)
-        error = mta_follow_removal(mta, removal.note, dn);
-    arena_free(&arena);
-    return error;
-}
-
 /* The last run may have ended between a rename and the move of the note. */
 static int finish_moves(struct connectors *all, json_t *orphans)
 {
@@ -200,7 +183,7 @@ static int finish_moves(struct connectors *all, json_t *orphans)
     json_object_foreach(orphans, dn, pause)
     {
         const char *renamed = dn;
-        const int error = follow_rename(all->mta, &renamed);
+        const int error = mta_read_successor(all->mta, &renamed);
         struct connector *successor = connector_find(all, renamed);
 
         if (error)

@@ -108,7 +108,8 @@ void mta_queue_remove(struct mta_item *item)
     struct mta_queue *q = item->queue;
 
     unplace(item);
-    q->count--;
+    if (--q->count == 0)
+        q->trouble.in_a_row = 0;
     q->octets -= item->content_len;
     item->queue = NULL;
 }

@@ -75,10 +75,13 @@ static bool may_reroute(const struct mta *mta, const struct mta_item *item, bool
 }
 
 /* If nothing can be moved in the first round, the caller of mta_item_reroute() returns the item. In
- * a later round it is returned here. */
+ * a later round it is returned here. Refusals leave some reroutes for the way back, in case the
+ * other route cannot take the item. */
 static bool decide_rerouting(struct mta_work *w, const struct mta_command *r)
 {
-    if (!mta_dedup_has_arrived(w) && w->recipients.history.reroutes < MTA_REROUTES && reroute(w)) {
+    const int most = r->why.max_attempts < 0 ? MTA_REROUTES / 2 : MTA_REROUTES;
+
+    if (!mta_dedup_has_arrived(w) && w->recipients.history.reroutes < most && reroute(w)) {
         MTA_WORK_EVENT(w, EVENT_REROUTED, EV_STR("mts-id", w->mts_id),
                        EV_STR("connector", w->replaced->queue->dn), EV_STR("detail", r->why.text));
         return true;

@@ -138,7 +138,10 @@ struct mta_item *mta_enqueue_item(struct mta_work *w, struct mta_queue *queue,
         item->denials = w->replaced->denials;
         item->failures = w->replaced->failures;
     }
-    item->expires_ms = w->kind == STORE_QUARANTINE ? INT64_MAX : expiry(w);
+    item->expires_ms =
+        w->kind == STORE_QUARANTINE || (stays_in(w, queue) && w->replaced->expires_ms == INT64_MAX)
+            ? INT64_MAX
+            : expiry(w);
     list_push_back(&w->items, &item->in_place);
     mta_enqueue_put_item(w, item, recipients, "");
     return item;

@@ -218,7 +218,7 @@ static const char *connector_to(const struct mta *mta, const json_t *note)
     return NULL;
 }
 
-int mta_follow_removal(const struct mta *mta, struct slice note, const char **dn)
+static int follow_removal(const struct mta *mta, struct slice note, const char **dn)
 {
     json_t *peer = slice_present(note) ? x4_json_parse(note) : NULL;
     const char *successor = connector_to(mta, peer);
@@ -240,8 +240,7 @@ const char *mta_current_source(struct mta_work *w)
     if (w->routing.source || !*dn || !w->object_exists || !w->root->decision)
         return w->routing.source ? w->routing.source : dn;
     if (!directory_find(mta_directory(w->mta), dn)) {
-        error =
-            mta_follow_removal(w->mta, find_removal(mta_work_lookups(w), dn, w->arrival_ms), &dn);
+        error = follow_removal(w->mta, find_removal(mta_work_lookups(w), dn, w->arrival_ms), &dn);
         error = error ? error : mta_work_lookups(w)->error;
     }
     w->routing.source = dn == w->source ? dn : arena_str(w->arena, slice_str(dn));
@@ -356,18 +355,24 @@ struct mta_former_holder mta_former_holder_of_report(struct mta_work *w, bool is
 
 /* ---- for fetches ----------------------------------------------------------------------------- */
 
-int mta_read_removals(struct store *reader, struct mta_removal_query *queries, size_t count,
-                      struct arena *arena)
+int mta_read_successor(struct mta *mta, const char **dn)
 {
     struct mta_lookups lookups;
+    struct arena arena;
+    struct slice note;
+    int error;
 
-    mta_lookups_init_reader(&lookups, arena);
+    if (directory_find(mta_directory(mta), *dn))
+        return X4_OK;
+    arena_init(&arena, LIMIT_ENVELOPE);
+    mta_lookups_init_reader(&lookups, &arena);
     do {
-        for (struct mta_removal_query *q = queries; q < queries + count; q++)
-            q->note = q->dn ? find_removal(&lookups, q->dn, q->since_ms) : SLICE_NONE;
-    } while (mta_lookups_read_notes(&lookups, reader));
+        note = find_removal(&lookups, *dn, MTS_NO_TIME);
+    } while (mta_lookups_read_notes(&lookups, mta_store(mta)));
+    error = lookups.error ? lookups.error : follow_removal(mta, note, dn);
     mta_lookups_free(&lookups);
-    return lookups.error;
+    arena_free(&arena);
+    return error;
 }
 
 int mta_read_former_holders(struct store *reader, struct mta_holder_query *queries, size_t count,

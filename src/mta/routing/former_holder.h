@@ -57,17 +57,8 @@ struct mta_former_holder mta_former_holder_of_report(struct mta_work *work, bool
 
 /* ---- for fetches ----------------------------------------------------------------------------- */
 
-struct mta_removal_query {
-    const char *dn; /* NULL: nothing is asked */
-    int64_t since_ms;
-    struct slice note; /* absent: no connector of that name has been removed since */
-};
-/* Finds the successors of removed connectors in two steps. The first is for a reading thread, and
- * takes one round trip. The second replaces *dn if the connector has a successor, and returns X4_OK
- * or X4_ENOMEM. */
-int mta_read_removals(struct store *reader, struct mta_removal_query *queries, size_t count,
-                      struct arena *arena);
-int mta_follow_removal(const struct mta *mta, struct slice note, const char **dn);
+/* Changes *dn to the successor of a connector that was renamed. This waits for the store. */
+int mta_read_successor(struct mta *mta, const char **dn);
 
 struct mta_holder_query {
     const struct or_address *address;

@@ -58,7 +58,7 @@ static int load(struct mta_work *w, const struct kept_object *kept, struct slice
     return error ? error : mta_recipients_read(recipients, w->arena, &w->recipients);
 }
 
-/* The item does not expire while it is held, because a report of failure would mostly be wrong. The
+/* The item does not expire, because a report of failure would mostly be wrong. The
  * claim lets only one commit succeed if the upkeep has just moved to another node. */
 static int hold(struct mta_work *w, const struct store_delivery *row, struct mta_queue *queue)
 {
@@ -84,6 +84,15 @@ static int hold(struct mta_work *w, const struct store_delivery *row, struct mta
     return w->error;
 }
 
+static bool keeps_to_x411(const struct mta *mta, const struct mta_queue *queue)
+{
+    struct mta_next_hop hop;
+
+    if (mta_describe_next_hop(mta, queue->dn, &hop) && hop.extensions != CONF_EXTENSIONS_AUTO)
+        return hop.extensions != CONF_EXTENSIONS_EXPLICIT;
+    return queue->profile.reads == MTA_READS_ALL;
+}
+
 static enum mta_swept take_out(struct mta *mta, const struct mta_sweep_portion *portion, size_t n)
 {
     const struct store_delivery *row = &portion->rows[n];
@@ -94,7 +103,7 @@ static enum mta_swept take_out(struct mta *mta, const struct mta_sweep_portion *
     struct mta_work *w;
     int error;
 
-    if (!peer || (queue && queue->profile.reads == MTA_READS_ALL))
+    if (!peer || (queue && keeps_to_x411(mta, queue)))
         return MTA_SWEPT_REMOVE;
     pending = queue ? calloc(1, sizeof(*pending)) : NULL;
     w = pending ? mta_work_new(mta, row->object_id) : NULL;

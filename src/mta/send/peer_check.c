@@ -94,6 +94,9 @@ static void find_lost_labels(struct mta_work *w, const struct mts_marking *lost,
         (mta_describe_next_hop(w->mta, connector, &hop) && mts_may_drop(lost, hop.label_limit)))
         return;
     rejected->any = true;
+    /* A copy has gone before, perhaps under a higher limit, so a report may yet show its arrival.
+     */
+    rejected->waits |= w->replaced->form && w->replaced->waits < DOUBT_WAITS;
     rejected->failed = (struct mta_failed){.reason = MTS_UNABLE_TO_TRANSFER,
                                            .diagnostic = MTS_UNABLE_TO_DOWNGRADE,
                                            .text = mts_marking_refusal(lost, w->arena)};
@@ -154,7 +157,8 @@ static int wait_in_doubt(struct mta_work *w, const bool *rejected)
         return X4_ENOMEM;
     item->waits = (uint8_t)(w->replaced->waits + 1);
     item->next_ms = mta_wall(w->mta) + MTA_DOUBT_MS / DOUBT_WAITS;
-    mta_enqueue_put_item(w, item, octets, "it has no 1984 form, and the peer may have it already");
+    mta_enqueue_put_item(w, item, octets,
+                         "it cannot be sent again, and the peer may have it already");
     MTA_WORK_EVENT(w, EVENT_WAITS_IN_DOUBT, EV_STR("mts-id", w->mts_id),
                    EV_STR("connector", item->queue->dn));
     return X4_OK;

@@ -21,9 +21,6 @@ enum mta_passage {
 struct mta_setbacks {
     struct slice raw;
     int64_t refusals, early_retries, breaks;
-    /* Release 0.3 has stored these two. They are read and ignored. */
-    struct slice strikes;
-    bool hung_up;
 };
 
 /* What has happened to the recipients of an item so far. It is stored with the item, because a copy

@@ -444,6 +444,7 @@ static void a_lie_counts_as_a_crash(void **unused)
     for (unsigned lie = OTHER_TABLE; lie < LIES; lie++) {
         assert_int_equal(turn_of(NO_LIE, 0), 1);
         assert_int_equal(convert_with((uint8_t)lie, &verdict), X4_EPROTO);
+        assert_int_equal(turn_of(NO_LIE, 0), 1);
         assert_int_equal(convert_with((uint8_t)lie, &verdict), X4_EUNSUPP);
     }
     assert_int_equal(rows_with_key("lie"), 0);
