@@ -161,9 +161,14 @@ struct slice mts_marking_field(const struct mts_marking *m, const struct ber_lis
         mts_extension_find(extensions, MTS_EXT_MESSAGE_SECURITY_LABEL);
     struct mts_extension made = {.type = SLICE_LIT("\x80\x01\x14")};
     struct slice field = own ? own->raw : SLICE_NONE;
+    struct mts_marking of_own = {.rank = 0};
     struct buf label;
 
-    if (own || !m->rank)
+    if (own) {
+        mts_marking_add(&of_own, own->value, MTS_LABEL_PLAIN);
+        made.criticality = own->criticality;
+    }
+    if (of_own.rank >= m->rank)
         return field;
     buf_init(&label, LIMIT_ENVELOPE);
     ber_put_tlv(&label, BER_T_SET, true, slice_make(m->highest, m->highest_len));

@@ -33,8 +33,8 @@ void mts_marking_add_envelope(struct mts_marking *marking, const struct ber_list
 void mts_marking_add_recipients(struct mts_marking *marking, const struct mts_envelope *envelope);
 struct mts_marking mts_marking_of(const struct ber_list *extensions);
 struct mts_marking mts_marking_of_apdu(const struct mts_apdu *apdu); /* with its recipients */
-/* The ExtensionField by which a new message repeats a marking: the one among these extensions, or
- * else one made of the highest label. It is absent if there is no label, or no memory. */
+/* The ExtensionField by which a new message repeats a marking: the one among these extensions if
+ * it is the highest, or else one made of that. It is absent if there is no label, or no memory. */
 struct slice mts_marking_field(const struct mts_marking *marking, const struct ber_list *extensions,
                                struct arena *arena);
 

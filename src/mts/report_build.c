@@ -8,6 +8,7 @@
 #include "base/ascii.h"
 #include "base/limits.h"
 #include "mts/amend.h"
+#include "mts/label.h"
 
 enum { REPORT_EXTENSIONS_MAX = 4 };
 
@@ -168,7 +169,10 @@ static void build_envelope(struct builder *b, struct mts_report_envelope *env)
     struct mts_passage passage = generation(b->p);
     struct mts_trace_element *element = make(b, 1, sizeof(*element));
     struct ber_list history = get_history(b, &b->subject->extensions, MTS_EXT_DL_EXPANSION_HISTORY);
+    const struct mts_marking marking = mts_marking_of_apdu(b->p->subject);
+    const struct slice label = mts_marking_field(&marking, &b->subject->extensions, b->arena);
 
+    note(b, marking.rank && !label.len ? X4_ENOMEM : X4_OK);
     env->extensions = extension_list(b);
     if (b->error)
         return;
@@ -178,7 +182,7 @@ static void build_envelope(struct builder *b, struct mts_report_envelope *env)
         env->destination = BER_ITEM(history, struct mts_dl_expansion, history.count - 1)->name;
         add_dl_history(b, &history, &env->extensions);
     }
-    copy_extension(&b->subject->extensions, MTS_EXT_MESSAGE_SECURITY_LABEL, &env->extensions);
+    add_extension(&env->extensions, label);
     add_reporting_mta_name(b, &env->extensions);
     add_internal_trace(b, &env->extensions);
     note(b, mts_put_trace_element(&passage, &b->scratch));

@@ -85,24 +85,12 @@ int ua_put_label(json_t *out, struct mts_marking marking, const struct ber_list 
 
     if (!digits)
         return marking.rank ? X4_ENOMEM : X4_OK;
-    return json_object_update_new(out, json_pack("{s:o, s:s%}", "security-label",
+    return json_object_update_new(out, json_pack("{s:i, s:o, s:s%}", "security-label-rank",
+                                                 marking.rank, "security-label",
                                                  ua_marking(marking), "security-label-field",
                                                  (char *)digits, base64_write(field, digits)))
                ? X4_ENOMEM
                : X4_OK;
-}
-
-json_t *ua_marked_title(const char *words, json_t *title)
-{
-    json_t *marked;
-
-    if (!words || !*words)
-        return title;
-    marked = json_sprintf("[%.*s] %s",
-                          SLICE_ARG(slice_trim(slice_make(words, strcspn(words, "(;")), " ")),
-                          json_is_string(title) ? json_string_value(title) : "");
-    json_decref(title);
-    return marked;
 }
 
 void ua_put_lists(json_t *out, const struct ber_list *extensions, bool of_report,

@@ -20,8 +20,6 @@ json_t *ua_marking(struct mts_marking marking);
 /* Adds a marking, in words and as a reply repeats it (mts_marking_field()). X4_ENOMEM. */
 int ua_put_label(json_t *out, struct mts_marking marking, const struct ber_list *extensions,
                  struct arena *arena);
-/* Returns "[SECRET] title" for a row of a list, and takes title over. Both may be NULL. */
-json_t *ua_marked_title(const char *words, json_t *title);
 /* Adds the distribution lists that the object has passed. */
 void ua_put_lists(json_t *out, const struct ber_list *extensions, bool of_report,
                   struct arena *arena, int64_t now);

@@ -311,7 +311,7 @@ json_t *ua_subject(struct slice content)
     arena_init(&arena, LIMIT_ENVELOPE_ARENA);
     out = open_readable(&content, &arena, &c) ? NULL : subject_json(&c);
     arena_free(&arena);
-    out = ua_marked_title(c.marking.words, ua_ats_title(&ats, out));
+    out = ua_ats_title(&ats, out);
     return out ? out : json_null();
 }
 

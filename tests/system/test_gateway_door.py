@@ -118,3 +118,13 @@ def test_only_further_mails_of_a_connection_rely_on_an_earlier_yes(crossing, wor
         assert ask(world.directory / 'policy', request(SENDER, x.internet('bob')))[0].startswith('550 5.2.1')
         assert x.codes(letter('second'), ['bob']) == ['550 5.2.1']
         wait_for(lambda: reply_to('bob') == 550, 'the yes is forgotten')
+
+
+def test_a_claimed_name_counts_only_for_reject_from(crossing):
+    x, home = crossing(), 'bob@home.example'
+    x.mta.ctl('add', 'alias', home, 'bob')
+    x.mta.ctl('set', 'ann', f'reject-from={home}')
+    x.mta.ctl('set', 'bob', f'accept-from={home}')
+    x.gateway.restart()
+    assert x.codes(letter('claimed'), ['ann', 'bob'], home) == ['550 5.7.1'] * 2
+    assert x.codes(letter('other'))[0].startswith('250')

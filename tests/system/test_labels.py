@@ -20,6 +20,7 @@ from test_x400ua import Person
 
 LIMIT, NOT_CARRIED = 'drop-labels-up-to', 20145
 RESTRICTED, CONFIDENTIAL, SECRET = 2, 3, 4
+CMS = '1.2.840.113549.1.9.16.1.6'
 RETURN_CONTENT = bits('0001', 0x48)
 
 
@@ -106,6 +107,24 @@ def test_every_reader_sees_the_labels(office, tmp_path):
         assert 'SECRET' in mta.run(*command)[1] and 'SECRET' in mta.run('--brief', *command)[1]
 
 
+def signed(classification):
+    attribute = tlv(0x30, oid('1.2.840.113549.1.9.16.2.2'), tlv(0x31, label(classification)))
+    signers = tlv(0x31, tlv(0x30, integer(1), tlv(0xa0, attribute)))
+    data = tlv(0x30, integer(3), tlv(0x31), tlv(0x30), signers)
+    return tlv(0x30, oid('1.2.840.113549.1.7.2'), tlv(0xa0, data))
+
+
+@pytest.mark.unrecorded('the signed content has only what leads to its label')
+def test_a_row_has_the_highest_label(office):
+    mta, secret = office.start({office.here.server: {'archive': True}}).mta, ipm(heading=heading(SECRET))
+    for kind, content in (('p22', ipm(text('x' * 300000), forwarded(secret))),
+                          ('1.3.26.0.4406.0.4.1', secret), (CMS, signed(SECRET))):
+        submit(mta, office.user('bob'), field(RESTRICTED), content, **{'content-type': kind})
+    for command in ('mailbox', 'list', 'bob'), ('archive', 'list', '--filter', 'mailbox:bob'):
+        listed = mta.run('--brief', *command)[1]
+        assert listed.count('[SECRET]') == 3 and 'RESTRICTED' not in listed
+
+
 def test_what_follows_from_a_message_has_its_label(office):
     tess, secret = office.peer.user('tess'), field(SECRET, critical=FOR_DELIVERY)
     team = f'{office.here.base}/cn=Distribution Lists/cn=team'
@@ -140,6 +159,11 @@ def test_answers_to_a_label_in_a_token_or_heading(office):
         assert field(SECRET) in office.transferred()[0].octets
         mta.ctl('mailbox', 'confirm', 'ann', 'last')
         assert b'Plans' not in office.transferred()[0].octets
+        office.peer.send([to], envelope(RESTRICTED), content=ipm(heading=labels))
+        mta.ctl('mailbox', 'reply', 'ann', 'last', '--text', 'yes')
+        assert field(SECRET) in office.transferred()[0].octets
+    office.peer.send([with_token(office.user('nobody'), SECRET)], RETURN_CONTENT)
+    assert field(SECRET) in office.transferred()[0].octets
 
 
 @pytest.mark.parametrize('way', [{'conformance': '1984'}, {'extensions': 'critical'}])
@@ -227,6 +251,14 @@ def test_internet_mail(crossing):
         assert mail['SIO-Label'] == 'marking="RESTRICTED"; type=":x411"; label="MQMCAQI="'
         assert [p.get_payload(decode=True) for p in mail.walk() if not p.is_multipart()] == expected
     wait_for(lambda: 'went only as text: RESTRICTED' in steps(mta), 'the loss is tracked')
+
+    for level in SECRET, RESTRICTED:
+        submit(mta, eve, content=signed(level), **{'content-type': CMS})
+    assert why_returned(mta, 3) == (18, 'SECRET (signature not checked)')
+    smime = email.message_from_bytes(x.wait_mails(3)[-1].data)
+    assert 'RESTRICTED' in smime['SIO-Label']
+    assert smime.get_payload(1).get_payload(decode=True) == signed(RESTRICTED)
+    wait_for(lambda: 'as text: RESTRICTED (signature' in steps(mta), 'the loss is tracked')
 
     x.post(letter('marked', fields=f'SIO-Label: {mail["SIO-Label"]}\r\n'))
     entry = mta.ctl('mailbox', 'read', 'ann', 'last')

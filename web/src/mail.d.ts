@@ -59,6 +59,8 @@ declare namespace Console {
     'security-label'?: string;
     /** The highest label of the heading, as a reply repeats it. */
     'security-label-field'?: string;
+    /** Of that label: 1 (unmarked) to 6 (top secret), or 7 for any other. */
+    'security-label-rank'?: number;
     /** What Internet mail says in SIO-Label. */
     'senders-marking'?: string;
     id?: IpmId;

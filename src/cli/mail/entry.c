@@ -7,7 +7,6 @@
 #include "ipm/show/internet_mail.h"
 #include "mts/identifier_text.h"
 #include "oraddr/oraddr.h"
-#include "ua/envelope_json.h"
 
 #include <string.h>
 
@@ -19,17 +18,14 @@ bool entry_is_report(const json_t *entry)
     return x4_json_text_is(entry, "kind", "report");
 }
 
-const char *entry_label(const json_t *entry)
-{
-    return x4_json_text_or(entry, "security-label", x4_json_text(entry, "content-security-label"));
-}
-
 void table_add_marked(struct table *table, const json_t *entry, const char *subject)
 {
-    json_t *title = ua_marked_title(entry_label(entry), json_string_nocheck(subject));
+    const char *words = x4_json_text_or(entry, "security-label", "");
+    const struct slice highest = slice_trim(slice_make(words, strcspn(words, "(;")), " ");
+    char title[LINE_MAX_LEN];
 
-    table_add(table, json_string_value(title));
-    json_decref(title);
+    snprintf(title, sizeof(title), "[%.*s] %s", SLICE_ARG(highest), subject ? subject : "");
+    table_add(table, *words ? title : subject);
 }
 
 /* Prints what a report says of one recipient: "Not delivered to X: why". */

@@ -38,8 +38,6 @@ json_t *probe_envelope(const struct args *args);
 enum { ENTRY_LABEL_WIDTH = 14 };
 
 bool entry_is_report(const json_t *entry);
-/* The words of the envelope's security label, else those of the content's, or NULL. */
-const char *entry_label(const json_t *entry);
 /* Adds a cell with a subject, which may be NULL, behind the entry's label. */
 void table_add_marked(struct table *table, const json_t *entry, const char *subject);
 /* Prints a message or report as a mail program would, or with its whole envelope. Its member "text"

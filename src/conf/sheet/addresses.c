@@ -160,6 +160,8 @@ static bool is_in(struct import *im, const json_t *list, const char *address, en
 static void add_found(struct import *im, struct found *found, json_t *address, enum kind kind,
                       bool is_main)
 {
+    if (address && is_main && !found->has_main)
+        json_array_remove(found->list, index_in(im, found->list, json_string_value(address), kind));
     if (!address || is_in(im, found->list, json_string_value(address), kind)) {
         json_decref(address);
     } else if (is_main && !found->has_main) {
@@ -210,7 +212,9 @@ static void read_column(struct import *im, const struct row *row, enum sheet_rol
         found[kind].replaces |= role != SHEET_SECONDARY && role != SHEET_TARGET;
         add_found(im, &found[kind],
                   kind == X400 ? or_address_of(im, row, address) : internet_address(im, address),
-                  kind, role != SHEET_SECONDARY && type.len && type.p[0] < 'a');
+                  kind,
+                  type.len ? role != SHEET_SECONDARY && type.p[0] < 'a'
+                           : role == SHEET_EMAIL && kind == INTERNET && !strchr(cell, ':'));
     }
     import_blame(im, errors, row, column);
 }

@@ -61,7 +61,7 @@ static const struct meaning {
     {SHEET_MORE_SENDERS, BOTH, "Reject messages from DL|DL-Mem-Reject-Perms", "reject-from"},
     {SHEET_ATTRIBUTE, BOTH, "notes|comment", "note"},
     /* Active Directory, and the PowerShell of later Exchange. Their other titles are plain ones. */
-    {SHEET_CLASS, PLAIN, "objectClass|RecipientType"},
+    {SHEET_CLASS, PLAIN, "objectClass|RecipientType|RecipientTypeDetails"},
     {SHEET_SURNAME, PLAIN, "sn"},
     {SHEET_ADDRESSES, PLAIN, "proxyAddresses", "addresses"},
     {SHEET_TARGET, PLAIN, "ExternalEmailAddress", "target"},

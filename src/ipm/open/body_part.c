@@ -132,7 +132,8 @@ static int open_data(struct ipm_elements *e, const struct ipm_located *x,
 {
     const int error = x->data.value.end ? source_of(e, &x->data.value, &out->data) : X4_OK;
 
-    if (error)
+    if (error || (e->skims && x->type != IPM_EXT_MESSAGE && x->type != IPM_EXT_NOTIFICATION &&
+                  x->type != IPM_EXT_CONTENT))
         return error;
     switch (x->type) {
     case IPM_EXT_IA5_TEXT:

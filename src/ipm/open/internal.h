@@ -7,6 +7,9 @@
 #include "ipm/open/open.h"
 #include "ipm/open/part_members.h"
 
+/* Opens a notification, or a message under any other tag. out must be zeroed. */
+int ipm_open_object(struct ipm_elements *e, const struct ipm_element *object,
+                    struct ipm_opened *out);
 /* Opens one body part. If it is malformed, that is recorded as its problem and is not an error. */
 int ipm_open_part(struct ipm_elements *e, const struct ipm_element *part,
                   struct ipm_opened_part *out);

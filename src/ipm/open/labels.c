@@ -81,83 +81,74 @@ static bool forwards(const struct ipm_opened_part *part)
            (part->oid && strcmp(part->oid, FORWARDED_MILITARY_MESSAGE) == 0);
 }
 
-static int add_opened(const struct ipm_opened *message, struct mts_marking *m, unsigned depth);
-
-/* This looks as deep as any conversion goes. What lies deeper keeps its octets. */
-static int add_content(struct ipm_source content, struct mts_marking *m, unsigned depth)
-{
-    struct arena arena;
-    struct ipm_elements e = {.source = &content, .arena = &arena, .patient = true};
-    struct ipm_element object;
-    struct ipm_opened opened;
-    int error = depth > LIMIT_MIME_DEPTH ? X4_ESYNTAX : ipm_element_only(&e, &object);
-
-    arena_init(&arena, LIMIT_ENVELOPE_ARENA);
-    if (!error && object.tag == BER_T_SEQUENCE) /* a forwarded military message */
-        error = ipm_as_content(&e, &object, BER_CONTEXT(0), &content);
-    if (!error)
-        error = ipm_open(&content, &arena, &opened);
-    if (!error)
-        error = add_opened(&opened, m, depth);
-    arena_free(&arena);
-    return error != X4_ELIMIT && ipm_is_malformed(error) ? X4_OK : error;
-}
-
-static int add_opened(const struct ipm_opened *message, struct mts_marking *m, unsigned depth)
-{
-    int error = message->returned.len ? add_content(message->returned, m, depth + 1) : X4_OK;
-
-    for (size_t i = 0; i < message->extensions.other_count; i++)
-        ipm_add_heading_labels(&message->extensions.others[i], m, NULL);
-    for (size_t i = 0; !error && i < message->part_count; i++) {
-        const struct ipm_opened_part *part = &message->parts[i];
-
-        if (forwards(part) && (error = ipm_add_forwarding_labels(part->parameters, m)) == X4_OK)
-            error = add_content(part->data, m, depth + 1);
-    }
-    return error;
-}
-
-int ipm_add_all_labels(const struct ipm_opened *message, struct mts_marking *m)
-{
-    return add_opened(message, m, 0);
-}
-
-/* ---- for readers ----------------------------------------------------------------------------- */
-
 /* Follows every way from ContentInfo through SignedData and SignerInfo to a signed attribute. */
-static void add_signed(struct ipm_elements *e, const struct ipm_element *parent, size_t depth,
-                       struct mts_marking *m)
+static int add_signed(struct ipm_elements *e, const struct ipm_element *parent, size_t depth,
+                      struct mts_marking *m)
 {
     static const uint32_t path[] = {BER_CONTEXT(0), BER_T_SEQUENCE, BER_T_SET,
                                     BER_T_SEQUENCE, BER_CONTEXT(0), BER_T_SEQUENCE};
     struct ipm_element child = {.end = 0};
     struct ber_tlv tlv;
+    int error = X4_OK;
 
-    while (ipm_element_next(e, parent, &child) == X4_OK) {
+    while (!error && (error = ipm_element_next(e, parent, &child)) == X4_OK) {
         if (child.tag != path[depth])
             continue;
         if (depth + 1 < sizeof(path) / sizeof(path[0]))
-            add_signed(e, &child, depth + 1, m);
-        else if (!ipm_element_load(e, &child, IPM_PARAMETERS_MAX, e->arena, &tlv.raw) &&
+            error = add_signed(e, &child, depth + 1, m);
+        else if ((error = ipm_element_load(e, &child, LIMIT_ENVELOPE, e->arena, &tlv.raw)) ==
+                     X4_OK &&
                  !ber_single(tlv.raw, &tlv) && slice_starts_with(tlv.value, ESS_LABEL))
             mts_marking_add(m, ber_find(tlv.value, BER_T_SET, &tlv) ? SLICE_NONE : tlv.value,
                             MTS_LABEL_SIGNED);
     }
+    return error == X4_ENOTFOUND || error == X4_ESYNTAX ? X4_OK : error;
 }
+
+static int add_content(const struct ipm_source *content, struct mts_marking *m, unsigned depth)
+{
+    struct arena arena;
+    struct ipm_elements e = {.source = content, .arena = &arena, .patient = true, .skims = true};
+    struct ipm_element object;
+    struct ipm_opened opened = {.heading = NULL};
+    int error = depth > LIMIT_BER_DEPTH ? X4_ELIMIT : ipm_element_only(&e, &object);
+
+    arena_init(&arena, LIMIT_ENVELOPE_ARENA);
+    if (!error && object.tag == BER_T_SEQUENCE) /* CMS, or else a forwarded military message */
+        error = add_signed(&e, &object, 0, m);
+    if (!error)
+        error = ipm_open_object(&e, &object, &opened);
+    if (!error && opened.returned.len)
+        error = add_content(&opened.returned, m, depth + 1);
+    for (size_t i = 0; !error && i < opened.extensions.other_count; i++)
+        ipm_add_heading_labels(&opened.extensions.others[i], m, NULL);
+    for (size_t i = 0; !error && i < opened.part_count; i++) {
+        const struct ipm_opened_part *part = &opened.parts[i];
+
+        if (forwards(part))
+            error = ipm_add_forwarding_labels(part->parameters, m);
+        if (!error && (forwards(part) || part->type == IPM_EXT_PKCS7))
+            error = add_content(&part->data, m, depth + 1);
+    }
+    error = arena.full ? X4_ELIMIT : error;
+    arena_free(&arena);
+    if (error == X4_ELIMIT || (error && !ipm_is_malformed(error)))
+        mts_marking_add(m, SLICE_NONE, MTS_LABEL_PLAIN);
+    return ipm_is_malformed(error) ? X4_OK : error;
+}
+
+int ipm_add_all_labels(const struct ipm_source *content, struct mts_marking *m)
+{
+    return add_content(content, m, 0);
+}
+
+/* ---- for readers ----------------------------------------------------------------------------- */
 
 struct mts_marking ipm_content_marking(const struct ipm_source *content)
 {
     struct mts_marking m = {.rank = 0};
-    struct arena arena;
-    struct ipm_elements e = {.source = content, .arena = &arena, .patient = true};
-    struct ipm_element object;
 
-    arena_init(&arena, LIMIT_ENVELOPE_ARENA);
-    if (ipm_element_only(&e, &object) == X4_OK && object.tag == BER_T_SEQUENCE)
-        add_signed(&e, &object, 0, &m);
-    arena_free(&arena);
-    (void)add_content(*content, &m, 0); /* What cannot be opened is not shown either. */
+    (void)add_content(content, &m, 0); /* The marking shows a failure. */
     return m;
 }
 
@@ -170,7 +161,7 @@ struct mts_marking ipm_part_marking(const struct ipm_opened_part *part)
         m = ipm_content_marking(&part->data);
     if (slice_present(part->label))
         mts_marking_add(&m, part->label, MTS_LABEL_PLAIN);
-    if (forwards(part))
-        (void)ipm_add_forwarding_labels(part->parameters, &m);
+    if (forwards(part) && ipm_add_forwarding_labels(part->parameters, &m))
+        mts_marking_add(&m, SLICE_NONE, MTS_LABEL_PLAIN);
     return m;
 }

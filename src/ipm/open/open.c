@@ -122,6 +122,13 @@ static int open_notification(struct ipm_elements *e, const struct ipm_element *o
     return error ? error : ber_decode(&ipm_type_ipn, tlv, e->arena, ipn, NULL, NULL);
 }
 
+int ipm_open_object(struct ipm_elements *e, const struct ipm_element *object,
+                    struct ipm_opened *out)
+{
+    return object->tag == BER_CONTEXT(1) ? open_notification(e, object, out)
+                                         : open_message(e, object, out);
+}
+
 int ipm_open(const struct ipm_source *content, struct arena *arena, struct ipm_opened *out)
 {
     const struct ipm_source source = *content; /* a copy, because content may point into *out */
@@ -131,9 +138,9 @@ int ipm_open(const struct ipm_source *content, struct arena *arena, struct ipm_o
 
     *out = (struct ipm_opened){.heading = NULL};
     if (!error)
-        error = object.tag == BER_CONTEXT(0)   ? open_message(&e, &object, out)
-                : object.tag == BER_CONTEXT(1) ? open_notification(&e, &object, out)
-                                               : X4_ESYNTAX;
+        error = object.tag == BER_CONTEXT(0) || object.tag == BER_CONTEXT(1)
+                    ? ipm_open_object(&e, &object, out)
+                    : X4_ESYNTAX;
     /* A full arena fails the whole, even if it was taken for the problem of a single body part. */
     if (arena->full)
         error = X4_ELIMIT;

@@ -68,10 +68,11 @@ void ipm_add_heading_labels(const struct ipm_extension *extension, struct mts_ma
                             struct ipm_opened *message);
 /* Adds the label of the envelope in the parameters of a forwarded message. X4_ENOMEM. */
 int ipm_add_forwarding_labels(struct slice parameters, struct mts_marking *marking);
-/* Adds the labels of a message, and of all that it forwards or returns. What is malformed is passed
- * over; the other errors are those of ipm_open(). */
-int ipm_add_all_labels(const struct ipm_opened *message, struct mts_marking *marking);
-/* The markings for a reader: of a body part, and of a whole content, which may be a signed one. */
+/* Adds the labels of a content, which may be signed, and of all that it forwards or returns. What
+ * is malformed is passed over. What exceeds a limit counts as an unreadable label, and so do the
+ * errors, which are X4_ENOMEM and those of read(). */
+int ipm_add_all_labels(const struct ipm_source *content, struct mts_marking *marking);
+/* The same for a reader: of a body part, and of a whole content. */
 struct mts_marking ipm_part_marking(const struct ipm_opened_part *part);
 struct mts_marking ipm_content_marking(const struct ipm_source *content);
 

@@ -9,6 +9,7 @@
 #include "management/mailbox/mailbox.h"
 #include "management/object/object.h"
 #include "management/search/heading.h"
+#include "ua/envelope_json.h"
 
 #include <stdio.h>
 #include <stdlib.h>
@@ -38,6 +39,8 @@ struct row {
     struct store_delivery delivery; /* first, for its id */
     /* These are set only while the loaded row is tested and shown. */
     json_t *summary;
+    const struct store_row *stored;
+    int64_t rank; /* of the envelope's label */
     struct heading heading;
 };
 
@@ -162,17 +165,25 @@ static bool offer_entry(struct search *s, void *ctx, const struct store_row *sto
     control_entry_hide_results(whole, entries_of(s)->shows_all_results);
     for (size_t i = 0; i < sizeof(shown) / sizeof(shown[0]); i++) /* A missing one is not set. */
         json_object_set(row->summary, shown[i], json_object_get(whole, shown[i]));
+    row->stored = stored;
+    row->rank = x4_json_int(whole, "security-label-rank");
     json_decref(whole);
-    if (stored->head.len)
+    if (stored->head.len && search_uses_contents(s))
         row->heading = heading_read(s, stored->head, &s->batch);
     goes_on = search_offer(s);
     json_decref(row->summary);
     return goes_on;
 }
 
-static bool show(struct search *s, void *row)
+static bool show(struct search *s, void *ctx)
 {
-    return search_print(s, json_incref(((struct row *)row)->summary));
+    const struct row *row = ctx;
+    const struct mts_marking within = heading_labels(s, row->stored);
+
+    if (within.rank > row->rank &&
+        json_object_set_new(row->summary, "security-label", ua_marking(within)))
+        search_check(s, X4_ENOMEM);
+    return search_print(s, json_incref(row->summary));
 }
 
 /* ---- their number ---------------------------------------------------------------------------- */
@@ -234,8 +245,7 @@ static struct entries *begin(struct control *c, const char *dn, const char *filt
     if (!e)
         return NULL;
     s->pass = &listing;
-    s->stored = (struct store_rows_wanted){
-        STORE_OF_DELIVERIES, .part = search_uses_contents(s) ? STORE_PART_HEAD : STORE_PART_OBJECT};
+    s->stored = (struct store_rows_wanted){STORE_OF_DELIVERIES, .part = STORE_PART_HEAD};
     s->offer_stored = offer_entry;
     e->mailbox = search_copy(s, dn, &s->task.arena);
     e->shows_all_results = control_is_dead_letter_mailbox(c, dn);
@@ -278,6 +288,7 @@ void control_list_entries(struct control *c, const char *dn, const struct entry_
     e->oldest_first = !range->last;
     s->cursor = range->last ? 0 : range->after;
     s->rows_left = range->last ? 1 : range->limit ? range->limit : INT64_MAX;
+    s->stored.part = STORE_PART_OBJECT; /* Programs poll this list, so it reads no contents. */
     s->opening = "[";
     search_answer(s);
 }
@@ -357,7 +368,6 @@ void control_entry_heads(void *ctx, const struct admin_query *query, struct admi
     LOG_EVENT(mta_log(control_mta(ctx)), s->now_ms, EVENT_HEADS_READ,
               EV_STR("user", admin_reply_user(reply)), EV_STR("mailbox", dn),
               EV_INT("count", (int64_t)e->id_count), EV_STR("entries", ids));
-    s->stored.part = STORE_PART_HEAD;
     s->offer_stored = offer_head;
     s->pass = &pass;
     s->opening = "{";

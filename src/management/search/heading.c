@@ -17,6 +17,32 @@ enum { WORK_OF_A_HEADING = 10 };
 
 /* ---- reading --------------------------------------------------------------------------------- */
 
+struct stored_content {
+    struct search *s;
+    const struct store_row *row;
+};
+
+static int read_stored(void *ctx, uint64_t offset, void *to, size_t len, size_t *got)
+{
+    const struct stored_content *c = ctx;
+
+    if (offset + len <= c->row->head.len) {
+        memcpy(to, c->row->head.p + offset, len);
+        *got = len;
+        return X4_OK;
+    }
+    c->s->work += LIMIT_CHUNK / SEARCH_COPIED_PER_WORK;
+    return store_read_content(c->s->reader, c->row->object.id, offset, to, len, got);
+}
+
+struct mts_marking heading_labels(struct search *s, const struct store_row *stored)
+{
+    const uint64_t len = stored->head.len ? stored->object.content_len : 0;
+
+    return ipm_content_marking(
+        &(struct ipm_source){read_stored, &(struct stored_content){s, stored}, len});
+}
+
 /* Returns the Message-ID that a gateway makes of this identifier. If the identifier is only the
  * digest of a long Message-ID, that cannot be recovered and the result is NULL. Such a message is
  * found by mapping the typed Message-ID instead. */

@@ -33,6 +33,8 @@ struct heading heading_read(struct search *s, struct slice beginning, struct are
 /* From the excerpt that a tracking record holds. */
 struct heading heading_tracked(struct search *s, const struct store_track *record,
                                struct arena *arena);
+/* The labels in the whole content of a row that is being offered with its head. */
+struct mts_marking heading_labels(struct search *s, const struct store_row *stored);
 
 /* A subject of the greatest length that X.420 allows may have been cut off. So it also matches a
  * longer value that begins with it. */

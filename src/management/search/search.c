@@ -233,6 +233,7 @@ int search_load_stored(struct search *s, struct store *reader, void **rows, size
     int64_t ids[SEARCH_LOADED_AT_ONCE];
     struct store_rows_wanted wanted = {s->stored.table, ids, count, s->stored.part};
 
+    s->reader = reader;
     for (size_t i = 0; i < count; i++)
         ids[i] = *(const int64_t *)rows[i];
     return store_get_rows(reader, &wanted, offer_if_stored, s);

@@ -89,6 +89,7 @@ struct search {
     /* For search_load_stored(): the table, and whether the beginnings of contents are wanted.
      * offer_stored() completes a row, and returns the result of search_offer() or search_skip(). */
     struct store_rows_wanted stored;
+    struct store *reader; /* while rows are loaded */
     bool (*offer_stored)(struct search *s, void *row, const struct store_row *stored);
 
     int64_t next;       /* after a pass: the cursor for the next page; 0: there is none */

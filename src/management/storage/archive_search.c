@@ -58,13 +58,13 @@ struct row {
     struct store_delivery delivery; /* first, for its id */
     const char *mailbox;            /* DN; NULL: none has sent it */
     json_t *json;                   /* while it is judged: its label, or all that is shown */
-    bool is_loaded, has_no_envelope;
+    const struct store_row *stored; /* NULL until it is loaded */
+    bool has_no_envelope;
     size_t first, end; /* its recipients in the envelope */
 };
 
 struct archive {
     struct search search;
-    struct store *reader; /* while rows are loaded */
     json_t *histories;    /* of the names of mailboxes, by DN, as far as they were needed */
     struct mta_mail mail; /* of the last row; the members of a list share it */
     struct heading heading;
@@ -88,20 +88,15 @@ static json_t *recipient_json(const struct mts_apdu *apdu, size_t i)
 static json_t *kind_json(const struct archive *a)
 {
     const struct mts_envelope *env = mts_apdu_envelope(&a->mail.apdu);
-    struct mts_marking marking = a->mail.ipm.marking;
 
-    mts_marking_add_envelope(&marking, mts_apdu_extensions(&a->mail.apdu), true);
-    mts_marking_add_recipients(&marking, env);
     if (!env)
-        return json_pack("{s:o*, s:s, s:o}", "security-label", ua_marking(marking), "kind",
-                         "report", "subject-mts-id",
+        return json_pack("{s:s, s:o}", "kind", "report", "subject-mts-id",
                          control_mts_id(&a->mail.apdu.report.content.subject));
-    return json_pack("{s:o*, s:s, s:o, s:s, s:o*, s:s*, s:o*}", "security-label",
-                     ua_marking(marking), "kind", a->mail.ipm.ipn ? "notification" : "message",
-                     "originator", control_address(&env->originator.address), "priority",
-                     mta_priority_name((int)env->priority), "subject",
-                     json_string(a->heading.subject), "ipm", a->heading.local, "content-type-text",
-                     control_content_type_text(&env->content_type));
+    return json_pack(
+        "{s:s, s:o, s:s, s:o*, s:s*, s:o*}", "kind", a->mail.ipm.ipn ? "notification" : "message",
+        "originator", control_address(&env->originator.address), "priority",
+        mta_priority_name((int)env->priority), "subject", json_string(a->heading.subject), "ipm",
+        a->heading.local, "content-type-text", control_content_type_text(&env->content_type));
 }
 
 static int read_mail(struct archive *a, const struct store_row *stored)
@@ -111,7 +106,7 @@ static int read_mail(struct archive *a, const struct store_row *stored)
 
     if (stored->error || a->mail.object.id == stored->object.id)
         return stored->error;
-    error = mta_mail_take(&a->mail, a->reader, stored);
+    error = mta_mail_take(&a->mail, s->reader, stored);
     if (!error)
         a->heading = heading_of(s, &a->mail.ipm, &a->mail.arena);
     search_charge(s, stored->object.envelope.len);
@@ -178,7 +173,7 @@ static bool offer(struct search *s, void *ctx, const struct store_row *stored)
 
     if (error == X4_ENOTFOUND) /* It has expired while a long heading was read. */
         return search_skip(s);
-    row->is_loaded = true;
+    row->stored = stored;
     row->has_no_envelope = error == X4_EDAMAGED || error == X4_EMISSING;
     if (label_of(s, row) && search_check(s, row->has_no_envelope ? X4_OK : error))
         search_check(s, describe(a, row, stored));
@@ -219,11 +214,11 @@ static bool test_mailbox(struct search *s, struct row *row, size_t field,
     const char *dn = x4_json_text(label_of(s, row), "mailbox");
     const bool is_removed = json_object_get(row->json, "mailbox-removed") != NULL;
 
-    if (dn && !row->is_loaded && directory_was_renamed(s->directory, dn))
+    if (dn && !row->stored && directory_was_renamed(s->directory, dn))
         return search_undecided(s);
     if (!dn || !search_name_fits(term, slice_str(conf_dn_leaf(dn))))
         return false;
-    if (!row->is_loaded)
+    if (!row->stored)
         return search_undecided(s);
     return field == FORMER ? is_removed : !is_removed || !directory_find(s->directory, dn);
 }
@@ -233,7 +228,7 @@ static bool test(struct search *s, void *ctx, size_t field, const struct filter_
     const struct archive *a = archive_of(s);
     struct row *row = ctx;
 
-    if (field >= KIND && !row->is_loaded)
+    if (field >= KIND && !row->stored)
         return search_undecided(s);
     if (row->has_no_envelope ? field >= KIND
                              : fields[field].reach == FILTER_CONTENTS && a->mail.damaged)
@@ -335,7 +330,7 @@ static int load(struct search *s, struct store *reader, void **rows, size_t coun
     size_t named = 1;
     int error = X4_OK;
 
-    archive_of(s)->reader = reader;
+    s->reader = reader;
     while (named && !error) { /* Each further round follows one rename. */
         named = 0;
         for (size_t i = 0; i < count; i++) {
@@ -349,9 +344,18 @@ static int load(struct search *s, struct store *reader, void **rows, size_t coun
     return error ? error : load_runs(s, reader, rows, count);
 }
 
-static bool show(struct search *s, void *row)
+static bool show(struct search *s, void *ctx)
 {
-    return search_print(s, json_incref(((struct row *)row)->json));
+    const struct row *row = ctx;
+    struct mts_marking marking = heading_labels(s, row->stored);
+
+    if (!row->has_no_envelope) {
+        mts_marking_add_envelope(&marking, mts_apdu_extensions(&archive_of(s)->mail.apdu), true);
+        mts_marking_add_recipients(&marking, mts_apdu_envelope(&archive_of(s)->mail.apdu));
+    }
+    if (marking.rank && json_object_set_new(row->json, "security-label", ua_marking(marking)))
+        search_check(s, X4_ENOMEM);
+    return search_print(s, json_incref(row->json));
 }
 
 static json_t *end_page(struct search *s)

@@ -39,8 +39,10 @@ void draft_labels(struct draft *d, struct draft_message *message)
     if (d->envelope)
         d->marking = mts_marking_of(&d->envelope->extensions);
     mts_marking_add_recipients(&d->marking, d->envelope);
-    if (!draft_ok(d, ipm_add_all_labels(&message->ipm, &d->marking)) || !d->marking.rank)
+    if (!draft_ok(d, ipm_add_all_labels(&d->content, &d->marking)) || !d->marking.rank)
         return;
+    for (char *c = d->marking.words; *c; c++) /* Reports and header fields take only ASCII. */
+        *c = (char)((uint8_t)*c > '~' ? '?' : *c);
     /* Without an envelope it is a returned content, and the report goes without it. */
     if (!d->envelope || !mts_may_drop(&d->marking, d->m->settings->label_limit)) {
         draft_refuse(d, MTS_UNABLE_TO_TRANSFER, MTS_UNSUPPORTED_CRITICAL_FUNCTION,

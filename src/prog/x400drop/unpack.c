@@ -123,16 +123,21 @@ int unpack(struct drop *d, const struct arrival *arrival)
     json_t *manifest = json_pack("{s:s, s:s, s:s*, s:[]}", "partner", partner, "fingerprint",
                                  arrival->fingerprint.text, "mts-id",
                                  x4_json_text(arrival->entry, "mts-id"), "files");
-    const struct mts_marking marking = ipm_content_marking(&arrival->content);
+    struct mts_marking marking = {.rank = 0};
     struct pieces all = {.count = 0};
-    int error = find_pieces(d, arrival, &all);
+    int error = ipm_add_all_labels(&arrival->content, &marking);
 
+    error = error ? drop_fail(d, error, "the security labels cannot be read")
+                  : find_pieces(d, arrival, &all);
     for (size_t i = 0; !error && i < all.count; i++) {
         const struct path name = name_of(arrival, &all, i);
         json_t *about = describe(arrival, partner, &all, i);
 
-        json_object_set_new(about, "content-security-label", ua_marking(marking));
-        error = file_save(d, path_of(UNPACKING "/%s", name.text), &all.items[i].octets);
+        if (marking.rank &&
+            json_object_set_new(about, "content-security-label", ua_marking(marking)))
+            error = drop_fail(d, X4_ENOMEM, "out of memory");
+        else
+            error = file_save(d, path_of(UNPACKING "/%s", name.text), &all.items[i].octets);
         if (!error)
             error = file_save_json(d, path_of(UNPACKING "/%s.json", name.text), about);
         if (!error &&

@@ -164,8 +164,10 @@ static void tell_kept(const json_t *entry, const char *kind)
     json_array_foreach(json_object_get(entry, "results"), i, result) has_failure |=
         !x4_json_flag(result, "delivered");
     person_text(x4_json_text(entry, "originator"), person);
-    if (entry_label(entry))
-        printf("[%s] ", entry_label(entry));
+    if (x4_json_text(entry, "security-label"))
+        printf("[%s] ", x4_json_text(entry, "security-label"));
+    if (x4_json_text(entry, "content-security-label"))
+        print_line(stdout, "Label within: %s", x4_json_text(entry, "content-security-label"));
     if (entry_is_report(entry))
         print_line(stdout, "A %sdelivery report %s in %s", has_failure ? "non-" : "", verb, folder);
     else if (ats)

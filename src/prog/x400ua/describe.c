@@ -45,7 +45,7 @@ static void put_content(json_t *out, const struct mts_content_type *type, struct
     json_object_set_new(out, "content-type", ua_take_text(&text));
 }
 
-static void put_message(json_t *out, const struct p3_message_delivery *message, struct arena *arena)
+static void put_message(json_t *out, const struct p3_message_delivery *message)
 {
     const struct ipm_delivery_fields *f = &message->fields;
     const struct mts_content_type type = {.which = f->content_type.which,
@@ -67,11 +67,9 @@ static void put_message(json_t *out, const struct p3_message_delivery *message, 
     json_object_set_new(out, "submitted-ms", ua_time(f->submission_time, now));
     json_object_set_new(out, "delivered-ms", ua_time(message->time, now));
     put_content(out, &type, f->content_identifier);
-    (void)ua_put_label(out, mts_marking_of(&f->extensions), &f->extensions, arena);
-    ua_put_lists(out, &f->extensions, false, arena, now);
 }
 
-static void put_report(json_t *out, const struct mts_report_content *report, struct arena *arena)
+static void put_report(json_t *out, const struct mts_report_content *report)
 {
     const int64_t now = clock_wall_ms();
     json_t *results = json_array();
@@ -87,20 +85,25 @@ static void put_report(json_t *out, const struct mts_report_content *report, str
     json_object_set_new(out, "subject-mts-id", describe_identifier(&report->subject));
     json_object_set_new(out, "results", results);
     put_content(out, &report->content_type, report->content_identifier);
-    (void)ua_put_label(out, mts_marking_of(&report->extensions), &report->extensions, arena);
-    ua_put_lists(out, &report->extensions, true, arena, now);
 }
 
 json_t *describe_object(const struct agent_object *object)
 {
     json_t *out = json_pack("{s:s}", "kind", object->report ? "report" : "message");
+    const struct ber_list *extensions =
+        object->report ? &object->report->extensions : &object->message->fields.extensions;
     struct arena arena;
 
     arena_init(&arena, LIMIT_ENVELOPE_ARENA);
     if (object->report)
-        put_report(out, object->report, &arena);
+        put_report(out, object->report);
     else
-        put_message(out, object->message, &arena);
+        put_message(out, object->message);
+    ua_put_lists(out, extensions, object->report != NULL, &arena, clock_wall_ms());
+    if (ua_put_label(out, mts_marking_of(extensions), extensions, &arena)) {
+        json_decref(out);
+        out = NULL;
+    }
     arena_free(&arena);
     return out;
 }

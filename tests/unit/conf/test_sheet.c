@@ -355,6 +355,12 @@ static void exports_of_active_directory(void **state)
          "added contact di, target: di@example.org\n"
          "added list team, addresses: S=team" SPACE "\n"
          "Rows of these classes are left out: computer.\n"},
+        {"name,RecipientTypeDetails,mail\ndi,MailContact,di@example.org\n",
+         "added contact di, target: di@example.org\n"},
+        {"name,mail,proxyAddresses\nsales,s@example.com,smtp:t@example.com\n",
+         ALIAS("s@example.com", "sales") "added alias t@example.com, internet-address: "
+                                         "t@example.com, or-address: S=sales" SPACE
+                                         ", direction: to-x400\n"},
         {"name,objectGUID,unauthOrig\nX'4ac3b6'\nbob,X'00ff',\"CN=Al,DC=example\"\n",
          "row 2, column A (name): X'...' is csvde's hexadecimal form; export with Export-Csv "
          "-Encoding UTF8\n"

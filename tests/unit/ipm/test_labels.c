@@ -95,12 +95,42 @@ static void labels_are_found_wherever_they_are(void **state)
     }
 }
 
+static int fail_to_read(void *ctx, uint64_t offset, void *to, size_t len, size_t *got)
+{
+    (void)ctx, (void)offset, (void)to, (void)len;
+    *got = 0;
+    return X4_EIO;
+}
+
+static void what_cannot_be_examined_is_not_unlabelled(void **state)
+{
+    struct slice content = ber_text(&arena, "30{" IPM(P772("a0{ 02{04} }"), TEXT) "}");
+    struct ipm_source source = {fail_to_read, NULL, 9};
+    struct mts_marking m = {.rank = 0};
+    struct buf text;
+
+    (void)state;
+    assert_int_equal(ipm_add_all_labels(&source, &m), X4_EIO);
+    assert_false(mts_may_drop(&m, TOP_SECRET));
+    for (int depth = 1; depth <= 65; depth++) {
+        buf_init(&text, 1 << 16);
+        buf_hex(&text, content);
+        content = ber_text(
+            &arena, arena_printf(&arena, "30{" IPM("", "a9{ 31{} %s }") "}", buf_cstr(&text)));
+        buf_free(&text);
+        source = ipm_source_of(&content);
+        m = ipm_content_marking(&source);
+        assert_string_equal(m.words, depth < 65 ? "SECRET" : "an unreadable label");
+    }
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(a_label_has_words_and_a_lowest_limit),
         cmocka_unit_test(labels_beyond_the_room_for_words_are_not_dropped),
         cmocka_unit_test(labels_are_found_wherever_they_are),
+        cmocka_unit_test(what_cannot_be_examined_is_not_unlabelled),
     };
     int failed;
 

@@ -103,6 +103,8 @@ declare namespace Api {
     extensions?: string[];
     /** The ExtensionField of the label in base64, for a reply or a forward to repeat. */
     'security-label-field'?: string;
+    /** Of that label: 1 (unmarked) to 6 (top secret), or 7 for any other. */
+    'security-label-rank'?: number;
     'disclose-recipients'?: boolean;
     'encoded-information-types'?: string[];
     /** What the body is now, if an MTA has converted it. */

@@ -10,7 +10,6 @@
 #include "ipm/open/excerpt.h"
 #include "ipm/open/open.h"
 #include "ua/ats.h"
-#include "ua/envelope_json.h"
 
 #include <stdlib.h>
 #include <string.h>
@@ -89,7 +88,7 @@ static json_t *subject_of(const char *hex)
         subject = json_string(ipm.ipn ? notification_text(ipm.ipn) : ipm.subject);
     arena_free(&arena);
     ats = ats_glance(slice_make(head, len));
-    return ua_marked_title(ipm.marking.words, ua_ats_title(&ats, subject));
+    return ua_ats_title(&ats, subject);
 }
 
 /* Gives the entries from this index on a member "subject". Returns false if that is refused, as it

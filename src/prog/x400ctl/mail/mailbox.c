@@ -143,16 +143,19 @@ static int list_matching(struct ctl *ctl, const char *path, const char *mailbox)
 int cmd_mailbox_list(struct ctl *ctl)
 {
     const struct args *args = &ctl->args;
+    /* Only the paged list has the labels within the contents. */
+    const bool is_paged = searches(args) || (!ctl->json && output_is_for_people());
     struct request r, entries;
 
     if (args->word_count == 0)
         return searches(args) ? list_matching(ctl, "/v1/mailboxes/search", NULL)
                               : get_and_show(ctl, "/v1/mailboxes", show_mailboxes);
     r = mailbox_request(ctl, "GET", args->word[0], NULL);
-    entries = same_entry_request(&r, "GET", "/entries");
-    if (!searches(args) && request_send(&r))
+    entries =
+        same_entry_request(&r, "GET", searches(args) ? "/entries" : "/entries?sort=delivered");
+    if (!is_paged && request_send(&r))
         print_rows(ctl, request_target(&r), r.json);
-    else if (searches(args))
+    else if (is_paged)
         r.status = request_target(&entries)
                        ? list_matching(ctl, request_target(&entries), request_target(&r))
                        : entries.status;

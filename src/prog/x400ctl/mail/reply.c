@@ -160,7 +160,7 @@ static int send_reply(struct ctl *ctl, struct reply *r, json_t *entry,
         return complain(EXIT_REFUSED, "the reply has too many recipients");
     if (answering.problem)
         complain(0, "%s", answering.problem);
-    if (!json_object_get(entry, "security-label-field") &&
+    if (message->marking.rank > x4_json_int(entry, "security-label-rank") &&
         ua_put_label(entry, message->marking, &(struct ber_list){0}, &r->arena))
         return complain(EXIT_TEMPORARY, "out of memory");
     ctl->label = json_incref(json_object_get(entry, "security-label-field"));

@@ -81,8 +81,9 @@ static int post_message(struct ctl *ctl, json_t *envelope, const struct ipm_sour
 {
     struct request r = request_begin(ctl, "POST", "/v1/messages");
 
-    json_object_set(envelope, "security-label-field", ctl->label);
-    if (content)
+    if (ctl->label && json_object_set(envelope, "security-label-field", ctl->label))
+        r.status = complain(EXIT_TEMPORARY, "out of memory");
+    else if (content)
         submit_composed(&r, envelope, content);
     else
         submit_file(&r, envelope, args_option(&ctl->args, "content"));

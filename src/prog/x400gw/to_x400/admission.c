@@ -76,13 +76,15 @@ static struct recipient_answer ask_mta(const struct gateway *g, const struct mix
                                        const char *reverse_path, struct api_question question,
                                        enum mail_stage stage)
 {
-    struct address_result from;
+    struct address_result from = {0}, claimed = {0};
     struct why why;
     int prospect;
 
     if (*reverse_path) {
-        const int error = mixer_sender_to_x400(m, reverse_path, ADDRESS_ORIGINATOR, &from);
+        int error = mixer_sender_to_x400(m, reverse_path, ADDRESS_ORIGINATOR, &from);
 
+        if (!error)
+            error = mixer_address_to_x400(m, reverse_path, ADDRESS_ORIGINATOR, &claimed);
         if (error)
             return at_once(smtp_reply_make(451, "4.3.0", "%s", x4_strerror(error)));
         question.originator = &from.x400.address;
@@ -92,6 +94,10 @@ static struct recipient_answer ask_mta(const struct gateway *g, const struct mix
      * bounce whether we refuse it or x400d reports the failure. */
     question.may_recall = stage == MAIL_BACKLOGGED;
     prospect = api_preview_route(g->api, &question, &why);
+    /* A name that is only claimed opens no door, but one that is shut to it stays shut. */
+    question.originator = &claimed.x400.address;
+    if (prospect == API_GOES_ON && claimed.rule != from.rule && !claimed.refusal)
+        prospect = api_preview_route(g->api, &question, &why);
     if (prospect < 0)
         return at_once(mta_is_away(&why));
     if (prospect == API_FULL && !*reverse_path)

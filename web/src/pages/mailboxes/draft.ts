@@ -112,7 +112,8 @@ export function writeReply(
     to: to.map(shortAddress).join('\n'),
     cc: toAll ? [...new Set(others)].map(shortAddress).join('\n') : '',
     subject: prefixed('Re:', reading.subject),
-    labelled: [entry, reading].find((one) => one['security-label-field']),
+    labelled:
+      (reading['security-label-rank'] ?? 0) > (entry['security-label-rank'] ?? 0) ? reading : entry,
     // The content may have labels that the reply lacks, so its text is not quoted.
     text: quoted && !reading['security-label'] ? `${visible(quoted, true)}\n\n` : '',
     about: { 'in-reply-to': isLegal(reading.id) ? reading.id : undefined },
