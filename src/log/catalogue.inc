@@ -298,10 +298,10 @@ EVENT(MALFORMED_RECIPIENT, 20120, WARNING, X400,
 EVENT(DELIVERY_REPORT_MADE, 20121, INFO, X400,
       "{mts-id}: delivery report {report-mts-id} on {to} generated for {originator} (recipients: {recipients})", "")
 EVENT(KEPT_COPY_HELD, 20122, WARNING, X400,
-      "{mts-id}: held for {connector}, whose peer confirmed it before the upgrade, and has discarded it if it is PP",
+      "{mts-id}: a message is held for {connector}, whose peer confirmed it before the upgrade, and has discarded it if it is PP",
       "Ask the peer's operator. For PP set extensions to explicit, and release the item. Any other MTA has the message: set extensions to all, and delete the item.")
 EVENT(PERHAPS_DISCARDED, 20123, WARNING, X400,
-      "{mts-id}: confirmed over {connector} in X.410 mode, but discarded if the peer is PP; set extensions to explicit for PP, and to all for any other MTA",
+      "{mts-id}: a message was confirmed over {connector} in X.410 mode, but is discarded if the peer is PP; set extensions to explicit for PP, and to all for any other MTA",
       "The peer has never shown which form of extensions it reads. Ask its operator which MTA it is. If it is PP, have the messages that these events name sent again.")
 EVENT(ORIGINATOR_BORROWED, 20130, WARNING, SECURITY,
       "{mts-id}: a message came over {connector} in the name of {originator}, which belongs to '{owner}'; it is taken, because the connector has no originators, but that name passes no accept-from (logged once an hour)",

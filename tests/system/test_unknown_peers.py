@@ -110,6 +110,8 @@ def test_what_pp_may_have_discarded_is_named_at_once_and_not_sent_twice(link):
     sent = it.mta.send(it.here.user('ann'), [it.here.user('team')])
     [event] = it.mta.wait_event(PERHAPS_DISCARDED)
     assert event['fields']['mts-id'] == sent and 'extensions to explicit' in event['text']
+    status, said, _ = it.mta.run('health')
+    assert status == 1 and 'may have been discarded' in said
     it.pp_speaks()
     it.mta.wait_event(PERHAPS_UNREAD)
     it.check_mail_with_extensions()
@@ -147,11 +149,13 @@ def test_only_what_the_peer_has_written_is_evidence(link):
     tagged = explicit(CORRELATOR, ia5('x'))
     assert learned_from([far, near], tagged) == 'unknown'
     assert learned_from([far, near], explicit(38, tlv(0x30, step(far, 'old')))) == 'unknown'
-    assert learned_from([near], explicit(38, tlv(0x30, step(near, 'old'), step(near, 'hub')))) == 'unknown'
-    assert learned_from([near], tagged) == 'explicit'
+    from_afar, two_names = (explicit(38, tlv(0x30, step(first, 'old'), step(near, 'hub')))
+                            for first in (far, near))
+    assert learned_from([far, near], from_afar) == 'unknown'
+    assert learned_from([near], two_names) == 'explicit'  # as PP writes the mail of its gateway
     assert learned_from([far, near], extension(CORRELATOR, ia5('x'))) == 'explicit'
     assert learned_from([far, near], tagged, extension(38, tlv(0x30, step(near, 'hub')))) == 'all'
-    assert learned_from([near], tagged) == 'all'
+    assert learned_from([near], tagged) == learned_from([near], two_names) == 'all'
     assert learned_from([far, near], explicit(38, tlv(0x30, step(near, 'hub')))) == 'explicit'
 
 

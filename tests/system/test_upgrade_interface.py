@@ -66,7 +66,8 @@ def test_routes_fields_attributes_filters_events_and_metrics(world, release):
         assert not openapi.breaks(recording.read(release / 'openapi.json'), interface.description(mta))
         source = (recording.ROOT / 'src/management/config/novelties.c').read_text()
         listed = {(name, attribute) for since, name, attribute
-                  in re.findall(r'\{"([\d.]+)", "([\w-]+)"(?:, "([\w-]+)")?\}', source) if since > release.name}
+                  in re.findall(r'\{"([\d.]+)", "([\w-]+)"(?:, "([\w-]+)")?\}', source)
+                  if since > release.name}
         assert novelties(release, mta) == {(name, attribute) for name, attribute in listed
                                            if not attribute or (name, '') not in listed}
 

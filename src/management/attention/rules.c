@@ -21,7 +21,6 @@
 
 enum { HOUR_MIN = 60 };
 enum { CLOCK_TOLERANCE_S = 30, DISTRESS_PATIENCE_MS = 10 * SECOND_MS };
-enum { FAILURE_PATIENCE_MS = 20 * SECOND_MS };
 
 const char *connector_filter(const struct subject *s, const char *connector, const char *more)
 {
@@ -252,8 +251,7 @@ static bool is_stopped(const struct subject *s)
                : c->activation == MTA_ACTIVE && s->queue->count > s->queue->held_count;
 }
 
-static void offer_items(const struct subject *s, struct finding *f, const char *terms,
-                        const char *order)
+void offer_items(const struct subject *s, struct finding *f, const char *terms, const char *order)
 {
     const char *filter = connector_filter(s, s->name, terms);
 
@@ -261,9 +259,7 @@ static void offer_items(const struct subject *s, struct finding *f, const char *
     offer(f, order, filter);
 }
 
-/* Makes "Mail to Paris is late" of a connector named "to Paris", and "Mail for NAME is late" of
- * others. */
-static const char *mail_is(const struct subject *s, const char *mail, const char *state)
+const char *mail_is(const struct subject *s, const char *mail, const char *state)
 {
     return TEXT("%s %s%s %s", mail, strncmp(s->name, "to ", 3) == 0 ? "" : "for ", s->name, state);
 }
@@ -293,36 +289,6 @@ static bool cannot_open(const struct subject *s, struct finding *f)
         offer(f, "edit", TEXT("%s", field));
     offer(f, "reroute", connector_filter(s, s->name, "-state:held"));
     offer(f, "open", NULL);
-    return true;
-}
-
-/* Either some messages have failed again and again, or several have failed for a while, and none
- * has passed since. Only the second stops the connector's mail. A gateway defers single messages
- * for the other side's reasons, which is everyday life until they are late. */
-static bool transfers_fail(const struct subject *s, struct finding *f)
-{
-    const struct mta_trouble *t = &s->queue->trouble;
-    const bool all_fail = t->in_a_row >= MTA_FAILURES_TO_TELL && !t->object_id &&
-                          t->last_ms - t->since_ms >= FAILURE_PATIENCE_MS;
-
-    if (!f->count || !(all_fail || s->queue->census.failing) || is_stopped(s) ||
-        gateway_explains_queue(s) || ((t->is_deferral || !t->last_ms) && gateway_of_queue(s)))
-        return false;
-    if (all_fail) {
-        f->level = ATTENTION_STOPPED;
-        f->alarm = true;
-        f->since_ms = t->since_ms;
-    } else {
-        f->count = s->queue->census.failing;
-    }
-    f->headline = mail_is(s, "Mail", all_fail ? "is stopped" : "is not taken");
-    f->text =
-        TEXT("%zu message%s, because transfers keep failing%s%s%s", f->count,
-             f->count == 1 ? " waits" : "s wait", *t->why ? ": " : "", t->why,
-             t->may_be_encoding ? ". If the peer is PP or ISODE, set extensions to explicit" : "");
-    offer_items(s, f, "-state:held", "reroute");
-    if (t->may_be_encoding)
-        offer(f, "edit", "extensions");
     return true;
 }
 
@@ -496,6 +462,7 @@ static const struct rule {
     {"report-overdue", ONCE, ATTENTION_LATE, false, report_overdue},
     {"refused", EACH_INCIDENT, ATTENTION_REFUSED, false, peer_refused},
     {"closed", EACH_QUEUE, ATTENTION_LOOK, false, is_closed},
+    {"perhaps-discarded", EACH_CONNECTOR, ATTENTION_LOOK, false, perhaps_discarded},
     {"held", EACH_QUEUE, ATTENTION_LOOK, false, held_long},
     {"quarantine", QUARANTINE, ATTENTION_LOOK, false, in_quarantine},
     {"dead-letters", ONCE, ATTENTION_LOOK, false, dead_letters},

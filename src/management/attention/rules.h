@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* The types shared by the rules that decide what needs an operator. rules.c has the table of all
  * rules and most of their functions, event_rules.c has those about events, gateway_rules.c those
- * about gateways, and node_rules.c those about nodes. */
+ * about gateways, transfer_rules.c those about transfers, and node_rules.c those about nodes. */
 #pragma once
 
 #include "management/attention/attention.h"
@@ -56,6 +56,11 @@ static inline const char *plural(size_t count)
 
 /* Returns a filter that selects this connector, with further terms. */
 const char *connector_filter(const struct subject *s, const char *connector, const char *more);
+/* Makes "Mail to Paris is late" of a connector named "to Paris", and "Mail for NAME is late" of
+ * others. */
+const char *mail_is(const struct subject *s, const char *mail, const char *state);
+/* Offers to show the items of the connector that match the terms, and to give them an order. */
+void offer_items(const struct subject *s, struct finding *f, const char *terms, const char *order);
 /* Returns a list in the arena, which is valid until the caller returns to the event loop. */
 const struct incident *incidents_of_alerts(const struct subject *s);
 
@@ -71,6 +76,7 @@ bool connector_is_stopped(const struct subject *s, const char *dn);
 typedef bool rule_fn(const struct subject *s, struct finding *f);
 rule_fn peer_refused, commits_lost, distress_arrived, not_acknowledged;
 rule_fn gateway_is_stopped, gateway_is_blocked, gateway_is_on_loopback, gateway_certificate_ends;
+rule_fn transfers_fail, perhaps_discarded;
 rule_fn aftn_has_alarm, aftn_has_cases;
 rule_fn drop_is_stopped, drop_needs_a_look;
 rule_fn node_is_not_ready, node_is_behind, node_is_gone;

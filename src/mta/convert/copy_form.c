@@ -85,7 +85,7 @@ static struct mta_peer in_its_domain(const struct mta_peer *peer, const struct m
 
 /* A copy that the peer may have keeps its traits, however often the peer has failed since. Only its
  * encoding changes: to explicit tags at once, because who writes them has read nothing else, and
- * back when the peer has denied them. */
+ * back once a transfer has failed; if the peer may have that copy, its form still binds it. */
 static int64_t traits_for(const struct mta_work *w)
 {
     const struct mta_item *item = w->replaced;
@@ -93,7 +93,7 @@ static int64_t traits_for(const struct mta_work *w)
     const int64_t stored = w->recipients.history.traits;
     const int64_t today = mta_profile_traits(&item->queue->profile);
 
-    if (binding && item->denials < MTA_CONCLUSIVE_DENIALS && is_explicit(stored))
+    if (binding && !item->failures && is_explicit(stored))
         return stored;
     return ((binding || item->in_doubt ? stored : today) & TRAITS_OF_DOMAIN) |
            (today & MTA_TRAIT_READS);

@@ -108,16 +108,17 @@ static bool stayed_in(const struct ber_list *trace, const struct mts_gdi *domain
     return true;
 }
 
-/* Has a single MTA of that domain written the internal trace? It is the peer then, whatever its
- * name: that in a trace need not be that in a bind. */
-static bool is_by_one_mta(const struct mta_work *w, const struct mts_gdi *domain)
+/* Has the internal trace been written in the peer's domain alone? The peer has then written it
+ * last. PP enters its own mail under several names, but so do several MTAs; is_strict asks for one.
+ */
+static bool is_written_in(const struct mta_work *w, const struct mts_gdi *domain, bool is_strict)
 {
     const struct ber_list trace = mts_internal_trace(mts_apdu_extensions(&w->apdu), w->arena, NULL);
     const struct mts_internal_element *steps = trace.items;
 
     for (size_t i = 0; i < trace.count; i++) {
         if (!mts_gdi_equal(&steps[i].gdi, domain) ||
-            !slice_eq_nocase(steps[i].mta_name, steps[0].mta_name))
+            (is_strict && !slice_eq_nocase(steps[i].mta_name, steps[0].mta_name)))
             return false;
     }
     return trace.count > 0;
@@ -140,7 +141,7 @@ static unsigned written_by_peer(const struct mta_work *w, enum mta_reads known)
         return 0; /* the usual case, in which the trace need not be decoded */
     domain = &BER_ITEM(*trace, struct mts_trace_element, trace->count - 1)->gdi;
     if (internal)
-        return is_by_one_mta(w, domain) ? describe(internal, true) : 0;
+        return is_written_in(w, domain, known != MTA_READS_UNKNOWN) ? describe(internal, true) : 0;
     /* Without an internal trace, another MTA of the peer's domain may have written it. That is too
      * weak to outweigh a proof that the peer reads X.411's form. */
     if (known == MTA_READS_ALL || !stayed_in(trace, domain))

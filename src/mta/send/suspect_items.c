@@ -5,7 +5,8 @@
  *
  * If transfers go on breaking, the peer is probably at fault, and further items are not worth a
  * call. But all those items may just have been too long for it, so a much shorter one is still
- * tried. */
+ * tried. So is one that has come since the last break, and each one once if the peer may only be
+ * unable to read extensions. */
 #include "mta/send/suspect_items.h"
 
 enum {
@@ -42,14 +43,17 @@ void mta_suspects_note_sent(const struct mta *mta, struct mta_queue *q)
         q->suspects.wait_until = mta_now(mta) + WAIT_MS;
 }
 
-/* Returns the first ready item that is no suspect and whose content is shorter than below, or
- * NULL. */
+/* Returns the first ready item that is no suspect and is new or has a content shorter than below,
+ * or NULL. */
 static struct mta_item *first_other(const struct mta_queue *q, enum mta_rank worst, uint64_t below)
 {
     struct mta_item *item = mta_queue_first(q, worst);
 
     for (unsigned n = 0; item && item->rank <= worst && n < SCAN_MAX; n++) {
-        if (!mta_item_is_suspect(item) && item->content_len < below)
+        const bool is_new =
+            !item->breaks && (q->trouble.may_be_encoding || item->arrival_ms > q->trouble.last_ms);
+
+        if (!mta_item_is_suspect(item) && (is_new || item->content_len < below))
             return item;
         item = mta_queue_after(item);
     }

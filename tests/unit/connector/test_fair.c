@@ -188,6 +188,25 @@ static void a_peer_that_breaks_everything_is_soon_left_in_peace(void **state)
     choker_end(&c);
 }
 
+/* Those that the peer cannot take are hardly longer than the others. */
+static void a_new_message_does_not_wait_behind_many_that_break(void **state)
+{
+    static struct choker c;
+    struct site *a = choker_start(&c, ABORTS, "");
+
+    (void)state;
+    c.takes = 16 * KIB;
+    for (int i = 0; i < 20; i++)
+        site_send(a, &(struct parcel){.octets = 20 * KIB});
+    for (unsigned i = 1; i <= 3; i++) {
+        pair_advance(c.pair, 7 * MINUTE);
+        site_send(a, &(struct parcel){.octets = 12 * KIB});
+        pair_advance(c.pair, 10 * SECOND);
+        assert_int_equal(c.whole, i);
+    }
+    choker_end(&c);
+}
+
 /* ---- first retries --------------------------------------------------------------------------- */
 
 static void a_refused_message_is_retried_soon_and_not_returned(void **state)
@@ -476,6 +495,7 @@ int main(void)
         cmocka_unit_test(they_pass_many_long_ones_which_go_when_they_can),
         cmocka_unit_test(they_pass_many_that_came_just_before),
         cmocka_unit_test(a_peer_that_breaks_everything_is_soon_left_in_peace),
+        cmocka_unit_test(a_new_message_does_not_wait_behind_many_that_break),
         cmocka_unit_test(a_refused_message_is_retried_soon_and_not_returned),
         cmocka_unit_test(a_short_outage_costs_seconds_unless_an_interval_is_set),
         cmocka_unit_test(early_calls_grow_and_do_not_count),
