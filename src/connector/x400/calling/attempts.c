@@ -157,6 +157,14 @@ bool x400_failure_is_news(const struct x400_connector *c, enum x400_cause cause)
            x400_now(c->x) >= c->busy_told_until;
 }
 
+/* Two MTAs that call each other at the same moment, each with its last free association, find each
+ * other busy. With equal intervals they would do so for ever, so one of them waits longer. */
+static bool gives_way(const struct x400_connector *c, enum x400_cause cause)
+{
+    return cause == X400_CAUSE_BUSY && !c->base.removed && x400_is_full(c->x) &&
+           strcasecmp(c->profile.local_name, c->profile.remote_name) > 0;
+}
+
 void x400_connector_failed(struct x400_connector *c, const struct x400_assoc *a,
                            struct x400_failure failure)
 {
@@ -178,7 +186,7 @@ void x400_connector_failed(struct x400_connector *c, const struct x400_assoc *a,
         return;
     }
     c->host_tried = 0;
-    delay = x400_retry_delay(c, failure.permanent);
+    delay = x400_retry_delay(c, failure.permanent) + (gives_way(c, failure.cause) ? SECOND_MS : 0);
     c->retry_at = x400_now(c->x) + delay;
     if (x400_failure_is_news(c, failure.cause)) {
         c->busy_told_until = failure.cause == X400_CAUSE_BUSY ? x400_now(c->x) + BUSY_TOLD_MS : 0;
