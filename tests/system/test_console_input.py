@@ -16,6 +16,8 @@ ROOT = pathlib.Path(__file__).resolve().parents[2]
 MIB = 1024 * 1024
 
 pytestmark = pytest.mark.unrecorded('only the API is used')
+# From 1.0 on, libmicrohttpd answers some malformed requests itself.
+LIBRARY_ANSWERS = subprocess.call(['pkg-config', '--atleast-version=1.0', 'libmicrohttpd']) == 0
 
 
 @pytest.mark.parametrize('text, complaint', [
@@ -60,7 +62,8 @@ def test_the_page_is_served_and_nothing_beside_it(consoles, tmp_path):
         assert client.refusal('GET', path) == (400, 'syntax')
     for path in ('/index.html%00', '/%zz'):  # a new libmicrohttpd refuses such a path itself, in HTML
         answer = client.ask('GET', path)
-        assert answer.status == 400 and (isinstance(answer.body, bytes) or answer.body['error'] == 'syntax')
+        assert answer.status == 400 and (LIBRARY_ANSWERS and isinstance(answer.body, bytes)
+                                         or answer.body['error'] == 'syntax')
     for path, cache in (('/', 'no-cache'), ('/main-7QZ2K4XA.js', 'immutable'), ('/session', 'no-store')):
         headers = client.ask('GET', path).headers
         assert cache in headers['Cache-Control']
@@ -137,7 +140,7 @@ def test_malformed_and_oversized_requests(consoles):
             assert line.recv(12) == b'HTTP/1.1 %d' % status, (request[:40], request[-60:])
     with dial(console) as line:  # libmicrohttpd 1.0 answers itself with a redirect (RFC 9112 3.2)
         line.sendall(f'GET /api/v1/status?a b{head}\r\n'.encode())
-        assert line.recv(12) in (b'HTTP/1.1 400', b'HTTP/1.1 301')
+        assert line.recv(12) in (b'HTTP/1.1 400', LIBRARY_ANSWERS and b'HTTP/1.1 301')
     for body in (bytes(5000), iter([bytes(3000)] * 3)):
         assert ada.refusal('POST', '/session', body) == (413, 'too-large')
     for body in (b'', b'[]', b'[' * 4000, b'{"name":"\xff"}', b'{"name":"ada\\u0000"}'):

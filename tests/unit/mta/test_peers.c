@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Copies for peers that do not know all that X.411 and X.420 have. */
-#include "fixture.h"
+#include "lists.h"
 
 #include "ipm/open/open.h"
 #include "mta/accept/reception.h"
@@ -325,6 +325,42 @@ static void a_copy_that_pp_cannot_have_read_binds_nothing(void **state)
     assert_taken(b, 'E');
 }
 
+static void a_labelled_copy_in_doubt_is_not_returned_at_once(void **state)
+{
+    const struct mta_peer peer = {.extensions = P1_EXTENSIONS_CRITICAL};
+    struct bench *b = *state;
+    struct mta_out *out;
+
+    bench_change(b, TO_PARIS, "{\"drop-labels-up-to\": \"secret\"}");
+    relay_with(b, LABEL);
+    next(b, &peer, &out);
+    mta_out_failed(&out, &broke_off);
+    bench_change(b, TO_PARIS, "{\"drop-labels-up-to\": \"none\"}");
+    bench_advance(b, 2000);
+    assert_null(bench_open(b, TO_PARIS, &peer));
+    bench_settle(b);
+    assert_true(bench_has_event(b, 20112));
+    assert_int_equal(mta_counters(b->mta)->reports_made, 0);
+}
+
+static void a_probe_of_release_0_3_is_not_sent(void **state)
+{
+    const struct letter probe = {.recipients = {BOB}, .kind = MTS_PROBE, .local = "EX1.1.enc"};
+    struct bench *b = *state;
+    struct mts_apdu *apdu = bench_decode(b, bench_foreign(b, &probe, SLICE_LIT("x")));
+    const struct mts_gdi berlin = mts_gdi_make("DE", " ", "BIER");
+
+    apdu->raw = apdu->probe.raw = apdu->probe.identifier.raw = SLICE_NONE;
+    apdu->probe.identifier.gdi = mts_gdi_make("GB", " ", "ACME");
+    b->neighbour = &berlin;
+    assert_int_equal(bench_receive(b, TO_BERLIN, bench_encoded(b, &ber_type_mts_apdu, apdu)),
+                     X4_OK);
+    assert_int_equal(bench_queued(b, TO_PARIS), 1);
+    assert_null(bench_open(b, TO_PARIS, &neighbour));
+    bench_settle(b);
+    assert_int_equal(mta_item_count(b->mta), 0);
+}
+
 /* An abandoned transfer stores nothing, like a crash in the midst of it. */
 static struct slice assert_same_after_crash(struct bench *b, const struct mta_peer *peer)
 {
@@ -495,6 +531,10 @@ int main(void)
         cmocka_unit_test_setup_teardown(refusals_do_not_change_a_copy_in_doubt, bench_setup,
                                         bench_teardown),
         cmocka_unit_test_setup_teardown(a_copy_that_pp_cannot_have_read_binds_nothing, bench_setup,
+                                        bench_teardown),
+        cmocka_unit_test_setup_teardown(a_labelled_copy_in_doubt_is_not_returned_at_once,
+                                        bench_setup, bench_teardown),
+        cmocka_unit_test_setup_teardown(a_probe_of_release_0_3_is_not_sent, bench_setup,
                                         bench_teardown),
         cmocka_unit_test_setup_teardown(a_crash_changes_no_copy, bench_setup, bench_teardown),
         cmocka_unit_test_setup_teardown(known_traits_cost_no_commit, bench_setup, bench_teardown),
