@@ -105,6 +105,8 @@ def test_every_reader_sees_the_labels(office, tmp_path):
     [item] = Api(mta).get('/v1/queue')['items']
     for command in ('queue', 'list'), ('queue', 'show', item['id']):
         assert 'SECRET' in mta.run(*command)[1] and 'SECRET' in mta.run('--brief', *command)[1]
+    submit(mta, office.peer.user('tess'), field(RESTRICTED), content)
+    assert 'CONFIDENTIAL' in mta.run('--brief', 'queue', 'show', mta.queue()[-1]['id'])[1]
 
 
 def signed(classification):

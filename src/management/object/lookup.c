@@ -5,12 +5,15 @@
 #include "management/object/lookup.h"
 
 #include "base/error.h"
+#include "base/json.h"
+#include "ipm/open/open.h"
 #include "management/common/context.h"
 #include "management/common/task.h"
 #include "management/object/object.h"
 #include "mta/core/node.h"
 #include "mta/retain/archive.h"
 #include "store/deliver.h"
+#include "ua/envelope_json.h"
 
 struct lookup_task {
     struct task task;
@@ -106,6 +109,30 @@ static int read_receipt(struct store *reader, struct lookup_task *l)
                : mta_receipt_read(reader, &q->receipt, &count, &l->task.arena);
 }
 
+struct stored_content {
+    struct store *reader;
+    int64_t object_id;
+};
+
+static int read_content(void *ctx, uint64_t offset, void *to, size_t len, size_t *got)
+{
+    const struct stored_content *c = ctx;
+
+    return store_read_content(c->reader, c->object_id, offset, to, len, got);
+}
+
+/* An item is shown without its content, so a higher label in there replaces the envelope's. */
+static int read_label(struct store *reader, const struct lookup *q)
+{
+    const struct mts_marking within = ipm_content_marking(&(struct ipm_source){
+        read_content, &(struct stored_content){reader, q->object_id}, q->object.content_len});
+
+    if (within.rank <= x4_json_int(q->description, "security-label-rank"))
+        return X4_OK;
+    return json_object_set_new(q->description, "security-label", ua_marking(within)) ? X4_ENOMEM
+                                                                                     : X4_OK;
+}
+
 static int read_subject(struct store *reader, void *ctx)
 {
     struct lookup_task *l = ctx;
@@ -121,6 +148,8 @@ static int read_subject(struct store *reader, void *ctx)
         return check_row_again(reader, l);
     if (!q->object_error && q->depth == LOOKUP_DESCRIPTION)
         q->object_error = control_object_describe(&q->object, l->now_ms, &q->description);
+    if (!q->dn && q->description && q->object.kind == STORE_MESSAGE)
+        return read_label(reader, q);
     return control_is_unanswered(q->object_error) ? q->object_error : X4_OK;
 }
 
