@@ -19,7 +19,7 @@ UNSHOWN_BY_THE_FIRST = ('/minItems is new', '/maxItems is new', '/x-max-octets i
 # optional end of a guess cannot appear where nothing is guessed.
 CORRECTED = ('/max-transfer-retries/default is gone', '.learned.tried-again-ms number is gone',
              *(f'/aftn setup: .changes[].attributes.max-transfer-retries{part} is gone'
-               for part in (' object', '.from null', '.to number')))
+               for part in (' object', '.from null', '.to number', '.reload string')))
 
 
 def check(release, today):

@@ -241,9 +241,11 @@ static void place(struct mta_work *subject, const struct mts_report_params *p,
                   enum mts_report_class which, struct mta_work *report)
 {
     struct mta *mta = subject->mta;
-    /* The report goes to the owner of the name, and must not bring him a forger's content. */
+    /* The refusal goes to the owner of the name, and must not bring him a forger's content. */
+    const bool is_forged = subject->next_history.borrowed & MTA_BORROWED_ORIGINATOR &&
+                           p->outcomes[0].reason == MTS_RESTRICTED_DELIVERY;
     const bool with_content =
-        !(subject->next_history.borrowed & MTA_BORROWED_ORIGINATOR) &&
+        !is_forged &&
         mts_report_returns_content(p, which, subject->content_len, mta->settings->return_max) &&
         can_return_content(subject);
 

@@ -292,6 +292,7 @@ static void no_content_is_returned_to_a_borrowed_name(void **state)
                             .report = MTS_NON_DELIVERY_REPORT};
     struct bench *b = *state;
 
+    set(b, TO_BERLIN, "'originators': ['C=DE']");
     bench_receive(b, TO_BERLIN, bench_foreign(b, &forged, CONTENT));
     assert_false(slice_find(bench_send(b, TO_PARIS), CONTENT));
     forged.originator = EVA;
