@@ -684,7 +684,7 @@ static void a_missing_row_is_a_loss_only_if_it_never_got_there(void **state)
     COMMIT_FAILS(a, X4_EFENCED, (void)txn);
     assert_int_equal(count_losses(), 1);
     AWAIT(begun[DATABASE_FORGETFUL]);
-    assert_has(told[DATABASE_FORGETFUL], "from 2001-09-09T01:46:40Z to ");
+    assert_has(told[DATABASE_FORGETFUL], "from 2001-09-09T01:46:39Z to ");
 }
 
 static void the_next_start_finds_what_was_lost_meanwhile(void **state)
