@@ -12,6 +12,18 @@ declare namespace Api {
   type Dn = string;
   type Priority = 'urgent' | 'normal' | 'non-urgent';
 
+  /** How one way in or out is doing. A time of 0 means never. */
+  interface Flow {
+    'succeeded-ms': Instant;
+    'failed-ms': Instant;
+    /** Since the last success. */
+    failures: Integer;
+    /** The first of those. */
+    'failing-since-ms': Instant;
+    /** Of the last failure. */
+    why?: string;
+  }
+
   /** The wrong term of a filter, as the member "filter" of an error. */
   interface FilterError {
     /** Characters before the term. */
