@@ -5,6 +5,7 @@
 
 #include "base/error.h"
 #include "management/attention/drop_folders.h"
+#include "management/attention/flows.h"
 #include "management/attention/notify.h"
 #include "management/cluster_link.h"
 #include "management/common/handlers.h"
@@ -22,6 +23,7 @@
 #include "management/storage/disk_usage.h"
 #include "management/storage/renamed_mailboxes.h"
 #include "management/submission/submission.h"
+#include "management/tracking/overdue_reports.h"
 #include "store/shared.h"
 
 #include <stdlib.h>
@@ -49,6 +51,7 @@ struct control *control_new(const struct control_params *params)
     }
     c->revision_part = head.part;
     c->p = *params;
+    c->attention_by_connector = attention_by_connector;
     list_init(&c->submissions);
     list_init(&c->jobs);
     c->recorder = event_recorder_new(c);
@@ -68,6 +71,11 @@ int control_watch(struct control *c)
     c->gateways = gateways_new(c);
     c->attention = attention_new(c);
     c->series = series_new(c);
+    c->flow_watch = flow_watch_new(c);
+    c->uncollected = uncollected_new(c);
+    c->reports = overdue_watch_new(c);
+    if (!c->flow_watch || !c->uncollected || !c->reports)
+        return X4_ENOMEM;
     queue_statistics_refresh(c->statistics);
     disk_usage_keep_fresh(c->disk_usage);
     dead_letters_recount(c->dead_letters);
@@ -78,10 +86,11 @@ int control_watch(struct control *c)
                                                     : X4_ENOMEM;
 }
 
-void control_save_series(struct control *c)
+void control_save_figures(struct control *c)
 {
     if (c->series)
         series_flush(c->series);
+    flow_watch_save(c->flow_watch, true);
 }
 
 void control_free(struct control **handle)
@@ -101,6 +110,8 @@ void control_free(struct control **handle)
     task_free(c->attention);
     task_free(c->gateways);
     task_free(c->series);
+    task_free(c->flow_watch);
+    task_free(c->uncollected);
     task_free(c->link);
     task_free(c->reload);
     task_free(c->statistics);

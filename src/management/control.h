@@ -15,7 +15,7 @@ struct control *control_new(const struct control_params *params);
  * look for what needs attention. */
 int control_watch(struct control *control);
 /* At the stop, while connectors and store are still there. */
-void control_save_series(struct control *control);
+void control_save_figures(struct control *control);
 void control_free(struct control **control);       /* after a shared store is closed */
 extern const struct admin_backend control_backend; /* its ctx is the struct control */
 

@@ -3,8 +3,12 @@
 import json
 import signal
 
+import pytest
+
+from harness.lab import PORT
 from harness.mta import wait_for
 from harness.notified import script
+from harness.p1client import P1Client, P1Error
 
 
 def test_a_stop_is_known_everywhere_and_told_once(cold, tmp_path):
@@ -38,3 +42,29 @@ def test_a_stop_is_known_everywhere_and_told_once(cold, tmp_path):
     wait_for(lambda: len(told()) > 1, 'the end is told')
     assert told() == [('open', home.name), ('ended', heir.name)]
     assert next(node for node in lab.up if node is not heir).run('notify', 'test', heir.name)[0] == 0
+
+
+def test_a_refusal_outlasts_its_node_and_ends_at_another(cold):
+    def call(node, password):
+        with lab.network.inside('peer1'):
+            client = P1Client(lab.addresses_of(node)[0], PORT)
+        with client:
+            client.bind(peer.name, password)
+            client.release()
+
+    def wait_until_all_say(is_shut_out):
+        for node in lab.up:
+            wait_for(lambda n=node: ('from peer1 cannot come in' in n.run('health')[1]) == is_shut_out,
+                     f'{node.name} knows', every=0.2)
+
+    lab, peer = cold.open(), cold.peers[0].place
+    home = lab.home('peer1')
+    first, second = lab.others(home)[:2]
+    for _ in range(3):
+        with pytest.raises(P1Error):
+            call(first, 'old')
+    wait_until_all_say(True)
+    assert lab.end(first, signal.SIGTERM) == 0
+    wait_until_all_say(True)
+    call(second, peer.password)
+    wait_until_all_say(False)

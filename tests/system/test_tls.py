@@ -113,7 +113,7 @@ def test_revocation(link):
     lists.write_bytes(link.ca.revocation_list() + middle.revocation_list(days=(-2, -1)))
     assert 'out of date' in link.reload(DOUBTFUL)['detail']
     link.fails('revocation-list', 'stack')
-    assert link.attention() == [('stopped', 'A revocation list has ended')]
+    assert link.attention() == [('stopped', 'A revocation list of “TCP” has ended')]
     assert f'revocation-lists {lists} has ended' in link.mta.run('status')[1]
     lists.write_bytes(link.ca.revocation_list() + middle.revocation_list())
     link.reload(READ)
@@ -179,13 +179,13 @@ def test_renewal_keeps_what_works(link):
             link.own.key.write_bytes(its_key)
             assert why in link.reload(UNUSABLE)['detail']
             assert shown() == 'london'
-        assert link.attention() == [('soon', 'A certificate cannot be used')]
+        assert link.attention() == [('soon', 'A certificate of “TCP” cannot be used')]
         link.own.path.write_bytes(text)
         link.own.key.write_bytes(key)
         link.reload(READ)
         assert shown() == 'renewed'
         lasting.release()
-    assert link.attention() == [('soon', 'A certificate ends soon')]
+    assert link.attention() == [('soon', 'A certificate of “TCP” ends soon')]
 
 
 def test_start_without_a_usable_certificate(unstarted):
@@ -198,7 +198,7 @@ def test_start_without_a_usable_certificate(unstarted):
         3, f'{link.own.path}: certificate of TCP: {problem}\n')
     mta.start()
     assert [file['in-use'] for file in Api(mta).get('/v1/status')['certificates']] == [False, True]
-    assert link.attention() == [('stopped', 'A certificate cannot be used')]
+    assert link.attention() == [('stopped', 'A certificate of “TCP” cannot be used')]
     assert mta.run('status')[1].startswith(
         f'WARNING: connector {link.connector}: has no usable certificate, so its TLS fails: '
         f'certificate {link.own.path} cannot be used: {problem}\n')

@@ -237,6 +237,9 @@ static const struct conf_attribute server_attributes[] = {
       "Queue length that is reported as a backlog; 0 = never"),
     A("held-alarm", INT, 0, AGE_MAX, "60", "min", LIVE, 0,
       "Age at which a held message needs attention; 0 = never"),
+    A("collect-alarm", INT, 0, AGE_MAX, "1440", "min", LIVE, 0,
+      "Age at which an entry needs attention that a user agent or x400drop has not fetched; 0 = "
+      "never"),
     A("open-timeout", INT, 1, 3600, "60", "s", NEXT, 0,
       "How long opening an association may take, from the TCP connection to the bind",
       .page = "Timers"),

@@ -47,6 +47,7 @@ struct connector_figures {
     unsigned associations;
     enum mta_activation activation;
     bool enabled, paused;
+    bool is_in_use;        /* An association is open, or being opened. */
     bool has_test;         /* Its kind knows connectors_ping(). */
     bool sendable;         /* something is ready, and no pause keeps it back */
     const json_t *failure; /* an OpenRefusal of the API; NULL: it is not known to fail */
@@ -93,8 +94,6 @@ int connectors_close(struct connectors *all, const char *dn);
 int connectors_collect(struct connectors *all, const char *dn);
 /* The host names that the connector uses, each a HostName of the API. */
 json_t *connectors_host_names(const struct connectors *all, const char *dn);
-/* Has the peer been refused for its dialogue mode, without having called in another one since? */
-bool connectors_has_refused_mode(const struct connectors *all, const char *dn);
 /* Is the connector for the MTA of this name, but refuses calls from this address? */
 bool connectors_lacks_address(const struct connectors *all, const char *dn,
                               const struct io_addr *caller, struct slice mta_name);

@@ -173,9 +173,14 @@ static void follow_rename(const struct following *f, struct connector *c)
         if (!mta_leads_to_same_peer(f->all->mta, c->object, o) || directory_find(f->before, o->dn))
             continue;
         successor = follow_connector(f->all, o, false);
-        if (successor)
-            pause_inherit(successor, c);
-        if (successor && c->kind->renamed)
+        if (!successor)
+            continue;
+        pause_inherit(successor, c);
+        for (int way = 0; way < MTA_WAYS; way++) {
+            successor->queue->flows[way] = c->queue->flows[way];
+            successor->queue->flows[way].has_turned = true;
+        }
+        if (c->kind->renamed)
             c->kind->renamed(c, successor);
     }
 }

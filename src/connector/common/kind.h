@@ -17,7 +17,9 @@
  *    must only set c->timer; afterwards it calls mta_queue_end_open_retry(). open() and configure()
  *    should end the wait.
  *  - Until an attempt succeeds, set failure and failing_since_ms in figures(), and the state
- *    "retrying" and last_error in view(). The lists of connectors and items then show why. */
+ *    "retrying" and last_error in view(). The lists of connectors and items then show why.
+ *  - Note calls and what comes in in c->queue->flows (mta/queue/flows.h). Health follows from them.
+ */
 #pragma once
 
 #include "connector/common/context.h"
@@ -38,8 +40,6 @@ struct connector {
     bool enabled;
     bool removed; /* it has left the directory, and is freed as soon as it is not busy */
     bool stale;   /* it has not been found yet in the directory that is being followed */
-    /* The kind has refused a call for its dialogue mode, and has accepted none since. */
-    bool has_refused_mode;
     /* The kind counts the objects that it has sent and received, and the binds that it has
      * refused. */
     uint64_t sent, received, refused;

@@ -152,13 +152,6 @@ json_t *connectors_host_names(const struct connectors *all, const char *dn)
     return list;
 }
 
-bool connectors_has_refused_mode(const struct connectors *all, const char *dn)
-{
-    const struct connector *c = connector_find(all, dn);
-
-    return c && c->has_refused_mode;
-}
-
 bool connectors_lacks_address(const struct connectors *all, const char *dn,
                               const struct io_addr *caller, struct slice mta_name)
 {

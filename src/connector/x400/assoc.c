@@ -115,6 +115,8 @@ bool x400_assoc_incoming(void *state, struct connector_stack *s, struct io_conn 
     struct x400_assoc *a;
 
     a = calls_admit(x->all, &call, local, &verdict) ? assoc_new(x) : NULL;
+    if (!a && call.expected)
+        x400_unnamed_call_refused(x, remote, "the address is blocked, or has too many connections");
     if (!a)
         return true;
     guard_take(x->all->guard, &call, &verdict, &a->ticket);
@@ -190,6 +192,9 @@ static void no_bind(struct x400_assoc *a, enum event_number number, enum stack_l
                   EV_STR("connector", "-"), EV_STR("peer", a->peer_text),
                   EV_STR("local", a->local_text), EV_STR("layer", x400_layer_name(layer)),
                   EV_STR("detail", text));
+    /* What does not even speak the transport protocol is a port scan, and no MTA. */
+    if (blame && layer != STACK_LAYER_TRANSPORT && layer != STACK_LAYER_LOCAL)
+        x400_unnamed_call_refused(a->x, &a->peer, text);
     if (blame)
         x400_call_failed(a);
 }
@@ -206,6 +211,7 @@ static void refused(struct x400_assoc *a, const struct stack_refusal *r)
     if (slice_present(r->expected)) {
         if (x400_call_may_tell(a))
             tell_wrong_selector(a, r);
+        x400_unnamed_call_refused(a->x, &a->peer, "it is for a selector that no stack has");
         x400_call_failed(a);
     } else if (a->resuming.recovering) {
         x400_recover_failed(a, r);
@@ -275,6 +281,10 @@ static void aborted(struct x400_assoc *a, const struct stack_abort *ab)
         x400_overtaking_end(a, true);
     if (a->out && (loss_by(a, ab) == X400_COMPLETED || !x400_resume_lost(a, ab, ab->text)))
         x400_send_lost(a, loss_by(a, ab), ab->text);
+    /* A transfer that gets on from break to break is slow, but does not fail. */
+    if (a->is_receiving && (a->abort_why || !(a->resuming.resumed && a->resuming.advanced)))
+        x400_incoming_failed(a->connector, MTA_STAGE_TRANSFER,
+                             a->abort_why ? a->abort_why : ab->text);
     x400_reception_lost(a);
     x400_collect_lost(a, a->abort_why ? a->abort_why : ab->text);
 }
@@ -340,6 +350,9 @@ static void handle(void *ctx, const struct stack_event *ev)
     case STACK_EV_RECEIVE_CHECKPOINT: x400_receive_checkpoint(a, ev->u.checkpoint); break;
     case STACK_EV_RECEIVE_END: x400_receive_end(a); break;
     case STACK_EV_RECEIVE_DROPPED:
+        if (a->is_receiving && !ev->u.interrupted)
+            x400_incoming_failed(a->connector, MTA_STAGE_TRANSFER,
+                                 "the peer gives its transfers up");
         if (a->in && ev->u.interrupted)
             mta_in_suspend(&a->in);
         x400_receive_dropped(a);

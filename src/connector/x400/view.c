@@ -66,6 +66,7 @@ void x400_figures(struct connector *base, struct connector_figures *f)
     const struct x400_connector *c = x400_connector_of(base);
 
     f->associations = open_count(c);
+    f->is_in_use = !list_empty(&c->associations);
     f->failure = c->failure;
     f->failing_since_ms = c->failing_since;
     if (c->profile.opens_early)

@@ -15,6 +15,7 @@
 #include "conf/node/console.h"
 #include "management/attention/certificates.h"
 #include "management/attention/drop_folders.h"
+#include "management/attention/flows.h"
 #include "management/attention/notify.h"
 #include "management/common/handlers.h"
 #include "management/common/notes.h"
@@ -23,6 +24,7 @@
 #include "management/gateways/gateways.h"
 #include "management/mailbox/dead_letters.h"
 #include "management/storage/disk_usage.h"
+#include "management/tracking/overdue_reports.h"
 #include "mta/core/node.h"
 #include "mta/core/notes.h"
 
@@ -201,9 +203,13 @@ static void found(void *ctx, const struct finding *f)
 
     snprintf(id, sizeof(id), "%s%s%s:%s%s", f->rule, own ? "@" : "", own ? a->task.c->p.node : "",
              f->part ? f->part : "", f->object ? f->object : "");
-    m = find_or_add(a, id);
-    if (!m || m->found)
+    m = f->is_explained ? sorted_table_find(a->by_id, a->count, id) : find_or_add(a, id);
+    if (!m || m->found || (f->is_explained && m->solved_ms))
         return;
+    if (m->finding.text && f->newest > m->finding.newest) {
+        json_object_del(m->note, "owner");
+        m->is_unlogged = !f->event;
+    }
     if (!m->since_ms) {
         m->since_ms = f->since_ms ? f->since_ms : mta_wall(mta);
         m->unread_since = a->task.c->cluster_view ? a->evaluations : 0;
@@ -294,6 +300,7 @@ static void evaluate(struct attention *a)
     a->count = kept;
     arena_free(old);
     arena_init(old, CONTROL_ARENA);
+    flow_watch_save(a->task.c->flow_watch, false);
     notify_review(a->task.c->notify);
 }
 
@@ -506,26 +513,51 @@ static void commit_note(struct attention *a, const struct matter *m, struct admi
     task_commit(t, &txn, NULL);
 }
 
+/* Only what has happened can be dismissed. What is so now would be found again at once. */
+static void dismiss(struct control *c, const struct matter *m, const char *comment,
+                    struct admin_reply *reply)
+{
+    const bool is_overdue = m->found && strcmp(m->finding.rule, "report-overdue") == 0;
+
+    if (!m->finding.flow && !is_overdue) {
+        admin_reply_error(reply, X4_ESTATE, "this ends only with its cause: %s", m->finding.text);
+        return;
+    }
+    CONTROL_EVENT(c, EVENT_ATTENTION_NOTED, EV_STR("user", admin_reply_user(reply)),
+                  EV_STR("action", "dismissed"), EV_STR("matter", m->finding.headline),
+                  EV_STR("comment", comment));
+    mta_flow_forgive(c->p.mta, (struct mta_flow *)(uintptr_t)m->finding.flow);
+    if (is_overdue)
+        overdue_reports_dismiss(c->reports);
+    admin_reply_json(reply, json_pack("{s:s}", "id", m->id));
+    evaluate(c->attention);
+}
+
 void control_attend(void *ctx, const struct admin_query *query, struct admin_reply *reply)
 {
     struct control *c = ctx;
     const char *id, *owner, *comment = NULL;
     const char *user = admin_reply_user(reply);
-    int take = -1;
+    int take = -1, dismisses = 0;
     struct matter *m;
     json_t *before;
 
-    if (json_unpack(query->body, "{s:s, s?b, s?s !}", "id", &id, "take", &take, "comment",
-                    &comment) ||
+    if (json_unpack(query->body, "{s:s, s?b, s?b, s?s !}", "id", &id, "take", &take, "dismiss",
+                    &dismisses, "comment", &comment) ||
         (comment && strlen(comment) > COMMENT_MAX)) {
-        admin_reply_error(reply, X4_EINVAL,
-                          "expected are id, take (true or false) and a comment of up to %d octets",
-                          COMMENT_MAX);
+        admin_reply_error(
+            reply, X4_EINVAL,
+            "expected are id, take or dismiss (true or false) and a comment of up to %d octets",
+            COMMENT_MAX);
         return;
     }
     m = sorted_table_find(c->attention->by_id, c->attention->count, id);
     if (!m || !m->finding.text) {
         admin_reply_error(reply, X4_ENOTFOUND, "this no longer needs attention");
+        return;
+    }
+    if (dismisses) {
+        dismiss(c, m, comment, reply);
         return;
     }
     CONTROL_EVENT(c, EVENT_ATTENTION_NOTED, EV_STR("user", user),

@@ -44,6 +44,12 @@ struct finding {
     size_t count;
     bool urgent;      /* urgent mail is affected */
     bool is_distress; /* It comes before all others, and is notified at once. */
+    /* Another finding says more, so this one begins no matter. But it keeps one open, which would
+     * otherwise be called solved just when things have got worse. */
+    bool is_explained;
+    /* Marks the newest of its causes. When this grows, the matter rings and is notified anew. */
+    int64_t newest;
+    const struct mta_flow *flow; /* that is forgiven if a person dismisses the matter, or NULL */
     struct finding_offer {
         const char *action; /* NULL: none */
         const char *with;
@@ -70,6 +76,9 @@ typedef void matter_fn(void *ctx, const char *id, const struct finding *finding,
 void attention_each_open(const struct control *c, matter_fn *each, void *ctx);
 /* Tests all rules, and returns the digest of this node's matters (verdict.h). */
 json_t *attention_digest(struct control *c);
+
+/* See the member of struct control. */
+json_t *attention_by_connector(struct control *c);
 
 /* For struct admin_backend: all metrics of the management. ctx is the struct control. */
 void attention_metrics(void *ctx, struct admin_metrics *out);

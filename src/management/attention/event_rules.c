@@ -186,9 +186,10 @@ static const char *missing_host(const struct subject *s, const char *connector)
 static const char *lasting_refusal(const struct subject *s)
 {
     const struct control_alert *a = s->incident->alerts;
+    const struct mta_queue *queue = a->connector ? mta_find_queue(s->c->p.mta, a->connector) : NULL;
 
-    if (a->entry->number == EVENT_WRONG_DIALOGUE_MODE && a->connector &&
-        !connectors_has_refused_mode(s->c->p.connectors, a->connector))
+    if (a->entry->number == EVENT_WRONG_DIALOGUE_MODE &&
+        !(queue && queue->flows[MTA_WAY_IN].flow.failures))
         return NULL;
     return control_alert_refusal(a);
 }

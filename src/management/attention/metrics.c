@@ -8,6 +8,7 @@
 #include "management/attention/verdict.h"
 #include "management/common/context.h"
 #include "management/monitor/monitor.h"
+#include "mta/active/active.h"
 
 static void count_by_rule(void *by_rule, const char *id, const struct finding *finding,
                           int64_t since_ms)
@@ -105,6 +106,40 @@ static void connector_metrics(const struct control *c, struct admin_metrics *out
     json_decref(all);
 }
 
+/* ---- flows ----------------------------------------------------------------------------------- */
+
+struct flow_metric {
+    struct admin_metrics *out;
+    const struct control *c;
+    bool of_failure;
+};
+
+/* There may be very many mailboxes, so each is shown only while it fails. */
+static void put_for_flow(void *ctx, const char *dn, enum mta_way way, struct mta_flow *f)
+{
+    const struct flow_metric *m = ctx;
+    const struct mta_queue *queue = mta_find_queue(m->c->p.mta, dn);
+    const char *const labels[] = {
+        "object", dn, "name", conf_dn_leaf(dn), "direction", way == MTA_WAY_IN ? "in" : "out",
+        NULL};
+
+    if (way != MTA_WAY_UNCONFIRMED &&
+        (queue ? mta_is_home(queue) : f->flow.failures && mta_does_upkeep(m->c->p.mta)))
+        admin_metric_labelled(m->out, labels,
+                              m->of_failure ? age_s(m->c, f->flow.failing_since_ms)
+                                            : (double)f->flow.succeeded_ms / SECOND_MS);
+}
+
+static void flow_metrics(const struct control *c, struct admin_metrics *out)
+{
+    admin_metric(out, ADMIN_GAUGE, "x400d_flow_failing_seconds",
+                 "For how long a way in or out has only failed; 0 if it works");
+    mta_each_flow(c->p.mta, put_for_flow, &(struct flow_metric){out, c, true});
+    admin_metric(out, ADMIN_GAUGE, "x400d_flow_success_timestamp_seconds",
+                 "When a call or transfer on a way in or out has last succeeded");
+    mta_each_flow(c->p.mta, put_for_flow, &(struct flow_metric){out, c, false});
+}
+
 /* ---- certificates ---------------------------------------------------------------------------- */
 
 static void put_for_file(struct admin_metrics *out, const json_t *file, double value)
@@ -141,6 +176,7 @@ void attention_metrics(void *ctx, struct admin_metrics *out)
     control_metrics(c, out);
     matter_metrics(c, out);
     connector_metrics(c, out);
+    flow_metrics(c, out);
     certificate_metrics(c, out);
     notify_metrics(c->notify, out);
 }

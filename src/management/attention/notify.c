@@ -38,9 +38,9 @@ enum {
 
 /* A matter that is open, or has been told as open. */
 struct watched {
-    const char *id;     /* first, for sorted_table.h */
-    json_t *found;      /* {matter, duty, node} of the latest finding; NULL: none in this run */
-    json_t *told;       /* the same, as it was told; NULL: nobody has been told */
+    const char *id; /* first, for sorted_table.h */
+    json_t *found;  /* {matter, duty, node, newest} of the latest finding; NULL: none in this run */
+    json_t *told;   /* the same, as it was told; NULL: nobody has been told */
     int64_t changed_at; /* when it was opened or closed; monotonic */
     int64_t closed_ms;
     bool is_open, was_open, is_distress;
@@ -156,8 +156,9 @@ static void note_open(void *ctx, const char *id, const struct finding *f, int64_
     struct notify *n = ctx;
     struct watched *w = verdict_level_of(f) >= n->params.least ? watch(n, id) : NULL;
     json_t *found =
-        w ? json_pack("{s:o, s:s*, s:s}", "matter", notification_matter(id, f, since_ms), "duty",
-                      f->duty ? f->duty->dn : NULL, "node", n->task.c->p.node)
+        w ? json_pack("{s:o, s:s*, s:s, s:I}", "matter", notification_matter(id, f, since_ms),
+                      "duty", f->duty ? f->duty->dn : NULL, "node", n->task.c->p.node, "newest",
+                      (json_int_t)f->newest)
           : NULL;
 
     if (found) {
@@ -222,7 +223,8 @@ static bool is_due(const struct notify *n, const struct watched *w)
     if (lasted < (is_immediate(w) ? 0 : n->params.delay_ms) + (w->is_settled ? 0 : READ_WAIT_MS))
         return false;
     if (w->is_open)
-        return !w->told || severity_of(w->found) > severity_of(w->told);
+        return !w->told || severity_of(w->found) > severity_of(w->told) ||
+               x4_json_int(w->found, "newest") > x4_json_int(w->told, "newest");
     return w->told && (w->found || lasted >= RETURN_MS);
 }
 

@@ -5,7 +5,6 @@
  * somebody watches, so they read only counters, never the queued items. */
 #include "management/attention/rules.h"
 #include "base/units.h"
-#include "base/words.h"
 #include "management/attention/certificates.h"
 #include "management/attention/drop_folders.h"
 #include "management/common/context.h"
@@ -19,8 +18,7 @@
 
 #include <stdio.h>
 
-enum { HOUR_MIN = 60 };
-enum { CLOCK_TOLERANCE_S = 30, DISTRESS_PATIENCE_MS = 10 * SECOND_MS };
+enum { CLOCK_TOLERANCE_S = 30 };
 
 const char *connector_filter(const struct subject *s, const char *connector, const char *more)
 {
@@ -97,13 +95,14 @@ static bool users_near_limit(const struct subject *s, struct finding *f)
 
 static bool report_overdue(const struct subject *s, struct finding *f)
 {
-    const struct overdue_reports overdue = overdue_reports(s->c);
+    const struct overdue_reports overdue = overdue_reports(s->c->reports);
 
     f->count = overdue.count;
     f->since_ms = overdue.since_ms;
     f->headline = "Reports are overdue";
     f->text = TEXT("No report yet for %zu message%s", f->count, plural(f->count));
     offer(f, "track", "overdue:yes");
+    offer(f, "dismiss", NULL);
     return f->count > 0;
 }
 
@@ -177,7 +176,8 @@ static bool file_needs_renewal(const struct subject *s, struct finding *f)
     f->level = f->alarm ? ATTENTION_STOPPED : f->level;
     f->object = TEXT("%s", x4_json_text_or(s->file, "object", ""));
     f->part = TEXT("%s", attribute);
-    f->headline = TEXT("A %s %s", is_list ? "revocation list" : "certificate",
+    f->headline = TEXT("A %s of “%s” %s", is_list ? "revocation list" : "certificate",
+                       conf_dn_leaf(x4_json_text_or(s->file, "object", "")),
                        *problem ? "cannot be used"
                        : days   ? "ends soon"
                                 : "has ended");
@@ -238,185 +238,6 @@ static bool standby_missing(const struct subject *s, struct finding *f)
     return true;
 }
 
-/* ---- connectors ------------------------------------------------------------------------------ */
-
-static bool is_stopped(const struct subject *s)
-{
-    const struct connector_figures *c = &s->connector;
-
-    if (!c->failure)
-        return false;
-    return c->activation == MTA_PAUSED
-               ? c->sendable
-               : c->activation == MTA_ACTIVE && s->queue->count > s->queue->held_count;
-}
-
-void offer_items(const struct subject *s, struct finding *f, const char *terms, const char *order)
-{
-    const char *filter = connector_filter(s, s->name, terms);
-
-    offer(f, "queue", filter);
-    offer(f, order, filter);
-}
-
-const char *mail_is(const struct subject *s, const char *mail, const char *state)
-{
-    return TEXT("%s %s%s %s", mail, strncmp(s->name, "to ", 3) == 0 ? "" : "for ", s->name, state);
-}
-
-bool connector_is_stopped(const struct subject *s, const char *dn)
-{
-    struct subject of = *s;
-
-    of.queue = mta_find_queue(s->c->p.mta, dn);
-    return of.queue && of.queue->count && mta_is_home(of.queue) &&
-           connector_figures(of.queue, &of.connector) && is_stopped(&of);
-}
-
-static bool cannot_open(const struct subject *s, struct finding *f)
-{
-    const json_t *failure = s->connector.failure;
-    const char *field = json_string_value(json_array_get(json_object_get(failure, "fields"), 0));
-
-    if (!is_stopped(s) || gateway_explains_queue(s))
-        return false;
-    f->since_ms = s->connector.failing_since_ms;
-    f->headline = mail_is(s, "Mail", "is stopped");
-    f->text = TEXT("%s", x4_json_text_or(failure, "summary", ""));
-    if (s->connector.has_test)
-        offer(f, "test", NULL);
-    if (field)
-        offer(f, "edit", TEXT("%s", field));
-    offer(f, "reroute", connector_filter(s, s->name, "-state:held"));
-    offer(f, "open", NULL);
-    return true;
-}
-
-static bool cannot_collect(const struct subject *s, struct finding *f)
-{
-    if (!s->connector.not_collected || s->connector.activation == MTA_NEVER || is_stopped(s))
-        return false;
-    f->since_ms = s->connector.not_collected_since_ms;
-    f->headline = TEXT("Mail cannot be collected over %s", s->name);
-    f->text = TEXT("%s", s->connector.not_collected);
-    if (s->connector.has_test)
-        offer(f, "test", NULL);
-    return true;
-}
-
-/* The table has a rule "late-PRIORITY" for each priority, and all use this function. If the
- * connector is stopped or closed, another rule already says why mail waits, and only urgent mail is
- * worth a second entry. */
-static bool is_late(const struct subject *s, struct finding *f)
-{
-    const enum mta_rank rank =
-        (enum mta_rank)words_index(API_PRIORITIES, f->rule + strlen("late-"));
-    const struct mta_census *n = &s->queue->census;
-    const long long minutes = n->late_ms[rank] / MINUTE_MS;
-    const bool explained = is_stopped(s) || (s->connector.activation != MTA_ACTIVE &&
-                                             s->connector.activation != MTA_WHEN_CALLED);
-
-    f->count = n->rank[rank].late;
-    f->urgent = rank == MTA_RANK_URGENT;
-    if (!f->count || (explained && !f->urgent))
-        return false;
-    f->since_ms = n->rank[rank].oldest_ms + n->late_ms[rank];
-    f->headline = mail_is(s, f->urgent ? "Urgent mail" : "Mail", "is late");
-    f->text = TEXT("%zu %s message%s older than %lld min", f->count, control_rank_name(rank),
-                   plural(f->count), minutes);
-    offer_items(s, f, TEXT("priority:%s age>%lldm -state:held", control_rank_name(rank), minutes),
-                "reroute");
-    return true;
-}
-
-/* A connector that may still send it is given a moment. A pause usually lets urgent mail pass. The
- * matter is named after the newest message, so that each further one rings and is notified. */
-static bool distress_waits(const struct subject *s, struct finding *f)
-{
-    const struct mta_census *n = &s->queue->census;
-    const bool is_shut =
-        s->connector.activation == MTA_LATER || s->connector.activation == MTA_NEVER;
-
-    if (!n->distress || (!is_shut && !is_stopped(s) &&
-                         mta_wall(s->c->p.mta) - n->distress_ms < DISTRESS_PATIENCE_MS))
-        return false;
-    f->part = TEXT("%lld", (long long)n->newest_distress_ms);
-    f->count = n->distress;
-    f->is_distress = true;
-    f->since_ms = n->distress_ms;
-    f->urgent = true;
-    f->headline = mail_is(s, "A distress message", "waits");
-    f->text = TEXT("%zu distress message%s (SS) not sent. Reroute, or use the telephone", f->count,
-                   plural(f->count));
-    if (f->text && n->distress_in_doubt)
-        f->text = TEXT("%s. The peer may have %s already, so rerouting needs x400ctl queue reroute "
-                       "--in-doubt, and may deliver it twice",
-                       f->text, f->count == 1 ? "it" : "one");
-    offer_items(s, f, "priority:urgent", "reroute");
-    return true;
-}
-
-static bool expires_soon(const struct subject *s, struct finding *f)
-{
-    const int64_t left = s->queue->census.expiring_by_ms - mta_wall(s->c->p.mta);
-    const long long minutes = (left > 0 ? left : 0) / MINUTE_MS + 1;
-
-    f->count = s->queue->census.expiring;
-    if (!f->count)
-        return false;
-    f->headline = mail_is(s, "Mail", "is about to expire");
-    f->text = TEXT("%zu message%s will expire within %lld %s", f->count, plural(f->count),
-                   minutes > HOUR_MIN ? minutes / HOUR_MIN + 1 : minutes,
-                   minutes > HOUR_MIN ? "h" : "min");
-    offer_items(s, f, TEXT("expires<%lldm", minutes), "reroute");
-    return true;
-}
-
-static bool has_backlog(const struct subject *s, struct finding *f)
-{
-    if (!s->queue->backlog || is_stopped(s))
-        return false;
-    f->count = s->queue->count;
-    f->headline = mail_is(s, "Mail", "piles up");
-    f->text = TEXT("a backlog of %zu message%s", f->count, plural(f->count));
-    offer_items(s, f, "", NULL);
-    return true;
-}
-
-static bool is_closed(const struct subject *s, struct finding *f)
-{
-    const struct connector_figures *c = &s->connector;
-
-    if (!f->count || c->activation == MTA_ACTIVE || c->activation == MTA_WHEN_CALLED)
-        return false;
-    f->headline = mail_is(s, "Mail", "waits");
-    f->text = TEXT("%s, with %zu message%s waiting",
-                   !c->enabled ? "disabled"
-                   : c->paused ? "paused"
-                               : "out of schedule",
-                   f->count, plural(f->count));
-    offer_items(s, f, "-state:held", NULL);
-    if (c->enabled && !c->paused)
-        offer(f, "edit", "schedule");
-    else
-        offer(f, c->enabled ? "resume" : "enable", NULL);
-    return true;
-}
-
-static bool held_long(const struct subject *s, struct finding *f)
-{
-    long long minutes;
-
-    f->count = s->queue->census.held_long;
-    if (!f->count || !s->queue->held_count)
-        return false;
-    minutes = conf_int(mta_server(s->c->p.mta), "held-alarm");
-    f->headline = mail_is(s, "Mail", "is held");
-    f->text = TEXT("%zu held message%s older than %lld min", f->count, plural(f->count), minutes);
-    offer_items(s, f, TEXT("state:held age>%lldm", minutes), "release");
-    return true;
-}
-
 /* ---- the table ------------------------------------------------------------------------------- */
 
 enum scope {
@@ -425,6 +246,7 @@ enum scope {
     EACH_PROBLEM,
     EACH_CONNECTOR,
     EACH_QUEUE,
+    EACH_FLOW,
     EACH_INCIDENT,
     EACH_CONSOLE,
     EACH_PEER,
@@ -446,6 +268,7 @@ static const struct rule {
     {"listener", EACH_PROBLEM, ATTENTION_STOPPED, true, does_not_listen},
     {"lost-commits", EACH_INCIDENT, ATTENTION_STOPPED, true, commits_lost},
     {"distress", EACH_INCIDENT, ATTENTION_STOPPED, true, distress_arrived},
+    {"distress", EACH_FLOW, ATTENTION_STOPPED, true, distress_is_unconfirmed},
     {"distress-waits", EACH_QUEUE, ATTENTION_STOPPED, true, distress_waits},
     {"cannot-open", EACH_QUEUE, ATTENTION_STOPPED, true, cannot_open},
     {"cannot-collect", EACH_CONNECTOR, ATTENTION_STOPPED, true, cannot_collect},
@@ -454,14 +277,18 @@ static const struct rule {
     {"gateway-blocked", EACH_GATEWAY, ATTENTION_STOPPED, true, gateway_is_blocked},
     {"folders-stopped", EACH_DROP, ATTENTION_STOPPED, true, drop_is_stopped},
     {"transfers-fail", EACH_QUEUE, ATTENTION_LATE, false, transfers_fail},
-    {"late-urgent", EACH_QUEUE, ATTENTION_LATE, true, is_late},
-    {"late-normal", EACH_QUEUE, ATTENTION_LATE, false, is_late},
-    {"late-non-urgent", EACH_QUEUE, ATTENTION_LATE, false, is_late},
+    {"late-urgent", EACH_QUEUE, ATTENTION_LATE, true, mail_is_late},
+    {"late-normal", EACH_QUEUE, ATTENTION_LATE, false, mail_is_late},
+    {"late-non-urgent", EACH_QUEUE, ATTENTION_LATE, false, mail_is_late},
     {"expiring", EACH_QUEUE, ATTENTION_LATE, false, expires_soon},
     {"backlog", EACH_QUEUE, ATTENTION_LATE, false, has_backlog},
     {"report-overdue", ONCE, ATTENTION_LATE, false, report_overdue},
+    {"uncollected", EACH_FLOW, ATTENTION_LATE, false, is_uncollected},
+    {"cannot-receive", EACH_CONNECTOR, ATTENTION_REFUSED, true, cannot_receive},
+    {"agent-refused", EACH_FLOW, ATTENTION_REFUSED, false, agent_is_refused},
     {"refused", EACH_INCIDENT, ATTENTION_REFUSED, false, peer_refused},
-    {"closed", EACH_QUEUE, ATTENTION_LOOK, false, is_closed},
+    {"cannot-send", EACH_CONNECTOR, ATTENTION_LOOK, false, cannot_send},
+    {"closed", EACH_QUEUE, ATTENTION_LOOK, false, connector_is_closed},
     {"perhaps-discarded", EACH_CONNECTOR, ATTENTION_LOOK, false, perhaps_discarded},
     {"held", EACH_QUEUE, ATTENTION_LOOK, false, held_long},
     {"quarantine", QUARANTINE, ATTENTION_LOOK, false, in_quarantine},
@@ -507,6 +334,19 @@ static void test_rules(const struct subject *s, enum scope scope)
     }
 }
 
+static void test_flow(void *ctx, const char *dn, enum mta_way way, struct mta_flow *flow)
+{
+    struct subject *s = ctx;
+
+    s->object = flow->flow.failures ? directory_find(mta_directory(s->c->p.mta), dn) : NULL;
+    if (!s->object || s->object->class_->id == CONF_CONNECTOR)
+        return;
+    s->name = conf_dn_leaf(dn);
+    s->way = way;
+    s->flow = flow;
+    test_rules(s, EACH_FLOW);
+}
+
 void attention_find(struct control *c, const json_t *consoles, struct arena *arena,
                     finding_fn *found, void *ctx)
 {
@@ -544,6 +384,7 @@ void attention_find(struct control *c, const json_t *consoles, struct arena *are
     test_rules(&s, QUARANTINE);
     s.duty = mta_find_queue(c->p.mta, MTA_UPKEEP_QUEUE);
     test_rules(&s, ONCE);
+    mta_each_flow(c->p.mta, test_flow, &s);
     for (size_t i = 0; (s.gateway = json_array_get(gateways, i)) != NULL; i++)
         test_rules(&s, EACH_GATEWAY);
     while ((s.drop = drop_watch_next(c->drop_watch, s.drop)) != NULL)

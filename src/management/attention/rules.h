@@ -1,7 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* The types shared by the rules that decide what needs an operator. rules.c has the table of all
  * rules and most of their functions, event_rules.c has those about events, gateway_rules.c those
- * about gateways, transfer_rules.c those about transfers, and node_rules.c those about nodes. */
+ * about gateways, flow_rules.c those about flows, queue_rules.c those about waiting mail, and
+ * node_rules.c those about nodes. */
 #pragma once
 
 #include "management/attention/attention.h"
@@ -35,6 +36,9 @@ struct subject {
     const json_t *gateway;           /* EACH_GATEWAY: a Gateway */
     const json_t *drop;              /* EACH_DROP: what an x400drop has last said */
     const json_t *node;              /* EACH_NODE: a ClusterNode */
+    const struct mta_flow *flow;     /* EACH_FLOW: one that has failed, and is no connector's */
+    const struct conf_object *object;
+    enum mta_way way;
 };
 
 #define TEXT(...) arena_printf(s->arena, __VA_ARGS__)
@@ -76,7 +80,10 @@ bool connector_is_stopped(const struct subject *s, const char *dn);
 typedef bool rule_fn(const struct subject *s, struct finding *f);
 rule_fn peer_refused, commits_lost, distress_arrived, not_acknowledged;
 rule_fn gateway_is_stopped, gateway_is_blocked, gateway_is_on_loopback, gateway_certificate_ends;
-rule_fn transfers_fail, perhaps_discarded;
+rule_fn cannot_open, cannot_collect, mail_is_late, distress_waits, expires_soon, has_backlog,
+    connector_is_closed, held_long;
+rule_fn cannot_receive, cannot_send, transfers_fail, perhaps_discarded;
+rule_fn agent_is_refused, is_uncollected, distress_is_unconfirmed;
 rule_fn aftn_has_alarm, aftn_has_cases;
 rule_fn drop_is_stopped, drop_needs_a_look;
 rule_fn node_is_not_ready, node_is_behind, node_is_gone;

@@ -26,11 +26,21 @@ enum verdict_level verdict_level_of(const struct finding *finding)
 
 /* ---- the digest of this node ----------------------------------------------------------------- */
 
-static bool passes_mail(const struct control *c, const struct mta_queue *queue)
+struct digesting {
+    const struct control *c;
+    json_t *digest;
+    json_t *by_connector; /* see attention_by_connector() */
+};
+
+static bool passes_mail(const struct digesting *d, const struct mta_queue *queue)
 {
+    const struct control *c = d->c;
+    const json_t *worst = json_object_get(d->by_connector, queue->dn);
     struct connector_figures connector;
 
-    return connector_figures(queue, &connector) && !connector.failure && !connector.paused &&
+    return !x4_json_text_is(worst, "level", "stopped") &&
+           !x4_json_text_is(worst, "level", "refused") && connector_figures(queue, &connector) &&
+           !connector.failure && !connector.paused &&
            (connector.activation == MTA_ACTIVE || connector.activation == MTA_WHEN_CALLED) &&
            !gateways_stop_mail(c, queue->dn);
 }
@@ -42,12 +52,13 @@ static bool is_connector(const struct mta_queue *queue)
     return connector_figures(queue, &connector);
 }
 
-static json_t *digest_new(const struct control *c)
+static json_t *digest_new(const struct digesting *d)
 {
+    const struct control *c = d->c;
     json_int_t not_passing = 0;
 
     for (struct mta_queue *q = mta_next_queue(c->p.mta, NULL); q; q = mta_next_queue(c->p.mta, q))
-        not_passing += mta_is_home(q) && is_connector(q) && !passes_mail(c, q);
+        not_passing += mta_is_home(q) && is_connector(q) && !passes_mail(d, q);
     return json_pack("{s:{s:I}}", "figures", "not-passing", not_passing);
 }
 
@@ -63,7 +74,8 @@ static int rank_of(const struct finding *f)
     if (f->level == ATTENTION_STOPPED && f->is_distress)
         return RANK_DISTRESS;
     return halts ? RANK_HALTED
-                 : (gravity * ATTENTION_SOLVED + (int)f->level) * 4 + 2 * !!f->event + !f->urgent;
+                 : (gravity * ATTENTION_SOLVED + (int)f->level) * 4 +
+                       2 * (f->event || f->is_explained) + !f->urgent;
 }
 
 static void keep_if_worse(json_t *digest, json_t *matter)
@@ -83,11 +95,6 @@ static json_t *mail_in(const struct mta_queue *queue)
                                  : NULL;
 }
 
-struct digesting {
-    const struct control *c;
-    json_t *digest;
-};
-
 static void add_matter(void *ctx, const char *id, const struct finding *f, int64_t since_ms)
 {
     const struct control *c = ((struct digesting *)ctx)->c;
@@ -101,7 +108,7 @@ static void add_matter(void *ctx, const char *id, const struct finding *f, int64
         json_pack("{s:i, s:I, s:i, s:s, s:b, s:s, s:s, s:b, s:o*}", "rank", rank_of(f), "since-ms",
                   (json_int_t)since_ms, "verdict", (int)verdict_level_of(f), "rule", f->rule,
                   "is-soon", f->level == ATTENTION_SOON, "headline", f->headline, "node", c->p.node,
-                  "passes-no-mail", queue && !passes_mail(c, queue), "mail", mail_in(queue));
+                  "passes-no-mail", queue && !passes_mail(ctx, queue), "mail", mail_in(queue));
 
     (void)id;
     control_add_figures(json_object_get(digest, "figures"), figures);
@@ -110,12 +117,40 @@ static void add_matter(void *ctx, const char *id, const struct finding *f, int64
     json_decref(matter);
 }
 
-json_t *attention_digest(struct control *c)
+static void keep_worst_of_object(void *by_object, const char *id, const struct finding *f,
+                                 int64_t since_ms)
 {
-    struct digesting d = {c, digest_new(c)};
+    const json_t *kept = f->object ? json_object_get(by_object, f->object) : NULL;
+
+    (void)id;
+    (void)since_ms;
+    if (!f->object || verdict_level_of(f) == VERDICT_OK)
+        return;
+    for (unsigned level = 0; level <= f->level; level++) {
+        if (x4_json_text_is(kept, "level", attention_levels[level]))
+            return;
+    }
+    json_object_set_new(by_object, f->object,
+                        json_pack("{s:s, s:o}", "level", attention_levels[f->level], "summary",
+                                  finding_summary(f)));
+}
+
+json_t *attention_by_connector(struct control *c)
+{
+    json_t *by_object = json_object();
 
     attention_evaluate(c);
+    attention_each_open(c, keep_worst_of_object, by_object);
+    return by_object;
+}
+
+json_t *attention_digest(struct control *c)
+{
+    struct digesting d = {c, NULL, attention_by_connector(c)};
+
+    d.digest = digest_new(&d);
     attention_each_open(c, add_matter, &d);
+    json_decref(d.by_connector);
     return d.digest;
 }
 

@@ -34,11 +34,16 @@ struct control {
     struct series *series;       /* monitor/; NULL before control_watch() */
     struct gateways *gateways;   /* gateways/; NULL before control_watch() */
     struct attention *attention; /* attention/; NULL before control_watch() */
-    struct notify *notify;       /* NULL unless somebody is to be notified */
-    struct change *changing;     /* config/: the change in progress, or NULL */
-    int64_t revision_part;       /* see struct revision_head */
-    struct reload *reload;       /* NULL unless the store is shared */
-    struct cluster_link *link;   /* cluster_link.c; NULL unless the store is shared */
+    struct flow_watch *flow_watch;
+    struct uncollected *uncollected;
+    /* Tests the rules, and returns {DN: {level, summary}} with the worst finding about each
+     * connector. It is a pointer because attention/ builds on the rooms that show this. */
+    json_t *(*attention_by_connector)(struct control *c);
+    struct notify *notify;     /* NULL unless somebody is to be notified */
+    struct change *changing;   /* config/: the change in progress, or NULL */
+    int64_t revision_part;     /* see struct revision_head */
+    struct reload *reload;     /* NULL unless the store is shared */
+    struct cluster_link *link; /* cluster_link.c; NULL unless the store is shared */
 };
 
 /* Returns why this node has refused the newest configuration, or NULL if that configuration is in

@@ -17,6 +17,8 @@ static const struct novelty novelties[] = {
     {"0.4", "connector", "drop-labels-up-to"},
     {"0.4", "connector", "originators"},
     {"0.4", "gateway", "drop-labels-up-to"},
+    {"0.4", "mailbox", "collect-alarm"},
+    {"0.4", "server", "collect-alarm"},
     {"0.3", "aftn-gateway"},
     {"0.3", "aftn-tables"},
     {"0.3", "aftn-user"},

@@ -284,11 +284,20 @@ static void update_stale_groups(struct alerts *a, int result)
     }
 }
 
+/* The alarm about a distress message must outlast its event. */
 static void forget_expired(struct alerts *a, int64_t oldest)
 {
+    struct mta *mta = control_mta(a->task.c);
+
     for (size_t i = 0; i < a->count; i++) {
-        if (a->groups[i]->counted.count && a->groups[i]->counted.first_seq < oldest)
-            recount(a, a->groups[i]);
+        struct group *g = a->groups[i];
+
+        if (!g->counted.count || g->counted.first_seq >= oldest)
+            continue;
+        if (g->entry->number == EVENT_DISTRESS_ARRIVED && g->counted.last_seq < oldest)
+            mta_flow_failed(mta, mta_flow_of(mta, mta_server(mta)->dn, MTA_WAY_UNCONFIRMED),
+                            MTA_STAGE_TRANSFER, x4_json_text(g->description, "text"));
+        recount(a, g);
     }
 }
 

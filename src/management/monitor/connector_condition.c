@@ -5,6 +5,7 @@
 #include "management/monitor/connector_condition.h"
 
 #include "base/json.h"
+#include "base/words.h"
 
 struct condition {
     const char *tone, *word;
@@ -45,9 +46,23 @@ static struct condition condition_of(const json_t *c)
     return (struct condition){"idle", "idle", "is idle", ""};
 }
 
+/* What the verdict says of a connector is never hidden behind a better state. That mail waits for
+ * one that is closed needs no further word. */
+static struct condition with_attention(struct condition own, const json_t *attention)
+{
+    const char *level = x4_json_text(attention, "level");
+    const bool is_bad = level && words_index("stopped|refused", level) >= 0;
+
+    if (!level || strcmp(own.tone, "bad") == 0 || (!is_bad && strcmp(own.tone, "off") == 0))
+        return own;
+    return (struct condition){is_bad ? "bad" : "warn", level, "needs attention. ",
+                              x4_json_text_or(attention, "summary", "")};
+}
+
 void connector_add_condition(json_t *connector)
 {
-    const struct condition c = condition_of(connector);
+    const struct condition c =
+        with_attention(condition_of(connector), json_object_get(connector, "attention"));
 
     json_object_set_new(connector, "condition",
                         json_pack("{s:s, s:s, s:o}", "tone", c.tone, "word", c.word, "text",

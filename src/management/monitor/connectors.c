@@ -15,15 +15,21 @@
 #define PAUSE_MAX_MS (INT64_C(366) * 24 * 3600 * 1000)
 
 /* NULL: the connector belongs to another server. */
-static json_t *state_of(struct control *c, const char *dn)
+static json_t *state_of(struct control *c, const char *dn, const json_t *attention)
 {
     json_t *state = connectors_show(c->p.connectors, dn);
     const struct mta_queue *q = mta_find_queue(c->p.mta, dn);
 
+    if (!state)
+        return NULL;
     gateways_explain_connector(c, state);
-    if (state && q->count)
+    json_object_set(state, "attention", json_object_get(attention, q->dn));
+    json_object_set_new(state, "flows",
+                        json_pack("{s:o, s:o}", "in", flow_json(&q->flows[MTA_WAY_IN].flow), "out",
+                                  flow_json(&q->flows[MTA_WAY_OUT].flow)));
+    if (q->count)
         json_object_set_new(state, "priorities", queue_statistics_json(&q->census));
-    if (state && c->cluster_view) {
+    if (c->cluster_view) {
         const struct cluster_node *home = cluster_living_node(c, mta_queue_home(q));
 
         json_object_set_new(state, "home", home ? json_string(home->name) : json_null());
@@ -33,21 +39,22 @@ static json_t *state_of(struct control *c, const char *dn)
     return state;
 }
 
-static json_t *connector_json(struct control *c, const struct conf_object *o, const json_t *data)
+static json_t *connector_json(struct control *c, const struct conf_object *o,
+                              const json_t *attention)
 {
-    json_t *state = state_of(c, o->dn);
+    json_t *state = state_of(c, o->dn, attention);
 
-    (void)data;
     return state ? state : json_null();
 }
 
 void control_connectors(void *ctx, const struct admin_query *query, struct admin_reply *reply)
 {
     struct control *c = ctx;
+    json_t *attention = c->attention_by_connector(c);
 
     (void)query;
-    queue_statistics_refresh(c->statistics);
-    control_list_objects(c, CONF_CONNECTOR, connector_json, NULL, reply);
+    control_list_objects(c, CONF_CONNECTOR, connector_json, attention, reply);
+    json_decref(attention);
 }
 
 static void refuse(struct admin_reply *reply, int error, const char *dn)
@@ -70,10 +77,9 @@ void control_connector(void *ctx, const struct admin_query *query, struct admin_
 {
     struct control *c = ctx;
     const char *dn = query->object->dn;
-    json_t *body;
+    json_t *attention = c->attention_by_connector(c), *body = state_of(c, dn, attention);
 
-    queue_statistics_refresh(c->statistics);
-    body = state_of(c, dn);
+    json_decref(attention);
     if (body)
         admin_reply_json(reply, body);
     else

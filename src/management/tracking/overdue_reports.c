@@ -2,40 +2,45 @@
 /* Counts the messages whose delivery report is overdue, for the list of what needs attention. It
  * does so in rounds, each of which is a search in the background. A round looks again at the
  * messages that still awaited a report, and then at the tracking records that are new since the
- * last round. */
+ * last round. What it knows is kept in a note (a small value in the store), so that a report stays
+ * overdue after a restart, and when the message's tracking records have expired. */
 #include "management/tracking/overdue_reports.h"
 
 #include "base/error.h"
 #include "management/common/context.h"
 #include "management/tracking/tracking.h"
+#include "mta/core/notes.h"
 
 #include <assert.h>
 #include <stdlib.h>
 
+#define TOPIC SLICE_LIT("reports")
+#define KEY   SLICE_LIT("awaited")
+
 enum {
-    AWAITED_MOST = 1000, /* Further ones are found only by an operator's search. */
+    AWAITED_MOST = 1000, /* Further records are read when some reports have come. */
     ROUND_MS = 30 * 1000,
-    WATCHED_MS = 24 * 3600 * 1000,
+    FIRST_ROUND_MS = 24 * 3600 * 1000, /* how far back we look if there is no note yet */
 };
 
 struct overdue_watch {
     struct task task;
-    struct overdue_reports result;
     int64_t begun_ms;
-    json_t *awaited;     /* MTS identifiers as keys */
-    int64_t seen;        /* the newest record of the last round */
+    /* The note. "awaited" is {MTS identifier: since when it is overdue, or 0}. The records up to
+     * "seen" have been read, and if "resume" is not 0, so have those from there to "newest". What
+     * was overdue at "dismissed-ms" does not count. */
+    json_t *kept;
     struct round *round; /* NULL: none runs */
 };
 
 struct round {
     struct tracking_search tracking;
-    json_t *again;   /* identifiers from the last round that are still to be read again */
-    json_t *awaited; /* identifiers for the next round */
-    int64_t seen, newest;
+    json_t *kept;  /* as in the watch; in a cluster NULL until it has been read */
+    json_t *again; /* identifiers from the last round that are still to be read again */
+    int64_t newest, resume;
     /* The message that this scan took last. One with many recipients has several records in a
      * row. */
     struct slice previous;
-    struct overdue_reports counted;
 };
 
 static bool count_message(struct search *s, void *row)
@@ -44,68 +49,116 @@ static bool count_message(struct search *s, void *row)
     const struct tracked_row *tracked = row;
     const struct tracked_message *m = tracked->message;
     const char *mts_id = arena_str(&s->batch, tracked->mts_id);
+    json_t *awaited = json_object_get(r->kept, "awaited");
 
-    if (!mts_id || !m->awaits_report || json_object_get(r->awaited, mts_id) ||
-        x4_json_int(m->json, "time-ms") < s->now_ms - WATCHED_MS)
-        return true;
-    json_object_set_new(r->awaited, mts_id, json_true());
-    if (m->overdue_ms && (r->counted.count++ == 0 || m->overdue_ms < r->counted.since_ms))
-        r->counted.since_ms = m->overdue_ms;
-    return json_object_size(r->awaited) < AWAITED_MOST;
+    if (m->awaits_report &&
+        (!m->overdue_ms || m->overdue_ms > x4_json_int(r->kept, "dismissed-ms")))
+        json_object_set_new(awaited, mts_id, json_integer(m->overdue_ms));
+    else
+        json_object_del(awaited, mts_id);
+    return true;
 }
 
 static bool take_if_relevant(void *ctx, const struct store_track *t)
 {
     struct round *r = ctx;
     struct search *s = ctx;
+    const int64_t seen = x4_json_int(r->kept, "seen");
 
     if (t->number > r->newest)
         r->newest = t->number;
-    if (t->number <= r->seen || t->time_ms < s->now_ms - WATCHED_MS ||
-        json_object_size(r->awaited) >= AWAITED_MOST)
+    if (seen ? t->number <= seen : t->time_ms < s->now_ms - FIRST_ROUND_MS)
         return false;
+    if (json_object_size(json_object_get(r->kept, "awaited")) >= AWAITED_MOST) {
+        r->resume = t->number + 1;
+        return false;
+    }
     if (!track_requests_report(t) || slice_eq(t->mts_id, r->previous))
         return search_take(s, t->number, NULL);
     r->previous = search_keep_text(s, t->mts_id);
     return tracking_take(s, t->number, t->mts_id);
 }
 
+static int read_note(struct store *reader, json_t **kept)
+{
+    const int error = mta_note_read(reader, TOPIC, KEY, kept);
+
+    if (!*kept)
+        *kept = json_pack("{s:{}, s:i, s:i, s:i}", "awaited", "seen", 0, "resume", 0, "newest", 0);
+    return error;
+}
+
 static int scan(struct search *s, struct store *reader)
 {
     struct round *r = (struct round *)s;
+    const int error = r->kept ? X4_OK : read_note(reader, &r->kept);
+    const int64_t from = s->cursor ? s->cursor : x4_json_int(r->kept, "resume");
+    json_t *awaited = json_object_get(r->kept, "awaited");
     const char *mts_id;
 
+    if (error || (!r->again && !(r->again = json_copy(awaited))))
+        return error ? error : X4_ENOMEM;
     r->previous = SLICE_NONE;
     if (json_object_size(r->again) == 0)
-        return store_scan_track_before(reader, s->cursor ? s->cursor : INT64_MAX, take_if_relevant,
-                                       r);
+        return store_scan_track_before(reader, from ? from : INT64_MAX, take_if_relevant, r);
     for (bool goes_on = true;
          goes_on && (mts_id = json_object_iter_key(json_object_iter(r->again)));) {
         goes_on = tracking_take(s, 0, slice_str(mts_id));
+        if (!x4_json_int(awaited, mts_id)) /* It comes back, unless its records have expired. */
+            json_object_del(awaited, mts_id);
         json_object_del(r->again, mts_id);
     }
     s->scan_goes_on = true;
     return X4_OK;
 }
 
+/* If the commit fails, the next change is written with all of this one. */
+static void save(const struct overdue_watch *w)
+{
+    struct store_txn *txn = store_begin(control_store(w->task.c));
+
+    if (!txn)
+        return;
+    mta_note_put(txn, TOPIC, KEY, INT64_MAX, json_incref(w->kept));
+    store_commit(&txn, NULL, NULL);
+}
+
 /* After an error the last result stands, and the next round goes over the same records. */
 static void end_round(void *ctx, int error)
 {
     struct overdue_watch *w = ctx;
+    const struct round *r = w->round;
 
-    if (!error) {
-        w->result = w->round->counted;
-        w->seen = w->round->newest;
-        json_decref(w->awaited);
-        w->awaited = json_incref(w->round->awaited);
-    }
     w->round = NULL;
+    if (error)
+        return;
+    /* Once all records have expired, their numbers may begin anew. */
+    if (!x4_json_int(r->kept, "resume"))
+        json_object_set_new(
+            r->kept, "newest",
+            json_integer(r->newest && r->newest >= x4_json_int(r->kept, "seen") ? r->newest : -1));
+    json_object_set_new(r->kept, "resume", json_integer(r->resume));
+    if (!r->resume)
+        json_object_set(r->kept, "seen", json_object_get(r->kept, "newest"));
+    if (json_equal(w->kept, r->kept))
+        return;
+    json_object_update(w->kept, r->kept);
+    if (r->newest) /* An MTA that has had no mail has nothing to remember. */
+        save(w);
 }
 
+static void clear_round(struct search *s)
+{
+    json_decref(((struct round *)s)->kept);
+    json_decref(((struct round *)s)->again);
+    tracking_clear(s);
+}
+
+/* In a cluster another node may have made the last round. */
 static void begin_round(struct control *c, struct overdue_watch *w)
 {
     static const struct search_source source = {sizeof(struct round), search_no_fields,
-                                                tracking_clear};
+                                                clear_round};
     static const struct search_pass pass = {scan, tracking_load, NULL, count_message};
     struct round *r = tracking_new(c, &source, NULL, NULL);
 
@@ -115,11 +168,44 @@ static void begin_round(struct control *c, struct overdue_watch *w)
     if (!r)
         return;
     r->tracking.search.pass = &pass;
-    r->again = task_keep(r, w->awaited ? json_copy(w->awaited) : json_object());
-    r->awaited = task_keep(r, json_object());
-    r->seen = r->newest = w->seen;
-    search_check(&r->tracking.search, r->again && r->awaited ? X4_OK : X4_ENOMEM);
+    r->kept = c->cluster_view ? NULL : json_deep_copy(w->kept);
     search_run(&r->tracking.search, end_round, w);
+}
+
+struct overdue_reports overdue_reports(struct overdue_watch *w)
+{
+    struct overdue_reports result = {.count = 0};
+    const char *mts_id;
+    json_t *since;
+
+    if (!w->round && llabs(mta_wall(control_mta(w->task.c)) - w->begun_ms) >= ROUND_MS)
+        begin_round(w->task.c, w);
+    json_object_foreach(json_object_get(w->kept, "awaited"), mts_id, since)
+    {
+        const int64_t since_ms = json_integer_value(since);
+
+        if (since_ms && (result.count++ == 0 || since_ms < result.since_ms))
+            result.since_ms = since_ms;
+    }
+    return result;
+}
+
+void overdue_reports_dismiss(struct overdue_watch *w)
+{
+    json_t *awaited = json_object_get(w->kept, "awaited"), *since;
+    const char *mts_id;
+    void *next;
+
+    task_free(w->round); /* It would bring them back. */
+    w->round = NULL;
+    json_object_foreach_safe(awaited, next, mts_id, since)
+    {
+        if (json_integer_value(since))
+            json_object_del(awaited, mts_id);
+    }
+    json_object_set_new(w->kept, "dismissed-ms", json_integer(w->begun_ms));
+    w->begun_ms = mta_wall(control_mta(w->task.c));
+    save(w);
 }
 
 static void clear_watch(void *ctx)
@@ -127,16 +213,14 @@ static void clear_watch(void *ctx)
     struct overdue_watch *w = ctx;
 
     task_free(w->round);
-    json_decref(w->awaited);
+    json_decref(w->kept);
 }
 
-struct overdue_reports overdue_reports(struct control *c)
+struct overdue_watch *overdue_watch_new(struct control *c)
 {
-    if (!c->reports)
-        c->reports = task_new(c, NULL, sizeof(*c->reports), clear_watch);
-    if (!c->reports)
-        return (struct overdue_reports){.count = 0};
-    if (!c->reports->round && llabs(mta_wall(c->p.mta) - c->reports->begun_ms) >= ROUND_MS)
-        begin_round(c, c->reports);
-    return c->reports->result;
+    struct overdue_watch *w = task_new(c, NULL, sizeof(*w), clear_watch);
+
+    if (w)
+        read_note(control_store(c), &w->kept);
+    return w;
 }

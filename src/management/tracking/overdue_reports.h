@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* How many messages, of those submitted here within the last day, still lack a delivery report that
- * should have come by now. They are counted in the background, and only while somebody asks. */
+/* How many messages, of those submitted here, still lack a delivery report that
+ * should have come by now. They are counted in the background. */
 #pragma once
 
 #include "management/common/common.h"
@@ -10,6 +10,9 @@ struct overdue_reports {
     int64_t since_ms;
 };
 
-/* Returns the result of the last count. If that is old, a new one begins in the background. So
- * nothing is done while nobody asks. */
-struct overdue_reports overdue_reports(struct control *c);
+/* It is a task, which task_free() ends. NULL: out of memory. */
+struct overdue_watch *overdue_watch_new(struct control *c);
+/* Returns the result of the last count. If that is old, a new one begins in the background. */
+struct overdue_reports overdue_reports(struct overdue_watch *watch);
+/* Stops waiting for the reports that are overdue now. */
+void overdue_reports_dismiss(struct overdue_watch *watch);

@@ -41,6 +41,7 @@ void mta_peer_forget(struct mta *mta, struct mta_queue *queue)
     queue->profile = (struct mta_peer_profile){
         .stored = mta->node.ops->shares_queues ? -1 : queue->profile.stored};
     mta_profile_save(mta, queue);
+    mta_flow_forgive(mta, &queue->flows[MTA_WAY_UNCONFIRMED]);
 }
 
 /* ---- traits ---------------------------------------------------------------------------------- */

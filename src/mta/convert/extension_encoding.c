@@ -89,6 +89,7 @@ void mta_encoding_taken(struct mta *mta, struct mta_queue *queue, enum mta_encod
 {
     if (risk == MTA_RISKS_DISCARD) {
         queue->profile.may_have_discarded = true;
+        mta_flow_failed(mta, &queue->flows[MTA_WAY_UNCONFIRMED], MTA_STAGE_TRANSFER, mts_id);
         LOG_EVENT(mta->log, mta_wall(mta), EVENT_PERHAPS_DISCARDED, EV_STR("connector", queue->dn),
                   EV_STR("mts-id", mts_id));
     } else if (risk == MTA_RISKS_ABORT && queue->profile.reads == MTA_READS_UNKNOWN) {

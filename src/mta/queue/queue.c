@@ -108,8 +108,7 @@ void mta_queue_remove(struct mta_item *item)
     struct mta_queue *q = item->queue;
 
     unplace(item);
-    if (--q->count == 0)
-        q->trouble.in_a_row = 0;
+    q->count--;
     q->octets -= item->content_len;
     item->queue = NULL;
 }

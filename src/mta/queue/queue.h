@@ -14,6 +14,7 @@
 #include "mta/config/capabilities.h"
 #include "mta/core/core.h"
 #include "mta/queue/failed_opens.h"
+#include "mta/queue/flows.h"
 #include "mta/queue/ownership.h"
 #include "mta/queue/peer_profile.h"
 
@@ -164,14 +165,12 @@ struct mta_suspects {
     uint64_t shortest;  /* and the shortest content that had one */
 };
 
-/* The last failed transfers of a queue, for the operator. */
-struct mta_trouble {
-    unsigned in_a_row;         /* since the last one that was confirmed */
-    int64_t since_ms, last_ms; /* the first and the last of those */
-    int64_t object_id;         /* of those; 0: they were of several objects */
-    bool is_deferral;          /* the peer wants the last one later */
-    bool may_be_encoding;      /* PP could not have read the last one */
-    char why[256];
+/* What the outgoing flow of a queue does not say about the transfers that have failed in a row. */
+struct mta_failed_transfers {
+    int64_t last_ms;      /* 0: none has failed since the start */
+    int64_t object_id;    /* 0: they were of several objects */
+    bool is_deferral;     /* the peer wants the last one later */
+    bool may_be_encoding; /* PP could not have read the last one */
 };
 
 /* How fast a queue sends, and which of its items are being cleared, see spool/send_clearance.c. */
@@ -229,7 +228,8 @@ struct mta_queue {
     size_t count; /* all items */
     size_t ready_count;
     struct mta_suspects suspects;
-    struct mta_trouble trouble;
+    struct mta_flow flows[MTA_WAYS];
+    struct mta_failed_transfers failed_transfers;
     struct mta_clearance clearance;
     unsigned pending_io; /* commits and reads after which more items can be sent */
     /* So many items are being stored anew with what has been learnt about the peer, and will return
@@ -321,6 +321,7 @@ struct mta_queues {
     size_t count;
     struct mta_table items;
     struct mta_ages ages;
+    struct mta_object_flows *flows[MTA_FLOW_BUCKETS]; /* a hash table, see flows.c */
 };
 
 int mta_queues_init(struct mta *mta); /* X4_OK, X4_ENOMEM */

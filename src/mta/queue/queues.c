@@ -50,6 +50,7 @@ void mta_queues_free(struct mta *mta)
         free(q->dn);
         free(q);
     }
+    mta_flows_free(mta);
     free(mta->queues->by_dn);
     mta_table_free(&mta->queues->items);
 }

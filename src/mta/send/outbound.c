@@ -389,7 +389,7 @@ void mta_out_sent(struct mta_out **out)
     struct store_txn *txn = store_begin(mta->store);
 
     mta_encoding_taken(mta, o->item->queue, o->risk, o->mts_id);
-    o->item->queue->trouble.in_a_row = 0;
+    mta_flow_succeeded(mta, &o->item->queue->flows[MTA_WAY_OUT], MTA_STAGE_TRANSFER);
     mta_clearance_count_sent(mta, o->item->queue);
     mta_suspects_note_sent(mta, o->item->queue);
     mta->counters.sent++;
@@ -480,23 +480,19 @@ static void review_doubt(struct mta_item *item, bool refused)
     item->in_doubt |= !refused;
 }
 
-static void note_trouble(const struct mta_out *o, const struct mta_failed *f)
+static void note_failure(const struct mta_out *o, const struct mta_failed *f)
 {
     struct mta_item *item = o->item;
-    struct mta_trouble *t = &item->queue->trouble;
+    struct mta_failed_transfers *t = &item->queue->failed_transfers;
+    struct mta_flow *out = &item->queue->flows[MTA_WAY_OUT];
 
     if (item->failures < MTA_FAILURES_TO_TELL)
         item->failures++;
     t->last_ms = mta_wall(o->mta);
-    if (t->in_a_row++ == 0) {
-        t->since_ms = t->last_ms;
-        t->object_id = item->object_id;
-    } else if (t->object_id != item->object_id) {
-        t->object_id = 0;
-    }
+    t->object_id = !out->flow.failures || t->object_id == item->object_id ? item->object_id : 0;
     t->is_deferral = !f->refused && !f->broke;
     t->may_be_encoding = o->risk != MTA_RISKS_NOTHING && !t->is_deferral;
-    snprintf(t->why, sizeof(t->why), "%s", f->text ? f->text : "");
+    mta_flow_failed(o->mta, out, MTA_STAGE_TRANSFER, f->text);
 }
 
 static void end_in_failure(struct mta_out **out, const struct mta_failed *f)
@@ -516,7 +512,7 @@ static void end_in_failure(struct mta_out **out, const struct mta_failed *f)
     if (f->what == MTA_FAIL_RETRY)
         mta_peer_failed(item, o->form, f, whole);
     if (f->what == MTA_FAIL_RETRY && !f->uncounted)
-        note_trouble(o, f);
+        note_failure(o, f);
     LOG_EVENT(mta->log, mta_wall(mta), EVENT_TRANSFER_FAILED, EV_STR("mts-id", o->mts_id),
               EV_INT("association", o->association), EV_STR("connector", item->queue->dn),
               EV_STR("detail", f->text));

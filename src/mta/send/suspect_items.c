@@ -50,8 +50,8 @@ static struct mta_item *first_other(const struct mta_queue *q, enum mta_rank wor
     struct mta_item *item = mta_queue_first(q, worst);
 
     for (unsigned n = 0; item && item->rank <= worst && n < SCAN_MAX; n++) {
-        const bool is_new =
-            !item->breaks && (q->trouble.may_be_encoding || item->arrival_ms > q->trouble.last_ms);
+        const bool is_new = !item->breaks && (q->failed_transfers.may_be_encoding ||
+                                              item->arrival_ms > q->failed_transfers.last_ms);
 
         if (!mta_item_is_suspect(item) && (is_new || item->content_len < below))
             return item;

@@ -251,7 +251,7 @@ static void take_apart(struct daemon *d)
     if (d->mta && d->stopping)
         mta_node_ops(d->mta)->leave(d->mta);
     if (d->control)
-        control_save_series(d->control);
+        control_save_figures(d->control);
     if (d->store)
         store_flush(d->store); /* finishes what clients and peers wait for */
     connectors_free(&d->connectors);

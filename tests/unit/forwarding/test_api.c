@@ -3,6 +3,7 @@
 #include "api/forwarding/merge.h"
 #include "api/server/forwarded.h"
 #include "base/json.h"
+#include "management/common/context.h"
 #include "management/tracking/overdue_reports.h"
 #include "mta/active/active.h"
 #include "network.h"
@@ -569,9 +570,9 @@ static size_t overdue_after_a_round(unsigned faults)
     for (int n = 0; n < NODES; n++)
         trio_fault(n, faults);
     trio_advance(31000);
-    overdue_reports(nodes[0].control);
+    overdue_reports(nodes[0].control->reports);
     trio_advance(100);
-    return overdue_reports(nodes[0].control).count;
+    return overdue_reports(nodes[0].control->reports).count;
 }
 
 static void test_a_report_stays_overdue_through_an_outage(void **state)

@@ -33,11 +33,11 @@ test('the shift report knows a renewal during which the file was unusable', asyn
   const file = await certify(london, 'LONDON');
   const vera = await world.signIn(admin, 'vera');
   const says = (headline: string) => vera.sees(vera.role('heading', headline));
-  await says('A certificate ends soon');
+  await says('A certificate of “TCP” ends soon');
   writeFileSync(file, 'half written');
-  await says('A certificate cannot be used');
+  await says('A certificate of “TCP” cannot be used');
   await certify(london, 'LONDON', 365);
   await says('Mail flows');
   await vera.click('Shift report');
-  await vera.sees(vera.row(/A certificate ends soon.*solved in/));
+  await vera.sees(vera.row(/A certificate of “TCP” ends soon.*solved in/));
 });

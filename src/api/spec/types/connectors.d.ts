@@ -99,6 +99,10 @@ declare namespace Api {
     gateway?: Dn;
     /** The summary of that gateway, while it is stopped or blocked. */
     'gateway-trouble'?: string;
+    /** Its calls and transfers, in each direction. */
+    flows?: { in: Flow; out: Flow };
+    /** The worst of what needs attention at it, as in Attention. */
+    attention?: { level: AttentionLevel; summary: string };
     /** These count from the start of the MTA. */
     sent: Integer;
     received: Integer;

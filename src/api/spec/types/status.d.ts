@@ -257,6 +257,7 @@ declare namespace Api {
       | 'events'
       | 'track'
       | 'acknowledge'
+      | 'dismiss'
       | 'mailbox'
       | 'gateway'
       | 'aftn-channel'
@@ -372,9 +373,9 @@ declare namespace Api {
     'POST /v1/node/resume': { answer: ClusterNode };
     'DELETE /v1/node': { answer: { node: string; state: 'forgotten' } };
     'GET /v1/attention': { answer: Attention[] };
-    /** take: true makes the caller the owner of the matter, and false leaves it without one. */
+    /** take: true makes the caller the owner, and false leaves it without one. dismiss: see the offers. */
     'POST /v1/attention': {
-      body: { id: string; take?: boolean; comment?: string };
+      body: { id: string; take?: boolean; dismiss?: boolean; comment?: string };
       answer: { id: string; owner?: string; comment?: string };
     };
     /** The first form takes the role console. Its certificate, a file, tells consoles apart. */

@@ -202,6 +202,7 @@ static void become_bound(struct user_connection *c)
     c->bound_ms = connectors_wall(a->all);
     c->users->bound[a->protocol]++;
     c->users->binds[a->protocol]++;
+    mta_flow_bound(a->mta, mta_flow_of(a->mta, a->mailbox->dn, MTA_WAY_IN), &c->peer);
     LOG_EVENT(a->all->log, c->bound_ms, EVENT_USER_BOUND, EV_INT("association", a->number),
               EV_STR("mailbox", a->mailbox->dn),
               EV_STR("protocol", user_protocol_name(a->protocol)), EV_STR("peer", a->peer_text),

@@ -40,9 +40,10 @@ struct judgement {
     struct x400_proof proof; /* that connector has accepted, if it is strong */
 };
 
+/* Of connectors with as many mismatches, the one whose name the caller has given is nearer. */
 static unsigned weight(unsigned mismatches)
 {
-    return (unsigned)__builtin_popcount(mismatches);
+    return 2 * (unsigned)__builtin_popcount(mismatches) + !!(mismatches & X400_NAME);
 }
 
 static unsigned incoming(const struct x400_connector *c)
@@ -182,9 +183,13 @@ static void tell_refusal(struct x400_assoc *a, const struct x400_evidence *e,
               EV_SLICE("detail", buf_view(&j->candidates)));
 }
 
-/* The reason has been logged already. */
-static void refuse_bind(struct x400_assoc *a, int bind_error)
+/* The reason has been logged already. bind may be NULL if the association has a connector. why is
+ * NULL if the peer is not shut out, as when it is refused only a further association. */
+static void refuse_bind(struct x400_assoc *a, const struct p1_bind *bind, int bind_error,
+                        const char *why)
 {
+    if (why)
+        x400_bind_refused(a, bind, why);
     a->refused_here = true;
     if (bind_error == P1_BIND_AUTHENTICATION_ERROR ||
         bind_error == P1_BIND_INADEQUATE_CONFIDENTIALITY)
@@ -217,7 +222,6 @@ static int admission(struct x400_assoc *a, struct x400_connector *c, const struc
         LOG_EVENT(a->x->log, x400_wall(a->x), EVENT_WRONG_DIALOGUE_MODE,
                   EV_STR("peer", a->peer_text), EV_STR("connector", c->base.dn),
                   EV_STR("offered", "two-way alternate"), EV_STR("allowed", "monologue"));
-        c->base.has_refused_mode = true;
         return P1_BIND_UNACCEPTABLE_DIALOGUE_MODE;
     }
     if (x400_is_full(a->x) && !x400_end_idle_incoming(a->x, NULL)) {
@@ -256,12 +260,14 @@ static void tell_busy(const struct x400_assoc *a, const struct x400_connector *c
                                        : x4_strerror(error)));
 }
 
-static void refuse_proof(struct x400_assoc *a, const struct x400_connector *c,
-                         const struct x400_proof *proof)
+static void refuse_proof(struct x400_assoc *a, const struct p1_bind *bind,
+                         const struct x400_connector *c, const struct x400_proof *proof)
 {
     if (x400_call_may_tell(a))
         x400_strong_tell(a, c, proof);
-    refuse_bind(a, proof->cause == X400_CAUSE_LOCAL ? P1_BIND_BUSY : P1_BIND_AUTHENTICATION_ERROR);
+    refuse_bind(a, bind,
+                proof->cause == X400_CAUSE_LOCAL ? P1_BIND_BUSY : P1_BIND_AUTHENTICATION_ERROR,
+                proof->verdict.text);
 }
 
 void x400_answer_bind(struct x400_assoc *a, const struct x400_caller *caller, int error)
@@ -272,12 +278,12 @@ void x400_answer_bind(struct x400_assoc *a, const struct x400_caller *caller, in
         struct x400_proof proof = {.signer = NULL};
 
         x400_strong_spent(&proof, error);
-        refuse_proof(a, c, &proof);
+        refuse_proof(a, NULL, c, &proof);
         return;
     }
     if (error) {
         tell_busy(a, c, error);
-        refuse_bind(a, P1_BIND_BUSY);
+        refuse_bind(a, NULL, P1_BIND_BUSY, error == X4_EBUSY ? NULL : x4_strerror(error));
         return;
     }
     stack_choose_checkpoint(a->stack, c->profile.checkpoint_kib);
@@ -286,7 +292,7 @@ void x400_answer_bind(struct x400_assoc *a, const struct x400_caller *caller, in
         LOG_EVENT(a->x->log, x400_wall(a->x), EVENT_CANNOT_ANSWER, EV_STR("peer", a->peer_text),
                   EV_STR("connector", c->base.dn),
                   EV_STR("detail", x400_failure_to_bind(&c->profile, error).text));
-        refuse_bind(a, P1_BIND_BUSY);
+        refuse_bind(a, NULL, P1_BIND_BUSY, x400_failure_to_bind(&c->profile, error).text);
         return;
     }
     x400_bound(a, &caller->open);
@@ -305,7 +311,10 @@ static void admit(struct x400_assoc *a, struct x400_connector *c, const struct x
 
     x400_assoc_join(a, c);
     if (bind_error >= 0)
-        refuse_bind(a, bind_error);
+        refuse_bind(a, NULL, bind_error,
+                    bind_error != P1_BIND_BUSY ? "it wants two-way alternate, which is not allowed"
+                    : incoming(c)              ? NULL
+                                               : "the server has reached its max-associations");
     else if (mta_node_state(a->x->mta) != MTA_NODE_READY)
         x400_answer_bind(a, caller, X4_ESTATE);
     else if (!mta_node_ops(a->x->mta)->settles_in_store)
@@ -336,7 +345,7 @@ static void recover(struct x400_assoc *a, const struct stack_open *open,
     if (error == X4_EAGAIN) { /* after any other refusal the peer would send all anew */
         if (x400_call_may_tell(a))
             tell_busy(a, c, error);
-        refuse_bind(a, P1_BIND_BUSY);
+        refuse_bind(a, NULL, P1_BIND_BUSY, NULL);
         return;
     }
     if (!error) {
@@ -358,6 +367,22 @@ static void recover(struct x400_assoc *a, const struct stack_open *open,
         x400_call_failed(a);
     a->refused_here = true;
     stack_refuse(a->stack, P1_BIND_AUTHENTICATION_ERROR, x400_now(a->x));
+}
+
+static void refuse_unknown(struct x400_assoc *a, const struct x400_evidence *e, struct judgement *j)
+{
+    const char *why = "no connector for this MTA uses the stack that was called";
+    struct buf mismatches;
+
+    if (!j->nearest)
+        buf_text(&j->candidates, "none: no connector uses this stack");
+    tell_refusal(a, e, j);
+    buf_init(&mismatches, LIMIT_EVENT_TEXT);
+    if (j->nearest)
+        x400_list_mismatches(&j->nearest->profile, j->mismatches, e, &mismatches);
+    refuse_bind(a, e->bind, P1_BIND_AUTHENTICATION_ERROR,
+                mismatches.len ? buf_cstr(&mismatches) : why);
+    buf_free(&mismatches);
 }
 
 static void identify(struct x400_assoc *a, const struct stack_open *open,
@@ -384,7 +409,7 @@ static void identify(struct x400_assoc *a, const struct stack_open *open,
     if (j.proof.signer && x400_await_token(a, open, j.proof.digest, &spent)) {
         tls_bundle_free(&j.proof.signer);
     } else if (j.proof.signer && !x400_strong_spent(&j.proof, spent)) {
-        refuse_proof(a, j.connector, &j.proof);
+        refuse_proof(a, bind, j.connector, &j.proof);
     } else if (j.connector) {
         const struct x400_caller caller = {
             .open = *open,
@@ -396,17 +421,16 @@ static void identify(struct x400_assoc *a, const struct stack_open *open,
         a->signer = j.proof.signer;
         admit(a, j.connector, &caller);
     } else if (is_meant(j.but_for_proof, &j, bind)) {
-        refuse_proof(a, j.but_for_proof, &j.disproof);
+        refuse_proof(a, bind, j.but_for_proof, &j.disproof);
     } else if (is_meant(j.but_for_tls, &j, bind)) {
         x400_tls_tell_refusal(a, j.but_for_tls->base.dn, &j.tls);
-        refuse_bind(a, j.tls.failed == TLS_CHECK_REQUIRED && open->mode == STACK_NORMAL
-                           ? P1_BIND_INADEQUATE_CONFIDENTIALITY
-                           : P1_BIND_AUTHENTICATION_ERROR);
+        refuse_bind(a, bind,
+                    j.tls.failed == TLS_CHECK_REQUIRED && open->mode == STACK_NORMAL
+                        ? P1_BIND_INADEQUATE_CONFIDENTIALITY
+                        : P1_BIND_AUTHENTICATION_ERROR,
+                    j.tls.text);
     } else {
-        if (!j.nearest)
-            buf_text(&j.candidates, "none: no connector uses this stack");
-        tell_refusal(a, &e, &j);
-        refuse_bind(a, P1_BIND_AUTHENTICATION_ERROR);
+        refuse_unknown(a, &e, &j);
     }
     buf_free(&j.candidates);
 }
@@ -449,8 +473,10 @@ void x400_accept(struct x400_assoc *a, const struct stack_open *open)
             LOG_EVENT(a->x->log, x400_wall(a->x), EVENT_BAD_CREDENTIALS,
                       EV_SLICE("mta-name", bind.mta_name), EV_STR("peer", a->peer_text),
                       EV_STR("connector", "-"), EV_STR("detail", problem));
-        refuse_bind(a, !error && bind.security_context ? P1_BIND_UNACCEPTABLE_SECURITY_CONTEXT
-                                                       : P1_BIND_AUTHENTICATION_ERROR);
+        refuse_bind(a, &bind,
+                    !error && bind.security_context ? P1_BIND_UNACCEPTABLE_SECURITY_CONTEXT
+                                                    : P1_BIND_AUTHENTICATION_ERROR,
+                    problem);
     } else {
         identify(a, open, &bind);
     }

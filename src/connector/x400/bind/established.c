@@ -12,7 +12,7 @@ void x400_bound(struct x400_assoc *a, const struct stack_open *open)
     a->state = X400_OPEN;
     if (!a->initiator) {
         calls_bound(a->x->all, &a->ticket);
-        a->connector->base.has_refused_mode = false;
+        x400_bind_accepted(a);
     }
     a->mode = open->mode;
     a->two_way = open->two_way_alternate;
@@ -87,6 +87,7 @@ void x400_connector_opened(struct x400_connector *c, struct x400_assoc *a)
     *c->last_error = '\0';
     json_decref(c->failure);
     c->failure = NULL;
+    mta_flow_succeeded(c->x->mta, &c->base.queue->flows[MTA_WAY_OUT], MTA_STAGE_BIND);
     mta_queue_end_open_retry(c->base.queue);
     connector_kick(&c->base);
 }

@@ -149,6 +149,8 @@ static void keep_failure(struct x400_connector *c, const struct x400_failure *fa
         c->failing_since = x400_wall(c->x);
     json_decref(c->failure);
     c->failure = x400_failure_json(failure, &c->profile);
+    mta_flow_failed(c->x->mta, &c->base.queue->flows[MTA_WAY_OUT], MTA_STAGE_BIND,
+                    x4_json_text(c->failure, "summary"));
 }
 
 bool x400_failure_is_news(const struct x400_connector *c, enum x400_cause cause)

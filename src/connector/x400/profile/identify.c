@@ -6,12 +6,12 @@ static bool required(const struct x400_profile *p, enum conf_evidence what)
     return (p->evidence & 1u << what) != 0;
 }
 
-bool x400_host_matches(const struct x400_profile *p, const struct io_addr *peer)
+static bool is_listed(const struct x400_profile *p, const struct io_addr *peer, unsigned least_bits)
 {
     for (unsigned i = 0; i < p->host_count; i++) {
         const struct x400_host *h = &p->host[i];
 
-        if (h->is_prefix && io_prefix_holds(&h->prefix, peer))
+        if (h->is_prefix && h->prefix.bits >= least_bits && io_prefix_holds(&h->prefix, peer))
             return true;
         for (unsigned k = 0; k < h->found_count; k++) {
             if (io_addr_same_host(&h->found[k], peer))
@@ -19,6 +19,18 @@ bool x400_host_matches(const struct x400_profile *p, const struct io_addr *peer)
         }
     }
     return false;
+}
+
+bool x400_host_matches(const struct x400_profile *p, const struct io_addr *peer)
+{
+    return is_listed(p, peer, 0);
+}
+
+bool x400_host_is_own(const struct x400_profile *p, const struct io_addr *peer)
+{
+    enum { SUBNET_BITS_V4 = 24, SUBNET_BITS_V6 = 64 };
+
+    return is_listed(p, peer, peer->u.any.sa_family == AF_INET ? SUBNET_BITS_V4 : SUBNET_BITS_V6);
 }
 
 bool x400_neighbour_matches(const struct x400_profile *p, const struct io_addr *peer)
@@ -129,9 +141,15 @@ static const char *password_text(const struct x400_profile *p, const struct p1_b
 void x400_explain(const struct x400_profile *p, unsigned m, const struct x400_evidence *e,
                   struct buf *out)
 {
+    buf_printf(out, "%s: ", conf_dn_leaf(p->object->dn));
+    x400_list_mismatches(p, m, e, out);
+}
+
+void x400_list_mismatches(const struct x400_profile *p, unsigned m, const struct x400_evidence *e,
+                          struct buf *out)
+{
     const char *comma = "";
 
-    buf_printf(out, "%s: ", conf_dn_leaf(p->object->dn));
     if (m & X400_ADDRESS) {
         explain_hosts(p, out);
         comma = ", ";

@@ -36,7 +36,12 @@ bool x400_calls_as_configured(const struct x400_profile *p, const struct x400_ev
 /* Appends "to Paris: the address is not in remote-hosts (10.99.0.100)"; secrets are not shown. */
 void x400_explain(const struct x400_profile *p, unsigned mismatches, const struct x400_evidence *e,
                   struct buf *out);
+/* The same without the name of the connector. */
+void x400_list_mismatches(const struct x400_profile *p, unsigned mismatches,
+                          const struct x400_evidence *e, struct buf *out);
 /* Does the address match one of the hosts: a prefix, an address, or an address of a name? */
 bool x400_host_matches(const struct x400_profile *p, const struct io_addr *peer);
+/* Likewise, but without prefixes so wide that they hold strangers too. */
+bool x400_host_is_own(const struct x400_profile *p, const struct io_addr *peer);
 /* Is one of the hosts in the same network as the address (io_addr_network())? */
 bool x400_neighbour_matches(const struct x400_profile *p, const struct io_addr *peer);

@@ -148,6 +148,7 @@ struct x400_assoc {
     size_t put_off;     /* octets that the stack has asked for, and that wait for the store */
     int64_t put_off_at; /* when they were last tried */
     /* receiving */
+    bool is_receiving; /* The peer has begun a transfer, even if we could not take it. */
     struct mta_in *in;
     struct mta_pending *pending; /* waits for the disk before the ACTIVITY END ACK */
     uint64_t heard_octets;       /* of tcp_link.received, seen by x400_receive_octets() */
@@ -271,6 +272,15 @@ void x400_assoc_abort(struct x400_assoc *a, const char *why);
  * continues. The first lets them go on; the second also drops the reception, if it still waits. */
 void x400_reception_end_fetching(struct x400_assoc *a);
 void x400_reception_stop_fetching(struct x400_assoc *a);
+
+/* ---- failed_calls.c -------------------------------------------------------------------------- */
+
+/* These keep the incoming flows of connectors. bind is not looked at once the association has a
+ * connector. */
+void x400_incoming_failed(struct x400_connector *c, enum mta_stage stage, const char *why);
+void x400_unnamed_call_refused(struct x400 *x, const struct io_addr *caller, const char *why);
+void x400_bind_refused(struct x400_assoc *a, const struct p1_bind *bind, const char *why);
+void x400_bind_accepted(struct x400_assoc *a);
 
 /* ---- postponed_open.c ------------------------------------------------------------------------ */
 

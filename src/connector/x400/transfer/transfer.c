@@ -377,6 +377,7 @@ void x400_receive_start(struct x400_assoc *a, const struct rt_point *resumed)
         .queue = a->connector->base.queue,
     };
 
+    a->is_receiving = true;
     if (!x400_trust_holds(a))
         return;
     x400_receive_allow(a);
@@ -437,6 +438,9 @@ static void secured(void *ctx, int result)
     if (result == X4_OK) {
         a->received++;
         a->connector->base.received++;
+        a->is_receiving = false;
+        mta_flow_succeeded(a->x->mta, &a->connector->base.queue->flows[MTA_WAY_IN],
+                           MTA_STAGE_TRANSFER);
         /* The end confirms all checkpoints, but not every sender knows that. */
         stack_checkpoint_secured(a->stack, a->checkpoint, x400_now(a->x));
         stack_receive_secured(a->stack, x400_now(a->x));
@@ -462,7 +466,7 @@ void x400_receive_end(struct x400_assoc *a)
 
 void x400_receive_dropped(struct x400_assoc *a)
 {
-    a->owes_checkpoint = false;
+    a->owes_checkpoint = a->is_receiving = false;
     mta_in_drop(&a->in);
     if (a->pending)
         mta_in_forget(a->pending);

@@ -13,6 +13,13 @@ static void show_connectors(const json_t *json)
     static const struct column columns[] = {CONNECTOR_COLUMNS(COLUMN){NULL}};
 #undef COLUMN
 
+    for (size_t i = 0; i < json_array_size(json); i++) {
+        json_t *c = json_array_get(json, i);
+
+        if (!*x4_json_text_or(c, "last-error", "")) /* That is only about our own calls. */
+            json_object_set(c, "last-error",
+                            json_object_get(json_object_get(c, "attention"), "summary"));
+    }
     show_list(json, columns, "no connectors");
 }
 

@@ -62,7 +62,8 @@ static void advise(const json_t *c)
 static void tell(const json_t *c)
 {
     const json_t *pause = json_object_get(c, "pause"), *failure = json_object_get(c, "failure");
-    const json_t *collecting = json_object_get(c, "collecting");
+    const json_t *collecting = json_object_get(c, "collecting"),
+                 *flows = json_object_get(c, "flows");
     const long long open = x4_json_int(c, "associations");
 
     print_member_fact("Paused by", pause, "user");
@@ -87,6 +88,8 @@ static void tell(const json_t *c)
     tell_queue(c);
     print_fact("Mail", "%lld sent, %lld received, %lld refused since the MTA started",
                x4_json_int(c, "sent"), x4_json_int(c, "received"), x4_json_int(c, "refused"));
+    print_time_fact("Last in", x4_json_int(json_object_get(flows, "in"), "succeeded-ms"));
+    print_time_fact("Last out", x4_json_int(json_object_get(flows, "out"), "succeeded-ms"));
     print_time_fact("Collected", x4_json_int(collecting, "last-ms"));
     if (x4_json_text(collecting, "failure"))
         print_fact("Collecting", "fails: %s", x4_json_text(collecting, "failure"));

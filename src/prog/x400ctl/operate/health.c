@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* "x400ctl health", which is a plugin for Nagios and the monitors that follow its conventions, and
- * "x400ctl notify test", which tries the command and the webhook of the node file. */
+/* "x400ctl health", which is a plugin for Nagios and the monitors that follow its conventions,
+ * "x400ctl dismiss", which ends one of its lines, and "x400ctl notify test", which tries the
+ * command and the webhook of the node file. */
 #include "prog/x400ctl/operate/operate.h"
 
 #include "base/words.h"
@@ -107,6 +108,53 @@ int cmd_health(struct ctl *ctl)
     json_decref(matters);
     json_decref(status);
     return state;
+}
+
+static bool may_be_dismissed(const json_t *entry)
+{
+    const json_t *offers = json_object_get(entry, "offers");
+
+    for (size_t i = 0; i < json_array_size(offers); i++) {
+        if (x4_json_text_is(json_array_get(offers, i), "action", "dismiss"))
+            return true;
+    }
+    return false;
+}
+
+static void show_dismissal(const json_t *answer)
+{
+    (void)answer;
+    print_line(stdout, "The alarm is dismissed. New failures will bring it back.");
+}
+
+int cmd_dismiss(struct ctl *ctl)
+{
+    const char *words = ctl->args.word[0], *id = NULL;
+    int status;
+    json_t *all = get_answer(ctl, "/v1/attention", &status), *entry;
+    size_t i, count = 0;
+    struct request r;
+
+    json_array_foreach(all, i, entry)
+    {
+        if (may_be_dismissed(entry) && (x4_json_text_is(entry, "id", words) ||
+                                        strcasestr(x4_json_text_or(entry, "summary", ""), words))) {
+            id = x4_json_text(entry, "id");
+            count++;
+        }
+    }
+    if (count == 1) {
+        r = request_begin(ctl, "POST", "/v1/attention");
+        request_set_json(&r, json_pack("{s:s, s:b, s:s*}", "id", id, "dismiss", true, "comment",
+                                       args_option(&ctl->args, "comment")));
+        status = request_show(&r, show_dismissal);
+    } else if (all) {
+        status =
+            complain(EXIT_REFUSED, "%s the words '%s'; see x400ctl health",
+                     count ? "several alarms have" : "no alarm that can be dismissed has", words);
+    }
+    json_decref(all);
+    return status;
 }
 
 static void show_test(const json_t *results)

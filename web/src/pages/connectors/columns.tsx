@@ -65,7 +65,27 @@ export const COLUMNS: Column<Api.Connector>[] = [
 
 export const ALL_COLUMNS: Column<Api.Connector>[] = [
   ...COLUMNS,
-  { title: 'Last failure', width: 280, grow: 3, optional: true, cell: (c) => c.failure?.summary },
+  {
+    title: 'Last failure',
+    width: 280,
+    grow: 3,
+    optional: true,
+    cell: (c) => <Text>{c.failure?.summary ?? c.attention?.summary ?? ''}</Text>,
+  },
+  {
+    title: 'Last in',
+    width: 88,
+    numeric: true,
+    optional: true,
+    cell: (c) => <Age ms={c.flows?.in['succeeded-ms'] ?? 0} />,
+  },
+  {
+    title: 'Last out',
+    width: 88,
+    numeric: true,
+    optional: true,
+    cell: (c) => <Age ms={c.flows?.out['succeeded-ms'] ?? 0} />,
+  },
   {
     title: 'Associations',
     width: 110,

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // What can be done about a matter, as buttons and links.
 import type { ComponentChildren } from 'preact';
+import { call } from '../../api';
 import { nameOf, withQuery } from '../../format';
 import { Button, copy } from '../../ui';
 import { act } from '../connectors/actions';
@@ -84,6 +85,10 @@ export function Offer({
           count={matter.event?.related ? undefined : matter.count}
           text={matter.summary ?? matter.text}
         />
+      );
+    case 'dismiss':
+      return button('Dismiss', () =>
+        call('POST /v1/attention', { body: { id: matter.id, dismiss: true } }),
       );
     case 'command':
       return (

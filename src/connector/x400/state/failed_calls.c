@@ -1,0 +1,86 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* Decides whether an incoming call that has failed was a partner's, and notes it in the flow of
+ * that partner's connector. Anybody can claim an MTA name, so the caller must have the partner's
+ * address, or its name and its password. */
+#include "connector/x400/state/state.h"
+
+#include <stdio.h>
+
+static struct mta_flow *incoming_flow(const struct x400_connector *c)
+{
+    return &c->base.queue->flows[MTA_WAY_IN];
+}
+
+static bool has_address(const struct x400_connector *c, const struct io_addr *caller)
+{
+    return !c->base.removed &&
+           (x400_host_is_own(&c->profile, caller) || mta_flow_knows(incoming_flow(c), caller));
+}
+
+/* A connector that is closed refuses on purpose, and so does a node that is leaving. */
+void x400_incoming_failed(struct x400_connector *c, enum mta_stage stage, const char *why)
+{
+    if (!c->base.removed && c->profile.enabled && c->profile.schedule != CONF_NEVER &&
+        !c->x->all->draining && mta_node_state(c->x->mta) == MTA_NODE_READY)
+        mta_flow_failed(c->x->mta, incoming_flow(c), stage, why);
+}
+
+static void note_refusal(struct x400_connector *c, const struct io_addr *caller,
+                         enum mta_stage stage, const char *why)
+{
+    char address[IO_ADDR_TEXT], text[2 * FLOW_WHY_SIZE];
+
+    io_addr_print(caller, false, address);
+    snprintf(text, sizeof(text), "a call from %s is refused: %s", address, why);
+    x400_incoming_failed(c, stage, text);
+}
+
+/* Several partners may share the address. A refused bind says more than what may follow from it,
+ * such as a block, so its words are kept. */
+void x400_unnamed_call_refused(struct x400 *x, const struct io_addr *caller, const char *why)
+{
+    LIST_FOR(struct x400_connector, c, &x->connectors, link) {
+        const struct mta_flow *in = incoming_flow(c);
+
+        if (has_address(c, caller) && (!in->flow.failures || in->stage == MTA_STAGE_CONNECTION))
+            note_refusal(c, caller, MTA_STAGE_CONNECTION, why);
+    }
+}
+
+void x400_bind_refused(struct x400_assoc *a, const struct p1_bind *bind, const char *why)
+{
+    if (a->connector) {
+        note_refusal(a->connector, &a->peer, MTA_STAGE_BIND, why);
+        return;
+    }
+    LIST_FOR(struct x400_connector, c, &a->x->connectors, link) {
+        const struct x400_profile *p = &c->profile;
+
+        if (c->base.removed || !p1_name_equal(bind->mta_name, slice_str(p->remote_name), false))
+            continue;
+        if (has_address(c, &a->peer) ||
+            (bind->password.len && p->remote_password &&
+             p1_password_equal(bind->password, slice_str(p->remote_password)))) {
+            note_refusal(c, &a->peer, MTA_STAGE_BIND, why);
+            return;
+        }
+    }
+    x400_unnamed_call_refused(a->x, &a->peer, why);
+}
+
+/* The caller may also be the one whose failures were put down to other connectors. */
+void x400_bind_accepted(struct x400_assoc *a)
+{
+    const struct slice name = slice_str(a->connector->profile.remote_name);
+
+    mta_flow_bound(a->x->mta, incoming_flow(a->connector), &a->peer);
+    LIST_FOR(struct x400_connector, c, &a->x->connectors, link) {
+        struct mta_flow *in = incoming_flow(c);
+
+        if (!in->flow.failures || c->base.removed || in->stage == MTA_STAGE_TRANSFER)
+            continue;
+        if (p1_name_equal(name, slice_str(c->profile.remote_name), false) ||
+            (in->stage == MTA_STAGE_CONNECTION && has_address(c, &a->peer)))
+            mta_flow_forgive(a->x->mta, in);
+    }
+}

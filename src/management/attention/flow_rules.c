@@ -1,0 +1,153 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* The rules about ways in and out that keep failing (mta/queue/flows.h). They do not ask for the
+ * cause, and only quote the last failure. */
+#include "base/duration.h"
+#include "base/units.h"
+#include "management/attention/rules.h"
+
+enum { FAILURE_PATIENCE_MS = 20 * SECOND_MS };
+
+/* Lines break now and then, and the sender may take its time to try again. So a single transfer
+ * that has failed says nothing yet. */
+static bool keeps_failing(const struct subject *s, const struct mta_flow *f)
+{
+    return f->stage == MTA_STAGE_TRANSFER
+               ? f->flow.failures >= FLOW_FAILURES
+               : flow_keeps_failing(&f->flow, mta_wall(control_mta(s->c)));
+}
+
+static void describe(const struct subject *s, struct finding *f, const struct mta_flow *flow)
+{
+    f->since_ms = flow->flow.failing_since_ms;
+    f->count = (size_t)flow->flow.failures;
+    f->text = TEXT("%s", flow->flow.why);
+    f->urgent = false;
+    f->flow = flow;
+    offer(f, "dismiss", NULL);
+}
+
+/* ---- connectors ------------------------------------------------------------------------------ */
+
+/* A gateway shares its address with all programs of its machine, so a caller from there counts only
+ * once it has named itself. */
+bool cannot_receive(const struct subject *s, struct finding *f)
+{
+    const struct mta_flow *in = &s->queue->flows[MTA_WAY_IN];
+
+    if (!keeps_failing(s, in) || s->connector.activation == MTA_NEVER ||
+        (in->stage == MTA_STAGE_CONNECTION && gateway_of_queue(s)))
+        return false;
+    f->is_explained = gateway_explains_queue(s);
+    f->headline = slice_has_prefix(slice_str(s->name), "to ")
+                      ? TEXT("Mail from %s cannot come in", s->name + strlen("to "))
+                      : TEXT("Mail cannot come in over %s", s->name);
+    describe(s, f, in);
+    return true;
+}
+
+/* While mail waits, other rules say more. This one goes on when the mail has expired or taken
+ * another route. Gateways are watched in their own way. */
+bool cannot_send(const struct subject *s, struct finding *f)
+{
+    const struct mta_flow *out = &s->queue->flows[MTA_WAY_OUT];
+
+    if (!keeps_failing(s, out) || s->connector.activation == MTA_NEVER || s->connector.paused ||
+        gateway_of_queue(s))
+        return false;
+    f->is_explained = f->count || s->connector.not_collected;
+    f->headline = mail_is(s, "Mail", "cannot go out");
+    if (s->connector.has_test)
+        offer(f, "test", NULL);
+    describe(s, f, out);
+    return true;
+}
+
+/* Either some messages have failed again and again, or several have failed for a while, and none
+ * has passed since. Only the second stops the connector's mail. A gateway defers single messages
+ * for the other side's reasons, which is everyday life until they are late. */
+bool transfers_fail(const struct subject *s, struct finding *f)
+{
+    const struct mta_failed_transfers *t = &s->queue->failed_transfers;
+    const struct mta_flow *out = &s->queue->flows[MTA_WAY_OUT];
+    const bool keeps_on = out->stage == MTA_STAGE_TRANSFER && keeps_failing(s, out);
+    const bool all_fail = keeps_on && !t->object_id &&
+                          out->flow.failed_ms - out->flow.failing_since_ms >= FAILURE_PATIENCE_MS;
+
+    if (!f->count || !(all_fail || s->queue->census.failing) ||
+        ((t->is_deferral || !t->last_ms) && gateway_of_queue(s)))
+        return false;
+    f->is_explained = connector_is_stopped(s, s->queue->dn) || gateway_explains_queue(s);
+    if (all_fail) {
+        f->level = ATTENTION_STOPPED;
+        f->alarm = true;
+        f->since_ms = out->flow.failing_since_ms;
+    } else {
+        f->count = s->queue->census.failing;
+    }
+    f->headline = mail_is(s, "Mail", all_fail ? "is stopped" : "is not taken");
+    f->text =
+        TEXT("%zu message%s, because transfers keep failing%s%s%s", f->count,
+             f->count == 1 ? " waits" : "s wait", *out->flow.why ? ": " : "", out->flow.why,
+             t->may_be_encoding ? ". If the peer is PP or ISODE, set extensions to explicit" : "");
+    offer_items(s, f, "-state:held", "reroute");
+    if (t->may_be_encoding)
+        offer(f, "edit", "extensions");
+    return true;
+}
+
+bool perhaps_discarded(const struct subject *s, struct finding *f)
+{
+    const struct mta_flow *unconfirmed = &s->queue->flows[MTA_WAY_UNCONFIRMED];
+
+    if (!unconfirmed->flow.failures || s->queue->profile.reads == MTA_READS_ALL)
+        return false;
+    offer(f, "edit", "extensions");
+    describe(s, f, unconfirmed);
+    f->headline = mail_is(s, "Mail", "may have been discarded");
+    f->text = s->queue->profile.reads == MTA_READS_EXPLICIT
+                  ? "The peer has turned out to be PP, which confirms what it cannot read. Have "
+                    "the messages of the events 20123 sent again"
+                  : "In X.410 mode PP confirms what it cannot read; events 20123 name the "
+                    "messages. Set extensions to explicit for PP, and to all for any other MTA";
+    return true;
+}
+
+/* ---- mailboxes ------------------------------------------------------------------------------- */
+
+bool agent_is_refused(const struct subject *s, struct finding *f)
+{
+    if (s->way != MTA_WAY_IN || !keeps_failing(s, s->flow) || !conf_bool(s->object, "enabled") ||
+        conf_enum(s->object, "access") == CONF_ACCESS_NONE)
+        return false;
+    f->object = TEXT("%s", s->object->dn);
+    f->headline = TEXT("The agent of the mailbox %s is refused", s->name);
+    describe(s, f, s->flow);
+    return true;
+}
+
+bool is_uncollected(const struct subject *s, struct finding *f)
+{
+    char age[DURATION_TEXT];
+
+    if (s->way != MTA_WAY_OUT)
+        return false;
+    f->object = TEXT("%s", s->object->dn);
+    f->since_ms = s->flow->flow.failing_since_ms;
+    f->headline = TEXT("Mail lies uncollected in the mailbox %s", s->name);
+    f->text = TEXT("The oldest unread entry has waited for %s. See to the program that fetches it, "
+                   "or raise collect-alarm",
+                   duration_text(mta_wall(control_mta(s->c)) - f->since_ms, age));
+    offer(f, "mailbox", NULL);
+    offer(f, "edit", "collect-alarm");
+    return true;
+}
+
+/* The rule "distress" rests on an event, which expires. alerts.c then leaves this in its place. */
+bool distress_is_unconfirmed(const struct subject *s, struct finding *f)
+{
+    if (s->way != MTA_WAY_UNCONFIRMED)
+        return false;
+    f->headline = "A distress message was never acknowledged";
+    describe(s, f, s->flow);
+    return true;
+}

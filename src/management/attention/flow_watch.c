@@ -1,0 +1,176 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* Keeps each flow in a note (a small value in the store), so that neither a restart nor a failover
+ * ends an alarm. The nodes of a cluster read each other's notes, and the latest change holds: a
+ * partner whom one node has refused may get through at another. */
+#include "management/attention/flows.h"
+
+#include "base/units.h"
+#include "management/common/cluster_view.h"
+#include "management/common/context.h"
+#include "management/common/notes.h"
+#include "management/common/task.h"
+#include "mta/active/active.h"
+#include "mta/core/notes.h"
+
+#include <stdio.h>
+#include <stdlib.h>
+
+#define TOPIC "flows"
+
+enum {
+    TICK_MS = SECOND_MS,
+    SUCCESS_SAVED_MS = 5 * MINUTE_MS, /* So seldom a flow that works is written. */
+    READ_MS = 3 * SECOND_MS,
+    READ_MS_PER_NOTE = 5, /* The more mailboxes have agents, the less often the notes are read. */
+};
+
+struct flow_watch {
+    struct task task;
+    json_t *notes;   /* by key, while they are being read */
+    int64_t read_at; /* monotonic: when they are read next */
+    struct store_txn *txn;
+    bool saves_all;
+    int64_t saving_ms; /* the time of the last commit */
+};
+
+static void adopt_notes(void *ctx, int result)
+{
+    struct flow_watch *w = ctx;
+    const char *key;
+    json_t *note;
+
+    json_object_foreach(w->notes, key, note)
+    {
+        const char *dn = x4_json_text(note, "object");
+        const enum mta_way way = (enum mta_way)(*key - '0');
+        struct mta_flow *f =
+            !result && dn && way < MTA_WAYS ? mta_flow_of(control_mta(w->task.c), dn, way) : NULL;
+
+        if (f && x4_json_int(note, "changed-ms") > f->changed_ms) {
+            *f = (struct mta_flow){.flow = flow_from_json(json_object_get(note, "flow")),
+                                   .stage = (enum mta_stage)x4_json_int(note, "stage"),
+                                   .changed_ms = x4_json_int(note, "changed-ms"),
+                                   .saved_ms = x4_json_int(note, "changed-ms")};
+            snprintf(f->caller, sizeof(f->caller), "%s", x4_json_text_or(note, "caller", ""));
+        } else if (f && x4_json_int(note, "changed-ms") < f->changed_ms) {
+            f->has_turned |=
+                !f->flow.failures != !x4_json_int(json_object_get(note, "flow"), "failures");
+        }
+    }
+    w->read_at =
+        control_now(w->task.c) + READ_MS + READ_MS_PER_NOTE * (int64_t)json_object_size(w->notes);
+    json_object_clear(w->notes);
+}
+
+static int read_notes(struct store *reader, void *ctx)
+{
+    return control_read_notes(reader, TOPIC, ((struct flow_watch *)ctx)->notes);
+}
+
+/* ---- saving ---------------------------------------------------------------------------------- */
+
+static void save_if_due(void *ctx, const char *dn, enum mta_way way, struct mta_flow *f)
+{
+    struct flow_watch *w = ctx;
+    struct mta *mta = control_mta(w->task.c);
+    const bool is_gone = !directory_find(mta_directory(mta), dn);
+    char key[1 + CONF_DN_MAX + 1] = {(char)('0' + way)};
+    struct slice whole_key;
+
+    if (!is_gone && !f->has_turned &&
+        !(f->is_unsaved && (w->saves_all || llabs(w->saving_ms - f->saved_ms) >= SUCCESS_SAVED_MS)))
+        return;
+    if (!w->txn && !(w->txn = store_begin(mta_store(mta))))
+        return;
+    whole_key = slice_make(key, 1 + conf_dn_key(slice_str(dn), key + 1).len);
+    if (is_gone) {
+        store_delete_note(w->txn, SLICE_LIT(TOPIC), whole_key);
+        *f = (struct mta_flow){.changed_ms = 0};
+        return;
+    }
+    mta_note_put(w->txn, SLICE_LIT(TOPIC), whole_key, INT64_MAX,
+                 json_pack("{s:s, s:o, s:i, s:s, s:I}", "object", dn, "flow", flow_json(&f->flow),
+                           "stage", (int)f->stage, "caller", f->caller, "changed-ms",
+                           (json_int_t)f->changed_ms));
+    f->saved_ms = w->saving_ms;
+    f->is_unsaved = f->has_turned = false;
+}
+
+static void mark_unsaved(void *ctx, const char *dn, enum mta_way way, struct mta_flow *f)
+{
+    (void)ctx;
+    (void)dn;
+    (void)way;
+    f->is_unsaved = true;
+}
+
+static void saved(void *ctx, int result)
+{
+    struct flow_watch *w = ctx;
+
+    if (task_release(w) && result)
+        mta_each_flow(control_mta(w->task.c), mark_unsaved, NULL);
+}
+
+void flow_watch_save(struct flow_watch *w, bool all_of_them)
+{
+    if (!w || control_commits_wait(w->task.c) || mta_is_inquiry(control_mta(w->task.c)))
+        return;
+    w->saves_all = all_of_them;
+    w->saving_ms = mta_wall(control_mta(w->task.c));
+    mta_each_flow(control_mta(w->task.c), save_if_due, w);
+    if (!w->txn)
+        return;
+    task_hold(w);
+    store_commit(&w->txn, saved, w);
+}
+
+/* ---- the timer ------------------------------------------------------------------------------- */
+
+/* A connector without mail makes no call, and so would never learn that its peer is back. The
+ * pauses grow up to open-interval, because a peer may block a caller that keeps failing. */
+static void call_if_due(const struct control *c, const struct mta_queue *queue)
+{
+    const struct mta_flow *out = &queue->flows[MTA_WAY_OUT];
+    const int64_t rested_ms = mta_wall(c->p.mta) - out->flow.failed_ms;
+    const int64_t lasted_ms = out->flow.failed_ms - out->flow.failing_since_ms;
+    struct connector_figures connector;
+
+    if (!out->flow.failures || out->stage != MTA_STAGE_BIND || queue->count > queue->held_count ||
+        !connector_figures(queue, &connector) || connector.activation != MTA_ACTIVE ||
+        connector.is_in_use)
+        return;
+    if (rested_ms >= FLOW_PATIENCE_MS / 2 &&
+        (rested_ms >= lasted_ms || rested_ms >= connector.open_interval_ms))
+        connectors_open(c->p.connectors, queue->dn);
+}
+
+static void tick(void *ctx)
+{
+    struct flow_watch *w = ctx;
+    const struct control *c = w->task.c;
+
+    flow_watch_save(w, false);
+    if (c->cluster_view && !w->task.is_reading && control_now(c) >= w->read_at)
+        task_try_read(w, read_notes, adopt_notes);
+    for (struct mta_queue *q = NULL; (q = mta_next_queue(c->p.mta, q)) != NULL;) {
+        call_if_due(c, q);
+        /* If only one message has failed, the fault has probably left the queue with it. */
+        if (!q->count && q->failed_transfers.object_id && mta_is_home(q) &&
+            q->flows[MTA_WAY_OUT].stage == MTA_STAGE_TRANSFER)
+            mta_flow_forgive(c->p.mta, &q->flows[MTA_WAY_OUT]);
+    }
+    task_wake_in(w, TICK_MS);
+}
+
+struct flow_watch *flow_watch_new(struct control *c)
+{
+    struct flow_watch *w = task_new_with_timer(c, NULL, sizeof(*w), NULL, tick);
+
+    if (!w)
+        return NULL;
+    w->notes = task_keep(w, json_object());
+    adopt_notes(w, read_notes(control_store(c), w));
+    task_wake_in(w, TICK_MS);
+    return w;
+}

@@ -1,0 +1,14 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* The background work behind the rules about flows (mta/queue/flows.h). Both objects are tasks,
+ * which task_free() ends. NULL: out of memory. */
+#pragma once
+
+#include "management/common/common.h"
+
+/* flow_watch.c: keeps the flows in the store, and has connectors that fail try again. */
+struct flow_watch *flow_watch_new(struct control *c);
+/* Stores the flows that have begun or ceased to fail, or with all_of_them any that has changed. */
+void flow_watch_save(struct flow_watch *watch, bool all_of_them);
+
+/* uncollected.c: finds the mailboxes whose agents leave mail lying. */
+struct uncollected *uncollected_new(struct control *c);

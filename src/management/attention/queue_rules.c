@@ -1,0 +1,201 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* The rules about the mail that waits for a connector: it is stopped, late, held or about to
+ * expire. */
+#include "base/units.h"
+#include "base/words.h"
+#include "management/attention/rules.h"
+#include "management/common/context.h"
+#include "management/queue/queue.h"
+#include "management/queue/statistics.h"
+
+enum { HOUR_MIN = 60, DISTRESS_PATIENCE_MS = 10 * SECOND_MS };
+
+/* After a restart only the flow knows, until the next call has failed too. */
+static bool calls_fail(const struct subject *s)
+{
+    const struct mta_flow *out = &s->queue->flows[MTA_WAY_OUT];
+
+    return s->connector.failure || (out->flow.failures && out->stage == MTA_STAGE_BIND);
+}
+
+static bool is_stopped(const struct subject *s)
+{
+    const struct connector_figures *c = &s->connector;
+
+    if (!calls_fail(s))
+        return false;
+    return c->activation == MTA_PAUSED
+               ? c->sendable
+               : c->activation == MTA_ACTIVE && s->queue->count > s->queue->held_count;
+}
+
+void offer_items(const struct subject *s, struct finding *f, const char *terms, const char *order)
+{
+    const char *filter = connector_filter(s, s->name, terms);
+
+    offer(f, "queue", filter);
+    offer(f, order, filter);
+}
+
+const char *mail_is(const struct subject *s, const char *mail, const char *state)
+{
+    return TEXT("%s %s%s %s", mail, strncmp(s->name, "to ", 3) == 0 ? "" : "for ", s->name, state);
+}
+
+bool connector_is_stopped(const struct subject *s, const char *dn)
+{
+    struct subject of = *s;
+
+    of.queue = mta_find_queue(s->c->p.mta, dn);
+    return of.queue && of.queue->count && mta_is_home(of.queue) &&
+           connector_figures(of.queue, &of.connector) && is_stopped(&of);
+}
+
+bool cannot_open(const struct subject *s, struct finding *f)
+{
+    const struct flow *out = &s->queue->flows[MTA_WAY_OUT].flow;
+    const json_t *failure = s->connector.failure;
+    const char *field = json_string_value(json_array_get(json_object_get(failure, "fields"), 0));
+
+    /* The end of the connector's hours is no cure. */
+    f->is_explained = s->connector.activation == MTA_LATER && calls_fail(s) && f->count;
+    if ((!is_stopped(s) && !f->is_explained) || gateway_explains_queue(s))
+        return false;
+    f->since_ms = out->failures ? out->failing_since_ms : s->connector.failing_since_ms;
+    f->headline = mail_is(s, "Mail", "is stopped");
+    f->text = TEXT("%s", x4_json_text_or(failure, "summary", out->why));
+    if (s->connector.has_test)
+        offer(f, "test", NULL);
+    if (field)
+        offer(f, "edit", TEXT("%s", field));
+    offer(f, "reroute", connector_filter(s, s->name, "-state:held"));
+    offer(f, "open", NULL);
+    return true;
+}
+
+bool cannot_collect(const struct subject *s, struct finding *f)
+{
+    if (!s->connector.not_collected || s->connector.activation == MTA_NEVER)
+        return false;
+    f->is_explained = is_stopped(s);
+    f->since_ms = s->connector.not_collected_since_ms;
+    f->headline = TEXT("Mail cannot be collected over %s", s->name);
+    f->text = TEXT("%s", s->connector.not_collected);
+    if (s->connector.has_test)
+        offer(f, "test", NULL);
+    return true;
+}
+
+/* The table has a rule "late-PRIORITY" for each priority, and all use this function. If the
+ * connector is stopped or closed, another rule already says why mail waits, and only urgent mail is
+ * worth a second entry. */
+bool mail_is_late(const struct subject *s, struct finding *f)
+{
+    const enum mta_rank rank =
+        (enum mta_rank)words_index(API_PRIORITIES, f->rule + strlen("late-"));
+    const struct mta_census *n = &s->queue->census;
+    const long long minutes = n->late_ms[rank] / MINUTE_MS;
+    const bool explained = is_stopped(s) || (s->connector.activation != MTA_ACTIVE &&
+                                             s->connector.activation != MTA_WHEN_CALLED);
+
+    f->count = n->rank[rank].late;
+    f->urgent = rank == MTA_RANK_URGENT;
+    f->is_explained = explained && !f->urgent;
+    if (!f->count)
+        return false;
+    f->since_ms = n->rank[rank].oldest_ms + n->late_ms[rank];
+    f->headline = mail_is(s, f->urgent ? "Urgent mail" : "Mail", "is late");
+    f->text = TEXT("%zu %s message%s older than %lld min", f->count, control_rank_name(rank),
+                   plural(f->count), minutes);
+    offer_items(s, f, TEXT("priority:%s age>%lldm -state:held", control_rank_name(rank), minutes),
+                "reroute");
+    return true;
+}
+
+/* A connector that may still send it is given a moment. A pause usually lets urgent mail pass. */
+bool distress_waits(const struct subject *s, struct finding *f)
+{
+    const struct mta_census *n = &s->queue->census;
+    const bool is_shut =
+        s->connector.activation == MTA_LATER || s->connector.activation == MTA_NEVER;
+
+    if (!n->distress || (!is_shut && !is_stopped(s) &&
+                         mta_wall(s->c->p.mta) - n->distress_ms < DISTRESS_PATIENCE_MS))
+        return false;
+    f->newest = n->newest_distress_ms;
+    f->count = n->distress;
+    f->is_distress = true;
+    f->since_ms = n->distress_ms;
+    f->urgent = true;
+    f->headline = mail_is(s, "A distress message", "waits");
+    f->text = TEXT("%zu distress message%s (SS) not sent. Reroute, or use the telephone", f->count,
+                   plural(f->count));
+    if (f->text && n->distress_in_doubt)
+        f->text = TEXT("%s. The peer may have %s already, so rerouting needs x400ctl queue reroute "
+                       "--in-doubt, and may deliver it twice",
+                       f->text, f->count == 1 ? "it" : "one");
+    offer_items(s, f, "priority:urgent", "reroute");
+    return true;
+}
+
+bool expires_soon(const struct subject *s, struct finding *f)
+{
+    const int64_t left = s->queue->census.expiring_by_ms - mta_wall(s->c->p.mta);
+    const long long minutes = (left > 0 ? left : 0) / MINUTE_MS + 1;
+
+    f->count = s->queue->census.expiring;
+    if (!f->count)
+        return false;
+    f->headline = mail_is(s, "Mail", "is about to expire");
+    f->text = TEXT("%zu message%s will expire within %lld %s", f->count, plural(f->count),
+                   minutes > HOUR_MIN ? minutes / HOUR_MIN + 1 : minutes,
+                   minutes > HOUR_MIN ? "h" : "min");
+    offer_items(s, f, TEXT("expires<%lldm", minutes), "reroute");
+    return true;
+}
+
+bool has_backlog(const struct subject *s, struct finding *f)
+{
+    if (!s->queue->backlog)
+        return false;
+    f->is_explained = is_stopped(s);
+    f->count = s->queue->count;
+    f->headline = mail_is(s, "Mail", "piles up");
+    f->text = TEXT("a backlog of %zu message%s", f->count, plural(f->count));
+    offer_items(s, f, "", NULL);
+    return true;
+}
+
+bool connector_is_closed(const struct subject *s, struct finding *f)
+{
+    const struct connector_figures *c = &s->connector;
+
+    if (!f->count || c->activation == MTA_ACTIVE || c->activation == MTA_WHEN_CALLED)
+        return false;
+    f->headline = mail_is(s, "Mail", "waits");
+    f->text = TEXT("%s, with %zu message%s waiting",
+                   !c->enabled ? "disabled"
+                   : c->paused ? "paused"
+                               : "out of schedule",
+                   f->count, plural(f->count));
+    offer_items(s, f, "-state:held", NULL);
+    if (c->enabled && !c->paused)
+        offer(f, "edit", "schedule");
+    else
+        offer(f, c->enabled ? "resume" : "enable", NULL);
+    return true;
+}
+
+bool held_long(const struct subject *s, struct finding *f)
+{
+    long long minutes;
+
+    f->count = s->queue->census.held_long;
+    if (!f->count || !s->queue->held_count)
+        return false;
+    minutes = conf_int(mta_server(s->c->p.mta), "held-alarm");
+    f->headline = mail_is(s, "Mail", "is held");
+    f->text = TEXT("%zu held message%s older than %lld min", f->count, plural(f->count), minutes);
+    offer_items(s, f, TEXT("state:held age>%lldm", minutes), "release");
+    return true;
+}

@@ -1,0 +1,173 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* Finds the mailboxes that an agent should empty, and in which an unread entry has grown older than
+ * collect-alarm. Its sender has a delivery report, so nobody else would look. The outgoing flow of
+ * such a mailbox is marked as failing since the arrival of that entry.
+ *
+ * Rounds go through all mailboxes on a reading thread. The store is asked only about those in which
+ * an entry could be too old by now, so an empty mailbox costs one read in each collect-alarm. */
+#include "management/attention/flows.h"
+
+#include "base/units.h"
+#include "management/common/context.h"
+#include "management/common/task.h"
+#include "mta/active/active.h"
+
+enum {
+    ROUND_MS = 5 * SECOND_MS,
+    PORTION = 4096, /* mailboxes and entries */
+    WORK_OF_A_READ = 512,
+    /* In a cluster an entry may be committed after one with a higher id, but not this late. */
+    SETTLED_MS = 10 * MINUTE_MS,
+};
+
+struct uncollected {
+    struct task task;
+    /* During a portion the reading thread has all of the following. */
+    struct directory *directory;
+    const struct conf_object *server, *mailbox; /* The second is the next; NULL: no round runs. */
+    /* {DN: {after, oldest-ms}}: all entries up to that id are read, and none that is unread has
+     * arrived before that time. */
+    json_t *known;
+    json_t *late; /* {DN: the arrival of its oldest unread entry}, as found in this round */
+    int64_t now_ms, after, oldest_ms;
+    size_t work;
+    bool is_cut; /* The portion has ended within a mailbox. */
+};
+
+static int64_t limit_ms(const struct conf_object *mailbox, const struct conf_object *server)
+{
+    const int access = conf_enum(mailbox, "access");
+
+    if (!conf_bool(mailbox, "enabled"))
+        return 0;
+    if (conf_value(mailbox, "collect-alarm"))
+        return conf_int(mailbox, "collect-alarm") * MINUTE_MS;
+    if (conf_bool(mailbox, "drop-folders") ||
+        (access != CONF_ACCESS_NONE && access != CONF_ACCESS_SUBMIT))
+        return conf_int(server, "collect-alarm") * MINUTE_MS;
+    return 0;
+}
+
+static bool pass_if_read(void *ctx, const struct store_delivery *entry)
+{
+    struct uncollected *u = ctx;
+
+    if (!entry->read) {
+        u->oldest_ms = entry->delivered_ms;
+        return false;
+    }
+    if (entry->delivered_ms < u->now_ms - SETTLED_MS) {
+        u->after = entry->id;
+        u->is_cut = ++u->work >= PORTION;
+    }
+    return !u->is_cut;
+}
+
+static int check_mailbox(struct uncollected *u, struct store *reader)
+{
+    const char *dn = u->mailbox->dn;
+    const json_t *known = json_object_get(u->known, dn);
+    const int64_t limit = limit_ms(u->mailbox, u->server);
+    int error;
+
+    if (!limit || u->now_ms - x4_json_int(known, "oldest-ms") < limit)
+        return X4_OK;
+    u->after = x4_json_int(known, "after");
+    u->oldest_ms = u->now_ms;
+    u->work += WORK_OF_A_READ;
+    error = store_scan_deliveries_after(reader, slice_str(dn), u->after, pass_if_read, u);
+    json_object_set_new(u->known, dn,
+                        json_pack("{s:I, s:I}", "after", (json_int_t)u->after, "oldest-ms",
+                                  (json_int_t)(error || u->is_cut ? 0 : u->oldest_ms)));
+    if (u->now_ms - u->oldest_ms >= limit)
+        json_object_set_new(u->late, dn, json_integer(u->oldest_ms));
+    return error;
+}
+
+static int read_portion(struct store *reader, void *ctx)
+{
+    struct uncollected *u = ctx;
+    int error = X4_OK;
+
+    u->is_cut = false;
+    for (u->work = 0; u->mailbox && !error && u->work < PORTION; u->work++) {
+        error = check_mailbox(u, reader);
+        if (!u->is_cut)
+            u->mailbox = directory_next(u->directory, CONF_MAILBOX, u->mailbox);
+    }
+    return error;
+}
+
+static void end_alarm_if_collected(void *ctx, const char *dn, enum mta_way way, struct mta_flow *f)
+{
+    struct uncollected *u = ctx;
+    const struct conf_object *o = f->flow.failures ? directory_find(u->directory, dn) : NULL;
+
+    if (o && o->class_->id == CONF_MAILBOX && way == MTA_WAY_OUT &&
+        !json_object_get(u->late, o->dn))
+        mta_flow_forgive(control_mta(u->task.c), f);
+}
+
+static void note_results(struct uncollected *u)
+{
+    struct mta *mta = control_mta(u->task.c);
+    const char *dn;
+    json_t *oldest;
+
+    mta_each_flow(mta, end_alarm_if_collected, u);
+    json_object_foreach(u->late, dn, oldest)
+    {
+        struct mta_flow *f = mta_flow_of(mta, dn, MTA_WAY_OUT);
+
+        if (f && f->flow.failing_since_ms != json_integer_value(oldest)) {
+            mta_flow_failed(mta, f, MTA_STAGE_TRANSFER, "mail is not collected");
+            f->flow.failing_since_ms = json_integer_value(oldest);
+        }
+    }
+}
+
+static void release_directory(void *ctx)
+{
+    directory_unref(&((struct uncollected *)ctx)->directory);
+}
+
+/* After an error all stays as it was until the next round. */
+static void go_on(void *ctx, int result)
+{
+    struct uncollected *u = ctx;
+
+    if (!result && u->mailbox) {
+        task_try_read(u, read_portion, go_on);
+        return;
+    }
+    if (!result)
+        note_results(u);
+    json_object_clear(u->late);
+    release_directory(u);
+    task_wake_in(u, ROUND_MS);
+}
+
+static void begin_round(void *ctx)
+{
+    struct uncollected *u = ctx;
+    struct mta *mta = control_mta(u->task.c);
+
+    u->directory = directory_ref(mta_directory(mta));
+    u->server = mta_server(mta);
+    u->mailbox = directory_next(u->directory, CONF_MAILBOX, NULL);
+    u->now_ms = mta_wall(mta);
+    go_on(u, mta_does_upkeep(mta) ? X4_OK : X4_ESTATE);
+}
+
+struct uncollected *uncollected_new(struct control *c)
+{
+    struct uncollected *u =
+        task_new_with_timer(c, NULL, sizeof(*u), release_directory, begin_round);
+
+    if (!u)
+        return NULL;
+    u->known = task_keep(u, json_object());
+    u->late = task_keep(u, json_object());
+    task_wake_in(u, ROUND_MS);
+    return u;
+}

@@ -1,0 +1,104 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* Finds and changes the flows of connectors and mailboxes (flows.h). */
+#include "mta/core/state.h"
+#include "mta/queue/queue.h"
+
+#include <stdlib.h>
+
+/* The flows of an object that has no queue. */
+struct mta_object_flows {
+    struct mta_object_flows *next; /* in its bucket */
+    struct mta_flow flows[MTA_WAYS];
+    char dn[];
+};
+
+struct mta_flow *mta_flow_of(struct mta *mta, const char *dn, enum mta_way way)
+{
+    struct mta_queue *queue = mta_find_queue(mta, dn);
+    struct mta_object_flows **at = &mta->queues->flows[mta_hash(slice_str(dn)) % MTA_FLOW_BUCKETS];
+
+    if (queue)
+        return &queue->flows[way];
+    while (*at && !conf_dn_equal((*at)->dn, dn))
+        at = &(*at)->next;
+    if (!*at && (*at = calloc(1, sizeof(**at) + strlen(dn) + 1)) != NULL)
+        memcpy((*at)->dn, dn, strlen(dn) + 1);
+    return *at ? &(*at)->flows[way] : NULL;
+}
+
+static void visit(const char *dn, struct mta_flow *flows, mta_flow_fn *each, void *ctx)
+{
+    for (enum mta_way way = 0; way < MTA_WAYS; way++) {
+        if (flows[way].changed_ms)
+            each(ctx, dn, way, &flows[way]);
+    }
+}
+
+void mta_each_flow(struct mta *mta, mta_flow_fn *each, void *ctx)
+{
+    LIST_FOR(struct mta_queue, q, &mta->queues->all, link)
+        visit(q->dn, q->flows, each, ctx);
+    for (size_t i = 0; i < MTA_FLOW_BUCKETS; i++) {
+        for (struct mta_object_flows *o = mta->queues->flows[i]; o; o = o->next)
+            visit(o->dn, o->flows, each, ctx);
+    }
+}
+
+void mta_flows_free(struct mta *mta)
+{
+    for (size_t i = 0; i < MTA_FLOW_BUCKETS; i++) {
+        for (struct mta_object_flows *o = mta->queues->flows[i], *next; o; o = next) {
+            next = o->next;
+            free(o);
+        }
+    }
+}
+
+static void note_change(struct mta *mta, struct mta_flow *f, bool turns)
+{
+    f->changed_ms = mta_wall(mta);
+    f->is_unsaved = true;
+    f->has_turned |= turns;
+}
+
+void mta_flow_succeeded(struct mta *mta, struct mta_flow *f, enum mta_stage stage)
+{
+    if (!f || (f->flow.failures && stage < f->stage))
+        return;
+    note_change(mta, f, f->flow.failures);
+    flow_succeeded(&f->flow, f->changed_ms);
+}
+
+void mta_flow_failed(struct mta *mta, struct mta_flow *f, enum mta_stage stage, const char *why)
+{
+    if (!f)
+        return;
+    note_change(mta, f, true);
+    flow_failed(&f->flow, f->changed_ms, why ? why : "");
+    f->stage = stage;
+}
+
+void mta_flow_forgive(struct mta *mta, struct mta_flow *f)
+{
+    if (!f || !f->flow.failures)
+        return;
+    note_change(mta, f, true);
+    flow_forgive(&f->flow);
+}
+
+void mta_flow_bound(struct mta *mta, struct mta_flow *f, const struct io_addr *caller)
+{
+    if (f && !mta_flow_knows(f, caller)) {
+        io_addr_print(caller, false, f->caller);
+        note_change(mta, f, true);
+    }
+    mta_flow_succeeded(mta, f, MTA_STAGE_BIND);
+}
+
+bool mta_flow_knows(const struct mta_flow *f, const struct io_addr *caller)
+{
+    struct io_addr known;
+
+    return f && *f->caller && io_addr_parse(f->caller, 0, &known) == X4_OK &&
+           io_addr_same_host(&known, caller);
+}

@@ -1,0 +1,52 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* The flows (base/flow.h) of connectors and mailboxes. Those of a connector are part of its queue,
+ * so that a transfer needs no lookup. They are only a record for the operator: management/ judges
+ * them, stores them, and shares them with other nodes. */
+#pragma once
+
+#include "base/flow.h"
+#include "mta/core/core.h"
+
+enum { MTA_FLOW_BUCKETS = 256 };
+
+enum mta_way {
+    MTA_WAY_IN,
+    MTA_WAY_OUT,
+    /* Mail that has left, but perhaps reached nobody. No later message can make up for that. */
+    MTA_WAY_UNCONFIRMED,
+    MTA_WAYS
+};
+
+/* How far an attempt has come. A success makes up for failures at its own stage and at earlier
+ * ones, so a call that passes does not hide that its transfers fail. */
+enum mta_stage {
+    MTA_STAGE_CONNECTION, /* The caller has not named itself yet. */
+    MTA_STAGE_BIND,
+    MTA_STAGE_TRANSFER
+};
+
+struct mta_flow {
+    struct flow flow;
+    enum mta_stage stage;      /* of the last failure */
+    char caller[IO_ADDR_TEXT]; /* the address, without a port, of the last bind that we accepted */
+    int64_t changed_ms;
+    int64_t saved_ms;
+    bool is_unsaved, has_turned; /* The second: more than the time of a success has changed. */
+};
+
+/* Returns the flow of a connector or any other object, which is made if need be. NULL: out of
+ * memory. The functions that change a flow accept that. */
+struct mta_flow *mta_flow_of(struct mta *mta, const char *dn, enum mta_way way);
+/* Visits the flows in which anything has been noted. */
+typedef void mta_flow_fn(void *ctx, const char *dn, enum mta_way way, struct mta_flow *flow);
+void mta_each_flow(struct mta *mta, mta_flow_fn *each, void *ctx);
+
+void mta_flow_succeeded(struct mta *mta, struct mta_flow *flow, enum mta_stage stage);
+void mta_flow_failed(struct mta *mta, struct mta_flow *flow, enum mta_stage stage, const char *why);
+void mta_flow_forgive(struct mta *mta, struct mta_flow *flow);
+/* Notes the success of an incoming bind. Calls from that address are no longer a stranger's. */
+void mta_flow_bound(struct mta *mta, struct mta_flow *flow, const struct io_addr *caller);
+bool mta_flow_knows(const struct mta_flow *flow, const struct io_addr *caller);
+
+/* For mta_queues_free(). */
+void mta_flows_free(struct mta *mta);
