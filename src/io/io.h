@@ -116,6 +116,9 @@ struct io_ops {
     /* Closes after the output is sent (graceful), or at once with a reset. No callback follows. */
     void (*close)(struct io_conn **conn, bool graceful);
     void (*conn_addrs)(const struct io_conn *conn, struct io_addr *local, struct io_addr *remote);
+    /* Asks the system from which address it would call; nothing is sent. False, or NULL: unknown.
+     */
+    bool (*source_for)(const struct io_addr *remote, struct io_addr *local);
     /* Looks up a name. The lookup ends with done(), or with resolve_end(), after which done() is
      * not called. X4_EINVAL: it cannot be a name; X4_ENOMEM. */
     int (*resolve)(struct io *io, const struct io_resolve_params *params, struct io_lookup **out);

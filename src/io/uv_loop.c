@@ -324,6 +324,7 @@ static const struct io_ops ops = {
     .no_separate_ack = uv_op_no_separate_ack,
     .close = uv_op_close,
     .conn_addrs = uv_op_conn_addrs,
+    .source_for = uv_op_source_for,
     .resolve = uv_op_resolve,
     .resolve_end = uv_op_resolve_end,
     .file_stamp = uv_op_file_stamp,

@@ -723,4 +723,7 @@ EVENT(AFTN_JOURNAL_EXPORTED, 20923, INFO, SECURITY,
       "{user} has exported {count} entries of the journal of {gateway}", "")
 EVENT(AFTN_TEXTS_SEARCHED, 20924, INFO, SECURITY,
       "{user} is searching the texts in the journal of an AFTN gateway (filter: {filter})", "")
+EVENT(CONSOLE_NAME_MISSING, 20950, WARNING, SECURITY,
+      "the self-signed certificate {file} of x400-admin is not for the site's public name {host}",
+      "Remove the file and restart x400-admin, which makes a new one; give that to the monitors and consoles that trust the old one.")
 /* clang-format on */

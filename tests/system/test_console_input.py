@@ -56,8 +56,15 @@ def test_the_page_is_served_and_nothing_beside_it(consoles, tmp_path):
     for name in ('page/index.html', 'page/main-7QZ2K4XA.js', 'page/.hidden', 'beside'):
         (tmp_path / name).write_text(name)
     client = Client(consoles(page=tmp_path / 'page'), headers={'Sec-Fetch-Site': 'cross-site'})
-    for path in ('/', '/directory/o=A%20B?x', '/.hidden', f'/{tmp_path}/beside', '/' + 'a' * 5000):
-        assert client.get(path) == b'page/index.html'
+    pages = re.findall(r"page\('(\w+)'", (ROOT / 'web/src/pages.ts').read_text())
+    assert 'now' in pages
+    for path in ('', 'directory/o=A%20B?x', *pages):
+        assert client.get(f'/{path}') == b'page/index.html'
+    for path in ('healthz', 'health', 'readyz', 'metrics', 'status', 'v1/status', '-/healthy', 'nowhere',
+                 '.hidden', f'{tmp_path}/beside', 'a' * 5000):
+        answer = client.ask('GET', f'/{path}')
+        assert (answer.status, answer.body) == (404, b'page/index.html')
+    assert client.ask('HEAD', '/healthz').status == 404
     for path in ('/../beside', '/%2e%2e%2fbeside'):
         assert client.refusal('GET', path) == (400, 'syntax')
     for path in ('/index.html%00', '/%zz'):  # a new libmicrohttpd refuses such a path itself, in HTML

@@ -81,9 +81,9 @@ HARMFUL = [
     ('foreign-domain', {NEW: at('S=Ola; P=WERK; A= ; C=DE')}, 'P=WERK; A= ; C=DE, but our domain is'),
     ('route-lost', {TO_PARIS: None}, 'last route to C=FR; A= ; P=PARIS'),
     ('route-lost', {TO_HUB: {'address-spaces': ['C=GB', 'X121=23*']}}, r'DDA:RFC-822=\*'),
-    ('security-lowered', {TO_PARIS: {'tls': 'off'}}, 'in the clear'),
-    ('security-lowered', {TO_PARIS: {'tls': 'outgoing'}}, 'no longer required'),
-    ('security-lowered', {TO_PARIS: {'authentication': None}}, 'strong to simple'),
+    ('security-lowered identity-changed', {TO_PARIS: {'tls': 'off'}}, 'in the clear'),
+    ('security-lowered identity-changed', {TO_PARIS: {'tls': 'outgoing'}}, 'no longer required'),
+    ('security-lowered identity-changed', {TO_PARIS: {'authentication': None}}, 'strong to simple'),
     ('wrong-direction', {TO_PARIS: {'reject-from': [THEIRS]}}, 'will still come in'),
     ('wrong-direction', {TO_PARIS: {'accept-from': [PARIS.space]}}, 'set originators'),
     ('wrong-direction', {TO_HUB: {'reject-from': [BRANCH]}}, 'is for outgoing mail'),
@@ -94,9 +94,16 @@ HARMFUL = [
     ('security-lowered', {TO_PARIS: {'accept-from': []}}, 'everybody may send'),
     ('security-lowered', {TO_HUB: {'remote-mta-password': None}}, 'needs no password'),
     ('security-lowered', {TO_HUB: {'identify-by': ['mta-name']}}, 'asks for less'),
-    ('identity-changed', {HERE.server: {'mta-name': 'EX2'}}, '2 connectors know this MTA as london'),
-    ('identity-changed', {HERE.server: {'mta-password': 'new'}}, '1 connector will refuse another'),
-    ('identity-changed', {HERE.stack: {'port': 1102}}, 'told of port 1102'),
+    ('identity-changed', {HERE.server: {'mta-name': 'EX2'}}, 'its mta-name.*of 2 connectors'),
+    ('identity-changed', {HERE.server: {'mta-password': 'new'}}, 'its mta-password.*of 1 connector$'),
+    ('identity-changed', {HERE.stack: {'port': 1102, 't-selector': 'EX2'}}, 'its port, t-selector'),
+    ('identity-changed', {HERE.base: {'gdi': 'P=LONDONN; A= ; C=GB'}}, 'site london: .* its gdi'),
+    ('identity-changed', {TO_HUB: {'local-mta-password': 'new'}}, 'to its partner'),
+    ('identity-changed', {TO_HUB: {'remote-gdi': HERE.space},
+                          **{HERE.mailbox(f'n{n}'): at(f'S=n{n}; O=New; {HERE.space}') for n in range(9)}},
+     'partners in our domain'),
+    ('implausible-value', {HERE.server: {'message-timeout-normal': '1M'}}, 'becomes 1 min'),
+    ('implausible-value', {NEW: {**at(HERE.user('new')), 'message-size-limit': 10}}, 'becomes 10 KiB'),
     ('calls-itself', {TO_HUB: {'remote-mta-name': 'LONDON'}}, 'name of this MTA'),
     ('mailbox-cut', {ANN: {'retention': 30}}, 'older than 30 days'),
     ('archive-cut', {HERE.server: {'archive-retention': 3}}, 'from 30 to 3 days'),
@@ -127,7 +134,8 @@ HARMFUL = [
 ORDINARY = [
     {TO_HUB: {'accept-from': ['ann', 'C=GB', OURS, 'O=Other; P=LONDON; A= ; C=GB'],
               'reject-from': [THEIRS, '*']}},
-    {HERE.server: {'mta-password': 'new'}, TO_HUB: {'local-mta-password': 'old'}},
+    {HERE.server: {'mta-password': 'new'}, TO_HUB: {'local-mta-password': HERE.password}},
+    {HERE.server: {'message-size-limit': '10M', 'access-password': 'new', 'gdi': HERE.space}},
     {ANN: {'access': 'submit', 'receipts': 'on-reading'}},
     {FOR_USERS: {'serves': 'users', 'local-addresses': ['127.0.0.1', '::1']}},
     {NEW: at(f'S=new; {OURS}')},
@@ -158,7 +166,7 @@ ORDINARY = [
 def test_each_harm_is_told_once(unchanged):
     for kind, objects, words in HARMFUL:
         harms = harms_of(unchanged, objects)
-        assert [harm['kind'] for harm in harms] == [kind], objects
+        assert [harm['kind'] for harm in harms] == kind.split(), objects
         assert re.search(words, harms[0]['text']), harms
 
 
@@ -206,6 +214,22 @@ def test_a_claim_is_applied_for_a_script_named_as_the_reason_and_not_repeated(mt
     assert 'the mailbox ' in apply({TO_PARIS: connector(HERE, PARIS)})['harms'][0]['text']
     assert 'harms' not in mta.ctl('set', HERE.server, 'share-address-space=true')
     assert [h['object'] for h in mta.ctl('set', HERE.server, 'share-address-space=')['harms']] == [TO_PARIS]
+
+
+def test_what_user_agents_and_correspondents_rely_on(mta):
+    def told(*command):
+        return ' '.join(harm['text'] for harm in mta.ctl(*command, '--dry-run').get('harms', []))
+
+    gateway = f'{HERE.base}/cn=Configuration/cn=Gateways/cn=Internet'
+    Api(mta).call('PUT', f'/v1/objects{gateway}', {'domain': 'x.example', 'or-address': f'O=G; {HERE.space}'})
+    assert 'address mail by its domain' in told('set', gateway, 'domain=y.example')
+    mta.ctl('user', 'listen', 'port=0')
+    mta.ctl('set', ANN, 'access=p3', 'message-size-limit=10')
+    for dn, name, value in ((FOR_USERS, 't-selector', 'MS'), (FOR_USERS, 'port', 3002), (ANN, 'access', 'p7'),
+                            (HERE.server, 'access-password', 'new'), (ANN, 'addresses', f'S=Smith; {OURS}')):
+        assert f'user agents rely on its {name}' in told('set', dn, f'{name}={value}')
+    assert 'shut out' in told('delete', FOR_USERS)
+    assert not told('set', ANN, 'access=both', f'addresses+=S=Smith; {OURS}')
 
 
 def test_a_rename_repeats_no_harm(mta):

@@ -163,7 +163,7 @@ def test_revert_leaves_later_changes(here):
     net = here.api.get('/v1/revisions/compare', from_=1)['changes']
     assert [(c['change'], sorted(c['attributes'])) for c in net] == [
         ('changed', ['note', 'threshold']), ('added', ['addresses', 'note'])]
-    assert 'threshold: 9 -> 10' in here.mta.run('revision', 'compare', 2, 3)[1]
+    assert 'threshold: 9 messages -> 10 messages' in here.mta.run('revision', 'compare', 2, 3)[1]
 
 
 def test_wrong_requests_make_no_revision(here):

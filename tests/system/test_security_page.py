@@ -12,7 +12,7 @@ def attributes(manual, cls):
     part = re.search(rf'begin attributes of {cls}\n(.*?)end attributes', manual, re.DOTALL).group(1)
     found = re.findall(r'\.It Ic (\S+)\n(.*?)(?=\.It Ic|\.El)', part, re.DOTALL)
     return {name: default.group(1) for name, text in found
-            if (default := re.search(r'default ([^;,]+)', text))}
+            if (default := re.search(r'default ([^;, ]+)', text))}
 
 
 def test_limits_have_these_defaults():

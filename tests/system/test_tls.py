@@ -150,6 +150,9 @@ def test_a_change_warns_of_files_that_it_names(link):
     def warnings(dn, *arguments):
         return link.mta.ctl('set', dn, *arguments)['warnings']
 
+    other = link.ca.issue('other')
+    [warning] = warnings(link.stack, f'certificate={other.path}', f'private-key={other.key}', '--dry-run')
+    assert 'partners rely on its certificate' in warning
     wrong = link.own.path.with_name('mistyped.pem')
     [warning] = warnings(link.stack, f'private-key={link.theirs.key}', '--dry-run')
     assert 'not that of the first certificate' in warning and 'in use stays' in warning

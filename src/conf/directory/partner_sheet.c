@@ -82,19 +82,59 @@ static void add_host(json_t *hosts, const char *host)
         json_array_append_new(hosts, json_string(host));
 }
 
-/* In a cluster the stack's addresses are the virtual ones. False: the machine's name is used. */
+static void add_hosts(json_t *hosts, const struct conf_object *stack, const char *attribute)
+{
+    for (size_t i = 0; i < conf_count(stack, attribute); i++)
+        add_host(hosts, conf_item(stack, attribute, i));
+}
+
+const struct conf_object *conf_main_stack(const struct directory *directory,
+                                          const struct conf_object *server)
+{
+    const struct conf_object *o = NULL, *first = NULL;
+
+    while ((o = directory_next_within(directory, server, CONF_STACK, o))) {
+        if (conf_serves_users(o))
+            continue;
+        if (conf_count(o, "public-hosts"))
+            return o;
+        first = first ? first : o;
+    }
+    return first;
+}
+
+/* A stack that has addresses of its own may be on a network where the site's name means nothing. */
+static bool is_reached_like(const struct conf_object *stack, const struct conf_object *other)
+{
+    if (conf_stack_is_on_loopback(stack) || conf_stack_is_on_loopback(other))
+        return false;
+    return !conf_count(stack, "local-addresses") ||
+           !conf_differs(stack, other, "local-addresses") ||
+           (conf_serves_users(stack) && !conf_count(other, "local-addresses"));
+}
+
+json_t *conf_public_hosts(const struct directory *directory, const struct conf_object *stack)
+{
+    const struct conf_object *first = conf_main_stack(directory, server_of(directory, stack));
+    const struct conf_object *from[] = {stack,
+                                        first && is_reached_like(stack, first) ? first : stack};
+    json_t *hosts = json_array();
+
+    for (size_t i = 0; i < 2 && !json_array_size(hosts); i++)
+        add_hosts(hosts, from[i], "public-hosts");
+    for (size_t i = 0; i < 2 && !json_array_size(hosts); i++)
+        add_hosts(hosts, from[i], "local-addresses");
+    return hosts;
+}
+
+/* Completes the public hosts. False: there are none, so the machine's name is used. */
 static bool list_hosts(const struct conf_own_facts *f, json_t *hosts)
 {
-    const bool is_public = conf_count(f->stack, "public-hosts") > 0;
-    const char *attribute = is_public ? "public-hosts" : "local-addresses";
-    bool is_known;
+    const bool is_known = json_array_size(hosts) > 0;
 
-    for (size_t i = 0; i < conf_count(f->stack, attribute); i++)
-        add_host(hosts, conf_item(f->stack, attribute, i));
-    is_known = json_array_size(hosts) > 0;
     if (!is_known)
         add_host(hosts, f->host_name);
-    if (f->connector && !is_public)
+    if (f->connector && !conf_bool(f->stack, "behind-nat"))
         add_host(hosts, conf_str(f->connector, "local-address"));
     return is_known;
 }
@@ -149,9 +189,10 @@ bool conf_partner_sheet_print(const struct directory *directory, const struct co
 {
     const char *name = overridden(directory, f, "local-mta-name", "mta-name");
     json_t *domain = conf_domain_text(own_domain(directory, f->stack));
-    json_t *facts = json_pack("{s:s, s:b, s:O, s:[O], s:[]}", "mta-name", name, "password",
-                              conf_own_password(directory, f) != NULL, "domain", domain,
-                              "address-spaces", domain, "hosts");
+    json_t *facts =
+        json_pack("{s:s, s:b, s:O, s:[O], s:o}", "mta-name", name, "password",
+                  conf_own_password(directory, f) != NULL, "domain", domain, "address-spaces",
+                  domain, "hosts", conf_public_hosts(directory, f->stack));
     const bool knows_hosts = list_hosts(f, json_object_get(facts, "hosts"));
     struct conf_naming naming;
 
@@ -169,6 +210,9 @@ bool conf_partner_sheet_print(const struct directory *directory, const struct co
     for (size_t i = 0; i < KEYS; i++)
         if (json_object_get(facts, keys[i].name))
             print_key(&keys[i], json_object_get(facts, keys[i].name), out);
+    if (f->other_source)
+        buf_printf(out, "# But at present our calls leave from %s, which is not among the hosts.\n",
+                   f->other_source);
     if (!facts)
         buf_fail(out, X4_ENOMEM);
     json_decref(facts);

@@ -14,7 +14,16 @@ struct conf_own_facts {
     const char *host_name;               /* of the machine */
     int port;                            /* on which the stack listens */
     const char *certificate_names;       /* separated by ", "; NULL: there are none */
+    const char *other_source;            /* of our calls, if it is not among the hosts; else NULL */
 };
+
+/* The stack that gives the server its public name: the first for MTAs that has public-hosts, or
+ * else the first for MTAs, or NULL. */
+const struct conf_object *conf_main_stack(const struct directory *directory,
+                                          const struct conf_object *server);
+/* The names or addresses by which others reach a stack, as a new array. All that partners and users
+ * are told comes from here. It is empty if the configuration does not say. */
+json_t *conf_public_hosts(const struct directory *directory, const struct conf_object *stack);
 
 /* Prints our own sheet. Returns false if the stack says nothing of how it is reached, so that the
  * name of the machine had to serve. */

@@ -41,7 +41,9 @@ const json_t *conf_value(const struct conf_object *object, const char *name)
 
 bool conf_differs(const struct conf_object *a, const struct conf_object *b, const char *name)
 {
-    return !json_equal(conf_value(a, name), conf_value(b, name));
+    const json_t *of_a = conf_value(a, name), *of_b = conf_value(b, name);
+
+    return (of_a || of_b) && !json_equal(of_a, of_b);
 }
 
 bool conf_is_set(const struct conf_object *object, const char *name)

@@ -3,6 +3,7 @@
 #include "conf/schema/schema.h"
 
 #include "base/limits.h"
+#include "base/units.h"
 
 enum {
     MTA_NAME_MAX = 32, /* ub-mta-name-length */
@@ -44,8 +45,8 @@ static const char *const label_values[] = {"none",         "unmarked", "unclassi
 static const char *const downgrade_values[] = {"auto", "always", "never", NULL};
 
 /* One attribute: name, type, min, max, default as JSON, unit, reload, flags, doc; then, if it has
- * them, .page, .group, .label and .example. The rows are in the order of the property pages: .page
- * begins a page, .group a group within it. */
+ * them, .page, .group, .label, .example and .usual. The rows are in the order of the property
+ * pages: .page begins a page, .group a group within it. */
 #define A(n, t, lo, hi, d, u, r, f, ...)                                                           \
     {                                                                                              \
         .name = (n), .type = CONF_##t, .min = (lo), .max = (hi), .def = (d), .unit = (u),          \
@@ -73,28 +74,32 @@ static const char *const downgrade_values[] = {"auto", "always", "never", NULL};
     A("checkpoint-size", INT, 0, LIMIT_CHECKPOINT_KIB, "30", "KiB", NEXT, f,                       \
       "Data between two checkpoints of a transfer; 0 = no checkpoints", .page = (p),               \
       .group = "Reliable transfer"),                                                               \
-        A("window-size", INT, 1, LIMIT_WINDOW, "64", "", NEXT, f,                                  \
+        A("window-size", INT, 1, LIMIT_WINDOW, "64", "checkpoints", NEXT, f,                       \
           "Maximum number of checkpoints that the receiver has not acknowledged yet"),             \
         A("recovery-timeout", INT, 1, SECONDS_MAX, "60", "s", LIVE, f,                             \
           "Longest wait before a broken transfer without progress is repeated; the first "         \
-          "wait is 1 s"),                                                                          \
-        A("max-open-retries", INT, 0, 100000, NULL, "", LIVE, f,                                   \
+          "wait is 1 s",                                                                           \
+          .usual = {1, DAY_S}),                                                                    \
+        A("max-open-retries", INT, 0, 100000, NULL, "attempts", LIVE, f,                           \
           "Failed attempts to open an association before messages are returned; absent = "         \
           "unlimited: messages wait until they expire",                                            \
           .group = "Retries"),                                                                     \
-        A("max-transfer-retries", INT, 0, 1000, NULL, "", LIVE, f,                                 \
+        A("max-transfer-retries", INT, 0, 1000, NULL, "attempts", LIVE, f,                         \
           "Failed attempts to transfer a message over an open association before it is returned; " \
           "absent = unlimited: it waits until it expires"),                                        \
         A("reroute-deferred", BOOL, 0, 0, "false", "", LIVE, f,                                    \
           "The peer keeps nothing of a message that it defers, so that may take another route"),   \
         A("open-interval", INT, 1, SECONDS_MAX, "600", "s", LIVE, f,                               \
           "Time between attempts to open an association; unless it is set, further attempts "      \
-          "within the first interval begin after 2 s, and do not count"),                          \
+          "within the first interval begin after 2 s, and do not count",                           \
+          .usual = {1, DAY_S}),                                                                    \
         A("transfer-interval", INT, 1, SECONDS_MAX, "120", "s", LIVE, f,                           \
           "Time between attempts to transfer a message; unless it or max-transfer-retries is "     \
-          "set, two retries after 5 and 25 s come first, and do not count"),                       \
+          "set, two retries after 5 and 25 s come first, and do not count",                        \
+          .usual = {1, DAY_S}),                                                                    \
         A("association-lifetime", INT, 0, SECONDS_MAX, "300", "s", LIVE, f,                        \
-          "How long an idle association is kept open", .group = "Associations"),                   \
+          "How long an idle association is kept open", .group = "Associations",                    \
+          .usual = {1, SECONDS_MAX}),                                                              \
         A("disconnect-timeout", INT, 1, SECONDS_MAX, "120", "s", NEXT, f,                          \
           "How long to wait for an association to be released"),                                   \
         A("threshold", INT, 1, MESSAGES_MAX, "50", "messages", LIVE, f,                            \
@@ -132,7 +137,7 @@ static const struct conf_attribute organization_attributes[] = {
 
 static const struct conf_attribute site_attributes[] = {
     A("display-name", TEXT, 0, 256, NULL, "", LIVE, 0, "Display name"),
-    A("gdi", GDI, 0, 0, NULL, "", LIVE, 0,
+    A("gdi", GDI, 0, 0, NULL, "", LIVE, CONF_PARTNERS,
       "Global domain identifier of the site, for servers that have none of their own",
       .label = "Global domain identifier"),
     NOTE,
@@ -144,19 +149,20 @@ static const struct conf_attribute defaults_attributes[] = {
 };
 
 static const struct conf_attribute server_attributes[] = {
-    A("mta-name", IA5, 1, MTA_NAME_MAX, NULL, "", NEXT, CONF_REQUIRED,
+    A("mta-name", IA5, 1, MTA_NAME_MAX, NULL, "", NEXT, CONF_REQUIRED | CONF_CALLERS,
       "Name of this MTA in binds and trace information", .example = "LONDON"),
-    A("mta-password", IA5, 0, PASSWORD_MAX, NULL, "", NEXT, CONF_SECRET,
+    A("mta-password", IA5, 0, PASSWORD_MAX, NULL, "", NEXT, CONF_SECRET | CONF_PARTNERS,
       "Password that this MTA sends in binds; absent = none"),
-    A("access-password", IA5, 0, PASSWORD_MAX, NULL, "", NEXT, CONF_SECRET,
+    A("access-password", IA5, 0, PASSWORD_MAX, NULL, "", NEXT, CONF_SECRET | CONF_USERS,
       "Password that this MTA shows to user agents when it accepts their binds; absent = an empty "
       "one"),
-    A("gdi", GDI, 0, 0, NULL, "", NEXT, 0,
+    A("gdi", GDI, 0, 0, NULL, "", NEXT, CONF_PARTNERS,
       "Global domain identifier in trace information and MTS identifiers; absent = the site's",
       .label = "Global domain identifier"),
     A("message-size-limit", INT, 0, KIB_MAX, "0", "KiB", LIVE, 0,
       "Largest content that this MTA transfers or delivers; larger messages are returned; 0 = no "
-      "limit"),
+      "limit",
+      USUAL_SIZES),
     A("returned-content-limit", INT, 0, KIB_MAX, "1024", "KiB", LIVE, 0,
       "Largest content that is returned with a non-delivery report; 0 = never return it"),
     REFERENCE("dead-letter-mailbox", MAILBOX, LIVE, 0,
@@ -201,21 +207,22 @@ static const struct conf_attribute server_attributes[] = {
       .group = "Archive"),
     A("archive-retention", INT, 1, 3650, "30", "d", LIVE, 0,
       "How long the archive keeps a message; also applies to those that it has already"),
-    A("max-associations", INT, 1, 100000, "1000", "", LIVE, 0,
+    A("max-associations", INT, 1, 100000, "1000", "associations", LIVE, 0,
       "Maximum number of associations of all connectors together", .page = "Limits",
       .group = "Connections"),
-    A("max-connections", INT, 1, 100000, "2000", "", LIVE, 0,
-      "Maximum number of TCP connections to all stacks for MTAs, from known and unknown hosts"),
-    A("max-user-connections", INT, 1, 100000, "2000", "", LIVE, 0,
-      "Maximum number of TCP connections to all stacks for users"),
-    A("max-unbound", INT, 1, 100000, "256", "", LIVE, 0,
+    A("max-connections", INT, 1, 100000, "2000", "connections", LIVE, 0,
+      "Maximum number of TCP connections to all stacks for MTAs, from known and unknown hosts",
+      .usual = {10, 100000}),
+    A("max-user-connections", INT, 1, 100000, "2000", "connections", LIVE, 0,
+      "Maximum number of TCP connections to all stacks for users", .usual = {10, 100000}),
+    A("max-unbound", INT, 1, 100000, "256", "connections", LIVE, 0,
       "Maximum number of connections without a bind from hosts that no connector lists; a new one "
       "closes the oldest",
       .label = "Max unbound connections"),
-    A("max-unbound-per-source", INT, 1, 100000, "32", "", LIVE, 0,
+    A("max-unbound-per-source", INT, 1, 100000, "32", "connections", LIVE, 0,
       "Maximum number of connections without a bind from one IPv4 address or IPv6 /64; for peers "
       "listed in a connector at least as many as their associations"),
-    A("bind-failures", INT, 0, 100000, "10", "", LIVE, 0,
+    A("bind-failures", INT, 0, 100000, "10", "binds", LIVE, 0,
       "Failed binds after which connections from the same source are rejected for a while; 0 = "
       "never",
       .group = "Failed binds"),
@@ -232,14 +239,15 @@ static const struct conf_attribute server_attributes[] = {
       "Lowest rate at which a peer may send, on average over 5 minutes; slower transfers are "
       "aborted; 0 = no limit"),
     A("minimum-free-disk", INT, 0, KIB_MAX, "10", "MiB", LIVE, 0,
-      "Free space below which new messages are refused"),
+      "Free space below which new messages are refused", .usual = {1, 200 * 1024}),
     A("queue-alarm", INT, 0, MESSAGES_MAX, "1000", "messages", LIVE, 0,
       "Queue length that is reported as a backlog; 0 = never"),
     A("held-alarm", INT, 0, AGE_MAX, "60", "min", LIVE, 0,
       "Age at which a held message needs attention; 0 = never"),
     A("collect-alarm", INT, 0, AGE_MAX, "1440", "min", LIVE, 0,
       "Age at which an entry needs attention that a user agent or x400drop has not fetched; 0 = "
-      "never"),
+      "never",
+      .usual = {1, AGE_MAX}),
     A("open-timeout", INT, 1, 3600, "60", "s", NEXT, 0,
       "How long opening an association may take, from the TCP connection to the bind",
       .page = "Timers"),
@@ -251,37 +259,39 @@ static const struct conf_attribute server_attributes[] = {
 };
 
 static const struct conf_attribute stack_attributes[] = {
-    CHOICE("serves", ENUM, serves_values, "\"mtas\"", LIVE, 0,
+    CHOICE("serves", ENUM, serves_values, "\"mtas\"", LIVE, CONF_CALLERS,
            "Who calls here: other MTAs (P1), or the user agents of mailboxes (P3 and P7), whose "
            "stack needs a port of its own, and a value for tls unless it is on loopback"),
-    A("local-addresses", ADDRESSES, 0, 32, "[]", "", REOPEN, 0,
+    A("local-addresses", ADDRESSES, 0, 32, "[]", "", REOPEN, CONF_CALLERS,
       "Addresses to listen on and to connect from; none = all", .example = "192.0.2.10"),
-    A("public-hosts", HOSTS, 0, 32, "[]", "", LIVE, 0,
-      "Host names or addresses by which partners reach this stack, for x400ctl partner; none = "
-      "local-addresses, or else the name of the machine",
+    A("public-hosts", HOSTS, 0, 32, "[]", "", LIVE, CONF_CALLERS,
+      "Host names or addresses that partners and users are told, and that the console accepts; "
+      "none = those of the server's other stack, local-addresses, or the name of the machine",
       .example = "mta.example.net"),
-    A("port", INT, 0, 65535, "102", "", REOPEN, 0,
+    A("behind-nat", BOOL, 0, 0, "false", "", LIVE, CONF_PARTNERS,
+      "A router translates the address of our calls to one of public-hosts", .label = "Behind NAT"),
+    A("port", INT, 0, 65535, "102", "", REOPEN, CONF_CALLERS,
       "TCP port to listen on; 0 = chosen by the system and shown by x400ctl status"),
     A("freebind", BOOL, 0, 0, "false", "", REOPEN, 0,
       "Listen on addresses that this machine does not have yet, as on a standby node of a cluster",
       .label = "Listen on absent addresses"),
     A("tpdu-size", INT, 128, LIMIT_TPDU_DEFAULT, "65531", "octets", NEXT, 0,
-      "Largest TPDU size to propose and accept"),
-    A("t-selector", SELECTOR, 0, 32, NULL, "octets", LIVE, 0,
+      "Largest TPDU size to propose and accept", .usual = {128, LIMIT_TPDU_DEFAULT}),
+    A("t-selector", SELECTOR, 0, 32, NULL, "octets", LIVE, CONF_CALLERS,
       "Called transport selector that peers must use; absent = any", .page = "Selectors",
       .label = "T-selector", .example = "X400"),
-    A("s-selector", SELECTOR, 0, 16, NULL, "octets", LIVE, 0,
+    A("s-selector", SELECTOR, 0, 16, NULL, "octets", LIVE, CONF_CALLERS,
       "Called session selector; peers that call another one are rejected; absent = any",
       .label = "S-selector"),
-    A("p-selector", SELECTOR, 0, 16, NULL, "octets", LIVE, 0,
+    A("p-selector", SELECTOR, 0, 16, NULL, "octets", LIVE, CONF_CALLERS,
       "Called presentation selector; peers that call another one are rejected; absent = any",
       .label = "P-selector"),
-    CHOICE("tls", ENUM, stack_tls_values, "\"off\"", NEXT, 0,
+    CHOICE("tls", ENUM, stack_tls_values, "\"off\"", NEXT, CONF_CALLERS,
            "TLS for incoming calls; optional = calls with TLS and in the clear share the port",
            .page = "Security", .label = "TLS"),
     A("allow-tls12", BOOL, 0, 0, "true", "", LIVE, 0,
       "Use TLS 1.2 with peers that do not have TLS 1.3", .label = "Allow TLS 1.2"),
-    A("certificate", PATH, 1, 4000, NULL, "", NEXT, 0,
+    A("certificate", PATH, 1, 4000, NULL, "", NEXT, CONF_PARTNERS,
       "File with the certificate of this MTA and those of its issuers: PEM, DER, PKCS #7 or #12",
       .example = "/etc/x400d/tls/mta.pem"),
     A("private-key", PATH, 1, 4000, NULL, "", NEXT, 0,
@@ -304,7 +314,7 @@ static const struct conf_attribute connector_attributes[] = {
     A("display-name", TEXT, 0, 256, NULL, "", LIVE, 0, "Display name"),
     A("enabled", BOOL, 0, 0, "true", "", LIVE, 0,
       "false = messages stay in the queue, and associations from the other MTA are rejected"),
-    REFERENCE("stack", STACK, LIVE, CONF_REQUIRED,
+    REFERENCE("stack", STACK, LIVE, CONF_REQUIRED | CONF_PARTNERS,
               "Transport stack for associations with the other MTA"),
     A("remote-mta-name", IA5, 1, LIMIT_MTA_NAME, NULL, "", NEXT, CONF_REQUIRED,
       "Name that the other MTA must send in its bind; case is ignored", .example = "PARIS"),
@@ -325,7 +335,7 @@ static const struct conf_attribute connector_attributes[] = {
       "and where its connections may come from",
       .page = "Stack", .example = "mta.example.net"),
     A("remote-port", INT, 1, 65535, "102", "", NEXT, 0, "TCP port to connect to"),
-    A("local-address", ADDRESS, 0, 0, NULL, "", NEXT, 0,
+    A("local-address", ADDRESS, 0, 0, NULL, "", NEXT, CONF_PARTNERS,
       "Address to connect from; absent = one of the stack's", .example = "192.0.2.10"),
     A("outgoing-t-selector", SELECTOR, 0, 32, NULL, "octets", NEXT, 0,
       "Called transport selector of the other MTA", .group = "Outgoing associations",
@@ -347,7 +357,7 @@ static const struct conf_attribute connector_attributes[] = {
       .label = "Incoming P-selector"),
     CHOICE("identify-by", FLAGS, evidence_values, "[\"address\",\"mta-name\",\"password\"]", NEXT,
            0, "What must match for an incoming association to belong to this connector"),
-    CHOICE("tls", ENUM, connector_tls_values, "\"off\"", LIVE, 0,
+    CHOICE("tls", ENUM, connector_tls_values, "\"off\"", LIVE, CONF_PARTNERS,
            "off = we call in the clear; outgoing = we call with TLS only; required = the other MTA "
            "must do so, too",
            .page = "Security", .label = "TLS"),
@@ -361,7 +371,7 @@ static const struct conf_attribute connector_attributes[] = {
       "File with the only certificates that the other MTA may show, whoever issued them; absent = "
       "the trust anchors decide",
       .label = "Pinned certificates"),
-    CHOICE("authentication", ENUM, authentication_values, "\"simple\"", LIVE, 0,
+    CHOICE("authentication", ENUM, authentication_values, "\"simple\"", LIVE, CONF_PARTNERS,
            "simple = binds carry passwords; strong = both MTAs must sign them with the keys of "
            "their certificates, and passwords are not used",
            .group = "Bind"),
@@ -369,15 +379,15 @@ static const struct conf_attribute connector_attributes[] = {
       "Put our certificate and its issuers into a strong bind; false = the other MTA has it"),
     A("clock-tolerance", INT, 1, 3600, "300", "s", NEXT, 0,
       "Greatest difference between our clock and the time in a strong bind of the other MTA"),
-    A("local-mta-name", IA5, 1, MTA_NAME_MAX, NULL, "", NEXT, 0,
+    A("local-mta-name", IA5, 1, MTA_NAME_MAX, NULL, "", NEXT, CONF_PARTNERS,
       "Name to send to the other MTA; absent = the server's mta-name", .page = "Override"),
-    A("local-mta-password", IA5, 0, PASSWORD_MAX, NULL, "", NEXT, CONF_SECRET,
+    A("local-mta-password", IA5, 0, PASSWORD_MAX, NULL, "", NEXT, CONF_SECRET | CONF_PARTNERS,
       "Password to send to the other MTA; absent = the server's mta-password"),
     TRANSFER_ATTRIBUTES(CONF_INHERIT, NULL),
-    A("max-associations", INT, 1, 1000, "9", "", LIVE, 0,
+    A("max-associations", INT, 1, 1000, "9", "associations", LIVE, 0,
       "Maximum number of simultaneous associations in each direction",
       .group = "Simultaneous associations"),
-    A("urgent-associations", INT, 0, 100, "1", "", LIVE, 0,
+    A("urgent-associations", INT, 0, 100, "1", "associations", LIVE, 0,
       "Additional associations, beyond max-associations, for urgent messages and reports"),
     A("keep-order", BOOL, 0, 0, "false", "", LIVE, 0,
       "Send the messages of a priority one at a time and in their order, also after a broken or "
@@ -401,10 +411,10 @@ static const struct conf_attribute connector_attributes[] = {
            "Send contents of type 22 (P22) as type 2 (P2); auto = over associations with 1984 P1"),
     DROP_LABELS("with 1984 P1, in P2 or with extensions: critical"),
     CONNECTOR_RESTRICTIONS,
-    CHOICE("conformance", ENUM, conformance_values, "\"1988-normal\"", NEXT, 0,
+    CHOICE("conformance", ENUM, conformance_values, "\"1988-normal\"", NEXT, CONF_PARTNERS,
            "Protocol of outgoing associations; incoming ones use the protocol that the peer chose",
            .page = "Advanced"),
-    A("two-way-alternate", BOOL, 0, 0, "false", "", NEXT, 0,
+    A("two-way-alternate", BOOL, 0, 0, "false", "", NEXT, CONF_PARTNERS,
       "Both MTAs may send over one association; false = only the one that opened it",
       .label = "Two-way alternate"),
     A("resume-transfers", BOOL, 0, 0, "true", "", LIVE, 0,

@@ -86,6 +86,10 @@ enum conf_flag {
     CONF_SECRET = 2,  /* shown as "***" */
     CONF_INHERIT = 4, /* absent: the site's mta-defaults object decides */
     CONF_UNIQUE = 8,  /* ORADDRS: no two objects of the class may have the same address */
+    /* Others have the value in their own configuration, so a change of it warns. */
+    CONF_PARTNERS = 16, /* it shapes the partner's sheet, or is the address of a gateway */
+    CONF_USERS = 32,    /* user agents call or bind with it */
+    CONF_CALLERS = CONF_PARTNERS | CONF_USERS,
 };
 
 struct conf_attribute {
@@ -93,7 +97,7 @@ struct conf_attribute {
     enum conf_type type;
     int64_t min, max; /* value (INT), length (TEXT, SELECTOR), number of items (lists) */
     const char *def;  /* as JSON text, NULL: absent */
-    const char *unit; /* "s", "KiB", ..., "" */
+    const char *unit; /* "s", "KiB", "messages"; of the numbers only a port has "" */
     enum conf_reload reload;
     unsigned flags;            /* enum conf_flag */
     const char *const *values; /* ENUM, FLAGS: NULL-terminated */
@@ -103,6 +107,7 @@ struct conf_attribute {
     const char *group;         /* heading within the page that begins here */
     const char *label;         /* NULL: the name with blanks, "Remote MTA name" */
     const char *example;       /* a value as it is typed; of a list, one item */
+    int64_t usual[2];          /* INT: the least and greatest plausible; see conf_is_plausible() */
 };
 
 struct conf_class {

@@ -7,7 +7,7 @@
 enum { AFTN_ROWS_MAX = 200000 };
 
 static const struct conf_attribute aftn_gateway_attributes[] = {
-    A("aftn-address", IA5, 8, 8, NULL, "", LIVE, CONF_REQUIRED,
+    A("aftn-address", IA5, 8, 8, NULL, "", LIVE, CONF_REQUIRED | CONF_PARTNERS,
       "Eight letters of the gateway itself, from which its service messages come",
       .label = "AFTN address", .example = "IUTAYFYG"),
     A("control-position", TEXT, 1, 1024, NULL, "", LIVE, CONF_REQUIRED,

@@ -17,9 +17,12 @@
       "O/R addresses that are routed to this connector, each with its cost",                       \
       .page = "Address Space", .example = "C=FR; A= ; P=BISTRO")
 
+/* A lower limit in KiB was probably meant as megabytes, and a higher one as octets. */
+#define USUAL_SIZES .usual = {128, 4 * 1024 * 1024}
+
 #define CONNECTOR_SIZE_LIMIT                                                                       \
     A("message-size-limit", INT, 0, KIB_MAX, "0", "KiB", LIVE, 0,                                  \
-      "Largest content to send over this connector; 0 = no limit")
+      "Largest content to send over this connector; 0 = no limit", USUAL_SIZES)
 
 #define CONNECTOR_RESTRICTIONS                                                                     \
     A("accept-from", SENDERS, 0, 10000, "[]", "", LIVE, 0,                                         \

@@ -16,9 +16,9 @@ static const char *const fallback_values[] = {
     "iso-8859-5",   "iso-8859-7",   "iso-8859-9",   "iso-8859-15", "koi8-r",     NULL};
 
 static const struct conf_attribute gateway_attributes[] = {
-    A("domain", TEXT, 1, 253, NULL, "", LIVE, CONF_REQUIRED,
+    A("domain", TEXT, 1, 253, NULL, "", LIVE, CONF_REQUIRED | CONF_PARTNERS,
       "Internet domain at which every O/R address can be reached", .example = "x400.example.com"),
-    A("or-address", TEXT, 1, 1024, NULL, "", LIVE, CONF_REQUIRED,
+    A("or-address", TEXT, 1, 1024, NULL, "", LIVE, CONF_REQUIRED | CONF_PARTNERS,
       "C, A, P, O and OUs under which every Internet address can be reached; a connector must "
       "route them to x400gw",
       .label = "O/R address", .example = "O=MailGate; P=ACME; A= ; C=GB"),

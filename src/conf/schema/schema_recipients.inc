@@ -4,11 +4,11 @@
 
 static const struct conf_attribute mailbox_attributes[] = {
     A("display-name", TEXT, 0, 256, NULL, "", LIVE, 0, "Display name"),
-    A("addresses", ORADDRS, 1, 100, NULL, "", LIVE, CONF_REQUIRED | CONF_UNIQUE,
+    A("addresses", ORADDRS, 1, 100, NULL, "", LIVE, CONF_REQUIRED | CONF_UNIQUE | CONF_USERS,
       "O/R addresses of the mailbox; reports show the first", .label = "O/R addresses",
       .example = "G=Ann; S=Smith; O=London; P=ACME; A= ; C=GB"),
     A("message-size-limit", INT, 0, KIB_MAX, "0", "KiB", LIVE, 0,
-      "Largest content to deliver; 0 = no limit"),
+      "Largest content to deliver; 0 = no limit", USUAL_SIZES),
     CHOICE("receipts", ENUM, receipt_values, "\"manual\"", LIVE, 0,
            "When a receipt that the originator has requested is sent: by hand only, when the entry "
            "is first marked as read, or at delivery"),
@@ -28,14 +28,14 @@ static const struct conf_attribute mailbox_attributes[] = {
     A("enabled", BOOL, 0, 0, "true", "", LIVE, 0,
       "false = messages are returned, or go to the deputy, and user agents cannot bind; reports "
       "are still delivered"),
-    CHOICE("access", ENUM, access_values, "\"none\"", LIVE, 0,
+    CHOICE("access", ENUM, access_values, "\"none\"", LIVE, CONF_USERS,
            "How user agents may use the mailbox; submit = they only send, over P3; p3 = they also "
            "take its mail away; p7 = they send, and read its mail here",
            .page = "Access"),
     A("password-hash", IA5, 13, 255, NULL, "", LIVE, CONF_SECRET,
       "Hash of the password of user agents, as crypt(3) writes it; a new one also replaces a "
       "password that the user has chosen"),
-    A("max-associations", INT, 1, 100000, "5", "", NEXT, 0,
+    A("max-associations", INT, 1, 100000, "5", "associations", NEXT, 0,
       "Maximum number of user agents that are bound to the mailbox at one node"),
     A("deputy", RECIPIENT, 0, 0, NULL, "", LIVE, 0,
       "Mailbox, list, contact or O/R address that gets messages in place of this mailbox",
@@ -62,7 +62,7 @@ static const struct conf_attribute list_attributes[] = {
     A("owner", RECIPIENT, 0, 0, NULL, "", LIVE, 0, "Who is told of members that fail; not a list",
       .example = "ann"),
     A("message-size-limit", INT, 0, KIB_MAX, "0", "KiB", LIVE, 0,
-      "Largest content to distribute; 0 = no limit"),
+      "Largest content to distribute; 0 = no limit", USUAL_SIZES),
     CHOICE("report-failures-to", ENUM, failure_values, "\"both\"", LIVE, 0,
            "Who gets the non-delivery report when a member fails; the other members are served in "
            "any case",

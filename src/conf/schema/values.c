@@ -108,6 +108,36 @@ bool conf_parse_int(const char *text, const char *unit, int64_t *out)
     return true;
 }
 
+void conf_print_int(const struct conf_attribute *a, int64_t number, struct buf *out)
+{
+    static const char *const larger[] = {"d", "h", "min", "GiB", "MiB", "KiB", NULL};
+    const struct unit *own = find_unit(a->unit, NULL);
+
+    buf_printf(out, "%lld%s%s", (long long)number, *a->unit ? " " : "", a->unit);
+    for (size_t i = 0; own && number && larger[i]; i++) {
+        const struct unit *unit = find_unit(larger[i], own);
+        const int64_t ratio = unit ? unit->factor / own->factor : 0;
+
+        if (ratio > 1 && number % ratio == 0) {
+            buf_printf(out, " = %lld %s", (long long)(number / ratio), unit->name);
+            return;
+        }
+    }
+}
+
+/* 0 stands for "never" or "no limit" in any unit, and records are rightly kept for years. */
+bool conf_is_plausible(const struct conf_attribute *a, int64_t number)
+{
+    enum { UNIT_STEP = 60 };
+    const int64_t preset = a->def ? strtoll(a->def, NULL, 10) : 0;
+
+    if (number && a->usual[1])
+        return number >= a->usual[0] && number <= a->usual[1];
+    if (!number || !preset || !find_unit(a->unit, NULL) || strcmp(a->unit, "d") == 0)
+        return true;
+    return number * UNIT_STEP > preset && number < preset * UNIT_STEP;
+}
+
 /* ---- lists ----------------------------------------------------------------------------------- */
 
 static void append_text(json_t *list, struct slice text)

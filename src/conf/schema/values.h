@@ -2,6 +2,7 @@
 /* Syntax of single values. */
 #pragma once
 
+#include "base/buf.h"
 #include "conf/schema/schema.h"
 
 /* debug, info, warning, error, in the order of enum event_severity; NULL-terminated. */
@@ -12,6 +13,11 @@ bool conf_parse_bool(const char *text, bool *out);
 /* A number of an attribute's unit ("s", "KiB"), alone or with that or another unit of its kind:
  * 600, 600 s and 10m are the same. false: not that, or no whole number of the unit. */
 bool conf_parse_int(const char *text, const char *unit, int64_t *out);
+/* Appends a number as people read it: "7 messages", "10240 KiB = 10 MiB". */
+void conf_print_int(const struct conf_attribute *attribute, int64_t number, struct buf *out);
+/* False if the number was probably meant in another unit. Unless the attribute names its usual
+ * range, that is a time or size which is 60 times its default, or a sixtieth of it. */
+bool conf_is_plausible(const struct conf_attribute *attribute, int64_t number);
 /* See conf_time(). */
 bool conf_parse_time(const char *text, bool end, int64_t *ms);
 /* The items of a list: those of an array, or of the text that shows one, "a, b". A new reference.

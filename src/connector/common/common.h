@@ -46,6 +46,7 @@ struct connector_figures {
     uint64_t sent, received;
     unsigned associations;
     enum mta_activation activation;
+    const char *other_source; /* the address of our calls, if the partner's sheet lacks it */
     bool enabled, paused;
     bool is_in_use;        /* An association is open, or being opened. */
     bool has_test;         /* Its kind knows connectors_ping(). */
@@ -129,7 +130,7 @@ int connectors_load_pauses(struct connectors *all);
 
 /* ---- listeners and their guard (listen.c, calls.c) ------------------------------------------- */
 
-/* [{stack, local, serves}] of the listeners that are open. */
+/* [{stack, local, serves, hosts}] of the listeners that are open. */
 json_t *connectors_listeners(const struct connectors *all);
 /* The member "addresses" of a Cluster of the API. */
 json_t *connectors_addresses(const struct connectors *all);
@@ -164,6 +165,8 @@ json_t *trust_describe_files(const struct connectors *all);
 json_t *trust_try_files(struct io *io, const struct directory *before,
                         const struct directory *directory, const struct conf_object *server,
                         struct trust_read_ahead **ahead);
+/* Reads the certificate of a stack, on any thread, and returns its names as one JSON string. */
+json_t *trust_certificate_names(struct io *io, const struct conf_object *stack);
 /* What follows if one of those files has a problem, and is configured all the same. */
 const char *trust_effect_of_tried(const struct connectors *all, const json_t *tried);
 /* Takes the large files that trust_try_files() has parsed. Call it just before

@@ -12,6 +12,7 @@
 #include "connector/common/kind.h"
 
 #include "base/error.h"
+#include "conf/directory/partner_sheet.h"
 
 #include <stdio.h>
 #include <stdlib.h>
@@ -69,7 +70,7 @@ static bool is_not_missed(const struct listener *l, int error)
 
 /* ---- one socket for several stacks ----------------------------------------------------------- */
 
-static bool is_every_address(const struct io_addr *a)
+bool connector_is_every_address(const struct io_addr *a)
 {
     static const uint8_t none[sizeof(a->u.v6.sin6_addr)];
 
@@ -83,7 +84,7 @@ static bool covers(const struct io_addr *wide, const struct io_addr *a)
 {
     return io_addr_port(wide) && wide->u.any.sa_family == a->u.any.sa_family &&
            io_addr_port(wide) == io_addr_port(a) &&
-           (is_every_address(wide) || io_addr_same_host(wide, a));
+           (connector_is_every_address(wide) || io_addr_same_host(wide, a));
 }
 
 /* Another listener whose socket gets the calls to this address; NULL: none. */
@@ -234,7 +235,7 @@ static void open_listener(struct listener *l)
         share(l);
         return;
     }
-    params.shared = is_every_address(&l->wanted) && let_in(l, true);
+    params.shared = connector_is_every_address(&l->wanted) && let_in(l, true);
     error = all->io->ops->listen(all->io, &params, &l->io, why, sizeof(why));
     if (params.shared)
         let_in(l, false);
@@ -377,8 +378,10 @@ json_t *connectors_listeners(const struct connectors *all)
         LIST_FOR(const struct listener, l, &s->listeners, link) {
             if (l->io || l->shares)
                 json_array_append_new(
-                    list, json_pack("{s:s, s:s, s:s*}", "stack", s->dn, "local", l->text, "serves",
-                                    conf_serves_users(s->object) ? "users" : NULL));
+                    list,
+                    json_pack("{s:s, s:s, s:s*, s:o}", "stack", s->dn, "local", l->text, "serves",
+                              conf_serves_users(s->object) ? "users" : NULL, "hosts",
+                              conf_public_hosts(mta_directory(all->mta), s->object)));
         }
     }
     return list;
@@ -430,7 +433,7 @@ bool connector_has_address(struct io *io, const struct io_addr *address, bool be
 
 static bool is_here(const struct listener *l)
 {
-    return is_every_address(&l->wanted) ||
+    return connector_is_every_address(&l->wanted) ||
            connector_has_address(l->stack->all->io, &l->wanted, true);
 }
 

@@ -78,6 +78,7 @@ unsigned connector_stacks_at(struct connector_stack *first, const struct io_addr
 /* Returns the stack at that local address that answers calls to this T-selector. */
 struct connector_stack *connector_stack_called(struct connector_stack *first,
                                                const struct io_addr *local, struct slice tsel);
+bool connector_is_every_address(const struct io_addr *a); /* 0.0.0.0 or :: */
 /* Does the machine have this address? If the system cannot tell now, the result is the argument
  * `before`, the previous answer. */
 bool connector_has_address(struct io *io, const struct io_addr *address, bool before);

@@ -301,6 +301,20 @@ json_t *trust_try_files(struct io *io, const struct directory *before, const str
     return v.files;
 }
 
+json_t *trust_certificate_names(struct io *io, const struct conf_object *stack)
+{
+    struct file_check v = {.io = io};
+    struct tls_bundle *own = read_quietly(&v, stack, TRUST_OWN);
+    json_t *described = tls_bundle_describe(own, 1);
+    json_t *names = json_string(
+        x4_json_text_or(json_array_get(json_object_get(described, "contents"), 0), "names", ""));
+
+    json_decref(described);
+    tls_bundle_free(&own);
+    trust_read_ahead_free(&v.large);
+    return names;
+}
+
 const char *trust_effect_of_tried(const struct connectors *all, const json_t *tried)
 {
     const char *former = x4_json_text(tried, "replaces");

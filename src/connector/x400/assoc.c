@@ -43,8 +43,10 @@ static void connected(void *ctx)
     struct io_addr local;
     int error;
 
-    if (link_local_addr(&a->tcp_link, &local))
+    if (link_local_addr(&a->tcp_link, &local)) {
         io_addr_print(&local, true, a->local_text);
+        a->connector->source = (struct x400_source_check){.used = local};
+    }
     a->state = X400_OPENING;
     a->connector->round_trip_ms = x400_now(a->x) - a->idle_since;
     error = x400_secure_call(a->x, &a->tcp_link, &a->connector->profile);

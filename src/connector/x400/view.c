@@ -65,6 +65,7 @@ void x400_figures(struct connector *base, struct connector_figures *f)
 {
     const struct x400_connector *c = x400_connector_of(base);
 
+    f->other_source = x400_other_source(x400_connector_of(base));
     f->associations = open_count(c);
     f->is_in_use = !list_empty(&c->associations);
     f->failure = c->failure;

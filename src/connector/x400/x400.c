@@ -18,6 +18,7 @@ static int start(void *state, struct connectors *all)
     list_init(&x->connectors);
     list_init(&x->associations);
     list_init(&x->pings);
+    x->own_names = json_object();
     x->ahead.octets = malloc(X400_AHEAD);
     x->recheck_timer = x->io->ops->timer_new(x->io, x400_recheck_next, x);
     if (!x->ahead.octets || !x->recheck_timer || x400_room_init(x) || x400_hosts_init(x))
@@ -38,6 +39,7 @@ static void stop(void *state)
     x400_node_free(x);
     x400_used_tokens_free(&x->replay);
     store_cancel_note_fetch(&x->checkpoint_fetch.fetch);
+    json_decref(x->own_names);
     free(x->ahead.octets);
 }
 
@@ -128,6 +130,7 @@ static void configure(struct connector *base, bool credentials_changed)
     c->times = (struct schedule_cache){.open = false};
     if (credentials_changed || calls_differ(c, &known)) { /* may have solved the problem */
         c->monologue_only = false;
+        c->source = (struct x400_source_check){.due_at = 0};
         x400_connector_may_call(c);
     }
     x400_collect_configure(c, calls_differ(c, &known));

@@ -290,6 +290,7 @@ static const struct rule {
     {"cannot-send", EACH_CONNECTOR, ATTENTION_LOOK, false, cannot_send},
     {"closed", EACH_QUEUE, ATTENTION_LOOK, false, connector_is_closed},
     {"perhaps-discarded", EACH_CONNECTOR, ATTENTION_LOOK, false, perhaps_discarded},
+    {"source-address", EACH_CONNECTOR, ATTENTION_LOOK, false, calls_from_elsewhere},
     {"held", EACH_QUEUE, ATTENTION_LOOK, false, held_long},
     {"quarantine", QUARANTINE, ATTENTION_LOOK, false, in_quarantine},
     {"dead-letters", ONCE, ATTENTION_LOOK, false, dead_letters},

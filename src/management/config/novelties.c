@@ -19,6 +19,7 @@ static const struct novelty novelties[] = {
     {"0.4", "gateway", "drop-labels-up-to"},
     {"0.4", "mailbox", "collect-alarm"},
     {"0.4", "server", "collect-alarm"},
+    {"0.4", "stack", "behind-nat"},
     {"0.3", "aftn-gateway"},
     {"0.3", "aftn-tables"},
     {"0.3", "aftn-user"},

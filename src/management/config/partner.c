@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Answers GET /v1/partner with the sheet that tells a partner how to reach this MTA. Most of it
  * comes from the configuration (conf/directory/partner_sheet.h). This file adds what only the
- * running MTA knows: the name of its machine, a port that the system has chosen, and the names in
- * its certificate. */
+ * running MTA knows: the name of its machine, a port that the system has chosen, the names in
+ * its certificate, and the address from which it calls. */
 #include "base/error.h"
 #include "conf/directory/partner_sheet.h"
 #include "management/common/context.h"
@@ -11,7 +11,7 @@
 #include <stdlib.h>
 #include <sys/utsname.h>
 
-/* Without a connector this is the first stack for MTAs. False after an error reply. */
+/* Without a connector this is the main stack. False after an error reply. */
 static bool find_subject(const struct mta *mta, const char *dn, struct conf_own_facts *out,
                          struct admin_reply *reply)
 {
@@ -22,12 +22,8 @@ static bool find_subject(const struct mta *mta, const char *dn, struct conf_own_
         admin_reply_error(reply, X4_ENOTFOUND, "there is no X.400 connector %s", dn);
         return false;
     }
-    if (dn)
-        out->stack = directory_follow(directory, out->connector, "stack");
-    while (
-        !dn && (out->stack = directory_next(directory, CONF_STACK, out->stack)) &&
-        (!conf_dn_is_below(out->stack->dn, mta_server(mta)->dn) || conf_serves_users(out->stack)))
-        ;
+    out->stack = dn ? directory_follow(directory, out->connector, "stack")
+                    : conf_main_stack(directory, mta_server(mta));
     if (!out->stack)
         admin_reply_error(reply, X4_ESTATE, "this MTA has no stack for MTAs, so none can call it");
     return out->stack != NULL;
@@ -64,6 +60,15 @@ static const char *certificate_names(const json_t *files, const struct conf_obje
     return NULL;
 }
 
+/* Returns the address from which we call that partner, if the sheet does not state it. */
+static const char *other_source(struct mta *mta, const struct conf_object *connector)
+{
+    const struct mta_queue *queue = connector ? mta_find_queue(mta, connector->dn) : NULL;
+    struct connector_figures figures;
+
+    return queue && connector_figures(queue, &figures) ? figures.other_source : NULL;
+}
+
 void control_partner(void *ctx, const struct admin_query *query, struct admin_reply *reply)
 {
     const struct control *c = ctx;
@@ -80,6 +85,7 @@ void control_partner(void *ctx, const struct admin_query *query, struct admin_re
     facts.host_name = uname(&machine) == 0 ? machine.nodename : c->p.node;
     facts.port = port_of(c, facts.stack);
     facts.certificate_names = certificate_names(files, facts.stack);
+    facts.other_source = other_source(c->p.mta, facts.connector);
     buf_init(&sheet, CONTROL_ARENA);
     if (!conf_partner_sheet_print(directory, &facts, &sheet))
         remark =

@@ -79,8 +79,8 @@ int control_prepare(void *ctx, struct admin_change *change, char *text, size_t s
     int error = p ? mta_prepare(c->p.mta, change->after, &p->settings, text, size) : X4_ENOMEM;
 
     if (!error) {
-        p->harms =
-            harms_find(mta_settings_in_force(c->p.mta), p->settings, change->heir, change->time_ms);
+        p->harms = harms_find(mta_settings_in_force(c->p.mta), p->settings, change->heir,
+                              change->time_ms, mta_io(c->p.mta));
         error = p->harms ? X4_OK : X4_ENOMEM;
     }
     if (!error && !change->dry_run) {

@@ -9,9 +9,10 @@ enum { EVENTS_MAX = 100, FIELDS_MAX = 8, LATE_MS = 5000 };
 /* Only these numbers are accepted, so that x400-admin cannot pass itself off as the MTA. */
 static bool is_of_console(json_int_t number)
 {
-    static const enum event_number numbers[] = {
-        EVENT_ADMIN_DENIED,     EVENT_SIGNED_IN,        EVENT_SIGN_IN_REFUSED, EVENT_SIGNED_OUT,
-        EVENT_CERTIFICATE_READ, EVENT_CERTIFICATE_ENDS, EVENT_CONSOLE_FILE};
+    static const enum event_number numbers[] = {EVENT_ADMIN_DENIED,     EVENT_SIGNED_IN,
+                                                EVENT_SIGN_IN_REFUSED,  EVENT_SIGNED_OUT,
+                                                EVENT_CERTIFICATE_READ, EVENT_CERTIFICATE_ENDS,
+                                                EVENT_CONSOLE_FILE,     EVENT_CONSOLE_NAME_MISSING};
 
     for (size_t i = 0; i < sizeof(numbers) / sizeof(numbers[0]); i++) {
         if (numbers[i] == number)

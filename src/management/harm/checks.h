@@ -12,6 +12,7 @@ enum harm_kind {
     HARM_SECURITY_LOWERED,
     HARM_WRONG_DIRECTION,
     HARM_IDENTITY_CHANGED,
+    HARM_IMPLAUSIBLE,
     HARM_CALLS_ITSELF,
     HARM_ARCHIVE_CUT,
     HARM_MAILBOX_CUT,
@@ -36,9 +37,10 @@ struct harms {
     const struct conf_object *renamed;         /* under its old name, if the change is a rename */
     const struct conf_object *heir;            /* see harms_find() */
     int64_t now_ms;
+    struct io *io;      /* only for reading files */
     struct arena arena; /* for one address at a time, see harm_read_address() */
     struct buf key;
-    json_t *examined;       /* the texts that harm_is_first() has had */
+    json_t *examined;       /* the texts that harm_is_first() has had, and certificates by path */
     json_t *lost_addresses; /* {key: DN of the former holder} */
     json_t *open_changes;   /* see undone.c */
     bool is_short_of_memory;
@@ -83,13 +85,15 @@ bool harm_space_is_shared(const struct mta_settings *settings);
 typedef void harm_check_fn(struct harms *h, const struct conf_object *before,
                            const struct conf_object *after);
 harm_check_fn harm_check_claims, harm_check_routes, harm_check_direction; /* spaces.c */
-harm_check_fn harm_check_security, harm_check_identity, harm_check_archive,
+harm_check_fn harm_check_security, harm_check_numbers, harm_check_archive,
     harm_check_retention;                                                  /* settings.c */
 harm_check_fn harm_check_receipts, harm_check_partner;                     /* settings.c */
 harm_check_fn harm_check_folders;                                          /* settings.c */
 harm_check_fn harm_check_members, harm_check_parties, harm_check_deputies; /* recipients.c */
+harm_check_fn harm_check_identity;                                         /* identity.c */
 harm_check_fn harm_check_spelling;                                         /* spelling.c */
 harm_check_fn harm_check_aftn_tables, harm_check_aftn_duties;              /* aftn.c */
 /* Called once, after all objects. */
 void harm_check_lost_addresses(struct harms *h);
 void harm_check_control_positions(struct harms *h);
+void harm_check_site_space(struct harms *h);

@@ -28,8 +28,10 @@ static const struct {
                                harm_check_security},
     [HARM_WRONG_DIRECTION] = {"wrong-direction", "restrictions are for the other direction",
                               OF(CONNECTOR), harm_check_direction},
-    [HARM_IDENTITY_CHANGED] = {"identity-changed", "names, passwords and ports change",
-                               OF(SERVER) | OF(STACK), harm_check_identity},
+    [HARM_IDENTITY_CHANGED] = {"identity-changed", "objects change what others rely on", ~0u,
+                               harm_check_identity},
+    [HARM_IMPLAUSIBLE] = {"implausible-value", "numbers are far from the usual", ~0u,
+                          harm_check_numbers},
     [HARM_CALLS_ITSELF] = {"calls-itself", "connectors name this MTA", OF(CONNECTOR),
                            harm_check_partner},
     [HARM_ARCHIVE_CUT] = {"archive-cut", "archives are cut back", OF(SERVER), harm_check_archive},
@@ -188,7 +190,7 @@ static void check_object(void *ctx, enum directory_change change, const struct c
 }
 
 struct harms *harms_find(const struct mta_settings *before, const struct mta_settings *after,
-                         const struct conf_object *heir, int64_t now_ms)
+                         const struct conf_object *heir, int64_t now_ms, struct io *io)
 {
     struct harms *h = calloc(1, sizeof(*h));
 
@@ -198,6 +200,7 @@ struct harms *harms_find(const struct mta_settings *before, const struct mta_set
                         .after = after,
                         .heir = heir,
                         .now_ms = now_ms,
+                        .io = io,
                         .examined = json_object(),
                         .lost_addresses = json_object()};
     arena_init(&h->arena, SCRATCH_MAX);
@@ -205,6 +208,7 @@ struct harms *harms_find(const struct mta_settings *before, const struct mta_set
     directory_diff(before->directory, after->directory, check_object, h);
     harm_check_lost_addresses(h);
     harm_check_control_positions(h);
+    harm_check_site_space(h);
     h->before = h->after = NULL;
     if (h->is_short_of_memory)
         harms_free(&h);

@@ -15,10 +15,11 @@
 struct mta_settings;
 struct harms; /* what has been found in one change; for one thread at a time */
 
-/* Runs the checks that need only the two configurations. Both must last until this returns. NULL:
- * out of memory. heir gets the entries of the mailboxes that are removed, or is NULL. */
+/* Runs the checks that need only the two configurations and their files. Both must last until this
+ * returns. NULL: out of memory. heir gets the entries of the mailboxes that are removed, or is
+ * NULL. */
 struct harms *harms_find(const struct mta_settings *before, const struct mta_settings *after,
-                         const struct conf_object *heir, int64_t now_ms);
+                         const struct conf_object *heir, int64_t now_ms, struct io *io);
 void harms_free(struct harms **harms);
 /* Returns a list of the API's type Harm, which is short however large the change is. NULL: out of
  * memory. */

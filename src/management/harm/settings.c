@@ -1,11 +1,10 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The checks of single settings: those that protect the MTA and its mail, what partners know of it,
+/* The checks of single settings: those that protect the MTA and its mail, implausible numbers,
  * the time for which it keeps the archive, and who sends a mailbox's receipts. */
 #include "management/harm/checks.h"
 
 #include "conf/directory/naming.h"
-
-#include <strings.h>
+#include "conf/schema/values.h"
 
 /* ---- protection ------------------------------------------------------------------------------ */
 
@@ -141,87 +140,27 @@ void harm_check_security(struct harms *h, const struct conf_object *before,
     }
 }
 
+/* ---- numbers --------------------------------------------------------------------------------- */
+
+void harm_check_numbers(struct harms *h, const struct conf_object *before,
+                        const struct conf_object *after)
+{
+    for (size_t i = 0; after && i < after->class_->count; i++) {
+        const struct conf_attribute *a = &after->class_->attributes[i];
+        const json_t *value = a->type == CONF_INT ? json_object_get(after->json, a->name) : NULL;
+
+        if (!value || conf_is_plausible(a, json_integer_value(value)) ||
+            (before && !conf_differs(before, after, a->name)))
+            continue;
+        buf_reset(&h->key);
+        conf_print_int(a, json_integer_value(value), &h->key);
+        harm_report(h, HARM_IMPLAUSIBLE, after,
+                    "%s becomes %.*s, which is far from the usual; check the number and its unit",
+                    a->name, SLICE_ARG(buf_view(&h->key)));
+    }
+}
+
 /* ---- the server ------------------------------------------------------------------------------ */
-
-/* Partners compare the name in a bind with the one that they were given. */
-static void check_name(struct harms *h, const struct conf_object *before,
-                       const struct conf_object *after)
-{
-    const struct mta_settings *s = h->after;
-    size_t partners = 0;
-
-    if (strcasecmp(conf_str(before, "mta-name"), conf_str(after, "mta-name")) == 0)
-        return;
-    for (size_t i = 0; i < s->next_hop_count; i++)
-        partners += s->next_hops[i].mta_name && !s->next_hops[i].own_name &&
-                    directory_find(h->before->directory, s->next_hops[i].dn);
-    if (partners)
-        harm_report(h, HARM_IDENTITY_CHANGED, after,
-                    "the partners of %zu connector%s know this MTA as %s, and will refuse %s until "
-                    "they are told; local-mta-name keeps the old name for a connector",
-                    partners, partners == 1 ? "" : "s", conf_str(before, "mta-name"),
-                    conf_str(after, "mta-name"));
-}
-
-/* The connector to the n-th next hop, if that is an MTA which we knew before the change. */
-static const struct conf_object *known_partner(const struct harms *h, size_t n)
-{
-    const char *dn = h->after->next_hops[n].dn;
-    const struct conf_object *o = directory_find(h->after->directory, dn);
-
-    return o && o->class_ == conf_class(CONF_CONNECTOR) && directory_find(h->before->directory, dn)
-               ? o
-               : NULL;
-}
-
-static void check_password(struct harms *h, const struct conf_object *server)
-{
-    size_t partners = 0;
-
-    for (size_t i = 0; i < h->after->next_hop_count; i++) {
-        const struct conf_object *o = known_partner(h, i);
-
-        partners += o && !conf_value(o, "local-mta-password") &&
-                    conf_enum(o, "authentication") != CONF_STRONG;
-    }
-    if (partners)
-        harm_report(h, HARM_IDENTITY_CHANGED, server,
-                    "the partners of %zu connector%s will refuse another mta-password until they "
-                    "are told; local-mta-password keeps the old one for a connector",
-                    partners, partners == 1 ? "" : "s");
-}
-
-static void check_port(struct harms *h, const struct conf_object *before,
-                       const struct conf_object *after)
-{
-    bool is_called = conf_serves_users(before);
-
-    for (size_t i = 0; i < h->after->next_hop_count && !is_called; i++) {
-        const struct conf_object *o = known_partner(h, i);
-
-        is_called = o && conf_dn_equal(conf_str(o, "stack"), after->dn);
-    }
-    if (is_called)
-        harm_report(
-            h, HARM_IDENTITY_CHANGED, after,
-            "%s call it on port %lld, and will not reach it until they are told of port %lld",
-            conf_serves_users(before) ? "user agents" : "partners and gateways",
-            (long long)conf_int(before, "port"), (long long)conf_int(after, "port"));
-}
-
-void harm_check_identity(struct harms *h, const struct conf_object *before,
-                         const struct conf_object *after)
-{
-    if (!before || !after)
-        return;
-    if (after->class_->id == CONF_STACK && conf_int(before, "port") != conf_int(after, "port"))
-        check_port(h, before, after);
-    if (after != h->after->server)
-        return;
-    check_name(h, before, after);
-    if (conf_differs(before, after, "mta-password"))
-        check_password(h, after);
-}
 
 static bool names_own_mta(const struct mta_settings *s, const struct conf_object *connector)
 {

@@ -2,6 +2,7 @@
 /* Gives the figures of the running MTA for /v1/status, /v1/cluster and /metrics, and collects its
  * present problems, such as a full disk or a database that does not answer. */
 #include "base/units.h"
+#include "conf/directory/partner_sheet.h"
 #include "management/common/context.h"
 #include "management/common/handlers.h"
 #include "management/events/alerts.h"
@@ -213,6 +214,7 @@ json_t *control_counts(const struct control *c)
 json_t *control_status_json(struct control *c)
 {
     struct mta *mta = c->p.mta;
+    const struct conf_object *stack = conf_main_stack(mta_directory(mta), mta_server(mta));
     json_t *warnings = json_array(), *body;
 
     disk_usage_refresh(c->disk_usage);
@@ -223,6 +225,8 @@ json_t *control_status_json(struct control *c)
                   connectors_listeners(c->p.connectors), "problems", control_problems(c));
     add_conditions(c, warnings, DATABASE_FIRST_WARNING, DATABASE_LOSS_AT_START);
     put_unless_empty(body, "warnings", warnings);
+    if (stack)
+        put_unless_empty(body, "public-hosts", conf_public_hosts(mta_directory(mta), stack));
     put_unless_empty(body, "certificates", trust_files(c->p.connectors));
     json_object_update_new(body,
                            json_pack("{s:I, s:I, s:I, s:I}", "revision",

@@ -13,6 +13,7 @@
 #include "prog/x400-admin/auth/throttle.h"
 #include "prog/x400-admin/common/audit.h"
 #include "prog/x400-admin/https/https.h"
+#include "prog/x400-admin/upstream/call.h"
 #include "prog/x400-admin/upstream/live_feed.h"
 #include "text/text_file.h"
 
@@ -60,6 +61,7 @@ int console_configure(struct console *c, const char *file)
 {
     c->config_file = file;
     c->handlers = console_handlers;
+    pthread_mutex_init(&c->hosts_lock, NULL);
     limiter_init(&c->hashing, hashing);
     limiter_init(&c->mta_calls, mta_calls);
     limiter_init(&c->peer_calls, peer_calls);
@@ -115,6 +117,19 @@ static int make_parts(struct console *c)
     return console_fail(X4_ENOMEM, "out of memory");
 }
 
+/* A certificate that has to be made now is to be for the site's public name too. */
+static int open_https(struct console *c)
+{
+    const struct call_params params = {"GET", "/v1/status"};
+    struct call_result ignored;
+    json_t *status =
+        conf_str(&c->conf.top, "certificate") ? NULL : call_json(c, params, NULL, &ignored);
+    const int error = https_open(c, json_object_get(status, "public-hosts"));
+
+    json_decref(status);
+    return error;
+}
+
 int console_open(struct console *c, bool only_test)
 {
     char why[CONF_ERROR_TEXT];
@@ -128,12 +143,13 @@ int console_open(struct console *c, bool only_test)
     if (error)
         return console_fail(error == X4_ENOMEM ? error : X4_ECONFIG, "%s", why);
     if (conf_bool(&c->conf.top, "tls") || c->conf.peer_count > 0)
-        error = https_open(c);
+        error = open_https(c);
     return error ? error : make_parts(c);
 }
 
 void console_close(struct console *c)
 {
+    json_decref(c->public_hosts);
     feed_free(&c->feed);
     throttle_free(&c->throttle);
     sessions_free(&c->sessions);

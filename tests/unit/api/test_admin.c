@@ -244,7 +244,7 @@ static void objects_are_put_patched_deleted(void **state)
     assert_int_equal(answer.status, 422);
     assert_string_equal(text_of(answer.json, "message"),
                         SITE "/cn=Configuration/cn=Connections/cn=to Paris: window-size: 99 is not "
-                             "allowed: must be 1..64");
+                             "allowed: must be 1..64 checkpoints");
     http_free(&answer);
     http(s->socket, "PATCH /v1/objects" PARIS, JSON, SLICE_LIT("[1]"), &answer);
     assert_int_equal(answer.status, 400);

@@ -448,7 +448,7 @@ static void site_files_are_applied(void **state)
     assert_int_equal(RUN(s, "apply", "--dry-run", path), 0);
     assert_string_equal(out_of(s), "* " SITE "/cn=Configuration/cn=Servers/cn=EX1 (server)\n"
                                    "    mta-password: *** -> (default)\n"
-                                   "    queue-alarm: (default) -> 7\n"
+                                   "    queue-alarm: (default) -> 7 messages\n"
                                    "+ " SITE "/cn=Recipients/cn=bob (mailbox)\n"
                                    "warning: 2 queued messages will be rerouted\n"
                                    "(dry run: nothing was changed)\n");
@@ -487,11 +487,11 @@ static void attributes_are_set(void **state)
     assert_int_equal(RUN(s, "set", PARIS, "stack=ann"), 1);
     must_hold(buf_cstr(&s->err), "there is no stack ann; there is TCP (EX1)");
     assert_int_equal(RUN(s, "set", PARIS, "window-size="), 0);
-    must_hold(out_of(s), "    window-size: 9 -> (default)\n");
+    must_hold(out_of(s), "    window-size: 9 checkpoints -> (default)\n");
     assert_int_equal(conf_int(directory_find(s->fake.directory, PARIS), "window-size"), 64);
     assert_int_equal(RUN(s, "set", PARIS, "window-size=99"), 5);
     assert_string_equal(buf_cstr(&s->err),
-                        PARIS ": window-size: 99 is not allowed: must be 1..64\n");
+                        PARIS ": window-size: 99 is not allowed: must be 1..64 checkpoints\n");
     assert_int_equal(RUN(s, "delete", PARIS, "--dry-run"), 0);
     assert_non_null(directory_find(s->fake.directory, PARIS));
     assert_int_equal(RUN(s, "delete", "to-paris"), 1);

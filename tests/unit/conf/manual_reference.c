@@ -64,10 +64,16 @@ static void put_class(struct buf *out, const struct conf_class *class_)
                    a->flags & CONF_REQUIRED ? ""
                    : a->def                 ? a->def
                                             : "none");
+        if (a->type == CONF_INT && a->def && *a->unit)
+            buf_printf(&line, " %s", a->unit);
         if (a->flags & CONF_INHERIT)
             buf_text(&line, ", or what mta-defaults says");
         if (a->flags & CONF_SECRET)
             buf_text(&line, "; secret");
+        if (a->flags & CONF_PARTNERS)
+            buf_text(&line, "; partners rely on it");
+        if (a->flags & CONF_USERS)
+            buf_text(&line, "; user agents rely on it");
         buf_printf(&line, "; %s.", conf_reload_name(a->reload));
         put_line(out, buf_cstr(&line));
         buf_free(&line);

@@ -20,13 +20,13 @@
 static const struct {
     const char *line, *error;
 } wrong_values[] = {
-    {"window-size: 0", "window-size: 0 is not allowed: must be 1..64"},
-    {"window-size: 65", "window-size: 65 is not allowed: must be 1..64"},
-    {"window-size: five", "window-size: 'five' is not an integer: must be 1..64"},
-    {"window-size: 5.0", "window-size: '5.0' is not an integer: must be 1..64"},
+    {"window-size: 0", "window-size: 0 is not allowed: must be 1..64 checkpoints"},
+    {"window-size: 65", "window-size: 65 is not allowed: must be 1..64 checkpoints"},
+    {"window-size: five", "window-size: 'five' is not an integer: must be 1..64 checkpoints"},
+    {"window-size: 5.0", "window-size: '5.0' is not an integer: must be 1..64 checkpoints"},
     {"window-size: 99999999999999999999",
-     "window-size: '99999999999999999999' is not an integer: must be 1..64"},
-    {"window-size: [5]", "window-size: [\"5\"] is not an integer: must be 1..64"},
+     "window-size: '99999999999999999999' is not an integer: must be 1..64 checkpoints"},
+    {"window-size: [5]", "window-size: [\"5\"] is not an integer: must be 1..64 checkpoints"},
     {"open-interval: 0", "open-interval: 0 is not allowed: must be 1..604800 s"},
     {"window-sise: 5",
      "window-sise: no such attribute of class connector; did you mean window-size?"},
@@ -605,7 +605,7 @@ static void one_object_can_be_changed(void **state)
 
     json_object_set_new(changes, "window-size", json_integer(0));
     assert_int_equal(directory_patch(d, PARIS, changes, &after, &errors), X4_ECONFIG);
-    check_errors(&errors, PARIS ": window-size: 0 is not allowed: must be 1..64");
+    check_errors(&errors, PARIS ": window-size: 0 is not allowed: must be 1..64 checkpoints");
     assert_int_equal(directory_patch(d, "/o=Nobody", changes, &after, &errors), X4_ENOTFOUND);
     assert_int_equal(directory_delete(d, "/o=Nobody", &after, &errors), X4_ENOTFOUND);
     assert_int_equal(directory_delete(d, STACK, &after, &errors), X4_ECONFIG);

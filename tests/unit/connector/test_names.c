@@ -168,6 +168,35 @@ static void connectors_go_while_names_are_asked(void **state)
     pair_free(&p); /* looked up still */
 }
 
+static const char *other_source(struct pair *p)
+{
+    struct connector_figures figures;
+
+    for (int look = 0; look < 2; look++) { /* The first has the name looked up. */
+        pair_advance(p, MINUTE);
+        assert_true(connector_figures(mta_find_queue(p->a.mta, p->a.connector), &figures));
+    }
+    return figures.other_source;
+}
+
+/* This network cannot tell beforehand from where a call would leave. */
+static void a_call_is_compared_with_our_public_name(void **state)
+{
+    struct pair *p = pair_new(
+        &(struct pair_options){.a_stack = "public-hosts: london.example", .a_addresses = ""});
+
+    (void)state;
+    site_send(&p->a, &letter);
+    assert_null(other_source(p));
+    sim_name(p->net, "london.example", "10.0.0.9");
+    assert_string_equal(other_source(p), "10.0.0.1");
+    sim_name(p->net, "london.example", "10.0.0.1");
+    assert_null(other_source(p));
+    sim_name(p->net, "london.example", "127.0.1.1");
+    assert_null(other_source(p));
+    pair_free(&p);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -180,6 +209,7 @@ int main(void)
         cmocka_unit_test(a_change_asks_for_new_names_only),
         cmocka_unit_test(a_slow_name_holds_no_other_up),
         cmocka_unit_test(connectors_go_while_names_are_asked),
+        cmocka_unit_test(a_call_is_compared_with_our_public_name),
     };
 
     return cmocka_run_group_tests(tests, NULL, NULL);

@@ -118,7 +118,7 @@ test('a draft survives errors, a lost x400d, a rival and a deletion', async (wor
   await ada.check('directory-lost');
   await london.start();
   await ada.click('Review');
-  await ada.sees('64 (default)');
+  await ada.sees('64 checkpoints (default)');
   await london.ctl('set', dn, 'window-size=9', 'threshold=7', `display-name=${HOSTILE}`);
   await ada.sees(HOSTILE_SHOWN);
   assert.ok(await ada.button('Apply').isDisabled());

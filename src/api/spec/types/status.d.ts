@@ -201,7 +201,10 @@ declare namespace Api {
     warnings?: Problem[];
     /** Absent: stacks and connectors name no such file. */
     certificates?: CertificateFile[];
-    listeners: { stack: Dn; local: string; serves?: 'users' }[];
+    /** hosts: by which others reach the stack; empty if the configuration does not say. */
+    listeners: { stack: Dn; local: string; serves?: 'users'; hosts?: string[] }[];
+    /** The public name of the site: the hosts of the sheet for partners. */
+    'public-hosts'?: string[];
     calls: {
       unbound: Integer;
       sources: Integer;

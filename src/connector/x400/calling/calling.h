@@ -87,6 +87,12 @@ bool x400_can_call_from(void *connector, struct slice addresses);
 /* Begins or ends the wait for a source address that this node does not have. */
 void x400_follow_address(struct x400_connector *c);
 
+/* ---- source_check.c -------------------------------------------------------------------------- */
+
+/* Returns the address from which the last call has left, or the next would, if the partner's sheet
+ * does not state it. Otherwise, and as long as that is not known, it returns NULL. */
+const char *x400_other_source(struct x400_connector *c);
+
 /* ---- mail_collection.c ----------------------------------------------------------------------- */
 
 /* Reads the connector's attributes about collecting. changed says that the configuration has

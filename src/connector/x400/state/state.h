@@ -62,6 +62,13 @@ struct x400_queue_home {
     int64_t address_until; /* so long calls wait for their source address; 0: it is here */
 };
 
+/* Whether our calls leave from where the partner expects them: calling/source_check.c. */
+struct x400_source_check {
+    struct io_addr used; /* by the last call since a change; its family is 0 if there was none */
+    int64_t due_at;
+    char other[IO_ADDR_TEXT]; /* "": all is well, or nothing is known */
+};
+
 struct x400_connector {
     struct connector base;
     struct list link; /* of x400 */
@@ -93,6 +100,7 @@ struct x400_connector {
     int64_t failing_since;   /* wall */
     int64_t busy_told_until; /* see x400_failure_is_news() */
     struct x400_collection collect;
+    struct x400_source_check source;
     struct x400_overtaking overtaking;
     struct x400_recovery recovery;
     struct x400_queue_home home;
@@ -207,6 +215,7 @@ struct x400 {
     struct io_timer *names_timer;
     int64_t names_at;         /* when it fires */
     int64_t refreshed_all_at; /* when all host names were last refreshed early */
+    json_t *own_names;        /* {public host: {addresses, due-at}} */
     struct io_timer *recheck_timer;
     struct x400_node node;
     struct x400_checkpoint_fetch checkpoint_fetch;

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Loads and saves state.json, which carries across a restart of x400-admin the accounts, the
- * sessions, and the audit events that x400d has not stored yet. A file that a later release has
- * written is left alone. */
+ * sessions, the site's public name, and the audit events that x400d has not stored yet. A file that
+ * a later release has written is left alone. */
 #include "prog/x400-admin/accounts/state_file.h"
 
 #include "base/error.h"
@@ -69,6 +69,7 @@ void state_load(struct console *c)
               EV_STR("detail", "it is unreadable or damaged; everybody signs in anew"));
     accounts_set(c->accounts, json_incref(json_object_get(all, "accounts")),
                  accounts_ticket(c->accounts));
+    c->public_hosts = json_incref(json_object_get(all, "public-hosts"));
     sessions_import(c->sessions, all);
     audit_import(c->audit, json_object_get(all, "events"));
     json_decref(all);
@@ -82,6 +83,8 @@ static char *state_text(struct console *c)
     json_object_set_new(all, "version", json_integer(STATE_VERSION));
     json_object_set_new(all, "accounts", accounts_all(c->accounts));
     json_object_set_new(all, "events", audit_export(c->audit));
+    json_object_set_new(all, "public-hosts",
+                        copy_under_lock(&c->hosts_lock, &c->public_hosts, NULL));
     text = json_dumps(all, JSON_COMPACT);
     json_decref(all);
     return text;

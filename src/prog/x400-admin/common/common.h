@@ -6,7 +6,7 @@
  * Any thread may use any part, because each has a lock of its own. A part hands out copies of its
  * JSON values and never references, since jansson does not order the last reads of one thread
  * before the freeing by another. The other members of struct console do not change while there are
- * threads, unless they are atomic. setup.c makes the parts. */
+ * threads, unless they are atomic or have a lock. setup.c makes the parts. */
 #pragma once
 
 #include "base/json.h"
@@ -23,6 +23,8 @@ struct console {
     struct conf_console conf;
     const char *state, *page; /* directories */
     char host_name[256];
+    pthread_mutex_t hosts_lock;
+    json_t *public_hosts; /* of the site, as x400d has last told them; hosts_lock protects it */
     char proxy_secret[DIGEST_TEXT]; /* the digest of the reverse proxy's secret */
     const struct handler *handlers; /* see http/request.h */
     struct log *log;

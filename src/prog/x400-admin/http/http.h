@@ -25,5 +25,6 @@ bool validate_length(struct request *request, uint64_t max);
 bool validate_session(struct request *request);
 
 /* The handler for the files of the page. A path that names no file gets index.html, because the
- * page has paths of its own. */
+ * page has paths of its own. Unless it is one of those, the status is 404, so that a monitor which
+ * guesses /healthz is not told that all is well. */
 void page_serve(struct request *request);

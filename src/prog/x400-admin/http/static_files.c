@@ -3,6 +3,7 @@
  * directory in which they are installed. */
 #include "prog/x400-admin/http/http.h"
 
+#include "base/words.h"
 #include "prog/x400-admin/common/http_syntax.h"
 
 #include <fcntl.h>
@@ -11,6 +12,11 @@
 #include <stdio.h>
 #include <sys/stat.h>
 #include <unistd.h>
+
+/* The paths of web/src/pages.ts. */
+static const char pages[] = "now|connectors|gateways|aftn|queue|events|track|route|mailboxes|"
+                            "archive|people|directory|changes|cluster|certificates|backup|"
+                            "accounts|help";
 
 static const char *type_of(const char *path)
 {
@@ -58,7 +64,13 @@ static bool serve_file(struct request *r, const char *path)
 
 void page_serve(struct request *r)
 {
-    if (!serve_file(r, r->path) && !serve_file(r, "/index.html"))
+    const char *path = r->path + strspn(r->path, "/");
+
+    if (serve_file(r, r->path))
+        return;
+    if (!serve_file(r, "/index.html"))
         reply_octets(r, MHD_HTTP_NOT_FOUND, "text/plain; charset=utf-8",
                      SLICE_LIT("The page is not installed. See page in x400-admin.conf(5).\n"));
+    else if (*path && words_find(pages, slice_make(path, strcspn(path, "/"))) < 0)
+        r->status = MHD_HTTP_NOT_FOUND;
 }

@@ -45,17 +45,28 @@ static bool is_well_formed(struct request *r)
     return !r->status;
 }
 
-/* This stops DNS rebinding: an attacker's name that resolves to our address would give the
- * attacker's page our origin. */
-static bool is_our_name(const struct console *c, const char *host)
+static bool is_among(const char *host, const json_t *names)
 {
-    struct io_addr addr;
-
-    for (size_t i = 0; i < conf_count(&c->conf.top, "names"); i++) {
-        if (strcasecmp(host, conf_item(&c->conf.top, "names", i)) == 0)
+    for (size_t i = 0; i < json_array_size(names); i++) {
+        if (slice_eq_nocase(slice_str(host),
+                            slice_str(json_string_value(json_array_get(names, i)))))
             return true;
     }
-    return !io_addr_parse(host, 0, &addr) || strcasecmp(host, "localhost") == 0 ||
+    return false;
+}
+
+/* This stops DNS rebinding: an attacker's name that resolves to our address would give the
+ * attacker's page our origin. */
+static bool is_our_name(struct console *c, const char *host)
+{
+    struct io_addr addr;
+    bool is_public;
+
+    pthread_mutex_lock(&c->hosts_lock);
+    is_public = is_among(host, c->public_hosts);
+    pthread_mutex_unlock(&c->hosts_lock);
+    return is_public || is_among(host, conf_value(&c->conf.top, "names")) ||
+           !io_addr_parse(host, 0, &addr) || strcasecmp(host, "localhost") == 0 ||
            strcasecmp(host, c->host_name) == 0 || (c->tls && https_has_name(c->tls, host));
 }
 

@@ -253,7 +253,7 @@ int https_test(struct console *c)
 
 /* The file of a peer is read only at the first call, because the peer may not have made its
  * certificate yet. */
-int https_open(struct console *c)
+int https_open(struct console *c, const json_t *public_hosts)
 {
     const int error = begin(c);
     struct tls *tls = c->tls;
@@ -266,7 +266,7 @@ int https_open(struct console *c)
         snprintf(tls->made_key, PATH_MAX, "%s/key.pem", c->state);
         certificate_file_init(&tls->own, TLS_IDENTITY, tls->made_certificate, tls->made_key, NULL);
         if (access(tls->made_certificate, F_OK))
-            why = self_signed_make(c, tls->made_certificate, tls->made_key);
+            why = self_signed_make(c, public_hosts, tls->made_certificate, tls->made_key);
     }
     if (why)
         return console_fail(X4_ECONFIG, "%s: %s", tls->made_certificate, why);

@@ -24,8 +24,9 @@ struct https_pem {
 
 /* For x400-admin -t: tries every file that the configuration names, and writes none. */
 int https_test(struct console *console);
-/* Sets console->tls and prints the fingerprint, or says on standard error why it cannot. */
-int https_open(struct console *console);
+/* Sets console->tls and prints the fingerprint, or says on standard error why it cannot. If it
+ * makes a certificate, that is also for the array of public hosts. */
+int https_open(struct console *console, const json_t *public_hosts);
 void https_free(struct tls **tls);
 /* Call it once a second. It reads the files that have changed, and warns before the certificate
  * expires. */

@@ -18,7 +18,7 @@ static bool add_name(gnutls_x509_crt_t crt, const char *name)
     const bool v6 = strchr(name, ':');
     uint8_t address[16];
 
-    if (!*name || strchr(name, '/'))
+    if (!name || !*name || strchr(name, '/'))
         return true;
     if (inet_pton(v6 ? AF_INET6 : AF_INET, name, address) == 1)
         return !gnutls_x509_crt_set_subject_alt_name(crt, GNUTLS_SAN_IPADDRESS, address,
@@ -27,7 +27,7 @@ static bool add_name(gnutls_x509_crt_t crt, const char *name)
                                                  (unsigned)strlen(name), GNUTLS_FSAN_APPEND);
 }
 
-static bool add_names(gnutls_x509_crt_t crt, const struct console *c)
+static bool add_names(gnutls_x509_crt_t crt, const struct console *c, const json_t *public_hosts)
 {
     const char *common = *c->host_name ? c->host_name : "localhost";
     bool good = !gnutls_x509_crt_set_dn(crt, "O=x400-admin", NULL) &&
@@ -39,6 +39,8 @@ static bool add_names(gnutls_x509_crt_t crt, const struct console *c)
         good = add_name(crt, conf_item(&c->conf.top, "names", i));
     for (size_t i = 0; good && i < c->conf.listener_count; i++)
         good = add_name(crt, c->conf.listeners[i].address);
+    for (size_t i = 0; good && i < json_array_size(public_hosts); i++)
+        good = add_name(crt, json_string_value(json_array_get(public_hosts, i)));
     return good;
 }
 
@@ -60,8 +62,8 @@ static bool sign(gnutls_x509_crt_t crt, gnutls_x509_privkey_t key)
            !gnutls_x509_crt_sign2(crt, crt, key, GNUTLS_DIG_SHA256, 0);
 }
 
-const char *self_signed_make(const struct console *c, const char *certificate_file,
-                             const char *key_file)
+const char *self_signed_make(const struct console *c, const json_t *public_hosts,
+                             const char *certificate_file, const char *key_file)
 {
     gnutls_datum_t crt_text = {NULL, 0}, key_text = {NULL, 0};
     gnutls_x509_privkey_t key = NULL;
@@ -71,7 +73,7 @@ const char *self_signed_make(const struct console *c, const char *certificate_fi
     if (gnutls_x509_privkey_init(&key) || gnutls_x509_crt_init(&crt) ||
         gnutls_x509_privkey_generate(key, GNUTLS_PK_ECDSA,
                                      GNUTLS_CURVE_TO_BITS(GNUTLS_ECC_CURVE_SECP256R1), 0) ||
-        !add_names(crt, c) || !sign(crt, key) ||
+        !add_names(crt, c, public_hosts) || !sign(crt, key) ||
         gnutls_x509_privkey_export2(key, GNUTLS_X509_FMT_PEM, &key_text) ||
         gnutls_x509_crt_export2(crt, GNUTLS_X509_FMT_PEM, &crt_text))
         why = "GnuTLS cannot make it";

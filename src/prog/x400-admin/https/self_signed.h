@@ -7,5 +7,5 @@
 
 /* Makes a key and a self-signed certificate for the names and addresses of the console. Returns
  * why it could not, or NULL. */
-const char *self_signed_make(const struct console *console, const char *certificate_file,
-                             const char *key_file);
+const char *self_signed_make(const struct console *console, const json_t *public_hosts,
+                             const char *certificate_file, const char *key_file);

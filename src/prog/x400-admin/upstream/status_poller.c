@@ -5,6 +5,7 @@
  * threads. */
 #include "prog/x400-admin/upstream/upstream.h"
 
+#include "conf/schema/values.h"
 #include "prog/x400-admin/accounts/state_file.h"
 #include "prog/x400-admin/common/audit.h"
 #include "prog/x400-admin/https/https.h"
@@ -121,6 +122,28 @@ static bool deliver_audit(struct console *c)
     return is_done;
 }
 
+/* Only this thread changes the hosts. Our self-signed certificate is not replaced for a new name,
+ * because monitors and other consoles trust that very one. */
+static void take_public_hosts(struct console *c, const json_t *hosts)
+{
+    const bool is_self_signed = c->tls && !conf_str(&c->conf.top, "certificate");
+
+    if (hosts == c->public_hosts || json_equal(hosts, c->public_hosts))
+        return;
+    pthread_mutex_lock(&c->hosts_lock);
+    json_decref(c->public_hosts);
+    c->public_hosts = json_deep_copy(hosts);
+    pthread_mutex_unlock(&c->hosts_lock);
+    for (size_t i = 0; is_self_signed && i < json_array_size(hosts); i++) {
+        const char *host = json_string_value(json_array_get(hosts, i));
+
+        if (host && conf_is_host_name(host) && !https_has_name(c->tls, host))
+            AUDIT(c, EVENT_CONSOLE_NAME_MISSING, EV_STR("file", https_certificate_file(c->tls)),
+                  EV_STR("host", host));
+    }
+    state_save(c);
+}
+
 static void poll_once(struct poller *w)
 {
     struct console *c = w->console;
@@ -134,6 +157,8 @@ static void poll_once(struct poller *w)
         state_save(c);
     up = result.status == 200 && post_observations(c, peers, &result) &&
          ask_parts(w, state, &result);
+    if (up)
+        take_public_hosts(c, json_object_get(json_object_get(state, "status"), "public-hosts"));
     json_object_set_new(state, "peers", peers);
     if ((up != w->up || !w->since_ms) && !c->stopping) {
         print_link_state(w, up ? NULL : result.why);

@@ -6,6 +6,7 @@
 #include "base/words.h"
 #include "cli/output/answer.h"
 #include "conf/directory/directory.h"
+#include "conf/schema/values.h"
 
 #include <stdarg.h>
 #include <string.h>
@@ -103,10 +104,12 @@ static const char *unset_text(const json_t *change, const char *other_side)
                : "(default)";
 }
 
-static void put_value(const char *attribute, const json_t *value, struct buf *out)
+/* The attribute is NULL if only a later x400d knows it. */
+static void put_value(const struct conf_attribute *attribute, const json_t *value, struct buf *out)
 {
     char party[PERSON_MAX];
-    const bool names_parties = words_index("members|deputy|owner", attribute) >= 0;
+    const bool names_parties =
+        attribute && words_index("members|deputy|owner", attribute->name) >= 0;
 
     if (names_parties && json_is_string(value)) {
         buf_text(out, party_text(json_string_value(value), party));
@@ -115,24 +118,28 @@ static void put_value(const char *attribute, const json_t *value, struct buf *ou
             buf_text(out, i ? ", " : "");
             put_value(attribute, json_array_get(value, i), out);
         }
+    } else if (attribute && json_is_integer(value)) {
+        conf_print_int(attribute, json_integer_value(value), out);
     } else {
         value_text(value, out);
     }
 }
 
-static void show_attributes(const json_t *attributes)
+static void show_attributes(const json_t *item)
 {
+    const struct conf_class *class_ = conf_class_find(x4_json_text_or(item, "class", ""));
     const char *name;
     json_t *change;
 
-    json_object_foreach((json_t *)(uintptr_t)attributes, name, change)
+    json_object_foreach(json_object_get(item, "attributes"), name, change)
     {
+        const struct conf_attribute *a = class_ ? conf_attribute_find(class_, name) : NULL;
         struct buf from, to;
 
         buf_init(&from, PATH_MAX_LEN);
         buf_init(&to, PATH_MAX_LEN);
-        put_value(name, json_object_get(change, "from"), &from);
-        put_value(name, json_object_get(change, "to"), &to);
+        put_value(a, json_object_get(change, "from"), &from);
+        put_value(a, json_object_get(change, "to"), &to);
         if (!show_long_list(name, change, !from.error && !to.error))
             print_line(stdout, "    %s: %s -> %s%s", name,
                        from.len && buf_cstr(&from) ? buf_cstr(&from) : unset_text(change, "to"),
@@ -173,7 +180,7 @@ static void show_object(const json_t *item, bool by_name)
         printf("%s %s (%s)", mark, x4_json_text_or(item, "object", ""), class_name);
     printf("%s%s\n", new_dn ? " is renamed to " : "", new_dn ? conf_dn_leaf(new_dn) : "");
     if (*mark == '*')
-        show_attributes(json_object_get(item, "attributes"));
+        show_attributes(item);
 }
 
 void show_difference(const json_t *json, size_t most)
@@ -293,7 +300,7 @@ static void tell_changes(const json_t *json)
     else
         print_change_verdict(json, "Changed", "change", "%zu objects", json_array_size(changes));
     if (is_edit)
-        show_attributes(json_object_get(first, "attributes"));
+        show_attributes(first);
     else if (!is_one)
         show_difference(json, READABLE_OBJECTS);
     show_consequences(json);

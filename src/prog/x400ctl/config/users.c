@@ -7,6 +7,7 @@
 #include "base/units.h"
 #include "base/words.h"
 #include "conf/schema/dn.h"
+#include "conf/schema/values.h"
 #include "prog/x400ctl/request/answer.h"
 
 #include <limits.h>
@@ -150,21 +151,27 @@ static json_t *read_password(void)
     return password;
 }
 
-/* Nobody can call a wildcard, so the name of this machine takes its place. */
-static void describe_listener(struct ctl *ctl, const json_t *listener, char text[ANSWER_SIZE])
+/* Prints where to call a stack. Without a public name, that of this machine has to serve. */
+static void tell_where_to_call(struct ctl *ctl, const json_t *listener, size_t *count)
 {
-    const char *local = x4_json_text_or(listener, "local", ""), *tls = "off";
+    const char *port = strrchr(x4_json_text_or(listener, "local", ""), ':'), *tls = "off";
+    const json_t *hosts = json_object_get(listener, "hosts");
     struct request r = request_begin(ctl, "GET", "/v1/objects");
-    char host[HOST_NAME_MAX + 1] = "";
+    char machine[HOST_NAME_MAX + 1] = "";
 
-    if ((slice_has_prefix(slice_str(local), "0.0.0.0:") ||
-         slice_has_prefix(slice_str(local), "[::]:")) &&
-        gethostname(host, sizeof(host)) == 0)
-        local = strrchr(local, ':');
+    gethostname(machine, sizeof(machine) - 1);
     request_append_dn(&r, NULL, x4_json_text(listener, "stack"));
     if (request_send(&r))
         tls = x4_json_text_or(json_object_get(r.json, "object"), "tls", tls);
-    snprintf(text, ANSWER_SIZE, "%s%s, TLS %s", host, local, tls);
+    for (size_t i = 0; port && (i == 0 || i < json_array_size(hosts)); i++) {
+        const char *host = json_string_value(json_array_get(hosts, i));
+        const bool is_v6 = host && strchr(host, ':');
+
+        if (!host || !conf_is_prefix(host))
+            print_fact((*count)++ ? "" : "Calls", "%s%s%s%s, TLS %s%s", is_v6 ? "[" : "",
+                       host ? host : machine, is_v6 ? "]" : "", port, tls,
+                       host ? "" : " (this machine; public-hosts sets another name)");
+    }
     request_end(&r);
 }
 
@@ -173,7 +180,7 @@ static void tell_how_to_bind(struct ctl *ctl, const char *mailbox)
 {
     struct request r = request_begin(ctl, "GET", "/v1/people");
     size_t i, count = 0;
-    char text[ANSWER_SIZE], last[ANSWER_SIZE] = "";
+    const char *last = "";
     json_t *listener;
 
     request_append_dn(&r, NULL, mailbox);
@@ -187,12 +194,10 @@ static void tell_how_to_bind(struct ctl *ctl, const char *mailbox)
     request_send(&r);
     json_array_foreach(json_object_get(r.json, "listeners"), i, listener)
     {
-        if (!x4_json_text_is(listener, "serves", "users"))
-            continue;
-        describe_listener(ctl, listener, text);
-        if (strcmp(text, last) != 0)
-            print_fact(count++ ? "" : "Calls", "%s", text);
-        memcpy(last, text, sizeof(last));
+        if (x4_json_text_is(listener, "serves", "users") &&
+            !x4_json_text_is(listener, "stack", last))
+            tell_where_to_call(ctl, listener, &count);
+        last = x4_json_text_or(listener, "stack", "");
     }
     if (request_end(&r) == EXIT_DONE && count == 0)
         suggest_command("no stack listens for users yet", "user", "listen", NULL);

@@ -5,7 +5,7 @@ import { count, nameOf, plural } from '../../format';
 import { Button, Text } from '../../ui';
 import { parentOf } from '../directory/names';
 import { TAKES_EFFECT, useSchema } from '../directory/schema';
-import { HIDDEN, valueText } from '../directory/values';
+import { HIDDEN, textWithUnit, valueText } from '../directory/values';
 import './changes.css';
 
 const OBJECTS_AT_ONCE = 50;
@@ -24,11 +24,8 @@ export function sideText(
   const text =
     field?.['x-refers'] && value
       ? `${nameOf(String(value))} in ${nameOf(parentOf(String(value)))}`
-      : valueText(value);
-  const unit = typeof value === 'number' && field?.['x-unit'];
-  return [text, unit, change[which] === null && text !== 'none' && '(default)']
-    .filter(Boolean)
-    .join(' ');
+      : textWithUnit(value, field);
+  return [text, change[which] === null && text !== 'none' && '(default)'].filter(Boolean).join(' ');
 }
 
 /** Of a list, the items that the other side lacks are marked; of a long one only those are shown. */

@@ -4,7 +4,7 @@ import { plural } from '../../format';
 import { useApi } from '../../resource';
 import { Notice, Text, Time } from '../../ui';
 import { mergeLists, missingFrom } from './list-merge';
-import { HIDDEN, ownValues, same, valueText, type Value } from './values';
+import { HIDDEN, ownValues, same, textWithUnit, valueText, type Value } from './values';
 
 export type Side = 'theirs' | 'yours';
 
@@ -100,8 +100,11 @@ export function Conflict({ lines, schema, choice, onChoose }: ConflictProps) {
     if (line.merged && which !== 'then') return <Text>{editText(line.then, value)}</Text>;
     if (line.merged && itemsOf(value).length > ITEMS_NAMED)
       return plural(itemsOf(value).length, 'item');
-    const secret = schema.properties[line.name]?.format === 'password';
-    return <Text>{value == null ? 'not set' : valueText(secret ? HIDDEN : value)}</Text>;
+    const attribute = schema.properties[line.name];
+    const secret = attribute?.format === 'password';
+    return (
+      <Text>{value == null ? 'not set' : textWithUnit(secret ? HIDDEN : value, attribute)}</Text>
+    );
   }
   function cell(line: Line, side: Side) {
     if (!line.meets)

@@ -5,7 +5,7 @@ import { Button, HelpLink, Text } from '../../ui';
 import type { Draft } from './draft';
 import { objectHref } from './names';
 import { TAKES_EFFECT, type Attribute } from './schema';
-import { ownValues, same, tidy, valueText, type Value } from './values';
+import { ownValues, same, tidy, textWithUnit, type Value } from './values';
 import { ListWidget } from './widgets/lists';
 import { RecipientWidget } from './widgets/recipient';
 import { ScheduleWidget } from './widgets/schedule';
@@ -102,7 +102,7 @@ export function AttributeField({ attribute, ...subject }: Subject & { attribute:
                 ) : (
                   <a href={`${objectHref(otherwise.from)}#${name}`}>site’s default</a>
                 )}
-                {setHere && ` is ${valueText(otherwise.value)}`}
+                {setHere && ` is ${textWithUnit(otherwise.value, attribute)}`}
               </span>
               {setHere && (
                 <Button small need="configure" aria-label={`Reset ${label}`} onClick={reset}>

@@ -36,6 +36,12 @@ export function valueText(value?: Value | Api.AddressSpace): string {
   return `C=${value.country}; A=${value.admd ?? ' '}${value.prmd ? `; P=${value.prmd}` : ''}`;
 }
 
+/** The same, with the attribute's unit behind a number. */
+export function textWithUnit(value: Value | undefined, attribute?: Api.AttributeSchema): string {
+  const unit = attribute?.type === 'integer' && /^\d+$/.test(String(value)) && attribute['x-unit'];
+  return unit ? `${valueText(value)} ${unit}` : valueText(value);
+}
+
 const SCALES: Record<string, number>[] = [
   { d: 86400, h: 3600, min: 60, s: 1 },
   { GiB: 2 ** 20, MiB: 2 ** 10, KiB: 1 },

@@ -68,6 +68,19 @@ function StackDialog({ server, onClose }: { server: Api.Dn; onClose: () => void 
   );
 }
 
+/** The stacks by host and port. Without a public name, the browser's name for us has to serve. */
+function placesOf(listeners: Api.Status['listeners']): Map<string, string> {
+  const places = new Map<string, string>();
+  for (const { stack, local, hosts = [] } of listeners) {
+    const names = hosts
+      .filter((host) => !host.includes('/'))
+      .map((host) => (host.includes(':') ? `[${host}]` : host));
+    for (const name of names.length ? names : [location.hostname])
+      places.set(name + local.slice(local.lastIndexOf(':')), stack);
+  }
+  return places;
+}
+
 export function WhereUsersCall() {
   const [open, setOpen] = useState(false);
   const status = live.status.value;
@@ -83,10 +96,10 @@ export function WhereUsersCall() {
       {listeners.length > 0 ? (
         <p>
           User agents call{' '}
-          {listeners.map(({ stack, local }, i) => (
-            <span key={local}>
+          {[...placesOf(listeners)].map(([place, stack], i) => (
+            <span key={place}>
               {i > 0 && ' or '}
-              <a href={objectHref(stack)}>{local}</a>
+              <a href={objectHref(stack)}>{place}</a>
             </span>
           ))}
           .

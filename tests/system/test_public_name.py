@@ -1,0 +1,56 @@
+# SPDX-License-Identifier: Apache-2.0
+"""Partners, users and browsers are given one name, and our calls are held to it."""
+import ssl
+
+from harness.api import Api
+from harness.console import Client, Console, trust
+from harness.mta import wait_for
+from harness.site import Place, site
+
+NAME, NEW_NAME = 'mta.acme.example', 'x400.acme.example'
+
+
+def test_users_and_the_console_have_the_name_of_the_site(world):
+    here = Place('london')
+    stack = {'local-addresses': ['192.0.2.10'], 'freebind': True}
+    mta = trust(world.mta(here, site(here, stack={**stack, 'public-hosts': [NAME]}))).start()
+    mta.ctl('user', 'listen', '--address', '192.0.2.10', 'port=0', 'freebind=true', 'tls=off')
+    assert f'{NAME}:' in mta.run('user', 'password', 'ann', text_input=b'some secret words\n')[1]
+
+    def status(host):
+        return Client(console).ask('GET', '/session', headers={'Host': host}).status
+
+    console = Console(mta).start()
+    try:
+        made = console.certificate.read_text()
+        assert NAME.encode() in ssl.PEM_cert_to_DER_cert(made)
+        assert (status(NAME), status(NEW_NAME)) == (200, 421)
+        assert 'whoever has the old' in mta.ctl('set', here.stack, f'public-hosts={NEW_NAME}')['warnings'][0]
+        mta.wait_event(20950)
+        assert status(NEW_NAME) == 200 and len(mta.events(20950)) == 1
+        console.stop()
+        mta.stop()
+        console.start()
+        assert status(NEW_NAME) == 200 and console.certificate.read_text() == made
+    finally:
+        console.stop()
+
+
+def test_calls_that_would_leave_from_another_address(world):
+    here, paris = Place('london'), Place('paris')
+    stack = {'local-addresses': [], 'port': 0, 'public-hosts': [here.address]}
+    mta = world.mta(here, site(here, [paris], stack=stack)).start()
+
+    def sheet():
+        return Api(mta).get('/v1/partner', connector=here.connector(paris))['sheet']
+
+    wait_for(lambda: 'unexpected address' in mta.run('health')[1], 'the warning')
+    for dn, name, value in ((here.stack, 'behind-nat', 'true'), (here.stack, 'local-addresses', here.address),
+                            (here.connector(paris), 'schedule', 'remote-initiated')):
+        assert 'leave from 127.0.0.1' in sheet()
+        mta.ctl('set', dn, f'{name}={value}', *(['two-way-alternate=true'] if name == 'schedule' else []))
+        assert '127.0.0.1' not in sheet()
+        mta.ctl('set', dn, f'{name}=')
+    mta.ctl('set', here.connector(paris), 'local-address=127.0.0.1')
+    assert '127.0.0.1' in sheet() and 'leave from' not in sheet()
+    wait_for(lambda: mta.run('health')[0] == 0, 'the end of the warning')
