@@ -1,4 +1,5 @@
-lib_api = static_library('api', ['body.c', 'path.c', 'rights.c', 'routes.c', 'target.c'],
+lib_api = static_library('api',
+  ['body.c', 'path.c', 'rights.c', 'routes.c', 'side_programs.c', 'target.c'],
   c_args: seldom_run,
   include_directories: src_inc, dependencies: [dep_lib_base, dep_jansson])
 dep_lib_api = declare_dependency(link_with: lib_api, include_directories: src_inc,
