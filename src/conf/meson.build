@@ -7,7 +7,7 @@ lib_conf = static_library('conf',
    'directory/membership_index.c', 'directory/naming.c', 'directory/new_object.c',
    'directory/partner_sheet.c',
    'directory/parties.c', 'directory/rename.c', 'directory/search.c', 'directory/sorted.c', 'directory/drop_mailbox.c',
-   'directory/typed_address.c', 'directory/aftn.c',
+   'directory/typed_address.c', 'directory/aftn.c', 'directory/served.c',
    'document/document.c', 'document/error.c', 'document/yaml_print.c',
    'node/aftn.c', 'node/console.c', 'node/keys.c', 'node/node.c',
    'schema/dn.c', 'schema/domain.c', 'schema/get.c', 'schema/lookup.c', 'schema/normal_form.c',
@@ -16,6 +16,6 @@ lib_conf = static_library('conf',
    'sheet/addresses.c', 'sheet/aliases.c', 'sheet/attributes.c', 'sheet/cells.c', 'sheet/columns.c',
    'sheet/export.c', 'sheet/import.c', 'sheet/internet.c', 'sheet/parties.c', 'sheet/rows.c', 'sheet/amc.c'],
   include_directories: src_inc,
-  dependencies: [dep_lib_oraddr, dep_lib_route, dep_lib_mixer_address, dep_lib_amhs_address, dep_lib_clock, dep_yaml, dep_jansson])
+  dependencies: [dep_lib_api, dep_lib_oraddr, dep_lib_route, dep_lib_mixer_address, dep_lib_amhs_address, dep_lib_clock, dep_yaml, dep_jansson])
 dep_lib_conf = declare_dependency(link_with: lib_conf, include_directories: src_inc,
-  dependencies: [dep_lib_oraddr, dep_lib_route, dep_lib_mixer_address, dep_lib_amhs_address, dep_lib_clock, dep_yaml, dep_jansson])
+  dependencies: [dep_lib_api, dep_lib_oraddr, dep_lib_route, dep_lib_mixer_address, dep_lib_amhs_address, dep_lib_clock, dep_yaml, dep_jansson])

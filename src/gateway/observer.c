@@ -1,7 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* The two threads by which operators see a gateway in x400d. One posts its state and observations
  * to /v1/observations, as soon as there is news and at least every two seconds. The other tries the
- * gateway's other side when no message has done so for a while, which may take long.
+ * gateway's other side when no message has done so for a while, and tests a way on which mail has
+ * failed, both of which may take long.
  *
  * They have a connection to x400d of their own, and share no lock with a thread that passes mail
  * while they wait. */
@@ -15,6 +16,7 @@
 #include "gateway/p1/credentials.h"
 #include "gateway/p1/p1.h"
 #include "gateway/settings/in_force.h"
+#include "gateway/state/state.h"
 
 #include <stdlib.h>
 
@@ -57,13 +59,15 @@ static unsigned call(struct observer *o, const char *target, struct slice body)
                               .length = (int64_t)body.len,
                               .patience_s = o->is_stopping ? LAST_PATIENCE_S : PATIENCE_S,
                               .stopping = &o->interrupted});
+    json_t *answer;
     unsigned status;
 
     if (c && body.len)
         api_call_write(c, body);
     status = c ? api_call_status(c) : 0;
-    if (status)
-        json_decref(api_call_read_json(c));
+    answer = status ? api_call_read_json(c) : NULL;
+    observations_adopt_flows(o->gateway->observations, json_object_get(answer, "flows"));
+    json_decref(answer);
     api_call_close(&c);
     return status;
 }
@@ -158,11 +162,31 @@ static void *keep_telling(void *ctx)
     return NULL;
 }
 
+/* Takes the steps of a message, as far as that goes without one. */
+static void test_way(const struct gateway *g, enum gateway_way way)
+{
+    struct why why;
+    int error;
+
+    if (way == WAY_OUT && p1_check_other_side(g))
+        return; /* That has been noted. */
+    error = state_try(g->state, &why);
+    if (!error && g->program->test)
+        error = g->program->test(g, &why);
+    if (!error && way == WAY_IN)
+        error = p1_pool_try(g->pool, clock_ms() + (int64_t)PATIENCE_S * SECOND_MS, &why);
+    observe_way(g, way, error ? WAY_TEST_FAILED : WAY_TEST_PASSED, why.text);
+}
+
 static void *keep_checking(void *ctx)
 {
     const struct gateway *g = ((struct observer *)ctx)->gateway;
 
     while (connection_is_quiet(g->stop, clock_ms() + SECOND_MS)) {
+        for (enum gateway_way way = WAY_IN; way < WAYS; way++) {
+            if (observations_need_test(g->observations, way))
+                test_way(g, way);
+        }
         if (observations_need_check(g->observations))
             p1_check_other_side(g);
     }

@@ -4,7 +4,6 @@
 #include "management/control.h"
 
 #include "base/error.h"
-#include "management/attention/drop_folders.h"
 #include "management/attention/flows.h"
 #include "management/attention/notify.h"
 #include "management/cluster_link.h"
@@ -58,10 +57,9 @@ struct control *control_new(const struct control_params *params)
     c->statistics = queue_statistics_new(c);
     c->disk_usage = disk_usage_new(c);
     c->dead_letters = dead_letters_new(c);
-    c->drop_watch = drop_watch_new(c);
     c->late_deliveries = late_deliveries_new(c);
     if (!c->recorder || !c->late_deliveries || !c->statistics || !c->disk_usage ||
-        !c->dead_letters || !c->drop_watch || (store_is_shared(control_store(c)) && !join(c)))
+        !c->dead_letters || (store_is_shared(control_store(c)) && !join(c)))
         control_free(&c);
     return c;
 }
@@ -117,7 +115,6 @@ void control_free(struct control **handle)
     task_free(c->statistics);
     task_free(c->disk_usage);
     task_free(c->dead_letters);
-    task_free(c->drop_watch);
     task_free(c->late_deliveries);
     queue_cache_forget(c);
     free(c);

@@ -159,4 +159,4 @@ def test_one_gateway_serves_all_nodes(lab):
     lab.end(beside, signal.SIGTERM)
     send(heir)
     assert not post()
-    wait_for(lambda: seen_by(heir) == ('running', 'tested'), 'its silence is no alarm', every=0.2)
+    wait_for(lambda: seen_by(heir) == ('blocked', 'tested'), 'the other nodes miss it', every=0.2)

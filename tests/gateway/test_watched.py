@@ -53,7 +53,7 @@ def test_x400d_has_the_words_of_postfix_and_the_refusals(office):
     until(office, 'running', 'told')  # without any mail or call
 
 
-def test_a_killed_gateway_is_found_and_a_silent_one_is_not_blamed(office):
+def test_a_killed_gateway_is_found_and_a_silent_one_can_be_excused(office):
     until(office, 'running', 'told')
     office.gateway.kill()
     assert 'cannot be reached' in until(office, 'stopped', 'tested')['why']
@@ -63,6 +63,9 @@ def test_a_killed_gateway_is_found_and_a_silent_one_is_not_blamed(office):
     # Without the control socket it tells nothing, like a gateway of release 0.2.0.
     office.gateway.configure({'control': None, 'directory': str(office.mta.seed)})
     office.gateway.start()
+    assert until(office, 'blocked', 'tested')['silent']
+    [alarm] = [m for m in Api(office.mta).get('/v1/attention') if m['rule'] == 'gateway-blocked']
+    Api(office.mta).post('/v1/attention', {'id': alarm['id'], 'dismiss': True})
     assert 'version' not in until(office, 'running', 'tested')
     assert not stopped_by(office) and not office.mta.events(20062)
 

@@ -168,6 +168,7 @@ def test_non_receipt(mta):
     drop.once()
     mta.ctl('mailbox', 'delete', 'bob', mta.messages('bob')[0]['id'])
     wait_for(lambda: drop.once().states('bob') == ['not-read'], 'the notification')
+    assert len(drop.names('bob/warnings')) == 1 and 'bob/warnings' in matters(mta)['folders']
 
 
 def test_only_whole_plain_files_are_taken(mta, drop):
@@ -265,8 +266,15 @@ def test_silence_raises_an_alarm_also_after_a_rename(mta, drop):
     Api(mta).post('/v1/observations', {'drop-mailbox': 'ann', 'folders': 'one', 'valid-s': 1})
     mta.ctl('rename', 'ann', 'edi')
     wait_for(lambda: 'edi: x400drop does not run' in str(matters(mta)), 'the alarm')
+    assert 'folders-stopped' in matters(mta.restart())
     mta.ctl('set', 'edi', 'drop-folders=false')
     assert not matters(mta)
+
+
+def test_a_restart_of_x400drop_ends_no_alarm(mta, drop):
+    for said, holds in ({'stuck': 'no room'}, True), ({'starting': True}, True), ({}, False):
+        Api(mta).post('/v1/observations', {'drop-mailbox': 'ann', 'folders': 'one', 'valid-s': 60, **said})
+        assert ('folders-stopped' in matters(mta)) == holds
 
 
 def test_folders_that_were_replaced_do_not_count_against_the_limit(mta, drop):

@@ -3,9 +3,11 @@
 has said. What takes a wait, such as finding a dead gateway, is in tests/gateway/test_watched.py."""
 import contextlib
 import http.server
+import json
 import shlex
 import socket
 import socketserver
+import sqlite3
 import threading
 import time
 
@@ -13,9 +15,9 @@ import pytest
 
 from harness.api import Api
 from harness.crossing import SENDER, letter
-from harness.gateway import DOMAIN, Gateway, gateway_dn
+from harness.gateway import DOMAIN, Gateway, gateway_dn, gateway_objects
 from harness.mta import wait_for
-from harness.site import Place, connector
+from harness.site import Place, connector, site
 from harness.steps import MailServer
 
 REFUSED, FOLDED, DENIED, NOT_CONFIGURED = 20511, 20499, 20061, 20503
@@ -223,6 +225,34 @@ def test_a_connector_that_calls_another_port(x):
     until(x, 'running')
 
 
+def test_a_gateway_keeps_the_connector_that_a_released_site_file_implies(world):
+    def named():
+        return api.get(f'/v1/objects{dn}')['object'].get('connector', '').rpartition('=')[2]
+
+    def is_stored():
+        mta.stop()
+        with contextlib.closing(sqlite3.connect(mta.store / 'store.db')) as db:
+            [(text,)] = db.execute('SELECT json FROM entries WHERE dn = ?', [dn])
+        mta.start()
+        return 'connector' in json.loads(text)
+
+    here, gate, partner = Place('london'), Place('gate'), Place('partner')
+    dn, objects = gateway_dn(here), gateway_objects(here, gate)
+    mta = world.mta(here, site(here, [partner], **{'address-spaces': ['*']})).start()
+    api = Api(mta)
+    api.post('/v1/apply', {'objects': {dn: objects[dn]}})
+    assert not named()
+    api.post('/v1/apply', {'objects': objects})
+    assert not api.post('/v1/apply', {'objects': objects})['changes']
+    # Nodes and gateways of release 0.3.0 would refuse the attribute.
+    assert not is_stored() and named() == 'to gate'
+    assert 'connector' not in api.get('/v1/objects', **{'class': 'gateway'})['objects'][dn]
+    mta.ctl('rename', 'to gate', 'out')
+    assert 'Internet' in mta.run('delete', 'out')[2]
+    mta.ctl('set', 'out', 'address-spaces=C=XA')
+    assert is_stored() and named() == 'out'
+
+
 def observations(x, serial, events=(), **more):
     counts = dict.fromkeys(['to-x400', 'from-x400', 'refused', 'returned', 'deferred'], 0)
     gateway = {'program': 'x400gw', 'version': '9', 'mta-name': 'gate', 'started-ms': 1, 'stopping': False,
@@ -268,6 +298,10 @@ def test_a_gateway_cannot_forge_events_or_fill_the_store(x):
     assert post(observations(x, 5, **{'other-side': denied})) == 200
     advice = until(x, 'blocked')['advice']
     assert 'postdrop' in advice and 'Start that server' not in advice
+
+    assert 'gateway-outdated' not in texts
+    assert post(observations(x, 6, version='0.3.0')) == 200
+    assert 'release 0.3.0 does not keep the rules' in x.mta.run('health')[1]
 
 
 def test_an_mta_of_release_0_2_0_gets_no_observations(x, world):

@@ -5,6 +5,7 @@
 #pragma once
 
 #include "api/server/backend.h"
+#include "api/spec/side_programs.h"
 #include "log/event.h"
 
 #include <sys/types.h>
@@ -17,11 +18,12 @@ struct admin_params {
     gid_t group;        /* its group; members may write. (gid_t)-1: none */
     uid_t owner;        /* this uid, and root, may write. Others may read if the socket's mode
                          * lets them in */
-    bool has_console;
-    uid_t console; /* this uid asks on behalf of people: x400-admin */
-    /* The users of x400gw, x400aftn and x400drop may only do what programs.c lists, even if they
-     * are in the group. */
-    uid_t gateway, aftn, drop;
+    /* The users of the side programs, who have only the rights of their rows even if they are in
+     * the group. */
+    struct admin_side_user {
+        bool exists;
+        uid_t uid;
+    } side_users[SIDE_PROGRAMS];
     const char *version;
     const struct admin_backend *backend;
     void *backend_ctx;

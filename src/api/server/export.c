@@ -32,13 +32,23 @@ struct site_export {
     const struct conf_object *last; /* the object that was printed last */
 };
 
+/* Gateways fetch their settings by class, and those of release 0.3.0 refuse an attribute that they
+ * do not know. */
+static json_t *object_json(const struct site_export *e, const struct conf_object *object)
+{
+    json_t *json = conf_object_json(object, e->secrets, e->effective);
+
+    if (e->class_ && !e->effective)
+        json_object_del(json, "connector");
+    return json;
+}
+
 static void print_object(const struct site_export *e, const struct conf_object *object,
                          struct buf *out)
 {
     const struct format *f = e->format;
     const size_t head = strlen(f->head), around = head + strlen(f->tail);
-    json_t *file = json_pack("{s:{s:o}}", "objects", object->dn,
-                             conf_object_json(object, e->secrets, e->effective));
+    json_t *file = json_pack("{s:{s:o}}", "objects", object->dn, object_json(e, object));
     char *text = !file           ? NULL
                  : f->json_flags ? json_dumps(file, f->json_flags)
                                  : conf_yaml_print(file);

@@ -7,8 +7,6 @@
 #include <sys/socket.h>
 
 enum { GROUPS_MAX = 1024, HEADER_MAX = 4 * ADMIN_USER_MAX };
-/* A node of release 0.3.0 demands these rights when a gateway's request is passed on to it. */
-enum { OF_GATEWAYS = API_VIEW | API_OBSERVE };
 
 /* Is the group among the peer's supplementary ones? */
 static bool has_group(int fd, gid_t group)
@@ -38,27 +36,27 @@ static struct peer peer_of(const struct admin *admin, struct MHD_Connection *con
     struct peer peer = {.rights = API_VIEW, .name = "root"};
     struct ucred ids;
     socklen_t size = sizeof(ids);
-    bool member;
+    unsigned of_programs = 0;
+    bool member, is_program = false;
 
     if (!info || getsockopt(info->connect_fd, SOL_SOCKET, SO_PEERCRED, &ids, &size) != 0)
         return (struct peer){.rights = API_VIEW, .name = "unknown"};
     if (ids.uid != 0)
         snprintf(peer.name, sizeof(peer.name), "uid %lu", (unsigned long)ids.uid);
-    peer.console = params->has_console && ids.uid == params->console;
+    for (size_t i = 0; i < SIDE_PROGRAMS; i++) {
+        if (!params->side_users[i].exists || params->side_users[i].uid != ids.uid)
+            continue;
+        is_program = true;
+        peer.console |= i == SIDE_CONSOLE;
+        of_programs |= side_programs[i].rights;
+    }
     member = params->group != (gid_t)-1 &&
              (ids.gid == params->group || has_group(info->connect_fd, params->group));
-    /* Console, gateways and x400drop are in the group only to open the socket. */
-    if (ids.uid == 0 || ids.uid == params->owner ||
-        (member && !peer.console && ids.uid != params->gateway && ids.uid != params->drop &&
-         ids.uid != params->aftn))
+    /* Side programs are in the group only to open the socket. */
+    if (ids.uid == 0 || ids.uid == params->owner || (member && !is_program))
         peer.rights = API_EVERYTHING | API_OBSERVE | API_AFTN;
-    else if (peer.console)
-        peer.rights = 0;
-    else if (ids.uid == params->aftn || ids.uid == params->gateway)
-        peer.rights = OF_GATEWAYS | (ids.uid == params->aftn ? API_AFTN_GATEWAY | API_AFTN : 0U) |
-                      (ids.uid == params->gateway ? API_MAIL_GATEWAY : 0U);
-    else if (ids.uid == params->drop)
-        peer.rights = API_DROP;
+    else if (is_program)
+        peer.rights = peer.console ? 0 : of_programs;
     return peer;
 }
 
@@ -125,7 +123,7 @@ bool admin_peer_may(struct admin_reply *reply, unsigned rights, char *why, size_
         snprintf(why, size,
                  "%s is not the admin-user of the node file, so it may not ask for others",
                  peer.name);
-    else if (!has)
+    else if (!has && peer.console)
         snprintf(why, size, "the admin-user must send the header X400-As with a name and a role");
     else if (person || (rights & (API_CONSOLE | API_OBSERVE)))
         snprintf(why, size, "%s may not do this; it takes %s", reply->user,

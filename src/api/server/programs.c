@@ -77,7 +77,7 @@ bool admin_admit_originator(struct request *request, const json_t *envelope)
 {
     const struct admin *admin = request->reply.admin;
     const char *originator = x4_json_text(envelope, "originator");
-    const bool is_drop = request->reply.rights == API_DROP;
+    const bool is_drop = request->reply.rights & API_DROP;
 
     if ((request->reply.rights & API_CONFIGURE) ||
         (is_drop ? conf_drop_mailbox_at(request_directory(request), originator)

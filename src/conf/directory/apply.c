@@ -228,6 +228,7 @@ static int apply(struct run run, const struct conf_document *document, enum dire
     int result;
 
     *out = NULL;
+    run.builder.is_loading = run.loading;
     read_head(&run, document);
     if (errors->count == 0)
         put_objects(&run, json_object_get(document->root, "objects"),

@@ -286,6 +286,16 @@ static int link_contacts(const struct builder *b, const struct directory *from,
     return error;
 }
 
+/* What is loaded must not depend on the snapshot before, or the nodes of a cluster could differ. */
+static int link_gateways(const struct builder *b, const struct directory *from,
+                         struct directory *directory)
+{
+    struct builder copies = {.items = NULL};
+
+    conf_connect_gateways(b->is_loading ? NULL : from, directory, &copies);
+    return copies.count || copies.failed ? put_copies(directory, &copies) : X4_OK;
+}
+
 /* ---- the whole ------------------------------------------------------------------------------- */
 
 static int build(struct builder *b, const struct directory *from, bool replace,
@@ -320,7 +330,7 @@ static int build(struct builder *b, const struct directory *from, bool replace,
     error = conf_index_addresses(from, directory, errors);
     if (!error)
         error = conf_index_memberships(from, directory);
-    return error ? error : errors->count > 0 ? X4_ECONFIG : X4_OK;
+    return error ? error : errors->count > 0 ? X4_ECONFIG : link_gateways(b, from, directory);
 }
 
 int conf_builder_finish(struct builder *b, const struct directory *from, bool replace,

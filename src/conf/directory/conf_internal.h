@@ -88,7 +88,8 @@ struct builder {
         size_t order;
     } * items;
     size_t count, cap;
-    bool failed; /* out of memory */
+    bool failed;     /* out of memory */
+    bool is_loading; /* The objects come from the store. */
 };
 
 /* Adds a new entry, or the existing one of an object that is removed or unchanged. Takes over the
@@ -142,6 +143,12 @@ int conf_index_aftn(const struct directory *before, struct directory *after,
                     struct conf_errors *errors);
 void conf_aftn_unref(struct aftn_editions *editions);
 void conf_check_aftn_gateway(const struct slot *slot, struct conf_errors *errors);
+/* Mark in directory.objects: a side program serves it. */
+#define CONF_MARK_SERVED (2u << CONF_CLASS_COUNT)
+/* Adds copies, with a connector, of the gateways that name none. Each keeps the one that it had in
+ * before, which may be NULL. */
+void conf_connect_gateways(const struct directory *before, const struct directory *after,
+                           struct builder *copies);
 /* Sorts by the attributes that name the unit, then by the rest. */
 int conf_address_compare(const void *a, const void *b);
 /* Turns a key of or_address_key() into the text of an address_key. */

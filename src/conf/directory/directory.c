@@ -4,6 +4,7 @@
 
 #include "base/error.h"
 #include "conf/directory/conf_internal.h"
+#include "conf/directory/served.h"
 #include "conf/schema/values.h"
 
 #include <assert.h>
@@ -114,7 +115,8 @@ static unsigned marks_of(const void *item)
 {
     const struct slot *slot = item;
 
-    return 1u << slot->object.class_->id | conf_party_marks(slot->entry);
+    return 1u << slot->object.class_->id | conf_party_marks(slot->entry) |
+           (conf_served_by(&slot->object) ? CONF_MARK_SERVED : 0);
 }
 
 static void take_address(void *item)

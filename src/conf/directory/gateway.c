@@ -135,13 +135,28 @@ static int add_gateway(struct directory *directory, struct sorted_at at, struct 
     return m.error;
 }
 
+/* A gateway that comes without its connector is a new entry each time, but maps as it did. */
+static void note_other_map(void *differs, void *before, void *after)
+{
+    const struct slot *old = before, *slot = after;
+    const unsigned class_ = 1u << (old ? old : slot)->object.class_->id;
+    json_t *was = old && slot && class_ == GATEWAYS ? json_copy(old->entry->json) : NULL;
+
+    json_object_del(was, "connector");
+    if (class_ & (GATEWAYS | LINES))
+        *(bool *)differs |= !was || !json_equal(was, slot->entry->json);
+    json_decref(was);
+}
+
 int conf_index_gateways(const struct directory *before, struct directory *after,
                         struct conf_errors *errors)
 {
     struct sorted_at at = sorted_first(&after->objects, GATEWAYS);
     int error = X4_OK;
+    bool differs = false;
 
-    if (before->gateways && !(conf_changed_classes(before, after) & (GATEWAYS | LINES))) {
+    sorted_compare(&before->objects, &after->objects, note_other_map, &differs);
+    if (before->gateways && !differs) {
         after->gateways = before->gateways;
         after->gateways->refs++;
         return X4_OK;

@@ -207,6 +207,7 @@ static void add_gateway_connector(struct addition *a, json_t *connector, const j
     json_object_set_new(connector, "extensions", json_string("all"));
     json_object_update_new(connector, json_deep_copy(given));
     json_object_set_new(a->objects, dn, connector);
+    json_object_set_new(a->attributes, "connector", json_string(dn));
     free(dn);
 }
 

@@ -13,6 +13,9 @@ static const struct conf_attribute aftn_gateway_attributes[] = {
     A("control-position", TEXT, 1, 1024, NULL, "", LIVE, CONF_REQUIRED,
       "O/R address of the mailbox that gets each case that needs a person",
       .example = "CN=AFTN control; O=Centre; P=IUTLAND; A=ICAO; C=XX"),
+    REFERENCE("connector", CONNECTOR, LIVE, 0,
+              "Connector that leads to x400aftn; if none is given, the one that is named after the "
+              "gateway is entered"),
     A("extended-recipients", TEXTS, 0, 10000, "[]", "", LIVE, 0,
       "AFTN addresses, or their beginnings, that have the extended ATS service; * is any letter; a "
       "message gets the extended heading if all its recipients do",

@@ -22,6 +22,9 @@ static const struct conf_attribute gateway_attributes[] = {
       "C, A, P, O and OUs under which every Internet address can be reached; a connector must "
       "route them to x400gw",
       .label = "O/R address", .example = "O=MailGate; P=ACME; A= ; C=GB"),
+    REFERENCE("connector", CONNECTOR, LIVE, 0,
+              "Connector that leads to x400gw; if none is given, the one whose address space has "
+              "or-address is entered"),
     A("postmaster", TEXT, 1, 1024, NULL, "", LIVE, 0,
       "O/R address that gets the mail for postmaster at the gateway's and all mapped domains; "
       "absent = the name is mapped like any other",

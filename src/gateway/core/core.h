@@ -57,6 +57,8 @@ struct gateway_program {
 
     /* The rest may be NULL. This is called when state and settings are there, before any thread. */
     int (*open)(const struct gateway *g, struct why *why);
+    /* Tries what the program needs for a message, besides its state and its two neighbours. */
+    int (*test)(const struct gateway *g, struct why *why);
     /* Each runs on a thread of its own until g->stop becomes readable. */
     void (*threads[GATEWAY_THREADS])(const struct gateway *g);
 };

@@ -3,6 +3,7 @@
  * event has a limit of its own, so that a flood of refused mail cannot crowd out an error. */
 #include "gateway/core/observations.h"
 
+#include "base/flow.h"
 #include "base/json.h"
 
 #include <stdatomic.h>
@@ -15,6 +16,8 @@ enum {
     /* The first check waits, because at a boot the other side may start later than the gateway. */
     CHECK_SOON_MS = 5 * SECOND_MS,
     CHECK_MS = MINUTE_MS,
+    TEST_SOON_MS = SECOND_MS,
+    ABSENCE_NOTICED_MS = 3 * SECOND_MS, /* that of x400d */
 };
 
 enum count { TO_X400, FROM_X400, REFUSED, RETURNED, DEFERRED, COUNTS, UNCOUNTED = COUNTS };
@@ -43,6 +46,18 @@ static const struct treatment {
     {EVENT_AFTN_FROM_AMHS, FROM_X400, NOT_TOLD},
 };
 
+static const char *const way_names[WAYS] = {"in", "out"};
+
+/* A test that passes ends the failures of a way, so no mail is needed to show a cure. But if mail
+ * keeps failing and no test ever has, the tests are blind to the cause, and only mail can end it.
+ */
+struct way {
+    struct flow flow;
+    int unexplained; /* messages that have failed since one passed, or since a test failed */
+    bool has_failed_test;
+    int64_t test_at; /* 0: there is no doubt */
+};
+
 struct observations {
     pthread_mutex_t lock; /* Nothing that may wait is done while it is held. */
     _Atomic enum mta_audience audience;
@@ -50,6 +65,7 @@ struct observations {
     unsigned waiting[GATEWAY_EVENTS]; /* events of each number */
     size_t reply_weight;
     json_int_t serial, lost, counts[COUNTS];
+    struct way ways[WAYS];
 
     bool is_tried, has_changed; /* These and the rest are about the other side. */
     struct why problem;         /* empty if it could be reached */
@@ -144,6 +160,45 @@ void observe_reply(const struct gateway *g, struct observed_reply reply)
     pthread_mutex_unlock(&o->lock);
 }
 
+static void note(struct observations *o, struct way *w, enum way_result result, const char *why)
+{
+    const int64_t before = w->flow.failures;
+
+    if (result == WAY_PASSED) {
+        flow_succeeded(&w->flow, clock_wall_ms());
+        w->unexplained = 0;
+    } else if (result == WAY_TEST_PASSED && w->unexplained < FLOW_FAILURES) {
+        flow_forgive(&w->flow);
+    } else if ((result == WAY_FAILED || result == WAY_TEST_FAILED) && o->audience == MTA_LISTENS) {
+        json_t *text = escaped(why);
+
+        flow_failed(&w->flow, clock_wall_ms(), text ? json_string_value(text) : "");
+        json_decref(text);
+        w->has_failed_test |= result == WAY_TEST_FAILED;
+        w->unexplained = w->has_failed_test ? 0 : w->unexplained + 1;
+        if (w->flow.failures < w->unexplained)
+            w->flow.failures = w->unexplained;
+    }
+    w->has_failed_test &= w->flow.failures > 0;
+    if (result == WAY_PASSED || result == WAY_TEST_PASSED)
+        w->test_at = 0;
+    else if (!w->test_at)
+        w->test_at = clock_ms() + (w->flow.failures < FLOW_FAILURES ? TEST_SOON_MS : CHECK_SOON_MS);
+    o->has_changed |= (before < FLOW_FAILURES) != (w->flow.failures < FLOW_FAILURES);
+}
+
+void observe_way(const struct gateway *g, enum gateway_way way, enum way_result result,
+                 const char *why)
+{
+    struct observations *o = g->observations;
+
+    if (!o)
+        return;
+    pthread_mutex_lock(&o->lock);
+    note(o, &o->ways[way], result, why);
+    pthread_mutex_unlock(&o->lock);
+}
+
 void observe_other_side(const struct gateway *g, const char *problem)
 {
     struct observations *o = g->observations;
@@ -155,6 +210,10 @@ void observe_other_side(const struct gateway *g, const char *problem)
         o->since_ms = clock_wall_ms();
         o->is_tried = o->has_changed = true;
     }
+    if (problem)
+        note(o, &o->ways[WAY_OUT], WAY_TEST_FAILED, problem);
+    else if (*o->problem.text)
+        o->ways[WAY_OUT].test_at = clock_ms();
     o->has_refused &= problem && strcmp(problem, o->problem.text) == 0;
     why_set(&o->problem, X4_OK, "%s", problem ? problem : "");
     o->check_at = clock_ms() + (problem ? CHECK_SOON_MS : CHECK_MS);
@@ -187,6 +246,31 @@ bool observations_need_check(struct observations *o)
     return needed;
 }
 
+bool observations_need_test(struct observations *o, enum gateway_way way)
+{
+    int64_t *at = &o->ways[way].test_at;
+    bool needed;
+
+    pthread_mutex_lock(&o->lock);
+    needed = o->audience == MTA_LISTENS && *at && clock_ms() >= *at;
+    if (needed)
+        *at = 0;
+    pthread_mutex_unlock(&o->lock);
+    return needed;
+}
+
+void observations_adopt_flows(struct observations *o, const json_t *flows)
+{
+    pthread_mutex_lock(&o->lock);
+    for (size_t i = 0; i < WAYS; i++) {
+        const struct flow flow = flow_from_json(json_object_get(flows, way_names[i]));
+
+        if (flow.failures && !o->ways[i].flow.failed_ms && !o->ways[i].flow.succeeded_ms)
+            o->ways[i] = (struct way){flow, .has_failed_test = true, .test_at = clock_ms()};
+    }
+    pthread_mutex_unlock(&o->lock);
+}
+
 bool observations_have_news(struct observations *o)
 {
     bool any;
@@ -199,11 +283,13 @@ bool observations_have_news(struct observations *o)
 
 void observations_describe(struct observations *o, json_t *gateway)
 {
-    json_t *counts = json_object();
+    json_t *counts = json_object(), *flows = json_object();
 
     pthread_mutex_lock(&o->lock);
     for (size_t i = 0; i < COUNTS; i++)
         json_object_set_new(counts, count_names[i], json_integer(o->counts[i]));
+    for (size_t i = 0; i < WAYS; i++)
+        json_object_set_new(flows, way_names[i], flow_json(&o->ways[i].flow));
     if (o->is_tried)
         json_object_set_new(gateway, "other-side",
                             json_pack("{s:I, s:o*}", "since-ms", (json_int_t)o->since_ms, "problem",
@@ -211,6 +297,7 @@ void observations_describe(struct observations *o, json_t *gateway)
     o->has_changed = false;
     pthread_mutex_unlock(&o->lock);
     json_object_set_new(gateway, "counts", counts);
+    json_object_set_new(gateway, "flows", flows);
 }
 
 static void remove_event(struct observations *o, size_t index)
@@ -244,7 +331,13 @@ json_t *observations_take(struct observations *o)
 void observations_set_audience(struct observations *o, enum mta_audience audience)
 {
     pthread_mutex_lock(&o->lock);
-    /* Events that arose just before x400d's absence was noticed are also due to it. */
+    /* What went wrong just before x400d's absence was noticed is also due to it. */
+    for (struct way *w = o->ways; audience == MTA_IS_AWAY && w < o->ways + WAYS; w++) {
+        if (clock_wall_ms() - w->flow.failing_since_ms < ABSENCE_NOTICED_MS) {
+            flow_forgive(&w->flow);
+            w->unexplained = 0;
+        }
+    }
     for (size_t i = json_array_size(o->events); i-- > 0;) {
         const json_int_t number = x4_json_int(json_array_get(o->events, i), "number");
 

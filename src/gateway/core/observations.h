@@ -32,13 +32,30 @@ void observe_other_side(const struct gateway *g, const char *problem);
  * refused for it before. */
 bool observe_refusal(const struct gateway *g);
 
+enum gateway_way { WAY_IN, WAY_OUT, WAYS }; /* into X.400, and out of it */
+enum way_result {
+    WAY_PASSED,
+    WAY_FAILED, /* A message has to wait, through no fault of its own or of its recipients. */
+    /* Something has gone wrong that a sender may have brought about. It only has the way tested. */
+    WAY_SUSPECT,
+    WAY_TEST_PASSED,
+    WAY_TEST_FAILED,
+};
+/* Notes a result in the flow of that way (base/flow.h). why is read only after a failure. */
+void observe_way(const struct gateway *g, enum gateway_way way, enum way_result result,
+                 const char *why);
+
 /* ---- for the observer ------------------------------------------------------------------------ */
 
 /* Whether the other side has gone untried for so long that it should be tried without a message. */
 bool observations_need_check(struct observations *o);
+/* Whether the way should be tested now, which it is for as long as it fails. */
+bool observations_need_test(struct observations *o, enum gateway_way way);
+/* Takes over the failures that x400d remembers from before the gateway's start. */
+void observations_adopt_flows(struct observations *o, const json_t *flows);
 /* Whether something should be told before the next heartbeat. */
 bool observations_have_news(struct observations *o);
-/* Adds the members "counts" and "other-side" of the API's type ObservedGateway. */
+/* Adds the members "counts", "flows" and "other-side" of the API's type ObservedGateway. */
 void observations_describe(struct observations *o, json_t *gateway);
 /* Takes the oldest events and replies out, as {serial, events, replies, lost}. */
 json_t *observations_take(struct observations *o);

@@ -21,6 +21,8 @@ void p1_pool_free(struct p1_pool **pool);
  * with X4_EBUSY it certainly is not. After any other error the MTA may or may not have taken it. */
 int p1_pool_send(struct p1_pool *pool, struct slice head, struct run rest, int64_t deadline,
                  struct why *why);
+/* Finds out whether the MTA grants an association. */
+int p1_pool_try(struct p1_pool *pool, int64_t deadline, struct why *why);
 /* Releases the associations that have been unused for at least idle_ms. */
 void p1_pool_release(struct p1_pool *pool, int64_t idle_ms);
 
@@ -54,4 +56,4 @@ struct p1_receiver {
 /* Serves one connection from the MTA to its end, and closes it. */
 void p1_respond(const struct gateway *g, int fd);
 /* Tries the other side as a bind of the MTA would, and notes the result as an observation. */
-void p1_check_other_side(const struct gateway *g);
+int p1_check_other_side(const struct gateway *g);

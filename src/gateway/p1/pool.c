@@ -4,6 +4,7 @@
 #include "gateway/p1/p1.h"
 
 #include "gateway/core/node.h"
+#include "gateway/core/observations.h"
 #include "gateway/p1/association.h"
 
 #include <assert.h>
@@ -194,7 +195,25 @@ int p1_pool_send(struct p1_pool *pool, struct slice head, struct run rest, int64
             p1_association_free(&slot->association);
         give_back(pool, slot);
     }
-    return error ? why_set(why, error, "the X.400 MTA is not available: %s", cause.text) : X4_OK;
+    if (error)
+        why_set(why, error, "the X.400 MTA is not available: %s", cause.text);
+    /* A call that has failed is just what a test would have made. */
+    observe_way(pool->gateway, WAY_IN,
+                !slot   ? WAY_TEST_FAILED
+                : error ? WAY_FAILED
+                        : WAY_PASSED,
+                why->text);
+    return error;
+}
+
+int p1_pool_try(struct p1_pool *pool, int64_t deadline, struct why *why)
+{
+    struct slot *slot = take_open(pool, deadline, why);
+
+    if (!slot)
+        return why_set(why, X4_EBUSY, "the X.400 MTA is not available: %s", why->text);
+    give_back(pool, slot);
+    return X4_OK;
 }
 
 void p1_pool_release(struct p1_pool *pool, int64_t idle_ms)

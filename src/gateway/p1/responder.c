@@ -31,16 +31,18 @@ static int get_ready(const struct gateway *g, void *session, struct why *why)
     return error;
 }
 
-void p1_check_other_side(const struct gateway *g)
+int p1_check_other_side(const struct gateway *g)
 {
     void *session = calloc(1, g->program->receiver->session_size);
     struct why why;
+    int error;
 
     if (!session)
-        return;
-    (void)get_ready(g, session, &why);
+        return X4_ENOMEM;
+    error = get_ready(g, session, &why);
     g->program->receiver->idle(session);
     free(session);
+    return error;
 }
 
 static int on_open(struct responder *r, struct slice bind)
@@ -97,6 +99,7 @@ static int on_end(struct responder *r, struct stack *stack)
     const int error = r->receiver->pass(r->gateway, r->session, &r->apdu, &r->content);
 
     forget_apdu(r);
+    observe_way(r->gateway, WAY_OUT, error ? WAY_SUSPECT : WAY_PASSED, NULL);
     if (error == P1_IN_DOUBT)
         return X4_ENET;
     return error ? stack_receive_failed(stack, true, clock_ms())

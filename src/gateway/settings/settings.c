@@ -48,6 +48,7 @@ static bool take_object(const struct gateway *g, json_t *extract, const char *dn
     if (x4_json_text_is(object, "class", "site"))
         return json_object_set_new(objects, dn,
                                    json_pack("{s:O*}", "gdi", json_object_get(object, "gdi"))) == 0;
+    json_object_del(object, "connector"); /* It names an object that is left out. */
     for (const char *const *wanted = g->program->settings->classes; *wanted; wanted++) {
         if (x4_json_text_is(object, "class", *wanted))
             return json_object_set(objects, dn, object) == 0;

@@ -5,6 +5,7 @@
  * state.h apart. All threads share one connection under a lock. */
 #include "gateway/state/state.h"
 
+#include "gateway/core/observations.h"
 #include "store/sqlite/log_vfs.h"
 
 #include <errno.h>
@@ -294,8 +295,10 @@ static int check(struct state *s, int result)
                       EV_STR("detail", sqlite3_errstr(result)));
         s->silent_until = clock_ms() + (int64_t)60 * SECOND_MS;
     }
-    if (result)
+    if (result) {
         s->failure = X4_EIO;
+        observe_way(s->gateway, WAY_IN, WAY_SUSPECT, NULL);
+    }
     return result ? X4_EIO : X4_OK;
 }
 
@@ -411,6 +414,17 @@ int state_flush(struct state *s)
         return X4_OK;
     GATEWAY_EVENT(s->gateway, EVENT_GATEWAY_STATE_FAILED, EV_STR("detail", strerror(errno)));
     return X4_EIO;
+}
+
+int state_try(struct state *s, struct why *why)
+{
+    static const uint8_t filling[PIECE];
+
+    if (state_put(s, &no_table, SLICE_NONE, slice_make(filling, sizeof(filling))) ||
+        state_delete(s, &no_table, SLICE_NONE) || state_flush(s))
+        return why_set(why, X4_EIO, "it cannot write to %s, whose disk may be full",
+                       conf_str(&s->gateway->node, "state"));
+    return X4_OK;
 }
 
 int64_t state_append(struct state *s, const struct state_table *table, struct slice key,

@@ -53,6 +53,8 @@ int state_put(struct state *s, const struct state_table *table, struct slice key
 int state_put_all(struct state *s, const struct state_row *rows, size_t count);
 int state_delete(struct state *s, const struct state_table *table, struct slice key);
 int state_flush(struct state *s);
+/* Finds out whether there is room for the rows of a message, and leaves nothing behind. */
+int state_try(struct state *s, struct why *why);
 
 /* All that this thread writes between these two calls is one transaction, and other threads wait
  * meanwhile. They may be nested. The outermost end commits, unless any end was given an error or a

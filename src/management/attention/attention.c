@@ -1,8 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Keeps the list of what needs an operator, and answers the API about it. Each entry is a "matter":
  * it begins when a rule of rules.c first holds, and is forgotten a minute after the rule has ceased
- * to. The file also receives what x400-admin (the console) observes, which some rules test, and
- * lets an operator take a matter or comment on it.
+ * to. The file also lets an operator take a matter or comment on it.
  *
  * The owner and the comment are saved in a note (a small value in the store), so they outlast a
  * restart. In a cluster one node at a time reports a matter, and reads its note when it takes the
@@ -12,9 +11,7 @@
 #include "api/spec/rights.h"
 #include "base/error.h"
 #include "base/json.h"
-#include "conf/node/console.h"
 #include "management/attention/certificates.h"
-#include "management/attention/drop_folders.h"
 #include "management/attention/flows.h"
 #include "management/attention/notify.h"
 #include "management/common/handlers.h"
@@ -36,9 +33,6 @@ enum {
     SOLVED_SHOWN_MS = 60 * 1000,
     /* A stored matter is forgotten if no rule finds it this long after a start. */
     RETURN_MS = 5 * 60 * 1000,
-    OBSERVED_S = 60, /* how long an observation of x400-admin counts */
-    CONSOLES_MAX = 8,
-    OBSERVATION_MAX = 64 * 1024,
     LISTED_MAX = 100,
     MATTERS_MAX = 8192,
     COMMENT_MAX = 500,
@@ -65,7 +59,6 @@ struct matter {
 struct attention {
     struct task task;
     struct arena arenas[2]; /* the texts of the last evaluation, and of the next */
-    json_t *consoles;       /* the consoles' observations, each with a monotonic "until" */
     unsigned evaluations;
     struct list fetches; /* of notes */
     size_t count;
@@ -82,78 +75,6 @@ static struct matter *find_or_add(struct attention *a, const char *id)
     struct matter *m = sorted_table_find(a->by_id, a->count, id);
 
     return m || a->count == MATTERS_MAX ? m : sorted_table_add(a->by_id, &a->count, id, sizeof(*m));
-}
-
-/* ---- what consoles observe ------------------------------------------------------------------- */
-
-/* Drops the observations that are too old. A console is known by its certificate, and if one is
- * given, that console's observation is dropped too. */
-static void drop_observations(struct attention *a, const json_t *certificate)
-{
-    for (size_t i = json_array_size(a->consoles); i-- > 0;) {
-        const json_t *o = json_array_get(a->consoles, i);
-
-        if (x4_json_int(o, "until") <= control_now(a->task.c) ||
-            json_equal(json_object_get(o, "certificate"), certificate))
-            json_array_remove(a->consoles, i);
-    }
-}
-
-const json_t *attention_consoles(struct attention *a)
-{
-    drop_observations(a, NULL);
-    return a->consoles;
-}
-
-static bool is_observation(json_t *body)
-{
-    const json_t *peers = json_object_get(body, "peers"), *files = json_object_get(body, "files");
-    bool good = json_unpack_ex(body, NULL, JSON_VALIDATE_ONLY, "{s:s, s:I, s:[], s?[] !}",
-                               "certificate", "ends-ms", "peers", "files") == 0 &&
-                json_array_size(peers) <= CONF_PEERS;
-
-    for (size_t i = 0; good && i < json_array_size(peers); i++)
-        good =
-            json_unpack_ex(json_array_get(peers, i), NULL, JSON_VALIDATE_ONLY,
-                           "{s:s, s:b, s?s, s?I !}", "name", "standby", "missing", "ahead-s") == 0;
-    for (size_t i = 0; good && i < json_array_size(files); i++)
-        good = json_unpack_ex(json_array_get(files, i), NULL, JSON_VALIDATE_ONLY,
-                              "{s:s, s:s, s:b, s:[], s:[]}", "attribute", "file", "in-use",
-                              "used-by", "contents") == 0;
-    return good && json_dumpb(body, NULL, 0, JSON_COMPACT) <= OBSERVATION_MAX;
-}
-
-void control_observe(void *ctx, const struct admin_query *query, struct admin_reply *reply)
-{
-    struct attention *a = ((struct control *)ctx)->attention;
-    json_t *kept;
-
-    if (json_object_get(query->body, "drop-mailbox") || admin_reply_rights(reply) == API_DROP) {
-        drop_watch_observe(a->task.c->drop_watch, query->body, reply);
-        return;
-    }
-    if (json_object_get(query->body, "gateway")) {
-        gateways_observe(ctx, query->body, reply);
-        return;
-    }
-    if (!(admin_reply_rights(reply) & API_CONSOLE)) {
-        admin_reply_error(reply, X4_EDENIED, "permission denied: this takes %s",
-                          api_right_holder(API_CONSOLE));
-        return;
-    }
-    if (!is_observation(query->body)) {
-        admin_reply_error(reply, X4_EINVAL, "expected are certificate, ends-ms and up to %d peers",
-                          CONF_PEERS);
-        return;
-    }
-    drop_observations(a, json_object_get(query->body, "certificate"));
-    if (json_array_size(a->consoles) == CONSOLES_MAX)
-        json_array_remove(a->consoles, 0);
-    kept = json_deep_copy(query->body);
-    json_object_set_new(kept, "until",
-                        json_integer(control_now(a->task.c) + OBSERVED_S * INT64_C(1000)));
-    json_array_append_new(a->consoles, kept);
-    admin_reply_json(reply, json_pack("{s:i}", "valid-s", OBSERVED_S));
 }
 
 /* ---- evaluating the rules -------------------------------------------------------------------- */
@@ -287,8 +208,7 @@ static void evaluate(struct attention *a)
 
     for (size_t i = 0; i < a->count; i++)
         a->by_id[i]->found = false;
-    drop_observations(a, NULL);
-    attention_find(a->task.c, a->consoles, arena, found, a);
+    attention_find(a->task.c, arena, found, a);
     for (size_t i = 0; i < a->count; i++) {
         struct matter *m = a->by_id[i];
 
@@ -462,7 +382,6 @@ static void evaluate_on_timer(void *ctx)
      * request after a long pause does not get old ones. */
     disk_usage_keep_fresh(a->task.c->disk_usage);
     dead_letters_count(a->task.c->dead_letters);
-    drop_watch_refresh(a->task.c->drop_watch);
     task_wake_in(a, EVALUATION_MS);
 }
 
@@ -519,7 +438,7 @@ static void dismiss(struct control *c, const struct matter *m, const char *comme
 {
     const bool is_overdue = m->found && strcmp(m->finding.rule, "report-overdue") == 0;
 
-    if (!m->finding.flow && !is_overdue) {
+    if (!m->finding.flow && !is_overdue && !m->finding.is_of_silent_program) {
         admin_reply_error(reply, X4_ESTATE, "this ends only with its cause: %s", m->finding.text);
         return;
     }
@@ -527,6 +446,8 @@ static void dismiss(struct control *c, const struct matter *m, const char *comme
                   EV_STR("action", "dismissed"), EV_STR("matter", m->finding.headline),
                   EV_STR("comment", comment));
     mta_flow_forgive(c->p.mta, (struct mta_flow *)(uintptr_t)m->finding.flow);
+    if (m->finding.is_of_silent_program)
+        programs_dismiss(c, m->finding.object);
     if (is_overdue)
         overdue_reports_dismiss(c->reports);
     admin_reply_json(reply, json_pack("{s:s}", "id", m->id));
@@ -597,7 +518,6 @@ struct attention *attention_new(struct control *c)
     if (!a)
         return NULL;
     list_init(&a->fetches);
-    a->consoles = task_keep(a, json_array());
     arena_init(&a->arenas[0], CONTROL_ARENA);
     arena_init(&a->arenas[1], CONTROL_ARENA);
     if (!c->cluster_view)

@@ -58,13 +58,12 @@ struct finding {
     /* In a cluster, only the node that serves this queue reports the finding, so that it is listed
      * once. NULL: the finding is about this node. */
     const struct mta_queue *duty;
+    bool is_of_silent_program; /* A person may end it, with programs_dismiss(). */
 };
 
-/* Tests all rules. consoles is the list of the latest observations of x400-admin. Texts are made in
- * the arena. */
+/* Tests all rules. Texts are made in the arena. */
 typedef void finding_fn(void *ctx, const struct finding *finding);
-void attention_find(struct control *c, const json_t *consoles, struct arena *arena,
-                    finding_fn *found, void *ctx);
+void attention_find(struct control *c, struct arena *arena, finding_fn *found, void *ctx);
 
 /* The summary of a finding as a JSON string. */
 json_t *finding_summary(const struct finding *finding);

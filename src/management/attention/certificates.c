@@ -80,7 +80,7 @@ static void add_of_gateways(struct control *c, json_t *files)
 void control_certificates(void *ctx, const struct admin_query *query, struct admin_reply *reply)
 {
     struct control *c = ctx;
-    const json_t *consoles = c->attention ? attention_consoles(c->attention) : NULL;
+    json_t *consoles = programs_consoles(c);
     json_t *files = trust_describe_files(c->p.connectors);
     struct arena arena;
 
@@ -91,6 +91,7 @@ void control_certificates(void *ctx, const struct admin_query *query, struct adm
         for (size_t k = 0; k < json_array_size(own); k++)
             json_array_append_new(files, json_deep_copy(json_array_get(own, k)));
     }
+    json_decref(consoles);
     add_of_gateways(c, files);
     arena_init(&arena, CONTROL_ARENA);
     for (size_t i = 0; i < json_array_size(files); i++)

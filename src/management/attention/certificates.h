@@ -12,6 +12,3 @@ int64_t certificate_days_left(const struct control *c, const json_t *file);
 bool certificate_is_due(const char *attribute, int64_t days_left);
 /* "ends within 5 days" or "has ended"; NULL: out of memory. */
 const char *certificate_ending(struct arena *arena, int64_t days_left);
-
-/* attention.c: the observations of x400-admin that still count. */
-const json_t *attention_consoles(struct attention *a);

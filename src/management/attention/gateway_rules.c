@@ -11,18 +11,22 @@
 
 #include <stdlib.h>
 
-/* A gateway that is being restarted is not worth an alarm. */
+/* A gateway that is being restarted is not worth an alarm, unless it had one. */
 enum { RESTART_MS = 2 * SECOND_MS };
 
 /* A disabled connector shows that the gateway is meant to be out of use. */
-static bool is_in_trouble(const struct subject *s, const json_t *gateway, const char *state)
+static bool is_disabled(const struct subject *s, const json_t *gateway)
 {
     const char *dn = x4_json_text(gateway, "connector");
     const struct conf_object *connector =
         dn ? directory_find(mta_directory(control_mta(s->c)), dn) : NULL;
 
-    return x4_json_text_is(gateway, "state", state) &&
-           (!connector || conf_bool(connector, "enabled"));
+    return connector && !conf_bool(connector, "enabled");
+}
+
+static bool is_in_trouble(const struct subject *s, const json_t *gateway, const char *state)
+{
+    return x4_json_text_is(gateway, "state", state) && !is_disabled(s, gateway);
 }
 
 const json_t *gateway_of_queue(const struct subject *s)
@@ -65,14 +69,19 @@ static void describe(const struct subject *s, struct finding *f, const char *hea
     offer(f, x4_json_text(s->gateway, "aftn-address") ? "aftn-channel" : "gateway", NULL);
     if (x4_json_text(s->gateway, "command"))
         offer(f, "command", TEXT("%s", x4_json_text_or(s->gateway, "command", "")));
+    if (x4_json_flag(s->gateway, "silent"))
+        offer_to_forget(f);
 }
 
 bool gateway_is_stopped(const struct subject *s, struct finding *f)
 {
     const int64_t for_ms = mta_wall(control_mta(s->c)) - x4_json_int(s->gateway, "since-ms");
+    const json_t *flows = json_object_get(s->gateway, "flows");
+    const bool was_well = !x4_json_int(json_object_get(flows, "in"), "failures") &&
+                          !x4_json_int(json_object_get(flows, "out"), "failures");
 
     if (!is_in_trouble(s, s->gateway, "stopped") ||
-        (for_ms >= 0 && for_ms < RESTART_MS && !x4_json_int(s->gateway, "queued")))
+        (was_well && for_ms >= 0 && for_ms < RESTART_MS && !x4_json_int(s->gateway, "queued")))
         return false;
     if (x4_json_flag(s->gateway, "other-answers"))
         describe(s, f, "does not answer", "does not answer:");
@@ -86,6 +95,30 @@ bool gateway_is_blocked(const struct subject *s, struct finding *f)
     if (!is_in_trouble(s, s->gateway, "blocked"))
         return false;
     describe(s, f, "passes no mail", "runs, but");
+    return true;
+}
+
+bool gateway_is_silent(const struct subject *s, struct finding *f)
+{
+    if (!x4_json_flag(s->gateway, "silent") || !is_in_trouble(s, s->gateway, "running"))
+        return false;
+    describe(s, f, "does not report", "");
+    f->text = f->summary;
+    return true;
+}
+
+bool gateway_is_outdated(const struct subject *s, struct finding *f)
+{
+    const char *version = x4_json_text(s->gateway, "version");
+
+    if (!version || strverscmp(version, "0.4") >= 0 || is_disabled(s, s->gateway))
+        return false;
+    f->object = TEXT("%s", x4_json_text_or(s->gateway, "gateway", ""));
+    f->headline = TEXT("The gateway %s is outdated", x4_json_text_or(s->gateway, "name", ""));
+    f->text = TEXT("Its release %s does not keep the rules about security labels and borrowed "
+                   "names. Upgrade it, and restart it",
+                   version);
+    offer(f, "gateway", NULL);
     return true;
 }
 
@@ -149,8 +182,7 @@ bool aftn_rings_for(const struct subject *s, const struct control_alert *alert)
     return false;
 }
 
-/* The matter is named after the first alarm, so a further distress message notifies even if
- * somebody has taken the one before. */
+/* All alarms of a gateway are one finding, so none looks solved while any is open. */
 bool aftn_has_alarm(const struct subject *s, struct finding *f)
 {
     const json_t *channel = json_object_get(s->gateway, "channel");
@@ -160,9 +192,9 @@ bool aftn_has_alarm(const struct subject *s, struct finding *f)
     if (!alarm)
         return false;
     f->object = TEXT("%s", x4_json_text_or(s->gateway, "gateway", ""));
-    f->part = TEXT("%s", x4_json_text_or(alarm, "case", ""));
     f->since_ms = x4_json_int(alarm, "time-ms");
     f->count = (size_t)x4_json_int(channel, "alarms");
+    f->newest = f->since_ms;
     f->urgent = true;
     f->is_distress = json_object_get(alarm, "distress") != NULL;
     f->headline =
@@ -172,7 +204,7 @@ bool aftn_has_alarm(const struct subject *s, struct finding *f)
                                  f->headline, f->count, f->count == 1 ? " waits" : "s wait")
                           : NULL;
     f->summary = f->text;
-    offer(f, "aftn-cases", f->part);
+    offer(f, "aftn-cases", TEXT("%s", x4_json_text_or(alarm, "case", "")));
     return true;
 }
 

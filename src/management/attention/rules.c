@@ -6,7 +6,6 @@
 #include "management/attention/rules.h"
 #include "base/units.h"
 #include "management/attention/certificates.h"
-#include "management/attention/drop_folders.h"
 #include "management/common/context.h"
 #include "management/gateways/gateways.h"
 #include "management/mailbox/dead_letters.h"
@@ -295,6 +294,8 @@ static const struct rule {
     {"quarantine", QUARANTINE, ATTENTION_LOOK, false, in_quarantine},
     {"dead-letters", ONCE, ATTENTION_LOOK, false, dead_letters},
     {"gateway-loopback", EACH_GATEWAY, ATTENTION_LOOK, false, gateway_is_on_loopback},
+    {"gateway-silent", EACH_GATEWAY, ATTENTION_LOOK, false, gateway_is_silent},
+    {"gateway-outdated", EACH_GATEWAY, ATTENTION_LOOK, false, gateway_is_outdated},
     {"aftn-cases", EACH_GATEWAY, ATTENTION_LOOK, false, aftn_has_cases},
     {"folders", EACH_DROP, ATTENTION_LOOK, false, drop_needs_a_look},
     {"events", EACH_INCIDENT, ATTENTION_LOOK, false, not_acknowledged},
@@ -330,6 +331,8 @@ static void test_rules(const struct subject *s, enum scope scope)
             f.count = s->queue->count - s->queue->held_count;
             f.urgent = s->queue->census.rank[MTA_RANK_URGENT].count > 0;
         }
+        if ((scope == EACH_CONSOLE || scope == EACH_PEER) && x4_json_flag(s->console, "missed"))
+            offer_to_forget(&f);
         if (r->holds(s, &f) && f.headline && f.text)
             s->found(s->ctx, &f);
     }
@@ -348,12 +351,12 @@ static void test_flow(void *ctx, const char *dn, enum mta_way way, struct mta_fl
     test_rules(s, EACH_FLOW);
 }
 
-void attention_find(struct control *c, const json_t *consoles, struct arena *arena,
-                    finding_fn *found, void *ctx)
+void attention_find(struct control *c, struct arena *arena, finding_fn *found, void *ctx)
 {
     struct subject s = {.c = c, .arena = arena, .found = found, .ctx = ctx};
     json_t *problems = control_problems(c);
-    json_t *gateways = gateways_list(c);
+    json_t *gateways = gateways_list(c), *agents = programs_agents(c);
+    json_t *consoles = programs_consoles(c);
     json_t *files = trust_files(c->p.connectors);
     json_t *nodes = c->cluster_view && mta_does_upkeep(c->p.mta) ? control_all_nodes(c) : NULL;
 
@@ -388,7 +391,7 @@ void attention_find(struct control *c, const json_t *consoles, struct arena *are
     mta_each_flow(c->p.mta, test_flow, &s);
     for (size_t i = 0; (s.gateway = json_array_get(gateways, i)) != NULL; i++)
         test_rules(&s, EACH_GATEWAY);
-    while ((s.drop = drop_watch_next(c->drop_watch, s.drop)) != NULL)
+    for (size_t i = 0; (s.drop = json_array_get(agents, i)) != NULL; i++)
         test_rules(&s, EACH_DROP);
     for (s.incident = incidents_of_alerts(&s); s.incident; s.incident = s.incident->next)
         test_rules(&s, EACH_INCIDENT);
@@ -398,4 +401,6 @@ void attention_find(struct control *c, const json_t *consoles, struct arena *are
     s.duty = NULL;
     test_rules(&s, THIS_NODE);
     json_decref(gateways);
+    json_decref(agents);
+    json_decref(consoles);
 }

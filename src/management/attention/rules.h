@@ -53,6 +53,12 @@ static inline void offer(struct finding *f, const char *action, const char *with
     }
 }
 
+static inline void offer_to_forget(struct finding *f)
+{
+    f->is_of_silent_program = true;
+    offer(f, "dismiss", NULL);
+}
+
 static inline const char *plural(size_t count)
 {
     return count == 1 ? "" : "s";
@@ -84,7 +90,7 @@ rule_fn cannot_open, cannot_collect, mail_is_late, distress_waits, expires_soon,
     connector_is_closed, held_long;
 rule_fn cannot_receive, cannot_send, transfers_fail, perhaps_discarded;
 rule_fn agent_is_refused, is_uncollected, distress_is_unconfirmed;
-rule_fn aftn_has_alarm, aftn_has_cases;
+rule_fn aftn_has_alarm, aftn_has_cases, gateway_is_silent, gateway_is_outdated;
 rule_fn drop_is_stopped, drop_needs_a_look;
 rule_fn node_is_not_ready, node_is_behind, node_is_gone;
 rule_fn calls_from_elsewhere;

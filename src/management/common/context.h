@@ -17,7 +17,6 @@ struct control {
     char refusal[CONF_ERROR_TEXT]; /* why it could not */
 
     struct overdue_watch *reports;     /* tracking/ */
-    struct drop_watch *drop_watch;     /* attention/ */
     struct dead_letters *dead_letters; /* mailbox/ */
     struct disk_usage *disk_usage;     /* storage/ */
     struct late_deliveries *late_deliveries;

@@ -6,6 +6,7 @@
 
 #include "api/server/server.h"
 #include "base/error.h"
+#include "conf/directory/served.h"
 #include "management/common/context.h"
 #include "management/config/reload.h"
 #include "management/mailbox/dead_letters.h"
@@ -34,21 +35,23 @@ int control_configure(struct control *c, struct directory *directory, char *text
 }
 
 /* The JSON of an object as the store keeps it, and as directory_load() takes it. */
-static char *entry_text(const struct conf_object *o)
+static char *entry_text(const struct directory *d, const struct conf_object *o)
 {
     json_t *json = json_object();
     char *text = NULL;
 
     if (json_object_update(json, (json_t *)(uintptr_t)o->json) == 0 &&
+        (!json_object_get(json, "connector") || conf_must_store_connector(d, o) ||
+         json_object_del(json, "connector") == 0) &&
         (o->revision == 1 || json_object_set_new(json, "revision", json_integer(o->revision)) == 0))
         text = json_dumps(json, JSON_COMPACT);
     json_decref(json);
     return text;
 }
 
-int control_put_entry(struct store_txn *txn, const struct conf_object *o)
+int control_put_entry(struct store_txn *txn, const struct directory *d, const struct conf_object *o)
 {
-    char *text = entry_text(o);
+    char *text = entry_text(d, o);
     const struct store_entry entry = {
         .dn = slice_str(o->dn),
         .class_name = slice_str(o->class_->name),
@@ -69,7 +72,7 @@ int control_put_entries(struct store_txn *txn, const struct directory *d)
     for (int id = 0; id < CONF_CLASS_COUNT; id++) {
         for (const struct conf_object *o = directory_next(d, (enum conf_class_id)id, NULL);
              o && !error; o = directory_next(d, (enum conf_class_id)id, o))
-            error = control_put_entry(txn, o);
+            error = control_put_entry(txn, d, o);
     }
     return error;
 }

@@ -26,7 +26,8 @@ int control_configure(struct control *control, struct directory *directory, char
                       size_t size);
 
 /* Stores one object. X4_OK, X4_ENOMEM. */
-int control_put_entry(struct store_txn *txn, const struct conf_object *object);
+int control_put_entry(struct store_txn *txn, const struct directory *directory,
+                      const struct conf_object *object);
 /* Tells the connectors and the other rooms that the MTA has a new directory. */
 void control_follow_directory(struct control *c);
 /* Frees large data on the API's thread, because that may take long. */

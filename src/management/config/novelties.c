@@ -5,14 +5,20 @@
 
 #include "base/error.h"
 #include "base/json.h"
+#include "conf/directory/served.h"
 #include "management/common/cluster_view.h"
 
 #include <stdio.h>
 
 enum { OLD_SCHEMA = 1 }; /* of PostgreSQL; a node that knows no later one is of release 0.2 */
 
+/* The first rows count only where the store has the attribute, see conf/directory/served.h. */
+enum { CONNECTOR_ROWS = 2 };
+
 /* The newest come first, because most nodes lack them. */
 static const struct novelty novelties[] = {
+    {"0.4", "aftn-gateway", "connector"},
+    {"0.4", "gateway", "connector"},
     {"0.4", "aftn-gateway", "drop-labels-up-to"},
     {"0.4", "connector", "drop-labels-up-to"},
     {"0.4", "connector", "originators"},
@@ -55,7 +61,7 @@ static void look_at(void *ctx, enum directory_change change, const struct conf_o
     const struct novelty **found = ctx;
 
     (void)change;
-    for (size_t i = 0; i < sizeof(novelties) / sizeof(*novelties); i++) {
+    for (size_t i = CONNECTOR_ROWS; i < sizeof(novelties) / sizeof(*novelties); i++) {
         if ((!*found || *found > &novelties[i]) && has(after, &novelties[i]) &&
             !has(before, &novelties[i]))
             *found = &novelties[i];
@@ -66,6 +72,11 @@ const struct novelty *novelty_find(const struct directory *before, const struct 
 {
     const struct novelty *found = NULL;
 
+    for (const struct conf_object *o = NULL; (o = conf_next_served(after, o));) {
+        if (conf_must_store_connector(after, o) &&
+            !conf_must_store_connector(before, directory_find(before, o->dn)))
+            found = novelties;
+    }
     directory_diff(before, after, look_at, &found);
     return found;
 }

@@ -6,6 +6,7 @@
 
 #include "base/error.h"
 #include "conf/directory/rename.h"
+#include "conf/directory/served.h"
 #include "management/common/context.h"
 #include "management/config/revision.h"
 #include "management/routing/routing.h"
@@ -69,7 +70,19 @@ static void put_change(void *ctx, enum directory_change change, const struct con
     if (change == DIRECTORY_REMOVED)
         store_delete_entry(p->txn, slice_str(before->dn));
     else if (!p->error)
-        p->error = control_put_entry(p->txn, after);
+        p->error = control_put_entry(p->txn, p->request->after, after);
+}
+
+/* A change of other objects can make a gateway's connector cease to be the implied one. */
+static void put_unchanged_gateways(struct prepared *p, const struct admin_change *change)
+{
+    for (const struct conf_object *o = NULL;
+         !p->error && (o = conf_next_served(change->after, o));) {
+        const struct conf_object *old = directory_find(change->before, o->dn);
+
+        if (old && json_equal(old->json, o->json) && conf_must_store_connector(change->after, o))
+            p->error = control_put_entry(p->txn, change->after, o);
+    }
 }
 
 int control_prepare(void *ctx, struct admin_change *change, char *text, size_t size)
@@ -92,6 +105,7 @@ int control_prepare(void *ctx, struct admin_change *change, char *text, size_t s
             p->mta = c->p.mta;
             p->request = change;
             directory_diff(change->before, change->after, put_change, p);
+            put_unchanged_gateways(p, change);
         }
         error = p->txn ? p->error : X4_ENOMEM;
         p->revision_part = c->revision_part;

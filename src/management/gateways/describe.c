@@ -68,7 +68,7 @@ static void add_words(json_t *row, const char *program, const char *remedy)
             advice = remedy;
         } else if (x4_json_text_is(json_object_get(row, "channel"), "state", "closed")) {
             advice = "Open the channel when it may carry traffic again";
-        } else if (json_object_get(row, "channel")) {
+        } else if (json_object_get(row, "channel") && !strstr(why, "keeps failing")) {
             advice = "Check the line, and ask the centre at its other end";
         } else if (is_denied) {
             advice = "Add the gateway's user to the group that may open that socket (with "
@@ -79,7 +79,7 @@ static void add_words(json_t *row, const char *program, const char *remedy)
                 "Check smtp in the gateway's node file, and start the mail server, such as Postfix";
             command = json_string("systemctl start postfix");
         } else {
-            advice = "Its log says why";
+            advice = is_told ? "It keeps trying, and its log has more" : "Its log says why";
             command = json_sprintf("journalctl -u %s -n 20", program);
         }
     } else if (x4_json_flag(row, "other-answers")) {
@@ -90,8 +90,8 @@ static void add_words(json_t *row, const char *program, const char *remedy)
         command = json_sprintf("journalctl -u %s -n 20", program);
     } else if (x4_json_text_is(row, "state", "stopped")) {
         summary = json_sprintf("The gateway %s does not run: %s", name, why);
-        advice =
-            x4_json_text(row, "connector") ? "Start it" : "Add a connector to it, and start it";
+        advice = x4_json_text(row, "connector") ? "Start it"
+                                                : "Set its attribute connector, and start it";
         command = json_sprintf("systemctl start %s", program);
     } else {
         summary = json_sprintf("It is not known yet whether the gateway %s runs", name);
@@ -100,31 +100,44 @@ static void add_words(json_t *row, const char *program, const char *remedy)
                                           "command", command));
 }
 
-/* A call shows that an AFTN gateway runs, but its control position needs its reports. */
-static void add_last_report(json_t *row, const json_t *report)
+/* A call shows only that a gateway takes mail from X.400. One to Internet mail that has lost the
+ * control socket puts off all the rest, because it asks there about each recipient. last is what
+ * was heard of it; it has no "told" if a person has said that the gateway is meant to be silent. */
+static void add_silence(json_t *row, const struct known_gateway *k, const json_t *last)
 {
-    const char *node = x4_json_text(report, "node");
+    const char *node = x4_json_text(last, "node");
+    json_t *why =
+        json_sprintf("does not report to %s%s", node ? "the node " : "x400d", node ? node : "");
+    const char *effect =
+        !last ? "nobody would notice if its mail to X.400 failed. Release 0.2.0 never reports"
+        : k->is_aftn
+            ? "it takes no orders, and new cases show only in the mailbox of the control position"
+            : "it puts off all mail to X.400";
 
-    json_object_set(row, "channel", json_object_get(json_object_get(report, "told"), "channel"));
-    if (!x4_json_text_is(row, "state", "running"))
-        return;
-    json_object_set_new(row, "summary",
-                        json_sprintf("The gateway %s answers calls, but does not report to %s%s",
-                                     x4_json_text(row, "name"), node ? "the node " : "x400d",
-                                     node ? node : ""));
-    json_object_set_new(
-        row, "advice",
-        json_string(
-            "Start x400d on its machine, or correct control in its node file. Until then it "
-            "takes no orders, and new cases show only in the mailbox of the control position"));
+    if (why && (!last || json_object_get(last, "told"))) {
+        json_object_update_new(row,
+                               json_pack("{s:b, s:o, s:o}", "silent", true, "summary",
+                                         json_sprintf("The gateway %s answers calls, but %s",
+                                                      conf_dn_leaf(k->dn), json_string_value(why)),
+                                         "advice",
+                                         json_sprintf("Start x400d on its machine, or correct "
+                                                      "control in its node file. Until then %s",
+                                                      effect)));
+        if (last && !k->is_aftn)
+            json_object_update_new(row, json_pack("{s:s, s:O}", "state", "blocked", "why", why));
+    }
+    json_decref(why);
 }
 
-/* The program's name goes into a command that operators paste, so it must be a plain word. */
-static const char *program_of(const json_t *told, const char *otherwise)
+/* Flight plans may wait in a gateway, or in its folder, as long as urgent mail may in a queue. */
+static bool holds_old_mail(const struct control *c, const struct conf_object *connector,
+                           const json_t *told)
 {
-    const char *name = x4_json_text_or(told, "program", "");
+    const json_t *oldest = json_object_get(json_object_get(told, "channel"), "oldest-open");
+    const int64_t limit_ms =
+        connector && oldest ? conf_int(connector, "late-urgent") * MINUTE_MS : 0;
 
-    return *name && !name[strspn(name, "abcdefghijklmnopqrstuvwxyz0123456789-")] ? name : otherwise;
+    return limit_ms && x4_json_int(oldest, "time-ms") < mta_wall(c->p.mta) - limit_ms;
 }
 
 static json_t *row_of(struct control *c, const struct known_gateway *k)
@@ -132,7 +145,9 @@ static json_t *row_of(struct control *c, const struct known_gateway *k)
     static const char *const of_sighting[] = {"state",  "why",  "since-ms",
                                               "source", "node", "other-answers"};
     static const char *const of_told[] = {"program",    "version", "started-ms", "certificate",
-                                          "other-side", "counts",  "channel"};
+                                          "other-side", "counts",  "channel",    "flows"};
+    static const char *const lasting[] = {"version", "certificate", "channel"};
+    const json_t *last = json_object_get(c->gateways->heard[HEARD_GATEWAYS], k->dn);
     const struct directory *directory = mta_directory(c->p.mta);
     const struct conf_object *object = directory_find(directory, k->dn);
     const char *dn = gateway_connector(c, k), *mismatch = NULL, *remedy = NULL;
@@ -141,7 +156,7 @@ static json_t *row_of(struct control *c, const struct known_gateway *k)
     const json_t *told = json_object_get(k->best, "told");
     json_t *row =
         json_pack("{s:s, s:s, s:s*, s:s*, s:I, s:s}", "gateway", k->dn, "name", conf_dn_leaf(k->dn),
-                  "domain", object && !k->is_aftn ? conf_str(object, "domain") : NULL, "connector",
+                  "domain", object ? x4_json_text(object->json, "domain") : NULL, "connector",
                   connector ? connector->dn : NULL, "queued",
                   (json_int_t)(queue ? mta_queue_length(queue) : 0), "state", "unknown");
 
@@ -151,6 +166,9 @@ static json_t *row_of(struct control *c, const struct known_gateway *k)
         json_object_set(row, of_sighting[i], json_object_get(k->best, of_sighting[i]));
     for (size_t i = 0; i < sizeof(of_told) / sizeof(*of_told); i++)
         json_object_set(row, of_told[i], json_object_get(told, of_told[i]));
+    for (size_t i = 0; i < sizeof(lasting) / sizeof(*lasting); i++)
+        json_object_set(row, lasting[i],
+                        json_object_get(json_object_get(last, "told"), lasting[i]));
     if (told && x4_json_text_is(row, "state", "running")) {
         if ((mismatch = tls_mismatch(connector, told)) != NULL) {
             remedy = "Switch TLS on or off at both ends";
@@ -160,6 +178,9 @@ static json_t *row_of(struct control *c, const struct known_gateway *k)
         } else if ((mismatch = json_string_value(k->unreached)) != NULL) {
             remedy = "Make its node file and its connector agree: p1-listen with remote-hosts and "
                      "remote-port, and the names and passwords";
+        } else if (holds_old_mail(c, connector, told)) {
+            mismatch = "a message in its journal has not been taken for longer than late-urgent";
+            remedy = "x400ctl aftn status names it. Ask the centre whether it collects its mail";
         }
     }
     if (is_hidden_from_nodes(c, connector))
@@ -171,9 +192,9 @@ static json_t *row_of(struct control *c, const struct known_gateway *k)
         json_object_del(row, "since-ms");
     }
     if (row)
-        add_words(row, program_of(told, k->is_aftn ? "x400aftn" : "x400gw"), remedy);
-    if (k->is_aftn && !x4_json_text_is(row, "source", "told"))
-        add_last_report(row, k->last_report);
+        add_words(row, k->program->unit, remedy);
+    if (x4_json_text_is(row, "source", "tested") && x4_json_text_is(row, "state", "running"))
+        add_silence(row, k, last);
     return row;
 }
 
@@ -233,7 +254,8 @@ bool gateways_stop_mail(const struct control *c, const char *connector)
 {
     const struct known_gateway *k = c->gateways ? behind(c->gateways->task.c, connector) : NULL;
     json_t *row = k ? row_of(c->gateways->task.c, k) : NULL;
-    const bool stops = json_object_get(row, "why") != NULL;
+    const int64_t ends_ms = x4_json_int(json_object_get(row, "certificate"), "ends-ms");
+    const bool stops = json_object_get(row, "why") || (ends_ms && ends_ms <= mta_wall(c->p.mta));
 
     json_decref(row);
     return stops;
@@ -243,12 +265,15 @@ void gateways_explain_connector(struct control *c, json_t *state)
 {
     const struct known_gateway *k = behind(c, x4_json_text(state, "connector"));
     json_t *failure = json_object_get(state, "failure"), *row;
+    json_t *out = json_object_get(json_object_get(state, "flows"), "out");
 
     if (!k)
         return;
     json_object_set_new(state, "gateway", json_string(k->dn));
     if (gateways_is_exception(slice_str(x4_json_text(state, "last-error"))))
         json_object_set(state, "last-error", k->last_deferral);
+    if (gateways_is_exception(slice_str(x4_json_text(out, "why"))))
+        json_object_set(out, "why", k->last_deferral);
     row = row_of(c, k);
     if (json_object_get(row, "why"))
         json_object_set(state, "gateway-trouble", json_object_get(row, "summary"));
@@ -301,6 +326,24 @@ static void put_states(const json_t *list, struct admin_metrics *out)
                            x4_json_text_is(row, "state", "blocked"));
 }
 
+/* rows are gateways and agents. */
+static void put_flows(const json_t *rows, const char *member, double unit,
+                      struct admin_metrics *out)
+{
+    json_t *row, *flow;
+    const char *way;
+
+    for (size_t i = 0; (row = json_array_get(rows, i)) != NULL; i++) {
+        const char *dn = x4_json_text_or(row, "object", x4_json_text(row, "gateway"));
+
+        json_object_foreach(json_object_get(row, "flows"), way, flow)
+        {
+            admin_metric_labelled(out, (const char *[]){"object", dn, "way", way, NULL},
+                                  (double)x4_json_int(flow, member) / unit);
+        }
+    }
+}
+
 /* In a cluster a gateway's figures come from the node that has them first-hand, so that sums over
  * the nodes are right. */
 void gateways_metrics(struct control *c, struct admin_metrics *out)
@@ -328,9 +371,18 @@ void gateways_metrics(struct control *c, struct admin_metrics *out)
          "Those of the open cases that are alarms", 1},
     };
     const char *unnamed = c->cluster_view ? "" : c->p.node;
-    json_t *list = gateways_list(c);
+    json_t *list = gateways_list(c), *programs = programs_agents(c);
     const json_t *row;
 
+    if (json_array_extend(programs, list) == 0 && json_array_size(programs)) {
+        admin_metric(out, ADMIN_GAUGE, "x400d_program_failures",
+                     "Failures of a side program since mail last passed it this way");
+        put_flows(programs, "failures", 1, out);
+        admin_metric(out, ADMIN_GAUGE, "x400d_program_success_timestamp_seconds",
+                     "When mail last passed a side program this way; 0: not since its start");
+        put_flows(programs, "succeeded-ms", SECOND_MS, out);
+    }
+    json_decref(programs);
     if (json_array_size(list))
         put_states(list, out);
     for (size_t f = 0; json_array_size(list) && f < sizeof(figures) / sizeof(*figures); f++) {

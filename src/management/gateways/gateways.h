@@ -1,24 +1,29 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* What x400d knows of its gateways, which are programs of their own: whether they run, what they
- * have refused, and what their other side has said about each message.
+/* What x400d knows of its side programs (api/spec/side_programs.h): whether they run, how mail
+ * flows through them, and of a gateway also what its other side has said about each message.
  *
- * A gateway tells this with POST /v1/observations (gateway/observer.c). watch.c keeps its state,
- * and calls a gateway that says nothing, because it may be of release 0.2.0 or on another machine.
- * records.c turns its observations into events and tracking records, and describe.c puts the state
- * into words. relay.c passes the requests of the control position to an AFTN gateway. Read watch.c
- * first.
+ * They tell this with POST /v1/observations, and watch.c, to be read first, keeps it. A gateway can
+ * also be called, so state.c works its state out from both. records.c turns its observations into
+ * events and tracking records, and describe.c puts the state into words. relay.c passes the
+ * requests of the control position to an AFTN gateway.
  *
- * All is on the event loop, and only trouble is stored (remembered.c). In a cluster each node
- * publishes what it has learned itself, so every node can answer for all gateways. Nothing here
- * decides about mail. */
+ * All is on the event loop. In a cluster each node publishes what it has learned of gateways, so
+ * every node can answer for all of them. Nothing here decides about mail. */
 #pragma once
 
 #include "management/common/common.h"
 
 /* It is a task, which task_free() ends. NULL: out of memory. */
 struct gateways *gateways_new(struct control *c);
-/* Answers a gateway's POST /v1/observations. */
-void gateways_observe(struct control *c, const json_t *body, struct admin_reply *reply);
+
+/* Returns the last DropObservations about each mailbox that a side program serves. They also have
+ * "object", "program", "unit", and "missed" if the program is silent. */
+json_t *programs_agents(struct control *c);
+/* Returns the last observations of this node's consoles, likewise with "missed". */
+json_t *programs_consoles(struct control *c);
+/* A person says that the gateway with this DN is meant to be silent, or with NULL that the consoles
+ * are gone. What they have said then counts no more, unless they say it again. */
+void programs_dismiss(struct control *c, const char *gateway);
 
 /* Returns a list of the API's type Gateway. */
 json_t *gateways_list(struct control *c);

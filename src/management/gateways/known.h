@@ -2,10 +2,13 @@
 /* The state that the files of this folder share: what is known about each gateway. */
 #pragma once
 
+#include "base/flow.h"
+#include "base/units.h"
+#include "conf/directory/served.h"
 #include "management/common/task.h"
 #include "management/gateways/gateways.h"
 
-enum { GATEWAYS_MOST = 64, RECENT_SENDERS = 32 };
+enum { GATEWAYS_MOST = 64, RECENT_SENDERS = 32, SILENCE_MS = 8 * SECOND_MS };
 
 /* A sighting is what one node has last learned about a gateway, as a JSON object:
  *
@@ -29,12 +32,12 @@ struct allowance {
 
 struct known_gateway {
     char dn[CONF_DN_MAX + 1];
-    char routed[CONF_DN_MAX + 1]; /* the connector that routing chooses for it, or "" */
-    bool is_elsewhere;            /* It is served by another MTA of the site. */
-    json_t *own;                  /* this node's sighting, or NULL */
-    json_t *best;                 /* the best sighting of all nodes, or NULL */
-    int64_t heard_at;             /* monotonic: its last observation came to this node */
-    int64_t test_at;              /* monotonic: when it is called unless it speaks before */
+    const struct side_program *program;
+    bool is_elsewhere; /* It is served by another MTA of the site. */
+    json_t *own;       /* this node's sighting, or NULL */
+    json_t *best;      /* the best sighting of all nodes, or NULL */
+    int64_t heard_at;  /* monotonic: its last observation came to this node */
+    int64_t test_at;   /* monotonic: when it is called unless it speaks before */
     bool is_being_tested;
     /* Why calls do not reach it although it speaks, or NULL: as this node has found, and as any. */
     json_t *own_unreached, *unreached;
@@ -44,9 +47,15 @@ struct known_gateway {
     struct allowance allowance;
     bool is_aftn;
     json_t *channel; /* the AftnChannel of its last poll at this node; it goes into "told" */
-    /* The last sighting of any node in which it told of its channel, or NULL. An open alarm must
-     * not end because that node has died. */
-    json_t *last_report;
+};
+
+enum heard_kind {
+    HEARD_AGENTS,   /* by their member "folders" */
+    HEARD_GATEWAYS, /* by DN: {node, told}, from the last sighting in which it spoke */
+    HEARD_CONSOLES, /* by node and certificate; the observation is the gist */
+    HEARD_FAULTS,   /* by DN: the sighting of a gateway that is stopped or blocked */
+    HEARD_KINDS,
+    HEARD_SHARED = HEARD_CONSOLES /* Nodes keep reading each other's notes of the kinds before. */
 };
 
 struct gateways {
@@ -54,33 +63,53 @@ struct gateways {
     int64_t revision; /* of the configuration that the list follows */
     struct known_gateway *known[GATEWAYS_MOST];
     size_t count;
-    json_t *deferrals;   /* {records_deferral_key(): words}, the oldest first */
-    json_t *latest;      /* the few of those that this node has heard last */
-    json_t *tracked;     /* {hash of that key and the recipients: words}, as last tracked */
-    json_t *remembered;  /* {DN: sighting}, as the store has them */
+    json_t *deferrals; /* {records_deferral_key(): words}, the oldest first */
+    json_t *latest;    /* the few of those that this node has heard last */
+    json_t *tracked;   /* {hash of that key and the recipients: words}, as last tracked */
+    json_t *heard[HEARD_KINDS], *fetched[HEARD_KINDS];
+    int64_t started_ms, refresh_at;
     struct list waiters; /* of relay.c, the oldest first */
 };
 
-/* ---- watch.c --------------------------------------------------------------------------------- */
+static inline bool is_speaking(const json_t *sighting)
+{
+    return x4_json_text_is(sighting, "source", "told") &&
+           !x4_json_text_is(sighting, "state", "stopped");
+}
+
+/* Takes the reference to the text, which may be NULL. */
+static inline void set_text(json_t **place, json_t *text)
+{
+    json_decref(*place);
+    *place = text;
+}
+
+/* ---- state.c and calls.c --------------------------------------------------------------------- */
 
 /* Makes the list follow the configuration. Returns NULL before the MTA has started. */
 struct gateways *gateways_in_force(struct control *c);
-/* Returns the DN of the connector that leads to it, or NULL. */
+struct known_gateway *gateway_find(const struct gateways *all, const char *dn);
+/* Takes the sighting over. */
+void gateway_sight(struct gateways *all, struct known_gateway *k, json_t *sighting);
+void gateway_call_if_due(struct gateways *all, struct known_gateway *k);
+/* These return the connector that leads to it, or NULL. */
+const struct conf_object *gateway_connector_object(const struct control *c,
+                                                   const struct known_gateway *k);
 const char *gateway_connector(const struct control *c, const struct known_gateway *k);
+/* Answers a gateway's POST /v1/observations. */
+void gateway_hear(struct gateways *all, const json_t *body, struct admin_reply *reply);
+/* Keeps what the gateway says at present for the time when it is silent. */
+void gateway_keep_told(struct gateways *all, const struct known_gateway *k);
 
-/* ---- remembered.c ---------------------------------------------------------------------------- */
+/* ---- watch.c --------------------------------------------------------------------------------- */
 
-void remembered_load(struct gateways *all);
-/* Stores a sighting that tells of trouble. Any other, or NULL, ends what was stored. */
-void remembered_update(struct gateways *all, const char *dn, json_t *sighting);
-
-/* ---- connector.c ----------------------------------------------------------------------------- */
-
-/* Both set k->routed. */
-void gateway_find_connector(struct mta *mta, const struct conf_object *gateway,
-                            struct known_gateway *k);
-void gateway_find_aftn_connector(const struct directory *directory, const struct conf_object *site,
-                                 struct known_gateway *k);
+void heard_load(struct gateways *all);
+/* Sets an entry in memory and in the store. NULL removes it. */
+void heard_set(struct gateways *all, enum heard_kind kind, const char *key, json_t *said);
+/* Likewise for what has just been said, but the store is spared while the gist stays the same.
+ * NULL is never the same. It takes both references. */
+void heard_now(struct gateways *all, enum heard_kind kind, const char *key, json_t *said,
+               json_t *gist);
 
 /* ---- records.c ------------------------------------------------------------------------------- */
 

@@ -284,6 +284,7 @@ void control_aftn_poll(void *ctx, const struct admin_query *query, struct admin_
     json_decref(k->channel);
     k->channel = json_deep_copy(channel);
     json_object_set(json_object_get(k->own, "told"), "channel", k->channel);
+    gateway_keep_told(c->gateways, k);
     LIST_FOR(struct waiter, w, &c->gateways->waiters, link) {
         if (w->stage == HANDED_OVER && conf_dn_equal(w->dn, k->dn) &&
             json_equal(json_object_get(w->request, "serial"), json_object_get(answer, "serial"))) {

@@ -22,11 +22,11 @@ static json_t *state_of(struct control *c, const char *dn, const json_t *attenti
 
     if (!state)
         return NULL;
-    gateways_explain_connector(c, state);
     json_object_set(state, "attention", json_object_get(attention, q->dn));
     json_object_set_new(state, "flows",
                         json_pack("{s:o, s:o}", "in", flow_json(&q->flows[MTA_WAY_IN].flow), "out",
                                   flow_json(&q->flows[MTA_WAY_OUT].flow)));
+    gateways_explain_connector(c, state);
     if (q->count)
         json_object_set_new(state, "priorities", queue_statistics_json(&q->census));
     if (c->cluster_view) {

@@ -5,6 +5,7 @@
 #include "mta/routing/name_owner.h"
 
 #include "conf/directory/gateway.h"
+#include "conf/directory/served.h"
 #include "mta/routing/routes.h"
 
 struct arrival {
@@ -54,6 +55,23 @@ static bool is_specific(struct arrival *a, const struct route_matches *spaces)
     return spaces->count > spaces_of(a, &(struct or_address){.ddas.count = 0}).count;
 }
 
+/* Returns the connector of a gateway that calls us itself. The mail of any other is relayed. */
+static const struct conf_object *own_connector(const struct arrival *a,
+                                               const struct conf_object *gateway)
+{
+    const struct directory *d = a->settings->directory;
+    const struct conf_object *connector = directory_follow(d, gateway, "connector");
+
+    return connector && !conf_gateway_is_elsewhere(d, gateway, a->settings->server) ? connector
+                                                                                    : NULL;
+}
+
+static bool is_same_peer(const struct arrival *a, const struct conf_object *connector)
+{
+    return slice_eq_nocase(slice_str(conf_str(connector, "remote-mta-name")),
+                           slice_str(a->hop.mta_name));
+}
+
 /* An Internet gateway brings the mail of our own users whom the mail server has authenticated. */
 static bool is_from_gateway(struct arrival *a)
 {
@@ -61,9 +79,12 @@ static bool is_from_gateway(struct arrival *a)
 
     for (const struct conf_object *o = NULL; (o = directory_next(d, CONF_GATEWAY, o));) {
         struct route_matches spaces = {.count = 0};
+        const struct conf_object *own = own_connector(a, o);
         struct or_address anybody;
 
-        if (is_ok(a, conf_gateway_sample_address(d, o, &a->arena, &anybody)))
+        if (own && is_same_peer(a, own))
+            return true;
+        if (!own && is_ok(a, conf_gateway_sample_address(d, o, &a->arena, &anybody)))
             spaces = spaces_of(a, &anybody);
         if (is_specific(a, &spaces) && leads_to_peer(a, &spaces.items[0]))
             return true;
@@ -71,8 +92,8 @@ static bool is_from_gateway(struct arrival *a)
     return false;
 }
 
-/* An AFTN gateway writes in the name of its control position. The directory does not say which
- * connector is the gateway's, so any may be that does not name another domain. */
+/* An AFTN gateway writes in the name of its control position. If none of our connectors
+ * is the gateway's, that may come over any that does not name another domain. */
 static bool is_from_position(struct arrival *a, const struct or_name *name)
 {
     const struct directory *d = a->settings->directory;
@@ -81,8 +102,10 @@ static bool is_from_position(struct arrival *a, const struct or_name *name)
 
     while (a->hop.trace != MTA_TRACE_EXTERNAL && (o = directory_next(d, CONF_AFTN_GATEWAY, o))) {
         const void *mailbox = mta_work_mailbox(a->work, &name->address);
+        const struct conf_object *own = own_connector(a, o);
 
-        if (is_ok(a, mta_party_read(d, o, conf_str(o, "control-position"), &a->arena, &position)) &&
+        if ((!own || is_same_peer(a, own)) &&
+            is_ok(a, mta_party_read(d, o, conf_str(o, "control-position"), &a->arena, &position)) &&
             (or_address_equal(&position.name.address, &name->address) ||
              (mailbox && mailbox == position.object)))
             return true;

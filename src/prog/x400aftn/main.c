@@ -92,6 +92,7 @@ static const struct gateway_program program = {
     .started = log_started,
     .stopped = log_stopped,
     .open = open_station,
+    .test = channel_test_room,
     .threads = {keep_receiving, keep_sending, passage_keep_paying, position_keep_answering,
                 position_keep_summing_up, keep_following_answers},
 };

@@ -48,21 +48,20 @@ static bool user_exists(const struct daemon *d, const char *attribute)
 static bool find_accounts(struct daemon *d)
 {
     const char *group = conf_str(&d->node, "socket-group");
-    const char *console = conf_str(&d->node, "admin-user");
-    const char *gateway = conf_str(&d->node, "gateway-user");
-    const char *aftn = conf_str(&d->node, "aftn-user");
-    const char *drop = conf_str(&d->node, "drop-user");
 
-    d->gateway = privileges_user(gateway ? gateway : "x400gw");
-    d->aftn = privileges_user(aftn ? aftn : "x400aftn");
-    d->drop = privileges_user(drop ? drop : "x400drop");
-    d->console = privileges_user(console ? console : "x400-admin");
+    for (size_t i = 0; i < SIDE_PROGRAMS; i++) {
+        const struct side_program *p = &side_programs[i];
+        const char *named = p->user_key ? conf_str(&d->node, p->user_key) : NULL;
+        const uid_t uid = privileges_user(named ? named : p->user);
+
+        if (named && !user_exists(d, p->user_key))
+            return false;
+        d->side_users[i] = (struct admin_side_user){uid != (uid_t)-1, uid};
+    }
     d->group = privileges_group(group);
     if (group && d->group == (gid_t)-1)
         fprintf(stderr, "%s: socket-group: this machine has no group %s\n", d->config, group);
-    return user_exists(d, "user") && user_exists(d, "admin-user") &&
-           user_exists(d, "gateway-user") && user_exists(d, "aftn-user") &&
-           user_exists(d, "drop-user") && (!group || d->group != (gid_t)-1);
+    return user_exists(d, "user") && (!group || d->group != (gid_t)-1);
 }
 
 int x400d_load(struct daemon *d, const char *path)
@@ -136,11 +135,6 @@ static int open_admin(struct daemon *d)
         .mode = (unsigned)strtoul(conf_str(&d->node, "socket-mode"), NULL, 8),
         .group = d->group,
         .owner = geteuid(),
-        .has_console = d->console != (uid_t)-1,
-        .console = d->console,
-        .gateway = d->gateway,
-        .aftn = d->aftn,
-        .drop = d->drop,
         .version = X400D_VERSION,
         .backend = &control_backend,
         .backend_ctx = d->control,
@@ -149,8 +143,10 @@ static int open_admin(struct daemon *d)
         .wall_ctx = d,
         .threaded = true,
     };
-    int error = admin_new(&params, &d->admin, d->why, sizeof(d->why));
+    int error;
 
+    memcpy(params.side_users, d->side_users, sizeof(params.side_users));
+    error = admin_new(&params, &d->admin, d->why, sizeof(d->why));
     if (error)
         return daemon_blame_configuration(error);
     LOG_EVENT(d->log, wall(d), EVENT_ADMIN_LISTENING, EV_STR("socket", params.socket));

@@ -19,10 +19,7 @@ struct daemon {
     const char *seed;   /* path of the site file; NULL: the node file names none */
     char name[128];     /* this node */
     gid_t group;        /* of the control socket; (gid_t)-1: none */
-    uid_t console;      /* the user of x400-admin; (uid_t)-1: none */
-    uid_t gateway;      /* that of x400gw, likewise */
-    uid_t aftn;         /* that of x400aftn, likewise */
-    uid_t drop;         /* that of x400drop, likewise */
+    struct admin_side_user side_users[SIDE_PROGRAMS];
     struct log *log;
     struct io *io;
     struct storage storage;

@@ -13,6 +13,7 @@
  * A function that returns an error has put its words into drop.why. */
 #pragma once
 
+#include "base/flow.h"
 #include "base/json.h"
 #include "base/units.h"
 #include "clock/clock.h"
@@ -42,6 +43,8 @@ struct partner {
     const char *unmapped; /* the first of them, if it is letters that stand for nothing now */
     json_t *watched;      /* pick.c: the files in "out", and since when they have not changed */
     int64_t retry_ms;
+    int64_t aged_ms; /* when its folders were last searched for old files */
+    struct trouble uncollected;
     struct trouble stuck;             /* Nothing can be sent. */
     struct trouble left_in_out;       /* One file cannot be taken. */
     struct trouble left_for_a_person; /* There are failed files, or some of unknown senders. */
@@ -64,6 +67,8 @@ struct drop {
     struct trouble unread;  /* Mail stays in the mailbox. */
     struct trouble untidy;  /* Old records cannot be removed. */
     bool has_news;          /* A trouble has changed since x400d was last told. */
+    bool knows_its_faults;  /* All has been tried since the start. */
+    struct flow in, out;    /* into X.400, and out of it */
 
     struct {
         int64_t after;    /* the last entry that has been dealt with or passed over */

@@ -183,6 +183,7 @@ static int take_entry(struct drop *d, const json_t *listed)
     if (error)
         return drop_fail(d, error, "entry %lld stays in the mailbox: %s", id, d->why);
     d->has_more = true;
+    flow_succeeded(&d->out, clock_wall_ms());
     return folder_remove(d, folder);
 }
 
@@ -203,6 +204,7 @@ static void pass_over(struct drop *d, int error)
     d->reading.retry_ms = d->reading.retry_ms ? d->reading.retry_ms : clock_ms() + DROP_RETRY_MS;
     if (error != X4_EAGAIN && !d->reading.has_failed) {
         trouble_set(d, &d->unread, true);
+        flow_failed(&d->out, clock_wall_ms(), d->unread.told);
         d->reading.has_failed = true;
     }
 }

@@ -88,8 +88,16 @@ static int run(struct drop *d, bool once)
     struct schedule s = {.is_stopping = false};
 
     while (!s.is_stopping) {
+        bool is_overdue;
+
         do_round(d, &s);
-        if (once && !d->has_more && (!d->has_unsettled || clock_ms() > last_ms))
+        is_overdue = clock_ms() > last_ms;
+        if (!d->knows_its_faults && d->is_admitted && !s.is_stopping &&
+            (is_overdue || !(d->has_unsettled || d->has_more))) {
+            d->knows_its_faults = d->has_news = true;
+            observe_if_due(d, &s);
+        }
+        if (once && !d->has_more && (!d->has_unsettled || is_overdue))
             return worst_trouble(d) ? drop_fail(d, X4_EBUSY, "%s", worst_trouble(d)) : X4_OK;
         await_signal(d, &s, d->has_more || s.is_stopping ? 0 : 1);
     }

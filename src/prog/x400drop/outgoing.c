@@ -7,10 +7,12 @@
 #include "prog/x400drop/pick.h"
 
 #include <fcntl.h>
+#include <stdlib.h>
 #include <unistd.h>
 
 enum {
     BLOCK = 64 * KIB,
+    AGE_EVERY_MS = 20 * SECOND_MS,
     /* x400d knows a key for 24 hours. The last one is left for slow requests and wrong clocks. */
     KEY_LASTS_MS = 23 * 3600 * 1000,
 };
@@ -115,6 +117,8 @@ static int attempt(struct drop *d, json_t *shipment, bool was_in_doubt)
         shipment_advance(shipment, was_in_doubt ? SHIPMENT_UNCERTAIN : SHIPMENT_REFUSED, d->why);
     else
         shipment_advance(shipment, SHIPMENT_WAITING, d->why);
+    if (result == X4_OK)
+        flow_succeeded(&d->in, clock_wall_ms());
     if (result != X4_ELOST && !was_in_doubt)
         json_object_del(json_object_get(shipment, "own"), "doubt-ms");
     error = shipment_settle(d, shipment);
@@ -191,6 +195,36 @@ static int resume_if_for(struct drop *d, int folder, const char *id, void *partn
     return error;
 }
 
+/* A file in "out" may have brought its time along, so there the last change of its inode counts.
+ * Programs that take a file from "in" need not take its description. */
+static int object_if_old(struct drop *d, int folder, const char *name, void *path)
+{
+    const long long minutes = conf_int(&d->settings, "collect-alarm");
+    const bool is_in = slice_eq(slice_str(strrchr(path, '/')), SLICE_LIT("/in"));
+    struct stat about;
+
+    if (!minutes || (is_in && slice_eq(slice_str(strrchr(name, '.')), SLICE_LIT(".json"))) ||
+        fstatat(folder, name, &about, AT_SYMLINK_NOFOLLOW) || S_ISDIR(about.st_mode) ||
+        (is_in ? about.st_mtime : about.st_ctime) >
+            (clock_wall_ms() - minutes * MINUTE_MS) / SECOND_MS)
+        return X4_OK;
+    return drop_fail(d, X4_EEXIST, "a file has lain in %s for more than %lld min",
+                     (const char *)path, minutes);
+}
+
+static void look_for_old_files(struct drop *d, struct partner *partner)
+{
+    struct path in = path_of("%s/in", partner->name), out = path_of("%s/out", partner->name);
+
+    if (llabs(clock_wall_ms() - partner->aged_ms) <
+        (*partner->uncollected.text ? SECOND_MS : AGE_EVERY_MS))
+        return;
+    partner->aged_ms = clock_wall_ms();
+    trouble_set(d, &partner->uncollected,
+                folder_each(d, in, object_if_old, in.text) == X4_EEXIST ||
+                    folder_each(d, out, object_if_old, out.text) == X4_EEXIST);
+}
+
 void outgoing_turn(struct drop *d, struct partner *partner)
 {
     const bool sends = partner->address_count > 0;
@@ -207,9 +241,13 @@ void outgoing_turn(struct drop *d, struct partner *partner)
     if (!error && sends)
         error = pick_files(d, partner, take);
     trouble_set(d, &partner->stuck, error);
+    if (error)
+        flow_failed(&d->in, clock_wall_ms(), partner->stuck.told);
     partner->retry_ms = error ? clock_ms() + DROP_RETRY_MS : 0;
     error = folder_check_empty(d, path_of("%s/%s", partner->name, sends ? "failed" : "in"));
     if (!error && folder_check_empty(d, path_of("%s/" WARNINGS, partner->name)) == X4_EEXIST)
         error = X4_EEXIST;
     trouble_set(d, &partner->left_for_a_person, error);
+    if (sends)
+        look_for_old_files(d, partner);
 }

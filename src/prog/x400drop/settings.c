@@ -28,6 +28,7 @@ static const struct conf_attribute top_keys[] = {
     KEY("size-limit", INT, 1, 2000, "1024", "MiB"),
     KEY("keep", INT, 1, 3650, "30", "days"),
     KEY("silence-alarm", INT, 2, 10080, "3", "min"),
+    KEY("collect-alarm", INT, 0, 525600, "1440", "min"),
     KEY("seccomp", BOOL, 0, 0, "true", ""),
     KEY("log", SINKS, 0, 6, "[{\"to\":\"stderr\",\"level\":\"info\"}]", ""),
     NESTED("partners"),

@@ -348,6 +348,8 @@ int shipment_take_notification(struct drop *d, const json_t *entry, const struct
                    ms);
     json_object_set(shipment, "notified-by", json_object_get(entry, "originator"));
     error = shipment_settle(d, shipment);
+    if (!error && ipn->choice.which != IPM_NOTIFY_RECEIPT && !ipn->choice.non_receipt.reason)
+        error = leave_warning(d, shipment);
     json_decref(shipment);
     return error;
 }

@@ -65,6 +65,8 @@ const char *trouble_to_look_at(const struct drop *d)
             return d->partners[i].left_in_out.told;
         if (*d->partners[i].left_for_a_person.text)
             return d->partners[i].left_for_a_person.told;
+        if (*d->partners[i].uncollected.text)
+            return d->partners[i].uncollected.told;
     }
     return *d->untidy.text ? d->untidy.told : NULL;
 }

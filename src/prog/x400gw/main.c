@@ -88,6 +88,7 @@ static const struct gateway_program program = {
     .started = log_started,
     .stopped = log_stopped,
     .keep_house = keep_house,
+    .test = convert_test,
 };
 
 static int test_or_run(struct gateway *g, const struct daemon_command *command, struct why *why)

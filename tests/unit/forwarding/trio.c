@@ -103,8 +103,7 @@ static void start(struct node *n)
     log_add_callback(n->log, SEVERITY_INFO, control_event, n->control);
     assert_int_equal(control_configure(n->control, directory, why, sizeof(why)), 0);
     api.version = "1";
-    api.has_console = true;
-    api.console = geteuid();
+    api.side_users[SIDE_CONSOLE] = (struct admin_side_user){true, geteuid()};
     assert_int_equal(admin_new(&api, &n->admin, why, sizeof(why)), 0);
     control_set_admin(n->control, n->admin);
     n->forwarding = db ? forwarding_new(n->mta, n->control, n->admin) : NULL;

@@ -321,7 +321,7 @@ static void observe(const char *certificate, int64_t ends_ms, const char *peers)
                   "peers", json_loads(peers, 0, NULL)));
 }
 
-static void test_what_consoles_observe_counts_for_a_minute(void **state)
+static void test_what_consoles_observe_does_not_end_by_time(void **state)
 {
     (void)state;
     start("", "");
@@ -339,7 +339,7 @@ static void test_what_consoles_observe_counts_for_a_minute(void **state)
     observe("two", INT64_MAX, "[]");
     assert_attention("soon certificate 1, solved clock 1, solved standby 1");
     pair_advance(p, MINUTE);
-    assert_attention("solved certificate 1");
+    assert_attention("soon certificate 1");
 }
 
 static void test_nothing_is_written_while_nothing_happens(void **state)
@@ -368,7 +368,7 @@ int main(void)
         cmocka_unit_test_teardown(test_series_add_up_over_hours_and_days, end),
         cmocka_unit_test_teardown(test_the_last_hour_is_by_ten_seconds_unless_that_hides_traffic,
                                   end),
-        cmocka_unit_test_teardown(test_what_consoles_observe_counts_for_a_minute, end),
+        cmocka_unit_test_teardown(test_what_consoles_observe_does_not_end_by_time, end),
         cmocka_unit_test_teardown(test_nothing_is_written_while_nothing_happens, end),
     };
 

@@ -313,6 +313,16 @@ static void originators_let_the_notices_of_an_aftn_gateway_in(void **state)
     assert_false(passes(b, JIM));
 }
 
+static void only_the_connector_of_a_gateway_has_its_rights(void **state)
+{
+    struct bench *b = *state;
+
+    set(b, BOX_ANN, "'accept-from': ['*']");
+    set(b, SITE "cn=Configuration/cn=AFTN Gateways/cn=G",
+        "'aftn-address': 'IUTAYFYG', 'control-position': '" JIM "', 'connector': '" TO_PARIS "'");
+    assert_false(passes(b, JIM));
+}
+
 #define TEST(name) cmocka_unit_test_setup_teardown(name, setup, bench_teardown)
 
 int main(void)
@@ -320,6 +330,7 @@ int main(void)
     const struct CMUnitTest tests[] = {
         TEST(borrowed_names_flow_with_a_warning_an_hour),
         TEST(they_pass_no_accept_from_but_count_for_reject_from),
+        TEST(only_the_connector_of_a_gateway_has_its_rights),
         TEST(nor_after_a_list_a_deputy_or_a_restart),
         TEST(nor_that_of_a_connector_when_routed_again),
         TEST(a_history_spares_the_warning_and_proves_nothing),

@@ -13,7 +13,7 @@ ROUTE(GET, "/v1/schema", VIEW, NONE, JSON, admin_get_schema, HERE(ALWAYS),
       "Classes and attributes of the configuration")
 ROUTE(GET, "/v1/objects", VIEW, NONE, JSON, admin_get_objects, HERE(ALWAYS),
       "All objects of the configuration, or those of a class",
-      PARAMS({"class", "string", "only objects of this class"},
+      PARAMS({"class", "string", "only objects of this class; a gateway's connector needs effective"},
              {"effective", "boolean", "include inherited values and defaults"}))
 ROUTE(GET, "/v1/objects{dn}", VIEW, NONE, JSON, admin_get_object, HERE(ALWAYS),
       "One object", PARAMS({"effective", "boolean", "include inherited values and defaults"}))

@@ -19,6 +19,12 @@ declare namespace Api {
     'ends-ms': Instant;
   }
 
+  /** The ways through a side program: into X.400, and out of it. */
+  interface ProgramFlows {
+    in: Flow;
+    out: Flow;
+  }
+
   /** What a gateway says of itself. */
   interface ObservedGateway {
     program: string;
@@ -36,6 +42,7 @@ declare namespace Api {
     /** Absent: it has not been tried yet. Without a problem it can be reached. */
     'other-side'?: { 'since-ms': Instant; problem?: string };
     counts: GatewayCounts;
+    flows?: ProgramFlows;
   }
 
   interface GatewayObservations {
@@ -66,7 +73,7 @@ declare namespace Api {
     connector?: Dn;
     /** Messages that wait for it. */
     queued: Integer;
-    /** blocked: it runs, but passes no mail from X.400. */
+    /** blocked: it runs, but mail does not pass it in one direction or both. */
     state: 'running' | 'blocked' | 'stopped' | 'unknown';
     /** The state and its reason as a sentence. */
     summary: string;
@@ -81,6 +88,8 @@ declare namespace Api {
     warning?: string;
     /** told: by the gateway. tested: it says nothing, so the MTA has called it. */
     source?: 'told' | 'tested';
+    /** It answers calls, but its observations are missed. */
+    silent?: boolean;
     /** With a shared store: the node that knows this. */
     node?: string;
     /** These are absent unless the gateway has told them. */
@@ -90,6 +99,7 @@ declare namespace Api {
     certificate?: GatewayCertificate;
     'other-side'?: { 'since-ms': Instant; problem?: string };
     counts?: GatewayCounts;
+    flows?: ProgramFlows;
     /** Unless source is told, this is what it reported last. */
     channel?: AftnChannel;
   }

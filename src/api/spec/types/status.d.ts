@@ -361,6 +361,9 @@ declare namespace Api {
     stuck?: string;
     /** What else needs a person. */
     look?: string;
+    /** It has not tried everything yet, so its last stuck and look still hold. */
+    starting?: boolean;
+    flows?: ProgramFlows;
   }
 
   interface Routes {
@@ -392,8 +395,8 @@ declare namespace Api {
           }
         | GatewayObservations
         | DropObservations;
-      /** x400drop also gets the name and the main address of its mailbox. */
-      answer: { 'valid-s': Integer; mailbox?: Dn; address?: string };
+      /** x400drop also gets the name and the main address of its mailbox, and a gateway its flows. */
+      answer: { 'valid-s': Integer; mailbox?: Dn; address?: string; flows?: ProgramFlows };
     };
     /** For each channel, in the order in which they have answered. */
     'POST /v1/notifications/test': { answer: { channel: 'command' | 'webhook'; error?: string }[] };

@@ -88,6 +88,10 @@ struct channel_status {
     int64_t received, sent, noise_octets; /* since the start */
 };
 struct channel_status channel_status(struct channel *c);
+/* Fails if the disk of files-out is full. The channel itself comes up after each failed write. */
+int channel_test_room(const struct gateway *g, struct why *why);
+/* The serial of the oldest message that lies in files-out, or 0. */
+int64_t channel_oldest_untaken(const struct channel *c);
 
 /* These two are durable when they return. A negative number stays as it is. */
 int channel_set_numbers(struct channel *c, int next_in, int next_out, struct why *why);

@@ -12,7 +12,9 @@
 #include <fcntl.h>
 #include <limits.h>
 #include <stdio.h>
+#include <stdlib.h>
 #include <sys/stat.h>
+#include <sys/statvfs.h>
 #include <unistd.h>
 
 enum {
@@ -63,6 +65,33 @@ static int check_taken(const struct channel *c, int64_t serial, struct why *why)
     if (access(final_path(c, serial, path), F_OK))
         return X4_OK;
     return why_set(why, X4_EBUSY, "the centre has not taken %s", path);
+}
+
+int64_t channel_oldest_untaken(const struct channel *c)
+{
+    DIR *folder = out_folder(c) ? opendir(out_folder(c)) : NULL;
+    int64_t oldest = 0;
+
+    for (const struct dirent *entry; folder && (entry = readdir(folder)) != NULL;) {
+        char *ending;
+        const int64_t serial = strtoll(entry->d_name, &ending, 10);
+
+        if (serial > 0 && strcmp(ending, ".aftn") == 0 && (!oldest || serial < oldest))
+            oldest = serial;
+    }
+    if (folder)
+        closedir(folder);
+    return oldest;
+}
+
+int channel_test_room(const struct gateway *g, struct why *why)
+{
+    const char *folder = conf_str(&g->node, "files-out");
+    struct statvfs disk;
+
+    if (folder && statvfs(folder, &disk) == 0 && disk.f_blocks && !disk.f_bavail)
+        return why_set(why, X4_EFULL, "%s: %s", folder, strerror(ENOSPC));
+    return X4_OK;
 }
 
 static int flush_names(const struct channel *c, struct why *why)

@@ -6,6 +6,7 @@
  * to the converters. */
 #include "prog/x400gw/converter/converter.h"
 
+#include "gateway/settings/in_force.h"
 #include "prog/x400gw/converter/pool.h"
 
 #include <unistd.h>
@@ -309,8 +310,9 @@ static bool take_verdicts(struct cursor *in, void *results, size_t count)
     return refused;
 }
 
-int convert_mail(struct conversion *c, struct slice version, const struct smtp_envelope *envelope,
-                 struct smtp_reply *verdicts)
+static struct request mail_request(struct conversion *c, struct slice version,
+                                   const struct smtp_envelope *envelope,
+                                   struct smtp_reply *verdicts)
 {
     struct request request = {FRAME_MAIL, .take_results = take_verdicts, .results = verdicts};
 
@@ -320,7 +322,44 @@ int convert_mail(struct conversion *c, struct slice version, const struct smtp_e
     buf_slice(&request.body, digest_view(&c->digest));
     pack_envelope(&request.body, envelope);
     buf_u8(&request.body, c->is_vouched);
+    return request;
+}
+
+int convert_mail(struct conversion *c, struct slice version, const struct smtp_envelope *envelope,
+                 struct smtp_reply *verdicts)
+{
+    struct request request = mail_request(c, version, envelope, verdicts);
+
     return convert(c, &request);
+}
+
+/* The recipient is refused, so the mail leaves no rows behind. */
+int convert_test(const struct gateway *g, struct why *why)
+{
+    struct smtp_recipient nobody = {.address = "nobody@example.invalid"};
+    const struct smtp_envelope envelope = {nobody.address, .recipients = &nobody,
+                                           .recipient_count = 1};
+    struct settings *s = in_force_get(g, why);
+    struct smtp_reply verdict;
+    struct request request;
+    struct conversion c;
+    struct spool mail;
+    bool was_used;
+    int error;
+
+    if (!s)
+        return X4_ECONFIG;
+    spool_open(&mail, g);
+    spool_write(&mail, SLICE_LIT("Subject: test\r\n\r\n"));
+    conversion_init(&c, g, &mail);
+    request = mail_request(&c, digest_view(&s->version), &envelope, &verdict);
+    error = ask_converter(&c, &request, true, &was_used);
+    *why = c.why;
+    buf_free(&request.body);
+    conversion_free(&c);
+    spool_close(&mail);
+    settings_unref(&s);
+    return error;
 }
 
 static bool take_outcomes(struct cursor *in, void *results, size_t count)

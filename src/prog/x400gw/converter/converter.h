@@ -55,3 +55,5 @@ int convert_mail(struct conversion *c, struct slice version, const struct smtp_e
                  struct smtp_reply *verdicts);
 int convert_object(struct conversion *c, const struct mixer_object *object,
                    struct mixer_outcome *outcomes);
+/* Finds out whether a converter can work on a harmless mail. */
+int convert_test(const struct gateway *g, struct why *why);

@@ -44,6 +44,7 @@ struct passage {
     bool unrecorded;                /* Some of the progress could not be written. */
     bool overfull;            /* The last transaction had too many recipients, but settled some. */
     bool is_deferral_told;    /* x400d gets the mail server's reason why it has to wait. */
+    bool is_server_at_fault;  /* That reason is of the class "mail system" (RFC 3463). */
     char marking[MIXER_TEXT]; /* the security labels that go as text */
     struct buf id;
     struct buf originator; /* its key, if its rate is limited */
@@ -110,6 +111,7 @@ static void tell_reply(struct passage *p, const struct smtp_reply *r, json_t *re
         smtp_reply_write(r, &words);
     else
         buf_printf(&words, "%u %s", r->code, r->text);
+    p->is_server_at_fault |= result == REPLY_DEFERRED && r->status.subject == 3;
     p->is_deferral_told |= result == REPLY_DEFERRED;
     observe_reply(p->gateway,
                   (struct observed_reply){buf_view(&p->id), result, buf_cstr(&words), recipients});
@@ -509,6 +511,8 @@ static int on_apdu(const struct gateway *g, void *session, struct p1_in *apdu,
     if (error && !p.is_deferral_told)
         observe_reply(
             g, (struct observed_reply){slice_make(p.id.p, p.id.len), REPLY_DEFERRED, p.c.why.text});
+    if (error && (p.is_server_at_fault || error == X4_EFULL))
+        observe_way(g, WAY_OUT, WAY_FAILED, p.c.why.text);
     settings_unref(&p.settings);
     buf_free(&p.originator);
     buf_free(&p.id);

@@ -4,6 +4,7 @@
 #include "prog/x400gw/to_x400/to_x400.h"
 
 #include "gateway/core/connection.h"
+#include "gateway/core/observations.h"
 #include "gateway/settings/in_force.h"
 #include "mime/guard.h"
 #include "smtp/server.h"
@@ -31,6 +32,8 @@ static void log_refusal(const struct session *s, bool permanent, const char *rec
 {
     const struct slice id = s->guard ? mime_guard_message_id(s->guard) : SLICE_NONE;
 
+    if (!permanent)
+        observe_way(s->gateway, WAY_IN, WAY_SUSPECT, NULL);
     GATEWAY_EVENT(s->gateway, permanent ? EVENT_GATEWAY_MAIL_REFUSED : EVENT_GATEWAY_MAIL_DEFERRED,
                   EV_STR("sender", smtp_server_envelope(s->server)->reverse_path),
                   EV_STR("recipient", recipient), EV_SLICE("reply", reply),

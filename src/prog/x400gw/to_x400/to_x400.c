@@ -4,6 +4,7 @@
  * arrived, so earlier attempts (attempt.h) are looked up and finished before a new one is made. */
 #include "prog/x400gw/to_x400/to_x400.h"
 
+#include "gateway/core/observations.h"
 #include "gateway/p1/p1.h"
 #include "gateway/settings/in_force.h"
 #include "gateway/state/quarantine.h"
@@ -19,6 +20,7 @@ struct passage {
     struct attempts attempts;
     struct arrival arrival; /* of the attempt that is being made */
     bool offered;           /* The MTA may have something of the last attempt. */
+    bool is_unconverted;    /* The mail itself may be why. */
     struct why why;
 };
 
@@ -124,8 +126,10 @@ static int make_attempt(struct passage *p, const struct attempt *a)
     if (!verdicts)
         return why_no_memory(&p->why);
     error = attempt_digest(&p->attempts, a, &c.digest, &c.why);
-    if (!error)
+    if (!error) {
         error = convert_mail(&c, a->version, &a->envelope, verdicts);
+        p->is_unconverted = error != X4_OK;
+    }
     if (error == X4_EUNSUPP)
         quarantine(p->gateway, &(struct quarantine_copy){&c.digest, ".eml", SLICE_NONE, p->data},
                    c.why.text);
@@ -239,5 +243,7 @@ void to_x400_pass(const struct gateway *g, const struct smtp_envelope *envelope,
         if (!verdicts[i].code)
             verdicts[i] = reply_to(error, &p.why);
     }
+    if (error && error != X4_ENET) /* The pool notes what has reached it. */
+        observe_way(g, WAY_IN, p.is_unconverted ? WAY_SUSPECT : WAY_FAILED, p.why.text);
     attempts_close(&p.attempts);
 }

@@ -1,0 +1,145 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* Finds the objects that side programs serve, and gives gateways their connectors (served.h). */
+#include "conf/directory/served.h"
+
+#include "base/json.h"
+#include "base/limits.h"
+#include "conf/directory/conf_internal.h"
+#include "conf/directory/gateway.h"
+#include "route/route.h"
+
+const struct side_program *conf_served_by(const struct conf_object *object)
+{
+    for (const struct side_program *p = side_programs; p < side_programs + SIDE_PROGRAMS; p++) {
+        if (p->class_name && strcmp(p->class_name, object->class_->name) == 0 &&
+            (!p->wanted_by || x4_json_flag(object->json, p->wanted_by)))
+            return p;
+    }
+    return NULL;
+}
+
+const struct conf_object *conf_next_served(const struct directory *directory,
+                                           const struct conf_object *after)
+{
+    struct sorted_at at = sorted_first(&directory->objects, CONF_MARK_SERVED);
+    const struct slot *slot;
+
+    if (after) {
+        sorted_find(&directory->objects, after->dn, conf_slot_compare, &at);
+        sorted_next(&directory->objects, &at, CONF_MARK_SERVED);
+    }
+    slot = sorted_get(&directory->objects, at);
+    return slot ? &slot->object : NULL;
+}
+
+static bool calls(const struct conf_object *connector, const char *mta_name)
+{
+    return slice_eq_nocase(slice_str(x4_json_text(connector->json, "remote-mta-name")),
+                           slice_str(mta_name));
+}
+
+static bool leads_to_a_server(const struct directory *directory,
+                              const struct conf_object *connector)
+{
+    struct sorted_at at = sorted_first(&directory->objects, 1u << CONF_SERVER);
+    const struct slot *server;
+
+    while ((server = sorted_get(&directory->objects, at)) &&
+           !calls(connector, conf_str(&server->object, "mta-name")))
+        sorted_next(&directory->objects, &at, 1u << CONF_SERVER);
+    return server != NULL;
+}
+
+bool conf_gateway_is_elsewhere(const struct directory *directory, const struct conf_object *gateway,
+                               const struct conf_object *server)
+{
+    const struct conf_object *connector = directory_follow(directory, gateway, "connector");
+
+    return connector &&
+           (leads_to_a_server(directory, connector) ||
+            !conf_dn_is_below(x4_json_text_or(connector->json, "stack", ""), server->dn));
+}
+
+/* Finds the best route to an Internet address. A default route, which even an empty address
+ * matches, leads to a partner and does not count, unless it leads to another of our MTAs. */
+static const char *routed_connector(const struct directory *directory,
+                                    const struct conf_object *site,
+                                    const struct conf_object *gateway)
+{
+    struct route_matches routes = {.count = 0}, defaults = {.count = 0};
+    const struct conf_object *o = NULL;
+    struct route_table *table = NULL;
+    int error = route_table_new(&table);
+    struct or_address to;
+    struct arena arena;
+
+    arena_init(&arena, LIMIT_ENVELOPE_ARENA);
+    for (uint32_t n = 0; (o = directory_next_within(directory, site, CONF_CONNECTOR, o)); n++) {
+        const bool is_detour = leads_to_a_server(directory, o);
+        const json_t *spaces = conf_value(o, "address-spaces"), *row;
+
+        for (size_t i = 0; !error && (row = json_array_get(spaces, i)); i++)
+            error = route_table_add(table, slice_str(x4_json_text(row, "space")),
+                                    is_detour ? ROUTE_COST_MAX : (unsigned)x4_json_int(row, "cost"),
+                                    n, NULL);
+    }
+    if (!error && !route_table_seal(table) &&
+        !conf_gateway_sample_address(directory, gateway, &arena, &to) &&
+        !route_match(table, &(struct or_address){.ddas.count = 0}, &arena, &defaults) &&
+        !route_match(table, &to, &arena, &routes)) {
+        for (uint32_t n = 0; routes.count && n <= routes.items[0].rows[0].target; n++)
+            o = directory_next_within(directory, site, CONF_CONNECTOR, o);
+    }
+    route_table_free(&table);
+    arena_free(&arena);
+    return o && (routes.count > defaults.count || leads_to_a_server(directory, o)) ? o->dn : NULL;
+}
+
+/* Stored configurations rely on this rule, so it must not change. */
+static const char *implied_connector(const struct directory *directory,
+                                     const struct conf_object *gateway)
+{
+    const struct conf_object *site = directory_above(directory, gateway, CONF_SITE), *o = NULL;
+    const char *name = conf_dn_leaf(gateway->dn);
+
+    if (site && gateway->class_->id == CONF_GATEWAY)
+        return routed_connector(directory, site, gateway);
+    /* Several AFTN gateways may serve the same addresses, so only the names of their setup tell. */
+    while (site && (o = directory_next_within(directory, site, CONF_CONNECTOR, o))) {
+        const char *leaf = conf_dn_leaf(o->dn);
+
+        if (calls(o, name) || (strncmp(leaf, "to ", 3) == 0 && conf_dn_equal(leaf + 3, name)))
+            return o->dn;
+    }
+    return NULL;
+}
+
+bool conf_must_store_connector(const struct directory *directory, const struct conf_object *object)
+{
+    const char *named = object ? x4_json_text(object->json, "connector") : NULL;
+
+    return named && !slice_eq(slice_str(named), slice_str(implied_connector(directory, object)));
+}
+
+void conf_connect_gateways(const struct directory *before, const struct directory *after,
+                           struct builder *copies)
+{
+    for (const struct conf_object *o = NULL; (o = conf_next_served(after, o));) {
+        const struct conf_object *old = before ? directory_find(before, o->dn) : NULL;
+        const char *dn = old ? x4_json_text(old->json, "connector") : NULL;
+        struct entry *copy;
+        json_t *json;
+
+        if (!conf_is_gateway(o->class_) || conf_str(o, "connector") ||
+            !(dn = dn && directory_find(after, dn) ? dn : implied_connector(after, o)))
+            continue;
+        json = json_deep_copy(o->json);
+        copies->failed |= json_object_set_new(json, "connector", json_string(dn)) != 0;
+        copy = conf_entry_new(o->dn, o->class_, json);
+        if (copy) {
+            copy->slot.object.fallback = o->fallback;
+            copy->slot.object.revision = (old && json_equal(old->json, json) ? old : o)->revision;
+        }
+        conf_builder_add(copies, copy, false);
+    }
+}

@@ -1,0 +1,435 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* Follows whether each gateway of the configuration runs. A gateway says so every two seconds, and
+ * says when it stops. One that is silent is called (calls.c). */
+#include "management/gateways/known.h"
+
+#include "api/spec/rights.h"
+#include "base/limits.h"
+#include "base/units.h"
+#include "management/common/cluster_view.h"
+#include "management/common/context.h"
+#include "store/shared.h"
+
+#include <stdio.h>
+#include <stdlib.h>
+
+enum {
+    TICK_MS = SECOND_MS,
+    DESCRIPTION_MAX = 16 * KIB,
+};
+
+struct known_gateway *gateway_find(const struct gateways *all, const char *dn)
+{
+    for (size_t i = 0; dn && i < all->count; i++) {
+        if (conf_dn_equal(all->known[i]->dn, dn))
+            return all->known[i];
+    }
+    return NULL;
+}
+
+/* Where the configuration names none, the gateway itself may have found one with its MTA name. */
+const struct conf_object *gateway_connector_object(const struct control *c,
+                                                   const struct known_gateway *k)
+{
+    const struct directory *directory = mta_directory(c->p.mta);
+    const struct conf_object *o = directory_find(directory, k->dn);
+    const char *told = x4_json_text_or(json_object_get(k->best, "told"), "connector", "");
+
+    return directory_find(directory, o ? x4_json_text_or(o->json, "connector", told) : told);
+}
+
+const char *gateway_connector(const struct control *c, const struct known_gateway *k)
+{
+    const struct conf_object *o = gateway_connector_object(c, k);
+
+    return o ? o->dn : NULL;
+}
+
+/* Without this, all would look well after a restart until the silent gateway has been called. */
+static void remember_fault(struct gateways *all, const char *dn, json_t *sighting)
+{
+    const json_t *last = json_object_get(all->heard[HEARD_FAULTS], dn);
+    const char *why = x4_json_text(sighting, "why");
+
+    if (why ? !x4_json_text_is(last, "why", why) : last != NULL)
+        heard_set(all, HEARD_FAULTS, dn, why ? sighting : NULL);
+}
+
+/* ---- the gateways of the configuration ------------------------------------------------------- */
+
+static struct known_gateway *find_or_add(struct gateways *all, const struct conf_object *o)
+{
+    const char *dn = o->dn;
+    struct known_gateway *k = gateway_find(all, dn);
+
+    if (k || all->count == GATEWAYS_MOST || !(k = calloc(1, sizeof(*k))))
+        return k;
+    snprintf(k->dn, sizeof(k->dn), "%s", dn);
+    k->program = conf_served_by(o);
+    k->is_aftn = o->class_->id == CONF_AFTN_GATEWAY;
+    k->best = json_incref(json_object_get(all->heard[HEARD_FAULTS], dn));
+    k->own = store_is_shared(control_store(all->task.c)) ? NULL : json_incref(k->best);
+    k->heard_at = control_now(all->task.c);
+    k->test_at = k->heard_at + SILENCE_MS;
+    all->known[all->count++] = k;
+    task_wake_in(all, TICK_MS);
+    return k;
+}
+
+static void free_known(struct known_gateway *k)
+{
+    json_decref(k->own);
+    json_decref(k->best);
+    json_decref(k->last_deferral);
+    json_decref(k->own_unreached);
+    json_decref(k->unreached);
+    json_decref(k->channel);
+    free(k);
+}
+
+struct gateways *gateways_in_force(struct control *c)
+{
+    const struct directory *directory = mta_directory(c->p.mta);
+    const struct conf_object *site, *o = NULL;
+    struct gateways *all = c->gateways;
+    size_t kept = 0;
+
+    if (!all || all->revision == directory_revision(directory))
+        return all;
+    all->revision = directory_revision(directory);
+    for (size_t i = 0; i < all->count; i++) {
+        if (directory_find(directory, all->known[i]->dn)) {
+            all->known[kept++] = all->known[i];
+        } else {
+            remember_fault(all, all->known[i]->dn, NULL);
+            heard_set(all, HEARD_GATEWAYS, all->known[i]->dn, NULL);
+            free_known(all->known[i]);
+        }
+    }
+    all->count = kept;
+    site = directory_above(directory, mta_server(c->p.mta), CONF_SITE);
+    while (site && (o = conf_next_served(directory, o))) {
+        struct known_gateway *k = conf_is_gateway(o->class_) && conf_dn_is_below(o->dn, site->dn)
+                                      ? find_or_add(all, o)
+                                      : NULL;
+
+        if (k) {
+            k->is_elsewhere = conf_gateway_is_elsewhere(directory, o, mta_server(c->p.mta));
+            k->doubt_at = 0;
+        }
+    }
+    return all;
+}
+
+/* ---- sightings ------------------------------------------------------------------------------- */
+
+static void consider(struct known_gateway *k, json_t *sighting)
+{
+    const bool is_better =
+        !k->best || (is_speaking(sighting) != is_speaking(k->best)
+                         ? is_speaking(sighting)
+                         : x4_json_int(sighting, "as-of-ms") > x4_json_int(k->best, "as-of-ms"));
+
+    if (json_is_object(sighting) && is_better) {
+        json_decref(k->best);
+        k->best = json_incref(sighting);
+    }
+}
+
+/* The gateway keeps the time since when it has been in that state. */
+void gateway_sight(struct gateways *all, struct known_gateway *k, json_t *sighting)
+{
+    const struct control *c = all->task.c;
+    const char *state = x4_json_text_or(sighting, "state", "");
+    const bool stays = x4_json_text_is(k->best, "state", state);
+
+    if (!sighting)
+        return;
+    if (!json_object_get(sighting, "since-ms"))
+        json_object_set_new(
+            sighting, "since-ms",
+            json_integer(stays ? x4_json_int(k->best, "since-ms") : mta_wall(c->p.mta)));
+    json_object_set_new(sighting, "as-of-ms",
+                        json_integer(is_speaking(sighting) && is_speaking(k->own)
+                                         ? x4_json_int(k->own, "as-of-ms")
+                                         : mta_wall(c->p.mta)));
+    if (c->cluster_view)
+        json_object_set_new(sighting, "node", json_string(c->p.node));
+    json_decref(k->own);
+    json_decref(k->best);
+    k->own = sighting;
+    k->best = json_incref(sighting);
+    if (!c->cluster_view)
+        remember_fault(all, k->dn, sighting);
+}
+
+json_t *gateways_published(const struct control *c)
+{
+    const struct gateways *all = c->gateways;
+    json_t *sightings = all && all->count ? json_object() : NULL, *unreached;
+
+    if (!sightings)
+        return NULL;
+    unreached = json_object();
+    for (size_t i = 0; i < all->count; i++) {
+        json_object_set(sightings, all->known[i]->dn, all->known[i]->own);
+        json_object_set(unreached, all->known[i]->dn, all->known[i]->own_unreached);
+    }
+    return json_pack("{s:o, s:o, s:o}", "sightings", sightings, "unreached", unreached, "deferrals",
+                     json_copy(all->latest));
+}
+
+static void learn_from(struct gateways *all, const struct cluster_node *node)
+{
+    json_t *row = x4_json_parse(node->figures), *words;
+    const json_t *published = json_object_get(row, "gateways");
+    char dn[CONF_DN_MAX + 1];
+    const char *key;
+
+    for (size_t i = 0; i < all->count; i++) {
+        struct known_gateway *k = all->known[i];
+        json_t *unreached = json_object_get(json_object_get(published, "unreached"), k->dn);
+
+        consider(k, json_object_get(json_object_get(published, "sightings"), k->dn));
+        if (json_is_string(unreached))
+            set_text(&k->unreached, json_incref(unreached));
+    }
+    json_object_foreach(json_object_get(published, "deferrals"), key, words)
+    {
+        struct known_gateway *k;
+
+        snprintf(dn, sizeof(dn), "%.*s", (int)strcspn(key, "\n"), key);
+        k = gateway_find(all, dn);
+        if (k && json_is_string(words) &&
+            records_keep_deferral(all->deferrals, DEFERRALS_MOST, key, words)) {
+            json_decref(k->last_deferral);
+            k->last_deferral = json_incref(words);
+        }
+    }
+    json_decref(row);
+}
+
+/* A sighting goes away with the node that has published it, so all nodes keep the last trouble
+ * until they know better. What a running gateway says is not kept: it would count as a sign of
+ * life for ever. */
+static void remember_in_cluster(struct gateways *all, struct known_gateway *k)
+{
+    json_t *last = json_object_get(all->heard[HEARD_FAULTS], k->dn);
+
+    if (!is_speaking(last))
+        consider(k, last);
+    remember_fault(all, k->dn, is_speaking(k->best) ? NULL : k->best);
+}
+
+/* The gist is all that an alarm may rest on. */
+void gateway_keep_told(struct gateways *all, const struct known_gateway *k)
+{
+    json_t *told = json_object_get(k->best, "told"), *channel = json_object_get(told, "channel");
+
+    if (is_speaking(k->best))
+        heard_now(all, HEARD_GATEWAYS, k->dn,
+                  json_pack("{s:s*, s:O}", "node", x4_json_text(k->best, "node"), "told", told),
+                  json_pack("[s?, s?, O?, O?, I, I]", x4_json_text(k->best, "why"),
+                            x4_json_text(told, "version"), json_object_get(told, "certificate"),
+                            json_object_get(channel, "alarm"),
+                            (json_int_t)x4_json_int(channel, "alarms"),
+                            (json_int_t)x4_json_int(channel, "cases")));
+}
+
+static void tick(void *ctx)
+{
+    struct gateways *all = ctx;
+    struct control *c = all->task.c;
+    const struct cluster_snapshot *view = cluster_snapshot(c);
+
+    gateways_in_force(c);
+    for (size_t i = 0; i < all->count; i++) {
+        struct known_gateway *k = all->known[i];
+
+        if (is_speaking(k->own) && control_now(c) >= k->heard_at + SILENCE_MS)
+            gateway_sight(all, k,
+                          json_pack("{s:s, s:s*, s:O}", "state",
+                                    x4_json_text(k->own, "why") ? "blocked" : "unknown", "why",
+                                    x4_json_text(k->own, "why"), "told",
+                                    json_object_get(k->own, "told")));
+        json_decref(k->best);
+        k->best = json_incref(k->own);
+        set_text(&k->unreached, json_incref(k->own_unreached));
+    }
+    for (const struct cluster_node *n = view->nodes; n && n < view->nodes + view->node_count; n++) {
+        if (!n->dead && !cluster_node_is_silent(c, n) && n->epoch != store_epoch(control_store(c)))
+            learn_from(all, n);
+    }
+    for (size_t i = 0; i < all->count; i++) {
+        gateway_keep_told(all, all->known[i]);
+        if (c->cluster_view)
+            remember_in_cluster(all, all->known[i]);
+        gateway_call_if_due(all, all->known[i]);
+        records_mention_folded(all, all->known[i]);
+    }
+    if (all->count)
+        task_wake_in(all, TICK_MS);
+}
+
+/* ---- what a gateway tells -------------------------------------------------------------------- */
+
+/* Returns the members of an ObservedGateway that this release knows, or NULL if one is wrong. */
+static json_t *read_description(json_t *given)
+{
+    static const char *const names[] = {"program",    "version",  "mta-name", "connector",
+                                        "started-ms", "stopping", "counts",   "certificate",
+                                        "other-side", "port",     "flows"};
+    json_t *told;
+
+    if (json_dumpb(given, NULL, 0, JSON_COMPACT) > DESCRIPTION_MAX ||
+        json_unpack_ex(given, NULL, JSON_VALIDATE_ONLY,
+                       "{s:s, s:s, s:s, s?s, s?s, s:I, s:b, s:{s:I, s:I, s:I, s:I, s:I}, "
+                       "s?{s:s, s:I}, s?{s:I, s?s}, s?I}",
+                       "program", "version", "mta-name", "object", "connector", "started-ms",
+                       "stopping", "counts", "to-x400", "from-x400", "refused", "returned",
+                       "deferred", "certificate", "file", "ends-ms", "other-side", "since-ms",
+                       "problem", "port"))
+        return NULL;
+    told = json_object();
+    for (size_t i = 0; i < sizeof(names) / sizeof(*names); i++)
+        json_object_set_new(told, names[i], json_deep_copy(json_object_get(given, names[i])));
+    return told;
+}
+
+/* A gateway without settings does not know its object, and is found by the name in its binds. */
+static struct known_gateway *who_tells(struct gateways *all, const json_t *given)
+{
+    const struct directory *directory = mta_directory(all->task.c->p.mta);
+    const char *dn = x4_json_text(given, "object");
+    const struct conf_object *object = dn ? directory_find(directory, dn) : NULL;
+
+    if (object && conf_is_gateway(object->class_))
+        return find_or_add(all, object);
+    for (size_t i = 0; i < all->count; i++) {
+        const struct conf_object *connector = gateway_connector_object(all->task.c, all->known[i]);
+
+        if (connector && slice_eq_nocase(slice_str(conf_str(connector, "remote-mta-name")),
+                                         slice_str(x4_json_text(given, "mta-name"))))
+            return all->known[i];
+    }
+    return NULL;
+}
+
+static const struct way {
+    const char *name, *words;
+} ways[] = {{"in", "to X.400"}, {"out", "from X.400"}, {NULL}};
+
+/* A gateway that has started again does not know yet what is wrong, so its last faults hold until
+ * it has tried. The answer gives it the flows back, which makes it try. */
+static void carry_over(json_t *told, const json_t *last)
+{
+    json_t *flows = json_object_get(told, "flows"),
+           *other_side = json_object_get(last, "other-side");
+
+    for (const struct way *w = ways; w->name; w++) {
+        const struct flow is = flow_from_json(json_object_get(flows, w->name));
+        const struct flow was =
+            flow_from_json(json_object_get(json_object_get(last, "flows"), w->name));
+        const bool is_cured = is.succeeded_ms || (is.failed_ms && !is.failures);
+
+        json_object_set_new(flows, w->name,
+                            flow_json(!is_cured && was.failures > is.failures ? &was : &is));
+    }
+    json_object_update_missing_new(
+        told, json_pack("{s:O*, s:O*}", "channel", json_object_get(last, "channel"), "other-side",
+                        x4_json_text(other_side, "problem") ? other_side : NULL));
+}
+
+static json_t *sighting_of_told(json_t *told, int64_t now_ms)
+{
+    const json_t *other_side = json_object_get(told, "other-side");
+    const char *problem = x4_json_text(other_side, "problem");
+    json_int_t since_ms = x4_json_int(other_side, "since-ms");
+    json_t *why;
+
+    if (x4_json_flag(told, "stopping"))
+        return json_pack("{s:s, s:s, s:s, s:O}", "source", "told", "state", "stopped", "why",
+                         "it was stopped", "told", told);
+    why = problem ? control_text(slice_str(problem)) : NULL;
+    for (const struct way *w = ways; !why && w->name; w++) {
+        const struct flow flow =
+            flow_from_json(json_object_get(json_object_get(told, "flows"), w->name));
+
+        since_ms = flow.failing_since_ms;
+        if (since_ms > 0 && flow_keeps_failing(&flow, now_ms))
+            why = json_sprintf("mail %s keeps failing: %s", w->words, flow.why);
+    }
+    return json_pack("{s:s, s:s, s:o*, s:I, s:O}", "source", "told", "state",
+                     why ? "blocked" : "running", "why", why, "since-ms",
+                     why ? since_ms : x4_json_int(told, "started-ms"), "told", told);
+}
+
+static void hear(struct gateways *all, struct known_gateway *k, json_t *told, const json_t *body)
+{
+    const int64_t started_ms = x4_json_int(told, "started-ms"),
+                  serial = x4_json_int(body, "serial");
+
+    json_object_set(told, "channel", k->channel);
+    carry_over(told, json_object_get(json_object_get(all->heard[HEARD_GATEWAYS], k->dn), "told"));
+    gateway_sight(all, k, sighting_of_told(told, mta_wall(all->task.c->p.mta)));
+    gateway_keep_told(all, k);
+    k->heard_at = control_now(all->task.c);
+    k->test_at = k->heard_at + SILENCE_MS;
+    if (started_ms != k->started_ms || serial != k->serial)
+        records_take(all, k, body);
+    k->started_ms = started_ms;
+    k->serial = serial;
+}
+
+void gateway_hear(struct gateways *all, const json_t *body, struct admin_reply *reply)
+{
+    json_t *given = json_object_get(body, "gateway"), *told = read_description(given);
+    const char *fault = told ? records_fault(body) : "gateway: must be an ObservedGateway";
+    struct known_gateway *k = !fault ? who_tells(all, given) : NULL;
+    const unsigned kinds = admin_reply_rights(reply) & API_GATEWAY;
+
+    if (fault) {
+        admin_reply_error(reply, X4_EINVAL, "%s", fault);
+    } else if (!k) {
+        admin_reply_error(reply, X4_ENOTFOUND, "the configuration has no such gateway");
+    } else if (kinds && !(kinds & k->program->rights)) {
+        admin_reply_error(reply, X4_EDENIED, "permission denied: that is another kind of gateway");
+    } else if (control_commits_wait(all->task.c)) { /* The gateway keeps them, up to a limit. */
+        admin_reply_error(reply, X4_EAGAIN, "the database does not answer");
+    } else {
+        hear(all, k, told, body);
+        admin_reply_json(reply, json_pack("{s:i, s:O*}", "valid-s", SILENCE_MS / SECOND_MS, "flows",
+                                          json_object_get(told, "flows")));
+    }
+    json_decref(told);
+}
+
+/* ---- life ------------------------------------------------------------------------------------ */
+
+static void clear(void *ctx)
+{
+    struct gateways *all = ctx;
+
+    for (size_t i = 0; i < all->count; i++)
+        free_known(all->known[i]);
+    for (size_t i = 0; i < HEARD_KINDS; i++) {
+        json_decref(all->heard[i]);
+        json_decref(all->fetched[i]);
+    }
+}
+
+struct gateways *gateways_new(struct control *c)
+{
+    struct gateways *all = task_new_with_timer(c, NULL, sizeof(*all), clear, tick);
+
+    if (!all)
+        return NULL;
+    all->revision = -1;
+    list_init(&all->waiters);
+    all->deferrals = task_keep(all, json_object());
+    all->latest = task_keep(all, json_object());
+    all->tracked = task_keep(all, json_object());
+    heard_load(all);
+    task_wake_in(all, TICK_MS);
+    return all;
+}

@@ -1,0 +1,351 @@
+# SPDX-License-Identifier: Apache-2.0
+"""Crosses the ways through each side program with what can go wrong there. Health must then name the
+place, and become OK by itself after the cure. A fault is a generator, which cures it after its yield."""
+import contextlib
+import json
+import resource
+import signal
+import socket
+
+import pytest
+
+from harness import aftn
+from harness.amhs import Land, outward
+from harness.api import Api
+from harness.circuit import Circuit
+from harness.console import trust
+from harness.crossing import Crossing, letter
+from harness.drop import Drop
+from harness.gateway import Gateway, gateway_objects
+from harness.mta import wait_for
+from harness.notified import Webhook, notify_by
+from harness.pki import AUTHORITY, Certificate, put
+from harness.secured import assign
+from harness.site import Place, site
+from harness.steps import MailServer
+from upgrade.clock import Calendar
+
+pytestmark = pytest.mark.unrecorded('calls fail on purpose')
+DAY = 86400
+
+
+def open_rules(mta):
+    return {m['rule']: m for m in Api(mta).get('/v1/attention')
+            if m['level'] != 'solved' and 'event' not in m}
+
+
+class Watched:
+    """x400d and one side program, which does not run yet. Both share a calendar."""
+
+    def start_mta(self, world, objects):
+        self.prefix = ['sh', '-c', 'trap "" XFSZ; exec "$@"', 'sh', *self.calendar.prefix]
+        self.mta = world.mta(self.here, objects, debug=False,
+                             prefix=[*self.calendar.prefix, 'CLOCK_SHIFT_UPTIME=1']).start()
+        self.api = Api(self.mta)
+
+    def secure(self):
+        self.ca = Certificate(self.mta.directory, 'root', AUTHORITY, days=(-1, 900))
+        self.own = self.ca.issue(self.gate.name, days=(-1, 30))
+        self.program.configure({'tls': 'required', **self.own.attributes()})
+        of_mta = self.ca.issue(self.here.name, days=(-1, 900))
+        assign(self.mta, self.here.stack, tls='optional', **of_mta.attributes())
+        assign(self.mta, self.here.connector(self.gate), tls='required')
+
+    def start(self):
+        self.program.start()
+
+    def configure(self, changes):
+        self.program.configure(changes)
+
+    def is_well(self):
+        return (all(g['state'] == 'running' and not g['queued'] for g in self.api.get('/v1/gateways')) and
+                self.api.get('/v1/status')['verdict']['level'] == 'ok')
+
+
+class Internet(Watched, Crossing):
+    place = 'gateway Internet'
+
+    def __init__(self, world, stack):
+        self.here, self.gate = Place('london'), Place('gate', password='of-the-gate')
+        self.calendar, self.count = Calendar(world.directory / 'calendar'), 0
+        self.server = stack.enter_context(contextlib.closing(MailServer(self.gate.address)))
+        self.start_mta(world, {'objects': site(self.here)['objects'] | gateway_objects(self.here, self.gate)})
+        self.program = self.gateway = Gateway(self.gate, world.directory / 'gate', self.mta,
+                                              {'smtp': str(self.server)}, self.prefix)
+        self.secure()
+
+    def inward(self):
+        self.count += 1
+        self.post(letter(f'number {self.count}'))
+
+    def outward(self):
+        self.send(['eve'])
+
+    def arrived(self):
+        return len(self.mta.messages('ann')), len(self.server.mails)
+
+
+class Aftn(Watched):
+    place = 'gateway G1'
+
+    def __init__(self, world, stack):
+        self.x = x = stack.enter_context(Circuit(world.directory, Land('iutland')))
+        self.here, self.gate, self.calendar = x.here, x.gate, x.calendar
+        self.start_mta(world, x.site())
+        x.mta = self.mta
+        self.centre, self.program = x.attach(x.gate, 'files', {})
+        self.program.prefix = self.prefix
+        self.secure()
+
+    def inward(self):
+        self.centre.send(aftn.Message('PLAN', to=('IUTAMHAA',)))
+
+    def outward(self):
+        self.x.tester.file(outward('PLAN'))
+
+    def arrived(self):
+        return len(self.mta.messages('IUTAMHAA')), len(self.centre.received)
+
+
+class Folders(Watched):
+    place = 'drop folders of ann'
+
+    def __init__(self, world, _):
+        self.here, self.calendar = Place('london'), Calendar(world.directory / 'calendar')
+        self.start_mta(world, site(self.here))
+        self.program = Drop(self.mta, 'ann', {'bob': self.here.user('bob')})
+        self.program.prefix, self.program.node = self.prefix, self.program.settings
+
+    def start(self):
+        self.program.__enter__()
+
+    def configure(self, changes):
+        self.program.configure(**changes)
+
+    def inward(self):
+        self.program.put('bob', 'order.edi')
+
+    def outward(self):
+        self.mta.send('bob', ['ann'])
+
+    def arrived(self):
+        return len(self.mta.messages('bob')), len(self.program.names('bob/in'))
+
+
+def never_started(s):
+    open_rules(s.mta)
+    s.calendar.advance(40)
+    yield
+    s.start()
+
+
+def stopped(s):
+    s.program.stop()
+    s.calendar.advance(2)
+    yield
+    s.start()
+
+
+def killed(s):
+    s.program.kill()
+    open_rules(s.mta)
+    s.calendar.advance(181 if isinstance(s, Folders) else 10)  # silence-alarm is 3 minutes
+    yield
+    s.start()
+
+
+def full_disk(s):
+    """A limit on the size of files has the same effect, and needs no privileges."""
+    limits = resource.getrlimit(resource.RLIMIT_FSIZE)
+    resource.prlimit(s.program.process.pid, resource.RLIMIT_FSIZE, (0, limits[1]))
+    yield
+    resource.prlimit(s.program.process.pid, resource.RLIMIT_FSIZE, limits)
+
+
+def wrong(key, value):
+    def fault(s):
+        right = s.program.node[key]
+        for setting in value(s), right:
+            s.program.stop()
+            s.configure({key: setting})
+            s.start()
+            if setting != right:
+                yield
+    fault.__name__ = f'wrong {key}'
+    return fault
+
+
+def closed_port(s):
+    return f'{s.gate.address}:{s.gate.port + 1}'
+
+
+def lost_socket(s):
+    for _ in wrong('control', lambda s: str(s.mta.directory / 'gone'))(s):
+        s.calendar.advance(10)
+        yield
+
+
+def expired_certificate(s):
+    s.calendar.advance(31 * DAY)
+    yield
+    renewed = s.ca.issue(s.gate.name, days=(-1, 900))
+    put(s.own.key, renewed.key.read_bytes())
+    put(s.own.path, renewed.path.read_bytes())
+    s.program.process.send_signal(signal.SIGHUP)
+
+
+def mail_server_takes_nothing(s):
+    s.server.deferral = '452 4.3.1 insufficient system storage'
+    s.server.deferred.add('eve@example.org')
+    yield
+    s.server.deferred.clear()
+
+
+def centre_collects_nothing(s):
+    lying = s.mta.directory / 'lying'
+    lying.mkdir()
+    for _ in wrong('files-out', lambda _: str(lying))(s):
+        s.outward()
+        [file] = wait_for(lambda: list(lying.glob('*.aftn')), 'the message lies in the folder')
+        s.calendar.advance(301)
+        yield
+        file.rename(s.centre.from_gateway / file.name)
+
+
+def nobody_collects(s):
+    assert s.program.names('bob/in')
+    s.calendar.advance(DAY)
+    yield
+    s.program.take('bob')
+
+
+def upload_is_never_finished(s):
+    file = s.program.put('bob', 'order.part')
+    s.calendar.advance(20)  # With the day that has passed, the file is old already.
+    yield
+    file.unlink()
+
+
+def both_ways_pass(s):
+    before = s.arrived()
+    s.inward()
+    s.outward()
+    wait_for(lambda: all(now > then for now, then in zip(s.arrived(), before)), 'mail flows', every=0.1)
+
+
+# The fault, the way that mail then tries (None: it is noticed without any), and the rule.
+OF_GATEWAYS = [
+    (never_started, None, 'gateway-stopped'),
+    (stopped, None, 'gateway-stopped'),
+    (killed, None, 'gateway-stopped'),
+    (full_disk, 'inward', 'gateway-blocked'),
+    (full_disk, 'outward', 'gateway-blocked'),
+    (wrong('mta', closed_port), 'inward', 'gateway-blocked'),
+    (wrong('p1-listen', closed_port), None, 'gateway-blocked'),
+    (wrong('password', lambda _: 'wrong'), 'inward', 'gateway-blocked'),
+    (wrong('remote-password', lambda _: 'wrong'), 'outward', 'gateway-blocked'),
+]
+CELLS = {
+    Internet: [*OF_GATEWAYS,
+               (wrong('smtp', closed_port), 'outward', 'gateway-blocked'),
+               (lost_socket, None, 'gateway-blocked'),
+               (mail_server_takes_nothing, 'outward', 'gateway-blocked'),
+               (expired_certificate, None, 'gateway-certificate')],
+    Aftn: [*OF_GATEWAYS,
+           (lost_socket, None, 'gateway-silent'),
+           (centre_collects_nothing, None, 'gateway-blocked'),
+           (expired_certificate, None, 'gateway-certificate')],
+    Folders: [(never_started, None, 'folders-stopped'),
+              (stopped, None, 'folders-stopped'),
+              (killed, None, 'folders-stopped'),
+              (lost_socket, None, 'folders-stopped'),
+              (full_disk, 'inward', 'folders-stopped'),
+              (full_disk, 'outward', 'folders-stopped'),
+              (nobody_collects, None, 'folders'),
+              (upload_is_never_finished, None, 'folders')],
+}
+
+
+def check_cell(s, fault, way, rule):
+    def is_named():
+        return rule in open_rules(s.mta) and s.place in s.mta.run('health')[1].splitlines()[0]
+
+    cell = f'{fault.__name__}, {way}'
+    for _ in fault(s):
+        if way:
+            getattr(s, way)()
+        wait_for(is_named, f'{cell}: it is noticed', every=0.2)
+        code, said, _ = s.mta.run('health')
+        assert code in (1, 2) and s.place in said.splitlines()[0], cell
+    wait_for(s.is_well, f'{cell}: it is OK after the cure', every=0.2)
+
+
+@pytest.mark.parametrize('kind', CELLS)
+def test_every_fault_is_named_and_ends_with_its_cure(world, kind):
+    with contextlib.ExitStack() as stack:
+        s = kind(world, stack)
+        world.mtas.insert(0, s.program)
+        stack.callback(s.program.stop)
+        for cell in CELLS[kind]:
+            check_cell(s, *cell)
+        both_ways_pass(s)
+
+
+def test_strangers_cannot_turn_the_verdict(crossing):
+    x = crossing()
+    for n in range(5):
+        with socket.create_connection((x.gate.address, x.gate.port)) as scanner, x.lmtp() as client:
+            scanner.sendall(b'GET / HTTP/1.0\r\n\r\n')
+            assert client.docmd('NONSENSE')[0] >= 500
+        assert x.codes(letter(str(n)), ['nobody']) == ['550 5.1.1']
+    [gateway] = wait_for(lambda: [g for g in Api(x.mta).get('/v1/gateways')
+                                  if g.get('counts', {}).get('refused') == 5], 'all is told')
+    assert [flow['failed-ms'] for flow in gateway['flows'].values()] == [0, 0] and not open_rules(x.mta)
+
+
+def test_no_restart_ends_the_alarm_about_a_flow(crossing):
+    x = crossing({'password': 'wrong'})
+    for n in range(3):
+        assert x.codes(letter(str(n))) == ['451 4.4.1']
+    wait_for(lambda: 'gateway-blocked' in open_rules(x.mta), 'it is noticed')
+    assert 'gateway-blocked' in open_rules(x.mta.restart())
+    x.gateway.restart()
+    [gateway] = wait_for(lambda: [g for g in Api(x.mta).get('/v1/gateways') if g['state'] != 'stopped'],
+                         'it is heard again')
+    assert 'mail to X.400 keeps failing' in gateway['why']
+    metric = f'x400d_program_failures{{object="{gateway["gateway"]}",way="in"}} '
+    assert int(Api(x.mta).get('/metrics').decode().partition(metric)[2].split()[0]) >= 3
+
+
+def test_distress_stays_open_until_it_is_confirmed(circuit):
+    x = circuit()
+    with Webhook() as hook:
+        notify_by(x.mta, webhook=hook.url).restart()
+        for n in 1, 2:
+            x.centre.send(aftn.Message('MAYDAY', 'SS', filed=f'18104{n}'))
+            wait_for(lambda: open_rules(x.mta).get('aftn-alarm', {}).get('count') == n, 'it rings')
+            assert f'18104{n}' in json.dumps(hook.wait(n))
+    assert [m['level'] for m in x.ask('/v1/attention') if m['rule'] == 'aftn-alarm'] == ['stopped']
+    x.gateway.kill()
+    assert open_rules(x.mta.restart())['aftn-alarm']['count'] == 2
+    x.gateway.start()
+    for case in x.cases():
+        x.mta.ctl('aftn', 'act', case['case'], 'confirm')
+    wait_for(lambda: 'aftn-alarm' not in open_rules(x.mta), 'it has ended')
+
+
+def test_a_console_that_has_stopped_keeps_its_alarm(world):
+    def observe(file, days):
+        body = {'certificate': file, 'ends-ms': int(calendar.now() + days * DAY) * 1000, 'peers': []}
+        Api(mta).post('/v1/observations', body, headers={'X400-As': 'name=x400-admin; role=console'})
+        calendar.advance(3600)
+
+    here, calendar = Place('london'), Calendar(world.directory / 'calendar')
+    mta = trust(world.mta(here, site(here), prefix=calendar.prefix)).start()
+    observe('old.pem', 3)
+    assert 'old.pem' in open_rules(mta.restart())['certificate']['text']
+    observe('new.pem', 90)
+    assert not open_rules(mta)
+    observe('new.pem', 3)
+    Api(mta).post('/v1/attention', {'id': open_rules(mta)['certificate']['id'], 'dismiss': True})
+    assert not open_rules(mta.restart())
