@@ -2,11 +2,12 @@
 prefix = get_option('prefix')
 datadir = prefix / get_option('datadir')
 paths = configuration_data({
+  'bindir': prefix / get_option('bindir'),
   'datadir': datadir,
   'sbindir': prefix / get_option('sbindir'),
   'sysconfdir': prefix / get_option('sysconfdir'),
 })
-units = ['x400d.service', 'x400-admin.service', 'x400drop.service']
+units = ['x400d.service', 'x400-admin.service', 'x400drop.service', 'x400-backup.service']
 demos = ['run', 'web', 'access']
 demo_files = ['common.sh', 'london.yaml', 'paris.yaml', 'berne.yaml']
 
@@ -34,6 +35,9 @@ foreach unit : units
   configure_file(input: unit + '.in', output: unit, configuration: paths,
     install: true, install_dir: prefix / 'lib/systemd/system')
 endforeach
+configure_file(input: 'x400-backup.in', output: 'x400-backup', configuration: paths,
+  install: true, install_mode: 'rwxr-xr-x', install_dir: paths.get('sbindir'))
+install_data('x400-backup.timer', install_dir: prefix / 'lib/systemd/system')
 foreach name : demos + demo_files
   install_data('../examples/demo' / name, install_dir: datadir / 'x400d/demo',
     install_mode: name in demos ? 'rwxr-xr-x' : 'rw-r--r--')

@@ -8,7 +8,7 @@
 %{!?_unitdir:%global _unitdir %{_prefix}/lib/systemd/system}
 %{!?_sysusersdir:%global _sysusersdir %{_prefix}/lib/sysusers.d}
 %{!?_tmpfilesdir:%global _tmpfilesdir %{_prefix}/lib/tmpfiles.d}
-%global units x400d.service x400-admin.service x400drop.service
+%global units x400d.service x400-admin.service x400drop.service x400-backup.timer
 
 Name:           x400d
 Version:        0.4.0
@@ -47,6 +47,11 @@ BuildRequires:  mandoc
 
 # The programs load libcurl when they need it, so rpm does not find it by itself.
 Requires:       libcurl.so.4%[0%{?__isa_bits} == 64 ? "()(64bit)" : ""]
+# For x400-backup.
+Requires:       diffutils
+Requires:       findutils
+Requires:       tar
+Requires:       util-linux
 Requires(post): systemd
 Recommends:     ca-certificates
 Recommends:     logrotate
@@ -63,7 +68,7 @@ units and a resource agent for Pacemaker.
 
 %package -n x400gw
 Summary:        Gateway between X.400 and Internet mail
-Requires:       %{name}%{?_isa} = %{version}-%{release}
+Requires:       %{name}%{?_isa} >= %{version}-%{release}
 Recommends:     postfix
 
 %description -n x400gw
@@ -73,7 +78,7 @@ SMTP with a mail server such as Postfix.
 
 %package -n x400aftn
 Summary:        Gateway between X.400 (AMHS) and the AFTN
-Requires:       %{name}%{?_isa} = %{version}-%{release}
+Requires:       %{name}%{?_isa} >= %{version}-%{release}
 
 %description -n x400aftn
 x400aftn converts the messages of air navigation by ICAO Doc 9880. It speaks
@@ -145,6 +150,9 @@ systemd-tmpfiles --create %{_tmpfilesdir}/x400d.conf || :
 
 %postun -n x400aftn
 %systemd_postun_with_restart x400aftn.service
+if [ "$1" -ge 1 ] && [ -d /run/systemd/system ]; then
+    systemctl daemon-reload && systemctl try-restart 'x400aftn@*.service' || :
+fi
 
 %files
 %license LICENSE
@@ -154,9 +162,12 @@ systemd-tmpfiles --create %{_tmpfilesdir}/x400d.conf || :
 %{_bindir}/x400load
 %{_bindir}/x400ua
 %{_sbindir}/x400-admin
+%{_sbindir}/x400-backup
 %{_sbindir}/x400d
 %{_sbindir}/x400drop
 %{_unitdir}/x400-admin.service
+%{_unitdir}/x400-backup.service
+%{_unitdir}/x400-backup.timer
 %{_unitdir}/x400d.service
 %{_unitdir}/x400drop.service
 %{_sysusersdir}/x400d.conf

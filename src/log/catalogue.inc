@@ -558,6 +558,9 @@ EVENT(AFTN_CASE_OPENED, 20580, INFO, X400,
 EVENT(AFTN_POSITION_FAILED, 20581, WARNING, X400,
       "the control position cannot {what}: {detail}",
       "The cases stay in the journal. Check aftn-user in x400d's node file, control-position of the gateway, and its disk.")
+EVENT(GATEWAY_MAIL_LOST, 20590, ERROR, X400,
+      "the restored MTA lacks messages of this gateway; {file} lists {count}: {detail}",
+      "They may have gone on before the restore. Repeat the others, with x400ctl aftn again ENTRY or by asking their senders. Then remove the file, and acknowledge this.")
 EVENT(DATABASE_UNREACHABLE, 20600, ERROR, RESOURCE,
       "cannot connect to {store}: {detail}",
       "Check the database, the network and the password; x400d goes on trying.")
@@ -723,6 +726,12 @@ EVENT(AFTN_JOURNAL_EXPORTED, 20923, INFO, SECURITY,
       "{user} has exported {count} entries of the journal of {gateway}", "")
 EVENT(AFTN_TEXTS_SEARCHED, 20924, INFO, SECURITY,
       "{user} is searching the texts in the journal of an AFTN gateway (filter: {filter})", "")
+
+/* ---- the site ---------------------------------------------------------------------------------- */
+
+EVENT(STORE_RESTORED, 20940, ERROR, ADMIN,
+      "the store was restored: what it accepted from {from} to {until} is missing, and what waited before that is sent again",
+      "Ask partners and users to repeat the mail of that time, then acknowledge this. Gateways list theirs in event 20590.")
 EVENT(CONSOLE_NAME_MISSING, 20950, WARNING, SECURITY,
       "the self-signed certificate {file} of x400-admin is not for the site's public name {host}",
       "Remove the file and restart x400-admin, which makes a new one; give that to the monitors and consoles that trust the old one.")

@@ -4,6 +4,7 @@
 #include "management/control.h"
 
 #include "base/error.h"
+#include "management/attention/backups.h"
 #include "management/attention/flows.h"
 #include "management/attention/notify.h"
 #include "management/cluster_link.h"
@@ -72,7 +73,9 @@ int control_watch(struct control *c)
     c->flow_watch = flow_watch_new(c);
     c->uncollected = uncollected_new(c);
     c->reports = overdue_watch_new(c);
-    if (!c->flow_watch || !c->uncollected || !c->reports)
+    c->backup_watch = backup_watch_new(c);
+    if (!c->gateways || !c->attention || !c->series || !c->flow_watch || !c->uncollected ||
+        !c->reports || !c->backup_watch)
         return X4_ENOMEM;
     queue_statistics_refresh(c->statistics);
     disk_usage_keep_fresh(c->disk_usage);
@@ -80,8 +83,7 @@ int control_watch(struct control *c)
     late_deliveries_follow(c->late_deliveries);
     if (c->link)
         cluster_link_start(c->link);
-    return c->gateways && c->attention && c->series ? connectors_load_pauses(c->p.connectors)
-                                                    : X4_ENOMEM;
+    return connectors_load_pauses(c->p.connectors);
 }
 
 void control_save_figures(struct control *c)
@@ -110,6 +112,7 @@ void control_free(struct control **handle)
     task_free(c->series);
     task_free(c->flow_watch);
     task_free(c->uncollected);
+    task_free(c->backup_watch);
     task_free(c->link);
     task_free(c->reload);
     task_free(c->statistics);

@@ -37,6 +37,8 @@ enum database_condition {
  * The acknowledgement is a note of this topic whose key is the event's seq, and it covers all
  * earlier losses too. */
 #define DATABASE_LOSSES_ACKNOWLEDGED "lost-commits-acknowledged"
+/* The topic of the losses themselves. Each note has the words " stored from TIME to TIME". */
+#define DATABASE_LOSSES "lost-commits"
 
 /* Does the condition hold now? If so, text gets the details, unless it is NULL. This function and
  * the next two may be called for any store. */

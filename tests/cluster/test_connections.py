@@ -167,6 +167,8 @@ def test_lost_commits_are_an_alarm_until_it_is_acknowledged(cold, running):
     span = re.search('node ex1 stored from (.*) to (.*);', line).groups()
     since, until = (datetime.datetime.fromisoformat(text).timestamp() for text in span)
     assert began - 5 < since <= before and after <= until < time.time() + 2
+    wait_for(lambda: second.ask('status').get('lost-span') == dict(zip(('from', 'until'), span)),
+             'the side programs can learn the span')
     second.ask('events', 'ack', LOST_COMMITS)
     for node in first, second:
         wait_for(lambda: not any(alarms(node)), f'{node.name} has heard of that', every=0.2)

@@ -173,6 +173,7 @@ def test_further_distress_that_waits_rings_though_the_first_is_taken(office):
         [matter] = wait_for(lambda n=count: [m for m in matters(mta, 'distress-waits') if m['count'] == n],
                             'the alarm')
         assert 'owner' not in matter
+        assert 'solved' not in [m['level'] for m in Api(mta).get('/v1/attention')]
         Api(mta).post('/v1/attention', {'id': matter['id'], 'take': True})
 
 

@@ -20,12 +20,14 @@ PROGRAM, DATA = 0o755, 0o644
 EXAMPLES = 'share/doc/x400d/examples'
 MANUALS = ('man1/x400ctl.1', 'man1/x400dump.1', 'man1/x400load.1', 'man5/x400-site.5',
            'man5/x400-sheet.5', 'man5/x400d.conf.5', 'man7/ocf_x400d_x400d.7', 'man8/x400d.8',
-           'man5/x400-admin.conf.5', 'man8/x400-admin.8', 'man1/x400ua.1', 'man5/x400drop.conf.5', 'man8/x400drop.8',
+           'man5/x400-admin.conf.5', 'man8/x400-admin.8', 'man1/x400ua.1',
+           'man5/x400drop.conf.5', 'man8/x400drop.8',
            'man5/x400gw.conf.5', 'man8/x400gw.8', 'man8/x400gw-postfix.8', 'man5/x400aftn.conf.5',
-           'man8/x400aftn.8')
+           'man8/x400aftn.8', 'man8/x400-backup.8')
 BELOW_PREFIX = {
     'sbin/x400d': PROGRAM,
     'sbin/x400-admin': PROGRAM,
+    'sbin/x400-backup': PROGRAM,
     'sbin/x400aftn': PROGRAM,
     'sbin/x400drop': PROGRAM,
     'sbin/x400gw': PROGRAM,
@@ -36,6 +38,8 @@ BELOW_PREFIX = {
     'bin/x400ua': PROGRAM,
     'lib/systemd/system/x400d.service': DATA,
     'lib/systemd/system/x400-admin.service': DATA,
+    'lib/systemd/system/x400-backup.service': DATA,
+    'lib/systemd/system/x400-backup.timer': DATA,
     'lib/systemd/system/x400aftn.service': DATA,
     'lib/systemd/system/x400aftn@.service': DATA,
     'lib/systemd/system/x400drop.service': DATA,
@@ -64,7 +68,8 @@ BELOW_PREFIX = {
                                                'active-site.yaml', 'keepalived.conf')},
     **{f'share/man/{page}': DATA for page in MANUALS},
 }
-PROGRAMS = [name for name in BELOW_PREFIX if 'bin/' in name and name != 'sbin/x400gw-postfix']  # a script
+SCRIPTS = ('sbin/x400gw-postfix', 'sbin/x400-backup')
+PROGRAMS = [name for name in BELOW_PREFIX if 'bin/' in name and name not in SCRIPTS]
 
 
 def run(*command, **options):

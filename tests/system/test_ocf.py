@@ -153,6 +153,28 @@ def test_foreign_process_is_not_taken_for_the_daemon(agent):
     assert agent('stop') == SUCCESS
 
 
+@pytest.mark.parametrize('how', ['pid file lost', 'node file spoilt too', 'another path to the node file'])
+def test_daemon_is_found_by_the_lock_of_its_store(agent, how):
+    link = agent.mta.directory / 'link.yaml'
+    link.symlink_to(agent.mta.config)
+    assert agent('start', OCF_RESKEY_config=link if 'path' in how else agent.mta.config) == SUCCESS
+    pid = agent.pid
+    agent.pidfile.unlink()
+    if 'spoilt' in how:
+        agent.mta.config.write_text('typo')
+    assert [agent(action) for action in ('monitor', 'start', 'stop')] == [SUCCESS] * 3
+    assert not lives(pid) and agent('monitor') == NOT_RUNNING
+
+
+def test_another_mta_in_a_stale_pid_file_is_left_alone(agent, world):
+    place = Place('paris')
+    other = world.mta(place, site(place)).start()
+    agent.pidfile.write_text(f'{other.process.pid}\n')
+    assert agent('monitor') == NOT_RUNNING
+    assert agent('stop') == SUCCESS
+    assert other.ctl('status')['mta-name'] == 'paris'
+
+
 def test_validation(agent):
     """A fault of this node: Pacemaker takes 6, "not configured", for one of all nodes."""
     assert agent('validate-all') == SUCCESS, agent.said

@@ -56,6 +56,8 @@ def blocks(page):
         gateways = re.search(r'^## Gateways.*?(?=^## )', text, re.S | re.M)[0]
         text = gateways if page == 'backup#gateways' else text.replace(gateways, '')
     found = re.findall(r'^```(\w*)\n(.*?)^```', text, re.S | re.M)
+    if page == 'backup#gateways':
+        found.insert(0, blocks('backup')[0])
     if page == 'first-partner':
         found.insert(1, found.pop())
     if page == 'tls':
@@ -115,9 +117,10 @@ def test_guide_can_be_followed(tmp_path):
 def test_a_centre_for_air_navigation_can_be_set_up(tmp_path):
     with followed(['aftn', 'backup#gateways'], tmp_path) as shell:
         assert 'is a copy' in shell('x400ctl --json aftn cases; x400ctl --json aftn cases --closed')
-        assert shell(f'({blocks("backup#gateways")[0][1]}) 2>&1') == ''
-        shell('systemctl stop x400aftn; rm -r /var/lib/x400aftn\n'  # as on a new machine
-              'x400aftn --restore /var/backups/x400aftn.backup; systemctl start x400aftn')
+        shell('systemctl start x400-backup; systemctl disable --now x400d x400aftn\n'
+              'rm -r /var/lib/x400aftn /var/lib/x400d/* /etc/x400d/*\n'  # as on a new machine
+              'x400-backup restore /var/backups/x400d/site-*; systemctl is-enabled x400aftn')
+        assert shell('stat -c %U:%G:%a /etc/x400d/aftn.yaml') == 'root:x400aftn:640\n'
         assert 'BIA001' in shell('x400ctl aftn find 181030 BAAAZPZX')
         assert shell('stat -c %U /proc/$(systemctl show --value -p MainPID x400aftn)') == 'x400aftn\n'
 

@@ -242,6 +242,8 @@ static const struct conf_attribute server_attributes[] = {
       "Free space below which new messages are refused", .usual = {1, 200 * 1024}),
     A("queue-alarm", INT, 0, MESSAGES_MAX, "1000", "messages", LIVE, 0,
       "Queue length that is reported as a backlog; 0 = never"),
+    A("backup-alarm", INT, 0, 3650, "3", "d", LIVE, 0,
+      "Age at which the last backup, or a store that has had none, needs attention; 0 = never"),
     A("held-alarm", INT, 0, AGE_MAX, "60", "min", LIVE, 0,
       "Age at which a held message needs attention; 0 = never"),
     A("collect-alarm", INT, 0, AGE_MAX, "1440", "min", LIVE, 0,

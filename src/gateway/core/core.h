@@ -37,7 +37,12 @@ struct why {
 
 struct settings;
 
-enum { GATEWAY_THREADS = 6 };
+/* Both ends belong to it. */
+struct time_span {
+    int64_t from_ms, until_ms;
+};
+
+enum { GATEWAY_THREADS = 7 };
 
 /* What makes one gateway differ from another, apart from its listeners.  */
 struct gateway_program {
@@ -59,6 +64,10 @@ struct gateway_program {
     int (*open)(const struct gateway *g, struct why *why);
     /* Tries what the program needs for a message, besides its state and its two neighbours. */
     int (*test)(const struct gateway *g, struct why *why);
+    /* A restore has made x400d forget this time. Appends a line for each message that it has lost.
+     * It is called by the thread of lost_mail.h. */
+    int (*list_lost)(const struct gateway *g, struct time_span span, struct buf *lines,
+                     struct why *why);
     /* Each runs on a thread of its own until g->stop becomes readable. */
     void (*threads[GATEWAY_THREADS])(const struct gateway *g);
 };

@@ -15,8 +15,9 @@
 static const struct state_table settings_table = {"settings", STATE_FOREVER};
 
 struct in_force {
-    pthread_mutex_t lock; /* guards settings */
+    pthread_mutex_t lock; /* guards these two */
     struct settings *settings;
+    json_t *restore;         /* see in_force_restore() */
     pthread_mutex_t renewal; /* guards the rest */
     struct digest meaning;   /* of the extract from which the settings were made */
     json_t *version;         /* of x400d's directory when it was read last */
@@ -35,6 +36,16 @@ struct settings *in_force_get(const struct gateway *g, struct why *why)
     if (!s)
         why_set(why, X4_ECONFIG, "the gateway has no settings from x400d; its log says why");
     return s;
+}
+
+json_t *in_force_restore(const struct gateway *g)
+{
+    json_t *copy;
+
+    pthread_mutex_lock(&g->in_force->lock);
+    copy = json_deep_copy(g->in_force->restore);
+    pthread_mutex_unlock(&g->in_force->lock);
+    return copy;
 }
 
 static void replace(struct in_force *f, struct settings *settings)
@@ -128,6 +139,13 @@ static int poll_for_change(const struct gateway *g, bool *changed, struct why *w
     *changed = !json_equal(version, f->version);
     json_decref(f->version);
     f->version = version;
+    pthread_mutex_lock(&f->lock);
+    json_decref(f->restore);
+    f->restore =
+        error ? NULL
+              : json_pack("{s:O*, s:O*}", "started-ms", json_object_get(status, "started-ms"),
+                          "lost-span", json_object_get(status, "lost-span"));
+    pthread_mutex_unlock(&f->lock);
     json_decref(status);
     return error;
 }
@@ -181,6 +199,7 @@ void in_force_close(struct in_force **in_force)
         return;
     replace(*in_force, NULL);
     json_decref((*in_force)->version);
+    json_decref((*in_force)->restore);
     free(*in_force);
     *in_force = NULL;
 }

@@ -15,3 +15,6 @@ void in_force_close(struct in_force **in_force);
 void in_force_renew(const struct gateway *g, bool reload);
 /* Returns a reference for settings_unref(), or NULL if there are none and mail has to wait. */
 struct settings *in_force_get(const struct gateway *g, struct why *why);
+/* Returns "started-ms" and "lost-span" of x400d's last status in a new object; NULL if it is away.
+ */
+json_t *in_force_restore(const struct gateway *g);

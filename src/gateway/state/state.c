@@ -6,6 +6,7 @@
 #include "gateway/state/state.h"
 
 #include "gateway/core/observations.h"
+#include "gateway/state/pack.h"
 #include "store/sqlite/log_vfs.h"
 
 #include <errno.h>
@@ -45,6 +46,7 @@ enum statement {
     APPEND,
     WITHDRAW,
     LIST,
+    WRITTEN,
     ADD,
     SUM,
     SWEEP,
@@ -66,6 +68,8 @@ static const char *const texts[STATEMENTS] = {
     [WITHDRAW] = "DELETE FROM kept WHERE rowid = ?5",
     [LIST] = ("SELECT value FROM kept WHERE kind = ?2 AND key > ?3"
               " AND key < CAST(?3 || 'g' AS BLOB) AND expires_ms > ?1 ORDER BY key"),
+    [WRITTEN] = ("SELECT key, value, expires_ms FROM kept INDEXED BY kept_expiry WHERE kind = ?2"
+                 " AND expires_ms BETWEEN ?4 AND ?5 ORDER BY expires_ms"),
     [ADD] = ("INSERT INTO kept VALUES (?2, ?3, ?4, ?5) ON CONFLICT (kind, key) DO UPDATE SET"
              " value = iif(expires_ms > ?1, value, 0) + ?5,"
              " expires_ms = iif(expires_ms > ?1, expires_ms, ?4)"),
@@ -459,6 +463,21 @@ int state_list(struct state *s, const struct state_table *table, struct slice ke
 
         if (p)
             buf_append(out, p, (size_t)sqlite3_column_bytes(q, 0));
+    }
+    return end(s, q) ? X4_EIO : out->error;
+}
+
+int state_written(struct state *s, const struct state_table *table, struct time_span span,
+                  struct buf *out)
+{
+    sqlite3_stmt *q = begin(s, WRITTEN, table, SLICE_NONE);
+
+    sqlite3_bind_int64(q, EXPIRES, span.from_ms + table->keep_ms);
+    sqlite3_bind_int64(q, VALUE, span.until_ms + table->keep_ms);
+    while (sqlite3_step(q) == SQLITE_ROW) {
+        pack_number(out, sqlite3_column_int64(q, 2) - table->keep_ms);
+        pack_octets(out, column(q, 0));
+        pack_octets(out, column(q, 1));
     }
     return end(s, q) ? X4_EIO : out->error;
 }

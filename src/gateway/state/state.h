@@ -74,6 +74,10 @@ int64_t state_append(struct state *s, const struct state_table *table, struct sl
 void state_withdraw(struct state *s, int64_t entry);
 /* Appends all entries of a list to out, oldest first. */
 int state_list(struct state *s, const struct state_table *table, struct slice key, struct buf *out);
+/* Packs time, key and value of each row that was written in the span, oldest first. The key of a
+ * list's entry begins with that of its list. */
+int state_written(struct state *s, const struct state_table *table, struct time_span span,
+                  struct buf *out);
 
 /* Adds to a counter, which starts at 0 and expires keep_ms after its first addition. Returns the
  * sum, or an error. */

@@ -37,9 +37,14 @@ static bool is_failed_call(const struct control_alert *a)
     }
 }
 
+static bool is_about_restore(const struct control_alert *a)
+{
+    return a->entry->number == EVENT_STORE_RESTORED || a->entry->number == EVENT_GATEWAY_MAIL_LOST;
+}
+
 static bool has_own_rule(const struct control_alert *a)
 {
-    return a->entry->number == EVENT_DATABASE_FORGETFUL ||
+    return a->entry->number == EVENT_DATABASE_FORGETFUL || is_about_restore(a) ||
            a->entry->number == EVENT_DISTRESS_ARRIVED;
 }
 
@@ -217,6 +222,15 @@ bool commits_lost(const struct subject *s, struct finding *f)
         return false;
     describe_alert(s, f);
     f->headline = "Accepted mail may be lost";
+    return true;
+}
+
+bool lost_by_restore(const struct subject *s, struct finding *f)
+{
+    if (!is_about_restore(s->incident->alerts))
+        return false;
+    describe_alert(s, f);
+    f->headline = "Mail may be missing after a restore";
     return true;
 }
 

@@ -11,6 +11,7 @@ static void reply_status(struct control *c, struct admin_reply *reply)
     json_t *status = control_status_json(c);
 
     json_object_set_new(status, "verdict", verdict_from(c, attention_digest(c)));
+    json_object_set(status, "lost-span", c->lost_span);
     admin_reply_json(reply, status);
 }
 

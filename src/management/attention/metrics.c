@@ -4,6 +4,7 @@
  * them. management/monitor/status.c gives the plain counters. */
 #include "base/units.h"
 #include "base/words.h"
+#include "management/attention/backups.h"
 #include "management/attention/notify.h"
 #include "management/attention/verdict.h"
 #include "management/common/context.h"
@@ -178,5 +179,6 @@ void attention_metrics(void *ctx, struct admin_metrics *out)
     connector_metrics(c, out);
     flow_metrics(c, out);
     certificate_metrics(c, out);
+    backup_metrics(c, out);
     notify_metrics(c->notify, out);
 }

@@ -23,8 +23,11 @@ struct control {
     struct backup_attempt {
         int64_t begun_ms;  /* 0: there has been none since the start */
         const char *state; /* as the API spells it */
+        uint64_t octets;
+        int64_t last_ms; /* when the last whole one began, also before the start; 0: none has */
     } backup;
-    struct event_recorder *recorder; /* events/ */
+    struct backup_watch *backup_watch; /* attention/; NULL before control_watch() */
+    struct event_recorder *recorder;   /* events/ */
     struct alerts *alerts;
     struct list jobs; /* queue/ */
     struct queue_statistics *statistics;
@@ -33,6 +36,8 @@ struct control {
     struct series *series;       /* monitor/; NULL before control_watch() */
     struct gateways *gateways;   /* gateways/; NULL before control_watch() */
     struct attention *attention; /* attention/; NULL before control_watch() */
+    /* The API's LostSpan, by which side programs find what they have passed in vain; or NULL. */
+    json_t *lost_span;
     struct flow_watch *flow_watch;
     struct uncollected *uncollected;
     /* Tests the rules, and returns {DN: {level, summary}} with the worst finding about each

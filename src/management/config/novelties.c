@@ -26,6 +26,7 @@ static const struct novelty novelties[] = {
     {"0.4", "mailbox", "collect-alarm"},
     {"0.4", "server", "collect-alarm"},
     {"0.4", "stack", "behind-nat"},
+    {"0.4", "server", "backup-alarm"},
     {"0.3", "aftn-gateway"},
     {"0.3", "aftn-tables"},
     {"0.3", "aftn-user"},

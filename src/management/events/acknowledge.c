@@ -13,6 +13,7 @@
 #include "management/events/alerts.h"
 #include "management/events/event_batch.h"
 #include "management/events/event_row.h"
+#include "store/backup/backup.h"
 #include "store/database.h"
 #include "store/shared.h"
 
@@ -205,6 +206,8 @@ static void put_notes(const struct operator_action *o, struct store_txn *txn, co
         event_group_give_back(txn, group);
     if (change.up_to && x4_json_int(row, "number") == EVENT_DATABASE_FORGETFUL)
         acknowledge_losses(o, txn, change.up_to);
+    if (change.up_to && x4_json_int(row, "number") == EVENT_STORE_RESTORED)
+        store_delete_note(txn, SLICE_LIT(BACKUP_NOTES), SLICE_LIT(BACKUP_ALARM));
     if (change.up_to)
         put_note(o, txn, &change, EVENT_NOTE_ACKNOWLEDGED);
     if (change.quiet_until_ms)

@@ -263,8 +263,9 @@ static void hear_agent(struct gateways *all, json_t *body, struct admin_reply *r
     }
     mailbox = find_mailbox(all, name, reply);
     if (mailbox && (!folders || admit(all, mailbox, body, reply)))
-        admin_reply_json(reply, json_pack("{s:I, s:s, s:s}", "valid-s", valid_s, "mailbox",
-                                          mailbox->dn, "address", conf_recipient_address(mailbox)));
+        admin_reply_json(reply, json_pack("{s:I, s:s, s:s, s:O*}", "valid-s", valid_s, "mailbox",
+                                          mailbox->dn, "address", conf_recipient_address(mailbox),
+                                          "lost-span", all->task.c->lost_span));
 }
 
 /* ---- consoles -------------------------------------------------------------------------------- */

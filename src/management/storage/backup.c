@@ -5,14 +5,13 @@
  * store), so that an operator can see how old it is. */
 #include "store/backup/backup.h"
 #include "base/error.h"
-#include "base/limits.h"
 #include "management/common/handlers.h"
 #include "management/common/notes.h"
 #include "management/common/octet_stream.h"
+#include "mta/core/notes.h"
 
-#define TOPIC    "backup"
-#define LAST_KEY "last"
-#define RUNNING  "running"
+#define RUNNING "running"
+#define WHOLE   "whole"
 
 static const char is_busy[] = "another backup is being made";
 static const char is_database[] = "the store is a database: use pg_basebackup or pg_dump";
@@ -20,7 +19,8 @@ static const char is_database[] = "the store is a database: use pg_basebackup or
 struct backup {
     struct task task;
     struct store_backup *files;
-    json_t *record; /* for the note */
+    json_t *record;  /* for the note */
+    bool is_partial; /* The caller has more to save, and says when that is done. */
 };
 
 /* A backup reads the store's files directly. It uses the reading thread, but not that thread's
@@ -44,19 +44,22 @@ static void clear(void *ctx)
     store_backup_end(&((struct backup *)ctx)->files);
 }
 
-static void remember(struct control *c, const json_t *record)
+static json_t *record_of(const struct control *c, struct admin_reply *reply)
+{
+    return json_pack("{s:I, s:s, s:I}", "time-ms", (json_int_t)c->backup.begun_ms, "user",
+                     admin_reply_user(reply), "octets", (json_int_t)c->backup.octets);
+}
+
+static void remember(struct control *c, json_t *record)
 {
     struct store_txn *txn = store_begin(control_store(c));
-    struct buf text;
 
-    buf_init(&text, LIMIT_EVENT_TEXT);
-    x4_json_print(record, &text);
-    if (txn && !text.error)
-        store_put_note(txn, &(struct store_note){SLICE_LIT(TOPIC), SLICE_LIT(LAST_KEY), INT64_MAX,
-                                                 buf_view(&text)});
-    if (txn)
-        store_commit(&txn, NULL, NULL);
-    buf_free(&text);
+    c->backup.last_ms = c->backup.begun_ms;
+    if (!txn)
+        return;
+    mta_note_put(txn, SLICE_LIT(BACKUP_NOTES), SLICE_LIT(BACKUP_LAST), INT64_MAX,
+                 json_incref(record));
+    store_commit(&txn, NULL, NULL);
 }
 
 static void backup_ended(void *ctx, bool is_whole)
@@ -64,8 +67,8 @@ static void backup_ended(void *ctx, bool is_whole)
     const struct backup *b = ctx;
     struct control *c = b->task.c;
 
-    c->backup.state = is_whole ? "whole" : "broken";
-    if (is_whole && b->record && c->admin)
+    c->backup.state = is_whole ? WHOLE : "broken";
+    if (is_whole && !b->is_partial && c->admin)
         remember(c, b->record);
 }
 
@@ -81,21 +84,21 @@ static void send_backup(void *ctx, int result)
     }
     CONTROL_EVENT(c, EVENT_BACKUP_READ, EV_STR("user", admin_reply_user(b->task.reply)),
                   EV_INT("octets", (int64_t)length));
-    c->backup = (struct backup_attempt){mta_wall(control_mta(c)), RUNNING};
-    b->record =
-        task_keep(b, json_pack("{s:I, s:s, s:I}", "time-ms", (json_int_t)c->backup.begun_ms, "user",
-                               admin_reply_user(b->task.reply), "octets", (json_int_t)length));
+    c->backup =
+        (struct backup_attempt){mta_wall(control_mta(c)), RUNNING, length, c->backup.last_ms};
+    b->record = task_keep(b, record_of(c, b->task.reply));
     task_send(b, &(struct control_octets){"application/x-tar", length, .read = read_backup,
                                           .ended = backup_ended});
 }
 
-static void begin_backup(struct control *c, struct admin_reply *reply)
+static void begin_backup(struct control *c, bool is_partial, struct admin_reply *reply)
 {
     struct backup *b = task_new(c, reply, sizeof(*b), clear);
     struct store_txn *txn = b ? task_begin(b) : NULL;
 
     if (!txn)
         return;
+    b->is_partial = is_partial;
     b->files = store_backup_new();
     if (b->files)
         store_put_backup(txn, b->files);
@@ -108,11 +111,25 @@ void control_backup(void *ctx, const struct admin_query *query, struct admin_rep
 {
     struct control *c = ctx;
 
-    (void)query;
     if (c->cluster_view)
         admin_reply_error(reply, X4_EUNSUPP, "%s", is_database);
     else
-        begin_backup(c, reply);
+        begin_backup(c, admin_query_flag(query, "partial"), reply);
+}
+
+void control_complete_backup(void *ctx, const struct admin_query *query, struct admin_reply *reply)
+{
+    struct control *c = ctx;
+    json_t *record;
+
+    (void)query;
+    if (!c->backup.begun_ms || strcmp(c->backup.state, WHOLE) != 0) {
+        admin_reply_error(reply, X4_ENOTFOUND, "the store has not been sent to its end");
+        return;
+    }
+    record = record_of(c, reply);
+    remember(c, record);
+    admin_reply_json(reply, record);
 }
 
 /* A browser streams a download only from a link, and then the page cannot see a refusal. So it asks
@@ -133,7 +150,7 @@ void control_prepare_backup(void *ctx, const struct admin_query *query, struct a
 
 static int read_last(struct store *reader, void *ctx)
 {
-    return control_read_notes(reader, TOPIC, ((struct task *)ctx)->answer);
+    return control_read_notes(reader, BACKUP_NOTES, ((struct task *)ctx)->answer);
 }
 
 static void show_state(void *ctx)
@@ -146,7 +163,7 @@ static void show_state(void *ctx)
                           : NULL;
 
     task_answer(ctx, json_pack("{s:b, s:O*, s:o*}", "possible", !t->c->cluster_view, "last",
-                               json_object_get(t->answer, LAST_KEY), "attempt", attempt));
+                               json_object_get(t->answer, BACKUP_LAST), "attempt", attempt));
 }
 
 void control_backup_state(void *ctx, const struct admin_query *query, struct admin_reply *reply)

@@ -19,6 +19,7 @@
 
 enum {
     AWAITED_MOST = 1000, /* Further records are read when some reports have come. */
+    UNSAVED_RECORDS = 65536,
     ROUND_MS = 30 * 1000,
     FIRST_ROUND_MS = 24 * 3600 * 1000, /* how far back we look if there is no note yet */
 };
@@ -123,11 +124,22 @@ static void save(const struct overdue_watch *w)
     store_commit(&txn, NULL, NULL);
 }
 
+/* A single node needs its note only at the next start, which can read some records twice. */
+static bool is_worth_saving(const struct overdue_watch *w, const json_t *next)
+{
+    if (w->task.c->cluster_view)
+        return !json_equal(w->kept, next);
+    return !json_equal(json_object_get(w->kept, "awaited"), json_object_get(next, "awaited")) ||
+           x4_json_int(w->kept, "seen") / UNSAVED_RECORDS !=
+               x4_json_int(next, "seen") / UNSAVED_RECORDS;
+}
+
 /* After an error the last result stands, and the next round goes over the same records. */
 static void end_round(void *ctx, int error)
 {
     struct overdue_watch *w = ctx;
     const struct round *r = w->round;
+    bool saves;
 
     w->round = NULL;
     if (error)
@@ -140,10 +152,9 @@ static void end_round(void *ctx, int error)
     json_object_set_new(r->kept, "resume", json_integer(r->resume));
     if (!r->resume)
         json_object_set(r->kept, "seen", json_object_get(r->kept, "newest"));
-    if (json_equal(w->kept, r->kept))
-        return;
+    saves = r->newest && is_worth_saving(w, r->kept);
     json_object_update(w->kept, r->kept);
-    if (r->newest) /* An MTA that has had no mail has nothing to remember. */
+    if (saves)
         save(w);
 }
 

@@ -6,6 +6,7 @@
 #include "gateway/core/connection.h"
 #include "gateway/core/node.h"
 #include "gateway/gateway.h"
+#include "gateway/lost_mail.h"
 #include "prog/x400aftn/passage/editions.h"
 #include "prog/x400aftn/passage/passage.h"
 #include "prog/x400aftn/passage/settings.h"
@@ -94,7 +95,8 @@ static const struct gateway_program program = {
     .open = open_station,
     .test = channel_test_room,
     .threads = {keep_receiving, keep_sending, passage_keep_paying, position_keep_answering,
-                position_keep_summing_up, keep_following_answers},
+                position_keep_summing_up, keep_following_answers, lost_mail_keep_watching},
+    .list_lost = passage_list_lost,
 };
 
 static int test_or_run(struct gateway *g, const struct daemon_command *command, struct why *why)

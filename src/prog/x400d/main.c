@@ -8,12 +8,13 @@
 #include "daemon/daemon.h"
 #include "prog/x400d/preflight.h"
 #include "prog/x400d/recovery.h"
+#include "prog/x400d/site_list.h"
 #include "prog/x400d/store_copy.h"
 
 enum { EXIT_IMPAIRED = 3, EXIT_DAMAGED = 4 };
 
 static const char usage[] =
-    "usage: x400d -c FILE [-t | --check]\n"
+    "usage: x400d -c FILE [-t | --check | --list-site]\n"
     "       x400d -c FILE [--restore BACKUP [--force]] [--inquiry]\n"
     "       x400d -c FILE --copy-from STORE\n"
     "       x400d --help | --version\n"
@@ -23,6 +24,7 @@ static const char usage[] =
     "  -c, --config FILE  node file, see x400d.conf(5)\n"
     "  -t, --test         check whether x400d could start, and exit\n"
     "      --check        read all of the store, list what is damaged, and exit\n"
+    "      --list-site    list the programs of this site with their files, and exit\n"
     "      --restore BACKUP\n"
     "                     make the store of a backup, and exit unless --inquiry is given\n"
     "      --force        restore what is left of an incomplete or damaged backup\n"
@@ -42,12 +44,14 @@ static const char usage[] =
 struct arguments {
     const char *restore;
     const char *original;
-    bool test, check, force, inquiry;
+    bool test, check, list, force, inquiry;
 };
 
 static bool go_together(const struct arguments *args)
 {
-    return args->test + args->check + !!args->original + (args->restore || args->inquiry) <= 1 &&
+    return args->test + args->check + args->list + !!args->original +
+                   (args->restore || args->inquiry) <=
+               1 &&
            (args->restore || !args->force);
 }
 
@@ -59,12 +63,14 @@ static int act(struct daemon *d, const struct arguments *args)
         return preflight_run(d);
     if (args->check)
         return recovery_check(d);
+    if (args->list)
+        return site_list(d);
     if (args->original)
         return copy_from(d, args->original);
     error = args->restore ? recovery_restore(d, args->restore, args->force) : X4_OK;
     if (error || (args->restore && !args->inquiry))
         return error;
-    error = args->inquiry ? recovery_prepare_inquiry(d) : X4_OK;
+    error = args->inquiry ? recovery_prepare_inquiry(d) : site_check_whole(d);
     return error ? error : x400d_run(d);
 }
 
@@ -75,6 +81,7 @@ int main(int argc, char **argv)
         .program = "x400d",
         .usage = usage,
         .options = {{"check", .flag = &args.check},
+                    {"list-site", .flag = &args.list},
                     {"restore", .argument = &args.restore},
                     {"force", .flag = &args.force},
                     {"inquiry", .flag = &args.inquiry},

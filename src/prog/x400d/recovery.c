@@ -5,11 +5,15 @@
 #include "prog/x400d/recovery.h"
 
 #include "base/error.h"
+#include "base/json_time.h"
+#include "base/units.h"
 #include "clock/clock.h"
 #include "confine/confine.h"
 #include "confine/privileges.h"
 #include "management/storage/storage.h"
+#include "mta/core/notes.h"
 #include "mta/spool/damage.h"
+#include "store/backup/backup.h"
 #include "store/backup/restore.h"
 #include "store/batch.h"
 #include "store/inspect.h"
@@ -91,8 +95,8 @@ struct findings {
     const char *name;
     bool advises; /* on how to get rid of what is damaged */
     bool opened;
-    bool is_restored;
-    bool unsound; /* there is other damage than that of single messages */
+    const struct store_restore *restore; /* that has made the store, or NULL */
+    bool unsound;                        /* there is other damage than that of single messages */
     size_t objects;
     size_t contents, envelopes, items; /* that are damaged */
     struct buf object_ids;             /* of those contents and envelopes, ascending */
@@ -228,14 +232,23 @@ static void note_result(void *ctx, int result)
     *(int *)ctx = result;
 }
 
-/* Users of P7 may have seen sequence numbers that were given after the backup was made. */
-static int skip_sequence_numbers(struct store *store)
+/* Users of P7 may have seen sequence numbers that were given after the backup was made. The notes
+ * make the next start raise an alarm, and tell the side programs what is lost. */
+static int mark_as_restored(struct store *store, int64_t made_s)
 {
+    const struct slice topic = SLICE_LIT(BACKUP_NOTES);
+    const int64_t now = clock_wall_ms();
+    const int64_t made_ms = made_s > 0 && made_s <= now / SECOND_MS ? made_s * SECOND_MS : now;
     struct store_txn *txn = store_begin(store);
     int result = X4_ENOMEM;
 
     if (txn) {
-        store_skip_numbers(txn, clock_wall_ms());
+        store_skip_numbers(txn, now);
+        mta_note_put(txn, topic, SLICE_LIT(BACKUP_LOST_SPAN), INT64_MAX,
+                     json_pack("{s:o, s:o}", "from", time_json(made_ms), "until", time_json(now)));
+        mta_note_put(txn, topic, SLICE_LIT(BACKUP_DUE_SINCE), INT64_MAX,
+                     json_pack("{s:I}", "time-ms", (json_int_t)made_ms));
+        mta_note_put(txn, topic, SLICE_LIT(BACKUP_ALARM), INT64_MAX, json_object());
         store_commit(&txn, note_result, &result);
         store_flush(store);
     }
@@ -249,7 +262,7 @@ static int open_and_check(struct daemon *d, const struct store_params *params,
     const int error = store_open(params, &store, d->why, sizeof(d->why));
 
     found->opened = !error;
-    if (!error && found->is_restored && skip_sequence_numbers(store) != X4_OK) {
+    if (!error && found->restore && mark_as_restored(store, found->restore->made_s) != X4_OK) {
         printf("%s: the counters of sequence numbers cannot be raised\n", found->name);
         found->unsound = true;
     }
@@ -324,7 +337,7 @@ static int unpack_and_check(struct daemon *d, struct store_restore *r, FILE *bac
     const struct store_params params = {
         .engine = &engine_sqlite, .directory = r->unpacked, .owner = d->name};
     int error = store_restore_unpack(r, backup);
-    struct findings found = {.name = path, .is_restored = true, .unsound = r->is_altered};
+    struct findings found = {.name = path, .restore = r, .unsound = r->is_altered};
     bool usable = error == X4_EDAMAGED;
 
     if (error)

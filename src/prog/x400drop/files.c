@@ -65,17 +65,6 @@ struct path new_id(void)
     return id;
 }
 
-json_t *time_json(int64_t ms)
-{
-    const time_t seconds = ms / SECOND_MS;
-    char text[sizeof("2030-12-24T18:00:00Z")];
-    struct tm tm;
-
-    return ms && gmtime_r(&seconds, &tm) && strftime(text, sizeof(text), "%FT%TZ", &tm)
-               ? json_string(text)
-               : NULL;
-}
-
 /* ---- files ----------------------------------------------------------------------------------- */
 
 static int fail_at(struct drop *d, const char *verb, const char *path)

@@ -3,6 +3,7 @@
  * because other users write there. Whatever makes or moves a file returns when that is on disk. */
 #pragma once
 
+#include "base/json_time.h"
 #include "file/source.h"
 #include "prog/x400drop/drop.h"
 
@@ -32,8 +33,6 @@ struct path path_of(const char *format, ...) __attribute__((format(printf, 1, 2)
 struct path plain_name(const char *name);
 /* Returns 16 letters and digits that nobody can guess, and that sort by the time. */
 struct path new_id(void);
-/* A time as in RFC 3339, in UTC; NULL for 0. */
-json_t *time_json(int64_t ms);
 
 /* Only opens drop.root. */
 int folders_find(struct drop *d);

@@ -2,6 +2,7 @@
 /* x400drop, the drop folders of x400d (drop.h has the design). This file reads the command line,
  * runs the test (-t), and goes through the rounds. */
 #include "daemon/daemon.h"
+#include "prog/x400drop/backup.h"
 #include "prog/x400drop/calls.h"
 #include "prog/x400drop/shipment.h"
 
@@ -64,6 +65,8 @@ static void do_round(struct drop *d, struct schedule *s)
 {
     d->has_more = false;
     d->has_unsettled = false;
+    if (!backup_allows_round(d))
+        return; /* x400d hears nothing either, so it raises an alarm if the backup hangs. */
     observe_if_due(d, s);
     if (d->is_admitted)
         incoming_turn(d);
@@ -72,7 +75,9 @@ static void do_round(struct drop *d, struct schedule *s)
         observe_if_due(d, s);
         await_signal(d, s, 0);
     }
-    if (d->is_admitted && d->reading.is_at_end && clock_ms() >= s->expire_ms) {
+    if (d->is_admitted && d->reading.is_at_end && backup_give_back_lost(d))
+        trouble_set(d, &d->untidy, true);
+    else if (d->is_admitted && d->reading.is_at_end && clock_ms() >= s->expire_ms) {
         trouble_set(d, &d->untidy, shipments_expire(d));
         s->expire_ms = clock_ms() + EXPIRE_EVERY_MS;
     }
@@ -91,6 +96,7 @@ static int run(struct drop *d, bool once)
         bool is_overdue;
 
         do_round(d, &s);
+        backup_end_round(d);
         is_overdue = clock_ms() > last_ms;
         if (!d->knows_its_faults && d->is_admitted && !s.is_stopping &&
             (is_overdue || !(d->has_unsettled || d->has_more))) {

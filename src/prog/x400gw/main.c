@@ -8,9 +8,11 @@
 #include "daemon/daemon.h"
 #include "gateway/core/node.h"
 #include "gateway/gateway.h"
+#include "gateway/lost_mail.h"
 #include "prog/x400gw/converter/converter.h"
 #include "prog/x400gw/converter/pool.h"
 #include "prog/x400gw/to_internet/to_internet.h"
+#include "prog/x400gw/to_x400/arrival.h"
 #include "prog/x400gw/to_x400/to_x400.h"
 
 #include <stdlib.h>
@@ -89,6 +91,8 @@ static const struct gateway_program program = {
     .stopped = log_stopped,
     .keep_house = keep_house,
     .test = convert_test,
+    .list_lost = arrival_list_lost,
+    .threads = {lost_mail_keep_watching},
 };
 
 static int test_or_run(struct gateway *g, const struct daemon_command *command, struct why *why)

@@ -14,6 +14,13 @@
 
 #include "store/store.h"
 
+/* The topic of the notes (small values in the store) about backups, and their keys. */
+#define BACKUP_NOTES     "backup"
+#define BACKUP_LAST      "last"      /* {time-ms, user, octets} */
+#define BACKUP_DUE_SINCE "due-since" /* {time-ms}, from which a store without a backup ages */
+#define BACKUP_LOST_SPAN "lost-span" /* the API's LostSpan of the last restore */
+#define BACKUP_ALARM     "alarm"     /* is there until that restore is acknowledged */
+
 struct store_backup;
 
 struct store_backup *store_backup_new(void); /* NULL: out of memory */

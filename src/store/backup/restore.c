@@ -106,6 +106,7 @@ static int read_header(struct store_restore *r, FILE *backup, const char *name, 
     *size = number_of(h.size, sizeof(h.size));
     if (*size >= 0 && number_of(h.sum, sizeof(h.sum)) == tar_sum(&h) &&
         strncmp(h.name, name, sizeof(h.name)) == 0) {
+        r->made_s = number_of(h.time, sizeof(h.time));
         r->has_sums |= memcmp(h.mark, TAR_MARK, sizeof(TAR_MARK)) == 0;
         return X4_OK;
     }

@@ -15,6 +15,7 @@ struct store_restore {
     const char *directory;
     char unpacked[PATH_MAX]; /* a subdirectory of `directory`; "": none */
     struct lock lock;
+    int64_t made_s;          /* when the backup was made */
     struct backup_sums sums; /* of what is unpacked */
     bool has_sums;           /* its tar headers say that checksums follow */
     bool is_altered;         /* the backup is complete, but a file fails its checksum */

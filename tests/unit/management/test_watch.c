@@ -342,10 +342,25 @@ static void test_what_consoles_observe_does_not_end_by_time(void **state)
     assert_attention("soon certificate 1");
 }
 
+static void test_a_new_store_needs_a_backup_after_three_days(void **state)
+{
+    (void)state;
+    start("enabled: false", "");
+    pair_advance(p, 71 * HOUR);
+    assert_attention("");
+    control_free(&control);
+    watch();
+    pair_advance(p, 2 * HOUR);
+    assert_attention("soon backup 1");
+}
+
 static void test_nothing_is_written_while_nothing_happens(void **state)
 {
     (void)state;
     start("enabled: false", "");
+    pair_advance(p, HOUR);
+    assert_int_equal(notes, 1); /* since when a new store has had no backup */
+    notes = 0;
     pair_advance(p, 2 * HOUR);
     assert_int_equal(notes, 0);
     submit(1, MTS_NORMAL);
@@ -369,6 +384,7 @@ int main(void)
         cmocka_unit_test_teardown(test_the_last_hour_is_by_ten_seconds_unless_that_hides_traffic,
                                   end),
         cmocka_unit_test_teardown(test_what_consoles_observe_does_not_end_by_time, end),
+        cmocka_unit_test_teardown(test_a_new_store_needs_a_backup_after_three_days, end),
         cmocka_unit_test_teardown(test_nothing_is_written_while_nothing_happens, end),
     };
 

@@ -42,7 +42,10 @@ CALL(POST, "/v1/store/check", EVERYTHING, NONE, JSON, store_check, HERE(STORE),
      "Compare envelopes and contents with their checksums, about 64 MiB at a time",
      PARAMS({"cursor", "integer", "next of the previous answer", 1}))
 CALL(GET, "/v1/backup", EVERYTHING, NONE, OCTETS, backup, HERE(ALWAYS),
-     "All of the store as a tar archive, with passwords and contents", CONFIRM(PASSWORDS))
+     "All of the store as a tar archive, with passwords and contents", CONFIRM(PASSWORDS),
+     PARAMS({"partial", "boolean", "it counts as a backup only with POST /v1/backup/complete"}))
+CALL(POST, "/v1/backup/complete", EVERYTHING, NONE, JSON, complete_backup, HERE(ALWAYS),
+     "Records the latest partial backup as the last one, now that the rest of the site is saved")
 CALL(POST, "/v1/backup/prepare", EVERYTHING, NONE, JSON, prepare_backup, HERE(ALWAYS),
      "Refuses if a backup would be refused now; changes nothing", CONFIRM(PASSWORDS))
 CALL(GET, "/v1/backup/state", VIEW, NONE, JSON, backup_state, HERE(STORE),

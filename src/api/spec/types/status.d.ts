@@ -93,6 +93,12 @@ declare namespace Api {
     node?: string;
   }
 
+  /** A restore has lost what was accepted between these times (RFC 3339, UTC, whole seconds). */
+  interface LostSpan {
+    from: string;
+    until: string;
+  }
+
   interface BackupState {
     /** False if the store is a database, which is saved with the tools of PostgreSQL. */
     possible: boolean;
@@ -175,6 +181,7 @@ declare namespace Api {
   }
 
   interface Status extends Counts {
+    'lost-span'?: LostSpan;
     /** Absent in the answers of release 0.2.0. */
     verdict?: Verdict;
     'mta-name': string;
@@ -371,6 +378,7 @@ declare namespace Api {
     'GET /v1/certificates': { answer: Certificate[] };
     'POST /v1/certificates/reload': { answer: Certificate[] };
     'GET /v1/backup/state': { answer: BackupState };
+    'POST /v1/backup/complete': { answer: { 'time-ms': Instant; user: string; octets: Integer } };
     'POST /v1/backup/prepare': { answer: { 'time-ms': Instant } };
     'GET /v1/cluster': { answer: Cluster };
     'GET /v1/nodes': { answer: ClusterNode[] };
@@ -396,7 +404,7 @@ declare namespace Api {
         | GatewayObservations
         | DropObservations;
       /** x400drop also gets the name and the main address of its mailbox, and a gateway its flows. */
-      answer: { 'valid-s': Integer; mailbox?: Dn; address?: string; flows?: ProgramFlows };
+      answer: { 'valid-s': Integer; mailbox?: Dn; address?: string; flows?: ProgramFlows; 'lost-span'?: LostSpan };
     };
     /** For each channel, in the order in which they have answered. */
     'POST /v1/notifications/test': { answer: { channel: 'command' | 'webhook'; error?: string }[] };

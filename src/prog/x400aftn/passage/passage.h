@@ -19,5 +19,8 @@ bool passage_is_withdrawn(const struct gateway *g, const struct journal_entry *e
 int passage_resume_answer(const struct gateway *g);
 /* The thread that gives the MTA the APDUs that the journal owes it. */
 void passage_keep_paying(const struct gateway *g);
+/* For gateway_program.list_lost. */
+int passage_list_lost(const struct gateway *g, struct time_span span, struct buf *lines,
+                      struct why *why);
 
 extern const struct p1_receiver passage_to_aftn;

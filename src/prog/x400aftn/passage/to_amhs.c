@@ -3,6 +3,7 @@
 #include "prog/x400aftn/passage/conversion.h"
 
 #include "gateway/core/connection.h"
+#include "gateway/settings/api.h"
 #include "gateway/state/pack.h"
 
 enum { PAYMENTS_GATHER_MS = 20 };
@@ -244,4 +245,39 @@ void passage_keep_paying(const struct gateway *g)
         arena_reset(&arena);
     }
     arena_free(&arena);
+}
+
+/* An entry that is older than the span may have waited for the MTA until then. APDUs go in their
+ * order, so the walk back ends at the first such entry that the MTA has. */
+int passage_list_lost(const struct gateway *g, struct time_span span, struct buf *lines,
+                      struct why *why)
+{
+    enum { LONGEST_WAIT_MS = 3 * DAY_MS }; /* The MTA may have no records of older ones. */
+    struct journal *journal = station_of(g)->journal;
+    json_t *arrivals = json_array();
+    struct journal_entry e;
+    struct arena arena;
+    int error = X4_OK;
+
+    arena_init(&arena, JOURNAL_MEMORY);
+    for (int64_t serial = journal_head(journal).last; !error && serial > 0; serial--) {
+        arena_reset(&arena);
+        json_array_clear(arrivals);
+        error = journal_get(journal, serial, &arena, &e);
+        if (error || e.time_ms < span.from_ms - LONGEST_WAIT_MS)
+            break;
+        if (e.direction != JOURNAL_IN || e.state != JOURNAL_DONE || !e.mts_id.len ||
+            e.time_ms > span.until_ms)
+            continue;
+        error = api_find_arrival(g->api, e.mts_id, arrivals, why);
+        if (error == X4_ENOTFOUND) {
+            buf_printf(lines, "Entry %lld (%.*s).\n", (long long)serial, SLICE_ARG(e.origin));
+            error = X4_OK;
+        } else if (e.time_ms < span.from_ms) {
+            break;
+        }
+    }
+    arena_free(&arena);
+    json_decref(arrivals);
+    return error == X4_ENOTFOUND ? X4_OK : error; /* The rest of the journal has expired. */
 }

@@ -37,6 +37,7 @@ static int download(struct ctl *ctl, FILE *to)
 {
     struct request r = request_begin(ctl, "GET", "/v1/backup");
 
+    request_add_option(&r, "partial");
     return request_download(&r, to);
 }
 
@@ -111,20 +112,22 @@ static void warn_of_journals(struct ctl *ctl)
         if (json_object_get(gateway, "aftn-address"))
             complain(0,
                      "warning: the journal of the AFTN gateway %s is not in this backup; save it"
-                     " with x400aftn --backup FILE",
+                     " with x400aftn --backup FILE, or the whole site with x400-backup save",
                      x4_json_text_or(gateway, "name", ""));
     }
     request_end(&r);
 }
 
-int cmd_backup(struct ctl *ctl)
+static int back_up(struct ctl *ctl)
 {
     const int status = make_backup(ctl, ctl->args.word[0]);
     struct verdict v;
 
     if (status == EXIT_DONE && output_is_for_people() && !ctl->json &&
         strcmp(ctl->args.word[0], "-") != 0) {
-        verdict_set(&v, "ok", "The backup is in %s; it has all mail and all passwords",
+        verdict_set(&v, "ok",
+                    "The backup is in %s; it has the store, with its mail and passwords. "
+                    "x400-backup saves keys, the console and gateways too",
                     ctl->args.word[0]);
         print_verdict(&v);
     }
@@ -133,4 +136,15 @@ int cmd_backup(struct ctl *ctl)
     if (status == EXIT_DONE)
         warn_of_damage(ctl);
     return status;
+}
+
+int cmd_backup(struct ctl *ctl)
+{
+    struct request r;
+
+    if (!args_option(&ctl->args, "complete"))
+        return back_up(ctl);
+    r = request_begin(ctl, "POST", "/v1/backup/complete");
+    request_send(&r);
+    return request_end(&r);
 }

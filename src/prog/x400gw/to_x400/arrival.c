@@ -5,7 +5,7 @@
  * derived again. */
 #include "prog/x400gw/to_x400/arrival.h"
 
-#include "base/json.h"
+#include "base/json_time.h"
 #include "gateway/settings/api.h"
 #include "gateway/settings/in_force.h"
 #include "mixer/identifier.h"
@@ -231,4 +231,51 @@ bool arrival_overlaps(const struct arrival *arrival, const struct product *p)
             return true;
     }
     return false;
+}
+
+/* ---- after a restore ------------------------------------------------------------------------- */
+
+static int list_if_lost(struct attempts *all, struct cursor *rows, struct buf *lines,
+                        struct why *why)
+{
+    json_t *time = time_json(unpack_number(rows, 0, INT64_MAX));
+    const struct slice key = unpack_octets(rows);
+    struct arrival arrival = {.records = NULL};
+    struct attempt a;
+    int error = X4_OK;
+
+    all->read = all->stored.len = 0;
+    buf_slice(&all->stored, unpack_octets(rows));
+    if (time && key.len >= sizeof(all->mail) && attempts_next(all, &a)) {
+        memcpy(&all->mail, key.p, sizeof(all->mail));
+        error = arrival_find(&arrival, all, &a, why);
+        for (size_t i = 0; !error && i < a.envelope.recipient_count; i++) {
+            if (!arrival.served[i])
+                buf_printf(lines, "%s from <%s> to <%s>.\n", json_string_value(time),
+                           a.envelope.reverse_path, a.envelope.recipients[i].address);
+        }
+    }
+    arrival_free(&arrival);
+    json_decref(time);
+    return error;
+}
+
+int arrival_list_lost(const struct gateway *g, struct time_span span, struct buf *lines,
+                      struct why *why)
+{
+    enum { ROWS_MAX = 1024 * MIB };
+    struct attempts all = {.gateway = g};
+    struct buf rows;
+    int error;
+
+    buf_init(&all.stored, FRAME_MAX);
+    arena_init(&all.arena, FRAME_MAX);
+    buf_init(&rows, ROWS_MAX);
+    span.from_ms -= HOUR_MS; /* An attempt is recorded before its transfer, and may be repeated. */
+    error = state_written(g->state, &attempts_table, span, &rows);
+    for (struct cursor in = cursor_make(buf_view(&rows)); !error && cursor_left(&in) > 0;)
+        error = list_if_lost(&all, &in, lines, why);
+    buf_free(&rows);
+    attempts_close(&all);
+    return error;
 }

@@ -29,3 +29,6 @@ bool arrival_overlaps(const struct arrival *arrival, const struct product *p);
 /* Stores the identifiers that cannot be derived again, which are those of reports. Call it before
  * the APDUs of an attempt are sent. */
 int arrival_prepare(struct conversion *c, const struct smtp_envelope *envelope);
+/* For gateway_program.list_lost. The mail itself is gone, so a line says whom to ask for it. */
+int arrival_list_lost(const struct gateway *g, struct time_span span, struct buf *lines,
+                      struct why *why);

@@ -7,7 +7,7 @@
 #include "prog/x400gw/converter/frame.h"
 #include "prog/x400gw/converter/mapping.h"
 
-static const struct state_table attempts_table = {"attempts", STATE_DAYS(14)};
+const struct state_table attempts_table = {"attempts", STATE_DAYS(14)};
 
 int attempts_open(struct attempts *all, const struct gateway *g,
                   const struct smtp_envelope *envelope, struct spool *data, struct why *why)

@@ -8,7 +8,11 @@
 #pragma once
 
 #include "gateway/settings/settings.h"
+#include "gateway/state/state.h"
 #include "smtp/envelope.h"
+
+/* A list of attempts under the digest of each mail. */
+extern const struct state_table attempts_table;
 
 struct attempt {
     struct slice version; /* of the settings */

@@ -20,7 +20,7 @@ enum { SAMPLE_MS = 100, TIME_TEXT = 32 };
  * minus the event's seq once the event is stored; both are too large ever to expire. After the
  * acknowledgement the note stays for a while, so that the node's next start does not report the
  * loss again. */
-#define TOPIC  "'lost-commits'"
+#define TOPIC  "'" DATABASE_LOSSES "'"
 #define UNTOLD "9223372036854775807"
 
 /* ---- the history ----------------------------------------------------------------------------- */

@@ -136,27 +136,19 @@ function OfFiles({ file = 'x400d.tar' }: { file?: string }) {
           where only administrators can read it.
         </p>
         <p>
-          The node file, certificates and keys are not in it: save <code>/etc/x400d</code> too. Nor
-          is the journal of an AFTN gateway, which <code>x400aftn --backup</code> saves.
+          Node files, keys, gateways and drop folders are not in it.{' '}
+          <Command>x400-backup save</Command> on the machine saves the whole site.
         </p>
         <p>
-          For one each night, let a timer of the machine run{' '}
-          <Command>x400ctl backup /var/backups/x400d.tar</Command>
+          For that each night: <Command>systemctl enable --now x400-backup.timer</Command>
         </p>
       </Section>
       <Section title="To restore it">
         <p>
-          Copy the file to the machine, and run these as root. A file that is cut short or damaged
-          is refused.
+          Copy the file to the machine, or to the active node of a pair, and run this as root. It
+          stops and starts the MTA. A file that is cut short or damaged is refused.
         </p>
-        <Commands
-          lines={[
-            'systemctl stop x400d',
-            'mv /var/lib/x400d /var/lib/x400d.old',
-            `x400d -c /etc/x400d/node.yaml --restore ${file}`,
-            'systemctl start x400d',
-          ]}
-        />
+        <Commands lines={[`x400-backup restore ${file}`]} />
         <p>
           Messages that were received since the backup are then missing, and those that waited in it
           are sent again. To look into an old backup without that, see{' '}

@@ -1,0 +1,106 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* Keeps lost.txt, and raises the alarm about it (lost_mail.h). */
+#include "gateway/lost_mail.h"
+
+#include "base/json.h"
+#include "file/durable.h"
+#include "gateway/core/connection.h"
+#include "gateway/settings/in_force.h"
+#include "gateway/state/state.h"
+
+#include <limits.h>
+#include <time.h>
+#include <unistd.h>
+
+/* Events may expire after a day, so the alarm's event is repeated before that. */
+enum { REPEAT_MS = 12 * HOUR_MS, LIST_MAX = 1024 * MIB, QUOTED_MAX = 300 };
+
+/* It has a row for each span that has been dealt with. */
+static const struct state_table spans_table = {"lost-spans", STATE_FOREVER};
+
+static int64_t time_of(const json_t *span, const char *name)
+{
+    struct tm tm = {0};
+
+    return strptime(x4_json_text_or(span, name, ""), "%Y-%m-%dT%H:%M:%SZ", &tm)
+               ? (int64_t)timegm(&tm) * SECOND_MS
+               : 0;
+}
+
+static int append(const struct gateway *g, const char *path, const struct buf *lines,
+                  struct why *why)
+{
+    FILE *file = fopen(path, "ae");
+    const bool is_kept = file && fwrite(lines->p, lines->len, 1, file) == 1 && fflush(file) == 0 &&
+                         fsync(fileno(file)) == 0 &&
+                         durable_flush_folder(conf_str(&g->node, "state"));
+    const int error = is_kept ? X4_OK : why_errno(why, path);
+
+    if (file)
+        fclose(file);
+    return error;
+}
+
+static int list_once(const struct gateway *g, const json_t *lost, const char *path, struct why *why)
+{
+    const struct time_span span = {time_of(lost, "from"), time_of(lost, "until") + SECOND_MS};
+    const struct slice key = slice_make(&span, sizeof(span));
+    struct buf lines;
+    int error;
+
+    if (!lost || state_add(g->state, &spans_table, key, 0) > 0)
+        return X4_OK;
+    buf_init(&lines, LIST_MAX);
+    error = g->program->list_lost(g, span, &lines, why);
+    if (!error && lines.len)
+        error = lines.error ? why_no_memory(why) : append(g, path, &lines, why);
+    if (!error)
+        state_add(g->state, &spans_table, key, 1);
+    buf_free(&lines);
+    return error;
+}
+
+static void raise_alarm(const struct gateway *g, const char *path)
+{
+    FILE *file = fopen(path, "re");
+    char quoted[QUOTED_MAX + 1] = "";
+    size_t len = 0;
+    int64_t count = 0;
+
+    if (!file)
+        return;
+    for (int c; (c = getc(file)) != EOF; count += c == '\n') {
+        if (len < QUOTED_MAX)
+            quoted[len++] = (char)(c == '\n' ? ' ' : c);
+    }
+    fclose(file);
+    if (count)
+        GATEWAY_EVENT(g, EVENT_GATEWAY_MAIL_LOST, EV_STR("file", path), EV_INT("count", count),
+                      EV_STR("detail", quoted));
+}
+
+/* Each start of x400d is told anew, because a crash may have lost the event. */
+void lost_mail_keep_watching(const struct gateway *g)
+{
+    char path[PATH_MAX];
+    json_t *known = NULL;
+    int64_t due = 0;
+
+    snprintf(path, sizeof(path), "%s/lost.txt", conf_str(&g->node, "state"));
+    while (connection_is_quiet(g->stop, clock_ms() + SECOND_MS)) {
+        json_t *restore = in_force_restore(g);
+        struct why why = {"the lost messages cannot be listed"};
+
+        if (restore && (!json_equal(restore, known) || clock_ms() >= due)) {
+            const int error = list_once(g, json_object_get(restore, "lost-span"), path, &why);
+
+            if (error && error != X4_ENET)
+                GATEWAY_EVENT(g, EVENT_GATEWAY_STATE_FAILED, EV_STR("detail", why.text));
+            raise_alarm(g, path);
+            due = clock_ms() + (error ? MINUTE_MS : REPEAT_MS);
+        }
+        json_decref(known);
+        known = restore;
+    }
+    json_decref(known);
+}

@@ -1,0 +1,151 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* The rule and the metric for old backups, and the alarm after a restore (backups.h). */
+#include "management/attention/backups.h"
+
+#include "base/units.h"
+#include "management/attention/rules.h"
+#include "management/common/context.h"
+#include "management/common/notes.h"
+#include "management/common/task.h"
+#include "mta/core/notes.h"
+#include "store/backup/backup.h"
+#include "store/database.h"
+
+#include <stdio.h>
+
+/* Events may expire after a day, so the alarm's event is repeated until it is acknowledged. */
+enum { REPEAT_MS = 12 * HOUR_MS };
+
+struct backup_watch {
+    struct task task;
+    json_t *notes;
+    json_t *fetched; /* The reading thread has it during a read. */
+    int64_t read_at; /* monotonic */
+};
+
+/* Each node of a cluster notes its own loss, in words. The span covers all unacknowledged ones. */
+static bool add_lost_commits(void *notes, const struct store_note *note)
+{
+    const json_t *span = json_object_get(notes, BACKUP_LOST_SPAN);
+    char text[CONTROL_TEXT], from[CONTROL_TEXT], until[CONTROL_TEXT];
+    const char *first = x4_json_text_or(span, "from", from), *times;
+    const char *last = x4_json_text_or(span, "until", until);
+
+    snprintf(text, sizeof(text), "%.*s", SLICE_ARG(note->json));
+    times = strstr(text, " stored from ");
+    if (note->until_ms > INT64_MAX / 2 && times &&
+        sscanf(times, " stored from %20s to %20s", from, until) == 2)
+        json_object_set_new(notes, BACKUP_LOST_SPAN,
+                            json_pack("{s:s, s:s}", "from", strcmp(from, first) < 0 ? from : first,
+                                      "until", strcmp(until, last) > 0 ? until : last));
+    return true;
+}
+
+static int read_notes(struct store *reader, void *watch)
+{
+    return control_read_notes(reader, BACKUP_NOTES, ((struct backup_watch *)watch)->fetched);
+}
+
+static int read_lost_commits(struct store *reader, void *watch)
+{
+    return store_scan_notes(reader, &(struct store_note_range){.topic = SLICE_LIT(DATABASE_LOSSES)},
+                            add_lost_commits, ((struct backup_watch *)watch)->fetched);
+}
+
+static void take_notes(void *ctx, int result)
+{
+    struct backup_watch *w = ctx;
+    struct control *c = w->task.c;
+
+    if (result)
+        return;
+    w->read_at = control_now(c) + REPEAT_MS;
+    json_object_update(w->notes, w->fetched);
+    c->lost_span = json_object_get(w->notes, BACKUP_LOST_SPAN);
+    if (!c->backup.last_ms)
+        c->backup.last_ms = x4_json_int(json_object_get(w->notes, BACKUP_LAST), "time-ms");
+    if (json_object_get(w->fetched, BACKUP_ALARM))
+        CONTROL_EVENT(c, EVENT_STORE_RESTORED,
+                      EV_STR("from", x4_json_text_or(c->lost_span, "from", "")),
+                      EV_STR("until", x4_json_text_or(c->lost_span, "until", "")));
+}
+
+/* Since when the store has changed without a backup; 0 if that is not known. A restored store ages
+ * from its backup, of which it cannot have a record. */
+static int64_t unsaved_since(const struct control *c)
+{
+    const json_t *notes = c->backup_watch ? c->backup_watch->notes : NULL;
+    const int64_t due_ms = x4_json_int(json_object_get(notes, BACKUP_DUE_SINCE), "time-ms");
+
+    return due_ms > c->backup.last_ms ? due_ms : c->backup.last_ms;
+}
+
+static void begin_ageing(struct backup_watch *w)
+{
+    struct store_txn *txn = store_begin(control_store(w->task.c));
+    json_t *note;
+
+    if (!txn)
+        return;
+    note = json_pack("{s:I}", "time-ms", (json_int_t)mta_wall(control_mta(w->task.c)));
+    json_object_set(w->notes, BACKUP_DUE_SINCE, note);
+    mta_note_put(txn, SLICE_LIT(BACKUP_NOTES), SLICE_LIT(BACKUP_DUE_SINCE), INT64_MAX, note);
+    store_commit(&txn, NULL, NULL);
+}
+
+static void wake(void *ctx)
+{
+    struct backup_watch *w = ctx;
+    struct control *c = w->task.c;
+
+    task_wake_in(w, MINUTE_MS);
+    if (w->read_at && !c->cluster_view && !unsaved_since(c))
+        begin_ageing(w);
+    if (w->task.is_reading ||
+        (c->cluster_view ? !control_count_losses(c) : control_now(c) < w->read_at))
+        return;
+    json_object_clear(w->fetched);
+    task_try_read(w, c->cluster_view ? read_lost_commits : read_notes, take_notes);
+}
+
+struct backup_watch *backup_watch_new(struct control *c)
+{
+    struct backup_watch *w = task_new_with_timer(c, NULL, sizeof(*w), NULL, wake);
+
+    if (w && !mta_is_inquiry(control_mta(c))) {
+        w->notes = task_keep(w, json_object());
+        w->fetched = task_keep(w, json_object());
+        task_wake_in(w, 0);
+    }
+    return w;
+}
+
+static int64_t age_ms(const struct control *c)
+{
+    const int64_t since = unsaved_since(c), now = mta_wall(c->p.mta);
+
+    return since && since < now ? now - since : 0;
+}
+
+bool backup_is_old(const struct subject *s, struct finding *f)
+{
+    const struct conf_object *server = mta_server(s->c->p.mta);
+    const size_t days = (size_t)(age_ms(s->c) / DAY_MS),
+                 limit = (size_t)conf_int(server, "backup-alarm");
+
+    f->object = TEXT("%s", server->dn);
+    f->headline = "A backup is overdue";
+    f->text = TEXT("No backup has been made for %zu day%s", days, plural(days));
+    offer(f, "command", "x400-backup save && systemctl enable --now x400-backup.timer");
+    offer(f, "edit", "backup-alarm");
+    return limit && days >= limit;
+}
+
+void backup_metrics(const struct control *c, struct admin_metrics *out)
+{
+    if (c->cluster_view) /* PostgreSQL's tools do not tell us of their backups. */
+        return;
+    admin_metric(out, ADMIN_GAUGE, "x400d_backup_age_seconds",
+                 "Age of the last backup, or of a store that has had none");
+    admin_metric_value(out, NULL, NULL, (double)age_ms(c) / SECOND_MS);
+}

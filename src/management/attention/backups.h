@@ -1,0 +1,11 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* Watches the age of the last backup, and tells of what a restore has lost. Both are in notes of
+ * the store (store/backup/backup.h), which are read in the background because rules must not wait.
+ */
+#pragma once
+
+#include "management/common/common.h"
+
+/* It is a task, which task_free() ends. NULL: out of memory. */
+struct backup_watch *backup_watch_new(struct control *c);
+void backup_metrics(const struct control *c, struct admin_metrics *out);

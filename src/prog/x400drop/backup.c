@@ -1,0 +1,67 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* Rests while the folders are saved, and finds the files that a restored x400d lacks (backup.h). */
+#include "prog/x400drop/backup.h"
+
+#include "prog/x400drop/shipment.h"
+
+#include <errno.h>
+#include <fcntl.h>
+#include <sys/file.h>
+#include <unistd.h>
+
+/* x400-backup locks its file to keep us from the next round, and then the folder to wait for the
+ * end of this one. With one lock, a busy x400drop would never let it in. */
+bool backup_allows_round(struct drop *d)
+{
+    bool is_saving;
+    int fd;
+
+    flock(d->root, LOCK_SH | LOCK_NB);
+    fd = openat(d->root, "backups.txt", O_RDONLY | O_NOFOLLOW | O_NONBLOCK | O_CLOEXEC);
+    is_saving = fd >= 0 && flock(fd, LOCK_SH | LOCK_NB) && errno == EWOULDBLOCK;
+    if (fd >= 0)
+        close(fd);
+    return !is_saving;
+}
+
+void backup_end_round(struct drop *d)
+{
+    flock(d->root, LOCK_UN);
+}
+
+static int give_back_if_lost(struct drop *d, int folder, const char *id, void *span)
+{
+    json_t *record;
+    int error = file_load_json(d, path_of(FOLLOWED "/%s", id), &record);
+    const char *sent = x4_json_text_or(json_object_get(record, "times"), "sent", "");
+
+    (void)folder;
+    if (!error && shipment_state(record) == SHIPMENT_SENT &&
+        strcmp(sent, x4_json_text_or(span, "from", "")) >= 0 &&
+        strcmp(sent, x4_json_text_or(span, "until", "")) <= 0) {
+        json_object_del(record, "state"); /* Otherwise a state cannot go back. */
+        shipment_advance(record, SHIPMENT_UNCERTAIN,
+                         "x400d was restored from a backup that is older; ask the partner before "
+                         "you send it again");
+        error = shipment_settle(d, record);
+    }
+    json_decref(record);
+    return error;
+}
+
+int backup_give_back_lost(struct drop *d)
+{
+    const struct path path = {WORK "/lost-span"};
+    json_t *span = json_object_get(d->mailbox, "lost-span"), *done;
+    int error = X4_OK;
+
+    if (!span)
+        return X4_OK;
+    file_load_json(d, path, &done);
+    if (!json_equal(span, done)) {
+        error = folder_each(d, path_of(FOLLOWED), give_back_if_lost, span);
+        error = error ? error : file_save_json(d, path, span);
+    }
+    json_decref(done);
+    return error;
+}

@@ -1,0 +1,150 @@
+# SPDX-License-Identifier: Apache-2.0
+"""x400-backup, and what the programs make of a restored MTA. test_user_guide.py runs it under systemd,
+and tests/cluster/test_moving_gateway.py under Pacemaker."""
+import contextlib
+import fcntl
+import os
+import shutil
+import sqlite3
+import subprocess
+import time
+
+from harness.aftn import Message
+from harness.api import Api
+from harness.crossing import SENDER, letter
+from harness.drop import ORDER, Drop
+from harness.mta import BUILD, HANGS, wait_for
+
+RESTORED, MAIL_LOST = 20940, 20590
+PATH = ':'.join([*map(str, BUILD.glob('src/prog/*')), os.environ['PATH']])
+
+
+def backup(mta, *words, status=0, path=PATH):
+    done = subprocess.run([BUILD / 'dist/x400-backup', '-c', mta.config, *words], timeout=HANGS, text=True,
+                          env={**os.environ, 'PATH': path, 'TMPDIR': str(mta.directory.parent)},
+                          stdout=subprocess.PIPE, stderr=subprocess.STDOUT, check=False)
+    assert done.returncode == status, done.stdout
+    return done.stdout
+
+
+def holding(mta, rule):
+    return [one['text'] for one in Api(mta).get('/v1/attention')
+            if one['rule'] == rule and one['level'] != 'solved']
+
+
+def drop_beside(mta, address):
+    """Its folders are outside that of the node files."""
+    drop = Drop(mta, 'ann', {'bob': address})
+    drop.folders = drop.folders.rename(mta.directory.parent / 'folders')
+    drop.configure(folders=str(drop.folders))
+    shutil.copy(drop.config, mta.directory / 'drop.yaml')
+    return drop.once()
+
+
+def test_side_programs_list_what_the_mta_has_lost_and_repeat_nothing(crossing, tmp_path):
+    x, file = crossing(), tmp_path / 'site.tar'
+    mta, drop = x.mta, drop_beside(x.mta, x.x400('bob'))
+    assert 'a gateway has no node file' in backup(mta, 'save', file)
+    shutil.copy(x.gateway.config, mta.directory / 'gateway.yaml')
+    connector = Api(mta).get('/v1/gateways')[0]['connector']
+    x.post(letter('saved'), ['bob'], 'early@example.org')
+    mta.ctl('connector', 'pause', connector)
+    x.send(['carol'])
+    assert backup(mta, 'save', file) == ''
+    mta.ctl('connector', 'resume', connector)
+    mta.wait_idle()
+    x.post(letter('lost'), ['bob'])
+    mta.ctl('connector', 'pause', connector)
+    drop.put('bob', 'order')
+    assert drop.once().states('bob') == ['sent']
+
+    assert 'stop' in backup(mta, 'restore', file, status=1)
+    x.gateway.stop()
+    mta.stop()
+    said = backup(mta, 'restore', file)
+    assert 'x400gw: kept' in said and 'x400drop: kept' in said
+    mta.start().ctl('connector', 'resume', connector)
+    x.gateway.start()
+    wait_for(lambda: SENDER in str(holding(mta, 'restored')), 'the gateway raises its alarm')
+    assert len((x.gateway.state / 'lost.txt').read_text().splitlines()) == 1
+    assert drop.once().states('bob') == ['uncertain']
+    assert (drop.folders / 'bob/failed/order').read_bytes() == ORDER
+    mta.wait_idle()
+    assert len(x.server.mails) == 1 and mta.run('health')[0] == 2
+
+    mta.ctl('events', 'ack', '--filter', 'acked:no')
+    mta.restart()
+    wait_for(lambda: holding(mta, 'restored'), 'the alarm returns, because the list is still there')
+    assert len(mta.events(RESTORED)) == 1 and mta.events(MAIL_LOST)[-1]['fields']['count'] == 1
+
+
+def test_the_journal_names_what_a_restored_mta_lacks(circuit, tmp_path):
+    x, file = circuit('ack'), tmp_path / 'store.tar'
+    for text in 'SAVED', 'LOST':
+        x.mta.run('backup', file)
+        x.centre.send(Message(text))
+        x.tester.messages()
+    x.mta.stop()
+    backup(x.mta, 'restore', file)
+    x.mta.start()
+    wait_for(lambda: 'lists 1: Entry' in str(holding(x.mta, 'restored')), 'the gateway raises its alarm')
+    assert 'LOST' in x.mta.run('aftn', 'show', (x.gateway.state / 'lost.txt').read_text().split()[1])[1]
+
+
+def test_a_lost_site_comes_back_although_its_restore_is_killed(world, tmp_path):
+    mta, file, key = world.single(), tmp_path / 'site.tar', tmp_path / 'private keys/passphrase'
+    drop = drop_beside(mta, mta.place.user('bob'))
+    key.parent.mkdir(0o710)
+    key.write_text('secret')
+    (mta.directory / 'admin.yaml').write_text(f'passphrase-file: {key}\nstate: {tmp_path}/console')
+    order = drop.put('bob', 'order')
+    with open(drop.folders / 'backups.txt', 'w') as held:
+        fcntl.flock(held, fcntl.LOCK_EX)
+        assert not drop.once().states('bob'), 'it rests during a backup'
+    written = order.stat().st_mtime_ns
+    backup(mta, 'save', file)
+    mta.stop()
+    for folder in mta.directory, drop.folders, key.parent:
+        shutil.rmtree(folder)
+
+    (tmp_path / 'bad').write_bytes(file.read_bytes().replace(b'secret', b'Secret'))
+    assert 'damaged' in backup(mta, 'restore', tmp_path / 'bad', status=1) and not mta.config.exists()
+    (tmp_path / 'sync').write_text('#!/bin/sh\n[ "$1" != -f ] || kill -KILL $PPID\n')
+    (tmp_path / 'sync').chmod(0o755)
+    backup(mta, 'restore', file, status=-9, path=f'{tmp_path}:{PATH}')
+    assert mta.tool()[0] == 78
+    assert 'x400drop: restored' in backup(mta, 'restore', file)
+    assert key.read_text() == 'secret' and key.parent.stat().st_mode & 0o777 == 0o710
+    assert order.stat().st_mtime_ns == written
+    mta.start()
+    drop.once()
+    assert len(mta.messages('bob')) == 1
+
+    mta.run('backup', file)
+    mta.stop()
+    os.truncate(file, 2000)
+    assert 'the store is as it was' in backup(mta, 'restore', file, status=1)
+    assert len(mta.start().messages('bob')) == 1
+
+
+def test_an_old_backup_is_a_warning_until_a_whole_one_is_made(world, tmp_path):
+    mta, folder = world.single(), tmp_path / 'nightly'
+    assert not holding(mta, 'backup')
+    backup(mta, 'save', f'{folder}/')
+    old = next(folder.iterdir()).rename(folder / 'site-20200101T000000Z.tar')
+    mta.stop()
+    assert backup(mta, 'save', '--if-active', folder) == '' and list(folder.iterdir()) == [old]
+    with contextlib.closing(sqlite3.connect(mta.store / 'store.db')) as db, db:
+        db.execute("UPDATE notes SET json = json_set(CAST(json AS TEXT), '$.time-ms', ?)"
+                   " WHERE CAST(topic AS TEXT) = 'backup'", [int(time.time() - 4 * 86400) * 1000])
+    mta.start()
+    assert wait_for(lambda: holding(mta, 'backup'), 'the warning') == ['No backup has been made for 4 days']
+    assert mta.run('health')[0] == 1
+
+    (mta.directory / 'aftn-two.yaml').write_text(f'state: {tmp_path}/none')
+    assert 'x400aftn@two could not be saved' in backup(mta, 'save', '--keep', '1', folder, status=1)
+    assert old.exists() and holding(mta, 'backup')
+    (mta.directory / 'aftn-two.yaml').unlink()
+    backup(mta, 'save', '--keep', '1', folder)
+    assert not old.exists() and not holding(mta, 'backup')
+    assert [file.stat().st_mode & 0o777 for file in folder.glob('*.tar')] == [0o600]
