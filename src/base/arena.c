@@ -108,6 +108,14 @@ struct slice arena_dup(struct arena *a, struct slice s)
     return slice_make(p, s.len);
 }
 
+char *arena_keep_str(struct arena *a, struct buf *b)
+{
+    char *kept = b->error ? NULL : arena_str(a, buf_view(b));
+
+    buf_free(b);
+    return kept;
+}
+
 struct slice arena_keep(struct arena *a, struct buf *b)
 {
     const struct slice kept = b->error ? SLICE_NONE : arena_dup(a, buf_view(b));

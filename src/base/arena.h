@@ -41,6 +41,7 @@ void *arena_grow(struct arena *a, const void *items, size_t count, size_t capaci
 
 /* A copy of s as a NUL-terminated string, or NULL. */
 char *arena_str(struct arena *a, struct slice s);
+char *arena_keep_str(struct arena *a, struct buf *b); /* as arena_keep(), but a string or NULL */
 char *arena_printf(struct arena *a, const char *format, ...) __attribute__((format(printf, 2, 3)));
 /* The octets of a buffer, which the arena takes over without copying; *b is empty then. Absent: it
  * has no room, and *b is as it was. */

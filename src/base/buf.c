@@ -164,3 +164,12 @@ const char *buf_cstr(struct buf *b)
     b->p[b->len] = 0;
     return (const char *)b->p;
 }
+
+void buf_escaped(struct buf *b, struct slice s, const char *special)
+{
+    for (size_t i = 0; i < s.len; i++) {
+        if (s.p[i] && strchr(special, s.p[i]))
+            buf_u8(b, '\\');
+        buf_u8(b, s.p[i]);
+    }
+}

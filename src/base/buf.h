@@ -6,6 +6,16 @@
 #include "base/slice.h"
 
 #include <stdarg.h>
+#include <stdio.h>
+
+/* In a function that ends with (format, ...), prints those arguments as snprintf() would. */
+#define FORMAT_ARGUMENTS(to, size, format)                                                         \
+    do {                                                                                           \
+        va_list arguments_;                                                                        \
+        va_start(arguments_, format);                                                              \
+        (void)vsnprintf(to, size, format, arguments_);                                             \
+        va_end(arguments_);                                                                        \
+    } while (0)
 
 enum { BUF_MIN = 256 }; /* octets of the first allocation */
 
@@ -40,6 +50,7 @@ void buf_u8(struct buf *b, unsigned v);
 void buf_be16(struct buf *b, unsigned v);
 void buf_be32(struct buf *b, uint32_t v);
 void buf_printf(struct buf *b, const char *format, ...) __attribute__((format(printf, 2, 3)));
+void buf_escaped(struct buf *b, struct slice s, const char *special); /* each behind a backslash */
 /* Lower-case hexadecimal digits of s. */
 void buf_hex(struct buf *b, struct slice s);
 /* len octets at the end to be filled by the caller, or NULL (error set). */

@@ -26,6 +26,13 @@ static inline bool scan_has_only(struct slice text, const char *characters)
     return scan_span(text, characters) == text.len;
 }
 
+static inline bool scan_all(struct slice text, bool (*is_wanted)(uint8_t))
+{
+    while (text.len && is_wanted(*text.p))
+        text = slice_from(text, 1);
+    return text.len == 0;
+}
+
 static inline bool scan_has_any(struct slice text, const char *characters)
 {
     while (*characters && !(text.len && memchr(text.p, *characters, text.len)))
@@ -54,4 +61,19 @@ static inline int scan_hex_octet(struct slice text)
     if (text.len < 2 || ascii_hex_value(text.p[0]) < 0 || ascii_hex_value(text.p[1]) < 0)
         return -1;
     return ascii_hex_value(text.p[0]) * 16 + ascii_hex_value(text.p[1]);
+}
+
+/* Takes 1 to max_digits decimal digits off the text. A number that is too large is UINT64_MAX. */
+static inline bool scan_number(struct slice *text, size_t max_digits, uint64_t *number)
+{
+    uint64_t value = 0;
+    size_t n = 0;
+
+    for (; n < text->len && ascii_is_digit(text->p[n]); n++)
+        value = value >= UINT64_MAX / 10 ? UINT64_MAX : value * 10 + (unsigned)(text->p[n] - '0');
+    if (n == 0 || n > max_digits)
+        return false;
+    *number = value;
+    *text = slice_from(*text, n);
+    return true;
 }

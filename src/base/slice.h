@@ -103,3 +103,12 @@ static inline bool slice_is_visible(struct slice s)
     }
     return true;
 }
+
+static inline size_t slice_count(struct slice text, uint8_t octet)
+{
+    size_t count = 0;
+
+    for (size_t i = 0; i < text.len; i++)
+        count += text.p[i] == octet;
+    return count;
+}

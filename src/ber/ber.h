@@ -144,6 +144,7 @@ struct ber_list {
     void *items;
     size_t count;
 };
+bool ber_has_oid(const struct ber_list *oids, struct slice oid);
 
 /* Item i of a list as a pointer to type. */
 #define BER_ITEM(list, type, i) (&((type *)(list).items)[i])

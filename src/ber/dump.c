@@ -128,13 +128,11 @@ void ber_dump_guided(const struct ber_type *type, struct slice in, unsigned inde
 void ber_dump(const struct ber_type *type, struct slice in, unsigned indent,
               const struct ber_calendar *calendar, struct buf *out)
 {
-    ber_dump_guided(type, in, indent, &(struct ber_guide){.calendar = calendar}, out);
-}
-
-void ber_dump_tree(struct slice in, unsigned indent, const struct ber_calendar *calendar,
-                   struct buf *out)
-{
+    const struct ber_guide guide = {.calendar = calendar};
     struct ber_walk walk = ber_walk(in);
 
-    dump_nodes(&walk, indent, &(struct ber_guide){.calendar = calendar}, out);
+    if (type)
+        ber_dump_guided(type, in, indent, &guide, out);
+    else
+        dump_nodes(&walk, indent, &guide, out);
 }

@@ -116,3 +116,12 @@ int ber_oid_parse(const char *text, struct arena *arena, struct slice *out)
     *out = arena_dup(arena, slice_make(octets, len));
     return slice_present(*out) ? X4_OK : X4_ENOMEM;
 }
+
+bool ber_has_oid(const struct ber_list *oids, struct slice oid)
+{
+    for (size_t i = 0; i < oids->count; i++) {
+        if (slice_eq(*BER_ITEM(*oids, struct slice, i), oid))
+            return true;
+    }
+    return false;
+}

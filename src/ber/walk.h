@@ -66,9 +66,7 @@ struct ber_calendar {
 void ber_print_date(const struct ber_node *node, const struct ber_calendar *calendar,
                     struct buf *out);
 /* Prints a value by its table, one line for each member, with the calendar's remark behind each
- * time. What has no table is printed as a tree of TLVs, which is all that ber_dump_tree() does.
- * Neither fails on bad input: they print what is wrong and where. */
+ * time. What has no table is printed as a tree of TLVs, and so is all if type is NULL.
+ * It does not fail on bad input, but prints what is wrong and where. */
 void ber_dump(const struct ber_type *type, struct slice in, unsigned indent,
               const struct ber_calendar *calendar, struct buf *out);
-void ber_dump_tree(struct slice in, unsigned indent, const struct ber_calendar *calendar,
-                   struct buf *out);

@@ -55,11 +55,7 @@ static size_t characters(const char *from, const char *to)
 __attribute__((format(printf, 2, 3))) static int refuse_term(struct parser *p, const char *format,
                                                              ...)
 {
-    va_list args;
-
-    va_start(args, format);
-    vsnprintf(p->error->text, sizeof(p->error->text), format, args);
-    va_end(args);
+    FORMAT_ARGUMENTS(p->error->text, sizeof(p->error->text), format);
     p->error->at = characters(p->source->text, p->term);
     p->error->len = characters(p->term, p->at + strcspn(p->at, BLANKS));
     return X4_ESYNTAX;
@@ -253,10 +249,6 @@ int filter_parse(const struct filter_source *source, struct arena *arena, const 
 void filter_put_term(const char *field, struct slice value, struct buf *out)
 {
     buf_printf(out, "%s%s:\"", out->len ? " " : "", field);
-    for (size_t i = 0; i < value.len; i++) {
-        if (value.p[i] == '"' || value.p[i] == '\\')
-            buf_u8(out, '\\');
-        buf_u8(out, value.p[i]);
-    }
+    buf_escaped(out, value, "\"\\");
     buf_u8(out, '"');
 }

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-#include "base/ascii.h"
 #include "base/error.h"
+#include "base/scan.h"
 #include "io/io.h"
 
 #include <arpa/inet.h>
@@ -139,18 +139,12 @@ uint16_t io_addr_port(const struct io_addr *addr)
 /* Decimal digits only, without a sign or a leading zero: "/08" is probably a mistake. */
 static int parse_bits(const char *text, unsigned max, unsigned *bits)
 {
-    unsigned n = 0;
+    struct slice rest = slice_str(text);
+    uint64_t n;
 
-    if (!*text || (text[0] == '0' && text[1]))
+    if (!scan_number(&rest, *text == '0' ? 1 : 3, &n) || rest.len || n > max)
         return X4_ESYNTAX;
-    for (; *text; text++) {
-        if (!ascii_is_digit((uint8_t)*text))
-            return X4_ESYNTAX;
-        n = n * 10 + (unsigned)(*text - '0');
-        if (n > max)
-            return X4_ESYNTAX;
-    }
-    *bits = n;
+    *bits = (unsigned)n;
     return X4_OK;
 }
 

@@ -735,4 +735,11 @@ EVENT(STORE_RESTORED, 20940, ERROR, ADMIN,
 EVENT(CONSOLE_NAME_MISSING, 20950, WARNING, SECURITY,
       "the self-signed certificate {file} of x400-admin is not for the site's public name {host}",
       "Remove the file and restart x400-admin, which makes a new one; give that to the monitors and consoles that trust the old one.")
+
+/* ---- conversions ------------------------------------------------------------------------------- */
+
+EVENT(ENCODING_UNPROVED, 20960, WARNING, X400,
+      "{connector}: an earlier release took the peer for PP, perhaps from mail that it had only relayed; set extensions to explicit for PP, and to all for any other MTA",
+      "Until then, or until the peer writes an extension itself, it gets X.411's form. Only in X.410 mode it still gets PP's, because PP would confirm and discard any other.")
+EVENT(GATEWAY_LEFT_OUT, 20961, INFO, X400, "{mts-id}: not carried to X.400: {detail}", "")
 /* clang-format on */

@@ -9,28 +9,9 @@
 
 #include <time.h>
 
-/* Octets at the front of s that stay as they are wherever they are printed: most are. */
-static size_t plain_front(struct slice s)
-{
-    size_t n = 0;
-
-    while (n < s.len && s.p[n] >= 0x20 && s.p[n] < 0x7F && s.p[n] != '"' && s.p[n] != '\\')
-        n++;
-    return n;
-}
-
-/* Prints them, and takes them off. */
-static void put_plain(struct buf *out, struct slice *s)
-{
-    const size_t n = plain_front(*s);
-
-    buf_append(out, s->p, n);
-    *s = slice_from(*s, n);
-}
-
 void event_escape(struct buf *out, struct slice s)
 {
-    for (put_plain(out, &s); s.len > 0; put_plain(out, &s)) {
+    for (utf8_put_plain(out, &s); s.len > 0; utf8_put_plain(out, &s)) {
         const struct slice before = s;
         uint32_t code;
 
@@ -46,23 +27,6 @@ void event_escape(struct buf *out, struct slice s)
             utf8_put(code, out);
         }
     }
-}
-
-static void put_json_string(struct buf *out, struct slice s)
-{
-    buf_u8(out, '"');
-    for (put_plain(out, &s); s.len > 0; put_plain(out, &s)) {
-        const uint32_t code = utf8_next(&s);
-
-        if (text_is_control(code)) {
-            buf_printf(out, "\\u%04x", code);
-            continue;
-        }
-        if (code == '"' || code == '\\')
-            buf_u8(out, '\\');
-        utf8_put(code, out);
-    }
-    buf_u8(out, '"');
 }
 
 bool log_is_secret(const char *name)
@@ -174,7 +138,7 @@ static void put_json_field(struct buf *out, const struct event_field *field)
 {
     struct buf value, escaped;
 
-    put_json_string(out, slice_str(field->name));
+    utf8_put_json(out, slice_str(field->name));
     buf_u8(out, ':');
     buf_init(&value, LOG_LINE_MAX);
     buf_init(&escaped, LOG_LINE_MAX);
@@ -183,10 +147,10 @@ static void put_json_field(struct buf *out, const struct event_field *field)
         !log_is_secret(field->name)) {
         buf_slice(out, buf_view(&value));
     } else if (utf8_valid(buf_view(&value))) {
-        put_json_string(out, buf_view(&value));
+        utf8_put_json(out, buf_view(&value));
     } else {
         event_escape(&escaped, buf_view(&value));
-        put_json_string(out, buf_view(&escaped));
+        utf8_put_json(out, buf_view(&escaped));
     }
     buf_free(&value);
     buf_free(&escaped);
@@ -212,6 +176,6 @@ void event_print_json(struct buf *out, const struct event_record *record)
         put_json_field(out, &record->fields[i]);
     }
     buf_text(out, "},\"text\":");
-    put_json_string(out, slice_str(record->text));
+    utf8_put_json(out, slice_str(record->text));
     buf_u8(out, '}');
 }

@@ -78,7 +78,7 @@ struct mime_entity {
     bool unpacked; /* packed lacks nothing but the properties of an ordinary message */
     bool is_winmail;
 
-    /* The words behind the last boundary of a multipart, or behind the base64 of a file or of HTML,
+    /* The words outside the parts of a multipart, or behind the base64 of a file or of HTML,
      * as a plain text. Mailing lists and virus scanners put their footers there. NULL if there are
      * none. */
     const struct mime_entity *epilogue;

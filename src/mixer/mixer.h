@@ -138,3 +138,6 @@ void mixer_outcome_of_reply(const struct smtp_reply *reply, struct mixer_outcome
  * is not used. */
 int mixer_report(const struct mixer *m, const struct mixer_object *object,
                  const struct mixer_outcome *outcomes, const struct mixer_apdu_sink *sink);
+
+/* In the text of a positive verdict, this is followed by what the conversion has not carried. */
+#define MIXER_LEFT_OUT "; left out: "

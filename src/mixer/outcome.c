@@ -3,8 +3,6 @@
  * the Internet. */
 #include "mixer/outcome.h"
 
-#include <stdio.h>
-
 static void set_text(char to[MIXER_TEXT], const char *text)
 {
     for (size_t i = 0; i < MIXER_TEXT - 1 && text[i]; i++)
@@ -22,11 +20,8 @@ void mixer_outcome_fail(struct mixer_outcome *out, int reason, int diagnostic, c
                         ...)
 {
     char text[MIXER_TEXT];
-    va_list arguments;
 
-    va_start(arguments, format);
-    (void)vsnprintf(text, sizeof(text), format, arguments);
-    va_end(arguments);
+    FORMAT_ARGUMENTS(text, sizeof(text), format);
     mixer_outcome_set(out, MIXER_FAILED, text);
     out->reason = reason;
     out->diagnostic = diagnostic;

@@ -2,15 +2,6 @@
 /* Holds an entry against the fetch-restrictions of a bind. */
 #include "ms/request.h"
 
-static bool is_among(const struct ber_list *oids, struct slice oid)
-{
-    for (size_t i = 0; i < oids->count; i++) {
-        if (slice_eq(*BER_ITEM(*oids, struct slice, i), oid))
-            return true;
-    }
-    return false;
-}
-
 /* Lists the OIDs of an attribute that are not allowed. */
 static struct ber_list offending(struct ms_check *check, struct ms_values values,
                                  const struct ber_list *allowed)
@@ -21,7 +12,7 @@ static struct ber_list offending(struct ms_check *check, struct ms_values values
     for (size_t i = 0; found.items && i < count; i++) {
         struct ber_tlv oid;
 
-        if (!ber_single(values.items[i].octets, &oid) && !is_among(allowed, oid.value))
+        if (!ber_single(values.items[i].octets, &oid) && !ber_has_oid(allowed, oid.value))
             *BER_ITEM(found, struct slice, found.count++) = oid.value;
     }
     return found;

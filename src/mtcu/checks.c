@@ -12,26 +12,6 @@ enum { IR_CONTROLS = 1, IR_ISO_646 = 2, IR_ASCII = 6, IR_LATIN1 = 100 };
 
 /* ---- extensions ------------------------------------------------------------------------------ */
 
-/* Tells whether the gateway does what an extension says, or the MTA has done it. The basic service
- * has no security functions. */
-static bool is_supported(int64_t number)
-{
-    switch (number) {
-    case MTS_EXT_RECIPIENT_REASSIGNMENT_PROHIBITED:
-    case MTS_EXT_ORIGINATOR_REQUESTED_ALTERNATE_RECIPIENT:
-    case MTS_EXT_DL_EXPANSION_PROHIBITED:
-    case MTS_EXT_CONVERSION_WITH_LOSS_PROHIBITED:
-    case MTS_EXT_LATEST_DELIVERY_TIME:
-    case MTS_EXT_REQUESTED_DELIVERY_METHOD:
-    case MTS_EXT_CONTENT_CORRELATOR:
-    case MTS_EXT_REDIRECTION_HISTORY:
-    case MTS_EXT_DL_EXPANSION_HISTORY:
-    case MTS_EXT_INTERNAL_TRACE_INFORMATION:
-    case MTS_EXT_DL_EXEMPTED_RECIPIENTS: return true;
-    default: return false;
-    }
-}
-
 struct demands {
     bool unsupported, physical;
 };
@@ -46,7 +26,7 @@ static struct demands add_demands(struct demands d, const struct ber_list *exten
         if (number >= MTS_EXT_PHYSICAL_FORWARDING_PROHIBITED &&
             number <= MTS_EXT_PHYSICAL_DELIVERY_REPORT_REQUEST)
             d.physical |= for_delivery;
-        else if (!is_supported(number))
+        else if (!mts_extension_is_served(number))
             d.unsupported |= for_delivery || ber_bit(&e->criticality, MTS_FOR_TRANSFER) ||
                              number == MTS_EXT_CONTENT_CONFIDENTIALITY_ALGORITHM_IDENTIFIER;
     }

@@ -6,8 +6,6 @@
 #include "base/hash.h"
 #include "base/limits.h"
 
-#include <stdio.h>
-
 enum { HASHED_LABEL = 9, HASHED_NAME = 5 };
 
 static const struct {
@@ -76,11 +74,8 @@ const char *mtcu_text(struct conversion *c, const char *format, ...)
 {
     char text[LIMIT_EVENT_TEXT];
     const char *kept;
-    va_list args;
 
-    va_start(args, format);
-    vsnprintf(text, sizeof(text), format, args);
-    va_end(args);
+    FORMAT_ARGUMENTS(text, sizeof(text), format);
     /* The words of a stranger end up in JSON and on terminals. */
     for (char *each = text; *each; each++)
         if (*each < ' ' || *each > '~')

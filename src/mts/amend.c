@@ -74,35 +74,21 @@ int mts_extension_set(struct ber_list *extensions, int number, const void *value
     return error;
 }
 
-static int record_external(const struct mts_passage *p, struct ber_list *trace, struct arena *arena)
+/* If the trace has begun here, its last element is amended. */
+static int record(const struct mts_passage *p, bool is_internal, bool begun, struct ber_list *trace,
+                  struct arena *arena)
 {
-    struct mts_trace_element *own;
+    struct mts_trace_element *own =
+        begun && trace->count ? BER_ITEM(*trace, struct mts_trace_element, --trace->count) : NULL;
     struct buf octets;
     int error;
 
     buf_init(&octets, LIMIT_ENVELOPE);
-    if (mts_trace_ends_with(trace, &p->own->gdi))
-        error = mts_amend_trace_element(
-            p, BER_ITEM(*trace, struct mts_trace_element, --trace->count), &octets);
+    if (is_internal)
+        error = own ? mts_amend_internal_element(p, own, &octets)
+                    : mts_put_internal_element(p, &octets);
     else
-        error = mts_put_trace_element(p, &octets);
-    own = mts_list_append(trace, sizeof(*own), arena);
-    return keep(own ? error : X4_ENOMEM, &octets, arena, own ? &own->raw : NULL);
-}
-
-static int record_internal(const struct mts_passage *p, bool begun, struct ber_list *trace,
-                           struct arena *arena)
-{
-    struct mts_internal_element *own;
-    struct buf octets;
-    int error;
-
-    buf_init(&octets, LIMIT_ENVELOPE);
-    if (begun && trace->count)
-        error = mts_amend_internal_element(
-            p, BER_ITEM(*trace, struct mts_internal_element, --trace->count), &octets);
-    else
-        error = mts_put_internal_element(p, &octets);
+        error = own ? mts_amend_trace_element(p, own, &octets) : mts_put_trace_element(p, &octets);
     own = mts_list_append(trace, sizeof(*own), arena);
     return keep(own ? error : X4_ENOMEM, &octets, arena, own ? &own->raw : NULL);
 }
@@ -114,9 +100,10 @@ int mts_record_passage(const struct mts_passage *passage, bool begun, struct ber
     struct ber_list internal = mts_internal_trace(extensions, arena, &error);
 
     if (!error)
-        error = record_external(passage, trace, arena);
+        error =
+            record(passage, false, mts_trace_ends_with(trace, &passage->own->gdi), trace, arena);
     if (!error)
-        error = record_internal(passage, begun, &internal, arena);
+        error = record(passage, true, begun, &internal, arena);
     if (!error)
         error = mts_extension_set(extensions, MTS_EXT_INTERNAL_TRACE_INFORMATION, &internal, arena);
     return error;

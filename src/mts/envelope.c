@@ -74,14 +74,7 @@ static BER_LIST_TYPE(probe_recipients, "per-recipient-fields", BER_SEQUENCE_OF, 
 static const struct ber_field message_envelope_fields[] = {
     BER_FIELD("message-identifier", struct mts_envelope, identifier, &ber_type_mts_identifier,
               BER_TAG_NONE, BER_MANDATORY, 0),
-    BER_FIELD("originator-name", struct mts_envelope, originator, &ber_type_or_name, BER_TAG_NONE,
-              BER_MANDATORY, 0),
-    BER_FIELD("original-encoded-information-types", struct mts_envelope, original_eits,
-              &ber_type_encoded_information_types, BER_TAG_NONE, BER_OPTIONAL, 0),
-    BER_FIELD("content-type", struct mts_envelope, content_type, &ber_type_content_type,
-              BER_TAG_NONE, BER_MANDATORY, 0),
-    BER_FIELD("content-identifier", struct mts_envelope, content_identifier,
-              &ber_type_content_identifier, BER_TAG_NONE, BER_OPTIONAL, 0),
+    MTS_ENVELOPE_FIELDS,
     BER_FIELD("priority", struct mts_envelope, priority, &ber_type_priority, BER_TAG_NONE,
               BER_DEFAULT, MTS_NORMAL),
     BER_FIELD("per-message-indicators", struct mts_envelope, indicators,
@@ -107,14 +100,7 @@ static BER_NUMBER_TYPE(content_length, "ContentLength", BER_INTEGER, BER_T_INTEG
 static const struct ber_field probe_envelope_fields[] = {
     BER_FIELD("probe-identifier", struct mts_envelope, identifier, &ber_type_mts_identifier,
               BER_TAG_NONE, BER_MANDATORY, 0),
-    BER_FIELD("originator-name", struct mts_envelope, originator, &ber_type_or_name, BER_TAG_NONE,
-              BER_MANDATORY, 0),
-    BER_FIELD("original-encoded-information-types", struct mts_envelope, original_eits,
-              &ber_type_encoded_information_types, BER_TAG_NONE, BER_OPTIONAL, 0),
-    BER_FIELD("content-type", struct mts_envelope, content_type, &ber_type_content_type,
-              BER_TAG_NONE, BER_MANDATORY, 0),
-    BER_FIELD("content-identifier", struct mts_envelope, content_identifier,
-              &ber_type_content_identifier, BER_TAG_NONE, BER_OPTIONAL, 0),
+    MTS_ENVELOPE_FIELDS,
     BER_FIELD("content-length", struct mts_envelope, content_length, &content_length,
               BER_CONTEXT(0), BER_OPTIONAL, 0),
     BER_FIELD("per-message-indicators", struct mts_envelope, indicators,
@@ -374,7 +360,7 @@ static int readable_elements(const struct mts_extension *ext, struct arena *aren
                              struct ber_list *out)
 {
     const struct ber_type *type = &ber_type_internal_trace_information_element;
-    struct mts_internal_element *items = arena_array(arena, MTS_UB_TRANSFERS, sizeof(*items));
+    struct mts_trace_element *items = arena_array(arena, MTS_UB_TRANSFERS, sizeof(*items));
     struct ber_tlv list, element;
 
     *out = (struct ber_list){.items = items};

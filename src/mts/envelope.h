@@ -237,3 +237,14 @@ extern const struct mts_age_limits mts_age_defaults; /* 5, 7, 2 days; 60 days */
  * that passed before it arrived (a wrong foreign clock, R2.10b). limits NULL: the defaults. */
 int64_t mts_expires(const struct mts_envelope *env, int64_t from_ms,
                     const struct mts_age_limits *limits);
+
+/* The rows that the envelopes of messages and probes share, in transfer and in submission. */
+#define MTS_ENVELOPE_FIELDS                                                                        \
+    BER_FIELD("originator-name", struct mts_envelope, originator, &ber_type_or_name, BER_TAG_NONE, \
+              BER_MANDATORY, 0),                                                                   \
+        BER_FIELD("original-encoded-information-types", struct mts_envelope, original_eits,        \
+                  &ber_type_encoded_information_types, BER_TAG_NONE, BER_OPTIONAL, 0),             \
+        BER_FIELD("content-type", struct mts_envelope, content_type, &ber_type_content_type,       \
+                  BER_TAG_NONE, BER_MANDATORY, 0),                                                 \
+        BER_FIELD("content-identifier", struct mts_envelope, content_identifier,                   \
+                  &ber_type_content_identifier, BER_TAG_NONE, BER_OPTIONAL, 0)

@@ -201,3 +201,6 @@ extern const struct ber_type ber_type_redirection_history, /* of struct mts_redi
 
 /* Appends one ExtensionField with the registry's recommended criticality; value is a whole TLV. */
 void mts_put_extension(struct buf *out, int number, struct slice value);
+/* Does every gateway do what this extension says, or has the MTA done it? None has security
+ * functions. */
+bool mts_extension_is_served(int64_t number);

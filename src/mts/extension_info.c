@@ -318,3 +318,21 @@ const struct mts_extension_info *mts_extension_info(int64_t number)
         return NULL;
     return &registry[number];
 }
+
+bool mts_extension_is_served(int64_t number)
+{
+    switch (number) {
+    case MTS_EXT_RECIPIENT_REASSIGNMENT_PROHIBITED:
+    case MTS_EXT_ORIGINATOR_REQUESTED_ALTERNATE_RECIPIENT:
+    case MTS_EXT_DL_EXPANSION_PROHIBITED:
+    case MTS_EXT_CONVERSION_WITH_LOSS_PROHIBITED:
+    case MTS_EXT_LATEST_DELIVERY_TIME:
+    case MTS_EXT_REQUESTED_DELIVERY_METHOD:
+    case MTS_EXT_CONTENT_CORRELATOR:
+    case MTS_EXT_REDIRECTION_HISTORY:
+    case MTS_EXT_DL_EXPANSION_HISTORY:
+    case MTS_EXT_INTERNAL_TRACE_INFORMATION:
+    case MTS_EXT_DL_EXEMPTED_RECIPIENTS: return true;
+    default: return false;
+    }
+}

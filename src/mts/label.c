@@ -14,11 +14,8 @@ enum { CLASSIFICATIONS = 6, UNKNOWN_RANK = CLASSIFICATIONS + 1 };
 __attribute__((format(printf, 2, 3))) static void append(char *words, const char *format, ...)
 {
     const size_t len = strlen(words);
-    va_list arguments;
 
-    va_start(arguments, format);
-    (void)vsnprintf(words + len, MTS_MARKING_MAX - len, format, arguments);
-    va_end(arguments);
+    FORMAT_ARGUMENTS(words + len, MTS_MARKING_MAX - len, format);
 }
 
 /* Writes "SECRET, EXERCISE ONLY (policy 2.999.1, 1 category)", and returns the rank. */

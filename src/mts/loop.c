@@ -47,7 +47,7 @@ static struct visits external_visits(const struct mts_gdi *own, const struct ber
     return v;
 }
 
-static bool is_own(const struct mts_identity *own, const struct mts_internal_element *e)
+static bool is_own(const struct mts_identity *own, const struct mts_trace_element *e)
 {
     return slice_eq_nocase(e->mta_name, own->mta_name) && mts_gdi_equal(&e->gdi, &own->gdi);
 }
@@ -57,11 +57,11 @@ static struct visits internal_visits(const struct mts_identity *own, const struc
     struct visits v = {0};
     size_t i = trace->count;
 
-    while (i > 0 && !mts_has_actions(
-                        &BER_ITEM(*trace, struct mts_internal_element, i - 1)->info.other_actions))
+    while (i > 0 &&
+           !mts_has_actions(&BER_ITEM(*trace, struct mts_trace_element, i - 1)->info.other_actions))
         i--;
     for (i = i > 0 ? i - 1 : 0; i < trace->count; i++) {
-        const struct mts_internal_element *e = BER_ITEM(*trace, struct mts_internal_element, i);
+        const struct mts_trace_element *e = BER_ITEM(*trace, struct mts_trace_element, i);
 
         if (v.own > 0 && mts_gdi_equal(&e->gdi, &own->gdi) &&
             e->info.routing_action == MTS_REROUTED)
@@ -77,7 +77,7 @@ static size_t passes(const struct mts_identity *own, const struct ber_list *trac
     size_t n = 0;
 
     for (size_t i = 0; i < trace->count; i++) {
-        if (is_own(own, BER_ITEM(*trace, struct mts_internal_element, i)))
+        if (is_own(own, BER_ITEM(*trace, struct mts_trace_element, i)))
             n++;
     }
     return n;
@@ -128,46 +128,25 @@ const char *mts_loop_text(enum mts_loop loop)
 
 /* ---- visits that only the histories explain -------------------------------------------------- */
 
-/* What the elements of both traces have in common. */
-struct passage {
-    bool is_own;
-    struct slice time;
-    const struct ber_bits *actions;
-};
-
-static struct passage passage_at(const struct mts_loop_query *q, size_t i)
-{
-    const struct mts_internal_element *internal;
-    const struct mts_trace_element *e;
-
-    if (q->from_other_md) {
-        e = BER_ITEM(*q->trace, struct mts_trace_element, i);
-        return (struct passage){mts_gdi_equal(&e->gdi, &q->own->gdi), e->info.arrival_time,
-                                &e->info.other_actions};
-    }
-    internal = BER_ITEM(*q->internal, struct mts_internal_element, i);
-    return (struct passage){is_own(q->own, internal), internal->info.arrival_time,
-                            &internal->info.other_actions};
-}
-
 /* The MTA that has redirected stamps its trace element and the history by one clock, which may be
  * behind ours. A time that cannot be read is MTS_NO_TIME, which is before all others. */
 struct mts_revisit mts_revisit_of(const struct mts_loop_query *q, int64_t now_ms)
 {
     struct mts_revisit r = {.visits = unexcused(q), .since_ms = INT64_MAX, .now_ms = now_ms};
+    const struct ber_list *trace = q->from_other_md ? q->trace : q->internal;
     bool before_us = false;
 
-    for (size_t i = (q->from_other_md ? q->trace : q->internal)->count; i > 0; i--) {
-        const struct passage p = passage_at(q, i - 1);
+    for (size_t i = trace->count; i > 0; i--) {
+        const struct mts_trace_element *e = BER_ITEM(*trace, struct mts_trace_element, i - 1);
         int64_t ms;
 
-        r.expansions += ber_bit(p.actions, 1);
+        r.expansions += ber_bit(&e->info.other_actions, 1);
         if (!r.expansions) /* a list begins the redirection history of its members anew */
-            r.redirections += ber_bit(p.actions, 0);
-        (void)mts_utctime_parse(p.time, now_ms, &ms);
+            r.redirections += ber_bit(&e->info.other_actions, 0);
+        (void)mts_utctime_parse(e->info.arrival_time, now_ms, &ms);
         if (!before_us && ms < r.since_ms)
             r.since_ms = ms;
-        before_us |= p.is_own;
+        before_us |= q->from_other_md ? mts_gdi_equal(&e->gdi, &q->own->gdi) : is_own(q->own, e);
     }
     return r;
 }

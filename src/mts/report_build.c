@@ -155,13 +155,9 @@ static void add_reporting_mta_name(struct builder *b, struct ber_list *to)
 static void add_internal_trace(struct builder *b, struct ber_list *to)
 {
     struct mts_passage passage = generation(b->p);
-    struct mts_internal_element element = {.gdi = b->p->own->gdi};
-    struct ber_list trace = {.items = &element, .count = 1};
 
-    note(b, mts_put_internal_element(&passage, &b->scratch));
-    element.raw = keep_scratch(b);
-    note(b, ber_encode(&ber_type_internal_trace_information, &trace, &b->scratch, NULL));
-    add_made_extension(b, to, MTS_EXT_INTERNAL_TRACE_INFORMATION);
+    note(b, mts_put_internal_extension(&passage, &b->scratch));
+    add_extension(to, keep_scratch(b));
 }
 
 static void build_envelope(struct builder *b, struct mts_report_envelope *env)

@@ -141,9 +141,7 @@ static void put_extensions(struct writer *w)
         close_extension(w, LIST, MTS_EXT_CONTENT_CORRELATOR);
     }
     buf_slice(&w->buf[LIST], s->label);
-    note(w, mts_put_internal_element(&passage, &w->buf[FIELD]));
-    close_into(w, FIELD, VALUE, BER_T_SEQUENCE);
-    close_extension(w, LIST, MTS_EXT_INTERNAL_TRACE_INFORMATION);
+    note(w, mts_put_internal_extension(&passage, &w->buf[LIST]));
     close_into(w, LIST, ENVELOPE, BER_CONTEXT(3));
 }
 

@@ -3,8 +3,8 @@
  * in March, so that the leap day is the last of its year. */
 #include "mts/time.h"
 
-#include "base/ascii.h"
 #include "base/cursor.h"
+#include "base/scan.h"
 
 #include <stdio.h>
 #include <string.h>
@@ -148,11 +148,7 @@ static bool is_credible(int64_t year, int64_t now_ms)
 
 bool mts_utctime_has_century(struct slice text)
 {
-    size_t digits = 0;
-
-    while (digits < text.len && ascii_is_digit(text.p[digits]))
-        digits++;
-    return digits == strlen("YYYYMMDDhhmmss");
+    return scan_span(text, SCAN_DIGITS) == strlen("YYYYMMDDhhmmss");
 }
 
 int mts_utctime_parse(struct slice text, int64_t now_ms, int64_t *out)

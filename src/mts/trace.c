@@ -1,6 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "mts/trace.h"
 
+#include "base/limits.h"
+#include "mts/extension.h"
 #include "mts/table.h"
 
 /* ---- tables (X.411 MTAAbstractService) ------------------------------------------------------- */
@@ -22,22 +24,22 @@ BER_BITS_TYPE(mts_type_other_actions, "OtherActions", BER_T_BIT_STRING, 0, MTS_U
               action_names);
 
 static const struct ber_field domain_supplied_fields[] = {
-    BER_FIELD("arrival-time", struct mts_domain_supplied, arrival_time, &ber_type_utctime,
-              BER_CONTEXT(0), BER_MANDATORY, 0),
-    BER_FIELD("routing-action", struct mts_domain_supplied, routing_action,
-              &mts_type_routing_action, BER_CONTEXT(2), BER_MANDATORY, 0),
-    BER_FIELD("attempted-domain", struct mts_domain_supplied, attempted_domain,
+    BER_FIELD("arrival-time", struct mts_supplied, arrival_time, &ber_type_utctime, BER_CONTEXT(0),
+              BER_MANDATORY, 0),
+    BER_FIELD("routing-action", struct mts_supplied, routing_action, &mts_type_routing_action,
+              BER_CONTEXT(2), BER_MANDATORY, 0),
+    BER_FIELD("attempted-domain", struct mts_supplied, attempted_domain,
               &ber_type_global_domain_identifier, BER_TAG_NONE, BER_OPTIONAL, 0),
-    BER_FIELD("deferred-time", struct mts_domain_supplied, deferred_time, &ber_type_utctime,
+    BER_FIELD("deferred-time", struct mts_supplied, deferred_time, &ber_type_utctime,
               BER_CONTEXT(1), BER_OPTIONAL, 0),
-    BER_FIELD("converted-encoded-information-types", struct mts_domain_supplied, converted_eits,
+    BER_FIELD("converted-encoded-information-types", struct mts_supplied, converted_eits,
               &ber_type_encoded_information_types, BER_TAG_NONE, BER_OPTIONAL, 0),
-    BER_FIELD("other-actions", struct mts_domain_supplied, other_actions, &mts_type_other_actions,
+    BER_FIELD("other-actions", struct mts_supplied, other_actions, &mts_type_other_actions,
               BER_CONTEXT(3), BER_DEFAULT, 0),
     BER_END,
 };
 static BER_STRUCT_TYPE(domain_supplied, "DomainSuppliedInformation", BER_SET, BER_T_SET,
-                       struct mts_domain_supplied, domain_supplied_fields);
+                       struct mts_supplied, domain_supplied_fields);
 
 static const struct ber_field trace_element_fields[] = {
     BER_FIELD("global-domain-identifier", struct mts_trace_element, gdi,
@@ -61,34 +63,34 @@ static BER_STRUCT_TYPE(attempted, "attempted", BER_CHOICE, BER_TAG_NONE, struct 
                        attempted_fields);
 
 static const struct ber_field mta_supplied_fields[] = {
-    BER_FIELD("arrival-time", struct mts_mta_supplied, arrival_time, &ber_type_utctime,
-              BER_CONTEXT(0), BER_MANDATORY, 0),
-    BER_FIELD("routing-action", struct mts_mta_supplied, routing_action, &mts_type_routing_action,
+    BER_FIELD("arrival-time", struct mts_supplied, arrival_time, &ber_type_utctime, BER_CONTEXT(0),
+              BER_MANDATORY, 0),
+    BER_FIELD("routing-action", struct mts_supplied, routing_action, &mts_type_routing_action,
               BER_CONTEXT(2), BER_MANDATORY, 0),
-    BER_FIELD("attempted", struct mts_mta_supplied, attempted, &attempted, BER_TAG_NONE,
-              BER_OPTIONAL, 0),
-    BER_FIELD("deferred-time", struct mts_mta_supplied, deferred_time, &ber_type_utctime,
+    BER_FIELD("attempted", struct mts_supplied, attempted, &attempted, BER_TAG_NONE, BER_OPTIONAL,
+              0),
+    BER_FIELD("deferred-time", struct mts_supplied, deferred_time, &ber_type_utctime,
               BER_CONTEXT(1), BER_OPTIONAL, 0),
-    BER_FIELD("converted-encoded-information-types", struct mts_mta_supplied, converted_eits,
+    BER_FIELD("converted-encoded-information-types", struct mts_supplied, converted_eits,
               &ber_type_encoded_information_types, BER_TAG_NONE, BER_OPTIONAL, 0),
-    BER_FIELD("other-actions", struct mts_mta_supplied, other_actions, &mts_type_other_actions,
+    BER_FIELD("other-actions", struct mts_supplied, other_actions, &mts_type_other_actions,
               BER_CONTEXT(3), BER_DEFAULT, 0),
     BER_END,
 };
 static BER_STRUCT_TYPE(mta_supplied, "MTASuppliedInformation", BER_SET, BER_T_SET,
-                       struct mts_mta_supplied, mta_supplied_fields);
+                       struct mts_supplied, mta_supplied_fields);
 
 static const struct ber_field internal_element_fields[] = {
-    BER_FIELD("global-domain-identifier", struct mts_internal_element, gdi,
+    BER_FIELD("global-domain-identifier", struct mts_trace_element, gdi,
               &ber_type_global_domain_identifier, BER_TAG_NONE, BER_MANDATORY, 0),
-    BER_FIELD("mta-name", struct mts_internal_element, mta_name, &ber_type_mta_name, BER_TAG_NONE,
+    BER_FIELD("mta-name", struct mts_trace_element, mta_name, &ber_type_mta_name, BER_TAG_NONE,
               BER_MANDATORY, 0),
-    BER_FIELD("mta-supplied-information", struct mts_internal_element, info, &mta_supplied,
+    BER_FIELD("mta-supplied-information", struct mts_trace_element, info, &mta_supplied,
               BER_TAG_NONE, BER_MANDATORY, 0),
     BER_END,
 };
 BER_STRUCT_TYPE(ber_type_internal_trace_information_element, "InternalTraceInformationElement",
-                BER_SEQUENCE, BER_T_SEQUENCE, struct mts_internal_element, internal_element_fields);
+                BER_SEQUENCE, BER_T_SEQUENCE, struct mts_trace_element, internal_element_fields);
 BER_LIST_TYPE(ber_type_internal_trace_information, "InternalTraceInformation", BER_SEQUENCE_OF,
               BER_T_SEQUENCE, &ber_type_internal_trace_information_element, 1, MTS_UB_TRANSFERS);
 
@@ -162,22 +164,30 @@ static struct slice time_value(char text[MTS_UTCTIME_LEN + 1], int64_t ms)
     return slice_make(text, MTS_UTCTIME_LEN);
 }
 
+static struct mts_trace_element
+amended(const struct mts_passage *p, const struct mts_trace_element *last, struct passage_values *v)
+{
+    struct mts_trace_element e = *last;
+
+    e.raw = SLICE_NONE;
+    e.info.raw = SLICE_NONE;
+    e.info.other_actions = join_actions(v->actions, &last->info.other_actions, p->actions);
+    if (p->deferred_ms != MTS_NO_TIME)
+        e.info.deferred_time = time_value(v->deferred, p->deferred_ms);
+    if (slice_present(p->converted_eits)) {
+        v->converted = (struct mts_eits){.raw = p->converted_eits};
+        e.info.converted_eits = &v->converted;
+    }
+    return e;
+}
+
 int mts_amend_trace_element(const struct mts_passage *p, const struct mts_trace_element *last,
                             struct buf *out)
 {
     struct passage_values v;
     struct mts_gdi attempted_copy;
-    struct mts_trace_element e = *last;
+    struct mts_trace_element e = amended(p, last, &v);
 
-    e.raw = SLICE_NONE;
-    e.info.raw = SLICE_NONE;
-    e.info.other_actions = join_actions(v.actions, &last->info.other_actions, p->actions);
-    if (p->deferred_ms != MTS_NO_TIME)
-        e.info.deferred_time = time_value(v.deferred, p->deferred_ms);
-    if (slice_present(p->converted_eits)) {
-        v.converted = (struct mts_eits){.raw = p->converted_eits};
-        e.info.converted_eits = &v.converted;
-    }
     /* For the domain only another domain was attempted (R2.14a). */
     if (p->attempted_domain && !mts_gdi_equal(p->attempted_domain, &p->own->gdi)) {
         attempted_copy = *p->attempted_domain;
@@ -187,7 +197,7 @@ int mts_amend_trace_element(const struct mts_passage *p, const struct mts_trace_
     return ber_encode(&ber_type_trace_information_element, &e, out, NULL);
 }
 
-static void set_attempted(const struct mts_passage *p, struct mts_mta_supplied *info)
+static void set_attempted(const struct mts_passage *p, struct mts_supplied *info)
 {
     if (!p->attempted_domain && !slice_present(p->attempted_mta))
         return;
@@ -199,21 +209,12 @@ static void set_attempted(const struct mts_passage *p, struct mts_mta_supplied *
     }
 }
 
-int mts_amend_internal_element(const struct mts_passage *p, const struct mts_internal_element *last,
+int mts_amend_internal_element(const struct mts_passage *p, const struct mts_trace_element *last,
                                struct buf *out)
 {
     struct passage_values v;
-    struct mts_internal_element e = *last;
+    struct mts_trace_element e = amended(p, last, &v);
 
-    e.raw = SLICE_NONE;
-    e.info.raw = SLICE_NONE;
-    e.info.other_actions = join_actions(v.actions, &last->info.other_actions, p->actions);
-    if (p->deferred_ms != MTS_NO_TIME)
-        e.info.deferred_time = time_value(v.deferred, p->deferred_ms);
-    if (slice_present(p->converted_eits)) {
-        v.converted = (struct mts_eits){.raw = p->converted_eits};
-        e.info.converted_eits = &v.converted;
-    }
     set_attempted(p, &e.info);
     return ber_encode(&ber_type_internal_trace_information_element, &e, out, NULL);
 }
@@ -230,8 +231,27 @@ int mts_put_trace_element(const struct mts_passage *p, struct buf *out)
 int mts_put_internal_element(const struct mts_passage *p, struct buf *out)
 {
     char arrival[MTS_UTCTIME_LEN + 1];
-    struct mts_internal_element e = {.gdi = p->own->gdi, .mta_name = p->own->mta_name};
+    struct mts_trace_element e = {.gdi = p->own->gdi, .mta_name = p->own->mta_name};
 
     e.info.arrival_time = time_value(arrival, p->arrival_ms);
     return mts_amend_internal_element(p, &e, out);
+}
+
+int mts_put_internal_extension(const struct mts_passage *passage, struct buf *out)
+{
+    struct buf element;
+    struct buf list;
+    int error;
+
+    buf_init(&element, LIMIT_ENVELOPE);
+    buf_init(&list, LIMIT_ENVELOPE);
+    error = mts_put_internal_element(passage, &element);
+    ber_put_tlv(&list, BER_T_SEQUENCE, true, buf_view(&element));
+    if (!error)
+        error = list.error;
+    if (!error)
+        mts_put_extension(out, MTS_EXT_INTERNAL_TRACE_INFORMATION, buf_view(&list));
+    buf_free(&list);
+    buf_free(&element);
+    return error ? error : out->error;
 }

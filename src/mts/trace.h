@@ -14,23 +14,6 @@ enum mts_other_actions {
     MTS_DL_OPERATION = 1 << 1,
 };
 
-/* DomainSuppliedInformation */
-struct mts_domain_supplied {
-    struct slice raw;
-    struct slice arrival_time;
-    int64_t routing_action;
-    struct mts_gdi *attempted_domain;
-    struct slice deferred_time;
-    struct mts_eits *converted_eits;
-    struct ber_bits other_actions;
-};
-
-struct mts_trace_element {
-    struct slice raw;
-    struct mts_gdi gdi;
-    struct mts_domain_supplied info;
-};
-
 enum mts_attempted_kind { MTS_ATTEMPTED_MTA = 1, MTS_ATTEMPTED_DOMAIN = 2 };
 struct mts_attempted {
     struct slice raw;
@@ -39,27 +22,27 @@ struct mts_attempted {
     struct mts_gdi domain;
 };
 
-/* MTASuppliedInformation */
-struct mts_mta_supplied {
+/* DomainSuppliedInformation and MTASuppliedInformation */
+struct mts_supplied {
     struct slice raw;
     struct slice arrival_time;
     int64_t routing_action;
-    struct mts_attempted attempted;
+    struct mts_gdi *attempted_domain; /* only of a domain */
+    struct mts_attempted attempted;   /* only of an MTA */
     struct slice deferred_time;
     struct mts_eits *converted_eits;
     struct ber_bits other_actions;
 };
 
-struct mts_internal_element {
+struct mts_trace_element {
     struct slice raw;
     struct mts_gdi gdi;
-    struct slice mta_name;
-    struct mts_mta_supplied info;
+    struct slice mta_name; /* only in the internal trace */
+    struct mts_supplied info;
 };
 
-/* SEQUENCE OF, as struct ber_list */
-extern const struct ber_type ber_type_trace_information, /* of struct mts_trace_element */
-    ber_type_internal_trace_information;                 /* of struct mts_internal_element */
+/* SEQUENCE OF, as struct ber_list of struct mts_trace_element */
+extern const struct ber_type ber_type_trace_information, ber_type_internal_trace_information;
 extern const struct ber_type ber_type_trace_information_element,
     ber_type_internal_trace_information_element;
 
@@ -93,10 +76,12 @@ struct mts_passage {
 /* Appends the TLV of one own TraceInformationElement, resp. InternalTraceInformationElement. */
 int mts_put_trace_element(const struct mts_passage *p, struct buf *out);
 int mts_put_internal_element(const struct mts_passage *p, struct buf *out);
+/* The ExtensionField of an internal trace that has only that element. */
+int mts_put_internal_extension(const struct mts_passage *passage, struct buf *out);
 /* The same if our element exists: adds the actions of this passage, and keeps the arrival time. */
 int mts_amend_trace_element(const struct mts_passage *p, const struct mts_trace_element *last,
                             struct buf *out);
-int mts_amend_internal_element(const struct mts_passage *p, const struct mts_internal_element *last,
+int mts_amend_internal_element(const struct mts_passage *p, const struct mts_trace_element *last,
                                struct buf *out);
 
 /* ---- loop detection (R2.6) ------------------------------------------------------------------- */

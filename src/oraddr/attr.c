@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Names, labels and bounds of the attributes (X.402 18.3, F.401 Annex B, RFC 2156 4.1,
  * X.411 upper bounds). */
+#include "base/scan.h"
 #include "oraddr/labels.h"
 
 enum {
@@ -174,13 +175,9 @@ int or_terminal_type_value(struct slice text, int64_t *value)
 
 int or_parse_number(struct slice text, int64_t max, int64_t *value)
 {
-    *value = 0;
-    if (text.len == 0 || text.len > 10)
-        return X4_ESYNTAX;
-    for (size_t i = 0; i < text.len; i++) {
-        if (!ascii_is_digit(text.p[i]))
-            return X4_ESYNTAX;
-        *value = *value * 10 + (text.p[i] - '0');
-    }
-    return *value <= max ? X4_OK : X4_ESYNTAX;
+    uint64_t n = 0;
+    const bool is_number = scan_number(&text, 10, &n) && !text.len;
+
+    *value = (int64_t)n;
+    return is_number && *value <= max ? X4_OK : X4_ESYNTAX;
 }

@@ -2,8 +2,8 @@
 /* UTF-8 against ASCII, T.61 (ISO-IR 102 and 103), BMPString and UniversalString. */
 #include "oraddr/charset.h"
 
-#include "base/ascii.h"
 #include "base/error.h"
+#include "base/scan.h"
 #include "text/t61.h"
 #include "text/utf8.h"
 
@@ -43,29 +43,17 @@ struct slice or_text_head(struct slice text, size_t max)
 
 bool or_text_is_printable(struct slice text)
 {
-    for (size_t i = 0; i < text.len; i++) {
-        if (!ascii_is_printablestring(text.p[i]))
-            return false;
-    }
-    return true;
+    return scan_all(text, ascii_is_printablestring);
 }
 
 bool or_text_is_digits(struct slice text)
 {
-    for (size_t i = 0; i < text.len; i++) {
-        if (!ascii_is_digit(text.p[i]))
-            return false;
-    }
-    return text.len > 0;
+    return text.len > 0 && scan_all(text, ascii_is_digit);
 }
 
 bool or_text_is_blank(struct slice text)
 {
-    for (size_t i = 0; i < text.len; i++) {
-        if (text.p[i] != ' ')
-            return false;
-    }
-    return true;
+    return scan_has_only(text, " ");
 }
 
 bool or_is_space(uint32_t code)

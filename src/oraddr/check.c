@@ -5,6 +5,7 @@
 #include "oraddr/charset.h"
 #include "oraddr/group.h"
 #include "oraddr/labels.h"
+#include "text/ascii_text.h"
 
 #include <stdio.h>
 
@@ -115,14 +116,11 @@ static void violation(struct checker *c, const char *format, ...)
 static void violation(struct checker *c, const char *format, ...)
 {
     char text[128];
-    va_list args;
 
     c->violations++;
     if (!c->why)
         return;
-    va_start(args, format);
-    vsnprintf(text, sizeof(text), format, args);
-    va_end(args);
+    FORMAT_ARGUMENTS(text, sizeof(text), format);
     buf_text(c->why, c->violations > 1 ? "; " : "");
     buf_text(c->why, text);
 }
@@ -170,12 +168,8 @@ static void check_country(struct checker *c, const struct or_attribute *item, co
 /* In no encoding of the attribute is there such a character. */
 static void check_ascii(struct checker *c, const struct or_attribute *item, const char *label)
 {
-    for (size_t i = 0; i < item->text.len; i++) {
-        if (item->text.p[i] < 0x80 || or_attr_info(item->attr)->flags & OR_HAS_VARIANTS)
-            continue;
+    if (!text_is_ascii(item->text) && !(or_attr_info(item->attr)->flags & OR_HAS_VARIANTS))
         violation(c, "%s must not have other characters than ASCII", label);
-        return;
-    }
 }
 
 static void check_characters(struct checker *c, const struct or_attribute *item, const char *label)

@@ -5,7 +5,7 @@
 #include "text/t61.h"
 #include "text/utf8.h"
 
-#include "base/ascii.h"
+#include "base/scan.h"
 
 /* Blocks of letters: those from first to last in steps of step have their lower case at delta. */
 static const struct {
@@ -49,15 +49,6 @@ static bool is_folded(struct slice text)
     return true;
 }
 
-static bool is_digits_and_spaces(struct slice text)
-{
-    for (size_t i = 0; i < text.len; i++) {
-        if (text.p[i] != ' ' && !ascii_is_digit(text.p[i]))
-            return false;
-    }
-    return true;
-}
-
 /* One character behind those in to; gives the new length. *last is where the last one begins, so
  * that an accent can join it. */
 static size_t fold_put(uint8_t *to, size_t len, size_t *last, uint32_t code)
@@ -77,7 +68,7 @@ static size_t fold_put(uint8_t *to, size_t len, size_t *last, uint32_t code)
 int or_attribute_fold(enum or_attr attr, struct slice text, struct arena *arena, struct slice *out)
 {
     bool numeric = or_attr_info(attr)->flags & (OR_NUMERIC_STRING | OR_NUMERIC_CHOICE);
-    bool no_spaces = numeric && is_digits_and_spaces(text);
+    bool no_spaces = numeric && scan_has_only(text, SCAN_DIGITS " ");
     bool space = false;
     size_t last = 0;
     size_t len = 0;

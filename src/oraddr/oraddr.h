@@ -134,6 +134,8 @@ int or_space_check(struct slice text, struct arena *arena, struct buf *why);
 /* Appends the address, always as UTF-8 without control characters. Where an attribute has several
  * variants, form A shows the printable one first, form B printable and teletex. */
 int or_address_print(const struct or_address *a, enum or_text_form form, struct buf *out);
+const char *or_address_text(const struct or_address *a, enum or_text_form form,
+                            struct arena *arena); /* or NULL */
 
 /* ---- comparison ------------------------------------------------------------------------------ */
 

@@ -37,13 +37,10 @@ static int fail_parse(struct parser *p, int error, size_t at, const char *format
 static int fail_parse(struct parser *p, int error, size_t at, const char *format, ...)
 {
     char text[256];
-    va_list args;
 
     if (!p->why)
         return error;
-    va_start(args, format);
-    vsnprintf(text, sizeof(text), format, args);
-    va_end(args);
+    FORMAT_ARGUMENTS(text, sizeof(text), format);
     buf_printf(p->why, "%s (position %zu)", text, at + 1);
     return error;
 }

@@ -404,3 +404,12 @@ int or_address_print(const struct or_address *a, enum or_text_form form, struct 
     arena_free(&arena);
     return error;
 }
+
+const char *or_address_text(const struct or_address *a, enum or_text_form form, struct arena *arena)
+{
+    struct buf text;
+
+    buf_init(&text, LIMIT_ENVELOPE_ARENA);
+    buf_fail(&text, or_address_print(a, form, &text));
+    return arena_keep_str(arena, &text);
+}

@@ -2,8 +2,8 @@
 /* [[[psel "/"] ssel "/"] tsel "/"] address *("_" address)    (RFC 1278 section 3) */
 #include "oraddr/psap.h"
 
-#include "base/ascii.h"
 #include "base/cursor.h"
+#include "base/scan.h"
 
 enum { SELECTORS = 3, ADDRESSES_MAX = 8, PSAP_TEXT_MAX = 4096 };
 
@@ -11,13 +11,7 @@ enum { SELECTORS = 3, ADDRESSES_MAX = 8, PSAP_TEXT_MAX = 4096 };
 
 static bool is_plain(struct slice s)
 {
-    for (size_t i = 0; i < s.len; i++) {
-        uint8_t c = s.p[i];
-
-        if (!ascii_is_alpha(c) && !ascii_is_digit(c) && c != '+' && c != '-' && c != '.')
-            return false;
-    }
-    return s.len > 0;
+    return s.len > 0 && scan_has_only(s, SCAN_ALNUM "+-.");
 }
 
 static void put_selector(struct buf *out, struct slice s)
@@ -64,12 +58,11 @@ static int parse_hex(struct slice text, struct arena *arena, struct slice *out)
     if (text.len == 0 || text.len % 2)
         return X4_ESYNTAX;
     for (size_t i = 0; i < text.len; i += 2) {
-        int high = ascii_hex_value(text.p[i]);
-        int low = ascii_hex_value(text.p[i + 1]);
+        const int octet = scan_hex_octet(slice_from(text, i));
 
-        if (high < 0 || low < 0)
+        if (octet < 0)
             return X4_ESYNTAX;
-        to[i / 2] = (uint8_t)(high << 4 | low);
+        to[i / 2] = (uint8_t)octet;
     }
     *out = slice_make(to, text.len / 2);
     return X4_OK;

@@ -331,8 +331,7 @@ static size_t put_run(struct p1_in *in, struct slice octets)
 static void count_trailing(struct p1_in *in, struct slice octets)
 {
     in->trailing += octets.len;
-    for (size_t i = 0; i < octets.len; i++)
-        in->ignored += octets.p[i] != 0;
+    in->ignored += octets.len - slice_count(octets, 0);
 }
 
 void p1_in_put(struct p1_in *in, struct slice octets)

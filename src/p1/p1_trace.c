@@ -128,7 +128,7 @@ static bool wants_own_internal(const struct p1_relay *relay)
     return relay->internal == P1_INTERNAL_ALL || relay->passage->actions != 0;
 }
 
-static bool is_ours(const struct p1_editor *e, const struct mts_internal_element *t)
+static bool is_ours(const struct p1_editor *e, const struct mts_trace_element *t)
 {
     const struct mts_identity *own = e->relay->passage->own;
 
@@ -143,7 +143,7 @@ static int put_internal_element(struct p1_editor *e, const struct ber_tlv *eleme
     const struct p1_relay *relay = e->relay;
     bool may_amend = last && !relay->add_internal && is_eventful(relay->passage);
     bool flagged_only = relay->internal == P1_INTERNAL_FLAGGED;
-    struct mts_internal_element t;
+    struct mts_trace_element t;
     int error = X4_ENOTFOUND; /* not looked at */
     bool readable, amend;
 
@@ -240,25 +240,6 @@ static int edit_internal(struct p1_editor *e, const struct ber_tlv *field, struc
     return error;
 }
 
-static int put_own_internal_extension(struct p1_editor *e, struct buf *out)
-{
-    struct buf element;
-    struct buf list;
-    int error;
-
-    buf_init(&element, LIMIT_ENVELOPE);
-    buf_init(&list, LIMIT_ENVELOPE);
-    error = mts_put_internal_element(e->relay->passage, &element);
-    ber_put_tlv(&list, BER_T_SEQUENCE, true, buf_view(&element));
-    if (!error)
-        error = list.error;
-    if (!error)
-        mts_put_extension(out, MTS_EXT_INTERNAL_TRACE_INFORMATION, buf_view(&list));
-    buf_free(&list);
-    buf_free(&element);
-    return error ? error : out->error;
-}
-
 /* ---- extensions ------------------------------------------------------------------------------ */
 
 bool p1_is_extension(const struct ber_tlv *field, int64_t number)
@@ -287,7 +268,7 @@ static int put_extensions(struct p1_editor *e, struct slice in, struct buf *out)
             buf_slice(out, field.raw);
     }
     if (!error && !e->has_internal && wants_own_internal(e->relay))
-        error = put_own_internal_extension(e, out);
+        error = mts_put_internal_extension(e->relay->passage, out);
     return error ? error : out->error;
 }
 
@@ -321,7 +302,7 @@ int p1_add_missing(struct p1_editor *e, uint32_t tag, struct buf *out)
         buf_reset(&contents);
     }
     if (!error && !e->has_extensions && !e->relay->to_1984 && wants_own_internal(e->relay)) {
-        error = put_own_internal_extension(e, &contents);
+        error = mts_put_internal_extension(e->relay->passage, &contents);
         ber_put_tlv(out, tag, true, buf_view(&contents));
     }
     buf_free(&contents);

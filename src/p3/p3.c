@@ -56,11 +56,6 @@ static int find_oid(const struct named_oid *rows, size_t count, struct slice oid
     return -1;
 }
 
-struct slice p3_context_oid(enum p3_context context)
-{
-    return oid_of(&contexts[context]);
-}
-
 int p3_context_of(struct slice oid)
 {
     return find_oid(contexts, sizeof(contexts) / sizeof(contexts[0]), oid);
@@ -69,11 +64,6 @@ int p3_context_of(struct slice oid)
 const char *p3_context_name(enum p3_context context)
 {
     return contexts[context].name;
-}
-
-struct slice p3_syntax_oid(enum p3_syntax syntax)
-{
-    return oid_of(&syntaxes[syntax]);
 }
 
 int p3_syntax_of(struct slice oid)

@@ -47,10 +47,7 @@ enum p3_syntax {
     P3_SYNTAX_MS_94 = 17,
 };
 
-/* The contents octets of the object identifier, which are constants. */
-struct slice p3_context_oid(enum p3_context context);
-struct slice p3_syntax_oid(enum p3_syntax syntax);
-/* The reverse; -1 for any other object identifier. */
+/* These take the contents octets of an object identifier, and return -1 for an unknown one. */
 int p3_context_of(struct slice oid);
 int p3_syntax_of(struct slice oid);
 /* "mts-access-88", "msse" */

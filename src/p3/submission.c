@@ -130,17 +130,11 @@ static struct slice first_trace_element(const struct mts_passage *passage, struc
 
 static struct slice internal_trace_extension(const struct mts_passage *passage, struct arena *arena)
 {
-    struct buf octets, trace;
+    struct buf field;
 
-    buf_init(&octets, LIMIT_ENVELOPE);
-    buf_init(&trace, LIMIT_ENVELOPE);
-    buf_fail(&trace, mts_put_internal_element(passage, &octets));
-    ber_put_tlv(&trace, BER_T_SEQUENCE, true, buf_view(&octets));
-    buf_reset(&octets);
-    buf_fail(&octets, trace.error);
-    mts_put_extension(&octets, MTS_EXT_INTERNAL_TRACE_INFORMATION, buf_view(&trace));
-    buf_free(&trace);
-    return arena_keep(arena, &octets);
+    buf_init(&field, LIMIT_ENVELOPE);
+    buf_fail(&field, mts_put_internal_extension(passage, &field));
+    return arena_keep(arena, &field);
 }
 
 int p3_submission_store(const struct mts_envelope *envelope, const struct p3_acceptance *acceptance,

@@ -177,14 +177,7 @@ static BER_LIST_TYPE(recipients, "per-recipient-fields", BER_SEQUENCE_OF, BER_T_
                      &recipient, 1, MTS_UB_RECIPIENTS);
 
 static const struct ber_field message_submission_envelope_fields[] = {
-    BER_FIELD("originator-name", struct mts_envelope, originator, &ber_type_or_name, BER_TAG_NONE,
-              BER_MANDATORY, 0),
-    BER_FIELD("original-encoded-information-types", struct mts_envelope, original_eits,
-              &ber_type_encoded_information_types, BER_TAG_NONE, BER_OPTIONAL, 0),
-    BER_FIELD("content-type", struct mts_envelope, content_type, &ber_type_content_type,
-              BER_TAG_NONE, BER_MANDATORY, 0),
-    BER_FIELD("content-identifier", struct mts_envelope, content_identifier,
-              &ber_type_content_identifier, BER_TAG_NONE, BER_OPTIONAL, 0),
+    MTS_ENVELOPE_FIELDS,
     BER_FIELD("priority", struct mts_envelope, priority, &ber_type_priority, BER_TAG_NONE,
               BER_DEFAULT, MTS_NORMAL),
     BER_FIELD("per-message-indicators", struct mts_envelope, indicators,
@@ -201,14 +194,7 @@ BER_STRUCT_TYPE(ber_type_message_submission_envelope, "MessageSubmissionEnvelope
                 BER_T_SET, struct mts_envelope, message_submission_envelope_fields);
 
 static const struct ber_field probe_submission_envelope_fields[] = {
-    BER_FIELD("originator-name", struct mts_envelope, originator, &ber_type_or_name, BER_TAG_NONE,
-              BER_MANDATORY, 0),
-    BER_FIELD("original-encoded-information-types", struct mts_envelope, original_eits,
-              &ber_type_encoded_information_types, BER_TAG_NONE, BER_OPTIONAL, 0),
-    BER_FIELD("content-type", struct mts_envelope, content_type, &ber_type_content_type,
-              BER_TAG_NONE, BER_MANDATORY, 0),
-    BER_FIELD("content-identifier", struct mts_envelope, content_identifier,
-              &ber_type_content_identifier, BER_TAG_NONE, BER_OPTIONAL, 0),
+    MTS_ENVELOPE_FIELDS,
     BER_FIELD("content-length", struct mts_envelope, content_length, &content_length,
               BER_CONTEXT(0), BER_OPTIONAL, 0),
     BER_FIELD("per-message-indicators", struct mts_envelope, indicators,

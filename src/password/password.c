@@ -38,9 +38,7 @@ bool password_fits(enum password_owner owner, const char *password, const char *
 /* User agents send a password as an IA5String of at most 62 characters (ub-password-length). */
 const char *mailbox_password_objection(struct slice password)
 {
-    for (size_t i = 0; i < password.len; i++) {
-        if (password.p[i] < ' ' || password.p[i] > '~')
-            return "a password may only have printable characters of ASCII";
-    }
+    if (!slice_is_visible(password))
+        return "a password may only have printable characters of ASCII";
     return password.len < 6 || password.len > 62 ? "a password must have 6 to 62 characters" : NULL;
 }

@@ -15,13 +15,9 @@ unsigned route_level(enum or_attr attr, unsigned index)
 
 uint16_t route_test_rank(const struct route_test *test)
 {
-    size_t characters = 0;
-
     if (test->kind == ROUTE_EXACT)
         return ROUTE_RANK_EXACT;
-    for (size_t i = 0; i < test->pattern.len; i++)
-        characters += test->pattern.p[i] != '*';
-    return (uint16_t)(ROUTE_RANK_ANY + characters);
+    return (uint16_t)(ROUTE_RANK_ANY + test->pattern.len - slice_count(test->pattern, '*'));
 }
 
 static bool take_character(struct slice *text)

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Building the table. */
-#include "base/ascii.h"
 #include "base/limits.h"
+#include "base/scan.h"
 #include "oraddr/charset.h"
 #include "route/internal.h"
 
@@ -118,11 +118,7 @@ static int make_test(const struct or_attribute *item, struct arena *arena, struc
  * the type alone says something. */
 static bool is_named(const struct or_attribute *item)
 {
-    for (size_t i = 0; i < item->text.len; i++) {
-        if (item->text.p[i] != ' ')
-            return true;
-    }
-    return item->attr == OR_ADMD || item->attr == OR_DDA;
+    return !scan_has_only(item->text, " ") || item->attr == OR_ADMD || item->attr == OR_DDA;
 }
 
 /* What the row does not name, but something below it is named, is as good as "*". */

@@ -196,7 +196,7 @@ static int read_reply(struct smtp_client *c)
 
         if (rc)
             return rc;
-        if (!wire_number(&line, 3, &code) || code < 200 || code > 599)
+        if (!scan_number(&line, 3, &code) || code < 200 || code > 599)
             return X4_ESYNTAX;
         more = scan_skip(&line, "-");
         if (!more && line.len && !scan_skip(&line, " "))

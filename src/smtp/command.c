@@ -94,7 +94,7 @@ static int read_xtext(struct slice value, struct arena *arena, const char **text
 
 static int read_size(struct slice value, const struct target *to)
 {
-    return well_formed(wire_number(&value, SIZE_DIGITS, &to->envelope->size) && !value.len);
+    return well_formed(scan_number(&value, SIZE_DIGITS, &to->envelope->size) && !value.len);
 }
 
 static int read_body(struct slice value, const struct target *to)
@@ -127,7 +127,7 @@ static int read_priority(struct slice value, const struct target *to)
     int sign = scan_skip(&value, "-") ? -1 : 1;
     uint64_t digit;
 
-    if (!wire_number(&value, 1, &digit) || value.len)
+    if (!scan_number(&value, 1, &digit) || value.len)
         return X4_ESYNTAX;
     to->envelope->has_priority = true;
     to->envelope->priority = sign * (int)digit;

@@ -7,8 +7,6 @@
 #include "base/scan.h"
 #include "smtp/wire.h"
 
-#include <stdio.h>
-
 /* The words are in the order of their bits in enum smtp_notify. */
 static const char *const NOTIFY[] = {"NEVER", "SUCCESS", "FAILURE", "DELAY", NULL};
 
@@ -16,12 +14,9 @@ struct smtp_reply smtp_reply_make(unsigned code, const char *status, const char 
 {
     struct smtp_reply reply = {.code = code, .status.class = code / 100};
     struct slice digits = slice_str(status);
-    va_list args;
 
     smtp_status_take(&digits, &reply.status);
-    va_start(args, format);
-    vsnprintf(reply.text, sizeof reply.text, format, args);
-    va_end(args);
+    FORMAT_ARGUMENTS(reply.text, sizeof reply.text, format);
     for (char *c = reply.text; *c; c++)
         *c = wire_printable((uint8_t)*c);
     return reply;
@@ -41,9 +36,9 @@ bool smtp_status_take(struct slice *text, struct smtp_status *status)
     struct slice rest = *text;
     uint64_t class, subject, detail;
 
-    if (!wire_number(&rest, 1, &class) || !scan_skip(&rest, ".") ||
-        !wire_number(&rest, 3, &subject) || !scan_skip(&rest, ".") ||
-        !wire_number(&rest, 3, &detail) || (class != 2 && class != 4 && class != 5))
+    if (!scan_number(&rest, 1, &class) || !scan_skip(&rest, ".") ||
+        !scan_number(&rest, 3, &subject) || !scan_skip(&rest, ".") ||
+        !scan_number(&rest, 3, &detail) || (class != 2 && class != 4 && class != 5))
         return false;
     *status = (struct smtp_status){(unsigned)class, (unsigned)subject, (unsigned)detail};
     *text = rest;

@@ -7,20 +7,6 @@
 #include "base/error.h"
 #include "base/limits.h"
 
-bool wire_number(struct slice *text, size_t max_digits, uint64_t *number)
-{
-    uint64_t value = 0;
-    size_t n = 0;
-
-    for (; n < text->len && ascii_is_digit(text->p[n]); n++)
-        value = value >= UINT64_MAX / 10 ? UINT64_MAX : value * 10 + (unsigned)(text->p[n] - '0');
-    if (n == 0 || n > max_digits)
-        return false;
-    *number = value;
-    *text = slice_from(*text, n);
-    return true;
-}
-
 static struct slice unread(const struct wire_input *in)
 {
     return slice_from(buf_view(&in->octets), in->read);

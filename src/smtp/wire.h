@@ -4,6 +4,7 @@
 #pragma once
 
 #include "base/buf.h"
+#include "base/scan.h"
 
 static inline bool wire_is_control(uint8_t c)
 {
@@ -14,10 +15,6 @@ static inline char wire_printable(uint8_t c)
 {
     return (char)(c < ' ' || c > '~' ? '?' : c);
 }
-
-/* Takes a decimal number off the start of *text. If there is none, or it has too many digits, this
- * returns false and leaves *text as it is. */
-bool wire_number(struct slice *text, size_t max_digits, uint64_t *number);
 
 /* What has been received. Slices of it are valid until it is fed again. */
 struct wire_input {

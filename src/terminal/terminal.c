@@ -10,7 +10,6 @@
 #include <assert.h>
 #include <errno.h>
 #include <fcntl.h>
-#include <stdarg.h>
 #include <stdlib.h>
 #include <string.h>
 #include <unistd.h>
@@ -146,11 +145,8 @@ void terminal_expect_data(void)
 void terminal_error(const char *format, ...)
 {
     char line[BLOCK];
-    va_list args;
 
-    va_start(args, format);
-    vsnprintf(line, sizeof(line), format, args);
-    va_end(args);
+    FORMAT_ARGUMENTS(line, sizeof(line), format);
     for (char *c = line; (c = strpbrk(c, "\n\t")) != NULL;)
         *c = '?';
     fprintf(stderr, "%s\n", line);

@@ -71,11 +71,9 @@ static const char *utf16_label(struct slice in)
 
 static struct text_file_fault fault_at(struct slice text, size_t offset, const char *why)
 {
-    struct text_file_fault fault = {why, 1};
+    const size_t line = 1 + slice_count(slice_sub(text, 0, offset), '\n');
 
-    for (size_t i = 0; i < offset && i < text.len && fault.line < INT_MAX; i++)
-        fault.line += text.p[i] == '\n';
-    return fault;
+    return (struct text_file_fault){why, line < INT_MAX ? (int)line : INT_MAX};
 }
 
 /* The length of the beginning that is valid UTF-8. */

@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "text/utf8.h"
+#include "text/control.h"
 
 unsigned utf8_length(uint8_t lead)
 {
@@ -86,4 +87,31 @@ bool utf8_valid(struct slice text)
     while (utf8_take(&text, &code))
         ;
     return text.len == 0;
+}
+
+void utf8_put_plain(struct buf *out, struct slice *s)
+{
+    size_t n = 0;
+
+    while (n < s->len && s->p[n] >= 0x20 && s->p[n] < 0x7F && s->p[n] != '"' && s->p[n] != '\\')
+        n++;
+    buf_append(out, s->p, n);
+    *s = slice_from(*s, n);
+}
+
+void utf8_put_json(struct buf *out, struct slice s)
+{
+    buf_u8(out, '"');
+    for (utf8_put_plain(out, &s); s.len > 0; utf8_put_plain(out, &s)) {
+        const uint32_t code = utf8_next(&s);
+
+        if (text_is_control(code)) {
+            buf_printf(out, "\\u%04x", code);
+            continue;
+        }
+        if (code == '"' || code == '\\')
+            buf_u8(out, '\\');
+        utf8_put(code, out);
+    }
+    buf_u8(out, '"');
 }

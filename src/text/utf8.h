@@ -20,3 +20,7 @@ uint32_t utf8_next(struct slice *text);
 /* Appends a character; an invalid code point becomes U+FFFD. */
 void utf8_put(uint32_t code, struct buf *out);
 bool utf8_valid(struct slice text);
+/* Moves to out the octets at the front of s that stay as they are wherever they are printed. */
+void utf8_put_plain(struct buf *out, struct slice *s);
+/* Appends a JSON string. Octets that are no UTF-8 become U+FFFD. */
+void utf8_put_json(struct buf *out, struct slice s);

@@ -30,12 +30,8 @@ const char *tls_check_name(enum tls_check check)
 
 bool tls_fail(struct tls_verdict *verdict, enum tls_check check, const char *format, ...)
 {
-    va_list args;
-
     verdict->failed = check;
-    va_start(args, format);
-    vsnprintf(verdict->text, sizeof(verdict->text), format, args);
-    va_end(args);
+    FORMAT_ARGUMENTS(verdict->text, sizeof(verdict->text), format);
     for (char *p = verdict->text; *p; p++) { /* parts of the text come from the peer */
         if (*p < ' ' || *p > '~')
             *p = '?';

@@ -116,3 +116,12 @@ void ua_put_lists(json_t *out, const struct ber_list *extensions, bool of_report
     }
     json_object_set_new(out, "expansion-history", lists);
 }
+
+json_t *ua_mts_id(const struct mts_identifier *identifier)
+{
+    struct buf text;
+
+    buf_init(&text, LIMIT_ORADDR_TEXT);
+    mts_identifier_print(identifier, &text);
+    return ua_take_text(&text);
+}

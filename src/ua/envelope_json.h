@@ -15,6 +15,7 @@ json_t *ua_redirections(const struct ber_list *extensions, int64_t now);
 /* What a report says of one recipient. It takes over supplementary, the reporter's own words, which
  * may be NULL. */
 json_t *ua_reported(const struct mts_reported_recipient *r, json_t *supplementary, int64_t now);
+json_t *ua_mts_id(const struct mts_identifier *identifier);
 /* The words of a marking; NULL: there is no label. */
 json_t *ua_marking(struct mts_marking marking);
 /* Adds a marking, in words and as a reply repeats it (mts_marking_field()). X4_ENOMEM. */

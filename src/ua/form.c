@@ -43,12 +43,8 @@ static const struct member {
 __attribute__((format(printf, 3, 4))) static bool refuse(struct ua_form *f, const char *field,
                                                          const char *format, ...)
 {
-    va_list args;
-
     f->field = field;
-    va_start(args, format);
-    vsnprintf(f->why, sizeof(f->why), format, args);
-    va_end(args);
+    FORMAT_ARGUMENTS(f->why, sizeof(f->why), format);
     return false;
 }
 

@@ -9,6 +9,7 @@
 #include "marks.h"
 #include "mutate.h"
 
+#include "../unit/ipm/whole_conversion.h"
 #include "base/error.h"
 
 #include <stdlib.h>

@@ -13,6 +13,7 @@
 #include "ipm/write/write.h"
 #include "mutate.h"
 
+#include "../unit/ipm/whole_conversion.h"
 #include "base/error.h"
 #include "ipm/show/show.h"
 

@@ -198,12 +198,16 @@ def test_an_alias_of_postfix_in_our_domain_needs_no_mailbox(planned):
         f'virtual_alias_maps = inline:{{ example.com=virtual, abuse@{MAPPED}={DAVE}, @all.{MAPPED}={DAVE} }}',
         f'canonical_maps = inline:{{ david@{MAPPED}={DAVE} }}', 'recipient_delimiter = +',
         f'recipient_canonical_maps = inline:{{ root={DAVE} }}', f'myorigin = {MAPPED}',
-        f'transport_maps = inline:{{ fax@{MAPPED}=virtual:, old.{MAPPED}=virtual: }}')
+        f'transport_maps = inline:{{ fax@{MAPPED}=virtual:, old.{MAPPED}=virtual:, '
+        f'.lab.{MAPPED}=virtual:, .com=virtual: }}', 'masquerade_classes = envelope_recipient',
+        f'masquerade_domains = !own.hq.{MAPPED} hq.{MAPPED}')
     planned.postfix.configure('-F', '*/inet/chroot = y')
     office = planned.start()
-    for name in 'nobody@', 'nobody+shop@', 'root@sales.', 'nobody@sales.':
+    for name in ('nobody@', 'nobody+shop@', 'root@sales.', 'nobody@sales.', 'al@lab.', 'al@hq.',
+                 'al@pc.own.hq.'):
         assert rcpt(office, CAROL, name + MAPPED) == '550 5.1.1', name
-    for name in 'abuse+shop@', 'anybody@all.', 'david@', 'root@', 'fax+123@', 'anybody@old.':
+    for name in ('abuse+shop@', 'anybody@all.', 'david@', 'root@', 'fax+123@', 'anybody@old.',
+                 'al@a.b.lab.', 'al@pc.hq.'):
         assert rcpt(office, CAROL, name + MAPPED) == '250 2.1.5', name
     with office.postfix.session(OUTSIDE) as client:
         assert not client.send_message(letter(f'Abuse@{MAPPED}'))

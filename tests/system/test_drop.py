@@ -12,7 +12,7 @@ import sys
 
 import pytest
 
-from harness import sanitizers
+from harness import apdu, sanitizers
 from harness.api import Api
 from harness.ber import tlv
 from harness.drop import ORDER, Drop
@@ -216,6 +216,16 @@ def test_all_that_arrives_becomes_files(mta, drop):
     assert stranger[0] == b'who?' and not report[1]['results'][0]['delivered']
     drop.once()
     assert not matters(mta) and not mta.entries('ann')
+
+
+def test_a_borrowed_name_chooses_no_folder(office):
+    mta, bob, tess = office.start().mta, office.user('bob'), office.peer.user('tess')
+    drop = Drop(mta, 'cy', {'bob': bob, 'tess': tess})
+    for local_id, name in ('one', bob), ('two', tess):
+        office.peer.transfer(apdu.message(name, [office.user('cy')], local_id, ipm(ia5(ORDER))))
+    mta.restart()
+    [(_, about)] = drop.once().take('unknown')
+    assert about['originator-borrowed'] and not drop.take('bob') and len(drop.take('tess')) == 1
 
 
 def test_names_from_outside_stay_in_the_folder(mta, drop, tmp_path):

@@ -127,6 +127,20 @@ def test_a_row_has_the_highest_label(office):
         assert listed.count('[SECRET]') == 3 and 'RESTRICTED' not in listed
 
 
+def test_a_label_of_the_heading_is_shown_without_the_content(office):
+    mta = office.start({office.here.connector(office.peer.place): {'schedule': 'never'},
+                        office.here.server: {'track-subjects': False}}).mta
+    api, box = Api(mta), f'/v1/mailboxes{office.mailbox("bob")}'
+    for to in office.user('bob'), office.peer.user('tess'):
+        for size in 1, 300000:
+            submit(mta, to, content=ipm(text('x' * size), heading=heading(SECRET)))
+    rows = api.get(box) + api.get('/v1/queue')['items'] + api.get('/v1/track/search')['items']
+    assert [row.get('security-label') for row in rows] == ['SECRET'] * 8
+    assert api.get(f'{box}/{rows[0]["id"]}')['content-security-label'] == 'SECRET'
+    for command in ('mailbox', 'list', 'bob'), ('queue', 'list'):
+        assert mta.run(*command)[1].count('SECRET') == 2
+
+
 def test_what_follows_from_a_message_has_its_label(office):
     tess, secret = office.peer.user('tess'), field(SECRET, critical=FOR_DELIVERY)
     team = f'{office.here.base}/cn=Distribution Lists/cn=team'
@@ -262,7 +276,9 @@ def test_internet_mail(crossing):
     assert smime.get_payload(1).get_payload(decode=True) == signed(RESTRICTED)
     wait_for(lambda: 'as text: RESTRICTED (signature' in steps(mta), 'the loss is tracked')
 
-    x.post(letter('marked', fields=f'SIO-Label: {mail["SIO-Label"]}\r\n'))
+    x.post(letter('marked', fields=f'SIO-Label: {mail["SIO-Label"]}\r\nX-Mailer: Pen\r\n'))
+    assert x.gateway.wait_event(20961)[0]['text'].endswith('X-Mailer')
+    assert Api(mta).get('/v1/track/search', filter='subject:marked')['items']
     entry = mta.ctl('mailbox', 'read', 'ann', 'last')
     assert entry['text'].startswith('Sender marks: RESTRICTED\n') and 'security-label' not in str(entry)
 

@@ -234,17 +234,21 @@ def test_users_keep_their_numbers_their_settings_and_their_mail(upgraded, reques
 def test_guesses_about_peers_are_forgotten_and_a_discarded_message_is_held(upgraded):
     mta, was = upgraded
     assert {name: (one['extensions'], one['guessed']) for name, one in peers.learned(mta).items()} == {
-        'oslo': ('explicit', False), 'lisbon': ('unknown', False), 'madrid': ('unknown', False)}
+        'oslo': ('unknown', False), 'lisbon': ('unknown', False), 'madrid': ('unknown', False)}
     with peers.running(mta, 'oslo') as peer:
+        assert 'oslo' in mta.wait_event(20960)[0]['text']
+        peers.speak(mta, peer, peer.internal_trace())
         peers.send_with_extension(mta, 'oslo')
         assert len(peer.received) == 1 and not peer.unread
     discarded = Received(bytes.fromhex(was['peers']['discarded']))
     mta.restart()
     kept = peers.kept_item(mta, was)
     assert kept['state'] == 'held' and 'extensions' in kept['reason']
+    mta.ctl('set', 'to madrid', 'extensions=explicit')
+    mta.ctl('queue', 'release', kept['item'])
+    assert not peers.kept_item(mta, was)['expires-ms'], 'a report of failure would mostly be wrong'
     with peers.running(mta, 'madrid') as madrid:
-        mta.ctl('set', 'to madrid', 'extensions=explicit')
-        mta.ctl('queue', 'release', kept['item'])
+        mta.ctl('connector', 'open', 'to madrid')
         wait_for(lambda: madrid.received, 'the kept copy is sent')
         peers.wait_sent(mta, 'madrid')
         [again] = madrid.take()

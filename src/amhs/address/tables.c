@@ -1,9 +1,9 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Checks the rows of the AMHS address tables, and keeps them in sorted indexes. */
 #include "amhs/address/rows.h"
-#include "base/ascii.h"
 #include "base/hash.h"
 #include "base/limits.h"
+#include "base/scan.h"
 #include "oraddr/attr.h"
 
 #include <assert.h>
@@ -24,11 +24,7 @@ const char *amhs_table_name(enum amhs_table table)
 
 bool amhs_is_letters(struct slice text)
 {
-    for (size_t i = 0; i < text.len; i++) {
-        if (!ascii_is_alpha(text.p[i]))
-            return false;
-    }
-    return text.len == AMHS_LETTERS;
+    return text.len == AMHS_LETTERS && scan_all(text, ascii_is_alpha);
 }
 
 bool amhs_row_split(enum amhs_table table, struct slice row, struct slice fields[AMHS_FIELDS])
@@ -74,11 +70,8 @@ static int refuse(struct buf *why, struct slice field, const char *reason)
 
 static bool is_name(struct slice text, enum or_attr attr)
 {
-    for (size_t i = 0; i < text.len; i++) {
-        if (!ascii_is_printablestring(text.p[i]))
-            return false;
-    }
-    return text.len > 0 && text.len <= or_attr_info(attr)->max;
+    return text.len > 0 && text.len <= or_attr_info(attr)->max &&
+           scan_all(text, ascii_is_printablestring);
 }
 
 /* In a shape, L stands for a letter, D for a digit, and ? for a letter or an asterisk. */

@@ -275,3 +275,12 @@ void show_entry(const json_t *entry, struct slice beginning, bool envelope)
                text);
     json_decref(rest);
 }
+
+bool has_security_labels(const json_t *rows)
+{
+    for (size_t i = 0; i < json_array_size(rows); i++) {
+        if (*x4_json_text_or(json_array_get(rows, i), "security-label", ""))
+            return true;
+    }
+    return false;
+}

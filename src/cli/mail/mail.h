@@ -38,6 +38,8 @@ json_t *probe_envelope(const struct args *args);
 enum { ENTRY_LABEL_WIDTH = 14 };
 
 bool entry_is_report(const json_t *entry);
+/* Does a table of these rows need a column for labels? */
+bool has_security_labels(const json_t *rows);
 /* Adds a cell with a subject, which may be NULL, behind the entry's label. */
 void table_add_marked(struct table *table, const json_t *entry, const char *subject);
 /* Prints a message or report as a mail program would, or with its whole envelope. Its member "text"

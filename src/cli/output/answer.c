@@ -18,12 +18,8 @@ static const char *suggested_socket;
 
 void verdict_set(struct verdict *v, const char *tone, const char *format, ...)
 {
-    va_list args;
-
     v->tone = tone;
-    va_start(args, format);
-    vsnprintf(v->text, sizeof(v->text), format, args);
-    va_end(args);
+    FORMAT_ARGUMENTS(v->text, sizeof(v->text), format);
 }
 
 static bool shows_colours(void)

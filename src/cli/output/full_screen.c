@@ -11,7 +11,6 @@
 #include <limits.h>
 #include <poll.h>
 #include <signal.h>
-#include <stdarg.h>
 #include <stdlib.h>
 #include <sys/ioctl.h>
 #include <termios.h>
@@ -127,13 +126,10 @@ void screen_line(enum screen_style style, const char *format, ...)
         [SCREEN_PLAIN] = "\033[0m", [SCREEN_BOLD] = "\033[1m", [SCREEN_TITLES] = "\033[7m"};
     char text[LINE_TEXT];
     int columns_left = columns;
-    va_list args;
 
     if (drawn >= lines)
         return;
-    va_start(args, format);
-    vsnprintf(text, sizeof(text), format, args);
-    va_end(args);
+    FORMAT_ARGUMENTS(text, sizeof(text), format);
     text[screen_fit(text, &columns_left)] = '\0';
     for (char *p = text; (p = strpbrk(p, "\n\t")) != NULL;)
         *p = ' ';

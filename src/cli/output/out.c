@@ -17,11 +17,8 @@ int complain(int status, const char *format, ...)
 {
     char text[4096];
     struct buf space;
-    va_list args;
 
-    va_start(args, format);
-    vsnprintf(text, sizeof(text), format, args);
-    va_end(args);
+    FORMAT_ARGUMENTS(text, sizeof(text), format);
     fflush(stdout); /* what was printed before stands before it, wherever both go */
     terminal_error("%s: %s", program_name, text_for_reader(text, &space));
     buf_free(&space);

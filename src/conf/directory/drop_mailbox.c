@@ -2,8 +2,7 @@
 /* Finds the mailboxes that x400drop may use. */
 #include "conf/directory/drop_mailbox.h"
 
-#include "base/limits.h"
-#include "oraddr/oraddr.h"
+#include "conf/schema/values.h"
 
 bool conf_is_drop_mailbox(const struct conf_object *object)
 {
@@ -12,18 +11,10 @@ bool conf_is_drop_mailbox(const struct conf_object *object)
 
 const struct conf_object *conf_recipient_at(const struct directory *directory, const char *address)
 {
-    const struct conf_object *found = NULL;
-    struct or_address parsed;
-    struct arena arena;
-    struct buf key;
+    char *key = address ? conf_oraddr_key(address) : NULL;
+    const struct conf_object *found = key ? directory_find_address(directory, key) : NULL;
 
-    arena_init(&arena, LIMIT_ENVELOPE_ARENA);
-    buf_init(&key, LIMIT_ENVELOPE);
-    if (address && !or_address_parse(slice_str(address), &arena, &parsed, NULL) &&
-        !or_address_key(&parsed, &key) && buf_cstr(&key))
-        found = directory_find_address(directory, buf_cstr(&key));
-    buf_free(&key);
-    arena_free(&arena);
+    free(key);
     return found;
 }
 

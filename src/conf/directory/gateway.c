@@ -203,6 +203,18 @@ int conf_gateway_sample_address(const struct directory *directory,
     return X4_OK;
 }
 
+int conf_gateway_check_open(const struct directory *directory, const struct conf_object *gateway,
+                            const struct or_address *recipient, struct arena *arena)
+{
+    const struct address_mapper mapper = {conf_gateway_map(directory, gateway), NULL};
+    struct address_result to;
+    int error = address_to_internet(&mapper, recipient, ADDRESS_RECIPIENT, arena, &to);
+
+    if (!error) /* Only the address space "*" matches an empty address. */
+        error = address_check_relay(mapper.map, &(struct or_address){.ddas.count = 0}, &to);
+    return error ? error : to.refusal ? X4_EDENIED : X4_OK;
+}
+
 const struct conf_object *conf_gateway_find(const struct directory *directory, const char *name,
                                             struct buf *why)
 {

@@ -18,6 +18,9 @@ const struct address_map *conf_gateway_map(const struct directory *directory,
 int conf_gateway_sample_address(const struct directory *directory,
                                 const struct conf_object *gateway, struct arena *arena,
                                 struct or_address *out);
+/* X4_EDENIED: only certain originators may write to this recipient (relay-from). X4_ENOMEM. */
+int conf_gateway_check_open(const struct directory *directory, const struct conf_object *gateway,
+                            const struct or_address *recipient, struct arena *arena);
 
 /* Describes what becomes of an Internet or O/R address as originator, in a heading and as
  * recipient, and what mapping the result back gives. *out is a GatewayMap of the API. X4_ESYNTAX:

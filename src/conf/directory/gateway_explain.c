@@ -37,24 +37,11 @@ static int put(void *ctx, enum mixer_table table, struct slice key, struct slice
     return slice_present(t->key) && slice_present(t->value) ? X4_OK : X4_ENOMEM;
 }
 
-static json_t *address_json(const struct address_result *result, bool x400)
-{
-    json_t *json = NULL;
-    struct buf text;
-
-    if (!x400)
-        return json_string(result->internet.len ? (const char *)result->internet.p : "<>");
-    buf_init(&text, LIMIT_ENVELOPE_ARENA);
-    if (!or_address_print(&result->x400.address, OR_TEXT_A, &text))
-        json = json_string(buf_cstr(&text));
-    buf_free(&text);
-    return json;
-}
-
-static json_t *step_json(const struct address_result *result, bool to_x400)
+static json_t *step_json(struct arena *arena, const struct address_result *result, bool to_x400)
 {
     const struct address_refusal *no = result->refusal;
     const char *rule = address_rule_name(result->rule);
+    const char *internet = result->internet.len ? (const char *)result->internet.p : "<>";
 
     if (no && to_x400 && result->rule == ADDRESS_BY_SHORT)
         return json_pack("{s:s, s:s}", "rule", rule, "why",
@@ -62,8 +49,9 @@ static json_t *step_json(const struct address_result *result, bool to_x400)
     if (no)
         return json_pack("{s:s, s:s, s:o}", "rule", rule, "why", no->text, "refused",
                          json_sprintf("%u.%u.%u", no->class_, no->subject, no->detail));
-    return json_pack("{s:o, s:s, s:s, s:s*}", "address", address_json(result, to_x400), "rule",
-                     rule, "why", address_rule_text(result->rule), "object", result->line);
+    return json_pack("{s:s, s:s, s:s, s:s*}", "address",
+                     to_x400 ? or_address_text(&result->x400.address, OR_TEXT_A, arena) : internet,
+                     "rule", rule, "why", address_rule_text(result->rule), "object", result->line);
 }
 
 static int map_address(struct explanation *t, bool to_x400, const struct address_result *from,
@@ -82,12 +70,14 @@ static json_t *role_json(struct explanation *t, enum address_role role, const ch
     if (!there.refusal && t->to_x400 && role == ADDRESS_ORIGINATOR)
         there.refusal = address_check_sender(t->mapper.map, there.internet);
     if (there.refusal || there.rule == ADDRESS_BY_NULL_SENDER)
-        return json_pack("{s:s, s:o}", "role", name, "there", step_json(&there, t->to_x400));
+        return json_pack("{s:s, s:o}", "role", name, "there",
+                         step_json(&t->arena, &there, t->to_x400));
     if (map_address(t, !t->to_x400, &there, role == ADDRESS_RECIPIENT ? ADDRESS_ORIGINATOR : role,
                     &back))
         return NULL;
-    return json_pack("{s:s, s:o, s:o}", "role", name, "there", step_json(&there, t->to_x400),
-                     "back", step_json(&back, !t->to_x400));
+    return json_pack("{s:s, s:o, s:o}", "role", name, "there",
+                     step_json(&t->arena, &there, t->to_x400), "back",
+                     step_json(&t->arena, &back, !t->to_x400));
 }
 
 /* Both Internet and O/R addresses may contain "@" and "=". A text that is valid as an Internet

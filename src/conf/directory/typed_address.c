@@ -59,11 +59,7 @@ static int merit(const struct address_result *mapped)
 
 static int print_address(const struct or_address *address, struct arena *arena, const char **out)
 {
-    struct buf text;
-
-    buf_init(&text, LIMIT_ENVELOPE_ARENA);
-    *out = or_address_print(address, OR_TEXT_A, &text) ? NULL : arena_str(arena, buf_view(&text));
-    buf_free(&text);
+    *out = or_address_text(address, OR_TEXT_A, arena);
     return *out ? X4_OK : X4_ENOMEM;
 }
 

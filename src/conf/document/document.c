@@ -286,11 +286,7 @@ static const char *hidden_cause(struct slice text, size_t number)
 /* The number of the line with this octet; the first line is 1. */
 static int line_at(struct slice text, size_t offset)
 {
-    int line = 1;
-
-    for (size_t i = 0; i < offset && i < text.len; i++)
-        line += text.p[i] == '\n';
-    return line;
+    return 1 + (int)slice_count(slice_sub(text, 0, offset), '\n');
 }
 
 /* Clear messages for common mistakes, which the parser does not name and not always locate. */

@@ -128,11 +128,8 @@ void conf_error_at(struct conf_errors *errors, int line, int column, const char 
 void conf_error_append(struct conf_errors *errors, size_t n, const char *format, ...)
 {
     char more[CONF_ERROR_TEXT], *longer;
-    va_list args;
 
-    va_start(args, format);
-    vsnprintf(more, sizeof(more), format, args);
-    va_end(args);
+    FORMAT_ARGUMENTS(more, sizeof(more), format);
     if (errors->item[n].message && asprintf(&longer, "%s%s", errors->item[n].message, more) >= 0) {
         free(errors->item[n].message);
         errors->item[n].message = longer;

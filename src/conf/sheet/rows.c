@@ -85,11 +85,8 @@ void import_refuse(struct import *im, const struct row *row, const struct sheet_
                    const char *format, ...)
 {
     char text[CONF_ERROR_TEXT];
-    va_list args;
 
-    va_start(args, format);
-    vsnprintf(text, sizeof(text), format, args);
-    va_end(args);
+    FORMAT_ARGUMENTS(text, sizeof(text), format);
     conf_error_at(im->errors, row->number, column ? column->number : 0, "%s", text);
 }
 

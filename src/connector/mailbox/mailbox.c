@@ -5,6 +5,7 @@
 #include "base/limits.h"
 #include "base/units.h"
 #include "conf/directory/aftn.h"
+#include "conf/directory/drop_mailbox.h"
 #include "mta/receipt/receipt.h"
 #include "mta/retain/archive.h"
 #include "mta/work/lookups.h"
@@ -88,7 +89,11 @@ static void put_entry(struct mta *mta, const struct mta_delivery *d, const struc
                                     store_delivery_recipient(row->envelope)};
     const bool is_limited = entry.recipient != STORE_NO_RECIPIENT && !d->no_limits;
     const int64_t quota = conf_int(o, "quota");
+    char mark[MTA_BORROWED_MARK];
 
+    if (d->is_borrowed && conf_is_drop_mailbox(o))
+        store_put_digest(d->txn, mta_borrowed_mark(row, mark),
+                         d->now_ms + (int64_t)MTA_BORROWED_MARK_DAYS * DAY_MS);
     store_deliver(d->txn, row, is_limited ? quota : 0);
     if (quota)
         mta_lookups_add_entry(d->lookups, o->dn, is_limited);

@@ -289,14 +289,3 @@ int ipm_conversion_step(struct ipm_conversion *c)
         return error == X4_ENOMEM ? arena_error(c->arena) : error;
     return c->depth ? X4_EAGAIN : X4_OK;
 }
-
-int ipm_convert(const struct ipm_source *source, const struct ipm_target *target,
-                struct arena *arena, struct ipm_converted *out)
-{
-    struct ipm_conversion *c = ipm_conversion_new(source, target, arena, out);
-    int error = c ? X4_EAGAIN : X4_ENOMEM;
-
-    while (error == X4_EAGAIN)
-        error = ipm_conversion_step(c);
-    return error;
-}

@@ -89,9 +89,6 @@ struct ipm_conversion *ipm_conversion_new(const struct ipm_source *source,
  * when the result is complete. Errors: X4_EUNSUPP (the result's obstacle says why), X4_ELIMIT,
  * X4_ENOMEM, those of read(). Any other error means that the content is malformed. */
 int ipm_conversion_step(struct ipm_conversion *c);
-/* Runs a whole conversion without pausing. */
-int ipm_convert(const struct ipm_source *source, const struct ipm_target *target,
-                struct arena *arena, struct ipm_converted *out);
 
 /* Predicts the conversion from the encoded information types alone, for an object without a
  * content. out->lost then says that a loss cannot be ruled out. X4_EUNSUPP: the conversion would be

@@ -3,10 +3,11 @@
  * later.
  *
  * This runs for every message that is relayed. So it only steps over the members of the heading,
- * copies three of them as they are, and allocates nothing. */
+ * copies a few of them as they are, and allocates nothing. */
 #include "ipm/open/excerpt.h"
 
 #include "ipm/open/ats.h"
+#include "ipm/open/open.h"
 #include "ipm/open/skim.h"
 
 enum {
@@ -38,9 +39,33 @@ static size_t append_ats(uint8_t *to, size_t len, const struct ats *ats)
     return append(to, len, SLICE_LIT("\r\n\x02"));
 }
 
+/* A label that is too long to keep must not vanish, so one that cannot be read stands for it. */
+static size_t append_label(uint8_t *to, size_t len, struct slice extensions, struct slice type)
+{
+    const struct slice unreadable = SLICE_LIT("\x30\x08\x06\x04\x56\x01\x05\x04\x05\x00");
+    const struct slice label = skim_extension(extensions, type, &(struct ber_tlv){.tag = 0});
+
+    return append(to, len, label.len > FIELD_MAX ? unreadable : label);
+}
+
+void ipm_excerpt_labels(struct slice excerpt, struct mts_marking *marking)
+{
+    struct ber_tlv member = {.tag = 0}, extension, type;
+
+    if (!skim_enter(&excerpt, BER_CONTEXT(0)) || !skim_enter(&excerpt, BER_T_SET))
+        return;
+    while (skim_next(&excerpt, &member)) {
+        while (member.tag == BER_CONTEXT(TAG_EXTENSIONS) && skim_next(&member.value, &extension) &&
+               skim_next(&extension.value, &type))
+            ipm_add_heading_labels(
+                &(struct ipm_extension){.type = type.value, .value = extension.value}, marking,
+                NULL);
+    }
+}
+
 size_t ipm_excerpt(struct slice beginning, uint8_t to[IPM_EXCERPT_MAX])
 {
-    struct slice identifier = SLICE_NONE, subject = SLICE_NONE, extended = SLICE_NONE;
+    struct slice identifier = SLICE_NONE, subject = SLICE_NONE, extensions = SLICE_NONE;
     const struct ats ats = ats_glance(beginning);
     const bool is_message = skim_enter(&beginning, BER_CONTEXT(0));
     struct ber_tlv member, value;
@@ -54,18 +79,20 @@ size_t ipm_excerpt(struct slice beginning, uint8_t to[IPM_EXCERPT_MAX])
         else if (is_message && member.tag == BER_CONTEXT(TAG_SUBJECT))
             subject = member.raw;
         else if (is_message && member.tag == BER_CONTEXT(TAG_EXTENSIONS))
-            extended = skim_extension(member.value, ipm_oid_extended_subject, &value);
+            extensions = member.value;
     }
-    if (!is_kept(identifier) && !is_kept(subject) && !is_kept(extended))
+    if (!is_kept(identifier) && !is_kept(subject) && !extensions.len)
         return 0;
     /* We write indefinite lengths, so that none has to be computed. A heading must have a this-IPM,
      * so an empty one is written if there is none. */
     len = append(to, 0, SLICE_LIT("\xa0\x80\x31\x80"));
     len = append(to, len, is_kept(identifier) ? identifier : SLICE_LIT("\x6b\x02\x13\x00"));
     len = append(to, len, subject);
-    if (is_kept(extended)) {
+    if (extensions.len) {
         len = append(to, len, SLICE_LIT("\xaf\x80"));
-        len = append(to, len, extended);
+        len = append(to, len, skim_extension(extensions, ipm_oid_extended_subject, &value));
+        len = append_label(to, len, extensions, ipm_oid_security_label);
+        len = append_label(to, len, extensions, ipm_oid_military_labels);
         len = append(to, len, SLICE_LIT("\0\0"));
     }
     len = append(to, len, SLICE_LIT("\0\0"));

@@ -32,16 +32,6 @@ static void put_oid(struct dump *d, struct slice oid)
     buf_text(d->out, ber_oid_print(oid, text, sizeof(text)) > 0 ? text : "(no identifier)");
 }
 
-/* By its table where there is one. */
-static void dump_value(struct dump *d, const struct ber_type *type, struct slice tlv,
-                       unsigned indent)
-{
-    if (type)
-        ber_dump(type, tlv, indent, &d->calendar, d->out);
-    else
-        ber_dump_tree(tlv, indent, &d->calendar, d->out);
-}
-
 /* ---- extensions ----------------------------------------------------------------------------- */
 
 static void dump_extensions(struct dump *d, const struct ber_list *list, unsigned indent)
@@ -54,7 +44,7 @@ static void dump_extensions(struct dump *d, const struct ber_list *list, unsigne
         put_oid(d, e->type);
         buf_printf(d->out, " (%s)\n", info ? info->name : "unknown");
         if (info && slice_present(e->value))
-            dump_value(d, info->type, e->value, indent + STEP);
+            ber_dump(info->type, e->value, indent + STEP, &d->calendar, d->out);
     }
 }
 
@@ -123,7 +113,8 @@ static void dump_extended(struct dump *d, const struct ipm_extended_part *part, 
 
         line(d, indent + STEP, "parameters:");
         if (slice_present(parameters))
-            dump_value(d, ipm_extended_parameters_type(type), parameters, indent + 2 * STEP);
+            ber_dump(ipm_extended_parameters_type(type), parameters, indent + 2 * STEP,
+                     &d->calendar, d->out);
         else
             ber_dump(&ber_type_external, part->parameters->raw, indent + 2 * STEP, &d->calendar,
                      d->out);
@@ -132,7 +123,7 @@ static void dump_extended(struct dump *d, const struct ipm_extended_part *part, 
     if (type == IPM_EXT_MESSAGE || type == IPM_EXT_NOTIFICATION || type == IPM_EXT_CONTENT)
         dump_nested(d, tlv, indent + 2 * STEP);
     else if (slice_present(data))
-        dump_value(d, ipm_extended_data_type(type), data, indent + 2 * STEP);
+        ber_dump(ipm_extended_data_type(type), data, indent + 2 * STEP, &d->calendar, d->out);
     else
         ber_dump(&ber_type_external, part->data.raw, indent + 2 * STEP, &d->calendar, d->out);
 }
@@ -164,7 +155,7 @@ static void dump_ipm(struct dump *d, struct slice in, unsigned indent)
 
     line(d, indent, "IPM");
     if (ber_next(&in, &heading) || ber_next(&in, &body)) {
-        ber_dump_tree(in, indent + STEP, &d->calendar, d->out);
+        ber_dump(NULL, in, indent + STEP, &d->calendar, d->out);
         return;
     }
     dump_heading(d, heading.raw, indent + STEP);
@@ -174,7 +165,7 @@ static void dump_ipm(struct dump *d, struct slice in, unsigned indent)
         struct ber_tlv part;
 
         if (ber_next(&in, &part)) {
-            ber_dump_tree(in, indent + 2 * STEP, &d->calendar, d->out);
+            ber_dump(NULL, in, indent + 2 * STEP, &d->calendar, d->out);
             return;
         }
         buf_printf(d->out, "%*sBodyPart %zu\n", (int)(indent + 2 * STEP), "", i);

@@ -186,15 +186,6 @@ bool ipm_mailbox_is_downgraded(const struct ipm_mailbox *mailbox)
 
 /* ---- names ----------------------------------------------------------------------------------- */
 
-static size_t count_octet(struct slice text, uint8_t octet)
-{
-    size_t count = 0;
-
-    for (size_t i = 0; i < text.len; i++)
-        count += text.p[i] == octet;
-    return count;
-}
-
 /* The letters of T.61 that ASCII lacks are in its last two columns. */
 static size_t count_letters(struct slice t61)
 {
@@ -214,7 +205,7 @@ static bool spell_word(struct slice word, struct buf *out)
     bool is_readable = false;
 
     (void)spelling_write(word, CHARSET_T61, out->max, out);
-    if (count_octet(slice_from(buf_view(out), before), '?') == count_octet(word, '?'))
+    if (slice_count(slice_from(buf_view(out), before), '?') == slice_count(word, '?'))
         return false;
     for (size_t i = before; i < out->len; i++) {
         is_readable |= count_letters(slice_make(out->p + i, 1)) || ascii_is_digit(out->p[i]);

@@ -2,7 +2,7 @@
 /* The priorities and the filing time of ATS messages. */
 #include "ipm/types/ats.h"
 
-#include "base/ascii.h"
+#include "base/scan.h"
 #include "base/units.h"
 #include "mts/time.h"
 
@@ -36,11 +36,8 @@ static int64_t two_digits(struct slice text, size_t at)
 
 bool ats_is_filing_time(struct slice text)
 {
-    if (text.len != ATS_TIME)
+    if (text.len != ATS_TIME || !scan_all(text, ascii_is_digit))
         return false;
-    for (size_t i = 0; i < text.len; i++)
-        if (!ascii_is_digit(text.p[i]))
-            return false;
     /* Annex 10 calls the end of a day 2400. */
     return two_digits(text, 0) >= 1 && two_digits(text, 0) <= 31 && two_digits(text, 4) < 60 &&
            two_digits(text, 2) * 100 + two_digits(text, 4) <= 2400;

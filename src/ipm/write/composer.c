@@ -1,9 +1,9 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "ipm/write/compose.h"
 
-#include "base/ascii.h"
 #include "base/error.h"
 #include "base/limits.h"
+#include "base/scan.h"
 #include "ber/strict.h"
 #include "text/spelling.h"
 
@@ -89,9 +89,8 @@ struct slice composer_printable(struct composer *c, const char *text, size_t max
 {
     struct slice s = slice_str(text);
 
-    for (size_t i = 0; i < s.len; i++)
-        if (!ascii_is_printablestring(s.p[i]))
-            composer_fail(c, X4_EINVAL);
+    if (!scan_all(s, ascii_is_printablestring))
+        composer_fail(c, X4_EINVAL);
     if (s.len > max)
         composer_fail(c, X4_EBOUNDS);
     return s;

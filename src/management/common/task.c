@@ -6,7 +6,6 @@
 #include "base/limits.h"
 
 #include <assert.h>
-#include <stdio.h>
 #include <stdlib.h>
 
 void control_reply_unread(struct admin_reply *reply, int error)
@@ -132,11 +131,8 @@ void task_answer(void *task, json_t *body)
 void task_refuse(void *task, int error, const char *format, ...)
 {
     char text[LIMIT_EVENT_TEXT];
-    va_list args;
 
-    va_start(args, format);
-    vsnprintf(text, sizeof(text), format, args);
-    va_end(args);
+    FORMAT_ARGUMENTS(text, sizeof(text), format);
     admin_reply_error(((struct task *)task)->reply, error, "%s", text);
     task_free(task);
 }

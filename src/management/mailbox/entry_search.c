@@ -3,13 +3,13 @@
  * (search/search.h). The answer is a filtered page with its total, the plain list of all entries,
  * or the first octets of some contents, from which a client shows subjects. */
 #include "api/spec/columns.h"
+#include "api/spec/rights.h"
 #include "base/ascii.h"
 #include "base/error.h"
 #include "management/common/handlers.h"
 #include "management/mailbox/mailbox.h"
 #include "management/object/object.h"
 #include "management/search/heading.h"
-#include "ua/envelope_json.h"
 
 #include <stdio.h>
 #include <stdlib.h>
@@ -178,11 +178,8 @@ static bool offer_entry(struct search *s, void *ctx, const struct store_row *sto
 static bool show(struct search *s, void *ctx)
 {
     const struct row *row = ctx;
-    const struct mts_marking within = heading_labels(s, row->stored);
 
-    if (within.rank > row->rank &&
-        json_object_set_new(row->summary, "security-label", ua_marking(within)))
-        search_check(s, X4_ENOMEM);
+    search_check(s, control_raise_label(row->summary, row->rank, heading_labels(s, row->stored)));
     return search_print(s, json_incref(row->summary));
 }
 
@@ -288,7 +285,9 @@ void control_list_entries(struct control *c, const char *dn, const struct entry_
     e->oldest_first = !range->last;
     s->cursor = range->last ? 0 : range->after;
     s->rows_left = range->last ? 1 : range->limit ? range->limit : INT64_MAX;
-    s->stored.part = STORE_PART_OBJECT; /* Programs poll this list, so it reads no contents. */
+    if (admin_reply_rights(reply) &
+        API_DROP) /* It polls, and finds the labels of contents itself. */
+        s->stored.part = STORE_PART_OBJECT;
     s->opening = "[";
     search_answer(s);
 }

@@ -6,6 +6,7 @@
 
 #include "base/error.h"
 #include "base/json.h"
+#include "conf/directory/drop_mailbox.h"
 #include "ipm/open/open.h"
 #include "management/common/context.h"
 #include "management/common/task.h"
@@ -21,6 +22,7 @@ struct lookup_task {
     struct mta_mail mail;
     int64_t now_ms;
     bool may_be_elsewhere;
+    bool is_for_drop; /* The mailbox has drop folders. */
     bool found;
     char dn[];
 };
@@ -109,28 +111,29 @@ static int read_receipt(struct store *reader, struct lookup_task *l)
                : mta_receipt_read(reader, &q->receipt, &count, &l->task.arena);
 }
 
-struct stored_content {
-    struct store *reader;
-    int64_t object_id;
-};
-
-static int read_content(void *ctx, uint64_t offset, void *to, size_t len, size_t *got)
+/* An entry shows the labels of its content apart, because an answer repeats the envelope's. */
+static int read_label(struct store *reader, const struct lookup_task *l)
 {
-    const struct stored_content *c = ctx;
+    json_t *shown = l->q.description;
+    struct mta_stored_content content = {reader, l->q.object_id, {l->mail.head, l->mail.head_len}};
+    const struct ipm_source source = mta_stored_source(&content, l->q.object.content_len);
+    const struct mts_marking within = ipm_content_marking(&source);
 
-    return store_read_content(c->reader, c->object_id, offset, to, len, got);
+    if (!l->q.dn || !within.rank)
+        return control_raise_label(shown, x4_json_int(shown, "security-label-rank"), within);
+    return json_object_set_new(shown, "content-security-label", ua_marking(within)) ? X4_ENOMEM
+                                                                                    : X4_OK;
 }
 
-/* An item is shown without its content, so a higher label in there replaces the envelope's. */
-static int read_label(struct store *reader, const struct lookup *q)
+static int read_borrowed(struct store *reader, const struct lookup *q)
 {
-    const struct mts_marking within = ipm_content_marking(&(struct ipm_source){
-        read_content, &(struct stored_content){reader, q->object_id}, q->object.content_len});
+    char text[MTA_BORROWED_MARK];
+    const struct slice mark = mta_borrowed_mark(&q->entry, text);
+    bool is = false;
+    const int error = store_find_digests(reader, &mark, 1, &is);
 
-    if (within.rank <= x4_json_int(q->description, "security-label-rank"))
-        return X4_OK;
-    return json_object_set_new(q->description, "security-label", ua_marking(within)) ? X4_ENOMEM
-                                                                                     : X4_OK;
+    return is && json_object_set_new(q->description, "originator-borrowed", json_true()) ? X4_ENOMEM
+                                                                                         : error;
 }
 
 static int read_subject(struct store *reader, void *ctx)
@@ -148,8 +151,10 @@ static int read_subject(struct store *reader, void *ctx)
         return check_row_again(reader, l);
     if (!q->object_error && q->depth == LOOKUP_DESCRIPTION)
         q->object_error = control_object_describe(&q->object, l->now_ms, &q->description);
-    if (!q->dn && q->description && q->object.kind == STORE_MESSAGE)
-        return read_label(reader, q);
+    if (q->description && l->is_for_drop && (error = read_borrowed(reader, q)))
+        return error;
+    if (q->description && q->object.kind != STORE_PROBE && !l->mail.damaged)
+        return read_label(reader, l);
     return control_is_unanswered(q->object_error) ? q->object_error : X4_OK;
 }
 
@@ -186,6 +191,7 @@ void control_look_up(const struct lookup *q)
     l->q = *q;
     l->now_ms = mta_wall(mta);
     l->may_be_elsewhere = mta_node_ops(control_mta(q->c))->shares_queues;
+    l->is_for_drop = q->dn && conf_is_drop_mailbox(directory_find(mta_directory(mta), q->dn));
     if (q->dn)
         l->q.dn = memcpy(l->dn, q->dn, dn_size);
     l->q.object_id = item ? item->object_id : 0;

@@ -17,73 +17,40 @@ static json_t *gdi_json(const struct mts_gdi *gdi)
                      gdi->prmd.which ? control_text(gdi->prmd.value) : NULL);
 }
 
-/* Adds what an MTA did besides relaying. Takes over the reference to attempted. */
-static void put_actions(json_t *element, json_t *attempted, json_t *deferred,
-                        const struct ber_bits *actions)
-{
-    json_object_set_new(element, "action", json_string(attempted ? "rerouted" : "relayed"));
-    if (attempted)
-        json_object_set_new(element, "attempted", attempted);
-    if (json_is_integer(deferred))
-        json_object_set(element, "deferred-ms", deferred);
-    json_decref(deferred);
-    if (ber_bit(actions, 0)) /* OtherActions: redirected(0), dl-operation(1) */
-        json_object_set_new(element, "redirected", json_true());
-    if (ber_bit(actions, 1))
-        json_object_set_new(element, "dl-operation", json_true());
-}
-
-static json_t *attempted_domain(const struct mts_domain_supplied *info)
-{
-    if (info->routing_action != MTS_REROUTED)
-        return NULL;
-    return info->attempted_domain ? gdi_json(info->attempted_domain) : json_string("?");
-}
-
-static json_t *attempted_mta(const struct mts_mta_supplied *info)
+static json_t *attempted_json(const struct mts_supplied *info)
 {
     if (info->routing_action != MTS_REROUTED)
         return NULL;
     switch (info->attempted.which) {
     case MTS_ATTEMPTED_MTA: return control_text(info->attempted.mta);
     case MTS_ATTEMPTED_DOMAIN: return gdi_json(&info->attempted.domain);
-    default: return json_string("?");
+    default: return info->attempted_domain ? gdi_json(info->attempted_domain) : json_string("?");
     }
 }
 
-static json_t *trace_json(const struct ber_list *trace, int64_t now)
+static json_t *element_json(const struct mts_trace_element *e, int64_t now)
 {
-    json_t *list = json_array();
+    json_t *attempted = attempted_json(&e->info), *deferred = ua_time(e->info.deferred_time, now);
+    json_t *out =
+        json_pack("{s:o, s:o*, s:o, s:s, s:o*, s:o*}", "domain", gdi_json(&e->gdi), "mta-name",
+                  slice_present(e->mta_name) ? control_text(e->mta_name) : NULL, "arrival-ms",
+                  ua_time(e->info.arrival_time, now), "action", attempted ? "rerouted" : "relayed",
+                  "attempted", attempted, "deferred-ms", json_is_null(deferred) ? NULL : deferred);
 
-    for (size_t i = 0; i < trace->count; i++) {
-        const struct mts_trace_element *e = BER_ITEM(*trace, struct mts_trace_element, i);
-
-        json_t *element = json_pack("{s:o, s:o}", "domain", gdi_json(&e->gdi), "arrival-ms",
-                                    ua_time(e->info.arrival_time, now));
-
-        put_actions(element, attempted_domain(&e->info), ua_time(e->info.deferred_time, now),
-                    &e->info.other_actions);
-        json_array_append_new(list, element);
-    }
-    return list;
+    if (ber_bit(&e->info.other_actions, 0)) /* OtherActions: redirected(0), dl-operation(1) */
+        json_object_set_new(out, "redirected", json_true());
+    if (ber_bit(&e->info.other_actions, 1))
+        json_object_set_new(out, "dl-operation", json_true());
+    return out;
 }
 
-static json_t *internal_json(const struct ber_list *extensions, struct arena *arena, int64_t now)
+static json_t *trace_json(struct ber_list trace, int64_t now)
 {
-    struct ber_list trace = mts_internal_trace(extensions, arena, NULL);
     json_t *list = json_array();
 
-    for (size_t i = 0; i < trace.count; i++) {
-        const struct mts_internal_element *e = BER_ITEM(trace, struct mts_internal_element, i);
-
-        json_t *element =
-            json_pack("{s:o, s:o, s:o}", "domain", gdi_json(&e->gdi), "mta-name",
-                      control_text(e->mta_name), "arrival-ms", ua_time(e->info.arrival_time, now));
-
-        put_actions(element, attempted_mta(&e->info), ua_time(e->info.deferred_time, now),
-                    &e->info.other_actions);
-        json_array_append_new(list, element);
-    }
+    for (size_t i = 0; i < trace.count; i++)
+        json_array_append_new(list,
+                              element_json(BER_ITEM(trace, struct mts_trace_element, i), now));
     return list;
 }
 
@@ -179,14 +146,15 @@ static void put_converted(json_t *out, const struct mts_eits *eits)
 
 static json_t *message_json(const struct mts_envelope *env, struct arena *arena, int64_t now)
 {
-    json_t *out = json_pack("{s:o, s:s, s:o, s:o*, s:o, s:o, s:o, s:o}", "originator",
-                            control_address(&env->originator.address), "priority",
-                            mta_priority_name((int)env->priority), "content-type",
-                            content_type_json(&env->content_type), "content-type-text",
-                            control_content_type_text(&env->content_type), "recipients",
-                            recipients_json(env, now), "trace", trace_json(&env->trace, now),
-                            "internal-trace", internal_json(&env->extensions, arena, now),
-                            "extensions", extensions_json(&env->extensions));
+    json_t *out =
+        json_pack("{s:o, s:s, s:o, s:o*, s:o, s:o, s:o, s:o}", "originator",
+                  control_address(&env->originator.address), "priority",
+                  mta_priority_name((int)env->priority), "content-type",
+                  content_type_json(&env->content_type), "content-type-text",
+                  control_content_type_text(&env->content_type), "recipients",
+                  recipients_json(env, now), "trace", trace_json(env->trace, now), "internal-trace",
+                  trace_json(mts_internal_trace(&env->extensions, arena, NULL), now), "extensions",
+                  extensions_json(&env->extensions));
 
     json_object_set_new(
         out, "disclose-recipients",
@@ -211,15 +179,6 @@ static json_t *reported_json(const struct mts_reported_recipient *r, int64_t now
     return out;
 }
 
-json_t *control_mts_id(const struct mts_identifier *id)
-{
-    struct buf text;
-
-    buf_init(&text, LIMIT_ORADDR_TEXT);
-    mts_identifier_print(id, &text);
-    return control_string_of(&text, "");
-}
-
 static json_t *report_json(const struct mts_report *report, int64_t now)
 {
     json_t *list = json_array();
@@ -231,8 +190,8 @@ static json_t *report_json(const struct mts_report *report, int64_t now)
                       BER_ITEM(report->content.recipients, struct mts_reported_recipient, i), now));
     out = json_pack("{s:o, s:o, s:o, s:o, s:o*}", "destination",
                     control_address(&report->envelope.destination.address), "subject-mts-id",
-                    control_mts_id(&report->content.subject), "results", list, "trace",
-                    trace_json(&report->envelope.trace, now), "content-type-text",
+                    ua_mts_id(&report->content.subject), "results", list, "trace",
+                    trace_json(report->envelope.trace, now), "content-type-text",
                     control_content_type_text(&report->content.content_type));
     if (slice_present(report->content.content_identifier))
         json_object_set_new(out, "content-identifier",
@@ -286,4 +245,11 @@ int control_object_describe(const struct store_object *object, int64_t now_ms, j
     arena_free(&arena);
     *json = out;
     return error ? mta_damage_of_decoding(error) : out ? X4_OK : X4_ENOMEM;
+}
+
+int control_raise_label(json_t *shown, int64_t rank, struct mts_marking within)
+{
+    return within.rank > rank && json_object_set_new(shown, "security-label", ua_marking(within))
+               ? X4_ENOMEM
+               : X4_OK;
 }

@@ -10,11 +10,14 @@
 #pragma once
 
 #include "management/common/common.h"
+#include "mts/label.h"
 
 /* Describes as JSON the whole envelope of a message or probe, or a whole report. It fails with
  * X4_EDAMAGED or X4_ENOMEM. */
 int control_object_describe(const struct store_object *object, int64_t now_ms, json_t **json);
-json_t *control_mts_id(const struct mts_identifier *id);
+/* Where a message is shown without its content, a higher label in there replaces that of the
+ * envelope, which has this rank. X4_OK, X4_ENOMEM. */
+int control_raise_label(json_t *shown, int64_t rank, struct mts_marking within);
 /* The type in words; NULL for an interpersonal message. */
 json_t *control_content_type_text(const struct mts_content_type *type);
 /* Answers with the content of an entry. The mailbox may also be a system mailbox. */

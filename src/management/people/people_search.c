@@ -4,6 +4,7 @@
  * of the page. */
 #include "base/ascii.h"
 #include "base/limits.h"
+#include "base/scan.h"
 #include "conf/directory/typed_address.h"
 #include "conf/schema/values.h"
 #include "management/common/handlers.h"
@@ -55,15 +56,6 @@ static bool has_name(const struct conf_object *o, const struct filter_term *term
            search_text_fits(term, conf_str(o, "display-name"));
 }
 
-static bool has_sign(const struct filter_value *value, const char *signs)
-{
-    for (const char *sign = signs; *sign; sign++) {
-        if (memchr(value->text.p, *sign, value->text.len))
-            return true;
-    }
-    return false;
-}
-
 /* The first word of a value that is not the label of an attribute, or "". Any spelling of an
  * address that the value means has that word. */
 static void read_clue(struct slice text, char clue[CLUE_MAX])
@@ -90,7 +82,7 @@ static bool address_fits(struct search *s, const struct filter_term *term, const
     char clue[CLUE_MAX];
 
     for (const struct filter_value *v = term->values; v; v = v->next) {
-        if (!has_sign(v, "=,; /."))
+        if (!scan_has_any(v->text, "=,; /."))
             continue;
         read_clue(v->text, clue);
         if (strcasestr(address, clue))
@@ -148,9 +140,9 @@ static bool has_internet_address(struct search *s, const struct conf_object *o,
     bool may_be_one = false;
 
     for (const struct filter_value *v = term->values; v; v = v->next) {
-        if (has_sign(v, "@") && owner_of(s, v) == o)
+        if (scan_has_any(v->text, "@") && owner_of(s, v) == o)
             return true;
-        may_be_one |= has_sign(v, "@.");
+        may_be_one |= scan_has_any(v->text, "@.");
     }
     if (may_be_one && people_of(s)->has_aliases) {
         s->work += WORK_OF_A_LOOKUP;

@@ -8,6 +8,7 @@
 #include "management/object/object.h"
 #include "management/queue/item_search.h"
 #include "management/queue/queue.h"
+#include "management/search/heading.h"
 #include "management/search/ranking.h"
 
 #include <assert.h>
@@ -99,6 +100,9 @@ static bool describe(struct search *s, void *row, const struct store_row *stored
     p->count++;
     if (!error)
         error = control_object_describe(&stored->object, s->now_ms, &d->envelope);
+    if (!error)
+        error = control_raise_label(d->envelope, x4_json_int(d->envelope, "security-label-rank"),
+                                    heading_labels(s, stored));
     if (error == X4_EDAMAGED)
         search_note_damage(s, stored->item.object_id, "its envelope is not shown");
     else if (error != X4_EMISSING)
@@ -136,7 +140,7 @@ static const struct search_pass *go_on_to_page(struct queue_search *q)
     static const struct search_pass showing = {scan_page, search_load_stored,
                                                .collect = print_described};
 
-    q->search.stored.part = STORE_PART_OBJECT;
+    q->search.stored.part = STORE_PART_HEAD;
     q->search.offer_stored = describe;
     ranking_finish(&page_of(q)->ranking);
     return page_of(q)->ranking.count ? &showing : NULL;

@@ -12,18 +12,7 @@
 
 /* ---- one address ----------------------------------------------------------------------------- */
 
-static json_t *address_json(const struct or_address *address)
-{
-    struct buf text;
-    json_t *json;
-
-    buf_init(&text, LIMIT_ENVELOPE_ARENA);
-    json = or_address_print(address, OR_TEXT_A, &text) ? NULL : json_string(buf_cstr(&text));
-    buf_free(&text);
-    return json;
-}
-
-static json_t *step_json(const struct amhs_mapped *m, bool to_amhs)
+static json_t *step_json(struct arena *arena, const struct amhs_mapped *m, bool to_amhs)
 {
     static const char *const rules[] = {"none", "user", "xf", "caas"};
     json_t *rows = json_array(), *address = NULL;
@@ -34,7 +23,8 @@ static json_t *step_json(const struct amhs_mapped *m, bool to_amhs)
                                                   "row", m->rows[table]));
     }
     if (m->rule != AMHS_UNMAPPED)
-        address = to_amhs ? address_json(&m->name.address) : json_string(m->letters);
+        address =
+            json_string(to_amhs ? or_address_text(&m->name.address, OR_TEXT_A, arena) : m->letters);
     return json_pack("{s:o*, s:s, s:s, s:o}", "address", address, "rule", rules[m->rule], "why",
                      m->why, "rows", rows);
 }
@@ -55,8 +45,8 @@ static json_t *round_trip(struct conf_aftn_edition edition, const char *letters,
         return NULL;
     return json_pack("{s:s, s:s*, s:o, s:o*, s:b}", "direction", address ? "to-aftn" : "to-amhs",
                      "tables", edition.object ? edition.object->dn : NULL, "there",
-                     step_json(&there, !address), "back",
-                     is_mapped ? step_json(&back, address != NULL) : NULL, "symmetric",
+                     step_json(arena, &there, !address), "back",
+                     is_mapped ? step_json(arena, &back, address != NULL) : NULL, "symmetric",
                      !error && !there.is_asymmetric && strcmp(there.letters, back.letters) == 0);
 }
 

@@ -8,6 +8,7 @@
 #include "base/ascii.h"
 #include "base/error.h"
 #include "base/limits.h"
+#include "base/scan.h"
 #include "conf/directory/aftn.h"
 #include "conf/directory/gateway.h"
 #include "conf/directory/parties.h"
@@ -384,10 +385,8 @@ static const struct spelling {
 static bool has_sign(const struct filter_term *term, const char *signs)
 {
     for (const struct filter_value *v = term->values; v; v = v->next) {
-        for (const char *sign = signs; *sign; sign++) {
-            if (memchr(v->text.p, *sign, v->text.len))
-                return true;
-        }
+        if (scan_has_any(v->text, signs))
+            return true;
     }
     return false;
 }
@@ -413,13 +412,8 @@ static bool is_spelled(struct candidate *a, const struct filter_term *term)
  * the form /S=Smith/C=GB/. */
 static void turn_into_slash_form(struct candidate *a)
 {
-    const char *slashed = NULL;
-    struct buf text;
+    const char *slashed = parse(a) ? or_address_text(&a->address, OR_TEXT_B, &a->arena) : NULL;
 
-    buf_init(&text, LIMIT_ORADDR_TEXT);
-    if (parse(a) && or_address_print(&a->address, OR_TEXT_B, &text) == X4_OK)
-        slashed = arena_str(&a->arena, buf_view(&text));
-    buf_free(&text);
     a->text = slashed ? slashed : a->text;
 }
 

@@ -9,6 +9,7 @@
 #include "conf/directory/gateway.h"
 #include "ipm/open/excerpt.h"
 #include "mixer/address/message_id.h"
+#include "mta/retain/stored_mail.h"
 #include "mta/retain/track.h"
 #include "oraddr/charset.h"
 #include "text/utf8.h"
@@ -17,30 +18,15 @@ enum { WORK_OF_A_HEADING = 10 };
 
 /* ---- reading --------------------------------------------------------------------------------- */
 
-struct stored_content {
-    struct search *s;
-    const struct store_row *row;
-};
-
-static int read_stored(void *ctx, uint64_t offset, void *to, size_t len, size_t *got)
-{
-    const struct stored_content *c = ctx;
-
-    if (offset + len <= c->row->head.len) {
-        memcpy(to, c->row->head.p + offset, len);
-        *got = len;
-        return X4_OK;
-    }
-    c->s->work += LIMIT_CHUNK / SEARCH_COPIED_PER_WORK;
-    return store_read_content(c->s->reader, c->row->object.id, offset, to, len, got);
-}
-
 struct mts_marking heading_labels(struct search *s, const struct store_row *stored)
 {
-    const uint64_t len = stored->head.len ? stored->object.content_len : 0;
+    struct mta_stored_content content = {s->reader, stored->object.id, stored->head};
+    const struct ipm_source source =
+        mta_stored_source(&content, stored->head.len ? stored->object.content_len : 0);
+    const struct mts_marking marking = ipm_content_marking(&source);
 
-    return ipm_content_marking(
-        &(struct ipm_source){read_stored, &(struct stored_content){s, stored}, len});
+    s->work += content.read / SEARCH_COPIED_PER_WORK;
+    return marking;
 }
 
 /* Returns the Message-ID that a gateway makes of this identifier. If the identifier is only the

@@ -91,7 +91,7 @@ static json_t *kind_json(const struct archive *a)
 
     if (!env)
         return json_pack("{s:s, s:o}", "kind", "report", "subject-mts-id",
-                         control_mts_id(&a->mail.apdu.report.content.subject));
+                         ua_mts_id(&a->mail.apdu.report.content.subject));
     return json_pack(
         "{s:s, s:o, s:s, s:o*, s:s*, s:o*}", "kind", a->mail.ipm.ipn ? "notification" : "message",
         "originator", control_address(&env->originator.address), "priority",

@@ -150,15 +150,41 @@ static void read_as_text(struct mime_reader *r, GMimeObject *object,
     out->as_text = text;
 }
 
-static void read_epilogue(struct mime_reader *r, GMimeObject *object, struct mime_entity *out)
+/* Most preambles only tell the users of old programs, in each sentence, that this is MIME. */
+static bool is_boilerplate(const char *preamble)
 {
-    struct slice octets = slice_str(g_mime_multipart_get_epilogue((GMimeMultipart *)object));
+    bool has_words = false, is_on_mime = false;
+
+    for (const char *c = preamble; *c; c++) {
+        has_words |= g_ascii_isalnum(*c) || (uint8_t)*c >= 0x80;
+        is_on_mime |= mime_name_in(c, "mime*|multipart*|multi-part*|mail reader*|mail client*");
+        if (c[1] && !(strchr(".!?\n", *c) && strchr(*c == '\n' ? "\r\n" : " \r\n", c[1])))
+            continue;
+        if (has_words && !is_on_mime)
+            return false;
+        has_words = is_on_mime = false;
+    }
+    return true;
+}
+
+/* Words before the first part join those behind the last, so that they are not taken for the
+ * letter. The preamble may be NULL. */
+static void read_epilogue(struct mime_reader *r, GMimeMultipart *object, const char *preamble,
+                          struct mime_entity *out)
+{
+    enum { BOILERPLATE_MAX = 500 };
+    const char *epilogue = g_mime_multipart_get_epilogue(object);
+    char *both = preamble && (strlen(preamble) > BOILERPLATE_MAX || !is_boilerplate(preamble))
+                     ? g_strjoin("\r\n", preamble, epilogue, NULL)
+                     : NULL;
+    struct slice octets = slice_str(both ? both : epilogue);
     struct ipm_source source = ipm_source_of(&octets);
     struct slice copy;
 
     if (text_trim(octets).len && mime_reader_load(r, &source, &copy))
         out->epilogue =
             mime_reader_trailing_text(r, source, mime_label_parameter(&out->type, "boundary"));
+    g_free(both);
 }
 
 static void read_multipart(struct mime_reader *r, GMimeObject *object,
@@ -166,7 +192,8 @@ static void read_multipart(struct mime_reader *r, GMimeObject *object,
 {
     const struct mime_enclosure inner = {
         g_mime_object_get_content_type_parameter(object, "boundary"), within->depth + 1, within};
-    const int count = g_mime_multipart_get_count((GMimeMultipart *)object);
+    GMimeMultipart *multipart = (GMimeMultipart *)object;
+    const int count = g_mime_multipart_get_count(multipart);
     struct mime_entity *parts, letter;
     const size_t before = read_preamble(r, object, &inner, out, &letter) ? 1 : 0;
 
@@ -178,7 +205,7 @@ static void read_multipart(struct mime_reader *r, GMimeObject *object,
     if (parts && before)
         *parts++ = letter;
     for (int i = 0; parts && !r->error && i < count; i++)
-        read_entity(r, g_mime_multipart_get_part((GMimeMultipart *)object, i), &inner, &parts[i]);
+        read_entity(r, g_mime_multipart_get_part(multipart, i), &inner, &parts[i]);
     if (parts && !r->error && count == 2 && mime_is(out, "multipart/appledouble"))
         name_apple_double(r, parts);
     if (before && mime_is(&letter, "text/plain"))
@@ -186,7 +213,7 @@ static void read_multipart(struct mime_reader *r, GMimeObject *object,
     /* The epilogue of a signed multipart is left out, because it would pass for a part of what is
      * signed. */
     if (!mime_is(out, "multipart/signed|multipart/encrypted"))
-        read_epilogue(r, object, out);
+        read_epilogue(r, multipart, before ? NULL : g_mime_multipart_get_prologue(multipart), out);
 }
 
 static void read_enclosed(struct mime_reader *r, GMimeMessagePart *object,

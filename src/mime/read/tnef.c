@@ -40,11 +40,14 @@ enum property {
     TEXT = 0x1000,
     RTF = 0x1009,
     HTML = 0x1013,
+    COMMENT = 0x3004,
     DATA = 0x3701,
     LONG_NAME = 0x3707,
     PATH = 0x3708,
     LONG_PATH = 0x370d,
     HTML_CODE_PAGE = 0x3fde,
+    FIRST_OF_FORMS = 0x6800, /* From here on a form or an add-in defines them. */
+    FIRST_UNSENT = 0x7c00,
     FIRST_NAMED = 0x8000
 };
 enum type { OBJECT = 0x0d, STRING = 0x1e, UNICODE = 0x1f, BINARY = 0x102, MULTIPLE = 0x1000 };
@@ -167,7 +170,9 @@ static struct property_value take_property(struct tnef *t, struct span *in)
     const uint32_t tag = take_number(t, in);
     const unsigned id = tag >> 16, type = tag & (MULTIPLE - 1), size = fixed_size(type);
     struct span value = {0};
-    const bool is_entered = id >= FIRST_NAMED && take_name(t, in);
+    const bool is_entered = id >= FIRST_NAMED
+                                ? take_name(t, in)
+                                : id == COMMENT || (id >= FIRST_OF_FORMS && id < FIRST_UNSENT);
     uint64_t count = size && !(tag & MULTIPLE) ? 1 : take_number(t, in);
 
     if (size) {

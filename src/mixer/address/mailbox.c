@@ -151,11 +151,7 @@ int address_mailbox_print(const struct address_mailbox *mailbox, struct arena *a
 
     buf_init(&text, 3 * LIMIT_ORADDR_TEXT);
     buf_text(&text, quote);
-    for (size_t i = 0; i < mailbox->local.len; i++) {
-        if (mailbox->local.p[i] == '"' || mailbox->local.p[i] == '\\')
-            buf_u8(&text, '\\');
-        buf_u8(&text, mailbox->local.p[i]);
-    }
+    buf_escaped(&text, mailbox->local, "\"\\");
     buf_printf(&text, "%s@%.*s", quote, SLICE_ARG(mailbox->domain));
     return address_keep(&text, arena, out);
 }

@@ -254,16 +254,6 @@ int address_map_add(struct address_map *map, const struct address_line *line, st
     return error ? error : add_row(map, line->table, &row);
 }
 
-static int add_line(void *map, const struct address_line *line, struct buf *why)
-{
-    return address_map_add(map, line, why);
-}
-
-int address_map_add_tables(struct address_map *map, struct slice text, struct buf *why)
-{
-    return address_tables_read(text, ADDRESS_TABLES, add_line, map, why);
-}
-
 int address_map_seal(struct address_map *map, struct buf *why)
 {
     static const char *const unique[ADDRESS_INDEXES] = {

@@ -43,9 +43,6 @@ struct address_line {
 int address_map_new(const struct address_options *options, struct address_map **out,
                     struct buf *why);
 int address_map_add(struct address_map *map, const struct address_line *line, struct buf *why);
-/* Adds the lines of a text in the format of RFC 2156 appendix F, in which "[domain-to-or]" and the
- * like begin the tables. */
-int address_map_add_tables(struct address_map *map, struct slice text, struct buf *why);
 int address_map_seal(struct address_map *map, struct buf *why);
 void address_map_free(struct address_map **map);
 

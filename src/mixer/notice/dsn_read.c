@@ -248,7 +248,8 @@ int mixer_dsn_to_x400(const struct mixer *m, const struct mixer_notice *notice,
     if (error || r.unreportable > 0)
         return error;
     if (r.findings.reports > 0)
-        *verdict = smtp_reply_make(250, "2.0.0", "passed on as a report");
+        *verdict = smtp_reply_make(250, "2.0.0",
+                                   "passed on as a report" MIXER_LEFT_OUT "its text for people");
     else if (r.outdated > 0)
         *verdict = smtp_reply_make(250, "2.0.0", "the result has been reported already");
     else if (r.delayed > 0)

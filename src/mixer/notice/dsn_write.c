@@ -53,7 +53,7 @@ static void put_reporting_mta(struct dsn *d)
     struct notice_writer *w = &d->w;
     int error = X4_OK;
     const struct ber_list internal = mts_internal_trace(&e->extensions, w->m->arena, &error);
-    const struct mts_internal_element *first = internal.items;
+    const struct mts_trace_element *first = internal.items;
 
     notice_note_error(w, error);
     if (e->trace.count == 0) {

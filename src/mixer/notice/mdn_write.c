@@ -109,13 +109,13 @@ static void put_advice(struct notice_writer *w, bool is_absence, const struct be
             (error = ipm_readable_text(&part, SIZE_MAX, w->m->arena, &text)) == X4_OK)
             utf8_put_safe(text, 0, &w->words);
         else
-            ber_dump_tree(member->raw, 1, NULL, &w->words);
+            ber_dump(NULL, member->raw, 1, NULL, &w->words);
         buf_u8(&w->words, '\n');
     } else if (ber_find(member->value, ber_type_or_name.tag, &formal) == X4_OK) {
         error = ber_decode(&ber_type_or_name, formal.raw, w->m->arena, &name, NULL, NULL);
         address = error ? NULL : notice_address(w, &name, ADDRESS_HEADING);
     } else {
-        ber_dump_tree(member->raw, 1, NULL, &w->words);
+        ber_dump(NULL, member->raw, 1, NULL, &w->words);
     }
     if (address)
         buf_printf(&w->words, " %s\n", address);
@@ -137,7 +137,7 @@ static void put_others(struct notice_writer *w, const struct ber_list *others)
         if ((!is_absence && !slice_eq(e->type, SLICE_LIT(CHANGE_OF_ADDRESS_ADVICE))) ||
             ber_single(e->value, &advice)) {
             buf_text(&w->words, "The notification is of a kind that the gateway does not know:\n");
-            ber_dump_tree(e->raw, 1, NULL, &w->words);
+            ber_dump(NULL, e->raw, 1, NULL, &w->words);
             continue;
         }
         buf_printf(&w->words, "The recipient %s:\n", is_absence ? "is away" : "has a new address");

@@ -32,7 +32,7 @@ static int last_seen(const struct mixer *m, const struct mts_envelope *subject, 
             mixer_utctime_read(e->info.arrival_time, m->now_ms, &outer);
     }
     for (size_t i = 0; i < internal.count; i++)
-        mixer_utctime_read(BER_ITEM(internal, struct mts_internal_element, i)->info.arrival_time,
+        mixer_utctime_read(BER_ITEM(internal, struct mts_trace_element, i)->info.arrival_time,
                            m->now_ms, &inner);
     *ms = inner.ms > outer.ms ? inner.ms : outer.ms;
     return error;

@@ -32,15 +32,6 @@ static void put_number(struct buf *value, size_t number)
     buf_u8(value, '\0');
 }
 
-static size_t count_items(struct slice value)
-{
-    size_t count = 0;
-
-    for (size_t i = 0; i < value.len; i++)
-        count += value.p[i] == '\0';
-    return count;
-}
-
 /* Takes the next string off a value. Returns NULL if it is empty, or if there is no more. */
 static const char *take_item(struct slice *value)
 {
@@ -242,7 +233,7 @@ int mixer_find_mail(const struct mixer *m, const struct mts_identifier *id,
     out->message_id = take_item(&value);
     out->date = take_item(&value);
     out->envid = take_item(&value);
-    out->recipient_count = count_items(value) / 3;
+    out->recipient_count = slice_count(value, '\0') / 3;
     out->recipients = arena_array(m->arena, out->recipient_count, sizeof(*out->recipients));
     if (!out->recipients)
         return X4_ENOMEM;
@@ -303,7 +294,7 @@ int mixer_find_request(const struct mixer *m, const char *message_id,
 
     if (!error)
         error = mixer_recall(m, MIXER_ROW_SUBJECT, name, &value);
-    *out = (struct mixer_sent_request){count_items(value) ? (const char *)value.p : NULL};
+    *out = (struct mixer_sent_request){slice_count(value, '\0') ? (const char *)value.p : NULL};
     take_item(&value);
     return error ? error : spell_path(m, take_item(&value), &out->reverse_path);
 }
@@ -433,7 +424,7 @@ int mixer_find_recipient(const struct mixer *m, struct slice envid, const char *
     if (error)
         return error;
     out->envelope = take_item(&value);
-    out->place_count = out->envelope ? count_items(value) : 0;
+    out->place_count = out->envelope ? slice_count(value, '\0') : 0;
     out->places = arena_array(m->arena, out->place_count, sizeof(*out->places));
     if (!out->places)
         return X4_ENOMEM;

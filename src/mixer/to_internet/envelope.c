@@ -31,23 +31,12 @@ enum envelope_content envelope_content(const struct mts_envelope *envelope)
 bool envelope_honours(const struct mts_extension *extension)
 {
     switch (mts_extension_id(extension).standard) {
-    case MTS_EXT_RECIPIENT_REASSIGNMENT_PROHIBITED:
-    case MTS_EXT_ORIGINATOR_REQUESTED_ALTERNATE_RECIPIENT:
-    case MTS_EXT_DL_EXPANSION_PROHIBITED:
-    case MTS_EXT_CONVERSION_WITH_LOSS_PROHIBITED:
-    case MTS_EXT_LATEST_DELIVERY_TIME:
-    case MTS_EXT_REQUESTED_DELIVERY_METHOD:
-    case MTS_EXT_ORIGINATOR_RETURN_ADDRESS:
-    case MTS_EXT_CONTENT_CORRELATOR:
-    case MTS_EXT_REDIRECTION_HISTORY:
-    case MTS_EXT_DL_EXPANSION_HISTORY:
-    case MTS_EXT_DL_EXEMPTED_RECIPIENTS:
-    case MTS_EXT_INTERNAL_TRACE_INFORMATION: return true;
+    case MTS_EXT_ORIGINATOR_RETURN_ADDRESS: return true;
     case MTS_EXT_PHYSICAL_FORWARDING_PROHIBITED:
     case MTS_EXT_PHYSICAL_FORWARDING_ADDRESS_REQUEST:
     case MTS_EXT_PROOF_OF_DELIVERY_REQUEST: /* ENUMERATED 0 asks for nothing */
         return slice_eq(extension->value, SLICE_LIT("\x0a\x01\x00"));
-    default: return false;
+    default: return mts_extension_is_served(mts_extension_id(extension).standard);
     }
 }
 

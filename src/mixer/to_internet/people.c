@@ -80,11 +80,7 @@ int mixer_add_descriptor(const struct mixer *m, const struct ipm_or_descriptor *
 static void add_telephone(struct buf *value, struct slice number)
 {
     buf_text(value, " (Tel ");
-    for (size_t i = 0; i < number.len && i < TELEPHONE_MAX; i++) {
-        if (number.p[i] && strchr("()\\\"", number.p[i]))
-            buf_u8(value, '\\');
-        buf_u8(value, number.p[i]);
-    }
+    buf_escaped(value, slice_sub(number, 0, TELEPHONE_MAX), "()\\\"");
     buf_u8(value, ')');
 }
 

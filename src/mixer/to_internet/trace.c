@@ -39,11 +39,7 @@ void trace_add_eits(struct buf *value, const struct mts_eits *eits)
 
 static bool marks_a_conversion(const struct mts_eits *eits)
 {
-    for (size_t i = 0; eits && i < eits->extended.count; i++) {
-        if (slice_eq(*BER_ITEM(eits->extended, struct slice, i), mixer_oid_eit))
-            return true;
-    }
-    return false;
+    return eits && ber_has_oid(&eits->extended, mixer_oid_eit);
 }
 
 unsigned trace_count_conversions(const struct ber_list *trace)
@@ -56,14 +52,15 @@ unsigned trace_count_conversions(const struct ber_list *trace)
     return passes;
 }
 
-static void add_actions(struct buf *value, const struct mts_mta_supplied *info)
+static void add_actions(struct buf *value, const struct mts_supplied *info)
 {
     if (info->attempted.which == MTS_ATTEMPTED_MTA) {
         buf_text(value, "; attempted MTA ");
         mime_add_word(value, info->attempted.mta);
-    } else if (info->attempted.which == MTS_ATTEMPTED_DOMAIN) {
+    } else if (info->attempted.which == MTS_ATTEMPTED_DOMAIN || info->attempted_domain) {
         buf_text(value, "; attempted MD ");
-        mts_gdi_print(&info->attempted.domain, value);
+        mts_gdi_print(info->attempted_domain ? info->attempted_domain : &info->attempted.domain,
+                      value);
     }
     buf_text(value, info->routing_action == MTS_REROUTED ? "; Rerouted" : "; Relayed");
     if (ber_bit(&info->other_actions, 1))
@@ -72,7 +69,7 @@ static void add_actions(struct buf *value, const struct mts_mta_supplied *info)
         buf_text(value, ", Redirected");
 }
 
-static void put_element(const struct mixer *m, const struct mts_internal_element *e,
+static void put_element(const struct mixer *m, const struct mts_trace_element *e,
                         struct buf *header)
 {
     struct mixer_time time;
@@ -100,27 +97,9 @@ static void put_element(const struct mixer *m, const struct mts_internal_element
     buf_free(&value);
 }
 
-static struct mts_internal_element without_mta(const struct mts_trace_element *e)
-{
-    struct mts_internal_element made = {
-        .gdi = e->gdi,
-        .info = {.arrival_time = e->info.arrival_time,
-                 .routing_action = e->info.routing_action,
-                 .deferred_time = e->info.deferred_time,
-                 .converted_eits = e->info.converted_eits,
-                 .other_actions = e->info.other_actions},
-    };
-
-    if (e->info.attempted_domain) {
-        made.info.attempted.which = MTS_ATTEMPTED_DOMAIN;
-        made.info.attempted.domain = *e->info.attempted_domain;
-    }
-    return made;
-}
-
 /* Does the internal element make the external one superfluous? Other actions are not compared:
  * the external one sums up those of all MTAs of the domain. */
-static bool repeats(const struct mts_internal_element *a, const struct mts_trace_element *b)
+static bool repeats(const struct mts_trace_element *a, const struct mts_trace_element *b)
 {
     return slice_eq(a->info.arrival_time, b->info.arrival_time) &&
            a->info.routing_action == b->info.routing_action &&
@@ -133,12 +112,11 @@ int mixer_put_trace(const struct mixer *m, const struct ber_list *trace,
 {
     int error;
     const struct ber_list internal = mts_internal_trace(extensions, m->arena, &error);
-    const struct mts_internal_element *mtas = internal.items;
+    const struct mts_trace_element *mtas = internal.items;
     size_t left = internal.count;
 
     for (size_t i = trace->count; i-- > 0;) {
         const struct mts_trace_element *domain = BER_ITEM(*trace, struct mts_trace_element, i);
-        const struct mts_internal_element nameless = without_mta(domain);
         bool repeated = false, actions_told = !mts_has_actions(&domain->info.other_actions);
 
         for (; left && mts_gdi_equal(&mtas[left - 1].gdi, &domain->gdi); left--) {
@@ -147,7 +125,7 @@ int mixer_put_trace(const struct mixer *m, const struct ber_list *trace,
             put_element(m, &mtas[left - 1], header);
         }
         if (!repeated || !actions_told)
-            put_element(m, &nameless, header);
+            put_element(m, domain, header);
     }
     while (left)
         put_element(m, &mtas[--left], header);

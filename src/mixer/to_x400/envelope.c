@@ -181,7 +181,7 @@ static struct ber_list trace(struct inbound *in, struct mts_eits eits)
 
 /* Turns a Received field into an element of the internal trace. The host name gets the prefix
  * "smtp:", because an X.400 MTA of the same name would otherwise see a loop. */
-static bool read_received(struct inbound *in, const char *value, struct mts_internal_element *out)
+static bool read_received(struct inbound *in, const char *value, struct mts_trace_element *out)
 {
     const char *by = mime_name_in(value, "by *") ? value : strcasestr(value, " by ");
     const char *date = strrchr(value, ';');
@@ -189,7 +189,7 @@ static bool read_received(struct inbound *in, const char *value, struct mts_inte
 
     if (!by || !date || sscanf(by, "%*s %27[-A-Za-z0-9.:]", name + strlen(name)) != 1)
         return false;
-    *out = (struct mts_internal_element){
+    *out = (struct mts_trace_element){
         .gdi = in->m->settings->own.gdi,
         .mta_name = slice_str(inbound_keep(in, name, strlen(name))),
         .info.arrival_time = slice_str(inbound_utctime(in, date + 1)),
@@ -199,14 +199,14 @@ static bool read_received(struct inbound *in, const char *value, struct mts_inte
 
 static void add_received(struct inbound *in, struct ber_list *extensions)
 {
-    struct mts_internal_element items[HISTORY_MAX + 1];
+    struct mts_trace_element items[HISTORY_MAX + 1];
     size_t first = HISTORY_MAX;
     int error;
     const struct ber_list own = mts_internal_trace(extensions, in->m->arena, &error);
 
     if (!inbound_ok(in, error))
         return;
-    items[first] = *BER_ITEM(own, struct mts_internal_element, 0);
+    items[first] = *BER_ITEM(own, struct mts_trace_element, 0);
     for (const struct mime_header_field *f = NULL;
          first && (f = mime_find_next(in->mail->message, "Received", f));)
         first -= read_received(in, f->text, &items[first - 1]);

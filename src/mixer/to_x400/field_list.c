@@ -12,6 +12,12 @@
 static const char USUAL[] =
     "Comments|Keywords|Resent-*|List-*|SIO-Label|X-Protective-Marking|MMHS-*";
 
+/* These fields only tell which programs have handled the mail. Nearly every mail has some, and
+ * would need a heading extension for them alone, so only the strict mapping carries them. */
+static const char ROUTINE[] =
+    "X-Mailer|User-Agent|X-MimeOLE|Thread-*|Accept-Language|Autocrypt|X-Received|X-Originating-*|"
+    "X-OriginatorOrg|X-MS-*|X-Microsoft-*|X-Forefront-*|X-Google-*|X-Gm-*|X-Mozilla-*|X-Virus-*";
+
 /* These fields have a place of their own in the heading or the envelope. */
 static const char MAPPED[] =
     "From|Sender|Reply-To|To|Cc|Subject|Date|Message-ID|In-Reply-To|References|Supersedes|"
@@ -28,7 +34,7 @@ static const char NEVER[] =
     "Bcc|Resent-Bcc|Delivered-To|X-Original-To|Envelope-To|Original-Recipient|"
     "Disposition-Notification-*|Return-Receipt-To|X-Confirm-Reading-To|"
     "Received*|Return-Path|DKIM-*|ARC-*|Authentication-*|X-Spam-*|X400-*|Message-Type|Discarded-*|"
-    "Original-Encoded-Information-Types";
+    "Original-Encoded-Information-Types|X-Envelope-*|X-Rcpt-*|Apparently-To|X-Apparently-To";
 
 static void add_label(struct buf *value, const struct mime_label *label)
 {
@@ -131,14 +137,12 @@ static bool is_unserved_request(const struct inbound *in, const struct mime_enti
             !scan_is(slice_str(field->mailboxes->address), in->mail->envelope->reverse_path));
 }
 
-static bool is_listed(const struct inbound *in, const struct mime_header_field *field,
-                      const char *cut)
+static bool is_wanted(const struct mime_header_field *field, const char *cut)
 {
     const char *name = field->name;
 
     return !mime_name_in(name, NEVER) && (mime_name_in(name, USUAL) || mime_name_in(name, cut) ||
-                                          (field->original && mime_name_in(name, WITH_TEXT)) ||
-                                          (in->strict && !mime_name_in(name, MAPPED)));
+                                          (field->original && mime_name_in(name, WITH_TEXT)));
 }
 
 struct ipm_strings inbound_heading_fields(struct inbound *in, const struct mime_entity *message,
@@ -146,12 +150,23 @@ struct ipm_strings inbound_heading_fields(struct inbound *in, const struct mime_
 {
     struct buf list = inbound_list();
     struct ipm_strings out;
+    int is_edi = -1; /* not known yet. On a way that knows only P2, the fields become a text. */
 
     for (size_t i = 0; i < message->field_count; i++) {
-        if (is_listed(in, &message->fields[i], cut) ||
-            is_our_result(in, message, &message->fields[i]) ||
-            is_unserved_request(in, message, &message->fields[i]))
+        const struct mime_header_field *f = &message->fields[i];
+        bool is_carried = is_wanted(f, cut) || is_our_result(in, message, f) ||
+                          is_unserved_request(in, message, f);
+
+        if (!is_carried && (mime_name_in(f->name, NEVER) || mime_name_in(f->name, MAPPED)))
+            continue;
+        if (!is_carried && !mime_name_in(f->name, ROUTINE)) {
+            is_edi = is_edi < 0 ? inbound_has_interchange(in, message) : is_edi;
+            is_carried = !is_edi;
+        }
+        if ((is_carried || in->strict) && !in->m->settings->no_extra_fields)
             add_field(in, message, i, &list);
+        else
+            inbound_leave_out(in, f->name);
     }
     out.items = inbound_items(in, &list, sizeof(*out.items), &out.count);
     return out;

@@ -342,7 +342,7 @@ struct ipm_message inbound_heading(struct inbound *in, const struct mime_entity 
     h.out.extensions.incomplete_copy = mime_find(message, "Incomplete-Copy") != NULL;
     map_date(&h);
     cut = buf_cstr(&h.cut);
-    if (inbound_ok(in, h.cut.error) && !in->m->settings->no_extra_fields)
+    if (inbound_ok(in, h.cut.error))
         h.out.extensions.fields = inbound_heading_fields(in, message, cut);
     buf_free(&h.cut);
     return h.out;

@@ -7,6 +7,8 @@
 #include "base/limits.h"
 #include "mixer/date.h"
 
+#include <stdio.h>
+
 bool inbound_ok(struct inbound *in, int error)
 {
     if (!in->error)
@@ -88,4 +90,12 @@ bool inbound_prohibits(const struct inbound *in, const char *field)
 bool inbound_is_bulk(const struct inbound *in)
 {
     return mime_find_word(in->mail->message, "Precedence", "bulk|junk|list") >= 0;
+}
+
+void inbound_leave_out(struct inbound *in, const char *what)
+{
+    const size_t len = strlen(in->left_out);
+
+    snprintf(in->left_out + len, sizeof(in->left_out) - len, "%s%s", len ? ", " : MIXER_LEFT_OUT,
+             what);
 }

@@ -30,11 +30,12 @@ struct inbound {
     bool lost;          /* a file has lost its name or type */
     bool has_mime_part; /* an encoded information type that ipm/ does not know */
     unsigned made_ids;
-    bool is_protected;           /* within signed mail, whose original comes along as a whole */
-    bool without_files;          /* large files are only in that original, for lack of room */
-    uint64_t rendered;           /* octets of text that HTML has given */
-    uint64_t effort;             /* of all renditions of HTML, also those made only to compare */
-    struct inbound_names *names; /* of the body that is being made */
+    bool is_protected;              /* within signed mail, whose original comes along as a whole */
+    bool without_files;             /* large files are only in that original, for lack of room */
+    uint64_t rendered;              /* octets of text that HTML has given */
+    uint64_t effort;                /* of all renditions of HTML, also those made only to compare */
+    struct inbound_names *names;    /* of the body that is being made */
+    char left_out[SMTP_REPLY_TEXT]; /* for the verdict */
     int error;
 };
 
@@ -52,6 +53,7 @@ struct inbound_copy {
 
 /* Notes the error; true while there has been none. */
 bool inbound_ok(struct inbound *in, int error);
+void inbound_leave_out(struct inbound *in, const char *what);
 /* A copy in the arena, with a NUL behind it; NULL after a failure. */
 void *inbound_keep(struct inbound *in, const void *value, size_t size);
 /* inbound_list() returns a buffer in which the items of a list are collected. inbound_items() moves
@@ -81,6 +83,8 @@ struct slice inbound_as_name(struct inbound *in, const struct mime_mailbox *mail
 /* "Name: value" in printing ASCII; NULL after a failure. */
 const char *inbound_field(struct inbound *in, const struct mime_entity *entity,
                           const struct mime_header_field *field);
+/* EDI goes to a program, which may take any further text for a second interchange. */
+bool inbound_has_interchange(struct inbound *in, const struct mime_entity *entity);
 /* Makes the rfc-822-field-list of a heading. cut names the fields that belong there because the
  * heading does not hold them in full, as in "To|Subject". */
 struct ipm_strings inbound_heading_fields(struct inbound *in, const struct mime_entity *message,

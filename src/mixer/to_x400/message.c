@@ -201,7 +201,7 @@ static struct smtp_reply write_copy(struct posting *p, struct inbound *in,
         return refusal_at_limit(in);
     if (inbound_ok(in, mixer_note_mail(p->in.m, in->mail, &apdu)))
         inbound_ok(in, p->sink->take(p->sink->ctx, &apdu));
-    return smtp_reply_make(250, "2.0.0", "passed to X.400");
+    return smtp_reply_make(250, "2.0.0", "passed to X.400%s", in->left_out);
 }
 
 /* Each copy has an arena of its own. */

@@ -495,6 +495,8 @@ static void add_unpacked(struct inbound *in, const struct mime_entity *leaf, str
         if (!inbound_is_shown(&leaf->packed[i], INBOUND_LETTERS))
             inbound_add_leaf(in, &leaf->packed[i], parts);
     }
+    if (leaf->is_winmail && leaf->unpacked && parts->len)
+        inbound_leave_out(in, "Outlook's properties in winmail.dat");
     if (leaf->is_winmail && !leaf->unpacked)
         add_winmail(in, leaf, parts);
     else if (!leaf->unpacked || !parts->len)

@@ -21,11 +21,7 @@ static void put_number(struct buf *b, uint64_t value)
 
 static uint64_t take_number(struct cursor *c)
 {
-    uint64_t value = 0;
-
-    for (size_t i = 0; i < sizeof(value); i++)
-        value = value << 8 | cursor_u8(c);
-    return value;
+    return slice_big_endian(cursor_take(c, sizeof(uint64_t)));
 }
 
 static void put_name(struct buf *b, struct slice name)

@@ -83,7 +83,8 @@ static void make_limits(struct mta_settings *s)
 
 static bool lists_senders(const struct conf_object *o)
 {
-    return o && (json_array_size(json_object_get(o->json, "accept-from")) ||
+    return o && (o->class_->id == CONF_GATEWAY ||
+                 json_array_size(json_object_get(o->json, "accept-from")) ||
                  json_array_size(json_object_get(o->json, "originators")));
 }
 

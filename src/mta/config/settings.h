@@ -29,7 +29,7 @@ struct mta_settings {
     bool keep_message_events;
     bool track_subjects;
     bool has_lists, has_contacts;
-    int sender_lists; /* the objects that have accept-from or originators */
+    int sender_lists; /* the objects that have accept-from, originators or relay-from */
     bool archive;
     int64_t archive_ms;
     char token[9]; /* of local identifiers, from the MTA name */

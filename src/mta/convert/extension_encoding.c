@@ -115,7 +115,7 @@ static bool stayed_in(const struct ber_list *trace, const struct mts_gdi *domain
 static bool is_written_in(const struct mta_work *w, const struct mts_gdi *domain, bool is_strict)
 {
     const struct ber_list trace = mts_internal_trace(mts_apdu_extensions(&w->apdu), w->arena, NULL);
-    const struct mts_internal_element *steps = trace.items;
+    const struct mts_trace_element *steps = trace.items;
 
     for (size_t i = 0; i < trace.count; i++) {
         if (!mts_gdi_equal(&steps[i].gdi, domain) ||

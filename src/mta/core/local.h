@@ -19,8 +19,9 @@ struct mta_delivery {
     uint32_t recipient; /* index in the envelope; 0 for a report */
     uint64_t content_len;
     int64_t now_ms;
-    bool test_only; /* a probe: only check whether it could be delivered */
-    bool no_limits; /* a dead letter: accept it whatever it is */
+    bool test_only;   /* a probe: only check whether it could be delivered */
+    bool no_limits;   /* a dead letter: accept it whatever it is */
+    bool is_borrowed; /* the name of its originator */
 };
 
 enum { MTA_BORROWED_ORIGINATOR = 1, MTA_BORROWED_LIST = 2 };

@@ -44,6 +44,13 @@ void mta_names_note_exit(struct mta_work *w)
     }
 }
 
+/* All mail of our own mailboxes begins here. So if tracking does not know a message in such a name,
+ * no list or deputy can have brought it back, whatever its histories say. */
+static bool begins_here(struct mta_work *w)
+{
+    return mta_work_mailbox(w, &sender(w, 0)->address) != NULL;
+}
+
 /* Do the histories say that a list or a recipient behind the connector has passed the message on?
  * One recipient stands for all, since a peer that lies about one can lie about all. */
 static bool is_passed_on(struct mta_work *w, const struct conf_object *connector)
@@ -70,6 +77,8 @@ static bool seems_passed_on(struct mta_work *w)
     const struct mts_envelope *env = mta_work_envelope(w);
     bool seems = mta_lookup_first_track(mta_work_lookups(w), slice_str(w->mts_id)) != MTS_NO_TIME;
 
+    if (begins_here(w))
+        return seems;
     for (size_t i = 0; i < env->trace.count && !seems; i++)
         seems =
             mts_has_actions(&BER_ITEM(env->trace, struct mts_trace_element, i)->info.other_actions);
@@ -127,7 +136,7 @@ bool mta_names_admit(struct mta_work *w)
         return true;
     is_refused = conf_count(connector, "originators") > 0;
     /* A history is only the peer's word, which must not get a name past its originators. */
-    if (!is_refused && is_passed_on(w, connector))
+    if (!is_refused && !begins_here(w) && is_passed_on(w, connector))
         return true;
     if (is_warning_due(w, owner, is_refused))
         MTA_WORK_EVENT(w, is_refused ? EVENT_ORIGINATOR_REFUSED : EVENT_ORIGINATOR_BORROWED,

@@ -128,7 +128,7 @@ static enum mts_loop check_loop(struct mta_work *w, const struct ber_list *trace
     enum mts_loop loop = mts_loop_check(&own, trace, internal, elsewhere, &limits);
 
     for (size_t i = 0; i < internal->count && loop == MTS_LOOP_NONE; i++) {
-        own.mta_name = BER_ITEM(*internal, struct mts_internal_element, i)->mta_name;
+        own.mta_name = BER_ITEM(*internal, struct mts_trace_element, i)->mta_name;
         if (mta_has_own_name(s, own.mta_name))
             loop = mts_loop_check(&own, trace, internal, elsewhere, &limits);
     }

@@ -29,12 +29,6 @@ struct expansion {
     size_t next, served; /* members */
 };
 
-static bool is_redirected(const struct mta_work *w, size_t i)
-{
-    return mts_extension_find(&mta_work_fields(w, i)->extensions, MTS_EXT_REDIRECTION_HISTORY) !=
-           NULL;
-}
-
 static void refuse(struct mta_work *w, uint32_t i, const struct conf_object *list,
                    int64_t diagnostic, const char *why)
 {
@@ -287,7 +281,7 @@ static const struct mta_redirectors *redirectors_of(struct mta_work *w, const st
     const struct mta_claim named = {.fact = MTA_FACT_SERVED, .party = x->list->dn};
     struct mta_redirectors *last;
 
-    if (!is_redirected(w, x->recipient) || mta_claim_exists(w, named))
+    if (!mta_is_redirected(w, x->recipient) || mta_claim_exists(w, named))
         return w->routing.redirectors;
     last = mta_work_array(w, 1, sizeof(*last));
     if (last)
@@ -367,12 +361,12 @@ static bool reaches_nobody(struct mta_work *w, const struct conf_object *list)
 static void end_second_visit(struct mta_work *w, uint32_t i, const struct conf_object *list,
                              bool is_loop)
 {
-    if (is_redirected(w, i) && !w->next_history.is_courtesy_copy &&
+    if (mta_is_redirected(w, i) && !w->next_history.is_courtesy_copy &&
         !mta_list_deputy_has_taker(w, i, list)) {
         mta_fail_recipient(w, i, MTS_UNABLE_TO_TRANSFER, MTS_REDIRECTION_LOOP_DETECTED,
                            "redirected to a list whose members all lead back to it");
     } else if (is_loop) {
-        if (!is_redirected(w, i))
+        if (!mta_is_redirected(w, i))
             log_loop(w, list, mta_work_recipient(w, i));
         mta_dedup_spare_copy(w, i, list->dn);
     } else {
@@ -405,7 +399,7 @@ static void decide(struct mta_work *w, uint32_t i, const struct conf_object *lis
     arena_free(&scratch);
     if (is_loop || mta_dedup_has_copy(w, i, list->dn)) {
         end_second_visit(w, i, list, is_loop);
-    } else if (is_redirected(w, i) && reaches_nobody(w, list)) {
+    } else if (mta_is_redirected(w, i) && reaches_nobody(w, list)) {
         refuse(w, i, list, MTS_DL_EXPANSION_FAILURE, MTA_TO_AN_EMPTY_LIST);
     } else if (accepts(w, i, list, history.count)) {
         if (w->kind == STORE_PROBE)

@@ -235,7 +235,7 @@ static const char *read_trace_start(struct mta_work *w)
     arena_init(&scratch, MTA_ARENA);
     trace = mts_internal_trace(&mta_work_envelope(w)->extensions, &scratch, &error);
     if (!error && trace.count > 0) {
-        const struct mts_internal_element *first = BER_ITEM(trace, struct mts_internal_element, 0);
+        const struct mts_trace_element *first = BER_ITEM(trace, struct mts_trace_element, 0);
 
         start = arena_printf(w->arena, "%.*s %.*s", SLICE_ARG(first->info.arrival_time),
                              SLICE_ARG(first->mta_name));

@@ -141,7 +141,7 @@ static bool is_unnamed(struct mta_work *w)
     return w->next_history.is_courtesy_copy || mta_work_is_expanded(w);
 }
 
-static bool is_redirected(const struct mta_work *w, uint32_t recipient)
+bool mta_is_redirected(const struct mta_work *w, uint32_t recipient)
 {
     return mts_extension_find(&mta_work_fields(w, recipient)->extensions,
                               MTS_EXT_REDIRECTION_HISTORY) != NULL;
@@ -160,7 +160,7 @@ bool mta_dedup_has_under_other_name(struct mta_work *w, uint32_t recipient, cons
     if (w->kind != STORE_MESSAGE || !is_unnamed(w))
         return false;
     return holds(w, dn, MTA_FACT_FOR_UNNAMED) ||
-           (is_redirected(w, recipient) &&
+           (mta_is_redirected(w, recipient) &&
             (holds(w, dn, MTA_FACT_SERVED) || holds(w, dn, MTA_FACT_FOR_NAMED)));
 }
 
@@ -168,7 +168,7 @@ void mta_dedup_note_other_name(struct mta_work *w, uint32_t recipient, const cha
 {
     const enum mta_fact fact = is_unnamed(w) ? MTA_FACT_FOR_UNNAMED : MTA_FACT_FOR_NAMED;
 
-    if (is_redirected(w, recipient))
+    if (mta_is_redirected(w, recipient))
         mta_claim_add(w, (struct mta_claim){.fact = fact, .party = dn});
 }
 

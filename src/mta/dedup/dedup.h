@@ -54,3 +54,4 @@ bool mta_dedup_has_arrived(struct mta_work *work);
 /* Removes from a report the results that the originator has already been told. Returns false if
  * none is left. */
 bool mta_dedup_filter_report(struct mta_work *work);
+bool mta_is_redirected(const struct mta_work *work, uint32_t recipient); /* by its history */

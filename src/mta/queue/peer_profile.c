@@ -5,6 +5,7 @@
 #include "mta/queue/peer_profile.h"
 
 #include "base/json.h"
+#include "mta/config/next_hop.h"
 #include "mta/core/notes.h"
 #include "mta/core/state.h"
 #include "mta/queue/queue.h"
@@ -12,8 +13,10 @@
 #define TOPIC SLICE_LIT("peer")
 
 /* The lowest bits of a packed profile are its traits. Release 0.3 also stored what it had only
- * guessed; that lacks PACKED_SHOWN, and has higher bits. */
+ * guessed; that lacks PACKED_SHOWN, and has bits up to 39. And it took explicit tags in relayed
+ * mail for shown, so those count only with PACKED_WRITTEN. */
 enum { PACKED_SHOWN = 1 << 5 };
+#define PACKED_WRITTEN (INT64_C(1) << 40)
 
 int64_t mta_profile_traits(const struct mta_peer_profile *profile)
 {
@@ -23,7 +26,11 @@ int64_t mta_profile_traits(const struct mta_peer_profile *profile)
 
 int64_t mta_profile_pack(const struct mta_peer_profile *profile)
 {
-    return mta_profile_traits(profile) | (profile->reads != MTA_READS_UNKNOWN ? PACKED_SHOWN : 0);
+    const int64_t traits = mta_profile_traits(profile);
+
+    if (profile->reads == MTA_READS_UNKNOWN)
+        return traits | (profile->has_sent_explicit ? PACKED_SHOWN | MTA_READS_EXPLICIT : 0);
+    return traits | PACKED_SHOWN | (profile->reads == MTA_READS_EXPLICIT ? PACKED_WRITTEN : 0);
 }
 
 bool mta_profile_is_shown(int64_t packed)
@@ -33,9 +40,11 @@ bool mta_profile_is_shown(int64_t packed)
 
 void mta_profile_merge(struct mta_peer_profile *profile, int64_t packed)
 {
-    const int64_t reads = packed & MTA_TRAIT_READS;
+    const int64_t reads = mta_profile_is_shown(packed) ? packed & MTA_TRAIT_READS : 0;
 
-    if (mta_profile_is_shown(packed) && (reads == MTA_READS_ALL || reads == MTA_READS_EXPLICIT))
+    if (reads == MTA_READS_EXPLICIT && !(packed & PACKED_WRITTEN))
+        profile->has_sent_explicit = true;
+    else if (reads == MTA_READS_ALL || reads == MTA_READS_EXPLICIT)
         profile->reads = (enum mta_reads)reads;
     if (packed & (MTA_TRAIT_HEARD | MTA_TRAIT_ELSEWHERE)) {
         profile->heard = true;
@@ -59,9 +68,8 @@ static void saved(void *ctx, int result)
  * in the note as well. */
 void mta_profile_save(struct mta *mta, struct mta_queue *queue)
 {
-    const int64_t packed = mta->node.ops->shares_queues && queue->profile.reads == MTA_READS_UNKNOWN
-                               ? 0
-                               : mta_profile_pack(&queue->profile);
+    const int64_t whole = mta_profile_pack(&queue->profile);
+    const int64_t packed = mta->node.ops->shares_queues && !mta_profile_is_shown(whole) ? 0 : whole;
     char key[CONF_DN_MAX + 1];
     struct store_txn *txn;
 
@@ -85,10 +93,14 @@ static void load_note(struct mta *mta, struct slice note)
     json_t *json = x4_json_parse(note);
     const char *dn = x4_json_text(json, "connector");
     struct mta_queue *queue = dn ? mta_queue_of(mta, dn) : NULL;
+    struct mta_next_hop hop;
 
     if (queue) {
         queue->profile.stored = x4_json_int(json, "traits");
         mta_profile_merge(&queue->profile, queue->profile.stored);
+        if (queue->profile.has_sent_explicit && mta_describe_next_hop(mta, dn, &hop) &&
+            hop.extensions == CONF_EXTENSIONS_AUTO)
+            LOG_EVENT(mta->log, mta_wall(mta), EVENT_ENCODING_UNPROVED, EV_STR("connector", dn));
     }
     json_decref(json);
 }

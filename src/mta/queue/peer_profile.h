@@ -21,9 +21,10 @@ enum mta_reads {
 };
 
 struct mta_peer_profile {
-    enum mta_reads reads; /* as the peer has proved it */
-    bool heard;           /* it has sent something, so we know its domain */
-    bool elsewhere;       /* that domain is not ours */
+    enum mta_reads reads;   /* as the peer has proved it */
+    bool heard;             /* it has sent something, so we know its domain */
+    bool elsewhere;         /* that domain is not ours */
+    bool has_sent_explicit; /* says release 0.3, but it may only have relayed that */
 
     /* The rest is in memory only. */
     int64_t stored;          /* mta_profile_pack() of the note; negative: its commit has failed */

@@ -80,13 +80,14 @@ static bool may_reroute(const struct mta *mta, const struct mta_item *item, bool
 static bool decide_rerouting(struct mta_work *w, const struct mta_command *r)
 {
     const int most = r->why.max_attempts < 0 ? MTA_REROUTES / 2 : MTA_REROUTES;
+    const bool is_reserve = most < MTA_REROUTES && w->recipients.history.reroutes >= most;
 
     if (!mta_dedup_has_arrived(w) && w->recipients.history.reroutes < most && reroute(w)) {
         MTA_WORK_EVENT(w, EVENT_REROUTED, EV_STR("mts-id", w->mts_id),
                        EV_STR("connector", w->replaced->queue->dn), EV_STR("detail", r->why.text));
         return true;
     }
-    if (!w->error && !mta_lookups_are_incomplete(mta_work_lookups(w)))
+    if (!w->error && !is_reserve && !mta_lookups_are_incomplete(mta_work_lookups(w)))
         w->replaced->no_route = w->mta->route_changes;
     if (!r->or_return || w->decision->rounds == 1)
         return false;

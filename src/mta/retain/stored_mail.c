@@ -6,6 +6,8 @@
 #include "mta/spool/damage.h"
 #include "store/record.h"
 
+#include <stdio.h>
+
 enum { FIRST_READ = 4096, GROWTH = 16 };
 
 static int read_beginning(struct mta_mail *m, struct store *store, size_t len, struct slice *out)
@@ -88,4 +90,29 @@ void mta_mail_clear(struct mta_mail *m)
 {
     arena_free(&m->arena);
     *m = (struct mta_mail){.head_len = 0};
+}
+
+static int read_content(void *ctx, uint64_t offset, void *to, size_t len, size_t *got)
+{
+    struct mta_stored_content *c = ctx;
+
+    if (len && offset + len <= c->head.len) {
+        memcpy(to, c->head.p + offset, len);
+        *got = len;
+        return X4_OK;
+    }
+    c->read += len > LIMIT_CHUNK ? len : LIMIT_CHUNK;
+    return store_read_content(c->reader, c->object_id, offset, to, len, got);
+}
+
+struct ipm_source mta_stored_source(struct mta_stored_content *content, uint64_t len)
+{
+    return (struct ipm_source){.read = read_content, .ctx = content, .len = len};
+}
+
+struct slice mta_borrowed_mark(const struct store_delivery *entry, char to[MTA_BORROWED_MARK])
+{
+    snprintf(to, MTA_BORROWED_MARK, "borrowed %lld %lld", (long long)entry->object_id,
+             (long long)entry->delivered_ms);
+    return slice_str(to);
 }

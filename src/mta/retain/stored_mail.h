@@ -29,3 +29,17 @@ int mta_mail_read(struct mta_mail *mail, struct store *store, int64_t object_id,
  * content. It reads more only if the heading is longer. */
 int mta_mail_take(struct mta_mail *mail, struct store *store, const struct store_row *row);
 void mta_mail_clear(struct mta_mail *mail);
+
+/* A stored content, for readers that skip about in it. */
+struct mta_stored_content {
+    struct store *reader;
+    int64_t object_id;
+    struct slice head; /* what is in memory of its beginning */
+    size_t read;       /* octets that came from the store */
+};
+struct ipm_source mta_stored_source(struct mta_stored_content *content, uint64_t len);
+
+/* An entry has no member that could tell x400drop that the name of its originator is borrowed. So
+ * the store keeps this mark among its digests. */
+enum { MTA_BORROWED_MARK = 64, MTA_BORROWED_MARK_DAYS = 366 };
+struct slice mta_borrowed_mark(const struct store_delivery *entry, char to[MTA_BORROWED_MARK]);

@@ -216,13 +216,14 @@ static void move_text(json_t *detail, const char *name, struct buf *text)
 }
 
 /* Adds the further details that an MTA for air navigation must log (ICAO Doc 9880 IIB, 3.2.3). */
-static json_t *describe(const struct mta_work *w, json_t *detail)
+static json_t *describe(const struct mta_work *w, struct slice excerpt, json_t *detail)
 {
     const struct mts_envelope *env = mts_apdu_envelope(&w->apdu);
-    const struct mts_marking marking = mts_marking_of_apdu(&w->apdu);
+    struct mts_marking marking = mts_marking_of_apdu(&w->apdu);
     struct buf text;
 
     buf_init(&text, LIMIT_ORADDR_TEXT);
+    ipm_excerpt_labels(excerpt, &marking);
     if (marking.rank)
         json_object_set_new(detail, "security-label", json_string(marking.words));
     if (env)
@@ -241,7 +242,8 @@ static json_t *describe(const struct mta_work *w, json_t *detail)
 void mta_track_arrival(struct mta_work *w, struct mta_submitter by, struct slice beginning,
                        const struct ats *ats)
 {
-    uint8_t excerpt[IPM_EXCERPT_MAX];
+    uint8_t octets[IPM_EXCERPT_MAX];
+    const struct slice excerpt = slice_make(octets, ipm_excerpt(beginning, octets));
     const bool submitted = *w->source == '\0';
     const struct mts_envelope *env = mts_apdu_envelope(&w->apdu);
     const bool has_subject = w->mta->settings->track_subjects && w->kind == STORE_MESSAGE && env &&
@@ -265,9 +267,9 @@ void mta_track_arrival(struct mta_work *w, struct mta_submitter by, struct slice
     if (env && env->content_identifier.len && w->mta->settings->track_subjects)
         json_object_set_new(detail, "content-id", peer_text(env->content_identifier));
     /* The report on a relayed message may take another way back, so none is awaited. */
-    track_with_recipients(w, submitted ? "submitted" : "transfer-in", describe(w, detail),
+    track_with_recipients(w, submitted ? "submitted" : "transfer-in", describe(w, excerpt, detail),
                           env && submitted ? list_report_requests(w, env) : NULL,
-                          slice_make(excerpt, has_subject ? ipm_excerpt(beginning, excerpt) : 0));
+                          has_subject ? excerpt : SLICE_NONE);
     if (w->kind == STORE_REPORT)
         track_results(w);
 }
@@ -289,7 +291,7 @@ static void track_made(struct mta_work *w, bool delivered)
             json_pack("{s:s, s:s}", "report-type", delivered ? "delivery" : "non-delivery",
                       "destination", mta_work_recipient(w, 0));
 
-        mta_track_recipients(w->mta, w->txn, &t, describe(w, detail));
+        mta_track_recipients(w->mta, w->txn, &t, describe(w, SLICE_NONE, detail));
     }
     json_decref(t.recipients);
 }

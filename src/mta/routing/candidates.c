@@ -8,6 +8,7 @@
 #include "mta/config/restrictions.h"
 #include "mta/config/settings.h"
 #include "mta/core/state.h"
+#include "mta/routing/name_owner.h"
 #include "mts/label.h"
 #include "p1/p1_out.h"
 
@@ -72,7 +73,12 @@ static enum mta_no_route obstacle(struct mta *mta, const struct mta_next_hop *ho
     const struct mta_senders senders = {query->sent_as, query->borrowed};
     enum mta_permission permission =
         hop->restricted ? mta_permission(mta, hop->restricted, senders) : MTA_PERMITTED;
+    const int relay = query->sent_as && query->borrowed & MTA_BORROWED_ORIGINATOR
+                          ? mta_check_nameless_relay(mta, hop, query->to)
+                          : X4_OK;
 
+    if (relay)
+        permission = relay == X4_ENOMEM ? MTA_PERMISSION_NOMEM : MTA_BORROWED;
     if (hop->restricted && permission == MTA_PERMITTED && redirect)
         permission = mta_permission_redirected(mta, hop->restricted, redirect);
     if (hop->restricted && permission == MTA_PERMITTED)

@@ -10,6 +10,7 @@
 
 struct arrival {
     struct mta_work *work;
+    int *error;
     const struct mta_settings *settings;
     const struct conf_object *connector;
     struct mta_next_hop hop;
@@ -20,7 +21,7 @@ struct arrival {
 static bool is_ok(struct arrival *a, int error)
 {
     if (error == X4_ENOMEM && !a->arena.full)
-        a->work->error = error;
+        *a->error = error;
     return !error;
 }
 
@@ -72,8 +73,9 @@ static bool is_same_peer(const struct arrival *a, const struct conf_object *conn
                            slice_str(a->hop.mta_name));
 }
 
-/* An Internet gateway brings the mail of our own users whom the mail server has authenticated. */
-static bool is_from_gateway(struct arrival *a)
+/* The Internet gateway that the peer is, or NULL. It brings the mail of our own users whom the mail
+ * server has authenticated. */
+static const struct conf_object *gateway_of(struct arrival *a)
 {
     const struct directory *d = a->settings->directory;
 
@@ -83,13 +85,13 @@ static bool is_from_gateway(struct arrival *a)
         struct or_address anybody;
 
         if (own && is_same_peer(a, own))
-            return true;
+            return o;
         if (!own && is_ok(a, conf_gateway_sample_address(d, o, &a->arena, &anybody)))
             spaces = spaces_of(a, &anybody);
         if (is_specific(a, &spaces) && leads_to_peer(a, &spaces.items[0]))
-            return true;
+            return o;
     }
-    return false;
+    return NULL;
 }
 
 /* An AFTN gateway writes in the name of its control position. If none of our connectors
@@ -124,8 +126,8 @@ static bool is_from_other_site(struct arrival *a, bool is_in_own_domain)
                                                    !mta_has_only_foreign_spaces(a->connector, own);
 
     if (is_in_own_domain)
-        return is_inside || a->hop.own_domain_beyond || is_from_gateway(a);
-    return is_inside && !mts_trace_begins_with(trace, own) && !is_from_gateway(a);
+        return is_inside || a->hop.own_domain_beyond || gateway_of(a);
+    return is_inside && !mts_trace_begins_with(trace, own) && !gateway_of(a);
 }
 
 static const struct conf_object *remote_owner(struct arrival *a, const struct or_address *address)
@@ -179,7 +181,7 @@ static const struct conf_object *find_owner(struct arrival *a, const struct or_n
     if (conf_count(a->connector, "originators"))
         return is_listed(a, name) ? NULL : is_local ? s->server : a->connector;
     if (is_local)
-        owner = is_from_gateway(a) ? NULL : s->server;
+        owner = gateway_of(a) ? NULL : s->server;
     else
         owner = remote_owner(a, &party.name.address);
     return owner && !is_from_position(a, name) ? owner : NULL;
@@ -188,7 +190,7 @@ static const struct conf_object *find_owner(struct arrival *a, const struct or_n
 const struct conf_object *mta_name_owner(struct mta_work *w, const struct conf_object *connector,
                                          const struct or_name *name)
 {
-    struct arrival a = {w, w->mta->settings, connector};
+    struct arrival a = {w, &w->error, w->mta->settings, connector};
     const struct conf_object *owner;
 
     mta_describe_next_hop(w->mta, connector->dn, &a.hop);
@@ -196,4 +198,19 @@ const struct conf_object *mta_name_owner(struct mta_work *w, const struct conf_o
     owner = find_owner(&a, name);
     arena_free(&a.arena);
     return owner;
+}
+
+int mta_check_nameless_relay(struct mta *mta, const struct mta_next_hop *hop,
+                             const struct or_address *to)
+{
+    int error = X4_OK;
+    struct arrival a = {.error = &error, .settings = mta->settings, .hop = *hop};
+    const struct conf_object *gateway;
+
+    arena_init(&a.arena, LIMIT_ENVELOPE_ARENA);
+    gateway = gateway_of(&a);
+    if (gateway)
+        error = conf_gateway_check_open(a.settings->directory, gateway, to, &a.arena);
+    arena_free(&a.arena);
+    return error;
 }

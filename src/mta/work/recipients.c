@@ -33,8 +33,7 @@ const char *mta_name_text(struct arena *arena, const struct or_name *name, bool 
         print_texts(name->raw, &text, 0);
     else
         or_address_print(&name->address, OR_TEXT_B, &text);
-    shown = text.error ? NULL : arena_str(arena, buf_view(&text));
-    buf_free(&text);
+    shown = arena_keep_str(arena, &text);
     return shown ? shown : "?";
 }
 

@@ -195,6 +195,7 @@ struct mta_delivery mta_work_delivery(const struct mta_work *w, uint32_t recipie
         .content_len = w->content_len,
         .now_ms = mta_wall(w->mta),
         .test_only = w->kind == STORE_PROBE,
+        .is_borrowed = w->next_history.borrowed & MTA_BORROWED_ORIGINATOR,
     };
 }
 

@@ -270,21 +270,20 @@ static const struct ber_field cpa_fields[] = {
 BER_STRUCT_TYPE(p_type_cpa, "CPA-PPDU", BER_SET, BER_T_SET, struct p_connect_ppdu, cpa_fields);
 
 static const struct ber_field cpr_fields[] = {
-    BER_FIELD("protocol-version", struct p_cpr, version, &type_version, BER_CONTEXT(0), BER_DEFAULT,
-              0),
-    BER_FIELD("responding-presentation-selector", struct p_cpr, responding_psel, &type_selector,
-              BER_CONTEXT(3), BER_OPTIONAL, 0),
-    BER_FIELD("presentation-context-definition-result-list", struct p_cpr, results, &type_results,
-              BER_CONTEXT(5), BER_OPTIONAL, 0),
-    BER_FIELD("default-context-result", struct p_cpr, default_context_result, &type_result,
-              BER_CONTEXT(7), BER_OPTIONAL, 0),
-    BER_FIELD("provider-reason", struct p_cpr, provider_reason, &type_provider_reason,
-              BER_CONTEXT(10), BER_OPTIONAL, 0),
-    BER_FIELD("user-data", struct p_cpr, user_data, &p_type_user_data, BER_TAG_NONE, BER_OPTIONAL,
-              0),
+    CONNECT_FIELD("protocol-version", version, type_version, BER_CONTEXT(0), BER_DEFAULT),
+    CONNECT_FIELD("responding-presentation-selector", responding_psel, type_selector,
+                  BER_CONTEXT(3), BER_OPTIONAL),
+    CONNECT_FIELD("presentation-context-definition-result-list", results, type_results,
+                  BER_CONTEXT(5), BER_OPTIONAL),
+    CONNECT_FIELD("default-context-result", default_context_result, type_result, BER_CONTEXT(7),
+                  BER_OPTIONAL),
+    CONNECT_FIELD("provider-reason", provider_reason, type_provider_reason, BER_CONTEXT(10),
+                  BER_OPTIONAL),
+    CONNECT_FIELD("user-data", user_data, p_type_user_data, BER_TAG_NONE, BER_OPTIONAL),
     BER_END,
 };
-BER_STRUCT_TYPE(p_type_cpr, "CPR-PPDU", BER_SEQUENCE, BER_T_SEQUENCE, struct p_cpr, cpr_fields);
+BER_STRUCT_TYPE(p_type_cpr, "CPR-PPDU", BER_SEQUENCE, BER_T_SEQUENCE, struct p_connect_params,
+                cpr_fields);
 
 static const struct ber_field aru_fields[] = {
     BER_FIELD("presentation-context-identifier-list", struct p_aru, contexts, &type_context_ids,

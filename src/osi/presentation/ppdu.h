@@ -87,17 +87,19 @@ struct p_mode_selector {
     int64_t mode; /* enum p_mode */
 };
 
-/* normal-mode-parameters of CP; with responding selector and results, of CPA */
+/* normal-mode-parameters of CP; with responding selector and results, of CPA and CPR */
 struct p_connect_params {
     struct slice raw;
     struct ber_bits version;
     struct slice calling_psel;    /* CP */
     struct slice called_psel;     /* CP */
-    struct slice responding_psel; /* CPA */
+    struct slice responding_psel; /* CPA, CPR */
     struct ber_list contexts;     /* CP: of struct p_context_item */
-    struct ber_list results;      /* CPA: of struct p_result_item */
+    struct ber_list results;      /* CPA, CPR: of struct p_result_item */
     struct ber_bits requirements;
     struct ber_bits session_requirements;
+    struct ber_optint default_context_result; /* CPR */
+    struct ber_optint provider_reason;        /* CPR: enum p_provider_reason */
     struct p_user_data user_data;
 };
 
@@ -106,17 +108,6 @@ struct p_connect_ppdu {
     struct slice raw;
     struct p_mode_selector mode_selector;
     struct p_connect_params *normal;
-};
-
-/* normal-mode-parameters of CPR-PPDU */
-struct p_cpr {
-    struct slice raw;
-    struct ber_bits version;
-    struct slice responding_psel;
-    struct ber_list results; /* of struct p_result_item */
-    struct ber_optint default_context_result;
-    struct ber_optint provider_reason; /* enum p_provider_reason */
-    struct p_user_data user_data;
 };
 
 /* normal-mode-parameters of ARU-PPDU */

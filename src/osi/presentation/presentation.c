@@ -45,15 +45,6 @@ static int find_syntax(const struct presentation *p, struct slice name)
     return -1;
 }
 
-static bool offers_ber(const struct p_context_item *item)
-{
-    for (size_t i = 0; i < item->transfer_syntaxes.count; i++) {
-        if (slice_eq(*BER_ITEM(item->transfer_syntaxes, struct slice, i), transfer_syntax()))
-            return true;
-    }
-    return false;
-}
-
 static bool id_in_use(const struct presentation *p, int64_t id)
 {
     for (unsigned i = 0; i < p->count; i++) {
@@ -82,7 +73,7 @@ static int negotiate(struct presentation *p, const struct ber_list *proposed, in
         if (c.syntax < 0) {
             c.result = P_PROVIDER_REJECTION;
             c.reason = P_ABSTRACT_SYNTAX_NOT_SUPPORTED;
-        } else if (!offers_ber(item)) {
+        } else if (!ber_has_oid(&item->transfer_syntaxes, transfer_syntax())) {
             c.result = P_PROVIDER_REJECTION;
             c.reason = P_TRANSFER_SYNTAXES_NOT_SUPPORTED;
         }
@@ -364,8 +355,8 @@ int presentation_put_cpr(const struct presentation *p, const struct p_connect_in
 {
     struct p_result_item items[LIMIT_CONTEXTS];
     struct user_data_out user;
-    struct p_cpr cpr = {.responding_psel = selector(info->responding_psel),
-                        .provider_reason = info->provider_reason};
+    struct p_connect_params cpr = {.responding_psel = selector(info->responding_psel),
+                                   .provider_reason = info->provider_reason};
     int error = make_user_data(p, &info->value, &user);
 
     if (error)
@@ -378,7 +369,7 @@ int presentation_put_cpr(const struct presentation *p, const struct p_connect_in
 int presentation_take_cpr(struct presentation *p, struct slice ppdu, struct arena *arena,
                           struct p_connect_info *info)
 {
-    struct p_cpr cpr;
+    struct p_connect_params cpr;
     int error = ber_decode(&p_type_cpr, ppdu, arena, &cpr, NULL, NULL);
 
     *info = (struct p_connect_info){.calling_psel = SLICE_NONE};

@@ -13,11 +13,7 @@ enum { PPDU_MAX = 1024 }; /* of a release or an abort */
 
 void ro_end(struct rose *r, enum rose_event_type type, struct rose_end end, const char *format, ...)
 {
-    va_list arguments;
-
-    va_start(arguments, format);
-    vsnprintf(r->text, sizeof(r->text), format, arguments);
-    va_end(arguments);
+    FORMAT_ARGUMENTS(r->text, sizeof(r->text), format);
     end.text = r->text;
     r->event = (struct rose_event){.type = type, .end = end};
     ro_enter(r, RO_OVER);

@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "base/error.h"
+#include "base/scan.h"
 #include "osi/session/spdu_table.h"
 
 enum { LI_LONG = 255, SYNC_TYPE_MAJOR = 0x01 };
@@ -26,15 +27,11 @@ static int fail_spdu(const char **wrong, int err, const char *text)
 
 static int parse_digits(struct slice value, uint32_t *number)
 {
-    uint32_t n = 0;
+    uint64_t n = 0;
 
-    for (size_t i = 0; i < value.len; i++) {
-        if (value.p[i] < '0' || value.p[i] > '9')
-            return X4_ESYNTAX;
-        n = n * 10 + (uint32_t)(value.p[i] - '0');
-    }
-    *number = n;
-    return X4_OK;
+    (void)scan_number(&value, value.len, &n);
+    *number = (uint32_t)n;
+    return value.len ? X4_ESYNTAX : X4_OK;
 }
 
 /* Take a parameter whose length is known to be right. */
@@ -105,9 +102,11 @@ static int take_param(struct spdu *s, const struct spdu_slot *slot, struct slice
     return X4_OK;
 }
 
-/* The parameters inside of a group. Unknown ones are ignored, as the rules of extensibility say. */
-static int parse_group(struct spdu *s, unsigned pgi, struct slice octets, const char **wrong)
+/* The parameters of a group, or with PGI_NONE of the SPDU. Unknown ones are ignored, as the rules
+ * of extensibility say. */
+static int parse_params(struct spdu *s, unsigned pgi, struct slice octets, const char **wrong)
 {
+    const bool in_group = pgi != PGI_NONE;
     struct cursor c = cursor_make(octets);
     unsigned pi;
     struct slice value;
@@ -118,33 +117,17 @@ static int parse_group(struct spdu *s, unsigned pgi, struct slice octets, const 
 
         if (slot)
             err = take_param(s, slot, value, wrong);
+        else if (!in_group && spdu_pi_is_group(pi) && has_group(s->type, pi))
+            err = parse_params(s, pi, value, wrong);
         else if (spdu_pi_name(pi))
-            err = fail_spdu(wrong, X4_ESYNTAX, "parameter not allowed in this place");
+            err = fail_spdu(wrong, X4_ESYNTAX,
+                            in_group ? "parameter not allowed in this place"
+                                     : "parameter not allowed in this SPDU");
         if (err)
             return err;
     }
-    return c.error ? fail_spdu(wrong, c.error, "parameter longer than what it is in") : X4_OK;
-}
-
-static int parse_params(struct spdu *s, struct slice octets, const char **wrong)
-{
-    struct cursor c = cursor_make(octets);
-    unsigned pi;
-    struct slice value;
-
-    while (spdu_next_tlv(&c, &pi, &value)) {
-        const struct spdu_slot *slot = find_slot(s->type, PGI_NONE, pi);
-        int err = X4_OK;
-
-        if (slot)
-            err = take_param(s, slot, value, wrong);
-        else if (spdu_pi_is_group(pi) && has_group(s->type, pi))
-            err = parse_group(s, pi, value, wrong);
-        else if (spdu_pi_name(pi))
-            err = fail_spdu(wrong, X4_ESYNTAX, "parameter not allowed in this SPDU");
-        if (err)
-            return err;
-    }
+    if (c.error && in_group)
+        return fail_spdu(wrong, c.error, "parameter longer than what it is in");
     return c.error ? fail_spdu(wrong, c.error, "parameter longer than the SPDU") : X4_OK;
 }
 
@@ -202,7 +185,7 @@ static int parse_one(struct cursor *c, enum spdu_type prefix, struct spdu *s, co
                              "SPDU that was not selected, or without its prefix");
         return fail_spdu(wrong, X4_EUNSUPP, "unknown SPDU");
     }
-    err = parse_params(s, params, wrong);
+    err = parse_params(s, PGI_NONE, params, wrong);
     if (err)
         return err;
     if (s->type == SPDU_DT)

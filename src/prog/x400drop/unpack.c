@@ -94,9 +94,9 @@ static struct path name_of(const struct arrival *a, const struct pieces *all, si
 static json_t *describe(const struct arrival *a, const char *partner, const struct pieces *all,
                         size_t i)
 {
-    static const char *const copied[] = {"mts-id",        "content-type",   "content-identifier",
-                                         "priority",      "subject-mts-id", "results",
-                                         "security-label"};
+    static const char *const copied[] = {
+        "mts-id",         "content-type", "content-identifier", "priority",
+        "subject-mts-id", "results",      "security-label",     "originator-borrowed"};
     const struct piece *piece = &all->items[i];
     const struct ipm_heading *heading = a->opened.heading;
     json_t *about =
@@ -117,9 +117,10 @@ static json_t *describe(const struct arrival *a, const char *partner, const stru
 
 int unpack(struct drop *d, const struct arrival *arrival)
 {
+    const bool is_believed =
+        is_message(arrival) && !x4_json_flag(arrival->entry, "originator-borrowed");
     const char *partner =
-        partner_at(d, is_message(arrival) ? x4_json_text(arrival->entry, "originator") : NULL)
-            ->name;
+        partner_at(d, is_believed ? x4_json_text(arrival->entry, "originator") : NULL)->name;
     json_t *manifest = json_pack("{s:s, s:s, s:s*, s:[]}", "partner", partner, "fingerprint",
                                  arrival->fingerprint.text, "mts-id",
                                  x4_json_text(arrival->entry, "mts-id"), "files");

@@ -135,7 +135,7 @@ void access_end_with_value(struct assoc *a, const struct ber_type *type, struct 
     if (fits)
         ber_dump_guided(type, value, 0, &guide, &text);
     else if (!v.hides)
-        ber_dump_tree(value, 0, &calendar, &text);
+        ber_dump(NULL, value, 0, &calendar, &text);
     else if (value.len)
         buf_text(&text, "(hidden)\n");
     if (text.len)

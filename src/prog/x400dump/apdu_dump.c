@@ -58,7 +58,7 @@ void content_record(struct out *o, const struct out_where *where,
     if (interpersonal)
         ipm_dump(content, 0, calendar.now_ms, &text);
     else if (ber_single(content, &tlv) == X4_OK && tlv.constructed)
-        ber_dump_tree(content, 0, &calendar, &text);
+        ber_dump(NULL, content, 0, &calendar, &text);
     if (text.len > 0)
         out_block(o, "tree", &text);
     buf_reset(&text);
@@ -229,7 +229,7 @@ void assoc_apdu(struct assoc *a, struct slice octets)
                     x4_strerror(error));
         out_begin(a->out, &a->where, "mts", "APDU", "as TLVs");
         buf_init(&text, TEXT_MAX);
-        ber_dump_tree(inner, 0, &calendar, &text);
+        ber_dump(NULL, inner, 0, &calendar, &text);
         out_block(a->out, "tree", &text);
         buf_free(&text);
         out_end(a->out);

@@ -77,7 +77,7 @@ static int read_normal(struct assoc *a, enum assoc_connect_kind kind, struct sli
                        struct p_connect_params *out, struct ber_optint *provider_reason)
 {
     struct p_connect_ppdu ppdu;
-    struct p_cpr cpr;
+    struct p_connect_params cpr;
     int error;
 
     *provider_reason = (struct ber_optint){false, 0};

@@ -92,7 +92,7 @@ static int dump_tree(struct slice file, struct arena *arena, struct out *out)
     if (!is_well_formed(file, 0))
         out_problem(out, &nowhere, "not well-formed BER");
     buf_init(&text, ASSOC_APDU_MAX);
-    ber_dump_tree(file, 0, &calendar, &text);
+    ber_dump(NULL, file, 0, &calendar, &text);
     out_begin(out, &nowhere, "ber", "BER", NULL);
     out_field(out, "octets", "%zu", file.len);
     out_block(out, "tree", &text);

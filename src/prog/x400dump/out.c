@@ -2,11 +2,9 @@
 #include "prog/x400dump/out.h"
 
 #include "ber/constraint.h"
-#include "text/control.h"
 #include "text/utf8.h"
 
 #include <inttypes.h>
-#include <stdio.h>
 #include <time.h>
 
 enum {
@@ -36,28 +34,11 @@ void out_free(struct out *o)
 
 /* ---- JSON ----------------------------------------------------------------------------------- */
 
-/* A JSON string; octets that are no UTF-8 (of a file name) become U+FFFD. */
-static void json_string(struct buf *b, struct slice s)
-{
-    buf_u8(b, '"');
-    while (s.len > 0) {
-        uint32_t code = utf8_next(&s);
-
-        if (code == '"' || code == '\\')
-            buf_printf(b, "\\%c", (int)code);
-        else if (text_is_control(code))
-            buf_printf(b, "\\u%04x", code);
-        else
-            utf8_put(code, b);
-    }
-    buf_u8(b, '"');
-}
-
 static void json_member(struct buf *b, const char *name, struct slice value)
 {
-    json_string(b, slice_str(name));
+    utf8_put_json(b, slice_str(name));
     buf_u8(b, ':');
-    json_string(b, value);
+    utf8_put_json(b, value);
 }
 
 static void put_utc(struct buf *b, int64_t time_us)
@@ -114,12 +95,12 @@ static void json_block(struct out *o, const char *name, struct slice text)
     bool first = true;
 
     buf_u8(b, ',');
-    json_string(b, slice_str(name));
+    utf8_put_json(b, slice_str(name));
     buf_text(b, ":[");
     while (text.len > 0) {
         if (!first)
             buf_u8(b, ',');
-        json_string(b, slice_take_until(&text, '\n'));
+        utf8_put_json(b, slice_take_until(&text, '\n'));
         first = false;
     }
     buf_u8(b, ']');
@@ -211,13 +192,10 @@ static void put_field(struct out *o, const char *name, struct slice value)
 void out_field(struct out *o, const char *name, const char *format, ...)
 {
     char text[FIELD_TEXT];
-    va_list ap;
 
     if (o->muted)
         return;
-    va_start(ap, format);
-    vsnprintf(text, sizeof(text), format, ap);
-    va_end(ap);
+    FORMAT_ARGUMENTS(text, sizeof(text), format);
     put_field(o, name, slice_str(text));
 }
 
@@ -310,11 +288,8 @@ void out_end(struct out *o)
 void out_problem(struct out *o, const struct out_where *where, const char *format, ...)
 {
     char text[FIELD_TEXT];
-    va_list ap;
 
-    va_start(ap, format);
-    vsnprintf(text, sizeof(text), format, ap);
-    va_end(ap);
+    FORMAT_ARGUMENTS(text, sizeof(text), format);
     o->problems = true;
     out_begin(o, where, "problem", "!!", NULL);
     put_field(o, "problem", slice_str(text));

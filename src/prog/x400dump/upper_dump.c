@@ -21,13 +21,14 @@ enum {
     PP_PROTOCOL_12 = 12 << 8,
 };
 
-static void put_tree(struct assoc *a, const char *name, struct slice tlv)
+static void put_tree(struct assoc *a, const char *name, const struct ber_type *type,
+                     struct slice tlv)
 {
     const struct ber_calendar calendar = calendar_at(&a->where);
     struct buf text;
 
     buf_init(&text, tlv.len * 64 + 4096);
-    ber_dump_tree(tlv, 0, &calendar, &text);
+    ber_dump(type, tlv, 0, &calendar, &text);
     out_block(a->out, name, &text);
     buf_free(&text);
 }
@@ -65,17 +66,6 @@ static void bind_error(struct assoc *a, struct slice tlv)
     out_end(a->out);
 }
 
-static void put_strong(struct assoc *a, struct slice tlv)
-{
-    const struct ber_calendar calendar = calendar_at(&a->where);
-    struct buf text;
-
-    buf_init(&text, tlv.len * 64 + 4096);
-    ber_dump(&ber_type_strong_credentials, tlv, 0, &calendar, &text);
-    out_block(a->out, "strong-credentials", &text);
-    buf_free(&text);
-}
-
 void assoc_bind(struct assoc *a, const char *name, struct slice tlv, bool error)
 {
     struct p1_bind bind;
@@ -98,7 +88,7 @@ void assoc_bind(struct assoc *a, const char *name, struct slice tlv, bool error)
     else
         out_octets(a->out, "password", bind.password);
     if (slice_present(bind.strong))
-        put_strong(a, bind.strong);
+        put_tree(a, "strong-credentials", &ber_type_strong_credentials, bind.strong);
     if (bind.security_context)
         out_field(a->out, "security-context", "present");
     out_breaches(a->out, &ber_type_mta_bind, tlv);
@@ -384,7 +374,7 @@ void assoc_acse(struct assoc *a, struct slice apdu)
     case BER_T_INTEGER: dump_turn_please(a, tlv.value); break;
     default:
         out_begin(a->out, &a->where, "presentation", "PDV", "of an unknown kind");
-        put_tree(a, "value", apdu);
+        put_tree(a, "value", NULL, apdu);
         out_end(a->out);
         break;
     }

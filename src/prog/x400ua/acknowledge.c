@@ -54,7 +54,7 @@ static int submit_receipt(struct ctl *ctl, const struct p3_message_delivery *sub
 
     if (status != EXIT_DONE)
         return status;
-    json_object_set_new(sent, "acknowledged", describe_identifier(&subject->identifier));
+    json_object_set_new(sent, "acknowledged", ua_mts_id(&subject->identifier));
     answer(ctl, sent, "Acknowledged; the receipt is submitted as %s",
            x4_json_text_or(sent, "mts-id", "?"));
     return EXIT_DONE;

@@ -6,7 +6,6 @@
 #include "ipm/open/open.h"
 #include "ipm/open/part.h"
 #include "mts/content_type.h"
-#include "ua/envelope_json.h"
 #include "ua/json_text.h"
 
 enum { WORDS = 3 };
@@ -18,15 +17,6 @@ static const char *const statuses[WORDS] = {"new", "listed", "fetched"};
 static json_t *word_for(int64_t value, const char *const words[WORDS])
 {
     return json_string(value >= 0 && value < WORDS ? words[value] : "unknown");
-}
-
-json_t *describe_identifier(const struct mts_identifier *identifier)
-{
-    struct buf text;
-
-    buf_init(&text, LIMIT_ORADDR_TEXT);
-    mts_identifier_print(identifier, &text);
-    return ua_take_text(&text);
 }
 
 /* A value of NULL leaves its member out, here and below. */
@@ -54,7 +44,7 @@ static void put_message(json_t *out, const struct p3_message_delivery *message)
     const int64_t now = clock_wall_ms();
     json_t *others = json_array();
 
-    json_object_set_new(out, "mts-id", describe_identifier(&message->identifier));
+    json_object_set_new(out, "mts-id", ua_mts_id(&message->identifier));
     json_object_set_new(out, "originator", ua_address(&f->originator));
     json_object_set_new(out, "this-recipient",
                         json_pack("{s:o, s:o*, s:o*}", "address", ua_address(&f->this_recipient),
@@ -82,7 +72,7 @@ static void put_report(json_t *out, const struct mts_report_content *report)
         json_object_del(result, "number"); /* Only MTAs are told it. */
         json_array_append_new(results, result);
     }
-    json_object_set_new(out, "subject-mts-id", describe_identifier(&report->subject));
+    json_object_set_new(out, "subject-mts-id", ua_mts_id(&report->subject));
     json_object_set_new(out, "results", results);
     put_content(out, &report->content_type, report->content_identifier);
 }
@@ -161,9 +151,9 @@ json_t *describe_listed(const struct ms_entry_information *entry)
     if (agent_attribute(entry, MS_ATTR_ORIGINATOR_NAME, &arena, &name))
         json_object_set_new(out, "originator", ua_address(&name));
     if (agent_attribute(entry, MS_ATTR_MESSAGE_IDENTIFIER, &arena, &identifier))
-        json_object_set_new(out, "mts-id", describe_identifier(&identifier));
+        json_object_set_new(out, "mts-id", ua_mts_id(&identifier));
     if (agent_attribute(entry, MS_ATTR_SUBJECT_SUBMISSION_IDENTIFIER, &arena, &identifier))
-        json_object_set_new(out, "subject-mts-id", describe_identifier(&identifier));
+        json_object_set_new(out, "subject-mts-id", ua_mts_id(&identifier));
     if (agent_attribute(entry, MS_ATTR_IPM_ENTRY_TYPE, &arena, &value) && value > 0)
         json_object_set_new(out, "notification", word_for(value - 1, notifications));
     if (agent_attribute(entry, MS_ATTR_SUBJECT, &arena, &text))

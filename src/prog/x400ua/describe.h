@@ -4,10 +4,10 @@
 #pragma once
 
 #include "agent/agent.h"
+#include "ua/envelope_json.h"
 
 #include <jansson.h>
 
-json_t *describe_identifier(const struct mts_identifier *identifier);
 /* The envelope of a message, or a report. */
 json_t *describe_object(const struct agent_object *object);
 

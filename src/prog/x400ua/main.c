@@ -92,11 +92,8 @@ void print_json_line(const json_t *object)
 void answer(const struct ctl *ctl, json_t *object, const char *format, ...)
 {
     char sentence[2 * LIMIT_ORADDR_TEXT];
-    va_list values;
 
-    va_start(values, format);
-    vsnprintf(sentence, sizeof(sentence), format, values);
-    va_end(values);
+    FORMAT_ARGUMENTS(sentence, sizeof(sentence), format);
     if (ctl->json)
         print_json_line(object);
     else

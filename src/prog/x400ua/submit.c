@@ -29,20 +29,13 @@ static const char *address_of_colleague(struct ctl *ctl, const char *name)
     const char *blank = strchr(name, ' ');
     struct or_personal_name person = {.surname = slice_str(blank ? blank + 1 : name)};
     struct or_address address = {.standard = ctl->profile.user.address.standard};
-    const char *printed;
-    struct buf text;
 
     if (blank)
         person.given_name = slice_make(name, (size_t)(blank - name));
     address.standard.personal_name = &person;
     address.standard.network_address = address.standard.terminal_identifier = SLICE_NONE;
     address.standard.numeric_user_identifier = SLICE_NONE;
-    buf_init(&text, LIMIT_ORADDR_TEXT);
-    printed = or_address_print(&address, OR_TEXT_B, &text)
-                  ? NULL
-                  : arena_str(&ctl->arena, buf_view(&text));
-    buf_free(&text);
-    return printed;
+    return or_address_text(&address, OR_TEXT_B, &ctl->arena);
 }
 
 static int complete_addresses(struct ctl *ctl)
@@ -117,7 +110,7 @@ static void take_submitted(void *ctx, const struct agent_answer *outcome)
 {
     const struct p3_submission_result *result = outcome->result;
 
-    *(json_t **)ctx = json_pack("{s:o, s:o}", "mts-id", describe_identifier(&result->identifier),
+    *(json_t **)ctx = json_pack("{s:o, s:o}", "mts-id", ua_mts_id(&result->identifier),
                                 "submitted-ms", ua_time(result->time, clock_wall_ms()));
 }
 
@@ -229,7 +222,7 @@ int cmd_cancel(struct ctl *ctl)
                            NULL, NULL);
     if (status != EXIT_DONE)
         return session_complain(s, status, "the message", "cancelled");
-    answer(ctl, json_pack("{s:o}", "cancelled", describe_identifier(&identifier)),
+    answer(ctl, json_pack("{s:o}", "cancelled", ua_mts_id(&identifier)),
            "Cancelled; it will not be delivered.");
     return EXIT_DONE;
 }

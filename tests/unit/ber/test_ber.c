@@ -296,7 +296,7 @@ static void nesting_is_limited(void **state)
         buf_be16(&deep, 0x3080);
     in = buf_view(&deep);
     assert_int_equal(ber_next(&in, &tlv), X4_ELIMIT);
-    ber_dump_tree(buf_view(&deep), 0, NULL, &f->out);
+    ber_dump(NULL, buf_view(&deep), 0, NULL, &f->out);
     assert_int_equal(f->out.error, X4_OK);
     buf_free(&deep);
 }

@@ -5,6 +5,7 @@
 #include "ipm/convert/convert.h"
 #include "ipm/source/filter.h"
 #include "ipm/write/write.h"
+#include "whole_conversion.h"
 
 #define IA5(text) TLV("\xa0", "\x31\0" text)
 #define GENERAL(sets, text)                                                                        \

@@ -4,6 +4,7 @@
 #include "sources.h"
 
 #include "ipm/convert/convert.h"
+#include "whole_conversion.h"
 
 static struct slice downgraded(struct slice content, bool first_edition)
 {

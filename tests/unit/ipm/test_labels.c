@@ -4,6 +4,7 @@
 
 #include "ipm/convert/convert.h"
 #include "ipm/open/open.h"
+#include "whole_conversion.h"
 
 #define IPM(extensions, body) "31{ 6b{ 13{'1'} } af{" extensions "} } 30{" body "}"
 #define TEXT                  "a0{ 31{} 16{'x'} }"

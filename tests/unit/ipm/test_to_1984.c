@@ -4,6 +4,7 @@
 #include "ipm/convert/convert.h"
 #include "ipm/open/open.h"
 #include "ipm/write/write.h"
+#include "whole_conversion.h"
 
 #include <setjmp.h>
 #include <stdarg.h>

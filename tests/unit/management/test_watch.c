@@ -138,6 +138,25 @@ static void test_failing_transfers_are_told_and_return_nothing(void **state)
     robot_free(&r);
 }
 
+static void test_failing_transfers_are_forgotten_with_the_last_item(void **state)
+{
+    struct robot r;
+
+    (void)state;
+    start("remote-hosts: [10.0.0.9], late-normal: 0", "message-timeout-normal: 60");
+    robot_init(&r, p->net, "10.0.0.9", "PARIS");
+    r.longest = 1;
+    submit(2, MTS_NORMAL);
+    pair_advance(p, 30 * MINUTE);
+    assert_attention("stopped transfers-fail 2");
+    pair_advance(p, 2 * HOUR);
+    assert_attention("");
+    submit(1, MTS_NORMAL);
+    pair_advance(p, 2 * SECOND);
+    assert_attention("");
+    robot_free(&r);
+}
+
 static void test_mail_is_late_by_its_priority_and_fades_when_sent(void **state)
 {
     (void)state;
@@ -386,6 +405,7 @@ int main(void)
         cmocka_unit_test_teardown(test_what_consoles_observe_does_not_end_by_time, end),
         cmocka_unit_test_teardown(test_a_new_store_needs_a_backup_after_three_days, end),
         cmocka_unit_test_teardown(test_nothing_is_written_while_nothing_happens, end),
+        cmocka_unit_test_teardown(test_failing_transfers_are_forgotten_with_the_last_item, end),
     };
 
     return cmocka_run_group_tests(tests, NULL, NULL);

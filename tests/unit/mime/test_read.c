@@ -363,6 +363,8 @@ static void winmail_says_when_it_holds_more(void **state)
         {false, 0x9003,
          SLICE_LIT(ONE "\3\0\0\x80\x29\3\2\0guidguidguid" ONE "\4\0\0\0n\0\0\0" ONE)},
         {false, 0x9003, SLICE_LIT("\0\0\0\0uncounted")},
+        {false, 0x9003, SLICE_LIT(ONE "\x1e\0\x04\x30" ONE "\4\0\0\0Yes\0")}, /* a comment */
+        {false, 0x9003, SLICE_LIT(ONE "\x1e\0\x01\x68" ONE "\4\0\0\0Yes\0")}, /* of a form */
         {true, 0x8004, SLICE_LIT("subject")},
         {false, 0x0007, SLICE_LIT("the end of a meeting")},
         {false, 0x9005, SLICE_LIT(ONE "\x1e\0\x0d\x37" ONE "\4\0\0\0S:a\0")}, /* a link */

@@ -9,7 +9,7 @@ dep_mixer_support = declare_dependency(
     dependencies: support_deps),
   dependencies: support_deps)
 
-foreach name : ['identifiers', 'receipts', 'reports', 'strangers',
+foreach name : ['identifiers', 'left_out', 'receipts', 'reports', 'strangers',
                 'to_x400', 'to_x400_body', 'to_x400_vectors']
   test('mixer-' + name,
     executable('test_' + name, 'test_' + name + '.c', dependencies: dep_mixer_support),

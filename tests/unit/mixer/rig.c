@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "rig.h"
 
+#include "../address/table_text.h"
 #include "ber/strict.h"
 #include "mime/read/read.h"
 #include "mts/submit.h"

@@ -203,7 +203,7 @@ static void both_traces_become_one(void **state)
                   .converted_eits = &ia5}},
         {.gdi = acme, .info.arrival_time = NOW},
     };
-    struct mts_internal_element mtas[] = {
+    struct mts_trace_element mtas[] = {
         {.gdi = acme, .mta_name = SLICE_LIT("one"), .info.arrival_time = NOW},
         {.gdi = acme,
          .mta_name = SLICE_LIT("t\nwo"),

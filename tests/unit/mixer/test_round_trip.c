@@ -2,6 +2,7 @@
 /* There and back: what crosses the gateway twice is what it was. */
 #include "outgoing.h"
 
+#include "../ipm/whole_conversion.h"
 #include "ipm/convert/convert.h"
 #include "mixer/original.h"
 

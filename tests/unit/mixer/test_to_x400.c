@@ -143,8 +143,8 @@ static void trace_has_the_date_and_on_request_the_hosts(void **state)
     post(rig, message);
     hosts = mts_internal_trace(&p1(rig, 0)->extensions, &rig->arena, NULL);
     assert_int_equal(hosts.count, 3);
-    expect_text(BER_ITEM(hosts, struct mts_internal_element, 0)->mta_name, "smtp:first");
-    expect_text(BER_ITEM(hosts, struct mts_internal_element, 1)->mta_name, "smtp:mx.example.com");
+    expect_text(BER_ITEM(hosts, struct mts_trace_element, 0)->mta_name, "smtp:first");
+    expect_text(BER_ITEM(hosts, struct mts_trace_element, 1)->mta_name, "smtp:mx.example.com");
 }
 
 /* Q262124: each side forwards to the other, and no field list helps to count. */
@@ -369,7 +369,7 @@ static void the_field_list_has_what_is_set(void **state)
         "DKIM-Signature: v=1\r\nX400-Originator: x\r\nList-Id: <l>\r\nX-Own: 1\r\n";
     struct rig *rig = *state;
 
-    assert_string_equal(listed(rig, message), "List-Id: <l>|");
+    assert_string_equal(listed(rig, message), "List-Id: <l>|X-Own: 1|");
     assert_string_equal(
         listed(rig, "MMHS-Primary-Precedence: 4\r\nX-Protective-Marking: SEC=SECRET\r\n"),
         "MMHS-Primary-Precedence: 4|X-Protective-Marking: SEC=SECRET|");

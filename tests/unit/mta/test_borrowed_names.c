@@ -161,7 +161,7 @@ static void a_history_spares_the_warning_and_proves_nothing(void **state)
 {
     struct bench *b = *state;
 
-    assert_false(reaches_ann(b, bench_expanded_by(b, letter(b, JIM, ANN), BERLIN_LIST, '1')));
+    assert_false(reaches_ann(b, bench_expanded_by(b, letter(b, BOB, ANN), BERLIN_LIST, '1')));
     assert_false(reaches_ann(b, redirected(b, letter(b, BOB, EVA), EVA)));
     assert_false(reaches_ann(b, bench_expanded_by(b, letter(b, EVA, ANN), LIST_ONE, '1')));
     set(b, LIST_ALL, "'addresses': ['" ALL "'], 'members': ['ann']");
@@ -323,6 +323,44 @@ static void only_the_connector_of_a_gateway_has_its_rights(void **state)
     assert_false(passes(b, JIM));
 }
 
+static void no_history_brings_back_what_has_never_been_here(void **state)
+{
+    struct bench *b = *state;
+
+    set(b, BOX_ANN, "'accept-from': []");
+    assert_true(reaches_ann(b, coming_back(b, EVA)));
+    assert_int_equal(events(b, BORROWED), 0);
+    assert_true(reaches_ann(b, bench_expanded_by(b, letter(b, JIM, ANN), BERLIN_LIST, '1')));
+    assert_int_equal(events(b, BORROWED), 1);
+    bench_advance(b, HOUR_MS);
+    assert_true(reaches_ann(b, redirected(b, letter(b, JIM, EVA), EVA)));
+    assert_int_equal(events(b, BORROWED), 2);
+}
+
+/* Paris stands for the gateway. */
+static void a_borrowed_name_passes_no_relay_from(void **state)
+{
+#define AT(domain) "/RFC-822=jo(a)" domain "/O=Gate/PRMD=BISTRO/ADMD= /C=FR/"
+    static const char gateway[] = SITE "cn=Configuration/cn=Gateways/cn=G";
+    struct bench *b = *state;
+
+    set(b, BOX_ANN, "'accept-from': [], 'deputy': '" AT("far.example") "'");
+    set(b, gateway,
+        "'domain': 'x400.example.com', 'or-address': 'O=Gate; P=BISTRO; A= ; C=FR', "
+        "'local-domains': ['near.example'], 'relay-from': ['C=GB']");
+    bench_receive(b, TO_BERLIN, letter(b, JIM, AT("far.example")));
+    bench_receive(b, TO_BERLIN, letter(b, JIM, ANN));
+    assert_int_equal(bench_queued(b, TO_PARIS), 0);
+    assert_int_equal(bench_queued(b, TO_BERLIN), 0);
+    bench_receive(b, TO_BERLIN, coming_back(b, EVA));
+    assert_int_equal(bench_queued(b, TO_PARIS), 1);
+    bench_receive(b, TO_BERLIN, letter(b, JIM, AT("near.example")));
+    assert_int_equal(bench_queued(b, TO_PARIS), 2);
+    set(b, gateway, "'relay-from': ['*']");
+    bench_receive(b, TO_BERLIN, letter(b, JIM, AT("far.example")));
+    assert_int_equal(bench_queued(b, TO_PARIS), 3);
+}
+
 #define TEST(name) cmocka_unit_test_setup_teardown(name, setup, bench_teardown)
 
 int main(void)
@@ -342,6 +380,8 @@ int main(void)
         TEST(a_trace_makes_no_partner_a_site_of_ours),
         TEST(no_content_is_returned_to_a_borrowed_name),
         TEST(originators_let_the_notices_of_an_aftn_gateway_in),
+        TEST(no_history_brings_back_what_has_never_been_here),
+        TEST(a_borrowed_name_passes_no_relay_from),
     };
 
     return cmocka_run_group_tests(tests, NULL, NULL);

@@ -574,13 +574,13 @@ struct ber_list __wrap_mts_internal_trace(const struct ber_list *extensions, str
 /* Extensions with an internal trace that has passed this MTA of our domain so often. */
 static struct ber_list passed(struct bench *b, const char *mta_name, size_t times)
 {
-    struct mts_internal_element *all = arena_array(&b->arena, times, sizeof(*all));
+    struct mts_trace_element *all = arena_array(&b->arena, times, sizeof(*all));
 
     assert_non_null(all);
     for (size_t i = 0; i < times; i++)
-        all[i] = (struct mts_internal_element){.gdi = mta_identity(b->mta)->gdi,
-                                               .mta_name = slice_str(mta_name),
-                                               .info.arrival_time = SLICE_LIT("261118110000Z")};
+        all[i] = (struct mts_trace_element){.gdi = mta_identity(b->mta)->gdi,
+                                            .mta_name = slice_str(mta_name),
+                                            .info.arrival_time = SLICE_LIT("261118110000Z")};
     return bench_extended(b, &(struct ber_list){.count = 0}, MTS_EXT_INTERNAL_TRACE_INFORMATION,
                           bench_encoded(b, &ber_type_internal_trace_information,
                                         &(struct ber_list){.items = all, .count = times}));

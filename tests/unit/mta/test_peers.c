@@ -251,6 +251,9 @@ static void stored_guesses_are_forgotten(void **state)
         assert_int_equal(mta_profile_pack(&profile), MTA_TRAIT_HEARD);
     }
     mta_profile_merge(&profile, 1 << 5 | MTA_READS_EXPLICIT);
+    mta_profile_merge(&profile, mta_profile_pack(&profile));
+    assert_int_equal(profile.reads, MTA_READS_UNKNOWN);
+    mta_profile_merge(&profile, mta_profile_pack(&(struct mta_peer_profile){MTA_READS_EXPLICIT}));
     assert_int_equal(profile.reads, MTA_READS_EXPLICIT);
 }
 
@@ -514,6 +517,28 @@ static void peers_are_known_by_what_they_send(void **state)
     assert_true(paris->profile.elsewhere);
 }
 
+static void an_unproved_form_stays_only_where_pp_would_discard(void **state)
+{
+    struct bench *b = *state;
+    struct mta_queue *paris = mta_queue_of(b->mta, TO_PARIS);
+    struct mta_peer x410 = neighbour;
+    struct mta_out *out;
+
+    x410.confirms_unread = true;
+    mta_profile_merge(&paris->profile, 1 << 5 | MTA_READS_EXPLICIT);
+    mta_profile_save(b->mta, paris);
+    relay_with(b, LABEL);
+    bench_restart(b);
+    assert_true(bench_has_event(b, 20960));
+    assert_int_equal(encoding_of(next(b, &x410, &out)), 'E');
+    mta_out_sent(&out);
+    relay_with(b, LABEL);
+    assert_taken(b, 'S');
+    relay_with(b, LABEL);
+    assert_int_equal(encoding_of(next(b, &x410, &out)), 'S');
+    mta_out_sent(&out);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -545,6 +570,8 @@ int main(void)
                                         bench_teardown),
         cmocka_unit_test_setup_teardown(peers_are_known_by_what_they_send, bench_setup,
                                         bench_teardown),
+        cmocka_unit_test_setup_teardown(an_unproved_form_stays_only_where_pp_would_discard,
+                                        bench_setup, bench_teardown),
     };
 
     return cmocka_run_group_tests(tests, NULL, NULL);

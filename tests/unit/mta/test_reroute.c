@@ -84,7 +84,7 @@ static void assert_trace(struct bench *b, struct slice apdu, const char *externa
     assert_int_equal(trace->count, 1);
     assert_slice(BER_ITEM(*trace, struct mts_trace_element, 0)->raw, ber_text(&b->arena, external));
     assert_int_equal(own.count, 1);
-    assert_slice(BER_ITEM(own, struct mts_internal_element, 0)->raw, ber_text(&b->arena, internal));
+    assert_slice(BER_ITEM(own, struct mts_trace_element, 0)->raw, ber_text(&b->arena, internal));
 }
 
 #define REROUTED_EXTERNAL "30{ " OWN " 31{ " BEGUN " 820101 " TO_BIER " } }"
@@ -416,6 +416,30 @@ static void what_is_refused_takes_another_route_but_in_doubt_only_at_last(void *
     assert_queued(b, 1, 1);
     refuse_without_limit(b, 1);
     assert_queued(b, 2, 0);
+}
+
+static void refusals_leave_reroutes_for_a_route_that_fails(void **state)
+{
+    struct bench *b = *state;
+    struct mta_failed refused = not_taken;
+    const char *at = TO_BERLIN;
+    int moves = 0;
+
+    refused.max_attempts = -1;
+    bench_submit(b, &(struct letter){.recipients = {EVA}}, CONTENT);
+    for (int i = 0; i < 4 * MTA_REROUTES; i++) {
+        struct mta_out *out = bench_open(b, at, &plain);
+
+        assert_non_null(out);
+        mta_out_failed(&out, &refused);
+        bench_advance(b, 2000);
+        moves += !bench_queued(b, at);
+        at = bench_queued(b, TO_BERLIN) ? TO_BERLIN : TO_PARIS;
+    }
+    assert_int_equal(moves, MTA_REROUTES / 2);
+    assert_queued(b, 1, 0);
+    fail_open(b, TO_PARIS);
+    assert_queued(b, 0, 1);
 }
 
 static struct letter short_lived(const struct bench *b)
@@ -815,6 +839,7 @@ int main(void)
         T(a_release_does_not_outrun_the_deferred_time),
         T(held_beyond_its_time_it_goes_when_released),
         T(released_now_it_goes_and_says_when),
+        T(refusals_leave_reroutes_for_a_route_that_fails),
     };
 
     return cmocka_run_group_tests(tests, NULL, NULL);

@@ -379,7 +379,7 @@ static json_t *step_json(const struct mts_gdi *gdi, struct slice arrival, int64_
 static json_t *envelope_json(const struct mts_envelope *e)
 {
     const struct ber_list internal = mts_internal_trace(&e->extensions, &arena, NULL);
-    const struct mts_internal_element *inner = internal.items;
+    const struct mts_trace_element *inner = internal.items;
     const struct mts_trace_element *outer = e->trace.items;
     const struct mts_recipient *r = e->recipients.items;
     json_t *j = json_pack("{s:i, s:s, s:s, s:o, s:{s:b, s:b, s:b, s:b}, s:o?}", "content-type",

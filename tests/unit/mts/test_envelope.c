@@ -104,7 +104,7 @@ static void peers_report_shows_its_fields(void **state)
     internal = mts_internal_trace(&apdu->report.envelope.extensions, &f->arena, &error);
     assert_int_equal(error, X4_OK);
     assert_int_equal(internal.count, 1);
-    assert_text(BER_ITEM(internal, struct mts_internal_element, 0)->mta_name, "pp-b");
+    assert_text(BER_ITEM(internal, struct mts_trace_element, 0)->mta_name, "pp-b");
 }
 
 static void p772_message_has_an_extended_content_type(void **state)
@@ -151,9 +151,9 @@ static void wrong_elements_do_not_hide_the_others(void **state)
         f, &ext, "30{ " ELEMENT("m1") "30{ 0500 }" ELEMENT("m2") "0500" ELEMENT("m3") "}");
 
     assert_int_equal(list.count, 3);
-    assert_text(BER_ITEM(list, struct mts_internal_element, 0)->mta_name, "m1");
-    assert_text(BER_ITEM(list, struct mts_internal_element, 1)->mta_name, "m2");
-    assert_text(BER_ITEM(list, struct mts_internal_element, 2)->mta_name, "m3");
+    assert_text(BER_ITEM(list, struct mts_trace_element, 0)->mta_name, "m1");
+    assert_text(BER_ITEM(list, struct mts_trace_element, 1)->mta_name, "m2");
+    assert_text(BER_ITEM(list, struct mts_trace_element, 2)->mta_name, "m3");
     assert_int_equal(internal_trace_of(f, &ext,
                                        "30{ " ELEMENT("m1") "3105"
                                                             "}")

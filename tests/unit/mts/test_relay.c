@@ -324,7 +324,7 @@ static void assert_internal(struct fixture *f, const struct mts_envelope *env, c
     char text[128] = "";
 
     for (size_t i = 0; i < list.count; i++) {
-        const struct mts_internal_element *e = BER_ITEM(list, struct mts_internal_element, i);
+        const struct mts_trace_element *e = BER_ITEM(list, struct mts_trace_element, i);
         size_t len = strlen(text);
 
         (void)snprintf(text + len, sizeof(text) - len, "%s%.*s%s", len ? " " : "",

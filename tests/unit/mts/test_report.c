@@ -171,7 +171,7 @@ static void report_has_what_the_check_list_wants(void **state)
     assert_standard(&r->envelope.extensions, 0, MTS_EXT_REPORTING_MTA_NAME);
     assert_standard(&r->envelope.extensions, 1, MTS_EXT_INTERNAL_TRACE_INFORMATION);
     assert_int_equal(internal.count, 1);
-    assert_text(BER_ITEM(internal, struct mts_internal_element, 0)->mta_name, "m2");
+    assert_text(BER_ITEM(internal, struct mts_trace_element, 0)->mta_name, "m2");
     assert_int_equal(
         mts_extension_get(&r->envelope.extensions, MTS_EXT_REPORTING_MTA_NAME, &f->arena, &mta),
         X4_OK);

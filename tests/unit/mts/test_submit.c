@@ -59,7 +59,7 @@ static void plain_message_has_the_first_trace_elements(void **state)
     assert_text(e->info.arrival_time, "261122170000Z");
     assert_int_equal(e->info.routing_action, MTS_RELAYED);
     assert_int_equal(internal.count, 1);
-    assert_text(BER_ITEM(internal, struct mts_internal_element, 0)->mta_name, "m1");
+    assert_text(BER_ITEM(internal, struct mts_trace_element, 0)->mta_name, "m1");
     assert_int_equal(env->extensions.count, 1);
     assert_false(slice_present(env->indicators.octets));
     assert_null(env->original_eits);

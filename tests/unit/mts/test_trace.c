@@ -53,13 +53,13 @@ static struct ber_list trace(struct arena *arena, const char *text)
 
 static struct ber_list internal(struct arena *arena, const char *text)
 {
-    struct mts_internal_element *items = arena_array(arena, 600, sizeof(*items));
+    struct mts_trace_element *items = arena_array(arena, 600, sizeof(*items));
     struct ber_list list = {.items = items};
     char *copy = arena_str(arena, slice_str(text));
     char *rest = NULL;
 
     for (char *w = strtok_r(copy, " ", &rest); w; w = strtok_r(NULL, " ", &rest)) {
-        struct mts_internal_element *e = &items[list.count++];
+        struct mts_trace_element *e = &items[list.count++];
         unsigned actions = parse_flags(w, &e->info.routing_action);
         char *mta = strchr(w, '.');
 

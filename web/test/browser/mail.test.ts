@@ -293,22 +293,30 @@ test('a security label stands above its message, and a reply repeats it', async 
   const { admin, london } = await world.pair();
   const [ann, bob] = [london.user('ann'), london.user('bob')];
   const base64 = (hex: string) => Buffer.from(hex, 'hex').toString('base64');
-  await london.api('POST /v1/messages', {
-    originator: ann,
-    recipients: [{ address: bob }],
-    // The envelope says secret, and the heading restricted.
-    'security-label-field': base64('300a800114a2053103020104'),
-    content: base64('a02231166b03130131af0f300d0604560105043005a0030201023008a006310016024869'),
-  });
   const otto = await world.signIn(admin, 'otto', '/mailboxes/bob');
-  await otto.click(otto.page.getByText('[SECRET]'));
-  await otto.sees('Security label: SECRET');
-  await otto.sees('Label in the content: RESTRICTED');
-  await otto.check('label');
-  await otto.click('Reply');
-  await otto.field('Text').fill('Yes');
-  await otto.click('Send');
-  await otto.sees(otto.role('region', 'Just sent'));
-  await otto.open('/mailboxes/ann');
-  await otto.sees('[SECRET]');
+  // The envelope says secret. The heading says less, and then more.
+  for (const [level, inHeading, higher] of [
+    [2, 'RESTRICTED', '[SECRET]'],
+    [5, 'TOP SECRET', '[TOP SECRET]'],
+  ] as const) {
+    await london.api('POST /v1/messages', {
+      originator: ann,
+      recipients: [{ address: bob }],
+      'security-label-field': base64('300a800114a2053103020104'),
+      content: base64(
+        `a02231166b03130131af0f300d0604560105043005a00302010${level}3008a006310016024869`,
+      ),
+    });
+    await otto.open('/mailboxes/bob');
+    await otto.click(otto.page.getByText(higher));
+    await otto.sees('Security label: SECRET');
+    await otto.sees(`Label in the content: ${inHeading}`);
+    if (level === 2) await otto.check('label');
+    await otto.click('Reply');
+    await otto.field('Text').fill('Yes');
+    await otto.click('Send');
+    await otto.sees(otto.role('region', 'Just sent'));
+    await otto.open('/mailboxes/ann');
+    await otto.sees(higher);
+  }
 });

@@ -59,7 +59,7 @@ declare namespace Api {
     notification?: string;
     /** What the body of the copy was converted to, in words. */
     converted?: string;
-    /** In words: the envelope's label, and those that a copy has only as text, or not at all. */
+    /** In words: the labels of envelope and heading, and those that a copy has only as text, or not at all. */
     'security-label'?: string;
     'label-as-text'?: string;
     'label-dropped'?: string;

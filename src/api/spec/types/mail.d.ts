@@ -105,6 +105,8 @@ declare namespace Api {
     'security-label-field'?: string;
     /** Of that label: 1 (unmarked) to 6 (top secret), or 7 for any other. */
     'security-label-rank'?: number;
+    /** Of an entry: the labels within its content, in words. */
+    'content-security-label'?: string;
     'disclose-recipients'?: boolean;
     'encoded-information-types'?: string[];
     /** What the body is now, if an MTA has converted it. */
@@ -154,6 +156,8 @@ declare namespace Api {
 
   interface Entry extends EntryState, Envelope {
     'this-recipient'?: EnvelopeRecipient;
+    /** In a mailbox with drop folders: its connector may not speak for the originator. */
+    'originator-borrowed'?: boolean;
     /** Absent if the message requests no receipt notification from this recipient. */
     receipt?: Receipt;
   }

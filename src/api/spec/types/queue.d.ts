@@ -29,7 +29,7 @@ declare namespace Api {
   }
 
   interface QueueItem extends ItemPlace {
-    /** In words; empty if the envelope has none. */
+    /** In words; empty if neither envelope nor content has one. */
     'security-label'?: string;
     kind: string;
     priority: Priority;

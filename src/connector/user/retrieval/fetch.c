@@ -30,7 +30,7 @@ struct fetching {
     bool becomes_read;
     struct mta_entry delivery;
     struct slice mts_id;
-    struct retrieval_content content;
+    struct mta_stored_content content;
 
     struct ipm_source result;
     struct store_stream *stream;
@@ -74,7 +74,7 @@ static int describe_reading(struct fetching *f, struct retrieval_entry *entry)
 static int make_information(struct fetching *f, struct retrieval_entry *entry)
 {
     struct arena *arena = &f->task.arena;
-    const struct ipm_source content = retrieval_content_source(&f->content, UINT64_MAX);
+    const struct ipm_source content = mta_stored_source(&f->content, UINT64_MAX);
     struct ipm_pieces pieces;
     struct slice whole;
     int error;

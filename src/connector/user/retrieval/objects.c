@@ -80,24 +80,6 @@ int retrieval_object(struct retrieval_objects *o, size_t index, const struct sto
     return o->error ? o->error : (*out)->error;
 }
 
-static int read_content(void *ctx, uint64_t offset, void *to, size_t len, size_t *got)
-{
-    struct retrieval_content *c = ctx;
-
-    if (len && offset + len <= c->head.len) {
-        memcpy(to, c->head.p + offset, len);
-        *got = len;
-        return X4_OK;
-    }
-    c->read += len > LIMIT_CHUNK ? len : LIMIT_CHUNK;
-    return store_read_content(c->reader, c->object_id, offset, to, len, got);
-}
-
-struct ipm_source retrieval_content_source(struct retrieval_content *content, uint64_t len)
-{
-    return (struct ipm_source){.read = read_content, .ctx = content, .len = len};
-}
-
 static int load(void *ctx, struct ms_object *out)
 {
     struct retrieval_entry *e = ctx;
@@ -107,12 +89,11 @@ static int load(void *ctx, struct ms_object *out)
     if (error)
         return error;
     e->objects->work += DECODING_COST * row->object.envelope.len;
-    e->content = (struct retrieval_content){e->objects->reader, row->object.id, row->head};
+    e->content = (struct mta_stored_content){e->objects->reader, row->object.id, row->head};
     *out = (struct ms_object){.envelope = row->object.envelope,
                               .recipient = store_delivery_recipient(row->delivery.envelope),
                               .delivered_ms = row->delivery.delivered_ms,
-                              .content =
-                                  retrieval_content_source(&e->content, row->object.content_len)};
+                              .content = mta_stored_source(&e->content, row->object.content_len)};
     return X4_OK;
 }
 

@@ -5,6 +5,7 @@
 #pragma once
 
 #include "ms/ms.h"
+#include "mta/retain/stored_mail.h"
 #include "store/batch.h"
 #include "store/numbered.h"
 
@@ -25,19 +26,12 @@ struct retrieval_objects {
     size_t work; /* in octets that could have been copied in the same time */
 };
 
-struct retrieval_content {
-    struct store *reader;
-    int64_t object_id;
-    struct slice head; /* what is in memory of its beginning */
-    size_t read;       /* octets that came from the store */
-};
-
 struct retrieval_entry {
     struct ms_entry ms;
     const struct store_numbered *row;
     struct retrieval_objects *objects;
     size_t index;
-    struct retrieval_content content; /* once the object has been loaded */
+    struct mta_stored_content content; /* once the object has been loaded */
 };
 
 /* The caller has set the members up to ahead in a struct of zeros. */
@@ -53,5 +47,3 @@ int retrieval_object(struct retrieval_objects *objects, size_t index, const stru
 void retrieval_entry_open(struct retrieval_entry *entry, struct retrieval_objects *objects,
                           size_t index, const struct store_numbered *row);
 void retrieval_entry_close(struct retrieval_entry *entry);
-
-struct ipm_source retrieval_content_source(struct retrieval_content *content, uint64_t len);

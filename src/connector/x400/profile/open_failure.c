@@ -92,15 +92,7 @@ static const struct cause {
 
 const char *x400_layer_name(enum stack_layer layer)
 {
-    static const char *const names[] = {[STACK_LAYER_TRANSPORT] = "transport",
-                                        [STACK_LAYER_SESSION] = "session",
-                                        [STACK_LAYER_PRESENTATION] = "presentation",
-                                        [STACK_LAYER_ACSE] = "ACSE",
-                                        [STACK_LAYER_RTSE] = "RTSE",
-                                        [STACK_LAYER_MTA] = "MTA",
-                                        [STACK_LAYER_LOCAL] = "this MTA"};
-
-    return names[layer];
+    return layer == STACK_LAYER_LOCAL ? "this MTA" : stack_layer_name(layer);
 }
 
 struct x400_failure x400_failure(enum x400_cause cause, const char *text)

@@ -3,6 +3,7 @@
 #include "prog/x400ctl/mail/mail.h"
 
 #include "base/error.h"
+#include "cli/mail/mail.h"
 #include "ipm/show/extract.h"
 #include "prog/x400ctl/request/paging.h"
 #include "terminal/terminal.h"
@@ -26,13 +27,16 @@ static void show_mailboxes(const json_t *json)
     show_list(json, columns, "no mailboxes");
 }
 
+#define ENTRY_COLUMNS ">ENTRY|=KIND|=READ|=DELIVERED|>OCTETS|FROM|+MTS-ID"
+
 void show_mailbox_entries(const json_t *json)
 {
+    const bool with_labels = has_security_labels(json);
     struct table table;
     size_t i;
     json_t *e;
 
-    table_begin(&table, ">ENTRY|=KIND|=READ|=DELIVERED|>OCTETS|FROM|+MTS-ID");
+    table_begin(&table, with_labels ? ENTRY_COLUMNS "|+LABEL" : ENTRY_COLUMNS);
     json_array_foreach(json, i, e)
     {
         const char *about = x4_json_text(e, "subject-mts-id");
@@ -44,6 +48,8 @@ void show_mailbox_entries(const json_t *json)
         table_add_member(&table, e, "content-length");
         table_add_member(&table, e, "originator");
         table_add_mts_id(&table, e, about ? "subject-mts-id" : "mts-id");
+        if (with_labels)
+            table_add_member(&table, e, "security-label");
     }
     table_end(&table, "the mailbox is empty");
 }
@@ -143,19 +149,16 @@ static int list_matching(struct ctl *ctl, const char *path, const char *mailbox)
 int cmd_mailbox_list(struct ctl *ctl)
 {
     const struct args *args = &ctl->args;
-    /* Only the paged list has the labels within the contents. */
-    const bool is_paged = searches(args) || (!ctl->json && output_is_for_people());
     struct request r, entries;
 
     if (args->word_count == 0)
         return searches(args) ? list_matching(ctl, "/v1/mailboxes/search", NULL)
                               : get_and_show(ctl, "/v1/mailboxes", show_mailboxes);
     r = mailbox_request(ctl, "GET", args->word[0], NULL);
-    entries =
-        same_entry_request(&r, "GET", searches(args) ? "/entries" : "/entries?sort=delivered");
-    if (!is_paged && request_send(&r))
+    entries = same_entry_request(&r, "GET", "/entries");
+    if (!searches(args) && request_send(&r))
         print_rows(ctl, request_target(&r), r.json);
-    else if (is_paged)
+    else if (searches(args))
         r.status = request_target(&entries)
                        ? list_matching(ctl, request_target(&entries), request_target(&r))
                        : entries.status;

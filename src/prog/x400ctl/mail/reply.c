@@ -6,6 +6,7 @@
 
 #include "base/error.h"
 #include "base/limits.h"
+#include "conf/schema/values.h"
 #include "ipm/open/ats.h"
 #include "ipm/write/notification.h"
 #include "mts/identifier_text.h"
@@ -56,31 +57,19 @@ static void add_option(struct reply *r, const char *name, const char *value)
 /* Returns the O/R address of a name as text, or NULL if it has none. */
 static const char *address_of(struct reply *r, const struct or_name *name)
 {
-    const char *kept = NULL;
-    struct buf text;
-
-    buf_init(&text, LIMIT_ORADDR_TEXT);
-    if (name && !or_address_absent(&name->address) &&
-        or_address_print(&name->address, OR_TEXT_B, &text) == X4_OK)
-        kept = arena_str(&r->arena, buf_view(&text));
-    buf_free(&text);
-    return kept;
+    if (!name || or_address_absent(&name->address))
+        return NULL;
+    return or_address_text(&name->address, OR_TEXT_B, &r->arena);
 }
 
 /* Remembers an address. Returns false if it was named before, in any spelling. */
 static bool note_address(struct reply *r, const char *text)
 {
-    struct or_address address;
-    struct buf key;
-    bool is_new = true;
+    char *key = conf_oraddr_key(text);
+    const bool is_new = !json_object_get(r->named, key);
 
-    buf_init(&key, LIMIT_ORADDR_TEXT);
-    if (or_address_parse(slice_str(text), &r->arena, &address, NULL) == X4_OK &&
-        or_address_key(&address, &key) == X4_OK && buf_cstr(&key)) {
-        is_new = !json_object_get(r->named, buf_cstr(&key));
-        json_object_set_new_nocheck(r->named, buf_cstr(&key), json_true());
-    }
-    buf_free(&key);
+    json_object_set_new_nocheck(r->named, key, json_true());
+    free(key);
     return is_new;
 }
 

@@ -3,6 +3,7 @@
 #include "prog/x400ctl/operate/operate.h"
 
 #include "api/spec/columns.h"
+#include "cli/mail/mail.h"
 
 #include <stdlib.h>
 #include <string.h>
@@ -28,24 +29,14 @@ static void table_add_waiting(struct table *table, const json_t *item, const cha
     buf_free(&text);
 }
 
-static bool has_labels(const json_t *page)
-{
-    const json_t *items = json_object_get(page, "items");
-
-    for (size_t i = 0; i < json_array_size(items); i++) {
-        if (*x4_json_text_or(json_array_get(items, i), "security-label", ""))
-            return true;
-    }
-    return false;
-}
-
 static void show_queue(const json_t *json)
 {
 #define COLUMN(name, value, title, cell) {name, title, cell},
-    const struct column columns[] = {QUEUE_COLUMNS(COLUMN){"security-label",
-                                                           has_labels(json) ? "+LABEL" : NULL,
-                                                           table_add_member},
-                                     {NULL}};
+    const struct column columns[] = {
+        QUEUE_COLUMNS(COLUMN){"security-label",
+                              has_security_labels(json_object_get(json, "items")) ? "+LABEL" : NULL,
+                              table_add_member},
+        {NULL}};
 #undef COLUMN
     const json_t *items = json_object_get(json, "items");
     const long long total = x4_json_int(json, "total");

@@ -119,8 +119,7 @@ static const char *filter_of(struct ctl *ctl)
         else
             buf_printf(&filter, "%s%s", i ? " " : "", ctl->args.word[i]);
     }
-    text = filter.error ? NULL : arena_str(&ctl->names, buf_view(&filter));
-    buf_free(&filter);
+    text = arena_keep_str(&ctl->names, &filter);
     if (!text)
         complain(0, "the search is too long");
     return text;

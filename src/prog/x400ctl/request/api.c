@@ -21,11 +21,8 @@ struct request request_begin(struct ctl *ctl, const char *method, const char *pa
 {
     struct request r = {.ctl = ctl, .method = method, .too_long = "an argument is too long"};
     char text[PATH_MAX_LEN + 2]; /* what is cut here is still too long for the target */
-    va_list args;
 
-    va_start(args, path);
-    vsnprintf(text, sizeof(text), path, args);
-    va_end(args);
+    FORMAT_ARGUMENTS(text, sizeof(text), path);
     buf_init(&r.target, PATH_MAX_LEN);
     buf_init(&r.json_body, ANSWER_MAX);
     buf_init(&r.content, ANSWER_MAX);

@@ -43,11 +43,7 @@ static bool write_path(struct slice address, struct buf *out)
     if (address.len == 0)
         return true;
     buf_text(out, is_quoted ? "\"" : "");
-    for (size_t i = 0; i < local.len; i++) {
-        if (local.p[i] == '"' || local.p[i] == '\\')
-            buf_u8(out, '\\');
-        buf_u8(out, local.p[i]);
-    }
+    buf_escaped(out, local, "\"\\");
     buf_text(out, is_quoted ? "\"" : "");
     buf_append(out, rest.p, rest.len - (rest.p[rest.len - 1] == '.'));
     return buf_cstr(out) != NULL;

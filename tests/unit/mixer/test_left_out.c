@@ -1,0 +1,79 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* What the mapping has no place for is kept all the same, or named in the verdict. */
+#include "notices.h"
+
+#define MULTIPART "Content-Type: multipart/mixed; boundary=b\r\n\r\n%s\r\n--b\r\n\r\nx\r\n--b--\r\n"
+#define FIELDS    "X-Mailer: Pen\r\nX-Order: 4711\r\n\r\n"
+
+static bool carries(struct rig *rig, const char *mail, const char *words)
+{
+    return slice_find(arrive(rig, JO_MAIL, ANN_MAIL, slice_str(mail))->content, slice_str(words));
+}
+
+static void expect_left_out(struct rig *rig, const char *what)
+{
+    const char *named = strstr(rig->verdicts->text, MIXER_LEFT_OUT);
+
+    assert_non_null(named);
+    assert_string_equal(named + strlen(MIXER_LEFT_OUT), what);
+}
+
+static void a_preamble_with_words_of_its_own_is_kept(void **state)
+{
+    static const struct {
+        bool is_kept;
+        const char *text;
+    } preambles[] = {
+        {false, "This is a multi-part message in MIME format.\r\n"},
+        {false, "This message is in MIME format. Since your mail reader does not understand\r\n"
+                "this format, some or all of this message may not be legible."},
+        {true, "This order replaces the last."},
+        {true, "This is a multi-part message in MIME format.\r\nPay by Friday \xa3."},
+    };
+    struct rig *rig = *state;
+
+    for (size_t i = 0; i < sizeof(preambles) / sizeof(*preambles); i++)
+        assert_int_equal(
+            carries(rig, arena_printf(&rig->arena, MULTIPART, preambles[i].text), "This"),
+            preambles[i].is_kept);
+}
+
+static void an_unknown_field_is_kept_or_named(void **state)
+{
+    struct rig *rig = *state;
+
+    assert_true(carries(rig, FIELDS "hello\r\n", "X-Order: 4711"));
+    expect_left_out(rig, "X-Mailer");
+    assert_false(carries(rig, "X-Envelope-To: blind@example.org\r\n" FIELDS, "blind"));
+    assert_false(carries(rig, "Content-Type: application/edifact\r\n" FIELDS "UNB", "X-Order"));
+    expect_left_out(rig, "X-Mailer, X-Order");
+    rig->settings.no_extra_fields = true;
+    assert_false(carries(rig, "Keywords: a\r\n" FIELDS "hello\r\n", "X-Order"));
+    expect_left_out(rig, "Keywords, X-Mailer, X-Order");
+}
+
+static void a_notice_names_its_text_and_keeps_further_parts(void **state)
+{
+#define MDN                                                                                        \
+    "From: " JO_MAIL "\r\nContent-Type: multipart/report; boundary=b\r\n\r\n"                      \
+    "--b\r\n\r\nseen\r\n--b\r\nContent-Type: message/disposition-notification\r\n\r\n"             \
+    "Original-Message-ID: <1@example.org>\r\nDisposition: manual-action; displayed\r\n"
+    struct rig *rig = *state;
+
+    assert_false(carries(rig, MDN "--b--\r\n", "seen"));
+    expect_left_out(rig, "its text for people");
+    assert_false(carries(rig, MDN "--b\r\n\r\noriginal\r\n--b\r\n\r\nlate\r\n--b--\r\n", "late"));
+    assert_int_equal(rig->apdu_count, 2);
+    assert_true(slice_find(rig->apdus[1].content, SLICE_LIT("late")));
+}
+
+int main(void)
+{
+    const struct CMUnitTest tests[] = {
+        RIG_TEST(a_preamble_with_words_of_its_own_is_kept),
+        RIG_TEST(an_unknown_field_is_kept_or_named),
+        RIG_TEST(a_notice_names_its_text_and_keeps_further_parts),
+    };
+
+    return cmocka_run_group_tests(tests, NULL, NULL);
+}
