@@ -404,7 +404,13 @@ declare namespace Api {
         | GatewayObservations
         | DropObservations;
       /** x400drop also gets the name and the main address of its mailbox, and a gateway its flows. */
-      answer: { 'valid-s': Integer; mailbox?: Dn; address?: string; flows?: ProgramFlows; 'lost-span'?: LostSpan };
+      answer: {
+        'valid-s': Integer;
+        mailbox?: Dn;
+        address?: string;
+        flows?: ProgramFlows;
+        'lost-span'?: LostSpan;
+      };
     };
     /** For each channel, in the order in which they have answered. */
     'POST /v1/notifications/test': { answer: { channel: 'command' | 'webhook'; error?: string }[] };
