@@ -138,7 +138,7 @@ static void test_failing_transfers_are_told_and_return_nothing(void **state)
     robot_free(&r);
 }
 
-static void test_failing_transfers_are_forgotten_with_the_last_item(void **state)
+static void test_failing_transfers_outlast_their_mail_until_one_passes(void **state)
 {
     struct robot r;
 
@@ -150,10 +150,11 @@ static void test_failing_transfers_are_forgotten_with_the_last_item(void **state
     pair_advance(p, 30 * MINUTE);
     assert_attention("stopped transfers-fail 2");
     pair_advance(p, 2 * HOUR);
-    assert_attention("");
+    assert_attention("look cannot-send 21");
+    r.longest = 0;
     submit(1, MTS_NORMAL);
     pair_advance(p, 2 * SECOND);
-    assert_attention("");
+    assert_attention("solved cannot-send 21");
     robot_free(&r);
 }
 
@@ -405,7 +406,7 @@ int main(void)
         cmocka_unit_test_teardown(test_what_consoles_observe_does_not_end_by_time, end),
         cmocka_unit_test_teardown(test_a_new_store_needs_a_backup_after_three_days, end),
         cmocka_unit_test_teardown(test_nothing_is_written_while_nothing_happens, end),
-        cmocka_unit_test_teardown(test_failing_transfers_are_forgotten_with_the_last_item, end),
+        cmocka_unit_test_teardown(test_failing_transfers_outlast_their_mail_until_one_passes, end),
     };
 
     return cmocka_run_group_tests(tests, NULL, NULL);
