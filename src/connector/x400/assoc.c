@@ -118,7 +118,8 @@ bool x400_assoc_incoming(void *state, struct connector_stack *s, struct io_conn 
 
     a = calls_admit(x->all, &call, local, &verdict) ? assoc_new(x) : NULL;
     if (!a && call.expected)
-        x400_unnamed_call_refused(x, remote, "the address is blocked, or has too many connections");
+        x400_unnamed_call_refused(x, remote, MTA_STAGE_GREETING,
+                                  "the address is blocked, or has too many connections");
     if (!a)
         return true;
     guard_take(x->all->guard, &call, &verdict, &a->ticket);
@@ -196,7 +197,7 @@ static void no_bind(struct x400_assoc *a, enum event_number number, enum stack_l
                   EV_STR("detail", text));
     /* What does not even speak the transport protocol is a port scan, and no MTA. */
     if (blame && layer != STACK_LAYER_TRANSPORT && layer != STACK_LAYER_LOCAL)
-        x400_unnamed_call_refused(a->x, &a->peer, text);
+        x400_unnamed_call_refused(a->x, &a->peer, MTA_STAGE_CONNECTION, text);
     if (blame)
         x400_call_failed(a);
 }
@@ -213,7 +214,8 @@ static void refused(struct x400_assoc *a, const struct stack_refusal *r)
     if (slice_present(r->expected)) {
         if (x400_call_may_tell(a))
             tell_wrong_selector(a, r);
-        x400_unnamed_call_refused(a->x, &a->peer, "it is for a selector that no stack has");
+        x400_unnamed_call_refused(a->x, &a->peer, MTA_STAGE_CONNECTION,
+                                  "it is for a selector that no stack has");
         x400_call_failed(a);
     } else if (a->resuming.recovering) {
         x400_recover_failed(a, r);

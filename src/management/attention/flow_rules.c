@@ -5,15 +5,24 @@
 #include "base/units.h"
 #include "management/attention/rules.h"
 
-enum { FAILURE_PATIENCE_MS = 20 * SECOND_MS };
+enum {
+    FAILURE_PATIENCE_MS = 20 * SECOND_MS,
+    /* Further mailboxes come up when these are cured, so that they cannot crowd out worse things.
+     */
+    MAILBOXES_LISTED = 50
+};
 
 /* Lines break now and then, and the sender may take its time to try again. So a single transfer
- * that has failed says nothing yet. */
+ * that has failed says nothing yet. A port scan is over in a moment, whereas an MTA comes back. */
 static bool keeps_failing(const struct subject *s, const struct mta_flow *f)
 {
-    return f->stage == MTA_STAGE_TRANSFER
-               ? f->flow.failures >= FLOW_FAILURES
-               : flow_keeps_failing(&f->flow, mta_wall(control_mta(s->c)));
+    if (f->failed_transfers >= FLOW_FAILURES)
+        return true;
+    if (f->stage == MTA_STAGE_GREETING)
+        return f->flow.failures - f->failed_transfers >= FLOW_FAILURES &&
+               f->flow.failed_ms - f->flow.failing_since_ms >= FAILURE_PATIENCE_MS;
+    return f->stage != MTA_STAGE_TRANSFER &&
+           flow_keeps_failing(&f->flow, mta_wall(control_mta(s->c)));
 }
 
 static void describe(const struct subject *s, struct finding *f, const struct mta_flow *flow)
@@ -35,7 +44,7 @@ bool cannot_receive(const struct subject *s, struct finding *f)
     const struct mta_flow *in = &s->queue->flows[MTA_WAY_IN];
 
     if (!keeps_failing(s, in) || s->connector.activation == MTA_NEVER ||
-        (in->stage == MTA_STAGE_CONNECTION && gateway_of_queue(s)))
+        (in->stage < MTA_STAGE_BIND && gateway_of_queue(s)))
         return false;
     f->is_explained = gateway_explains_queue(s);
     f->headline = slice_has_prefix(slice_str(s->name), "to ")
@@ -69,8 +78,7 @@ bool transfers_fail(const struct subject *s, struct finding *f)
 {
     const struct mta_failed_transfers *t = &s->queue->failed_transfers;
     const struct mta_flow *out = &s->queue->flows[MTA_WAY_OUT];
-    const bool keeps_on = out->stage == MTA_STAGE_TRANSFER && keeps_failing(s, out);
-    const bool all_fail = keeps_on && !t->object_id &&
+    const bool all_fail = out->failed_transfers >= FLOW_FAILURES && !t->object_id &&
                           out->flow.failed_ms - out->flow.failing_since_ms >= FAILURE_PATIENCE_MS;
 
     if (!f->count || !(all_fail || s->queue->census.failing) ||
@@ -120,6 +128,7 @@ bool agent_is_refused(const struct subject *s, struct finding *f)
         conf_enum(s->object, "access") == CONF_ACCESS_NONE)
         return false;
     f->object = TEXT("%s", s->object->dn);
+    f->is_explained = s->failing[s->way] > MAILBOXES_LISTED;
     f->headline = TEXT("The agent of the mailbox %s is refused", s->name);
     describe(s, f, s->flow);
     return true;
@@ -133,6 +142,7 @@ bool is_uncollected(const struct subject *s, struct finding *f)
         return false;
     f->object = TEXT("%s", s->object->dn);
     f->since_ms = s->flow->flow.failing_since_ms;
+    f->is_explained = s->failing[s->way] > MAILBOXES_LISTED;
     f->headline = TEXT("Mail lies uncollected in the mailbox %s", s->name);
     f->text = TEXT("The oldest unread entry has waited for %s. See to the program that fetches it, "
                    "or raise collect-alarm",

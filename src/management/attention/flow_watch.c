@@ -30,12 +30,14 @@ struct flow_watch {
     int64_t read_at; /* monotonic: when they are read next */
     struct store_txn *txn;
     bool saves_all;
+    int64_t revision;  /* of the configuration in which each flow has last had its object */
     int64_t saving_ms; /* the time of the last commit */
 };
 
 static void adopt_notes(void *ctx, int result)
 {
     struct flow_watch *w = ctx;
+    struct mta *mta = control_mta(w->task.c);
     const char *key;
     json_t *note;
 
@@ -43,12 +45,13 @@ static void adopt_notes(void *ctx, int result)
     {
         const char *dn = x4_json_text(note, "object");
         const enum mta_way way = (enum mta_way)(*key - '0');
-        struct mta_flow *f =
-            !result && dn && way < MTA_WAYS ? mta_flow_of(control_mta(w->task.c), dn, way) : NULL;
+        const bool is_known = dn && way < MTA_WAYS && directory_find(mta_directory(mta), dn);
+        struct mta_flow *f = !result && is_known ? mta_flow_of(mta, dn, way) : NULL;
 
         if (f && x4_json_int(note, "changed-ms") > f->changed_ms) {
             *f = (struct mta_flow){.flow = flow_from_json(json_object_get(note, "flow")),
                                    .stage = (enum mta_stage)x4_json_int(note, "stage"),
+                                   .failed_transfers = x4_json_int(note, "transfers"),
                                    .changed_ms = x4_json_int(note, "changed-ms"),
                                    .saved_ms = x4_json_int(note, "changed-ms")};
             snprintf(f->caller, sizeof(f->caller), "%s", x4_json_text_or(note, "caller", ""));
@@ -73,7 +76,8 @@ static void save_if_due(void *ctx, const char *dn, enum mta_way way, struct mta_
 {
     struct flow_watch *w = ctx;
     struct mta *mta = control_mta(w->task.c);
-    const bool is_gone = !directory_find(mta_directory(mta), dn);
+    const bool is_gone = w->revision != directory_revision(mta_directory(mta)) &&
+                         !directory_find(mta_directory(mta), dn);
     char key[1 + CONF_DN_MAX + 1] = {(char)('0' + way)};
     struct slice whole_key;
 
@@ -89,9 +93,10 @@ static void save_if_due(void *ctx, const char *dn, enum mta_way way, struct mta_
         return;
     }
     mta_note_put(w->txn, SLICE_LIT(TOPIC), whole_key, INT64_MAX,
-                 json_pack("{s:s, s:o, s:i, s:s, s:I}", "object", dn, "flow", flow_json(&f->flow),
-                           "stage", (int)f->stage, "caller", f->caller, "changed-ms",
-                           (json_int_t)f->changed_ms));
+                 json_pack("{s:s, s:o, s:i, s:s, s:I, s:I}", "object", dn, "flow",
+                           flow_json(&f->flow), "stage", (int)f->stage, "caller", f->caller,
+                           "changed-ms", (json_int_t)f->changed_ms, "transfers",
+                           (json_int_t)f->failed_transfers));
     f->saved_ms = w->saving_ms;
     f->is_unsaved = f->has_turned = false;
 }
@@ -119,6 +124,7 @@ void flow_watch_save(struct flow_watch *w, bool all_of_them)
     w->saves_all = all_of_them;
     w->saving_ms = mta_wall(control_mta(w->task.c));
     mta_each_flow(control_mta(w->task.c), save_if_due, w);
+    w->revision = directory_revision(mta_directory(control_mta(w->task.c)));
     if (!w->txn)
         return;
     task_hold(w);

@@ -349,6 +349,7 @@ static void test_flow(void *ctx, const char *dn, enum mta_way way, struct mta_fl
         return;
     s->name = conf_dn_leaf(dn);
     s->way = way;
+    s->failing[way]++;
     s->flow = flow;
     test_rules(s, EACH_FLOW);
 }

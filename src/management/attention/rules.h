@@ -39,6 +39,7 @@ struct subject {
     const struct mta_flow *flow;     /* EACH_FLOW: one that has failed, and is no connector's */
     const struct conf_object *object;
     enum mta_way way;
+    size_t failing[MTA_WAYS]; /* such flows so far */
 };
 
 #define TEXT(...) arena_printf(s->arena, __VA_ARGS__)

@@ -66,7 +66,14 @@ void mta_flow_succeeded(struct mta *mta, struct mta_flow *f, enum mta_stage stag
     if (!f || (f->flow.failures && stage < f->stage))
         return;
     note_change(mta, f, f->flow.failures);
+    if (stage < MTA_STAGE_TRANSFER && f->failed_transfers) {
+        flow_failed(&f->flow, f->flow.failed_ms, "calls pass again, but no transfer has yet");
+        f->flow.failures = f->failed_transfers;
+        f->stage = MTA_STAGE_TRANSFER;
+        return;
+    }
     flow_succeeded(&f->flow, f->changed_ms);
+    f->failed_transfers = 0;
 }
 
 void mta_flow_failed(struct mta *mta, struct mta_flow *f, enum mta_stage stage, const char *why)
@@ -76,6 +83,7 @@ void mta_flow_failed(struct mta *mta, struct mta_flow *f, enum mta_stage stage, 
     note_change(mta, f, true);
     flow_failed(&f->flow, f->changed_ms, why ? why : "");
     f->stage = stage;
+    f->failed_transfers += stage == MTA_STAGE_TRANSFER;
 }
 
 void mta_flow_forgive(struct mta *mta, struct mta_flow *f)
@@ -84,6 +92,7 @@ void mta_flow_forgive(struct mta *mta, struct mta_flow *f)
         return;
     note_change(mta, f, true);
     flow_forgive(&f->flow);
+    f->failed_transfers = 0;
 }
 
 void mta_flow_bound(struct mta *mta, struct mta_flow *f, const struct io_addr *caller)

@@ -20,7 +20,8 @@ enum mta_way {
 /* How far an attempt has come. A success makes up for failures at its own stage and at earlier
  * ones, so a call that passes does not hide that its transfers fail. */
 enum mta_stage {
-    MTA_STAGE_CONNECTION, /* The caller has not named itself yet. */
+    MTA_STAGE_GREETING,   /* The caller has not spoken OSI yet, and may be a port scan. */
+    MTA_STAGE_CONNECTION, /* It has not named itself yet. */
     MTA_STAGE_BIND,
     MTA_STAGE_TRANSFER
 };
@@ -28,6 +29,7 @@ enum mta_stage {
 struct mta_flow {
     struct flow flow;
     enum mta_stage stage;      /* of the last failure */
+    int64_t failed_transfers;  /* how many of the failures were at that last stage */
     char caller[IO_ADDR_TEXT]; /* the address, without a port, of the last bind that we accepted */
     int64_t changed_ms;
     int64_t saved_ms;

@@ -489,7 +489,7 @@ static void note_failure(const struct mta_out *o, const struct mta_failed *f)
     if (item->failures < MTA_FAILURES_TO_TELL)
         item->failures++;
     t->last_ms = mta_wall(o->mta);
-    t->object_id = !out->flow.failures || t->object_id == item->object_id ? item->object_id : 0;
+    t->object_id = !out->failed_transfers || t->object_id == item->object_id ? item->object_id : 0;
     t->is_deferral = !f->refused && !f->broke;
     t->may_be_encoding = o->risk != MTA_RISKS_NOTHING && !t->is_deferral;
     mta_flow_failed(o->mta, out, MTA_STAGE_TRANSFER, f->text);

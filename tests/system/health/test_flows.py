@@ -75,6 +75,13 @@ class Pair:
         return self.changed(mta, dn, {name: wrong}, {name: right})
 
     @contextlib.contextmanager
+    def without_tls(self):
+        assign(self.paris.start(), self.back, tls='outgoing')
+        assign(self.paris, self.there.stack, tls='off')
+        yield
+        assign(self.paris, self.there.stack, tls='optional')
+
+    @contextlib.contextmanager
     def expired(self, calendar):
         assign(self.london, self.here.stack, **self.ca.issue('london', days=(-1, 2)).attributes())
         self.paris.start()
@@ -99,6 +106,7 @@ BETWEEN_MTAS = {
     'wrong name': (lambda p, _: p.setting(p.paris, p.back, 'remote-mta-name', 'rome', 'london'),
                    STOPPED, SHUT_OUT),
     'no TLS': (lambda p, _: p.setting(p.london, p.out, 'tls', 'off', 'required'), STOPPED, SHUT_OUT),
+    'unexpected TLS': (lambda p, _: p.without_tls(), STOPPED, SHUT_OUT),
     'expired certificate': (Pair.expired, 'A certificate of “TCP” has ended', SHUT_OUT),
 }
 
@@ -157,6 +165,10 @@ def test_transfers_that_break_are_not_hidden_by_good_binds(office):
             client.bind('paris', office.peer.place.password)
             client.transfer(office.peer.message([office.user('ann')], content=bytes(9000)), segments=1)
     expect(mta, 'Mail from paris cannot come in')
+    call_in_vain(office)
+    with office.peer.client() as client:
+        client.bind('paris', office.peer.place.password)
+        client.release()
     mta.ctl('rename', 'to paris', 'to France')
     assert verdict(mta) == 'Mail from France cannot come in'
     office.arrive('ann')
@@ -172,10 +184,10 @@ def test_strangers_and_scans_leave_a_busy_site_ok(office, calendar):
     stranger, hello = fresh_address(), ssl.MemoryBIO()
     with contextlib.suppress(ssl.SSLWantReadError):
         ssl.SSLContext(ssl.PROTOCOL_TLS_CLIENT).wrap_bio(ssl.MemoryBIO(), hello, False, 'x').do_handshake()
-    probes = [b'', b'GET / HTTP/1.0\r\n\r\n']
-    for source, all_octets in (office.peer.place.address, probes), (stranger, [*probes, hello.read()]):
+    probes = [b'', b'GET / HTTP/1.0\r\n\r\n', *[hello.read()] * 3]
+    for source in office.peer.place.address, stranger:
         for port in office.here.port, office.port:
-            for octets in all_octets:
+            for octets in probes:
                 with socket.create_connection((office.address, port), source_address=(source, 0)) as scan:
                     scan.sendall(octets)
     for _ in range(3):

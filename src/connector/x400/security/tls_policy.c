@@ -51,7 +51,7 @@ void x400_tls_tell_refusal(struct x400_assoc *a, const char *connector,
                            const struct tls_verdict *verdict)
 {
     if (!connector)
-        x400_unnamed_call_refused(a->x, &a->peer, verdict->text);
+        x400_unnamed_call_refused(a->x, &a->peer, MTA_STAGE_GREETING, verdict->text);
     if (x400_call_may_tell(a))
         LOG_EVENT(a->x->log, x400_wall(a->x), EVENT_TLS_CALLER_REFUSED,
                   EV_STR("peer", a->peer_text), EV_STR("local", a->local_text),

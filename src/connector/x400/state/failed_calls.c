@@ -37,13 +37,15 @@ static void note_refusal(struct x400_connector *c, const struct io_addr *caller,
 
 /* Several partners may share the address. A refused bind says more than what may follow from it,
  * such as a block, so its words are kept. */
-void x400_unnamed_call_refused(struct x400 *x, const struct io_addr *caller, const char *why)
+void x400_unnamed_call_refused(struct x400 *x, const struct io_addr *caller, enum mta_stage stage,
+                               const char *why)
 {
     LIST_FOR(struct x400_connector, c, &x->connectors, link) {
         const struct mta_flow *in = incoming_flow(c);
 
-        if (has_address(c, caller) && (!in->flow.failures || in->stage == MTA_STAGE_CONNECTION))
-            note_refusal(c, caller, MTA_STAGE_CONNECTION, why);
+        if (has_address(c, caller) &&
+            (!in->flow.failures || in->stage <= stage || in->stage == MTA_STAGE_TRANSFER))
+            note_refusal(c, caller, stage, why);
     }
 }
 
@@ -65,7 +67,7 @@ void x400_bind_refused(struct x400_assoc *a, const struct p1_bind *bind, const c
             return;
         }
     }
-    x400_unnamed_call_refused(a->x, &a->peer, why);
+    x400_unnamed_call_refused(a->x, &a->peer, MTA_STAGE_CONNECTION, why);
 }
 
 /* The caller may also be the one whose failures were put down to other connectors. */
@@ -77,10 +79,10 @@ void x400_bind_accepted(struct x400_assoc *a)
     LIST_FOR(struct x400_connector, c, &a->x->connectors, link) {
         struct mta_flow *in = incoming_flow(c);
 
-        if (!in->flow.failures || c->base.removed || in->stage == MTA_STAGE_TRANSFER)
+        if (!in->flow.failures || c->base.removed || in->failed_transfers)
             continue;
         if (p1_name_equal(name, slice_str(c->profile.remote_name), false) ||
-            (in->stage == MTA_STAGE_CONNECTION && has_address(c, &a->peer)))
+            (in->stage < MTA_STAGE_BIND && has_address(c, &a->peer)))
             mta_flow_forgive(a->x->mta, in);
     }
 }

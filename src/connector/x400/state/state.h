@@ -287,7 +287,8 @@ void x400_reception_stop_fetching(struct x400_assoc *a);
 /* These keep the incoming flows of connectors. bind is not looked at once the association has a
  * connector. */
 void x400_incoming_failed(struct x400_connector *c, enum mta_stage stage, const char *why);
-void x400_unnamed_call_refused(struct x400 *x, const struct io_addr *caller, const char *why);
+void x400_unnamed_call_refused(struct x400 *x, const struct io_addr *caller, enum mta_stage stage,
+                               const char *why);
 void x400_bind_refused(struct x400_assoc *a, const struct p1_bind *bind, const char *why);
 void x400_bind_accepted(struct x400_assoc *a);
 
