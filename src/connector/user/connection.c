@@ -13,19 +13,51 @@
 
 /* ---- the end --------------------------------------------------------------------------------- */
 
+struct last_agent {
+    const struct mta *mta;
+    char caller[IO_ADDR_TEXT];
+    struct mta_flow *flow;
+};
+
+static void keep_if_later(void *ctx, const char *dn, enum mta_way way, struct mta_flow *f)
+{
+    struct last_agent *last = ctx;
+
+    if (way == MTA_WAY_IN && strcmp(f->caller, last->caller) == 0 &&
+        !mta_find_queue(last->mta, dn) &&
+        (!last->flow || f->flow.succeeded_ms > last->flow->flow.succeeded_ms))
+        last->flow = f;
+}
+
+/* A call that ends before its bind is put down to the agent that has last bound from there. */
+static void note_unnamed_call(const struct user_connection *c, const char *why)
+{
+    struct last_agent last = {c->base.mta};
+
+    io_addr_print(&c->peer, false, last.caller);
+    mta_each_flow(c->base.mta, keep_if_later, &last);
+    if (!c->binding && last.flow &&
+        (!last.flow->flow.failures || last.flow->stage == MTA_STAGE_GREETING))
+        mta_flow_failed(c->base.mta, last.flow, MTA_STAGE_GREETING, why);
+}
+
 /* A caller that has sent nothing is not logged, because monitoring systems test ports that way. */
 static void log_end(const struct user_connection *c, const char *why)
 {
     const struct user_assoc *a = &c->base;
 
-    if (c->is_bound)
+    if (c->is_bound) {
         LOG_EVENT(a->all->log, connectors_wall(a->all), EVENT_USER_UNBOUND,
                   EV_INT("association", a->number), EV_STR("mailbox", a->mailbox->dn),
                   EV_INT("operations", c->operations), EV_STR("detail", why));
-    else if (!a->link.ungreeted && !user_bind_is_refused(c) && calls_may_log(a->all, &c->ticket))
+    } else if (!a->link.ungreeted && !user_bind_is_refused(c) &&
+               calls_may_log(a->all, &c->ticket)) {
         LOG_EVENT(a->all->log, connectors_wall(a->all), EVENT_USER_CALL_FAILED,
                   EV_STR("peer", a->peer_text), EV_STR("local", c->local_text),
                   EV_STR("detail", why));
+        if (c->stack->profile.tls != CONF_TLS_OFF) /* Without TLS this is rather a port scan. */
+            note_unnamed_call(c, why);
+    }
 }
 
 static void end_association(struct user_connection *c, const char *why)

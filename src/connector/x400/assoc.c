@@ -264,6 +264,26 @@ static bool is_farewell(const struct x400_assoc *a, const struct stack_abort *ab
            ab->layer == STACK_LAYER_RTSE && ab->reason == RT_ABORT_TEMPORARY_PROBLEM;
 }
 
+/* A caller that does not accept our answer to its bind can only abort. */
+static bool rejects_our_answer(const struct x400_assoc *a, const struct stack_abort *ab)
+{
+    return !a->initiator && a->state == X400_OPEN && !a->sent && !a->received && !a->out &&
+           !a->is_receiving && ab->by_peer && ab->layer != STACK_LAYER_TRANSPORT &&
+           !is_farewell(a, ab) && x400_now(a->x) - a->bound_at < FLOW_PATIENCE_MS;
+}
+
+static void note_abort_in_flow(struct x400_assoc *a, const struct stack_abort *ab)
+{
+    if (rejects_our_answer(a, ab))
+        x400_incoming_failed(
+            a->connector, MTA_STAGE_ANSWER,
+            "it aborts right after its bind, and may expect another name or password from us");
+    /* A transfer that gets on from break to break is slow, but does not fail. */
+    if (a->is_receiving && (a->abort_why || !(a->resuming.resumed && a->resuming.advanced)))
+        x400_incoming_failed(a->connector, MTA_STAGE_TRANSFER,
+                             a->abort_why ? a->abort_why : ab->text);
+}
+
 static void aborted(struct x400_assoc *a, const struct stack_abort *ab)
 {
     if (a->ticket.unbound) {
@@ -285,10 +305,7 @@ static void aborted(struct x400_assoc *a, const struct stack_abort *ab)
         x400_overtaking_end(a, true);
     if (a->out && (loss_by(a, ab) == X400_COMPLETED || !x400_resume_lost(a, ab, ab->text)))
         x400_send_lost(a, loss_by(a, ab), ab->text);
-    /* A transfer that gets on from break to break is slow, but does not fail. */
-    if (a->is_receiving && (a->abort_why || !(a->resuming.resumed && a->resuming.advanced)))
-        x400_incoming_failed(a->connector, MTA_STAGE_TRANSFER,
-                             a->abort_why ? a->abort_why : ab->text);
+    note_abort_in_flow(a, ab);
     x400_reception_lost(a);
     x400_collect_lost(a, a->abort_why ? a->abort_why : ab->text);
 }
@@ -362,6 +379,9 @@ static void handle(void *ctx, const struct stack_event *ev)
         x400_receive_dropped(a);
         break;
     case STACK_EV_CLOSED:
+        if (!a->initiator && a->connector)
+            mta_flow_succeeded(a->x->mta, &a->connector->base.queue->flows[MTA_WAY_IN],
+                               MTA_STAGE_ANSWER);
         tell_closed(a, a->state == X400_CLOSING ? "released here" : "released by the peer");
         break;
     case STACK_EV_ABORTED: aborted(a, &ev->u.abort); break;

@@ -246,6 +246,9 @@ static void say_what_is_wrong(struct buf *headline, struct buf *detail, const st
     } else if (x4_json_text_is(worst, "rule", "store") ||
                x4_json_text_is(worst, "rule", "listener")) {
         buf_text(detail, "Mail for this MTA may be waiting at its peers.");
+    } else if (x4_json_int(worst, "verdict") == VERDICT_CRITICAL && !mail && f->connectors &&
+               f->passing == f->connectors) {
+        buf_text(detail, "No connector has failed.");
     } else if (x4_json_flag(worst, "is-soon") || !mail) {
         /* Such a matter may last for weeks, and must not hide whether mail flows. */
         say_flow(detail, f);

@@ -23,6 +23,7 @@ enum mta_stage {
     MTA_STAGE_GREETING,   /* The caller has not spoken OSI yet, and may be a port scan. */
     MTA_STAGE_CONNECTION, /* It has not named itself yet. */
     MTA_STAGE_BIND,
+    MTA_STAGE_ANSWER, /* We have accepted the bind, and the caller judges our credentials. */
     MTA_STAGE_TRANSFER
 };
 

@@ -12,7 +12,7 @@ from harness.mta import wait_for
 from harness.notified import Webhook, notify_by
 from harness.office import refusal
 from harness.p1client import P1Error
-from harness.pki import AUTHORITY, Certificate
+from harness.pki import AUTHORITY, Certificate, context
 from harness.secured import assign
 from harness.site import Place, free_port, fresh_address, site
 from upgrade.clock import Calendar
@@ -101,6 +101,8 @@ BETWEEN_MTAS = {
                                           p.there.port), STOPPED, None),
     'wrong password': (lambda p, _: p.setting(p.paris, p.back, 'remote-mta-password', 'x', p.here.password),
                        STOPPED, SHUT_OUT),
+    'wrong answer': (lambda p, _: p.setting(p.london, p.out, 'remote-mta-password', 'x', p.there.password),
+                     STOPPED, SHUT_OUT),
     'wrong address': (lambda p, _: p.setting(p.paris, p.back, 'remote-hosts', fresh_address(),
                                              p.here.address), STOPPED, SHUT_OUT),
     'wrong name': (lambda p, _: p.setting(p.paris, p.back, 'remote-mta-name', 'rome', 'london'),
@@ -236,6 +238,20 @@ def test_an_agent_with_a_wrong_password(office, calendar, protocol):
         assert verdict(mta) == words
         cure()
         assert verdict(mta) is None
+
+
+def test_an_agent_that_tls_shuts_out(office, calendar, tmp_path):
+    mta, ca = office.start(prefix=calendar.prefix).mta, Certificate(tmp_path, 'root', AUTHORITY)
+    office.p7('ann').close()
+    office.change(office.stack, {'tls': 'required', **ca.issue('london').attributes()})
+    for _ in range(3):
+        assert verdict(mta) is None
+        calendar.advance(15)
+        with pytest.raises((P1Error, OSError)):
+            office.p7('ann')
+    expect(mta, 'The agent of the mailbox ann is refused')
+    office.p7('ann', tls=context(None, ca))
+    assert verdict(mta) is None
 
 
 def test_nobody_collects(office, calendar):

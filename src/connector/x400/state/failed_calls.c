@@ -79,7 +79,8 @@ void x400_bind_accepted(struct x400_assoc *a)
     LIST_FOR(struct x400_connector, c, &a->x->connectors, link) {
         struct mta_flow *in = incoming_flow(c);
 
-        if (!in->flow.failures || c->base.removed || in->failed_transfers)
+        if (!in->flow.failures || c->base.removed || in->failed_transfers ||
+            in->stage > MTA_STAGE_BIND)
             continue;
         if (p1_name_equal(name, slice_str(c->profile.remote_name), false) ||
             (in->stage < MTA_STAGE_BIND && has_address(c, &a->peer)))
