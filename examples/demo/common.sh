@@ -65,7 +65,7 @@ show() { # MTA COMMAND...
     done
     printf '\n'
     ctl "$mta" --brief "$@" >"$scratch/shown"
-    sed 's/^/    /' "$scratch/shown"
+    sed '/^$/d; s/^/    /' "$scratch/shown"
 }
 # The same for any line of the shell.
 types() { # WHO LINE
