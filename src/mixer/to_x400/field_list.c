@@ -9,11 +9,12 @@
 #include "mixer/original.h"
 #include "mixer/to_x400/inbound.h"
 
+/* Only the strict mapping carries other unmapped fields, because over P2 they become a text. */
 static const char USUAL[] =
     "Comments|Keywords|Resent-*|List-*|SIO-Label|X-Protective-Marking|MMHS-*";
 
-/* These fields only tell which programs have handled the mail. Nearly every mail has some, and
- * would need a heading extension for them alone, so only the strict mapping carries them. */
+/* These fields only tell which programs have handled the mail. A mail may have dozens, so they
+ * come last among the names of what is left out. */
 static const char ROUTINE[] =
     "X-Mailer|User-Agent|X-MimeOLE|Thread-*|Accept-Language|Autocrypt|X-Received|X-Originating-*|"
     "X-OriginatorOrg|X-MS-*|X-Microsoft-*|X-Forefront-*|X-Google-*|X-Gm-*|X-Mozilla-*|X-Virus-*";
@@ -150,24 +151,23 @@ struct ipm_strings inbound_heading_fields(struct inbound *in, const struct mime_
 {
     struct buf list = inbound_list();
     struct ipm_strings out;
-    int is_edi = -1; /* not known yet. On a way that knows only P2, the fields become a text. */
+    const bool has_list = !in->m->settings->no_extra_fields;
 
     for (size_t i = 0; i < message->field_count; i++) {
         const struct mime_header_field *f = &message->fields[i];
-        bool is_carried = is_wanted(f, cut) || is_our_result(in, message, f) ||
-                          is_unserved_request(in, message, f);
+        const bool is_carried = is_wanted(f, cut) || is_our_result(in, message, f) ||
+                                is_unserved_request(in, message, f);
 
         if (!is_carried && (mime_name_in(f->name, NEVER) || mime_name_in(f->name, MAPPED)))
             continue;
-        if (!is_carried && !mime_name_in(f->name, ROUTINE)) {
-            is_edi = is_edi < 0 ? inbound_has_interchange(in, message) : is_edi;
-            is_carried = !is_edi;
-        }
-        if ((is_carried || in->strict) && !in->m->settings->no_extra_fields)
+        if ((is_carried || in->strict) && has_list)
             add_field(in, message, i, &list);
-        else
+        else if (!mime_name_in(f->name, ROUTINE))
             inbound_leave_out(in, f->name);
     }
+    for (size_t i = 0; !(in->strict && has_list) && i < message->field_count; i++)
+        if (mime_name_in(message->fields[i].name, ROUTINE))
+            inbound_leave_out(in, message->fields[i].name);
     out.items = inbound_items(in, &list, sizeof(*out.items), &out.count);
     return out;
 }

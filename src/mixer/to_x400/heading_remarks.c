@@ -27,14 +27,15 @@ static bool lacks_reply_address(struct inbound *in, const struct mime_entity *me
     return named && inbound_people(in, message, "Reply-To", &cut).count < named;
 }
 
-bool inbound_has_interchange(struct inbound *in, const struct mime_entity *entity)
+/* EDI goes to a program, which may take any further text for a second interchange. */
+static bool has_interchange(struct inbound *in, const struct mime_entity *entity)
 {
     enum mixer_verbatim found = MIXER_PROSE;
 
     if (entity->kind == MIME_LEAF && mime_is(entity, "text/plain"))
         inbound_ok(in, mixer_find_verbatim(&entity->text, &found));
     for (size_t i = 0; entity->kind == MIME_MULTIPART && i < entity->part_count; i++) {
-        if (inbound_has_interchange(in, &entity->parts[i]))
+        if (has_interchange(in, &entity->parts[i]))
             return true;
     }
     return found == MIXER_IS_DATA || mime_is(entity, "application/edi*");
@@ -55,7 +56,7 @@ void inbound_add_heading_remarks(struct inbound *in, const struct mime_entity *m
     };
 
     for (enum mixer_remark r = 0; r < MIXER_REMARKS && !in->strict; r++) {
-        if (is_due[r] && !inbound_has_interchange(in, message))
+        if (is_due[r] && !has_interchange(in, message))
             inbound_add_remark(in, mixer_remark(r), parts);
     }
     if (label && in->m->settings->no_extra_fields) { /* A marking then comes first in the body. */

@@ -83,8 +83,6 @@ struct slice inbound_as_name(struct inbound *in, const struct mime_mailbox *mail
 /* "Name: value" in printing ASCII; NULL after a failure. */
 const char *inbound_field(struct inbound *in, const struct mime_entity *entity,
                           const struct mime_header_field *field);
-/* EDI goes to a program, which may take any further text for a second interchange. */
-bool inbound_has_interchange(struct inbound *in, const struct mime_entity *entity);
 /* Makes the rfc-822-field-list of a heading. cut names the fields that belong there because the
  * heading does not hold them in full, as in "To|Subject". */
 struct ipm_strings inbound_heading_fields(struct inbound *in, const struct mime_entity *message,

@@ -38,18 +38,18 @@ static void a_preamble_with_words_of_its_own_is_kept(void **state)
             preambles[i].is_kept);
 }
 
-static void an_unknown_field_is_kept_or_named(void **state)
+static void an_unknown_field_is_named(void **state)
 {
     struct rig *rig = *state;
 
-    assert_true(carries(rig, FIELDS "hello\r\n", "X-Order: 4711"));
-    expect_left_out(rig, "X-Mailer");
+    assert_false(carries(rig, FIELDS "hello\r\n", "X-Order"));
+    expect_left_out(rig, "X-Order, X-Mailer");
     assert_false(carries(rig, "X-Envelope-To: blind@example.org\r\n" FIELDS, "blind"));
-    assert_false(carries(rig, "Content-Type: application/edifact\r\n" FIELDS "UNB", "X-Order"));
-    expect_left_out(rig, "X-Mailer, X-Order");
+    assert_false(carries(rig, "Content-Type: application/xml\r\n" FIELDS "<a/>", "X-Order"));
+    expect_left_out(rig, "X-Order, X-Mailer");
     rig->settings.no_extra_fields = true;
     assert_false(carries(rig, "Keywords: a\r\n" FIELDS "hello\r\n", "X-Order"));
-    expect_left_out(rig, "Keywords, X-Mailer, X-Order");
+    expect_left_out(rig, "Keywords, X-Order, X-Mailer");
 }
 
 static void a_notice_names_its_text_and_keeps_further_parts(void **state)
@@ -71,7 +71,7 @@ int main(void)
 {
     const struct CMUnitTest tests[] = {
         RIG_TEST(a_preamble_with_words_of_its_own_is_kept),
-        RIG_TEST(an_unknown_field_is_kept_or_named),
+        RIG_TEST(an_unknown_field_is_named),
         RIG_TEST(a_notice_names_its_text_and_keeps_further_parts),
     };
 

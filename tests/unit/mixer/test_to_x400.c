@@ -369,7 +369,7 @@ static void the_field_list_has_what_is_set(void **state)
         "DKIM-Signature: v=1\r\nX400-Originator: x\r\nList-Id: <l>\r\nX-Own: 1\r\n";
     struct rig *rig = *state;
 
-    assert_string_equal(listed(rig, message), "List-Id: <l>|X-Own: 1|");
+    assert_string_equal(listed(rig, message), "List-Id: <l>|");
     assert_string_equal(
         listed(rig, "MMHS-Primary-Precedence: 4\r\nX-Protective-Marking: SEC=SECRET\r\n"),
         "MMHS-Primary-Precedence: 4|X-Protective-Marking: SEC=SECRET|");
