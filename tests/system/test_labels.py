@@ -139,6 +139,9 @@ def test_a_label_of_the_heading_is_shown_without_the_content(office):
     assert api.get(f'{box}/{rows[0]["id"]}')['content-security-label'] == 'SECRET'
     for command in ('mailbox', 'list', 'bob'), ('queue', 'list'):
         assert mta.run(*command)[1].count('SECRET') == 2
+    for form in (), ('--brief',):
+        for search in ('--from', 'ann'), ('--filter', 'from:ann'):
+            assert mta.run(*form, 'track', *search)[1].count('[SECRET]') == 4
 
 
 def test_what_follows_from_a_message_has_its_label(office):

@@ -319,4 +319,6 @@ test('a security label stands above its message, and a reply repeats it', async 
     await otto.open('/mailboxes/ann');
     await otto.sees(higher);
   }
+  await otto.open('/track?q=from:ann');
+  await otto.sees('[TOP SECRET]');
 });

@@ -5,6 +5,7 @@
 
 #include "base/units.h"
 #include "base/words.h"
+#include "cli/mail/mail.h"
 #include "clock/clock.h"
 #include "mts/identifier_text.h"
 #include "prog/x400ctl/operate/track_message.h"
@@ -58,7 +59,7 @@ static void show_messages(const json_t *json)
     struct table table;
     size_t i, j;
     json_t *m, *r;
-    bool has_subjects = false;
+    bool has_subjects = has_security_labels(json_object_get(json, "messages"));
 
     json_array_foreach(json_object_get(json, "messages"), i, m) has_subjects |=
         x4_json_text(m, "subject") != NULL;
@@ -73,7 +74,7 @@ static void show_messages(const json_t *json)
             table_add_member(&table, r, "address");
             table_add_member(&table, r, "outcome");
             if (has_subjects)
-                table_add_member(&table, m, "subject");
+                table_add_marked(&table, m, x4_json_text(m, "subject"));
             table_add_leaf(&table, r, "detail");
             table_add_mts_id(&table, m, "mts-id");
         }
@@ -117,7 +118,7 @@ static void add_row(struct table *table, const json_t *m, bool has_subjects)
     table_add(table, to);
     table_add(table, outcome_of(worst)->word);
     if (has_subjects)
-        table_add_member(table, m, "subject");
+        table_add_marked(table, m, x4_json_text(m, "subject"));
     table_add_mts_id(table, m, "mts-id");
 }
 
@@ -134,7 +135,7 @@ static void suggest_tracking(const char *mts_id)
 static void tell(const json_t *found)
 {
     const json_t *messages = json_object_get(found, "messages"), *failed = NULL;
-    bool has_subjects = false;
+    bool has_subjects = has_security_labels(messages); /* They share that column. */
     struct table table;
     size_t i;
     json_t *m;

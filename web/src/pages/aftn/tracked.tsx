@@ -7,6 +7,7 @@ import { localId, plural, withQuery } from '../../format';
 import { useLoad } from '../../resource';
 import { Grid, Notice, Section, Text, Time, type Column } from '../../ui';
 import { Correspondent } from '../correspondent';
+import { RowLabel } from '../message/label';
 import { outcomeOf } from '../track/words';
 
 const ROWS = 10;
@@ -16,7 +17,15 @@ const COLUMNS: Column<Api.TrackedMessage>[] = [
   { title: 'Time', width: 100, cell: (m) => <Time ms={m['time-ms']} /> },
   { title: 'Priority', width: 64, cell: (m) => m.ats },
   { title: 'Filed', width: 70, cell: (m) => m.filed },
-  { title: 'From', cell: (m) => <Correspondent address={m.originator} /> },
+  {
+    title: 'From',
+    cell: (m) => (
+      <>
+        <RowLabel of={m} />
+        <Correspondent address={m.originator} />
+      </>
+    ),
+  },
   { title: 'MTS identifier', cell: (m) => localId(m['mts-id']) },
   {
     title: 'Outcome',

@@ -27,6 +27,7 @@ import {
   type Column,
 } from '../../ui';
 import { collect, EXPORTED_MOST, exportFound } from '../events/search';
+import { RowLabel } from '../message/label';
 import { asFilter } from './filter';
 import { TrackedMessage } from './message';
 import { Retention } from './timeline';
@@ -86,7 +87,17 @@ function worstOutcome(message: Message) {
 const COLUMNS: Column<Message>[] = [
   { title: 'Arrived', width: 142, optional: true, cell: (m) => <Time ms={m['time-ms']} /> },
   { title: 'From', width: 100, grow: 1, optional: true, cell: (m) => personOf(m.originator ?? '') },
-  { title: 'To', width: 160, grow: 2, cell: recipients },
+  {
+    title: 'To',
+    width: 160,
+    grow: 2,
+    cell: (m) => (
+      <>
+        <RowLabel of={m} />
+        {recipients(m)}
+      </>
+    ),
+  },
   { title: 'Outcome', width: 144, cell: worstOutcome },
   {
     title: 'Priority',
@@ -129,7 +140,7 @@ function asker(q: string, peer: string, more: Query, signal?: AbortSignal) {
 
 async function exportMessages(q: string, peer: string): Promise<void> {
   const head =
-    'arrived mts-id content-id priority content-type octets last-trace originator recipient outcome at detail';
+    'arrived mts-id content-id priority content-type octets last-trace originator recipient outcome at detail security-label';
   const found = await collect(asker(q, peer, { limit: 1000 }), EXPORTED_MOST);
   exportFound('tracking.csv', found, head.split(' '), (m) => {
     const about = [
@@ -148,9 +159,10 @@ async function exportMessages(q: string, peer: string): Promise<void> {
       r.outcome,
       iso(r['time-ms'] ?? NaN),
       r.detail,
+      m['security-label'],
     ]);
     return m['more-recipients']
-      ? [...rows, [...about, `${m['more-recipients']} more`, '', '', '']]
+      ? [...rows, [...about, `${m['more-recipients']} more`, '', '', '', m['security-label']]]
       : rows;
   });
 }
