@@ -13,6 +13,7 @@ import pytest
 from harness.api import Api
 from harness.console import trust
 from harness.mta import HANGS, X400CTL, CtlError, Mta, wait_for
+from harness.pki import Certificate
 from harness.site import Place, connector, site
 
 HERE, PARIS, HUB = Place('london'), Place('paris', country='FR'), Place('hub')
@@ -98,7 +99,7 @@ HARMFUL = [
     ('identity-changed', {HERE.server: {'mta-password': 'new'}}, 'its mta-password.*of 1 connector$'),
     ('identity-changed', {HERE.stack: {'port': 1102, 't-selector': 'EX2'}}, 'its port, t-selector'),
     ('identity-changed', {HERE.base: {'gdi': 'P=LONDONN; A= ; C=GB'}}, 'site london: .* its gdi'),
-    ('identity-changed', {TO_HUB: {'local-mta-password': 'new'}}, 'to its partner'),
+    ('identity-changed', {TO_HUB: {'local-mta-password': 'new'}}, 'of 1 connector$'),
     ('identity-changed', {TO_HUB: {'remote-gdi': HERE.space},
                           **{HERE.mailbox(f'n{n}'): at(f'S=n{n}; O=New; {HERE.space}') for n in range(9)}},
      'partners in our domain'),
@@ -216,7 +217,7 @@ def test_a_claim_is_applied_for_a_script_named_as_the_reason_and_not_repeated(mt
     assert [h['object'] for h in mta.ctl('set', HERE.server, 'share-address-space=')['harms']] == [TO_PARIS]
 
 
-def test_what_user_agents_and_correspondents_rely_on(mta):
+def test_what_user_agents_and_correspondents_rely_on(mta, tmp_path):
     def told(*command):
         return ' '.join(harm['text'] for harm in mta.ctl(*command, '--dry-run').get('harms', []))
 
@@ -230,6 +231,25 @@ def test_what_user_agents_and_correspondents_rely_on(mta):
         assert f'user agents rely on its {name}' in told('set', dn, f'{name}={value}')
     assert 'shut out' in told('delete', FOR_USERS)
     assert not told('set', ANN, 'access=both', f'addresses+=S=Smith; {OURS}')
+    mta.ctl('set', CY, 'drop-folders=true')
+    assert 'its drop folders' in told('set', CY, f'addresses=S=Orders; {OURS}')
+    assert 'its drop folders' in told('rename', 'cy', 'Orders', '--new-address')
+    assert not told('set', CY, f'addresses+=S=Orders; {OURS}')
+
+    mta.ctl('set', gateway, f'connector={TO_HUB}')
+    assert re.search('of 1 connector .* node file of 1 gateway', told('set', HERE.stack, 'port=1102'))
+    assert re.fullmatch('[^;]*; edit the node file.*', told('set', TO_HUB, 'local-mta-name=EX2'))
+    assert 'gateway' not in told('set', HERE.stack, 'public-hosts=a.example', 'local-addresses+=127.0.0.1')
+
+    there = 'local-addresses=192.0.2.10', 'freebind=true', 'port=0'
+    mta.ctl('set', HERE.stack, *there, 'public-hosts=a.example')
+    mta.ctl('set', FOR_USERS, *there, 'tls=off')
+    assert 'users are told changes' in told('set', HERE.stack, 'public-hosts=b.example')
+    assert 'users' not in told('set', HERE.stack, 'public-hosts+=b.example')
+    made = Certificate(tmp_path, 'x', 'subjectAltName=DNS:mta.a.example,DNS:B.example')
+    listen = 'user', 'listen', '--name', 'TLS', '--certificate', made.path, '--private-key', made.key
+    assert 'call a.example, but its certificate is for mta.a.example' in told(*listen)
+    assert not told(*listen, 'public-hosts=b.example')
 
 
 def test_a_rename_repeats_no_harm(mta):

@@ -44,7 +44,8 @@ def test_change_to_an_address_that_is_not_there(world):
     """It holds, because the address may come, and who makes it is told at once; others are not."""
     london = world.single()
     answer = london.ctl('set', london.place.stack, 'local-addresses=192.0.2.1', 'port=102')
-    of_sheet, warning = answer['warnings']
+    of_callers, of_sheet, warning = answer['warnings']
+    assert 'is cut off' in of_callers
     assert 'partners rely on its local-addresses, port' in of_sheet
     assert warning.startswith(f'{london.place.stack}: does not listen on 192.0.2.1:102: address not')
     assert london.ctl('show', london.place.stack)['local-addresses'] == ['192.0.2.1']

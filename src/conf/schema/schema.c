@@ -237,7 +237,8 @@ static const struct conf_attribute server_attributes[] = {
       .group = "Resources"),
     A("minimum-rate", INT, 0, 1000000, "20", "octets/s", LIVE, 0,
       "Lowest rate at which a peer may send, on average over 5 minutes; slower transfers are "
-      "aborted; 0 = no limit"),
+      "aborted; 0 = no limit",
+      .usual = {1, 1000}),
     A("minimum-free-disk", INT, 0, KIB_MAX, "10", "MiB", LIVE, 0,
       "Free space below which new messages are refused", .usual = {1, 200 * 1024}),
     A("queue-alarm", INT, 0, MESSAGES_MAX, "1000", "messages", LIVE, 0,

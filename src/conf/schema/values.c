@@ -112,8 +112,14 @@ void conf_print_int(const struct conf_attribute *a, int64_t number, struct buf *
 {
     static const char *const larger[] = {"d", "h", "min", "GiB", "MiB", "KiB", NULL};
     const struct unit *own = find_unit(a->unit, NULL);
+    const int len = (int)strcspn(a->unit, "/");
+    const bool drops_s = number == 1 && len > 2 && a->unit[len - 1] == 's';
 
-    buf_printf(out, "%lld%s%s", (long long)number, *a->unit ? " " : "", a->unit);
+    if (drops_s && strcmp(a->unit, "entries") == 0)
+        buf_text(out, "1 entry");
+    else
+        buf_printf(out, "%lld%s%.*s%s", (long long)number, len ? " " : "", len - drops_s, a->unit,
+                   a->unit + len);
     for (size_t i = 0; own && number && larger[i]; i++) {
         const struct unit *unit = find_unit(larger[i], own);
         const int64_t ratio = unit ? unit->factor / own->factor : 0;

@@ -26,7 +26,7 @@ static bool is_of_console(json_int_t number)
 static void raise_event(struct mta *mta, const json_t *event)
 {
     static const char *const names[] = {"user", "from",        "role", "method", "path",
-                                        "file", "fingerprint", "day",  "detail"};
+                                        "file", "fingerprint", "day",  "detail", "host"};
     struct event_field fields[FIELDS_MAX + 1];
     size_t count = 0;
 

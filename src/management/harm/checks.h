@@ -96,4 +96,5 @@ harm_check_fn harm_check_aftn_tables, harm_check_aftn_duties;              /* af
 /* Called once, after all objects. */
 void harm_check_lost_addresses(struct harms *h);
 void harm_check_control_positions(struct harms *h);
+void harm_check_users_hosts(struct harms *h);
 void harm_check_site_space(struct harms *h);

@@ -138,11 +138,8 @@ bool harm_read_address(struct harms *h, const char *text, struct harm_address *o
 
 const char *harm_show_address(struct harms *h, const struct or_address *address)
 {
-    const char *text;
+    const char *text = or_address_text(address, OR_TEXT_A, &h->arena);
 
-    buf_reset(&h->key);
-    text = or_address_print(address, OR_TEXT_A, &h->key) ? NULL
-                                                         : arena_str(&h->arena, buf_view(&h->key));
     return text ? text : "?";
 }
 
@@ -166,7 +163,7 @@ bool harm_space_is_shared(const struct mta_settings *settings)
 /* ---- the search ------------------------------------------------------------------------------ */
 
 /* A rename looks like a removal, which comes first, an addition, and changes of all that refers to
- * the object. But mail goes where it went before, so only the new name can do harm. */
+ * the object. But mail goes where it went before, so only a new name or address counts. */
 static void check_object(void *ctx, enum directory_change change, const struct conf_object *before,
                          const struct conf_object *after)
 {
@@ -179,6 +176,8 @@ static void check_object(void *ctx, enum directory_change change, const struct c
         h->renamed = before;
     if (h->renamed && change == DIRECTORY_ADDED)
         harm_check_spelling(h, h->renamed, after);
+    if (h->renamed && change == DIRECTORY_ADDED && id == CONF_MAILBOX)
+        harm_check_identity(h, h->renamed, after);
     if (h->renamed)
         return;
     for (int kind = 0; kind < HARM_KINDS; kind++) {
@@ -209,6 +208,7 @@ struct harms *harms_find(const struct mta_settings *before, const struct mta_set
     harm_check_lost_addresses(h);
     harm_check_control_positions(h);
     harm_check_site_space(h);
+    harm_check_users_hosts(h);
     h->before = h->after = NULL;
     if (h->is_short_of_memory)
         harms_free(&h);

@@ -4,11 +4,14 @@
  * printing its sheet before and after the change, so an overridden attribute stays silent. */
 #include "management/harm/checks.h"
 
+#include "base/words.h"
 #include "conf/directory/naming.h"
 #include "conf/directory/partner_sheet.h"
+#include "conf/directory/served.h"
 #include "connector/common/common.h"
 
 #include <strings.h>
+#include <sys/utsname.h>
 
 /* ---- partners -------------------------------------------------------------------------------- */
 
@@ -52,27 +55,34 @@ static bool sheet_differs(struct harms *h, const struct conf_object *before,
            !slice_eq(slice_sub(buf_view(&h->key), 0, len), slice_from(buf_view(&h->key), len));
 }
 
-/* Returns in words who is concerned by a change of the object, or NULL. */
-static const char *partners_of(struct harms *h, const struct conf_object *before,
-                               const struct conf_object *after)
+static bool leads_to_gateway(const struct directory *d, const struct conf_object *connector)
 {
+    for (const struct conf_object *o = NULL; (o = conf_next_served(d, o));)
+        if (conf_is_gateway(o->class_) && directory_follow(d, o, "connector") == connector)
+            return true;
+    return false;
+}
+
+/* Returns in words which partners, or which gateways, a change of the object concerns, or NULL. */
+static const char *concerned_by(struct harms *h, const struct conf_object *before, bool gateways)
+{
+    const struct directory *d = h->before->directory;
     size_t known = 0, concerned = 0;
 
-    if (after->class_->id == CONF_CONNECTOR)
-        return sheet_differs(h, before, after) ? "its partner" : NULL;
-    for (size_t i = 0; i < h->after->next_hop_count; i++) {
-        const struct mta_next_hop *hop = &h->after->next_hops[i];
-        const struct conf_object *old = directory_find(h->before->directory, hop->dn);
+    for (const struct conf_object *old = NULL; (old = directory_next(d, CONF_CONNECTOR, old));) {
+        const struct conf_object *now = directory_find(h->after->directory, old->dn);
 
-        if (!old || old->class_ != conf_class(CONF_CONNECTOR))
+        if (!now || leads_to_gateway(d, old) != gateways)
             continue;
         known++;
-        concerned += sheet_differs(h, old, directory_find(h->after->directory, hop->dn));
+        if (before == old || before->class_->id != CONF_CONNECTOR)
+            concerned += sheet_differs(h, old, now);
     }
     if (concerned)
-        return arena_printf(&h->arena, "the partners of %zu connector%s", concerned,
-                            concerned == 1 ? "" : "s");
-    return !known && sheet_differs(h, NULL, NULL) ? "whoever has the old one" : NULL;
+        return arena_printf(&h->arena,
+                            gateways ? "%zu gateway%s" : "the partners of %zu connector%s",
+                            concerned, concerned == 1 ? "" : "s");
+    return !gateways && !known && sheet_differs(h, NULL, NULL) ? "whoever has the old one" : NULL;
 }
 
 /* The sheet's site-space is no attribute: it follows from the addresses of most mailboxes. */
@@ -111,27 +121,33 @@ static bool has_users(const struct harms *h, const struct conf_object *o)
     return conf_serves_users(o);
 }
 
+static bool keeps_all(const json_t *before, const json_t *after)
+{
+    size_t kept = 0;
+
+    for (size_t i = 0; i < json_array_size(before); i++)
+        for (size_t k = 0; k < json_array_size(after); k++)
+            kept += strcasecmp(json_string_value(json_array_get(before, i)),
+                               json_string_value(json_array_get(after, k))) == 0;
+    return kept && kept >= json_array_size(before);
+}
+
 /* A user agent does not notice that a list has grown, or that it may do more than before. */
 static bool only_widens(const struct conf_object *before, const struct conf_object *after,
                         const char *name)
 {
-    size_t kept = 0;
-
     if (strcmp(name, "access") == 0)
         return conf_enum(after, name) == CONF_ACCESS_BOTH ||
                (conf_enum(before, name) == CONF_ACCESS_SUBMIT &&
                 conf_enum(after, name) == CONF_ACCESS_P3);
-    for (size_t i = 0; i < conf_count(before, name); i++)
-        for (size_t k = 0; k < conf_count(after, name); k++)
-            kept += strcasecmp(conf_item(before, name, i), conf_item(after, name, k)) == 0;
-    return kept && kept >= conf_count(before, name);
+    return keeps_all(conf_value(before, name), conf_value(after, name));
 }
 
 /* ---- the check ------------------------------------------------------------------------------- */
 
 /* Returns the names of the attributes with this flag that differ, or NULL. */
 static const char *changed(struct harms *h, const struct conf_object *before,
-                           const struct conf_object *after, enum conf_flag flag)
+                           const struct conf_object *after, enum conf_flag flag, const char *except)
 {
     const char *names = NULL;
 
@@ -140,6 +156,7 @@ static const char *changed(struct harms *h, const struct conf_object *before,
         const bool ignores_case = a->type == CONF_IA5 && !(a->flags & CONF_SECRET);
 
         if (!(a->flags & flag) || !conf_differs(before, after, a->name) ||
+            words_index(except, a->name) >= 0 ||
             (flag == CONF_USERS && only_widens(before, after, a->name)) ||
             (ignores_case && slice_eq_nocase(slice_str(conf_str(before, a->name)),
                                              slice_str(conf_str(after, a->name)))))
@@ -154,23 +171,83 @@ static const char *changed(struct harms *h, const struct conf_object *before,
 void harm_check_identity(struct harms *h, const struct conf_object *before,
                          const struct conf_object *after)
 {
+    static const char not_in_node_files[] =
+        "public-hosts|local-addresses|local-address|behind-nat|gdi|conformance|two-way-alternate";
     const char *names, *who;
 
-    if (before && !after && conf_serves_users(before))
-        harm_report(h, HARM_IDENTITY_CHANGED, before, "user agents that call it will be shut out");
+    if (before && !after && before->class_->id == CONF_STACK &&
+        (conf_serves_users(before) || directory_next(h->before->directory, CONF_CONNECTOR, NULL)))
+        harm_report(h, HARM_IDENTITY_CHANGED, before, "whoever calls it will be shut out");
     if (!before || !after)
         return;
-    if (has_users(h, before) && (names = changed(h, before, after, CONF_USERS)))
+    if (after->class_->id == CONF_STACK && !conf_serves_users(before) &&
+        conf_count(after, "local-addresses") && !only_widens(before, after, "local-addresses"))
+        harm_report(h, HARM_IDENTITY_CHANGED, after,
+                    "whoever calls it at an address that local-addresses now leaves out is cut "
+                    "off; gateways call 127.0.0.1 unless their node files have another mta");
+    if (after->class_->id == CONF_MAILBOX && conf_served_by(before) &&
+        (!only_widens(before, after, "addresses") ||
+         strcasecmp(conf_recipient_address(before), conf_recipient_address(after)) != 0))
+        harm_report(h, HARM_IDENTITY_CHANGED, after,
+                    "the partners of its drop folders know it by its address; tell them first");
+    if (has_users(h, before) && (names = changed(h, before, after, CONF_USERS, "")))
         harm_report(h, HARM_IDENTITY_CHANGED, after,
                     "user agents rely on its %s, and may be shut out until their settings follow",
                     names);
-    names = conf_serves_users(before) ? NULL : changed(h, before, after, CONF_PARTNERS);
+    names = conf_serves_users(before) ? NULL : changed(h, before, after, CONF_PARTNERS, "");
     if (names && !conf_class_concerns_transfer(after->class_->id))
         harm_report(h, HARM_IDENTITY_CHANGED, after,
                     "others address mail by its %s, so their replies may no longer arrive", names);
-    else if (names && (who = partners_of(h, before, after)))
+    else if (names && (who = concerned_by(h, before, false)))
         harm_report(h, HARM_IDENTITY_CHANGED, after,
                     "partners rely on its %s, so mail may stop until they are told; send the new "
                     "sheet (x400ctl partner) to %s",
                     names, who);
+    names = names ? changed(h, before, after, CONF_PARTNERS, not_in_node_files) : NULL;
+    if (names && (who = concerned_by(h, before, true)))
+        harm_report(h, HARM_IDENTITY_CHANGED, after,
+                    "gateways rely on its %s; edit the node file of %s, and restart", names, who);
+}
+
+/* Without hosts, users are told the name of this machine. IPv6 addresses, which have many
+ * spellings, and a list of names that is cut short are not judged. */
+static void check_certificate(struct harms *h, const struct conf_object *stack, const json_t *hosts)
+{
+    const char *names = certificate_names(h, stack);
+    const char *all = names && *names ? arena_printf(&h->arena, ", %s,", names) : NULL;
+    struct utsname machine;
+
+    for (size_t i = 0; all && !uname(&machine) && (i == 0 || i < json_array_size(hosts)); i++) {
+        const char *host = json_string_value(json_array_get(hosts, i));
+        const char *one = arena_printf(&h->arena, ", %s,", host ? host : machine.nodename);
+
+        if (one && !strpbrk(one, ":/") && !strcasestr(all, one) && !strstr(all, "..."))
+            harm_report(h, HARM_IDENTITY_CHANGED, stack,
+                        "users are told to call %s but its certificate is for %s; get another, or "
+                        "set public-hosts",
+                        one + 2, names);
+    }
+}
+
+/* A stack for users may have its hosts from another stack, so it is examined even if unchanged. */
+void harm_check_users_hosts(struct harms *h)
+{
+    const struct conf_object *o = NULL;
+
+    while ((o = directory_next_within(h->after->directory, h->after->server, CONF_STACK, o))) {
+        const struct conf_object *old = directory_find(h->before->directory, o->dn);
+        json_t *then = old ? conf_public_hosts(h->before->directory, old) : NULL;
+        json_t *now = conf_public_hosts(h->after->directory, o);
+        const bool is_same = json_equal(then, now),
+                   is_examined = conf_serves_users(o) && !h->renamed;
+
+        if (is_examined && old && !is_same && !keeps_all(then, now) &&
+            !changed(h, old, o, CONF_USERS, ""))
+            harm_report(h, HARM_IDENTITY_CHANGED, o, "the host that users are told changes too");
+        if (is_examined && conf_enum(o, "tls") != CONF_TLS_OFF &&
+            (!is_same || changed(h, old, o, CONF_CALLERS, "")))
+            check_certificate(h, o, now);
+        json_decref(then);
+        json_decref(now);
+    }
 }

@@ -92,21 +92,11 @@ void harm_check_members(struct harms *h, const struct conf_object *before,
 
 /* ---- recipients whom no mail reaches --------------------------------------------------------- */
 
-static bool has_word(const struct conf_object *o, const char *attribute, const char *word)
-{
-    const json_t *words = conf_value(o, attribute);
-
-    for (size_t i = 0; i < json_array_size(words); i++)
-        if (slice_eq(slice_str(json_string_value(json_array_get(words, i))), slice_str(word)))
-            return true;
-    return false;
-}
-
 static bool refuses_mail(const struct conf_object *o)
 {
     return o->class_->id == CONF_MAILBOX && !conf_bool(o, "enabled") &&
            !(conf_str(o, "deputy") &&
-             (has_word(o, "deputy-when", "disabled") || has_word(o, "deputy-when", "away")));
+             conf_flags(o, "deputy-when") & (1u << CONF_WHEN_DISABLED | 1u << CONF_WHEN_AWAY));
 }
 
 /* Says why mail for an address that nobody here has will be returned, or returns NULL. */
@@ -227,8 +217,8 @@ static const struct conf_object *stand_in(struct harms *h, const struct director
         return directory_find_address(directory, a.key);
     if (!item)
         return NULL;
-    if (conf_bool(o, "enabled") || !has_word(o, "deputy-when", "disabled")) {
-        if (!has_word(o, "deputy-when", "away") ||
+    if (conf_bool(o, "enabled") || !(conf_flags(o, "deputy-when") & 1u << CONF_WHEN_DISABLED)) {
+        if (!(conf_flags(o, "deputy-when") & 1u << CONF_WHEN_AWAY) ||
             (conf_bool(o, "enabled") && conf_bool(o, "deliver-to-both")))
             return NULL;
         if (conf_time(o, "away-from", false, &ms) && ms > when->from)

@@ -46,9 +46,9 @@ static const struct conf_attribute keys[] = {
     NODE_SOCKET("smtp", "\"/var/spool/postfix/public/x400in\""),
     KEY("policy", PATH, 1, 107, NULL, ""),
     KEY("recipient-delimiter", TEXT, 0, 8, "\"+\"", ""),
-    KEY("rate-limit", INT, 0, 1000000, "0", ""),
+    KEY("rate-limit", INT, 0, 1000000, "0", "recipients/min"),
     KEY("partial-timeout", INT, 1, 604800, "86400", "s"),
-    KEY("messages-per-converter", INT, 1, 10000, "100", ""),
+    KEY("messages-per-converter", INT, 1, 10000, "100", "messages"),
 #include "conf/node/gateway_keys.inc"
 };
 static const struct conf_class node_keys = CLASS("x400gw", keys);

@@ -54,6 +54,9 @@ static void numbers_are_printed_and_judged(void **state)
         {"held-alarm", "3600 min = 60 h", 3600, false},
         {"archive-retention", "3650 d", 3650, true},
         {"queue-alarm", "7 messages", 7, true},
+        {"queue-alarm", "1 message", 1, true},
+        {"minimum-rate", "1 octet/s", 1, true},
+        {"minimum-rate", "1000000 octets/s", 1000000, false},
     };
     struct buf text;
 

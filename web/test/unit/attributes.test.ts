@@ -1,9 +1,18 @@
 // SPDX-License-Identifier: Apache-2.0
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { meaning } from '../../src/pages/directory/values';
+import { meaning, textWithUnit } from '../../src/pages/directory/values';
 import { addressOf, domainOf, partsOf, sampleOf } from '../../src/pages/directory/widgets/address';
 import { parseWeek, printWeek } from '../../src/pages/directory/widgets/week';
+
+void test('one of a unit is singular', () => {
+  const shown = (value: number) =>
+    ['messages', 'entries', 'octets/s', 's'].map((unit) =>
+      textWithUnit(value, { type: 'integer', 'x-unit': unit } as Api.AttributeSchema),
+    );
+  assert.deepEqual(shown(1), ['1 message', '1 entry', '1 octet/s', '1 s']);
+  assert.equal(shown(2)[0], '2 messages');
+});
 
 void test('the grid keeps every minute of a schedule', () => {
   const printed = {

@@ -39,6 +39,8 @@ export function valueText(value?: Value | Api.AddressSpace): string {
 /** The same, with the attribute's unit behind a number. */
 export function textWithUnit(value: Value | undefined, attribute?: Api.AttributeSchema): string {
   const unit = attribute?.type === 'integer' && /^\d+$/.test(String(value)) && attribute['x-unit'];
+  if (unit && Number(value) === 1)
+    return `1 ${unit.replace(/ies$/, 'y').replace(/(\w\w)s\b/, '$1')}`;
   return unit ? `${valueText(value)} ${unit}` : valueText(value);
 }
 
