@@ -116,6 +116,10 @@ def test_what_pp_may_have_discarded_is_named_at_once_and_not_sent_twice(link):
     it.mta.wait_event(PERHAPS_UNREAD)
     it.check_mail_with_extensions()
     assert len(it.pp.unread) == len(it.mta.events(PERHAPS_DISCARDED)) == 1
+    it.mta.restart()
+    assert 'has turned out to be PP' in it.mta.run('health')[1]
+    it.mta.ctl('dismiss', 'discarded')
+    assert it.mta.run('health')[0] == 0
 
 
 @pytest.mark.parametrize('setting', ['all', 'explicit'])

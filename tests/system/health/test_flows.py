@@ -3,6 +3,7 @@
 The daemons' calendar is moved on, so that no test waits for an age."""
 import contextlib
 import socket
+import sqlite3
 import ssl
 
 import pytest
@@ -305,3 +306,28 @@ def test_an_overdue_report_lasts_until_it_comes_or_is_dismissed(office, calendar
     mta.restart()
     assert [overdue() for _ in range(5)] == [0] * 5
     assert mta.events(20192)[0]['fields']['comment'] == 'paris has it'
+
+
+def test_distress_outlasts_its_event(office, calendar):
+    mta = office.start(prefix=calendar.prefix).mta
+    mta.ctl('send', '--from', 'ann', '--to', 'bob', '--ats', 'SS', '--text', 'MAYDAY')
+    expect(mta, 'A distress message has arrived')
+    last = mta.ctl('events')[-1]['seq']
+    office.arrive('ann')
+    wait_for(lambda: mta.ctl('events')[-1]['seq'] > last, 'a later event is stored')
+    with contextlib.closing(sqlite3.connect(mta.store / 'store.db')) as store, store:  # as expiry would
+        store.execute('DELETE FROM events WHERE seq <= ?', [last])
+    calendar.advance(61 * MINUTE)
+    expect(mta, 'A distress message was never acknowledged')
+    mta.restart()
+    mta.ctl('dismiss', 'never acknowledged')
+    assert verdict(mta) is None
+
+
+def test_many_mailboxes_leave_room_in_the_list(office, calendar):
+    users = [f'u{n}' for n in range(70)]
+    mta = office.start(users=users, prefix=calendar.prefix).mta
+    office.peer.send([office.user(user) for user in users])
+    calendar.advance(DAY + MINUTE)
+    wait_for(lambda: verdict(mta), 'they are late')
+    assert Api(mta).get('/v1/status')['verdict']['matters']['late'] == 50
