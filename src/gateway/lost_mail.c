@@ -17,6 +17,8 @@ enum { REPEAT_MS = 12 * HOUR_MS, LIST_MAX = 1024 * MIB, QUOTED_MAX = 300 };
 
 /* It has a row for each span that has been dealt with. */
 static const struct state_table spans_table = {"lost-spans", STATE_FOREVER};
+/* A later restore finds the same messages missing, so this has each line that has been listed. */
+static const struct state_table lines_table = {"lost-lines", STATE_FOREVER};
 
 static int64_t time_of(const json_t *span, const char *name)
 {
@@ -45,17 +47,28 @@ static int list_once(const struct gateway *g, const json_t *lost, const char *pa
 {
     const struct time_span span = {time_of(lost, "from"), time_of(lost, "until") + SECOND_MS};
     const struct slice key = slice_make(&span, sizeof(span));
-    struct buf lines;
+    struct buf lines, fresh;
     int error;
 
     if (!lost || state_add(g->state, &spans_table, key, 0) > 0)
         return X4_OK;
     buf_init(&lines, LIST_MAX);
     error = g->program->list_lost(g, span, &lines, why);
-    if (!error && lines.len)
-        error = lines.error ? why_no_memory(why) : append(g, path, &lines, why);
-    if (!error)
-        state_add(g->state, &spans_table, key, 1);
+    buf_init(&fresh, LIST_MAX);
+    state_begin(g->state); /* Nothing counts as listed unless the file has it. */
+    for (struct slice rest = buf_view(&lines); !error && rest.len;) {
+        const struct slice line = slice_take_until(&rest, '\n');
+
+        if (state_add(g->state, &lines_table, line, 1) <= 1)
+            buf_printf(&fresh, "%.*s\n", SLICE_ARG(line));
+    }
+    if (!error && (lines.error || fresh.error))
+        error = why_no_memory(why);
+    if (!error && fresh.len)
+        error = append(g, path, &fresh, why);
+    state_add(g->state, &spans_table, key, 1);
+    state_end(g->state, error);
+    buf_free(&fresh);
     buf_free(&lines);
     return error;
 }

@@ -49,6 +49,8 @@ def test_a_backup_under_traffic_brings_the_journal_back(circuit, tmp_path):
     x.mta.ctl('aftn', 'numbers', '--next-in', x.centre.next_number, '--next-out', x.centre.expected)
     x.mta.ctl('aftn', 'open')
     x.nothing_more()
+    assert not x.cases()
+    wait_for(lambda: 'after a restore' not in x.mta.run('health')[1], 'the alarm ends')
 
     done = subprocess.run([X400CTL, '--socket', x.mta.socket, 'backup', tmp_path / 'mta.tar'], check=True,
                           capture_output=True, text=True)

@@ -153,17 +153,35 @@ def test_foreign_process_is_not_taken_for_the_daemon(agent):
     assert agent('stop') == SUCCESS
 
 
-@pytest.mark.parametrize('how', ['pid file lost', 'node file spoilt too', 'another path to the node file'])
+@pytest.mark.parametrize('how', ['pid file lost', 'node file spoilt too', 'lock removed too',
+                                 'another path to the node file'])
 def test_daemon_is_found_by_the_lock_of_its_store(agent, how):
     link = agent.mta.directory / 'link.yaml'
     link.symlink_to(agent.mta.config)
     assert agent('start', OCF_RESKEY_config=link if 'path' in how else agent.mta.config) == SUCCESS
     pid = agent.pid
     agent.pidfile.unlink()
+    if 'removed' in how:
+        (agent.mta.store / 'lock').unlink()
     if 'spoilt' in how:
         agent.mta.config.write_text('typo')
     assert [agent(action) for action in ('monitor', 'start', 'stop')] == [SUCCESS] * 3
     assert not lives(pid) and agent('monitor') == NOT_RUNNING
+
+
+@pytest.mark.needs('namespaces')
+@pytest.mark.parametrize('mount, user, status', [
+    (':', 65534, NOT_RUNNING), ('mount -t tmpfs none ${0%/*}; touch $0', 0, NOT_RUNNING), (':', 0, GENERIC)],
+    ids=['another user', 'container', 'unit'])
+def test_a_command_line_counts_only_with_our_user_and_files(agent, mount, user, status):
+    script = (f'{mount}; exec 3>${{0%/*}}/lock; flock 3; exec setpriv --reuid {user} '
+              'sh -c "printf x400d >/proc/self/comm; echo; read x" $0')
+    with subprocess.Popen(['unshare', '-m', 'sh', '-ec', script, agent.mta.config], stdin=subprocess.PIPE,
+                          stdout=subprocess.PIPE) as other:
+        assert other.stdout.readline()
+        assert agent('monitor') == status
+        agent.pidfile.write_text(f'{other.pid}\n')
+        assert agent('monitor') == status
 
 
 def test_another_mta_in_a_stale_pid_file_is_left_alone(agent, world):

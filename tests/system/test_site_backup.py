@@ -4,10 +4,15 @@ and tests/cluster/test_moving_gateway.py under Pacemaker."""
 import contextlib
 import fcntl
 import os
+import pathlib
 import shutil
 import sqlite3
 import subprocess
+import tarfile
+import tempfile
 import time
+
+import pytest
 
 from harness.aftn import Message
 from harness.api import Api
@@ -53,12 +58,12 @@ def test_side_programs_list_what_the_mta_has_lost_and_repeat_nothing(crossing, t
     assert backup(mta, 'save', file) == ''
     mta.ctl('connector', 'resume', connector)
     mta.wait_idle()
-    x.post(letter('lost'), ['bob'])
+    [reply] = x.post(letter('lost'), ['bob'])
     mta.ctl('connector', 'pause', connector)
     drop.put('bob', 'order')
     assert drop.once().states('bob') == ['sent']
 
-    assert 'stop' in backup(mta, 'restore', file, status=1)
+    assert f'process {x.gateway.process.pid}' in backup(mta, 'restore', file, status=1)
     x.gateway.stop()
     mta.stop()
     said = backup(mta, 'restore', file)
@@ -66,7 +71,9 @@ def test_side_programs_list_what_the_mta_has_lost_and_repeat_nothing(crossing, t
     mta.start().ctl('connector', 'resume', connector)
     x.gateway.start()
     wait_for(lambda: SENDER in str(holding(mta, 'restored')), 'the gateway raises its alarm')
-    assert len((x.gateway.state / 'lost.txt').read_text().splitlines()) == 1
+    lost = x.gateway.state / 'lost.txt'
+    [line] = lost.read_text().splitlines()
+    assert len(line.split()[1]) > 20 and line.split()[1] in reply
     assert drop.once().states('bob') == ['uncertain']
     assert (drop.folders / 'bob/failed/order').read_bytes() == ORDER
     mta.wait_idle()
@@ -76,6 +83,15 @@ def test_side_programs_list_what_the_mta_has_lost_and_repeat_nothing(crossing, t
     mta.restart()
     wait_for(lambda: holding(mta, 'restored'), 'the alarm returns, because the list is still there')
     assert len(mta.events(RESTORED)) == 1 and mta.events(MAIL_LOST)[-1]['fields']['count'] == 1
+
+    lost.unlink()
+    mta.run('backup', file)
+    x.post(letter('lost later'), ['bob'], 'late@example.org')
+    mta.stop()
+    backup(mta, 'restore', file)
+    mta.start()
+    wait_for(lambda: 'late@example.org' in str(mta.events(MAIL_LOST)), 'the second list')
+    assert SENDER not in lost.read_text()
 
 
 def test_the_journal_names_what_a_restored_mta_lacks(circuit, tmp_path):
@@ -98,9 +114,6 @@ def test_a_lost_site_comes_back_although_its_restore_is_killed(world, tmp_path):
     key.write_text('secret')
     (mta.directory / 'admin.yaml').write_text(f'passphrase-file: {key}\nstate: {tmp_path}/console')
     order = drop.put('bob', 'order')
-    with open(drop.folders / 'backups.txt', 'w') as held:
-        fcntl.flock(held, fcntl.LOCK_EX)
-        assert not drop.once().states('bob'), 'it rests during a backup'
     written = order.stat().st_mtime_ns
     backup(mta, 'save', file)
     mta.stop()
@@ -115,7 +128,7 @@ def test_a_lost_site_comes_back_although_its_restore_is_killed(world, tmp_path):
     assert mta.tool()[0] == 78
     assert 'x400drop: restored' in backup(mta, 'restore', file)
     assert key.read_text() == 'secret' and key.parent.stat().st_mode & 0o777 == 0o710
-    assert order.stat().st_mtime_ns == written
+    assert (drop.folders / 'bob/restored-out/order').rename(order).stat().st_mtime_ns == written
     mta.start()
     drop.once()
     assert len(mta.messages('bob')) == 1
@@ -125,6 +138,103 @@ def test_a_lost_site_comes_back_although_its_restore_is_killed(world, tmp_path):
     os.truncate(file, 2000)
     assert 'the store is as it was' in backup(mta, 'restore', file, status=1)
     assert len(mta.start().messages('bob')) == 1
+
+
+def test_a_refused_restore_takes_its_files_back(world, tmp_path):
+    mta, file = world.single(), tmp_path / 'site.tar'
+    backup(mta, 'save', file)
+    mta.stop()
+    subprocess.run('mkdir parts; cd parts; tar -xf ../site.tar; truncate -s 2000 x400d.backup; rm SHA256SUMS;'
+                   'sha256sum * >SHA256SUMS; tar -cf ../site.tar *', shell=True, cwd=tmp_path, check=True)
+    mta.config.write_text(newer := mta.config.read_text() + '\n# newer\n')
+    mta.seed.unlink()
+    assert 'as it was' in backup(mta, 'restore', file, status=1)
+    assert mta.config.read_text() == newer and not mta.seed.exists()
+
+
+def test_only_a_backup_holds_drop_folders_and_only_a_long_one_is_an_alarm(world, tmp_path):
+    mta = world.single()
+    drop = drop_beside(mta, mta.place.user('bob'))
+    with open(drop.folders / '.work/backup', 'w') as held:
+        fcntl.flock(held, fcntl.LOCK_EX)
+        drop.put('bob', 'order')
+        assert not drop.once().states('bob')
+        os.utime(held.name, (0, 0))
+        drop.run('--once')
+        assert 'a backup has lasted' in mta.run('health')[1]
+    folder = os.open(drop.folders, os.O_RDONLY)
+    fcntl.flock(folder, fcntl.LOCK_EX)
+    backup(mta, 'save', tmp_path / 'site.tar')
+    assert drop.once().states('bob')
+    os.close(folder)
+
+
+def test_restored_drop_folders_repeat_nothing_unasked(world, tmp_path):
+    mta, file = world.single(), tmp_path / 'site.tar'
+    drop = drop_beside(mta, mta.place.user('bob'))
+
+    def invoice():
+        mta.send(mta.place.user('bob'), [mta.place.user('ann')], 'invoice', 'pay\r\n')
+        mta.wait_idle()
+
+    invoice()
+    drop.once().put('bob', 'waiting')
+    mta.ctl('set', mta.place.server, 'minimum-free-disk=60000000')
+    drop.run('--once')
+    assert drop.states('bob') == ['waiting']
+    mta.ctl('set', mta.place.server, 'minimum-free-disk=')
+    invoice()
+    drop.put('bob', 'order')
+    second = int(time.time())
+    backup(mta, 'save', file)
+    mta.stop()
+    shutil.rmtree(drop.folders)
+    wait_for(lambda: int(time.time()) > second, 'the next second')
+    assert 'bob/restored-out/order: set aside' in backup(mta, 'restore', file)
+    assert drop.names('bob/in') == drop.names('bob/out') == []
+    mta.start()
+    invoice()
+    assert drop.once().states('bob') == ['uncertain'] and not mta.messages('bob')
+    assert len(drop.take('bob')) == 1 and len(drop.names('bob/restored-in')) == 4
+    for folder in 'bob/failed', 'bob/restored-in', 'bob/restored-out':
+        drop.once()
+        assert f'there are files in {folder}' in str(Api(mta).get('/v1/attention'))
+        shutil.rmtree(drop.folders / folder)
+
+
+@pytest.mark.needs('root')
+def test_files_come_back_to_their_place_and_through_no_link_of_a_user(world, tmp_path):
+    mta, file = world.single(), tmp_path / 'site.tar'
+    with tempfile.TemporaryDirectory(dir='/tmp') as name:
+        top = pathlib.Path(name)
+        subprocess.run('chmod 755 .; mkdir -p home/keys up roots;'
+                       'echo x | tee note key secret home/own home/keys/k;'
+                       'ln -s ../secret home/link; chown -hR nobody home', shell=True, cwd=top, check=True)
+        mta.ctl('set', mta.place.stack, f'note={top}/note', f'passphrase-file={top}/up/../key')
+        (mta.directory / 'admin.yaml').write_text(
+            f'key: {top}/home/own\ncertificate: {top}/home/keys/k\nclient-ca: {top}/home/link\n')
+        backup(mta, 'save', file)
+        with tarfile.open(file) as site, tarfile.open(fileobj=site.extractfile('files.tar')) as files:
+            assert f'.{top}/key' in files.getnames() and f'.{top}/note' not in files.getnames()
+        subprocess.run('rm -r key up home/*; ln -s ../roots home/keys', shell=True, cwd=top, check=True)
+        assert backup(mta, 'restore', file, 'files').count('NOT restored') == 2
+        assert (top / 'up/../key').exists() and (top / 'home/own').owner() == 'nobody'
+        assert not os.listdir(top / 'roots') and not (top / 'home/link').exists()
+
+
+@pytest.mark.needs('namespaces')
+def test_a_state_is_known_by_its_folder_and_not_by_its_name(world, tmp_path):
+    mta, file = world.single(), tmp_path / 'site.tar'
+    drop = drop_beside(mta, mta.place.user('bob'))
+    backup(mta, 'save', file)
+    for mount, status in ('mount -t tmpfs none $0', 0), (':', 1):
+        command = ['unshare', '-m', 'sh', '-ec', f'{mount}; exec 3>$0/open; echo; read x', drop.folders]
+        with subprocess.Popen(command, stdin=subprocess.PIPE, stdout=subprocess.PIPE) as other:
+            assert other.stdout.readline()
+            backup(mta, 'restore', file, 'x400drop', status=status)
+    drop.folders.symlink_to(drop.folders.rename(tmp_path / 'moved'))
+    os.lchown(drop.folders, 65534, -1)
+    assert "is not root's" in backup(mta, 'restore', file, 'x400drop', status=1)
 
 
 def test_an_old_backup_is_a_warning_until_a_whole_one_is_made(world, tmp_path):
@@ -138,8 +248,14 @@ def test_an_old_backup_is_a_warning_until_a_whole_one_is_made(world, tmp_path):
         db.execute("UPDATE notes SET json = json_set(CAST(json AS TEXT), '$.time-ms', ?)"
                    " WHERE CAST(topic AS TEXT) = 'backup'", [int(time.time() - 4 * 86400) * 1000])
     mta.start()
-    assert wait_for(lambda: holding(mta, 'backup'), 'the warning') == ['No backup has been made for 4 days']
+    assert wait_for(lambda: holding(mta, 'backup'), 'the warning') == [
+        'No backup of the whole site has been made for 4 days']
     assert mta.run('health')[0] == 1
+    drop_beside(mta, mta.place.user('bob'))
+    mta.run('backup', tmp_path / 'store.tar')
+    assert holding(mta, 'backup')
+    mta.restart()
+    wait_for(lambda: holding(mta, 'backup'), 'the store alone does not count after a restart either')
 
     (mta.directory / 'aftn-two.yaml').write_text(f'state: {tmp_path}/none')
     assert 'x400aftn@two could not be saved' in backup(mta, 'save', '--keep', '1', folder, status=1)

@@ -62,8 +62,6 @@ static void take_notes(void *ctx, int result)
     w->read_at = control_now(c) + REPEAT_MS;
     json_object_update(w->notes, w->fetched);
     c->lost_span = json_object_get(w->notes, BACKUP_LOST_SPAN);
-    if (!c->backup.last_ms)
-        c->backup.last_ms = x4_json_int(json_object_get(w->notes, BACKUP_LAST), "time-ms");
     if (json_object_get(w->fetched, BACKUP_ALARM))
         CONTROL_EVENT(c, EVENT_STORE_RESTORED,
                       EV_STR("from", x4_json_text_or(c->lost_span, "from", "")),
@@ -135,7 +133,7 @@ bool backup_is_old(const struct subject *s, struct finding *f)
 
     f->object = TEXT("%s", server->dn);
     f->headline = "A backup is overdue";
-    f->text = TEXT("No backup has been made for %zu day%s", days, plural(days));
+    f->text = TEXT("No backup of the whole site has been made for %zu day%s", days, plural(days));
     offer(f, "command", "x400-backup save && systemctl enable --now x400-backup.timer");
     offer(f, "edit", "backup-alarm");
     return limit && days >= limit;

@@ -24,7 +24,7 @@ struct control {
         int64_t begun_ms;  /* 0: there has been none since the start */
         const char *state; /* as the API spells it */
         uint64_t octets;
-        int64_t last_ms; /* when the last whole one began, also before the start; 0: none has */
+        int64_t last_ms; /* when the last one of the whole site began; 0: none since the start */
     } backup;
     struct backup_watch *backup_watch; /* attention/; NULL before control_watch() */
     struct event_recorder *recorder;   /* events/ */

@@ -5,6 +5,7 @@
  * store), so that an operator can see how old it is. */
 #include "store/backup/backup.h"
 #include "base/error.h"
+#include "conf/directory/served.h"
 #include "management/common/handlers.h"
 #include "management/common/notes.h"
 #include "management/common/octet_stream.h"
@@ -50,15 +51,18 @@ static json_t *record_of(const struct control *c, struct admin_reply *reply)
                      admin_reply_user(reply), "octets", (json_int_t)c->backup.octets);
 }
 
-static void remember(struct control *c, json_t *record)
+static void remember(struct control *c, json_t *record, bool is_of_site)
 {
     struct store_txn *txn = store_begin(control_store(c));
 
-    c->backup.last_ms = c->backup.begun_ms;
+    c->backup.last_ms = is_of_site ? c->backup.begun_ms : c->backup.last_ms;
     if (!txn)
         return;
     mta_note_put(txn, SLICE_LIT(BACKUP_NOTES), SLICE_LIT(BACKUP_LAST), INT64_MAX,
                  json_incref(record));
+    if (is_of_site)
+        mta_note_put(txn, SLICE_LIT(BACKUP_NOTES), SLICE_LIT(BACKUP_DUE_SINCE), INT64_MAX,
+                     json_incref(record));
     store_commit(&txn, NULL, NULL);
 }
 
@@ -69,7 +73,7 @@ static void backup_ended(void *ctx, bool is_whole)
 
     c->backup.state = is_whole ? WHOLE : "broken";
     if (is_whole && !b->is_partial && c->admin)
-        remember(c, b->record);
+        remember(c, b->record, !conf_next_served(mta_directory(control_mta(c)), NULL));
 }
 
 static void send_backup(void *ctx, int result)
@@ -128,7 +132,7 @@ void control_complete_backup(void *ctx, const struct admin_query *query, struct 
         return;
     }
     record = record_of(c, reply);
-    remember(c, record);
+    remember(c, record, true);
     admin_reply_json(reply, record);
 }
 

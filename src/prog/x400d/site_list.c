@@ -89,6 +89,12 @@ int site_list(const struct daemon *d)
            d->storage.name);
     if (*d->storage.file && lock_is_held(d->storage.name, holder))
         printf("holder\t%s\n", holder);
+    for (const struct conf_class *c = NULL; (c = conf_next_class(c));) {
+        for (size_t i = 0; i < c->count; i++) {
+            if (c->attributes[i].type == CONF_PATH)
+                printf("path-attribute\t%s\n", c->attributes[i].name);
+        }
+    }
     error = list_node_file(NULL, d->config, SLICE_NONE);
     for (size_t i = 0; !error && i < SIDE_PROGRAMS; i++)
         error = list_program(d, &side_programs[i]);

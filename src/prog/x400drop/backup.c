@@ -9,16 +9,19 @@
 #include <sys/file.h>
 #include <unistd.h>
 
-/* x400-backup locks its file to keep us from the next round, and then the folder to wait for the
+/* x400-backup locks a file in WORK to keep us from the next round, and then WORK to wait for the
  * end of this one. With one lock, a busy x400drop would never let it in. */
 bool backup_allows_round(struct drop *d)
 {
+    struct stat about;
     bool is_saving;
     int fd;
 
-    flock(d->root, LOCK_SH | LOCK_NB);
-    fd = openat(d->root, "backups.txt", O_RDONLY | O_NOFOLLOW | O_NONBLOCK | O_CLOEXEC);
+    flock(d->work, LOCK_SH | LOCK_NB);
+    fd = openat(d->work, "backup", O_RDONLY | O_NOFOLLOW | O_NONBLOCK | O_CLOEXEC);
     is_saving = fd >= 0 && flock(fd, LOCK_SH | LOCK_NB) && errno == EWOULDBLOCK;
+    if (is_saving && !fstat(fd, &about) && about.st_mtime < (clock_wall_ms() - HOUR_MS) / SECOND_MS)
+        trouble_set(d, &d->unread, drop_fail(d, X4_EBUSY, "a backup has lasted for over an hour"));
     if (fd >= 0)
         close(fd);
     return !is_saving;
@@ -26,7 +29,7 @@ bool backup_allows_round(struct drop *d)
 
 void backup_end_round(struct drop *d)
 {
-    flock(d->root, LOCK_UN);
+    flock(d->work, LOCK_UN);
 }
 
 static int give_back_if_lost(struct drop *d, int folder, const char *id, void *span)

@@ -58,6 +58,8 @@ struct drop {
     struct arena scratch; /* is emptied before each file and each entry */
     struct log *log;
     int root;               /* the folder that holds all others */
+    int work;               /* its folder ".work" */
+    int64_t restored_ms;    /* when x400-backup has put the folders back; 0: never */
     const char *folders_id; /* by which x400d tells these folders from others */
 
     struct api_connection *connection;

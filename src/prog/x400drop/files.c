@@ -337,7 +337,7 @@ static int lock(struct drop *d)
 static int identify(struct drop *d)
 {
     const struct path path = {WORK "/identity"};
-    json_t *identity;
+    json_t *identity, *restored;
     int error = file_load_json(d, path, &identity);
 
     if (error == X4_ENOTFOUND) {
@@ -346,6 +346,9 @@ static int identify(struct drop *d)
     }
     d->folders_id = arena_str(&d->lasting, slice_str(x4_json_text_or(identity, "id", "")));
     json_decref(identity);
+    file_load_json(d, path_of(WORK "/restored"), &restored);
+    d->restored_ms = x4_json_int(restored, "time-ms");
+    json_decref(restored);
     return error;
 }
 
@@ -365,8 +368,8 @@ int folders_open(struct drop *d)
     umask(0007);
     for (size_t i = 0; !error && i < sizeof(own) / sizeof(*own); i++)
         error = folder_make(d, path_of("%s", own[i]), 0700);
-    if (!error)
-        error = lock(d);
+    d->work = error ? error : file_open(d, path_of(WORK), O_RDONLY | O_DIRECTORY);
+    error = d->work < 0 ? d->work : lock(d);
     for (size_t i = 0; !error && i < d->partner_count; i++)
         error = folders_make_for(d, d->partners[i].name, d->partners[i].address_count > 0);
     return error ? error : identify(d);

@@ -16,15 +16,20 @@
 enum { PAGE = 200 };
 
 /* The time is part of the key because a new store uses the same numbers again. */
-static struct path key_of(const json_t *entry)
+static struct path key_at(int64_t ms, long long number)
 {
-    const time_t seconds = x4_json_int(entry, "delivered-ms") / SECOND_MS;
+    const time_t seconds = ms / SECOND_MS;
     char text[sizeof("20301224T180000Z")] = "0";
     struct tm tm;
 
     if (gmtime_r(&seconds, &tm))
         strftime(text, sizeof(text), "%Y%m%dT%H%M%SZ", &tm);
-    return path_of("%s-%019lld", text, (long long)x4_json_int(entry, "entry"));
+    return path_of("%s-%019lld", text, number);
+}
+
+static struct path key_of(const json_t *entry)
+{
+    return key_at(x4_json_int(entry, "delivered-ms"), x4_json_int(entry, "entry"));
 }
 
 /* ---- from the mailbox to ARRIVED ------------------------------------------------------------- */
@@ -119,11 +124,14 @@ static int fetch(struct drop *d, long long id)
 
 /* ---- from ARRIVED to "in" -------------------------------------------------------------------- */
 
-/* The description goes first, so that it is there for whoever sees the file. */
+/* The description goes first, so that it is there for whoever sees the file. What was delivered
+ * before the folders were restored may have been in "in" already, so a person must decide. */
 static int publish_file(struct drop *d, const char *key, const json_t *manifest, const char *name)
 {
     static const char *const endings[] = {".json", ""};
     const char *partner = x4_json_text_or(manifest, "partner", "");
+    const bool is_old = strcmp(key, key_at(d->restored_ms, 0).text) < 0;
+    const struct path to = path_of("%s/%s", partner, is_old ? "restored-in" : "in");
 
     for (size_t i = 0; i < sizeof(endings) / sizeof(*endings); i++) {
         const struct path from = path_of(ARRIVED "/%s/%s%s", key, name, endings[i]);
@@ -132,8 +140,10 @@ static int publish_file(struct drop *d, const char *key, const json_t *manifest,
 
         if (error == X4_ENOTFOUND)
             continue;
+        if (!error && is_old)
+            error = folder_make(d, to, 0770);
         if (!error)
-            error = file_move(d, from, path_of("%s/in/%s%s", partner, name, endings[i]));
+            error = file_move(d, from, path_of("%s/%s%s", to.text, name, endings[i]));
         if (error)
             return error;
         if (!*endings[i])

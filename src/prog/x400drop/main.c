@@ -30,7 +30,7 @@ static const char usage[] =
 
 struct schedule {
     int64_t observe_ms, expire_ms;
-    bool is_stopping;
+    bool is_stopping, is_resting;
 };
 
 static const char *worst_trouble(const struct drop *d)
@@ -65,9 +65,10 @@ static void do_round(struct drop *d, struct schedule *s)
 {
     d->has_more = false;
     d->has_unsettled = false;
-    if (!backup_allows_round(d))
-        return; /* x400d hears nothing either, so it raises an alarm if the backup hangs. */
+    s->is_resting = !backup_allows_round(d);
     observe_if_due(d, s);
+    if (s->is_resting)
+        return;
     if (d->is_admitted)
         incoming_turn(d);
     for (size_t i = 0; d->is_admitted && !s->is_stopping && i < d->partner_count; i++) {
@@ -98,7 +99,7 @@ static int run(struct drop *d, bool once)
         do_round(d, &s);
         backup_end_round(d);
         is_overdue = clock_ms() > last_ms;
-        if (!d->knows_its_faults && d->is_admitted && !s.is_stopping &&
+        if (!d->knows_its_faults && d->is_admitted && !s.is_stopping && !s.is_resting &&
             (is_overdue || !(d->has_unsettled || d->has_more))) {
             d->knows_its_faults = d->has_news = true;
             observe_if_due(d, &s);

@@ -148,14 +148,11 @@ static int take(struct drop *d, const struct partner *partner, const char *name,
 
 /* x400d has forgotten the key, so a repetition might be a second message. Only a report can still
  * tell, and if the mailbox has none, a person must decide. */
-static int give_up(struct drop *d, json_t *shipment)
+static int give_up(struct drop *d, json_t *shipment, const char *reason)
 {
     if (!d->reading.is_at_end)
         return drop_fail(d, X4_EBUSY, "a file waits until all reports have been read");
-    shipment_advance(
-        shipment, SHIPMENT_UNCERTAIN,
-        "its submission was interrupted about a day ago or earlier, and may have succeeded; "
-        "ask x400ctl track before you send it again");
+    shipment_advance(shipment, SHIPMENT_UNCERTAIN, reason);
     return shipment_settle(d, shipment);
 }
 
@@ -171,7 +168,12 @@ static int resume(struct drop *d, json_t *shipment)
     if (error == X4_ENOTFOUND) /* The file has never left "out". */
         return file_remove(d, shipment_path(shipment, DUE));
     if (!error && doubt_ms && clock_wall_ms() - doubt_ms > KEY_LASTS_MS)
-        return give_up(d, shipment);
+        return give_up(d, shipment,
+                       "its submission was interrupted about a day ago or earlier, and may have "
+                       "succeeded; ask x400ctl track before you send it again");
+    if (!error && !file_stat(d, shipment_path(shipment, DUE), &about) &&
+        about.st_mtime < d->restored_ms / SECOND_MS)
+        return give_up(d, shipment, "it comes from a backup, and may have been sent since");
     if (!error && !doubt_ms) {
         /* The mailbox may have got another address, and x400d would refuse the old one for ever. */
         json_object_set(shipment, "from", json_object_get(d->mailbox, "address"));
@@ -227,6 +229,7 @@ static void look_for_old_files(struct drop *d, struct partner *partner)
 
 void outgoing_turn(struct drop *d, struct partner *partner)
 {
+    static const char *const for_a_person[] = {WARNINGS, "restored-in", "restored-out"};
     const bool sends = partner->address_count > 0;
     int error = X4_OK;
 
@@ -245,8 +248,10 @@ void outgoing_turn(struct drop *d, struct partner *partner)
         flow_failed(&d->in, clock_wall_ms(), partner->stuck.told);
     partner->retry_ms = error ? clock_ms() + DROP_RETRY_MS : 0;
     error = folder_check_empty(d, path_of("%s/%s", partner->name, sends ? "failed" : "in"));
-    if (!error && folder_check_empty(d, path_of("%s/" WARNINGS, partner->name)) == X4_EEXIST)
-        error = X4_EEXIST;
+    for (size_t i = 0; !error && i < sizeof(for_a_person) / sizeof(*for_a_person); i++) {
+        if (folder_check_empty(d, path_of("%s/%s", partner->name, for_a_person[i])) == X4_EEXIST)
+            error = X4_EEXIST;
+    }
     trouble_set(d, &partner->left_for_a_person, error);
     if (sends)
         look_for_old_files(d, partner);

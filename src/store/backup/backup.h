@@ -17,7 +17,7 @@
 /* The topic of the notes (small values in the store) about backups, and their keys. */
 #define BACKUP_NOTES     "backup"
 #define BACKUP_LAST      "last"      /* {time-ms, user, octets} */
-#define BACKUP_DUE_SINCE "due-since" /* {time-ms}, from which a store without a backup ages */
+#define BACKUP_DUE_SINCE "due-since" /* {time-ms}, since which the site is unsaved */
 #define BACKUP_LOST_SPAN "lost-span" /* the API's LostSpan of the last restore */
 #define BACKUP_ALARM     "alarm"     /* is there until that restore is acknowledged */
 

@@ -80,10 +80,21 @@ static int set_numbers(struct request *r)
     return error ? error : say_done(r, words);
 }
 
+/* Opening the channel is what the alarm after a restore asks for, so that ends it. */
 static int set_closed(struct request *r, bool is_closed)
 {
-    const int error = channel_set_closed(station_of(r->g)->channel, is_closed, &r->why);
+    struct position_case c = {.kind = "restored"};
+    struct alike_cases alike = {.count = 0};
+    int error = channel_set_closed(station_of(r->g)->channel, is_closed, &r->why);
 
+    if (!error && !is_closed)
+        error = cases_find_alike(r->g, &c, &alike);
+    for (size_t i = 0; !error && i < alike.count; i++) {
+        journal_begin(station_of(r->g)->journal);
+        error = case_get(r->g, alike.ids[i], &r->arena, &c);
+        error = journal_end(station_of(r->g)->journal,
+                            error ? error : case_close(r->g, c, r->user, "opened the channel"));
+    }
     return error ? error : say_done(r, is_closed ? "closed the channel" : "opened the channel");
 }
 

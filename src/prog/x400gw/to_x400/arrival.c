@@ -54,6 +54,8 @@ static int find_copy(struct search *s, unsigned number)
 
     if (error)
         return why_no_memory(s->why);
+    if (number == 0)
+        memcpy(s->out->id, id.local.p, MESSAGE_ID_SHORT_DIGEST);
     error = api_find_arrival(s->gateway->api, id.local, s->out->records, s->why);
     return error == X4_ENOTFOUND ? X4_OK : error;
 }
@@ -251,7 +253,7 @@ static int list_if_lost(struct attempts *all, struct cursor *rows, struct buf *l
         error = arrival_find(&arrival, all, &a, why);
         for (size_t i = 0; !error && i < a.envelope.recipient_count; i++) {
             if (!arrival.served[i])
-                buf_printf(lines, "%s from <%s> to <%s>.\n", json_string_value(time),
+                buf_printf(lines, "%s %s from <%s> to <%s>.\n", json_string_value(time), arrival.id,
                            a.envelope.reverse_path, a.envelope.recipients[i].address);
         }
     }

@@ -7,13 +7,15 @@
  * derived again, so they are stored here before sending. */
 #pragma once
 
+#include "mixer/address/message_id.h"
 #include "prog/x400gw/converter/converter.h"
 #include "prog/x400gw/to_x400/attempt.h"
 
 struct arrival {
     /* For each recipient, the MTS identifier under which it has got the mail, or NULL. */
     const char *served[LIMIT_SMTP_RECIPIENTS];
-    json_t *records; /* of the APDUs that the MTA has */
+    json_t *records;                      /* of the APDUs that the MTA has */
+    char id[MESSAGE_ID_SHORT_DIGEST + 1]; /* the local MTS identifier, but for blind copies */
 };
 
 /* Finds nothing if the MTA is not x400d, and returns X4_ENET if x400d does not answer.
