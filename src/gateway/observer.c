@@ -24,6 +24,7 @@ enum {
     REST_MS = 100, /* between two posts, so that under load each carries many observations */
     HEARTBEAT_MS = 2 * SECOND_MS,
     RETRY_MS = SECOND_MS,
+    INLET_SOON_MS = 5 * SECOND_MS,
     PATIENCE_S = 5,
     LAST_PATIENCE_S = 1,
     LAST_POSTS = 10,
@@ -66,7 +67,7 @@ static unsigned call(struct observer *o, const char *target, struct slice body)
         api_call_write(c, body);
     status = c ? api_call_status(c) : 0;
     answer = status ? api_call_read_json(c) : NULL;
-    observations_adopt_flows(o->gateway->observations, json_object_get(answer, "flows"));
+    observations_adopt_flows(o->gateway->observations, answer);
     json_decref(answer);
     api_call_close(&c);
     return status;
@@ -173,6 +174,8 @@ static void test_way(const struct gateway *g, enum gateway_way way)
     error = state_try(g->state, &why);
     if (!error && g->program->test)
         error = g->program->test(g, &why);
+    if (!error && way == WAY_IN && g->program->test_inlet)
+        error = g->program->test_inlet(g, &why);
     if (!error && way == WAY_IN)
         error = p1_pool_try(g->pool, clock_ms() + (int64_t)PATIENCE_S * SECOND_MS, &why);
     observe_way(g, way, error ? WAY_TEST_FAILED : WAY_TEST_PASSED, why.text);
@@ -181,8 +184,17 @@ static void test_way(const struct gateway *g, enum gateway_way way)
 static void *keep_checking(void *ctx)
 {
     const struct gateway *g = ((struct observer *)ctx)->gateway;
+    int64_t inlet_at = clock_ms() + INLET_SOON_MS;
+    struct why why;
 
     while (connection_is_quiet(g->stop, clock_ms() + SECOND_MS)) {
+        if (g->program->test_inlet && clock_ms() >= inlet_at) {
+            const int error = g->program->test_inlet(g, &why);
+
+            inlet_at = clock_ms() + (error ? INLET_SOON_MS : MINUTE_MS);
+            if (error)
+                observe_way(g, WAY_IN, WAY_TEST_FAILED, why.text);
+        }
         for (enum gateway_way way = WAY_IN; way < WAYS; way++) {
             if (observations_need_test(g->observations, way))
                 test_way(g, way);

@@ -77,3 +77,12 @@ def test_another_mta_at_the_address_is_not_taken_for_the_gateway(office):
     gateway = until(office, 'stopped', 'tested')
     assert gateway['other-answers']
     assert f'does not answer: what answers on port {itself.port} is another program' in gateway['summary']
+
+
+def test_a_postfix_that_cannot_open_the_sockets_is_noticed_without_mail(office):
+    office.gateway.configure({'socket-group': 'root'})
+    office.gateway.restart()
+    assert "Postfix cannot open the gateway's sockets" in until(office, 'blocked', 'told')['why']
+    office.gateway.configure({'socket-group': 'postfix'})
+    office.gateway.restart()
+    until(office, 'running', 'told')

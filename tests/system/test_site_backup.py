@@ -78,6 +78,7 @@ def test_side_programs_list_what_the_mta_has_lost_and_repeat_nothing(crossing, t
     assert (drop.folders / 'bob/failed/order').read_bytes() == ORDER
     mta.wait_idle()
     assert len(x.server.mails) == 1 and mta.run('health')[0] == 2
+    assert Api(mta).get('/v1/status')['verdict']['connectors'] == {'all': 1, 'passing': 1}
 
     mta.ctl('events', 'ack', '--filter', 'acked:no')
     mta.restart()

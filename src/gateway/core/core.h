@@ -64,6 +64,8 @@ struct gateway_program {
     int (*open)(const struct gateway *g, struct why *why);
     /* Tries what the program needs for a message, besides its state and its two neighbours. */
     int (*test)(const struct gateway *g, struct why *why);
+    /* Tries whether the other side can reach us. No message would show us that it cannot. */
+    int (*test_inlet)(const struct gateway *g, struct why *why);
     /* A restore has made x400d forget this time. Appends a line for each message that it has lost.
      * It is called by the thread of lost_mail.h. */
     int (*list_lost)(const struct gateway *g, struct time_span span, struct buf *lines,

@@ -4,6 +4,7 @@
 #include "gateway/core/observations.h"
 
 #include "base/flow.h"
+#include "base/hash.h"
 #include "base/json.h"
 
 #include <stdatomic.h>
@@ -55,7 +56,9 @@ struct way {
     struct flow flow;
     int unexplained; /* messages that have failed since one passed, or since a test failed */
     bool has_failed_test;
-    int64_t test_at; /* 0: there is no doubt */
+    struct flow untaken;                 /* see observe_untaken(); tests have no effect on it */
+    uint64_t untaken_ids[FLOW_FAILURES]; /* a ring of hashes, so that a retry does not count */
+    int64_t test_at;                     /* 0: there is no doubt */
 };
 
 struct observations {
@@ -166,6 +169,8 @@ static void note(struct observations *o, struct way *w, enum way_result result, 
 
     if (result == WAY_PASSED) {
         flow_succeeded(&w->flow, clock_wall_ms());
+        o->has_changed |= w->untaken.failures >= FLOW_FAILURES;
+        w->untaken = w->flow;
         w->unexplained = 0;
     } else if (result == WAY_TEST_PASSED && w->unexplained < FLOW_FAILURES) {
         flow_forgive(&w->flow);
@@ -197,6 +202,24 @@ void observe_way(const struct gateway *g, enum gateway_way way, enum way_result 
     pthread_mutex_lock(&o->lock);
     note(o, &o->ways[way], result, why);
     pthread_mutex_unlock(&o->lock);
+}
+
+void observe_untaken(const struct gateway *g, struct slice mts_id, const char *why)
+{
+    struct way *w = g->observations ? &g->observations->ways[WAY_OUT] : NULL;
+    const uint64_t id = hash_octets(HASH_START, mts_id);
+    bool is_retry = false;
+
+    if (!w)
+        return;
+    pthread_mutex_lock(&g->observations->lock);
+    for (size_t i = 0; i < FLOW_FAILURES; i++)
+        is_retry |= w->untaken_ids[i] == id;
+    if (!is_retry) {
+        w->untaken_ids[(uint64_t)w->untaken.failures % FLOW_FAILURES] = id;
+        flow_failed(&w->untaken, clock_wall_ms(), why);
+    }
+    pthread_mutex_unlock(&g->observations->lock);
 }
 
 void observe_other_side(const struct gateway *g, const char *problem)
@@ -259,14 +282,34 @@ bool observations_need_test(struct observations *o, enum gateway_way way)
     return needed;
 }
 
-void observations_adopt_flows(struct observations *o, const json_t *flows)
+static const struct flow *flow_to_tell(const struct way *w)
+{
+    return w->untaken.failures >= FLOW_FAILURES ? &w->untaken : &w->flow;
+}
+
+static bool awaits_mail(const struct way *w)
+{
+    return w->untaken.failures >= FLOW_FAILURES || w->unexplained >= FLOW_FAILURES;
+}
+
+void observations_adopt_flows(struct observations *o, const json_t *answer)
 {
     pthread_mutex_lock(&o->lock);
     for (size_t i = 0; i < WAYS; i++) {
-        const struct flow flow = flow_from_json(json_object_get(flows, way_names[i]));
+        const json_t *given = json_object_get(json_object_get(answer, "flows"), way_names[i]);
+        const struct flow flow = flow_from_json(given);
+        struct way *w = &o->ways[i];
 
-        if (flow.failures && !o->ways[i].flow.failed_ms && !o->ways[i].flow.succeeded_ms)
-            o->ways[i] = (struct way){flow, .has_failed_test = true, .test_at = clock_ms()};
+        if (flow.failures && !flow_to_tell(w)->failed_ms && !w->flow.succeeded_ms)
+            *w = x4_json_flag(given, "awaits-mail")
+                     ? (struct way){.untaken = flow}
+                     : (struct way){flow, .has_failed_test = true, .test_at = clock_ms()};
+        if (awaits_mail(w) &&
+            flow_to_tell(w)->failing_since_ms < x4_json_int(answer, "dismissed-ms")) {
+            *w = (struct way){*flow_to_tell(w)};
+            flow_forgive(&w->flow);
+            o->has_changed = true;
+        }
     }
     pthread_mutex_unlock(&o->lock);
 }
@@ -288,8 +331,11 @@ void observations_describe(struct observations *o, json_t *gateway)
     pthread_mutex_lock(&o->lock);
     for (size_t i = 0; i < COUNTS; i++)
         json_object_set_new(counts, count_names[i], json_integer(o->counts[i]));
-    for (size_t i = 0; i < WAYS; i++)
-        json_object_set_new(flows, way_names[i], flow_json(&o->ways[i].flow));
+    for (size_t i = 0; i < WAYS; i++) {
+        json_object_set_new(flows, way_names[i], flow_json(flow_to_tell(&o->ways[i])));
+        if (awaits_mail(&o->ways[i]))
+            json_object_set_new(json_object_get(flows, way_names[i]), "awaits-mail", json_true());
+    }
     if (o->is_tried)
         json_object_set_new(gateway, "other-side",
                             json_pack("{s:I, s:o*}", "since-ms", (json_int_t)o->since_ms, "problem",

@@ -44,6 +44,9 @@ enum way_result {
 /* Notes a result in the flow of that way (base/flow.h). why is read only after a failure. */
 void observe_way(const struct gateway *g, enum gateway_way way, enum way_result result,
                  const char *why);
+/* The other side has not taken a message from X.400, and blames neither it nor its recipients. No
+ * test can show that, so it counts once several messages in a row have fared alike. */
+void observe_untaken(const struct gateway *g, struct slice mts_id, const char *why);
 
 /* ---- for the observer ------------------------------------------------------------------------ */
 
@@ -51,8 +54,8 @@ void observe_way(const struct gateway *g, enum gateway_way way, enum way_result 
 bool observations_need_check(struct observations *o);
 /* Whether the way should be tested now, which it is for as long as it fails. */
 bool observations_need_test(struct observations *o, enum gateway_way way);
-/* Takes over the failures that x400d remembers from before the gateway's start. */
-void observations_adopt_flows(struct observations *o, const json_t *flows);
+/* Takes from x400d's answer the failures from before our start, and a person's dismissal. */
+void observations_adopt_flows(struct observations *o, const json_t *answer);
 /* Whether something should be told before the next heartbeat. */
 bool observations_have_news(struct observations *o);
 /* Adds the members "counts", "flows" and "other-side" of the API's type ObservedGateway. */

@@ -99,7 +99,8 @@ static int on_end(struct responder *r, struct stack *stack)
     const int error = r->receiver->pass(r->gateway, r->session, &r->apdu, &r->content);
 
     forget_apdu(r);
-    observe_way(r->gateway, WAY_OUT, error ? WAY_SUSPECT : WAY_PASSED, NULL);
+    if (error) /* The program notes successes, because a returned message is none. */
+        observe_way(r->gateway, WAY_OUT, WAY_SUSPECT, NULL);
     if (error == P1_IN_DOUBT)
         return X4_ENET;
     return error ? stack_receive_failed(stack, true, clock_ms())

@@ -241,8 +241,9 @@ bool distress_arrived(const struct subject *s, struct finding *f)
 {
     const struct control_alert *a = s->incident->alerts;
 
-    if (a->entry->number != EVENT_DISTRESS_ARRIVED || aftn_rings_for(s, a))
+    if (a->entry->number != EVENT_DISTRESS_ARRIVED)
         return false;
+    f->is_explained = aftn_rings_for(s, a);
     describe_alert(s, f);
     f->part = TEXT("%lld", (long long)a->last_seq);
     f->owner = f->comment = NULL;
@@ -261,6 +262,20 @@ static bool has_recovered(const struct subject *s, const char *dn)
            !connector.failure && (connector.sent || !queue->count);
 }
 
+/* Whether the alert tells of a state that has ended. */
+static bool is_over(const struct subject *s, const struct control_alert *a)
+{
+    switch (a->entry->number) {
+    case EVENT_DISK_FULL:
+    case EVENT_STORE_FULL:
+    case EVENT_STACK_LISTEN_FAILED: return !s->has_problems && !s->c->cluster_view;
+    case EVENT_GATEWAY_STATE_FAILED:
+    case EVENT_AFTN_CHANNEL_DOWN:
+    case EVENT_AFTN_MTA_AWAY: return a->connector && !gateways_stop_mail(s->c, a->connector);
+    default: return is_failed_call(a) && has_recovered(s, a->connector);
+    }
+}
+
 /* Failed calls have the matter of their stopped connector, and come up only when that has ended. A
  * rejected change has done nothing, and its author has been told why. */
 bool not_acknowledged(const struct subject *s, struct finding *f)
@@ -272,7 +287,7 @@ bool not_acknowledged(const struct subject *s, struct finding *f)
         return false;
     describe_alert(s, f);
     f->headline = "Some events are not acknowledged";
-    if (f->summary && is_failed_call(a) && has_recovered(s, a->connector))
+    if (f->summary && is_over(s, a))
         f->summary = TEXT("over now: %s", f->summary);
     return true;
 }

@@ -69,7 +69,7 @@ static void describe(const struct subject *s, struct finding *f, const char *hea
     offer(f, x4_json_text(s->gateway, "aftn-address") ? "aftn-channel" : "gateway", NULL);
     if (x4_json_text(s->gateway, "command"))
         offer(f, "command", TEXT("%s", x4_json_text_or(s->gateway, "command", "")));
-    if (x4_json_flag(s->gateway, "silent"))
+    if (x4_json_flag(s->gateway, "silent") || x4_json_flag(s->gateway, "awaits-mail"))
         offer_to_forget(f);
 }
 

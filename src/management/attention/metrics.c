@@ -8,6 +8,7 @@
 #include "management/attention/notify.h"
 #include "management/attention/verdict.h"
 #include "management/common/context.h"
+#include "management/gateways/gateways.h"
 #include "management/monitor/monitor.h"
 #include "mta/active/active.h"
 
@@ -109,36 +110,61 @@ static void connector_metrics(const struct control *c, struct admin_metrics *out
 
 /* ---- flows ----------------------------------------------------------------------------------- */
 
-struct flow_metric {
-    struct admin_metrics *out;
-    const struct control *c;
-    bool of_failure;
+struct flow_table {
+    struct mta *mta;
+    json_t *by_object; /* {DN: {direction: Flow}} */
 };
 
-/* There may be very many mailboxes, so each is shown only while it fails. */
-static void put_for_flow(void *ctx, const char *dn, enum mta_way way, struct mta_flow *f)
+/* There may be very many mailboxes, so each is shown only while it fails. It then takes the place
+ * of what its side program says. */
+static void add_flow(void *ctx, const char *dn, enum mta_way way, struct mta_flow *f)
 {
-    const struct flow_metric *m = ctx;
-    const struct mta_queue *queue = mta_find_queue(m->c->p.mta, dn);
-    const char *const labels[] = {
-        "object", dn, "name", conf_dn_leaf(dn), "direction", way == MTA_WAY_IN ? "in" : "out",
-        NULL};
+    const struct flow_table *t = ctx;
+    const struct mta_queue *queue = mta_find_queue(t->mta, dn);
 
-    if (way != MTA_WAY_UNCONFIRMED &&
-        (queue ? mta_is_home(queue) : f->flow.failures && mta_does_upkeep(m->c->p.mta)))
-        admin_metric_labelled(m->out, labels,
-                              m->of_failure ? age_s(m->c, f->flow.failing_since_ms)
-                                            : (double)f->flow.succeeded_ms / SECOND_MS);
+    if (way == MTA_WAY_UNCONFIRMED ||
+        !(queue ? mta_is_home(queue) : f->flow.failures && mta_does_upkeep(t->mta)))
+        return;
+    json_object_update_missing_new(t->by_object, json_pack("{s:{}}", dn));
+    json_object_set_new(json_object_get(t->by_object, dn), way == MTA_WAY_IN ? "in" : "out",
+                        flow_json(&f->flow));
 }
 
-static void flow_metrics(const struct control *c, struct admin_metrics *out)
+static void put_flows(const struct control *c, json_t *by_object, bool of_failure,
+                      struct admin_metrics *out)
 {
+    const char *dn, *way;
+    json_t *flows, *flow;
+
+    json_object_foreach(by_object, dn, flows)
+    {
+        json_object_foreach(flows, way, flow) admin_metric_labelled(
+            out, (const char *[]){"object", dn, "name", conf_dn_leaf(dn), "direction", way, NULL},
+            of_failure ? age_s(c, x4_json_int(flow, "failing-since-ms"))
+                       : (double)x4_json_int(flow, "succeeded-ms") / SECOND_MS);
+    }
+}
+
+static void flow_metrics(struct control *c, struct admin_metrics *out)
+{
+    json_t *programs = programs_agents(c), *gateways = gateways_list(c), *row;
+    struct flow_table t = {c->p.mta, json_object()};
+
+    json_array_extend(programs, gateways);
+    for (size_t i = 0; mta_does_upkeep(t.mta) && (row = json_array_get(programs, i)); i++)
+        json_object_set_new(t.by_object,
+                            x4_json_text_or(row, "object", x4_json_text(row, "gateway")),
+                            json_copy(json_object_get(row, "flows")));
+    mta_each_flow(t.mta, add_flow, &t);
     admin_metric(out, ADMIN_GAUGE, "x400d_flow_failing_seconds",
                  "For how long a way in or out has only failed; 0 if it works");
-    mta_each_flow(c->p.mta, put_for_flow, &(struct flow_metric){out, c, true});
+    put_flows(c, t.by_object, true, out);
     admin_metric(out, ADMIN_GAUGE, "x400d_flow_success_timestamp_seconds",
                  "When a call or transfer on a way in or out has last succeeded");
-    mta_each_flow(c->p.mta, put_for_flow, &(struct flow_metric){out, c, false});
+    put_flows(c, t.by_object, false, out);
+    json_decref(t.by_object);
+    json_decref(programs);
+    json_decref(gateways);
 }
 
 /* ---- certificates ---------------------------------------------------------------------------- */

@@ -13,10 +13,12 @@
 #include "management/attention/outbox.h"
 
 #include "base/units.h"
+#include "base/words.h"
 #include "management/common/handlers.h"
 #include "management/common/notes.h"
 #include "management/common/sorted_table.h"
 #include "management/common/task.h"
+#include "management/gateways/gateways.h"
 #include "management/monitor/monitor.h"
 #include "mta/core/node.h"
 #include "mta/core/notes.h"
@@ -215,6 +217,22 @@ static bool is_immediate(const struct watched *w)
     return w->is_open && (w->is_distress || slice_has_prefix(slice_str(w->id), "aftn-alarm"));
 }
 
+/* Distress that was told before our start may be open under another id now: release 0.3.0 had other
+ * ids, and the alarm of a control position stands for the event. That release has not stored the
+ * cases either, so only their gateway can say that they are closed. */
+static bool may_be_open_distress(const struct notify *n, const struct watched *w)
+{
+    const json_t *told = json_object_get(w->told, "matter");
+
+    if (words_index("distress|distress-waits|aftn-alarm", x4_json_text_or(told, "rule", "")) < 0)
+        return false;
+    for (size_t i = 0; i < n->count; i++) {
+        if (is_immediate(n->by_id[i]))
+            return true;
+    }
+    return gateways_awaits_cases(n->task.c, x4_json_text(told, "object"));
+}
+
 /* A matter that has been told is told again if it gets worse, as when a certificate ends. */
 static bool is_due(const struct notify *n, const struct watched *w)
 {
@@ -225,7 +243,7 @@ static bool is_due(const struct notify *n, const struct watched *w)
     if (w->is_open)
         return !w->told || severity_of(w->found) > severity_of(w->told) ||
                x4_json_int(w->found, "newest") > x4_json_int(w->told, "newest");
-    return w->told && (w->found || lasted >= RETURN_MS);
+    return w->told && (w->found || (lasted >= RETURN_MS && !may_be_open_distress(n, w)));
 }
 
 static bool is_distress_due(const struct notify *n)
@@ -284,6 +302,10 @@ void notify_review(struct notify *n)
         return;
     now = control_now(n->task.c);
     follow_matters(n);
+    for (size_t i = 0; i < n->count; i++) {
+        if (!n->by_id[i]->found && may_be_open_distress(n, n->by_id[i]))
+            n->by_id[i]->closed_ms = mta_wall(n->task.c->p.mta);
+    }
     read_notes_if_needed(n);
     is_out_of_turn = n->paced_until - now > (BURST - 1) * PACE_MS;
     if (is_out_of_turn && !is_distress_due(n))

@@ -364,6 +364,7 @@ void attention_find(struct control *c, struct arena *arena, finding_fn *found, v
     json_t *nodes = c->cluster_view && mta_does_upkeep(c->p.mta) ? control_all_nodes(c) : NULL;
 
     s.gateways = gateways;
+    s.has_problems = json_array_size(problems) > 0;
     queue_statistics_refresh(c->statistics);
     for (size_t i = 0; (s.problem = json_array_get(problems, i)) != NULL; i++)
         test_rules(&s, EACH_PROBLEM);

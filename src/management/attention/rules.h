@@ -23,6 +23,7 @@ struct subject {
     struct arena *arena;
     finding_fn *found;
     void *ctx;
+    bool has_problems;             /* every scope: with the store or a listener of this node */
     const json_t *problem;         /* EACH_PROBLEM */
     const struct mta_queue *queue; /* EACH_QUEUE: of a connector, not empty */
     const struct mta_queue *duty;

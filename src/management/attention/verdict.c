@@ -144,10 +144,20 @@ json_t *attention_by_connector(struct control *c)
     return by_object;
 }
 
+/* An event, such as a loss by a restore, does not say whether mail passes now. */
+static void keep_worst_state(void *by_object, const char *id, const struct finding *f,
+                             int64_t since_ms)
+{
+    if (!f->event)
+        keep_worst_of_object(by_object, id, f, since_ms);
+}
+
 json_t *attention_digest(struct control *c)
 {
-    struct digesting d = {c, NULL, attention_by_connector(c)};
+    struct digesting d = {c, NULL, json_object()};
 
+    attention_evaluate(c);
+    attention_each_open(c, keep_worst_state, d.by_connector);
     d.digest = digest_new(&d);
     attention_each_open(c, add_matter, &d);
     json_decref(d.by_connector);

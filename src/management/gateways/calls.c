@@ -145,7 +145,8 @@ static void test_if_due(struct gateways *all, struct known_gateway *k)
 {
     const struct control *c = all->task.c;
 
-    set_text(&k->own_unreached, NULL);
+    if (k->best) /* Otherwise we have just started, and what we knew before still holds. */
+        set_text(&k->own_unreached, NULL);
     k->doubt_at = 0;
     if (control_now(c) < k->test_at || k->is_being_tested || k->is_elsewhere)
         return;
@@ -158,7 +159,7 @@ static void test_if_due(struct gateways *all, struct known_gateway *k)
 }
 
 /* Neither sign is proof: a port may be forwarded, and the connector's last failure may date from
- * before the gateway started. */
+ * before the gateway started. Only a call ends what a call has found. */
 static void test_if_in_doubt(struct gateways *all, struct known_gateway *k)
 {
     const struct control *c = all->task.c;
@@ -169,7 +170,8 @@ static void test_if_in_doubt(struct gateways *all, struct known_gateway *k)
     struct connector_figures figures;
 
     if (!queue || !mta_is_home(queue) || !connector_figures(queue, &figures) || !figures.enabled ||
-        !(other_port(c, k) || (leaves_doubt(figures.failure) && age_ms >= SILENCE_MS))) {
+        !(k->own_unreached || other_port(c, k) ||
+          (leaves_doubt(figures.failure) && age_ms >= SILENCE_MS))) {
         set_text(&k->own_unreached, NULL);
         k->doubt_at = 0;
     } else if (control_now(c) >= k->doubt_at && !k->is_being_tested) {

@@ -66,6 +66,8 @@ static void add_words(json_t *row, const char *program, const char *remedy)
         summary = json_sprintf("The gateway %s runs, but %s", name, why);
         if (remedy) {
             advice = remedy;
+        } else if (x4_json_flag(row, "awaits-mail")) {
+            advice = "This ends with the next mail that passes, or if you dismiss it";
         } else if (x4_json_text_is(json_object_get(row, "channel"), "state", "closed")) {
             advice = "Open the channel when it may carry traffic again";
         } else if (json_object_get(row, "channel") && !strstr(why, "keeps failing")) {
@@ -102,7 +104,8 @@ static void add_words(json_t *row, const char *program, const char *remedy)
 
 /* A call shows only that a gateway takes mail from X.400. One to Internet mail that has lost the
  * control socket puts off all the rest, because it asks there about each recipient. last is what
- * was heard of it; it has no "told" if a person has said that the gateway is meant to be silent. */
+ * was heard of it; it has "dismissed" if a person has said that the gateway is meant to be silent.
+ */
 static void add_silence(json_t *row, const struct known_gateway *k, const json_t *last)
 {
     const char *node = x4_json_text(last, "node");
@@ -114,7 +117,7 @@ static void add_silence(json_t *row, const struct known_gateway *k, const json_t
             ? "it takes no orders, and new cases show only in the mailbox of the control position"
             : "it puts off all mail to X.400";
 
-    if (why && (!last || json_object_get(last, "told"))) {
+    if (why && !x4_json_flag(last, "dismissed")) {
         json_object_update_new(row,
                                json_pack("{s:b, s:o, s:o}", "silent", true, "summary",
                                          json_sprintf("The gateway %s answers calls, but %s",
@@ -142,8 +145,8 @@ static bool holds_old_mail(const struct control *c, const struct conf_object *co
 
 static json_t *row_of(struct control *c, const struct known_gateway *k)
 {
-    static const char *const of_sighting[] = {"state",  "why",  "since-ms",
-                                              "source", "node", "other-answers"};
+    static const char *const of_sighting[] = {"state", "why",           "since-ms",   "source",
+                                              "node",  "other-answers", "awaits-mail"};
     static const char *const of_told[] = {"program",    "version", "started-ms", "certificate",
                                           "other-side", "counts",  "channel",    "flows"};
     static const char *const lasting[] = {"version", "certificate", "channel"};
@@ -169,8 +172,8 @@ static json_t *row_of(struct control *c, const struct known_gateway *k)
     for (size_t i = 0; i < sizeof(lasting) / sizeof(*lasting); i++)
         json_object_set(row, lasting[i],
                         json_object_get(json_object_get(last, "told"), lasting[i]));
-    if (told && x4_json_text_is(row, "state", "running")) {
-        if ((mismatch = tls_mismatch(connector, told)) != NULL) {
+    if (told ? x4_json_text_is(row, "state", "running") : !k->best) {
+        if (told && (mismatch = tls_mismatch(connector, told)) != NULL) {
             remedy = "Switch TLS on or off at both ends";
         } else if (k->unreached && is_hidden_from_nodes(c, connector)) {
             mismatch = LOOPBACK_FAULT;
@@ -326,24 +329,6 @@ static void put_states(const json_t *list, struct admin_metrics *out)
                            x4_json_text_is(row, "state", "blocked"));
 }
 
-/* rows are gateways and agents. */
-static void put_flows(const json_t *rows, const char *member, double unit,
-                      struct admin_metrics *out)
-{
-    json_t *row, *flow;
-    const char *way;
-
-    for (size_t i = 0; (row = json_array_get(rows, i)) != NULL; i++) {
-        const char *dn = x4_json_text_or(row, "object", x4_json_text(row, "gateway"));
-
-        json_object_foreach(json_object_get(row, "flows"), way, flow)
-        {
-            admin_metric_labelled(out, (const char *[]){"object", dn, "way", way, NULL},
-                                  (double)x4_json_int(flow, member) / unit);
-        }
-    }
-}
-
 /* In a cluster a gateway's figures come from the node that has them first-hand, so that sums over
  * the nodes are right. */
 void gateways_metrics(struct control *c, struct admin_metrics *out)
@@ -371,18 +356,9 @@ void gateways_metrics(struct control *c, struct admin_metrics *out)
          "Those of the open cases that are alarms", 1},
     };
     const char *unnamed = c->cluster_view ? "" : c->p.node;
-    json_t *list = gateways_list(c), *programs = programs_agents(c);
+    json_t *list = gateways_list(c);
     const json_t *row;
 
-    if (json_array_extend(programs, list) == 0 && json_array_size(programs)) {
-        admin_metric(out, ADMIN_GAUGE, "x400d_program_failures",
-                     "Failures of a side program since mail last passed it this way");
-        put_flows(programs, "failures", 1, out);
-        admin_metric(out, ADMIN_GAUGE, "x400d_program_success_timestamp_seconds",
-                     "When mail last passed a side program this way; 0: not since its start");
-        put_flows(programs, "succeeded-ms", SECOND_MS, out);
-    }
-    json_decref(programs);
     if (json_array_size(list))
         put_states(list, out);
     for (size_t f = 0; json_array_size(list) && f < sizeof(figures) / sizeof(*figures); f++) {

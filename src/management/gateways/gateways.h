@@ -21,8 +21,9 @@ struct gateways *gateways_new(struct control *c);
 json_t *programs_agents(struct control *c);
 /* Returns the last observations of this node's consoles, likewise with "missed". */
 json_t *programs_consoles(struct control *c);
-/* A person says that the gateway with this DN is meant to be silent, or with NULL that the consoles
- * are gone. What they have said then counts no more, unless they say it again. */
+/* A person ends the alarm about the failed mail of the gateway with this DN, or says that it is
+ * meant to be silent, or with NULL that the consoles are gone. What they have said then counts no
+ * more, unless they say it again. Only the cases of a control position stay open. */
 void programs_dismiss(struct control *c, const char *gateway);
 
 /* Returns a list of the API's type Gateway. */
@@ -44,6 +45,8 @@ bool gateways_is_exception(struct slice text);
 /* Returns the name of the node that has last heard an AFTN gateway, or "". name is its name or DN,
  * or NULL for the only one. */
 const char *gateways_aftn_node(struct control *c, const char *name);
+/* Whether the DN, which may be NULL, is that of a gateway that has never told us its cases. */
+bool gateways_awaits_cases(struct control *c, const char *dn);
 /* Whether the case of this distress message is closed, and the store is about to learn of it. */
 bool gateways_is_confirming(struct control *c, const char *mts_id);
 /* Answers all that waits for an AFTN gateway, because the API closes. */

@@ -15,7 +15,7 @@ enum { GATEWAYS_MOST = 64, RECENT_SENDERS = 32, SILENCE_MS = 8 * SECOND_MS };
  *   source     "told" while the gateway's heartbeats come, and after it has said that it stops;
  *              "tested" after a call; absent when it has fallen silent and is still to be called
  *   state      as in the API's type Gateway, and so are why and since-ms
- *   other-answers  as in that type too
+ *   other-answers, awaits-mail  as in that type too
  *   as-of-ms   when this was learned; it does not move with each heartbeat
  *   told       what the gateway has last said of itself (ObservedGateway), unless another runs now
  *   node       in a cluster
@@ -50,10 +50,11 @@ struct known_gateway {
 };
 
 enum heard_kind {
-    HEARD_AGENTS,   /* by their member "folders" */
-    HEARD_GATEWAYS, /* by DN: {node, told}, from the last sighting in which it spoke */
-    HEARD_CONSOLES, /* by node and certificate; the observation is the gist */
-    HEARD_FAULTS,   /* by DN: the sighting of a gateway that is stopped or blocked */
+    HEARD_AGENTS,     /* by their member "folders" */
+    HEARD_GATEWAYS,   /* by DN: {node, told, unreached}, from when it last spoke */
+    HEARD_DISMISSALS, /* by DN: when a person has last ended the alarm about its failed mail */
+    HEARD_CONSOLES,   /* by node and certificate; the observation is the gist */
+    HEARD_FAULTS,     /* by DN: the sighting of a gateway that is stopped or blocked */
     HEARD_KINDS,
     HEARD_SHARED = HEARD_CONSOLES /* Nodes keep reading each other's notes of the kinds before. */
 };

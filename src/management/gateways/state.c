@@ -69,6 +69,9 @@ static struct known_gateway *find_or_add(struct gateways *all, const struct conf
     k->is_aftn = o->class_->id == CONF_AFTN_GATEWAY;
     k->best = json_incref(json_object_get(all->heard[HEARD_FAULTS], dn));
     k->own = store_is_shared(control_store(all->task.c)) ? NULL : json_incref(k->best);
+    k->unreached =
+        json_incref(json_object_get(json_object_get(all->heard[HEARD_GATEWAYS], dn), "unreached"));
+    k->own_unreached = json_incref(k->unreached);
     k->heard_at = control_now(all->task.c);
     k->test_at = k->heard_at + SILENCE_MS;
     all->known[all->count++] = k;
@@ -103,6 +106,7 @@ struct gateways *gateways_in_force(struct control *c)
         } else {
             remember_fault(all, all->known[i]->dn, NULL);
             heard_set(all, HEARD_GATEWAYS, all->known[i]->dn, NULL);
+            heard_set(all, HEARD_DISMISSALS, all->known[i]->dn, NULL);
             free_known(all->known[i]);
         }
     }
@@ -228,10 +232,11 @@ void gateway_keep_told(struct gateways *all, const struct known_gateway *k)
 
     if (is_speaking(k->best))
         heard_now(all, HEARD_GATEWAYS, k->dn,
-                  json_pack("{s:s*, s:O}", "node", x4_json_text(k->best, "node"), "told", told),
-                  json_pack("[s?, s?, O?, O?, I, I]", x4_json_text(k->best, "why"),
-                            x4_json_text(told, "version"), json_object_get(told, "certificate"),
-                            json_object_get(channel, "alarm"),
+                  json_pack("{s:s*, s:O, s:O*}", "node", x4_json_text(k->best, "node"), "told",
+                            told, "unreached", k->unreached),
+                  json_pack("[O?, s?, s?, O?, O?, I, I]", k->unreached,
+                            x4_json_text(k->best, "why"), x4_json_text(told, "version"),
+                            json_object_get(told, "certificate"), json_object_get(channel, "alarm"),
                             (json_int_t)x4_json_int(channel, "alarms"),
                             (json_int_t)x4_json_int(channel, "cases")));
 }
@@ -328,12 +333,11 @@ static void carry_over(json_t *told, const json_t *last)
 
     for (const struct way *w = ways; w->name; w++) {
         const struct flow is = flow_from_json(json_object_get(flows, w->name));
-        const struct flow was =
-            flow_from_json(json_object_get(json_object_get(last, "flows"), w->name));
+        json_t *was = json_object_get(json_object_get(last, "flows"), w->name);
         const bool is_cured = is.succeeded_ms || (is.failed_ms && !is.failures);
 
-        json_object_set_new(flows, w->name,
-                            flow_json(!is_cured && was.failures > is.failures ? &was : &is));
+        if (!is_cured && x4_json_int(was, "failures") > is.failures)
+            json_object_set(flows, w->name, was);
     }
     json_object_update_missing_new(
         told, json_pack("{s:O*, s:O*}", "channel", json_object_get(last, "channel"), "other-side",
@@ -345,23 +349,25 @@ static json_t *sighting_of_told(json_t *told, int64_t now_ms)
     const json_t *other_side = json_object_get(told, "other-side");
     const char *problem = x4_json_text(other_side, "problem");
     json_int_t since_ms = x4_json_int(other_side, "since-ms");
-    json_t *why;
+    json_t *why, *awaits_mail = NULL;
 
     if (x4_json_flag(told, "stopping"))
         return json_pack("{s:s, s:s, s:s, s:O}", "source", "told", "state", "stopped", "why",
                          "it was stopped", "told", told);
     why = problem ? control_text(slice_str(problem)) : NULL;
     for (const struct way *w = ways; !why && w->name; w++) {
-        const struct flow flow =
-            flow_from_json(json_object_get(json_object_get(told, "flows"), w->name));
+        const json_t *given = json_object_get(json_object_get(told, "flows"), w->name);
+        const struct flow flow = flow_from_json(given);
 
+        awaits_mail = json_object_get(given, "awaits-mail");
         since_ms = flow.failing_since_ms;
         if (since_ms > 0 && flow_keeps_failing(&flow, now_ms))
             why = json_sprintf("mail %s keeps failing: %s", w->words, flow.why);
     }
-    return json_pack("{s:s, s:s, s:o*, s:I, s:O}", "source", "told", "state",
+    return json_pack("{s:s, s:s, s:o*, s:I, s:O, s:O*}", "source", "told", "state",
                      why ? "blocked" : "running", "why", why, "since-ms",
-                     why ? since_ms : x4_json_int(told, "started-ms"), "told", told);
+                     why ? since_ms : x4_json_int(told, "started-ms"), "told", told, "awaits-mail",
+                     awaits_mail);
 }
 
 static void hear(struct gateways *all, struct known_gateway *k, json_t *told, const json_t *body)
@@ -377,6 +383,8 @@ static void hear(struct gateways *all, struct known_gateway *k, json_t *told, co
     k->test_at = k->heard_at + SILENCE_MS;
     if (started_ms != k->started_ms || serial != k->serial)
         records_take(all, k, body);
+    if (started_ms != k->started_ms)
+        k->doubt_at = 0;
     k->started_ms = started_ms;
     k->serial = serial;
 }
@@ -398,8 +406,11 @@ void gateway_hear(struct gateways *all, const json_t *body, struct admin_reply *
         admin_reply_error(reply, X4_EAGAIN, "the database does not answer");
     } else {
         hear(all, k, told, body);
-        admin_reply_json(reply, json_pack("{s:i, s:O*}", "valid-s", SILENCE_MS / SECOND_MS, "flows",
-                                          json_object_get(told, "flows")));
+        admin_reply_json(
+            reply, json_pack("{s:i, s:O*, s:O*}", "valid-s", SILENCE_MS / SECOND_MS, "flows",
+                             json_object_get(told, "flows"), "dismissed-ms",
+                             json_object_get(json_object_get(all->heard[HEARD_DISMISSALS], k->dn),
+                                             "heard-ms")));
     }
     json_decref(told);
 }

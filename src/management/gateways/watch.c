@@ -34,6 +34,7 @@ enum {
 static const char *const topics[HEARD_KINDS] = {[HEARD_FAULTS] = "gateway-trouble",
                                                 [HEARD_AGENTS] = "drop-folders",
                                                 [HEARD_GATEWAYS] = "gateway-observation",
+                                                [HEARD_DISMISSALS] = "gateway-dismissal",
                                                 [HEARD_CONSOLES] = "console-observation"};
 
 static int64_t wall_ms(const struct gateways *all)
@@ -359,11 +360,31 @@ static void hear_console(struct gateways *all, json_t *body, struct admin_reply 
     }
 }
 
+static json_t *last_channel(const struct gateways *all, const struct known_gateway *k)
+{
+    return json_object_get(
+        json_object_get(json_object_get(all->heard[HEARD_GATEWAYS], k->dn), "told"), "channel");
+}
+
+bool gateways_awaits_cases(struct control *c, const char *dn)
+{
+    const struct known_gateway *k = gateways_in_force(c) ? gateway_find(c->gateways, dn) : NULL;
+
+    return k && !last_channel(c->gateways, k);
+}
+
 void programs_dismiss(struct control *c, const char *gateway)
 {
-    if (gateway)
-        heard_now(c->gateways, HEARD_GATEWAYS, gateway, json_object(), NULL);
-    else
+    const struct known_gateway *k = gateway_find(c->gateways, gateway);
+
+    if (k && is_speaking(k->best))
+        heard_now(c->gateways, HEARD_DISMISSALS, k->dn, json_object(), NULL);
+    else if (k)
+        heard_now(c->gateways, HEARD_GATEWAYS, k->dn,
+                  json_pack("{s:b, s:{s:O*}}", "dismissed", true, "told", "channel",
+                            last_channel(c->gateways, k)),
+                  NULL);
+    else if (!gateway)
         mark_replaced(c->gateways, true);
 }
 

@@ -11,6 +11,7 @@
 #include <stdio.h>
 #include <unistd.h>
 
+enum { SERVICE_VALID_S = 110 }; /* The default of silence-alarm is for runs from a timer. */
 enum { OPEN_FILES = 64, OBSERVE_EVERY_MS = 30 * 1000, EXPIRE_EVERY_MS = 3600 * 1000 };
 
 static const char usage[] =
@@ -29,7 +30,7 @@ static const char usage[] =
     "Exit status: 0 success, 1 failure, 2 wrong usage, 78 wrong configuration.\n";
 
 struct schedule {
-    int64_t observe_ms, expire_ms;
+    int64_t observe_ms, expire_ms, valid_s;
     bool is_stopping, is_resting;
 };
 
@@ -44,7 +45,7 @@ static void observe_if_due(struct drop *d, struct schedule *s)
 
     if (d->is_admitted && !d->has_news && clock_ms() < s->observe_ms)
         return;
-    trouble_set(d, &d->unheard, call_observe(d, conf_int(&d->settings, "silence-alarm") * 60));
+    trouble_set(d, &d->unheard, call_observe(d, s->valid_s));
     d->has_news = false;
     s->observe_ms = clock_ms() + OBSERVE_EVERY_MS;
     trouble = worst_trouble(d) ? worst_trouble(d) : trouble_to_look_at(d);
@@ -91,7 +92,9 @@ static int run(struct drop *d, bool once)
     const int64_t patience_s =
         conf_int(&d->settings, "settle") + conf_int(&d->settings, "settle-unseen") + 1;
     const int64_t last_ms = clock_ms() + patience_s * SECOND_MS;
-    struct schedule s = {.is_stopping = false};
+    const bool is_patient = once || json_object_get(d->settings.json, "silence-alarm");
+    struct schedule s = {.valid_s = is_patient ? conf_int(&d->settings, "silence-alarm") * 60
+                                               : SERVICE_VALID_S};
 
     while (!s.is_stopping) {
         bool is_overdue;

@@ -91,6 +91,7 @@ static const struct gateway_program program = {
     .stopped = log_stopped,
     .keep_house = keep_house,
     .test = convert_test,
+    .test_inlet = test_policy_socket,
     .list_lost = arrival_list_lost,
     .threads = {lost_mail_keep_watching},
 };

@@ -6,6 +6,7 @@ import json
 import resource
 import signal
 import socket
+import sqlite3
 
 import pytest
 
@@ -42,6 +43,7 @@ class Watched:
         self.mta = world.mta(self.here, objects, debug=False,
                              prefix=[*self.calendar.prefix, 'CLOCK_SHIFT_UPTIME=1']).start()
         self.api = Api(self.mta)
+        assign(self.mta, self.here.server, **{'backup-alarm': 0})
 
     def secure(self):
         self.ca = Certificate(self.mta.directory, 'root', AUTHORITY, days=(-1, 900))
@@ -149,7 +151,7 @@ def stopped(s):
 def killed(s):
     s.program.kill()
     open_rules(s.mta)
-    s.calendar.advance(181 if isinstance(s, Folders) else 10)  # silence-alarm is 3 minutes
+    s.calendar.advance(111 if isinstance(s, Folders) else 10)
     yield
     s.start()
 
@@ -197,6 +199,8 @@ def expired_certificate(s):
 def mail_server_takes_nothing(s):
     s.server.deferral = '452 4.3.1 insufficient system storage'
     s.server.deferred.add('eve@example.org')
+    s.outward()
+    s.outward()
     yield
     s.server.deferred.clear()
 
@@ -213,7 +217,8 @@ def centre_collects_nothing(s):
 
 
 def nobody_collects(s):
-    assert s.program.names('bob/in')
+    s.outward()
+    wait_for(lambda: s.program.names('bob/in'), 'a file has come')
     s.calendar.advance(DAY)
     yield
     s.program.take('bob')
@@ -264,6 +269,9 @@ CELLS = {
               (nobody_collects, None, 'folders'),
               (upload_is_never_finished, None, 'folders')],
 }
+# The others wait for the real timers of a gateway.
+QUICK = (never_started, stopped, killed, centre_collects_nothing, expired_certificate, nobody_collects,
+         upload_is_never_finished)
 
 
 def check_cell(s, fault, way, rule):
@@ -280,14 +288,16 @@ def check_cell(s, fault, way, rule):
     wait_for(s.is_well, f'{cell}: it is OK after the cure', every=0.2)
 
 
+@pytest.mark.parametrize('slow', [False, pytest.param(True, marks=pytest.mark.needs('minutes'))])
 @pytest.mark.parametrize('kind', CELLS)
-def test_every_fault_is_named_and_ends_with_its_cure(world, kind):
+def test_every_fault_is_named_and_ends_with_its_cure(world, kind, slow):
     with contextlib.ExitStack() as stack:
         s = kind(world, stack)
         world.mtas.insert(0, s.program)
         stack.callback(s.program.stop)
         for cell in CELLS[kind]:
-            check_cell(s, *cell)
+            if cell[0] is never_started or slow != (cell[0] in QUICK):
+                check_cell(s, *cell)
         both_ways_pass(s)
 
 
@@ -313,8 +323,99 @@ def test_no_restart_ends_the_alarm_about_a_flow(crossing):
     [gateway] = wait_for(lambda: [g for g in Api(x.mta).get('/v1/gateways') if g['state'] != 'stopped'],
                          'it is heard again')
     assert 'mail to X.400 keeps failing' in gateway['why']
-    metric = f'x400d_program_failures{{object="{gateway["gateway"]}",way="in"}} '
-    assert int(Api(x.mta).get('/metrics').decode().partition(metric)[2].split()[0]) >= 3
+    metric = f'x400d_flow_failing_seconds{{object="{gateway["gateway"]}",name="Internet",direction="in"}} '
+    _, value = Api(x.mta).get('/metrics').decode().split(metric)
+    assert float(value.split()[0]) > 0
+
+
+def test_no_restart_ends_the_alarm_about_a_connector(crossing):
+    x = crossing()
+    assign(x.mta, x.here.connector(x.gate), **{'remote-port': x.gate.port + 1})
+    wait_for(lambda: 'gateway-blocked' in open_rules(x.mta), 'it is noticed')
+    assert 'its connector calls port' in open_rules(x.mta.restart())['gateway-blocked']['text']
+    assign(x.mta, x.here.connector(x.gate), **{'remote-port': x.gate.port})
+    wait_for(lambda: not open_rules(x.mta), 'it has ended')
+
+
+def test_a_mail_server_that_takes_nothing(crossing):
+    def row_after(count, least):
+        return wait_for(lambda: [g for g in Api(x.mta).get('/v1/gateways') if g['state'] != 'stopped' and
+                                 g.get('counts', {}).get(count, -1) >= least], f'{least} {count}')[0]
+
+    def refuse_three(reply, total):
+        x.server.deferral = reply
+        for _ in range(3):
+            x.send(['eve'])
+        return row_after('returned', total)
+
+    x = crossing()
+    x.server.deferred.add('eve@example.org')
+    x.server.deferral = '451 4.3.0 temporary lookup failure'
+    x.send(['eve'])
+    assert row_after('deferred', 3)['state'] == 'running'
+    x.mta.ctl('queue', 'delete', x.mta.queue()[0]['item'])
+    row = refuse_three('550 5.1.1 unknown', 3)
+    assert row['state'] == 'running' and not row['flows']['out']['succeeded-ms']
+    assert 'relay denied' in refuse_three('554 5.7.1 relay denied', 6)['why']
+    x.gateway.restart()
+    assert 'relay denied' in refuse_three('550 5.1.1 unknown', 3)['why']
+    x.mta.ctl('dismiss', 'relay denied')
+    wait_for(lambda: not open_rules(x.mta), 'it is dismissed')
+    assert refuse_three('554 5.7.1 relay denied', 6)['state'] == 'blocked'
+    x.send(['fred'])
+    wait_for(lambda: not open_rules(x.mta), 'a mail has passed')
+
+
+def test_events_of_a_cured_fault_are_over(world):
+    with contextlib.ExitStack() as stack:
+        s = Internet(world, stack)
+        world.mtas.insert(0, s.program)
+        s.start()
+        check_cell(s, full_disk, 'inward', 'gateway-blocked')
+        assert "over now: the gateway's state.db" in s.mta.run('health')[1]
+
+
+def test_neither_an_upgrade_nor_a_dismissal_ends_distress(world):
+    def ended():
+        return {m['id'] for n in hook.taken for m in n['matters']
+                if m['state'] == 'ended' and 'gateway' not in m['rule']}
+
+    def time_passes():
+        for _ in range(2):
+            s.calendar.advance(200)
+            s.mta.ctl('notify', 'test')
+            open_rules(s.mta)
+
+    with contextlib.ExitStack() as stack, Webhook() as hook:
+        s = Aftn(world, stack)
+        world.mtas.insert(0, s.program)
+        notify_by(s.mta, webhook=hook.url, delay=0).restart()
+        s.start()
+        s.centre.send(aftn.Message('MAYDAY', 'SS'))
+        alarm = wait_for(lambda: open_rules(s.mta).get('aftn-alarm'), 'it rings')['id']
+        wait_for(lambda: alarm in json.dumps(hook.taken), 'it is told')
+        s.program.kill()
+        s.mta.stop()
+        old = alarm.replace(':', ':1')  # The notes become those that release 0.3.0 leaves.
+        with contextlib.closing(sqlite3.connect(next(s.mta.directory.rglob('*.db')))) as db, db:
+            assert db.execute("DELETE FROM notes WHERE topic LIKE 'gateway-observation'").rowcount
+            assert db.execute('UPDATE notes SET name = ?1, json = replace(json, ?2, ?1) WHERE name = ?2',
+                              (old, alarm)).rowcount
+        s.mta.start()
+        time_passes()
+        s.start()
+        wait_for(lambda: 'aftn-alarm' in open_rules(s.mta), 'it rings again')
+        for _ in lost_socket(s):
+            silent = wait_for(lambda: open_rules(s.mta).get('gateway-silent'), 'it is missed')
+            s.api.post('/v1/attention', {'id': silent['id'], 'dismiss': True})
+            assert set(open_rules(s.mta)) == {'aftn-alarm'}
+        time_passes()
+        assert not ended()
+        for case in s.x.cases():
+            s.mta.ctl('aftn', 'act', case['case'], 'confirm')
+        wait_for(lambda: 'aftn-alarm' not in open_rules(s.mta), 'it has ended')
+        time_passes()
+        wait_for(lambda: {old, alarm} <= ended(), 'both ids are solved')
 
 
 def test_distress_stays_open_until_it_is_confirmed(circuit):

@@ -22,6 +22,8 @@ declare namespace Api {
     'failing-since-ms': Instant;
     /** Of the last failure. */
     why?: string;
+    /** Of a gateway: no test shows the cause, so only mail that passes or a person ends it. */
+    'awaits-mail'?: boolean;
   }
 
   /** The wrong term of a filter, as the member "filter" of an error. */

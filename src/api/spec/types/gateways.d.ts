@@ -90,6 +90,8 @@ declare namespace Api {
     source?: 'told' | 'tested';
     /** It answers calls, but its observations are missed. */
     silent?: boolean;
+    /** As in the Flow for which it is blocked. */
+    'awaits-mail'?: boolean;
     /** With a shared store: the node that knows this. */
     node?: string;
     /** These are absent unless the gateway has told them. */

@@ -409,6 +409,8 @@ declare namespace Api {
         mailbox?: Dn;
         address?: string;
         flows?: ProgramFlows;
+        /** When a person has last ended the alarm about them. */
+        'dismissed-ms'?: Instant;
         'lost-span'?: LostSpan;
       };
     };

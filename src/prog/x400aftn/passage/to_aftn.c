@@ -326,6 +326,8 @@ static void tell(const struct passage *p, int error)
             p->is_sent && *id ? ", sent to the AFTN as " : "", p->is_sent ? id : "");
     GATEWAY_EVENT(g, EVENT_AFTN_FROM_AMHS, EV_SLICE("mts-id", mts_id),
                   EV_STR("action", words.text));
+    if (p->is_sent)
+        observe_way(g, WAY_OUT, WAY_PASSED, NULL);
     if (p->conversion.result.is_refused && !p->is_sent)
         observe_reply(g, (struct observed_reply){mts_id, REPLY_REFUSED, words.text});
     else if (p->is_sent)

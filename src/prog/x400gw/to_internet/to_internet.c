@@ -11,6 +11,7 @@
 #include "gateway/state/progress.h"
 #include "gateway/state/quarantine.h"
 #include "mixer/outcome.h"
+#include "oraddr/charset.h"
 #include "p1/p1_unedited.h"
 #include "prog/x400gw/converter/converter.h"
 #include "prog/x400gw/converter/frame.h"
@@ -44,7 +45,7 @@ struct passage {
     bool unrecorded;                /* Some of the progress could not be written. */
     bool overfull;            /* The last transaction had too many recipients, but settled some. */
     bool is_deferral_told;    /* x400d gets the mail server's reason why it has to wait. */
-    bool is_server_at_fault;  /* That reason is of the class "mail system" (RFC 3463). */
+    bool is_resumed;          /* An earlier attempt has settled some recipients. */
     char marking[MIXER_TEXT]; /* the security labels that go as text */
     struct buf id;
     struct buf originator; /* its key, if its rate is limited */
@@ -111,7 +112,6 @@ static void tell_reply(struct passage *p, const struct smtp_reply *r, json_t *re
         smtp_reply_write(r, &words);
     else
         buf_printf(&words, "%u %s", r->code, r->text);
-    p->is_server_at_fault |= result == REPLY_DEFERRED && r->status.subject == 3;
     p->is_deferral_told |= result == REPLY_DEFERRED;
     observe_reply(p->gateway,
                   (struct observed_reply){buf_view(&p->id), result, buf_cstr(&words), recipients});
@@ -147,6 +147,28 @@ static void tell_replies(struct passage *p, const struct product *t)
     buf_free(&address);
 }
 
+/* By RFC 3463 these are about a recipient's address or mailbox, the size, or the content. Postfix
+ * uses X.1.0 for the sender, whom X.1.7 and X.1.8 are about too. */
+static bool blames_the_mail(const struct smtp_reply *r)
+{
+    const struct smtp_status s = r->status;
+
+    return (s.subject == 1 && s.detail != 0 && s.detail != 7 && s.detail != 8) || s.subject == 2 ||
+           (s.subject == 3 && s.detail == 4) || r->code == 552 || s.subject == 6;
+}
+
+/* Strangers choose where reports and receipts go, and what is in the mail of theirs that a list
+ * sends out again, so those do not count. Nor does the rest of a message that is partly settled. */
+static void note_untaken(const struct passage *p, const struct product *t, const char *why)
+{
+    const struct ber_list *list = &p->apdu.message.envelope.originator.address.ddas;
+
+    if (!*t->envelope.reverse_path || mts_apdu_kind(&p->apdu) != MTS_MESSAGE || p->is_resumed)
+        return;
+    if (!list->count || !or_dda_is_internet(((const struct or_dda *)list->items)->type))
+        observe_untaken(p->gateway, buf_view(&p->id), why);
+}
+
 /* Returns X4_EBUSY if some recipients have to wait. */
 static int read_replies(struct passage *p, const struct product *t)
 {
@@ -154,6 +176,7 @@ static int read_replies(struct passage *p, const struct product *t)
                                                  .text = "relayed, no further report"};
     const struct smtp_client *client = p->smtp->client;
     const char *queued = NULL;
+    struct why refusal = {""};
     int64_t taken = 0, settled = 0;
     int error = X4_OK;
 
@@ -161,6 +184,8 @@ static int read_replies(struct passage *p, const struct product *t)
         const struct smtp_reply *r = smtp_client_result(client, i);
         struct mixer_outcome *outcome = &p->outcomes[t->covers[i]];
 
+        if (!smtp_reply_positive(r) && !blames_the_mail(r))
+            why_set(&refusal, X4_OK, "the mail server says %u %s", r->code, r->text);
         p->overfull |= settled && is_one_too_many(client, i);
         if (smtp_reply_permanent(r) && !is_one_too_many(client, i)) {
             mixer_outcome_of_reply(r, outcome);
@@ -176,6 +201,10 @@ static int read_replies(struct passage *p, const struct product *t)
         progress_settle(&p->progress, t->covers[i]);
         settled++;
     }
+    if (taken)
+        observe_way(p->gateway, WAY_OUT, WAY_PASSED, NULL);
+    else if (*refusal.text)
+        note_untaken(p, t, refusal.text);
     p->unrecorded |= progress_flush(&p->progress) != X4_OK;
     if (observations_are_wanted(p->gateway))
         tell_replies(p, t);
@@ -196,8 +225,8 @@ static int transact(struct passage *p, const struct product *t)
 
     p->smtp->deadline = gateway_deadline(p->gateway);
     error = smtp_connection_open(p->smtp, p->gateway, p->settings->name, &p->c.why);
-    if (!error)
-        error = smtp_connection_send(p->smtp, &t->envelope, t->octets, &p->c.why);
+    if (!error && (error = smtp_connection_send(p->smtp, &t->envelope, t->octets, &p->c.why)))
+        note_untaken(p, t, p->c.why.text);
     return error ? error : read_replies(p, t);
 }
 
@@ -466,6 +495,7 @@ static int pass(struct passage *p, struct p1_in *in)
     p->progress = (struct progress){p->gateway, &outcome_type, p->c.digest, p->count};
     error = progress_begin(&p->progress, buf_view(&p->id), &p->c.arena, &p->c.why);
     p->outcomes = p->progress.outcomes;
+    p->is_resumed = p->progress.since_ms != 0;
     if (!error)
         error = pass_decoded(p, in, fault);
     progress_end(&p->progress);
@@ -511,7 +541,7 @@ static int on_apdu(const struct gateway *g, void *session, struct p1_in *apdu,
     if (error && !p.is_deferral_told)
         observe_reply(
             g, (struct observed_reply){slice_make(p.id.p, p.id.len), REPLY_DEFERRED, p.c.why.text});
-    if (error && (p.is_server_at_fault || error == X4_EFULL))
+    if (error == X4_EFULL)
         observe_way(g, WAY_OUT, WAY_FAILED, p.c.why.text);
     settings_unref(&p.settings);
     buf_free(&p.originator);

@@ -12,7 +12,7 @@
 
 #include <unistd.h>
 
-enum { SILENCE_MS = 100 * SECOND_MS, REQUEST_MAX = 100000 };
+enum { SILENCE_MS = 100 * SECOND_MS, TEST_MS = 5 * SECOND_MS, REQUEST_MAX = 100000 };
 
 /* Returns SLICE_NONE if the request has no such line. The name includes its "=". */
 static struct slice value_of(struct slice request, const char *name)
@@ -56,6 +56,8 @@ static struct smtp_reply judge(const struct gateway *g, struct slice request)
     struct smtp_reply reply;
     struct buf from, to;
 
+    if (slice_has_prefix(value_of(request, "policy_context="), "x400test"))
+        return smtp_reply_make(250, "2.0.0", "ok");
     if (!slice_present(sender) || recipient.len == 0)
         return smtp_reply_make(451, "4.3.5", "x400gw must be asked about a sender and a recipient");
     if (!memchr(recipient.p, '@', recipient.len)) /* such as <postmaster>, which is Postfix's own */
@@ -156,4 +158,25 @@ bool find_policy_socket(const struct gateway *g, struct conf_listener *out)
            fits(snprintf(directory, sizeof(directory), "%.*s/x400gw", queue, smtp)) &&
            access(directory, F_OK) == 0 &&
            fits(snprintf(out->address, sizeof(out->address), "%s/policy", directory));
+}
+
+/* Beside our smtp socket, x400gw-postfix puts an smtpd that asks us before it greets. The socket
+ * for LMTP has the same owner and mode, so the answer holds for it too. */
+int test_policy_socket(const struct gateway *g, struct why *why)
+{
+    const int64_t deadline = clock_ms() + TEST_MS;
+    struct conf_listener at = {.port = 0};
+    uint8_t greeting[PIECE];
+    int fd, got;
+
+    if (!fits(snprintf(at.address, sizeof(at.address), "%s-test", conf_str(&g->node, "smtp"))) ||
+        *at.address != '/' || (fd = connection_open(at, NULL, g->stop, deadline, why)) < 0)
+        return X4_OK;
+    got = connection_read(fd, g->stop, greeting, deadline);
+    close(fd);
+    if (got <= 0 || !slice_find(slice_make(greeting, (size_t)got), SLICE_LIT("x400gw is away")))
+        return X4_OK;
+    return why_set(why, X4_ENET,
+                   "Postfix cannot open the gateway's sockets. Add it to their group (usermod -aG "
+                   "x400gw postfix), and restart both");
 }

@@ -14,6 +14,8 @@ void serve_lmtp(const struct gateway *g, int fd);
 void serve_policy(const struct gateway *g, int fd);
 /* Says where Postfix expects the policy service. Returns false if it will not ask. */
 bool find_policy_socket(const struct gateway *g, struct conf_listener *out);
+/* Fails only if Postfix itself says that it cannot reach that socket. */
+int test_policy_socket(const struct gateway *g, struct why *why);
 
 enum mail_stage {
     MAIL_OFFERED,    /* The mail is only being offered to the mail server. */
