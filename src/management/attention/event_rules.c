@@ -241,9 +241,8 @@ bool distress_arrived(const struct subject *s, struct finding *f)
 {
     const struct control_alert *a = s->incident->alerts;
 
-    if (a->entry->number != EVENT_DISTRESS_ARRIVED)
+    if (a->entry->number != EVENT_DISTRESS_ARRIVED || aftn_rings_for(s, a))
         return false;
-    f->is_explained = aftn_rings_for(s, a);
     describe_alert(s, f);
     f->part = TEXT("%lld", (long long)a->last_seq);
     f->owner = f->comment = NULL;

@@ -217,17 +217,21 @@ static bool is_immediate(const struct watched *w)
     return w->is_open && (w->is_distress || slice_has_prefix(slice_str(w->id), "aftn-alarm"));
 }
 
-/* Distress that was told before our start may be open under another id now: release 0.3.0 had other
- * ids, and the alarm of a control position stands for the event. That release has not stored the
- * cases either, so only their gateway can say that they are closed. */
+/* Distress that is no longer found may be open under another id: the alarm of a control position
+ * takes the place of the event, and before our start release 0.3.0 may have told it. That release
+ * has not stored the cases either, so only their gateway can say that they are closed. */
 static bool may_be_open_distress(const struct notify *n, const struct watched *w)
 {
     const json_t *told = json_object_get(w->told, "matter");
 
-    if (words_index("distress|distress-waits|aftn-alarm", x4_json_text_or(told, "rule", "")) < 0)
+    if (words_index(w->found ? "distress" : "distress|distress-waits|aftn-alarm",
+                    x4_json_text_or(told, "rule", "")) < 0)
         return false;
     for (size_t i = 0; i < n->count; i++) {
-        if (is_immediate(n->by_id[i]))
+        const struct watched *other = n->by_id[i];
+
+        if (is_immediate(other) &&
+            (!w->found || slice_has_prefix(slice_str(other->id), "aftn-alarm")))
             return true;
     }
     return gateways_awaits_cases(n->task.c, x4_json_text(told, "object"));
@@ -243,7 +247,7 @@ static bool is_due(const struct notify *n, const struct watched *w)
     if (w->is_open)
         return !w->told || severity_of(w->found) > severity_of(w->told) ||
                x4_json_int(w->found, "newest") > x4_json_int(w->told, "newest");
-    return w->told && (w->found || (lasted >= RETURN_MS && !may_be_open_distress(n, w)));
+    return w->told && (w->found || lasted >= RETURN_MS) && !may_be_open_distress(n, w);
 }
 
 static bool is_distress_due(const struct notify *n)
@@ -303,7 +307,7 @@ void notify_review(struct notify *n)
     now = control_now(n->task.c);
     follow_matters(n);
     for (size_t i = 0; i < n->count; i++) {
-        if (!n->by_id[i]->found && may_be_open_distress(n, n->by_id[i]))
+        if (!n->by_id[i]->is_open && may_be_open_distress(n, n->by_id[i]))
             n->by_id[i]->closed_ms = mta_wall(n->task.c->p.mta);
     }
     read_notes_if_needed(n);

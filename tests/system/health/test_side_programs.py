@@ -391,9 +391,10 @@ def test_neither_an_upgrade_nor_a_dismissal_ends_distress(world):
         world.mtas.insert(0, s.program)
         notify_by(s.mta, webhook=hook.url, delay=0).restart()
         s.start()
-        s.centre.send(aftn.Message('MAYDAY', 'SS'))
+        s.centre.send(aftn.Message('MAYDAY', 'SS', to=('IUTAMHAA',)))
         alarm = wait_for(lambda: open_rules(s.mta).get('aftn-alarm'), 'it rings')['id']
         wait_for(lambda: alarm in json.dumps(hook.taken), 'it is told')
+        s.mta.wait_messages('IUTAMHAA', 1)
         s.program.kill()
         s.mta.stop()
         old = alarm.replace(':', ':1')  # The notes become those that release 0.3.0 leaves.
@@ -403,6 +404,7 @@ def test_neither_an_upgrade_nor_a_dismissal_ends_distress(world):
                               (old, alarm)).rowcount
         s.mta.start()
         time_passes()
+        wait_for(lambda: '"distress:' in json.dumps(hook.taken), 'the event is told meanwhile')
         s.start()
         wait_for(lambda: 'aftn-alarm' in open_rules(s.mta), 'it rings again')
         for _ in lost_socket(s):
