@@ -55,11 +55,10 @@ static inline bool flow_keeps_failing(const struct flow *flow, int64_t now_ms)
 /* These convert to and from the API's type Flow. */
 static inline json_t *flow_json(const struct flow *flow)
 {
-    return json_pack("{s:I, s:I, s:I, s:I, s:o*}", "succeeded-ms", (json_int_t)flow->succeeded_ms,
-                     "failed-ms", (json_int_t)flow->failed_ms, "failures",
-                     (json_int_t)flow->failures, "failing-since-ms",
-                     (json_int_t)flow->failing_since_ms, "why",
-                     *flow->why ? json_string(flow->why) : NULL);
+    return json_pack(
+        "{s:I, s:I, s:I, s:I, s:o*}", "succeeded-ms", (json_int_t)flow->succeeded_ms, "failed-ms",
+        (json_int_t)flow->failed_ms, "failures", (json_int_t)flow->failures, "failing-since-ms",
+        (json_int_t)flow->failing_since_ms, "why", *flow->why ? json_string(flow->why) : NULL);
 }
 
 static inline struct flow flow_from_json(const json_t *json)

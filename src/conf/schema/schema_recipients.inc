@@ -18,7 +18,7 @@ static const struct conf_attribute mailbox_attributes[] = {
     A("drop-folders", BOOL, 0, 0, "false", "", LIVE, 0,
       "x400drop may send files from this mailbox, and move all its mail into folders"),
     A("collect-alarm", INT, 0, AGE_MAX, NULL, "min", LIVE, 0,
-      "Age at which an unread entry needs attention; 0 = never. Blank: that of the server, if a "
+      "Age at which an unread entry needs attention; 0 = never; absent = the server's, if a "
       "user agent or x400drop may fetch the mail"),
     A("quota", INT, 0, 100000, "0", "entries", LIVE, 0,
       "With so many messages and reports the mailbox is full, and takes only reports; 0 = no "

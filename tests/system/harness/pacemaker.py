@@ -109,7 +109,8 @@ class Node:
 
     def run(self, *command, check=True):
         """A command in the node, its output."""
-        enter = ['nsenter', '-t', str(self.first), '-m', '-u', '-i', '-n', '-p', '--root', '--wd', '--']
+        enter = ['nsenter', '-t', str(self.first), '-m', '-u', '-i', '-n', '-p', '--root', '--wd', '--',
+                 'env', '-u', 'TMPDIR']  # The machine has a /tmp of its own.
         done = subprocess.run([*enter, 'timeout', '20', *map(str, command)], capture_output=True, text=True,
                               check=False)
         assert done.returncode == 0 or not check, f'{command}: {done.stdout}{done.stderr}'

@@ -76,7 +76,8 @@ class Machine:
 
     def run(self, *command, text_input=''):
         """A command on that machine."""
-        enter = ['nsenter', '-t', str(self.first), '-m', '-u', '-i', '-n', '-p', '-C', '--root', '--wd', '--']
+        enter = ['nsenter', '-t', str(self.first), '-m', '-u', '-i', '-n', '-p', '-C', '--root', '--wd', '--',
+                 'env', '-u', 'TMPDIR']  # The machine has a /tmp of its own.
         return subprocess.run([*enter, 'timeout', str(HANGS), *map(str, command)], input=text_input,
                               capture_output=True, text=True, check=False)
 

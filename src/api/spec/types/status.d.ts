@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// The types of the API for the MTA as a whole: its status, the nodes of a cluster, what needs
-// attention, and statistics over time. common.d.ts says how these files are used.
+// The types of the API for the MTA as a whole: its status, the nodes of a cluster, and
+// statistics over time. common.d.ts says how these files are used.
 declare namespace Api {
   interface Problem {
     kind: 'store' | 'listener' | 'node' | 'content' | 'database';
@@ -249,68 +249,6 @@ declare namespace Api {
     nodes?: Record<string, NodeState>;
   }
 
-  /** Worst first. What is solved stays in the list for a minute. */
-  type AttentionLevel = 'stopped' | 'late' | 'refused' | 'look' | 'soon' | 'solved';
-
-  /** Something that an operator can do about it. */
-  interface Offer {
-    action:
-      | 'test'
-      | 'open'
-      | 'edit'
-      | 'add-host'
-      | 'queue'
-      | 'reroute'
-      | 'release'
-      | 'enable'
-      | 'resume'
-      | 'events'
-      | 'track'
-      | 'acknowledge'
-      | 'dismiss'
-      | 'mailbox'
-      | 'gateway'
-      | 'aftn-channel'
-      | 'aftn-cases'
-      | 'cluster'
-      | 'certificates'
-      | 'command';
-    /** A filter, an attribute of the object, a host, a file, the seq of an event, a case, or a shell command. */
-    with?: string;
-  }
-
-  interface Attention {
-    /** The same as long as the matter lasts. */
-    id: string;
-    rule: string;
-    level: AttentionLevel;
-    /** The connector, stack, mailbox or server concerned. */
-    object?: Dn;
-    /** A few words that can stand for the state of the MTA. */
-    headline: string;
-    text: string;
-    /** One line that can stand alone, without DNs. Absent if a node of release 0.2.0 reports it. */
-    summary?: string;
-    'since-ms': Instant;
-    'solved-ms'?: Instant;
-    /** The number of items or events that are concerned. */
-    count: Integer;
-    /** The console may sound an alarm until somebody takes the matter. */
-    alarm: boolean;
-    /** Urgent mail is affected. */
-    urgent?: boolean;
-    offers: Offer[];
-    /** If it is about events that nobody has acknowledged. */
-    event?: {
-      number: Integer;
-      severity: Severity;
-      /** Further groups of events that the incident has caused, each by the seq of its last. */
-      related?: Integer[];
-    };
-    owner?: string;
-    comment?: string;
-  }
-
   /** The console of another MTA or node, as x400-admin sees it. */
   interface ObservedPeer {
     name: string;
@@ -386,12 +324,6 @@ declare namespace Api {
     'POST /v1/node/drain': { answer: ClusterNode };
     'POST /v1/node/resume': { answer: ClusterNode };
     'DELETE /v1/node': { answer: { node: string; state: 'forgotten' } };
-    'GET /v1/attention': { answer: Attention[] };
-    /** take: true makes the caller the owner, and false leaves it without one. dismiss: see the offers. */
-    'POST /v1/attention': {
-      body: { id: string; take?: boolean; dismiss?: boolean; comment?: string };
-      answer: { id: string; owner?: string; comment?: string };
-    };
     /** The first form takes the role console. Its certificate, a file, tells consoles apart. */
     'POST /v1/observations': {
       body:

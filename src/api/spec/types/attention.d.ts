@@ -1,0 +1,74 @@
+// SPDX-License-Identifier: Apache-2.0
+// The types of the API for what needs an operator. common.d.ts says how these files are used.
+declare namespace Api {
+  /** Worst first. What is solved stays in the list for a minute. */
+  type AttentionLevel = 'stopped' | 'late' | 'refused' | 'look' | 'soon' | 'solved';
+
+  /** Something that an operator can do about it. */
+  interface Offer {
+    action:
+      | 'test'
+      | 'open'
+      | 'edit'
+      | 'add-host'
+      | 'queue'
+      | 'reroute'
+      | 'release'
+      | 'enable'
+      | 'resume'
+      | 'events'
+      | 'track'
+      | 'acknowledge'
+      | 'dismiss'
+      | 'mailbox'
+      | 'gateway'
+      | 'aftn-channel'
+      | 'aftn-cases'
+      | 'cluster'
+      | 'certificates'
+      | 'command';
+    /** A filter, an attribute of the object, a host, a file, the seq of an event, a case, or a shell command. */
+    with?: string;
+  }
+
+  interface Attention {
+    /** The same as long as the matter lasts. */
+    id: string;
+    rule: string;
+    level: AttentionLevel;
+    /** The connector, stack, mailbox or server concerned. */
+    object?: Dn;
+    /** A few words that can stand for the state of the MTA. */
+    headline: string;
+    text: string;
+    /** One line that can stand alone, without DNs. Absent if a node of release 0.2.0 reports it. */
+    summary?: string;
+    'since-ms': Instant;
+    'solved-ms'?: Instant;
+    /** The number of items or events that are concerned. */
+    count: Integer;
+    /** The console may sound an alarm until somebody takes the matter. */
+    alarm: boolean;
+    /** Urgent mail is affected. */
+    urgent?: boolean;
+    offers: Offer[];
+    /** If it is about events that nobody has acknowledged. */
+    event?: {
+      number: Integer;
+      severity: Severity;
+      /** Further groups of events that the incident has caused, each by the seq of its last. */
+      related?: Integer[];
+    };
+    owner?: string;
+    comment?: string;
+  }
+
+  interface Routes {
+    'GET /v1/attention': { answer: Attention[] };
+    /** take: true makes the caller the owner, and false leaves it without one. dismiss: see the offers. */
+    'POST /v1/attention': {
+      body: { id: string; take?: boolean; dismiss?: boolean; comment?: string };
+      answer: { id: string; owner?: string; comment?: string };
+    };
+  }
+}
