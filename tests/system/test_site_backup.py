@@ -218,7 +218,7 @@ def test_files_come_back_to_their_place_and_through_no_link_of_a_user(world, tmp
         with tarfile.open(file) as site, tarfile.open(fileobj=site.extractfile('files.tar')) as files:
             assert f'.{top}/key' in files.getnames() and f'.{top}/note' not in files.getnames()
         subprocess.run('rm -r key up home/*; ln -s ../roots home/keys', shell=True, cwd=top, check=True)
-        assert backup(mta, 'restore', file, 'files').count('NOT restored') == 2
+        assert backup(mta, 'restore', file, 'files', status=1).count('NOT restored') == 2
         assert (top / 'up/../key').exists() and (top / 'home/own').owner() == 'nobody'
         assert not os.listdir(top / 'roots') and not (top / 'home/link').exists()
 
@@ -262,6 +262,10 @@ def test_an_old_backup_is_a_warning_until_a_whole_one_is_made(world, tmp_path):
     assert 'x400aftn@two could not be saved' in backup(mta, 'save', '--keep', '1', folder, status=1)
     assert old.exists() and holding(mta, 'backup')
     (mta.directory / 'aftn-two.yaml').unlink()
+    (tmp_path / 'second/.work').mkdir(parents=True)
+    (mta.directory / 'drop-two.yaml').write_text(f'mailbox: bob\nfolders: {tmp_path}/second')
     backup(mta, 'save', '--keep', '1', folder)
     assert not old.exists() and not holding(mta, 'backup')
     assert [file.stat().st_mode & 0o777 for file in folder.glob('*.tar')] == [0o600]
+    with tarfile.open(next(folder.glob('*.tar'))) as site:
+        assert 'x400drop@two.tar' in site.getnames()

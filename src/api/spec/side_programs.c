@@ -26,7 +26,7 @@ const struct side_program side_programs[SIDE_PROGRAMS] = {
         .rights = OF_GATEWAYS | API_AFTN_GATEWAY | API_AFTN,
         .state = "/var/lib/x400aftn", .state_key = "state", .has_database = true},
     [SIDE_DROP] = {
-        .name = "x400drop", .unit = "x400drop", .config = "drop",
+        .name = "x400drop", .unit = "x400drop", .config = "drop", .has_instances = true,
         .class_name = "mailbox", .wanted_by = "drop-folders",
         .user = "x400drop", .user_key = "drop-user", .rights = API_DROP,
         .state = "/var/spool/x400drop", .state_key = "folders"},

@@ -16,6 +16,7 @@
 struct last_agent {
     const struct mta *mta;
     char caller[IO_ADDR_TEXT];
+    const char *mailbox;
     struct mta_flow *flow;
 };
 
@@ -25,24 +26,33 @@ static void keep_if_later(void *ctx, const char *dn, enum mta_way way, struct mt
 
     if (way == MTA_WAY_IN && strcmp(f->caller, last->caller) == 0 &&
         !mta_find_queue(last->mta, dn) &&
-        (!last->flow || f->flow.succeeded_ms > last->flow->flow.succeeded_ms))
+        (!last->flow || f->flow.succeeded_ms > last->flow->flow.succeeded_ms)) {
+        last->mailbox = dn;
         last->flow = f;
+    }
 }
 
-/* A call that ends before its bind is put down to the agent that has last bound from there. */
-static void note_unnamed_call(const struct user_connection *c, const char *why)
+/* A call that fails at TLS is put down to the agent that has last bound from there, unless that one
+ * is bound now. Whoever comes further without a bind is rather a monitor or a port scan. */
+static void note_unnamed_call(struct user_connection *c, const char *why)
 {
     struct last_agent last = {c->base.mta};
+    const struct open_mailbox *open;
+    struct tls_verdict verdict;
 
+    if (c->binding || (c->base.link.tls ? !link_tls_failed(&c->base.link, &verdict)
+                                        : c->stack->profile.tls != CONF_TLS_REQUIRED))
+        return;
     io_addr_print(&c->peer, false, last.caller);
     mta_each_flow(c->base.mta, keep_if_later, &last);
-    if (!c->binding && last.flow &&
+    open = last.flow ? open_mailbox_find(c->users, last.mailbox) : NULL;
+    if (last.flow && (!open || list_empty(&open->base.associations)) &&
         (!last.flow->flow.failures || last.flow->stage == MTA_STAGE_GREETING))
         mta_flow_failed(c->base.mta, last.flow, MTA_STAGE_GREETING, why);
 }
 
 /* A caller that has sent nothing is not logged, because monitoring systems test ports that way. */
-static void log_end(const struct user_connection *c, const char *why)
+static void log_end(struct user_connection *c, const char *why)
 {
     const struct user_assoc *a = &c->base;
 
@@ -55,8 +65,7 @@ static void log_end(const struct user_connection *c, const char *why)
         LOG_EVENT(a->all->log, connectors_wall(a->all), EVENT_USER_CALL_FAILED,
                   EV_STR("peer", a->peer_text), EV_STR("local", c->local_text),
                   EV_STR("detail", why));
-        if (c->stack->profile.tls != CONF_TLS_OFF) /* Without TLS this is rather a port scan. */
-            note_unnamed_call(c, why);
+        note_unnamed_call(c, why);
     }
 }
 

@@ -379,7 +379,8 @@ static void handle(void *ctx, const struct stack_event *ev)
         x400_receive_dropped(a);
         break;
     case STACK_EV_CLOSED:
-        if (!a->initiator && a->connector)
+        if (!a->initiator && a->connector &&
+            a->connector->base.queue->flows[MTA_WAY_IN].stage == MTA_STAGE_ANSWER)
             mta_flow_succeeded(a->x->mta, &a->connector->base.queue->flows[MTA_WAY_IN],
                                MTA_STAGE_ANSWER);
         tell_closed(a, a->state == X400_CLOSING ? "released here" : "released by the peer");

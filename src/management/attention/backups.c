@@ -16,6 +16,9 @@
 /* Events may expire after a day, so the alarm's event is repeated until it is acknowledged. */
 enum { REPEAT_MS = 12 * HOUR_MS };
 
+/* A site that has never been saved is given this long, because it may still be being set up. */
+enum { SETTING_UP_DAYS = 7 };
+
 struct backup_watch {
     struct task task;
     json_t *notes;
@@ -130,13 +133,15 @@ bool backup_is_old(const struct subject *s, struct finding *f)
     const struct conf_object *server = mta_server(s->c->p.mta);
     const size_t days = (size_t)(age_ms(s->c) / DAY_MS),
                  limit = (size_t)conf_int(server, "backup-alarm");
+    const bool has_had_one =
+        s->c->backup.last_ms || (days && json_object_get(s->c->backup_watch->notes, BACKUP_LAST));
 
     f->object = TEXT("%s", server->dn);
     f->headline = "A backup is overdue";
     f->text = TEXT("No backup of the whole site has been made for %zu day%s", days, plural(days));
     offer(f, "command", "x400-backup save && systemctl enable --now x400-backup.timer");
     offer(f, "edit", "backup-alarm");
-    return limit && days >= limit;
+    return limit && days >= limit && (has_had_one || days >= SETTING_UP_DAYS);
 }
 
 void backup_metrics(const struct control *c, struct admin_metrics *out)

@@ -13,14 +13,15 @@ enum {
 };
 
 /* Lines break now and then, and the sender may take its time to try again. So a single transfer
- * that has failed says nothing yet. A port scan is over in a moment, whereas an MTA comes back. */
+ * that has failed says nothing yet, and neither does a single abort. */
 static bool keeps_failing(const struct subject *s, const struct mta_flow *f)
 {
     if (f->failed_transfers >= FLOW_FAILURES)
         return true;
     if (f->stage == MTA_STAGE_GREETING)
-        return f->flow.failures - f->failed_transfers >= FLOW_FAILURES &&
-               f->flow.failed_ms - f->flow.failing_since_ms >= FAILURE_PATIENCE_MS;
+        return !mta_flow_may_be_scanned(f);
+    if (f->stage == MTA_STAGE_ANSWER)
+        return f->flow.failures >= FLOW_FAILURES;
     return f->stage != MTA_STAGE_TRANSFER &&
            flow_keeps_failing(&f->flow, mta_wall(control_mta(s->c)));
 }

@@ -1,9 +1,12 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Finds and changes the flows of connectors and mailboxes (flows.h). */
+#include "base/units.h"
 #include "mta/core/state.h"
 #include "mta/queue/queue.h"
 
 #include <stdlib.h>
+
+enum { SCAN_MS = 20 * SECOND_MS, BETWEEN_SCANS_MS = 12 * HOUR_MS };
 
 /* The flows of an object that has no queue. */
 struct mta_object_flows {
@@ -76,11 +79,25 @@ void mta_flow_succeeded(struct mta *mta, struct mta_flow *f, enum mta_stage stag
     f->failed_transfers = 0;
 }
 
+bool mta_flow_may_be_scanned(const struct mta_flow *f)
+{
+    return f->stage == MTA_STAGE_GREETING &&
+           (f->flow.failures - f->failed_transfers < FLOW_FAILURES ||
+            f->flow.failed_ms - f->flow.failing_since_ms < SCAN_MS);
+}
+
 void mta_flow_failed(struct mta *mta, struct mta_flow *f, enum mta_stage stage, const char *why)
 {
     if (!f)
         return;
     note_change(mta, f, true);
+    /* A scan adds up neither with an earlier one nor with a broken transfer. */
+    if (mta_flow_may_be_scanned(f)
+            ? f->changed_ms - f->flow.failed_ms > BETWEEN_SCANS_MS
+            : stage == MTA_STAGE_GREETING && f->stage == MTA_STAGE_TRANSFER) {
+        f->flow.failures = f->failed_transfers;
+        f->flow.failing_since_ms = f->changed_ms;
+    }
     flow_failed(&f->flow, f->changed_ms, why ? why : "");
     f->stage = stage;
     f->failed_transfers += stage == MTA_STAGE_TRANSFER;

@@ -46,6 +46,8 @@ void mta_each_flow(struct mta *mta, mta_flow_fn *each, void *ctx);
 
 void mta_flow_succeeded(struct mta *mta, struct mta_flow *flow, enum mta_stage stage);
 void mta_flow_failed(struct mta *mta, struct mta_flow *flow, enum mta_stage stage, const char *why);
+/* Whether a port scan would explain its failures. That is over in a moment; an MTA comes back. */
+bool mta_flow_may_be_scanned(const struct mta_flow *flow);
 void mta_flow_forgive(struct mta *mta, struct mta_flow *flow);
 /* Notes the success of an incoming bind. Calls from that address are no longer a stranger's. */
 void mta_flow_bound(struct mta *mta, struct mta_flow *flow, const struct io_addr *caller);

@@ -198,6 +198,9 @@ def test_strangers_and_scans_leave_a_busy_site_ok(office, calendar):
         refusal(office.p3, 'bob', password='guess', source=stranger)
     calendar.advance(MINUTE)
     assert verdict(mta) is None
+    calendar.advance(13 * 60 * MINUTE)
+    call_in_vain(office, tls=ssl._create_unverified_context())
+    assert verdict(mta) is None
 
 
 def test_a_dead_peer_is_not_forgotten_with_its_mail(world, calendar):

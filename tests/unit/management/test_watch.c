@@ -362,11 +362,11 @@ static void test_what_consoles_observe_does_not_end_by_time(void **state)
     assert_attention("soon certificate 1");
 }
 
-static void test_a_new_store_needs_a_backup_after_three_days(void **state)
+static void test_a_new_store_needs_a_backup_after_a_week(void **state)
 {
     (void)state;
     start("enabled: false", "");
-    pair_advance(p, 71 * HOUR);
+    pair_advance(p, 167 * HOUR);
     assert_attention("");
     control_free(&control);
     watch();
@@ -404,7 +404,7 @@ int main(void)
         cmocka_unit_test_teardown(test_the_last_hour_is_by_ten_seconds_unless_that_hides_traffic,
                                   end),
         cmocka_unit_test_teardown(test_what_consoles_observe_does_not_end_by_time, end),
-        cmocka_unit_test_teardown(test_a_new_store_needs_a_backup_after_three_days, end),
+        cmocka_unit_test_teardown(test_a_new_store_needs_a_backup_after_a_week, end),
         cmocka_unit_test_teardown(test_nothing_is_written_while_nothing_happens, end),
         cmocka_unit_test_teardown(test_failing_transfers_outlast_their_mail_until_one_passes, end),
     };
