@@ -145,8 +145,7 @@ bool is_uncollected(const struct subject *s, struct finding *f)
     f->since_ms = s->flow->flow.failing_since_ms;
     f->is_explained = s->failing[s->way] > MAILBOXES_LISTED;
     f->headline = TEXT("Mail lies uncollected in the mailbox %s", s->name);
-    f->text = TEXT("The oldest unread entry has waited for %s. See to the program that fetches it, "
-                   "or raise collect-alarm",
+    f->text = TEXT("%s for %s. See to the program that fetches it", s->flow->flow.why,
                    duration_text(mta_wall(control_mta(s->c)) - f->since_ms, age));
     offer(f, "mailbox", NULL);
     offer(f, "edit", "collect-alarm");

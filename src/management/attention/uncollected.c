@@ -1,7 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Finds the mailboxes that an agent should empty, and in which an unread entry has grown older than
  * collect-alarm. Its sender has a delivery report, so nobody else would look. The outgoing flow of
- * such a mailbox is marked as failing since the arrival of that entry.
+ * such a mailbox is marked as failing since the arrival of that entry. So is that of one which
+ * is full, and returns new mail.
  *
  * Rounds go through all mailboxes on a reading thread. The store is asked only about those in which
  * an entry could be too old by now, so an empty mailbox costs one read in each collect-alarm. */
@@ -11,6 +12,9 @@
 #include "management/common/context.h"
 #include "management/common/task.h"
 #include "mta/active/active.h"
+#include "store/batch.h"
+
+#include <stdlib.h>
 
 enum {
     ROUND_MS = 5 * SECOND_MS,
@@ -28,7 +32,9 @@ struct uncollected {
     /* {DN: {after, oldest-ms}}: all entries up to that id are read, and none that is unread has
      * arrived before that time. */
     json_t *known;
-    json_t *late; /* {DN: the arrival of its oldest unread entry}, as found in this round */
+    json_t *late;       /* {DN: the arrival of its oldest unread entry}, as found in this round */
+    json_t *full;       /* {DN: since when} */
+    int64_t counted_ms; /* the last round that has counted all mailboxes with a quota */
     int64_t now_ms, after, oldest_ms;
     size_t work;
     bool is_cut; /* The portion has ended within a mailbox. */
@@ -84,6 +90,27 @@ static int check_mailbox(struct uncollected *u, struct store *reader)
     return error;
 }
 
+static int check_quota(struct uncollected *u, struct store *reader)
+{
+    const char *dn = u->mailbox->dn;
+    struct store_count count = {slice_str(dn), conf_int(u->mailbox, "quota")};
+    int error = X4_OK;
+
+    if (u->now_ms != u->counted_ms && !json_object_get(u->full, dn))
+        return X4_OK;
+    if (count.enough && !conf_value(u->mailbox, "deputy") && limit_ms(u->mailbox, u->server)) {
+        u->work += WORK_OF_A_READ;
+        error = store_count_deliveries(reader, &count, 1);
+    }
+    if (!error && (!count.entries || count.entries < count.enough))
+        json_object_del(u->full, dn);
+    else if (!error && !json_object_get(u->full, dn))
+        json_object_set_new(u->full, dn, json_integer(u->now_ms));
+    if (json_object_get(u->full, dn))
+        json_object_set(u->late, dn, json_object_get(u->full, dn));
+    return error;
+}
+
 static int read_portion(struct store *reader, void *ctx)
 {
     struct uncollected *u = ctx;
@@ -92,6 +119,7 @@ static int read_portion(struct store *reader, void *ctx)
     u->is_cut = false;
     for (u->work = 0; u->mailbox && !error && u->work < PORTION; u->work++) {
         error = check_mailbox(u, reader);
+        error = error ? error : check_quota(u, reader);
         if (!u->is_cut)
             u->mailbox = directory_next(u->directory, CONF_MAILBOX, u->mailbox);
     }
@@ -120,7 +148,9 @@ static void note_results(struct uncollected *u)
         struct mta_flow *f = mta_flow_of(mta, dn, MTA_WAY_OUT);
 
         if (f && f->flow.failing_since_ms != json_integer_value(oldest)) {
-            mta_flow_failed(mta, f, MTA_STAGE_TRANSFER, "mail is not collected");
+            mta_flow_failed(mta, f, MTA_STAGE_TRANSFER,
+                            json_object_get(u->full, dn) ? "It returns new mail, and has been full"
+                                                         : "The oldest unread entry has waited");
             f->flow.failing_since_ms = json_integer_value(oldest);
         }
     }
@@ -156,6 +186,8 @@ static void begin_round(void *ctx)
     u->server = mta_server(mta);
     u->mailbox = directory_next(u->directory, CONF_MAILBOX, NULL);
     u->now_ms = mta_wall(mta);
+    if (mta_does_upkeep(mta) && llabs(u->now_ms - u->counted_ms) >= MINUTE_MS)
+        u->counted_ms = u->now_ms;
     go_on(u, mta_does_upkeep(mta) ? X4_OK : X4_ESTATE);
 }
 
@@ -167,6 +199,7 @@ struct uncollected *uncollected_new(struct control *c)
     if (!u)
         return NULL;
     u->known = task_keep(u, json_object());
+    u->full = task_keep(u, json_object());
     u->late = task_keep(u, json_object());
     task_wake_in(u, ROUND_MS);
     return u;

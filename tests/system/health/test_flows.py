@@ -287,6 +287,17 @@ def test_nobody_collects(office, calendar):
     expect(mta, None)
 
 
+def test_a_full_mailbox_of_an_agent(office, calendar):
+    mta = office.start({office.mailbox(u): {'quota': 2} for u in ('ann', 'bob')}, prefix=calendar.prefix).mta
+    office.fill('bob', 1)
+    office.fill('ann', 2)
+    calendar.advance(MINUTE)
+    expect(mta, 'Mail lies uncollected in the mailbox ann')
+    assert 'It returns new mail, and has been full for' in mta.run('health')[1]
+    office.p3('ann').take()
+    expect(mta, None)
+
+
 def test_an_overdue_report_lasts_until_it_comes_or_is_dismissed(office, calendar):
     mta = office.start({office.here.server: {'collect-alarm': 0}}, prefix=calendar.prefix).mta
 
