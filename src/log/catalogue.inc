@@ -740,6 +740,6 @@ EVENT(CONSOLE_NAME_MISSING, 20950, WARNING, SECURITY,
 
 EVENT(ENCODING_UNPROVED, 20960, WARNING, X400,
       "{connector}: an earlier release took the peer for PP, perhaps from mail that it had only relayed; set extensions to explicit for PP, and to all for any other MTA",
-      "Until then, or until the peer writes an extension itself, it gets X.411's form. Only in X.410 mode it still gets PP's, because PP would confirm and discard any other.")
+      "Until then, or until the peer writes an extension itself, it gets X.411's form. In X.410 mode mail with extensions waits instead, because PP would confirm and discard that form.")
 EVENT(GATEWAY_LEFT_OUT, 20961, INFO, X400, "{mts-id}: not carried to X.400: {detail}", "")
 /* clang-format on */

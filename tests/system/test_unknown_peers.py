@@ -1,5 +1,8 @@
 # SPDX-License-Identifier: Apache-2.0
 """What x400d sends, with its defaults, to a peer of which it knows nothing yet, and what it learns."""
+import contextlib
+import json
+import sqlite3
 import time
 
 import pytest
@@ -120,6 +123,31 @@ def test_what_pp_may_have_discarded_is_named_at_once_and_not_sent_twice(link):
     assert 'has turned out to be PP' in it.mta.run('health')[1]
     it.mta.ctl('dismiss', 'discarded')
     assert it.mta.run('health')[0] == 0
+
+
+@pytest.mark.parametrize('cure', ['setting', 'evidence'])
+def test_what_an_earlier_release_took_for_pp_gets_no_guess_and_loses_nothing(link, cure):
+    def is_told():
+        it.mta.run('queue', 'release', item['id'])
+        return 'the peer may be PP; set extensions' in it.mta.run('health')[1]
+
+    it = link(X410)
+    it.pp_speaks()
+    it.mta.stop()
+    with contextlib.closing(sqlite3.connect(it.mta.store / 'store.db')) as store, store:
+        note = json.dumps({'connector': it.connector, 'traits': 34})  # as 0.3.0 wrote it
+        assert store.execute("UPDATE notes SET json = ? WHERE topic = 'peer'", [note]).rowcount == 1
+    it.mta.start().send(it.here.user('ann'), [it.here.user('team')])
+    [item] = wait_for(lambda: [i for i in it.mta.queue() if 'may be PP' in str(i)], 'it waits')
+    wait_for(is_told, 'health names the setting')
+    assert not it.pp.received
+    if cure == 'setting':
+        it.mta.ctl('set', it.connector, 'extensions=explicit')
+    else:
+        it.pp_speaks()
+    it.mta.run('queue', 'release', item['id'])
+    [copy] = it.arrived()
+    assert HISTORY in copy.extensions and not it.pp.unread
 
 
 @pytest.mark.parametrize('setting', ['all', 'explicit'])

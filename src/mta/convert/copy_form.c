@@ -87,17 +87,13 @@ static struct mta_peer in_its_domain(const struct mta_peer *peer, const struct m
 /* A copy that the peer may have keeps its traits, however often the peer has failed since. Only its
  * encoding changes: to explicit tags at once, because who writes them has read nothing else, and
  * back once a transfer has failed; if the peer may have that copy, its form still binds it. */
-static int64_t traits_for(const struct mta_peer *peer, const struct mta_work *w)
+static int64_t traits_for(const struct mta_work *w)
 {
     const struct mta_item *item = w->replaced;
     const bool binding = mta_rules_are_binding(item);
     const int64_t stored = w->recipients.history.traits;
-    int64_t today = mta_profile_traits(&item->queue->profile);
+    const int64_t today = mta_profile_traits(&item->queue->profile);
 
-    /* Any other peer can refuse the wrong form, but PP in X.410 mode would lose the mail. */
-    if (peer->confirms_unread && item->queue->profile.has_sent_explicit &&
-        !(today & MTA_TRAIT_READS))
-        today |= MTA_READS_EXPLICIT;
     if (binding && !item->failures && is_explicit(stored))
         return stored;
     return ((binding || item->in_doubt ? stored : today) & TRAITS_OF_DOMAIN) |
@@ -187,7 +183,7 @@ bool mta_peer_adapt(const struct mta_peer *peer, struct mta_work *w)
     const struct mta_peer before = mta_peer_for(peer, w);
     struct mta_peer after;
 
-    w->recipients.history.traits = traits_for(peer, w);
+    w->recipients.history.traits = traits_for(w);
     after = mta_peer_for(peer, w);
     if (mta_peer_form(&before) != mta_peer_form(&after) || before.same_domain != after.same_domain)
         return true;

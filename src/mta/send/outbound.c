@@ -200,6 +200,22 @@ static int commit_instead(struct mta_work **w, bool adapted)
     return error;
 }
 
+/* Release 0.3 has seen the tags of PP from this peer, perhaps only in relayed mail. Its form would
+ * be a guess, and in X.410 mode PP would confirm and discard any other. So the copy waits. */
+static bool waits_for_evidence(struct mta_out **out)
+{
+    static const struct mta_failed why = {
+        .what = MTA_FAIL_RETRY,
+        .delay_ms = MINUTE_MS,
+        .early = true,
+        .max_attempts = -1,
+        .text = "the peer may be PP; set extensions to explicit if it is, and to all if not"};
+
+    if ((*out)->risk == MTA_RISKS_DISCARD && (*out)->item->queue->profile.has_sent_explicit)
+        mta_out_failed(out, &why);
+    return !*out;
+}
+
 enum mta_out_outcome mta_out_open(struct mta *mta, struct mta_item *item,
                                   const struct mta_peer *asked, struct mta_out **out)
 {
@@ -249,7 +265,7 @@ enum mta_out_outcome mta_out_open(struct mta *mta, struct mta_item *item,
     mta_content_free(&converted);
     mta_work_free(&w);
     if (!error)
-        return MTA_OUT_READY;
+        return waits_for_evidence(out) ? MTA_OUT_FAILED : MTA_OUT_READY;
     out_free(out);
     refuse_item(mta, item, error);
     return MTA_OUT_FAILED;

@@ -517,7 +517,7 @@ static void peers_are_known_by_what_they_send(void **state)
     assert_true(paris->profile.elsewhere);
 }
 
-static void an_unproved_form_stays_only_where_pp_would_discard(void **state)
+static void mail_waits_where_a_possible_pp_would_discard_it(void **state)
 {
     struct bench *b = *state;
     struct mta_queue *paris = mta_queue_of(b->mta, TO_PARIS);
@@ -530,9 +530,10 @@ static void an_unproved_form_stays_only_where_pp_would_discard(void **state)
     relay_with(b, LABEL);
     bench_restart(b);
     assert_true(bench_has_event(b, 20960));
-    assert_int_equal(encoding_of(next(b, &x410, &out)), 'E');
-    mta_out_sent(&out);
-    relay_with(b, LABEL);
+    for (int i = 0; i < 12; i++) {
+        assert_null(bench_open(b, TO_PARIS, &x410));
+        bench_advance(b, 60 * 1000);
+    }
     assert_taken(b, 'S');
     relay_with(b, LABEL);
     assert_int_equal(encoding_of(next(b, &x410, &out)), 'S');
@@ -570,7 +571,7 @@ int main(void)
                                         bench_teardown),
         cmocka_unit_test_setup_teardown(peers_are_known_by_what_they_send, bench_setup,
                                         bench_teardown),
-        cmocka_unit_test_setup_teardown(an_unproved_form_stays_only_where_pp_would_discard,
+        cmocka_unit_test_setup_teardown(mail_waits_where_a_possible_pp_would_discard_it,
                                         bench_setup, bench_teardown),
     };
 
