@@ -1,14 +1,18 @@
 # SPDX-License-Identifier: Apache-2.0
 """x400aftn beside three active nodes. It calls a virtual address, and any node may call it."""
 import math
+import select
 import signal
+import socket
 import subprocess
+import time
 
 import pytest
 
 from harness import circuit_kills
 from harness.aftn import Message
 from harness.amhs import Land, address as or_address
+from harness.api import Api
 from harness.circuit import TABLES, AftnGateway, Circuit
 from harness.lab import HOSTS, PORT
 from harness.mta import CtlError, wait_for
@@ -105,6 +109,26 @@ def test_what_setup_makes_outlives_its_node(cold, tmp_path):
         assert 'Unknown originator (gateway G1)' in told('status')
     send(first, 'AFTERWARDS')
     wait_sent(tmp_path, 'AFTERWARDS')
+
+
+def test_the_alarm_about_an_unreached_gateway_moves_with_its_queue(cold, tmp_path):
+    def states():
+        return {Api(node).get('/v1/gateways')[0]['state'] for node in lab.nodes}
+
+    def new_home_has_called():
+        assert states() == {'blocked'}
+        return select.select([silent], [], [], 0)[0]
+
+    lab, first = cold.open(), cold.nodes[0]
+    set_up(lab, tmp_path, '--host', HOSTS[first.name])
+    wait_for(lambda: states() == {'running'}, 'all nodes hear it', every=0.2)
+    first.ask('set', 'to G1', f'remote-hosts={HOSTS["caller"]}', 'remote-port=1099')
+    wait_for(lambda: states() == {'blocked'}, 'all nodes know', every=0.2)
+    with lab.network.inside('caller'), socket.create_server((HOSTS['caller'], 1099)) as silent:
+        lab.home('G1').ask('node', 'drain')
+        wait_for(new_home_has_called, 'the new home calls, and learns nothing', every=0.1)
+        until = time.monotonic() + 3  # Nodes publish what they know each second.
+        wait_for(lambda: new_home_has_called() and time.monotonic() > until, 'all have published', every=0.1)
 
 
 def test_a_gateway_on_loopback_is_told_of_and_the_advice_helps(cold, tmp_path):

@@ -231,6 +231,21 @@ def test_nothing_is_refused_for_good_while_all_converters_fail(crossing):
 
 
 @pytest.mark.plain('it waits until the converter is confined')
+def test_mail_of_strangers_that_kills_converters_leaves_the_verdict_ok(crossing):
+    def told():
+        return [g for g in x.mta.ctl('gateway', 'list') if g.get('counts', {}).get('refused')]
+
+    x = crossing()
+    for n in range(4):
+        with concurrent.futures.ThreadPoolExecutor() as pool, next_converter_killed(x.gateway):
+            answer = pool.submit(x.codes, letter(f'poison {n}'))
+        assert answer.result() == ['451 4.3.0']
+    assert x.codes(letter('the last'), ['nobody']) == ['550 5.1.1']
+    [gateway] = wait_for(told, 'x400d has heard of all')
+    assert gateway['state'] == 'running' and x.mta.run('health')[0] == 0
+
+
+@pytest.mark.plain('it waits until the converter is confined')
 def test_a_message_that_kills_its_converter_twice_is_returned_and_stops_no_other(crossing):
     x = crossing()
     x.mta.ctl('set', 'to gate', 'transfer-interval=3600')

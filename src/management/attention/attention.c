@@ -445,6 +445,7 @@ static void dismiss(struct control *c, const struct matter *m, const char *comme
     CONTROL_EVENT(c, EVENT_ATTENTION_NOTED, EV_STR("user", admin_reply_user(reply)),
                   EV_STR("action", "dismissed"), EV_STR("matter", m->finding.headline),
                   EV_STR("comment", comment));
+    notify_dismissed(c->notify, m->id, admin_reply_user(reply));
     mta_flow_forgive(c->p.mta, (struct mta_flow *)(uintptr_t)m->finding.flow);
     if (m->finding.is_of_silent_program)
         programs_dismiss(c, m->finding.object);

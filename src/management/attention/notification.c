@@ -68,7 +68,8 @@ static void put_line(struct buf *out, const char *mta_name, const json_t *matter
 
     put_without_markup(out, mta_name);
     if (has_ended(matter))
-        buf_printf(out, ", solved after %s: ",
+        buf_printf(out,
+                   ", %s after %s: ", x4_json_text(matter, "dismissed-by") ? "dismissed" : "solved",
                    duration_text(x4_json_int(matter, "ended-ms") - x4_json_int(matter, "since-ms"),
                                  lasted));
     else

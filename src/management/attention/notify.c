@@ -326,6 +326,18 @@ void notify_review(struct notify *n)
     json_decref(matters);
 }
 
+void notify_dismissed(struct notify *n, const char *id, const char *user)
+{
+    struct watched *w = n ? sorted_table_find(n->by_id, n->count, id) : NULL;
+    struct store_txn *txn = w && w->told ? store_begin(control_store(n->task.c)) : NULL;
+
+    if (!txn)
+        return;
+    json_object_set_new(json_object_get(w->told, "matter"), "dismissed-by", json_string(user));
+    write_note(n, txn, w);
+    store_commit(&txn, NULL, NULL);
+}
+
 /* ---- a test ---------------------------------------------------------------------------------- */
 
 static void note_test_result(void *ctx, const char *channel, const char *error)

@@ -33,5 +33,7 @@ void notify_sent(struct control *c, size_t channel, const char *error);
 /* These are for management/ itself. n may be NULL, if nobody is to be notified. */
 struct notify;
 void notify_review(struct notify *n); /* Call it when the rules have been tested. */
-void notify_stop(struct control *c);  /* Notifications that still wait are dropped. */
+/* The end of this entry is then told as the decision of a person, and not as a cure. */
+void notify_dismissed(struct notify *n, const char *id, const char *user);
+void notify_stop(struct control *c); /* Notifications that still wait are dropped. */
 void notify_metrics(const struct notify *n, struct admin_metrics *out);

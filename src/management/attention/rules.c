@@ -188,6 +188,14 @@ static bool file_needs_renewal(const struct subject *s, struct finding *f)
 
 /* ---- consoles and their peers ---------------------------------------------------------------- */
 
+static bool console_is_silent(const struct subject *s, struct finding *f)
+{
+    f->headline = "The console does not run";
+    f->text = "x400-admin does not report to x400d. Start it, or dismiss this if you do without it";
+    offer(f, "command", "systemctl status x400-admin");
+    return x4_json_flag(s->console, "missed");
+}
+
 static bool certificate_ends(const struct subject *s, struct finding *f)
 {
     const int64_t days = certificate_days_left(s->c, s->console);
@@ -304,6 +312,7 @@ static const struct rule {
     {"user-connections", THIS_NODE, ATTENTION_SOON, false, users_near_limit},
     {"disk", ONCE, ATTENTION_SOON, false, disk_fills},
     {"backup", ONCE, ATTENTION_SOON, false, backup_is_old},
+    {"console-silent", EACH_CONSOLE, ATTENTION_SOON, false, console_is_silent},
     {"certificate", EACH_CONSOLE, ATTENTION_SOON, false, certificate_ends},
     {"mta-certificate", EACH_FILE, ATTENTION_SOON, false, file_needs_renewal},
     {"gateway-certificate", EACH_GATEWAY, ATTENTION_SOON, false, gateway_certificate_ends},

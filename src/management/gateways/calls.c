@@ -106,10 +106,11 @@ static void tested(void *ctx, json_t *ping)
                      (x4_json_flag(ping, "ok") ? TEST_WORKING_MS : TEST_AGAIN_MS);
         k->doubt_at = k->test_at;
         if (is_speaking(k->best))
-            set_text(&k->own_unreached,
+            set_text(&k->unreached,
                      why_unreached(t->all->task.c, k, json_object_get(ping, "refused")));
         else
             gateway_sight(t->all, k, sighting_of_test(t->all->task.c, k, ping));
+        gateway_keep_told(t->all, k);
     }
     json_decref(ping);
     free(t);
@@ -119,8 +120,7 @@ static void tested(void *ctx, json_t *ping)
 static void call(struct gateways *all, struct known_gateway *k)
 {
     const struct control *c = all->task.c;
-    const char *connector = gateway_connector(c, k);
-    const struct mta_queue *queue = connector ? mta_find_queue(c->p.mta, connector) : NULL;
+    const struct mta_queue *queue = gateway_queue(c, k);
     struct connector_figures figures;
     json_t *params;
     struct test *t;
@@ -130,7 +130,7 @@ static void call(struct gateways *all, struct known_gateway *k)
         return;
     t->all = all;
     memcpy(t->dn, k->dn, strlen(k->dn) + 1);
-    params = json_pack("{s:s}", "connector", connector);
+    params = json_pack("{s:s}", "connector", queue->dn);
     k->is_being_tested = true;
     task_hold(all);
     if (connectors_ping(c->p.connectors, &(struct connector_ping){params, NULL, tested, t, true})) {
@@ -146,7 +146,7 @@ static void test_if_due(struct gateways *all, struct known_gateway *k)
     const struct control *c = all->task.c;
 
     if (k->best) /* Otherwise we have just started, and what we knew before still holds. */
-        set_text(&k->own_unreached, NULL);
+        set_text(&k->unreached, NULL);
     k->doubt_at = 0;
     if (control_now(c) < k->test_at || k->is_being_tested || k->is_elsewhere)
         return;
@@ -163,16 +163,17 @@ static void test_if_due(struct gateways *all, struct known_gateway *k)
 static void test_if_in_doubt(struct gateways *all, struct known_gateway *k)
 {
     const struct control *c = all->task.c;
-    const char *connector = gateway_connector(c, k);
-    const struct mta_queue *queue = connector ? mta_find_queue(c->p.mta, connector) : NULL;
+    const struct mta_queue *queue = gateway_queue(c, k);
     const int64_t age_ms =
         mta_wall(c->p.mta) - x4_json_int(json_object_get(k->best, "told"), "started-ms");
     struct connector_figures figures;
 
-    if (!queue || !mta_is_home(queue) || !connector_figures(queue, &figures) || !figures.enabled ||
-        !(k->own_unreached || other_port(c, k) ||
+    if (queue && !mta_is_home(queue))
+        return;
+    if (!queue || !connector_figures(queue, &figures) || !figures.enabled ||
+        !(k->unreached || other_port(c, k) ||
           (leaves_doubt(figures.failure) && age_ms >= SILENCE_MS))) {
-        set_text(&k->own_unreached, NULL);
+        set_text(&k->unreached, NULL);
         k->doubt_at = 0;
     } else if (control_now(c) >= k->doubt_at && !k->is_being_tested) {
         k->doubt_at = control_now(c) + TEST_AGAIN_MS;

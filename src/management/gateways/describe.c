@@ -153,9 +153,9 @@ static json_t *row_of(struct control *c, const struct known_gateway *k)
     const json_t *last = json_object_get(c->gateways->heard[HEARD_GATEWAYS], k->dn);
     const struct directory *directory = mta_directory(c->p.mta);
     const struct conf_object *object = directory_find(directory, k->dn);
-    const char *dn = gateway_connector(c, k), *mismatch = NULL, *remedy = NULL;
-    const struct conf_object *connector = dn ? directory_find(directory, dn) : NULL;
-    const struct mta_queue *queue = connector ? mta_find_queue(c->p.mta, connector->dn) : NULL;
+    const char *mismatch = NULL, *remedy = NULL;
+    const struct conf_object *connector = gateway_connector_object(c, k);
+    const struct mta_queue *queue = gateway_queue(c, k);
     const json_t *told = json_object_get(k->best, "told");
     json_t *row =
         json_pack("{s:s, s:s, s:s*, s:s*, s:I, s:s}", "gateway", k->dn, "name", conf_dn_leaf(k->dn),

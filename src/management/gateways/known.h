@@ -39,8 +39,9 @@ struct known_gateway {
     int64_t heard_at;  /* monotonic: its last observation came to this node */
     int64_t test_at;   /* monotonic: when it is called unless it speaks before */
     bool is_being_tested;
-    /* Why calls do not reach it although it speaks, or NULL: as this node has found, and as any. */
-    json_t *own_unreached, *unreached;
+    /* Why calls do not reach it although it speaks, or NULL. Its connector's home finds that out.
+     * The other nodes copy it, so that it still holds when one of them becomes the home. */
+    json_t *unreached;
     int64_t doubt_at;           /* monotonic: when a doubt about that may lead to a call again */
     int64_t started_ms, serial; /* of the last observations that were recorded */
     json_t *last_deferral;      /* the words, or NULL */
@@ -52,7 +53,7 @@ struct known_gateway {
 enum heard_kind {
     HEARD_AGENTS,     /* by their member "folders" */
     HEARD_GATEWAYS,   /* by DN: {node, told, unreached}, from when it last spoke */
-    HEARD_DISMISSALS, /* by DN: when a person has last ended the alarm about its failed mail */
+    HEARD_DISMISSALS, /* by DN, or FIRST_CONSOLE: when the alarm about it was last ended */
     HEARD_CONSOLES,   /* by node and certificate; the observation is the gist */
     HEARD_FAULTS,     /* by DN: the sighting of a gateway that is stopped or blocked */
     HEARD_KINDS,
@@ -97,6 +98,7 @@ void gateway_call_if_due(struct gateways *all, struct known_gateway *k);
 const struct conf_object *gateway_connector_object(const struct control *c,
                                                    const struct known_gateway *k);
 const char *gateway_connector(const struct control *c, const struct known_gateway *k);
+const struct mta_queue *gateway_queue(const struct control *c, const struct known_gateway *k);
 /* Answers a gateway's POST /v1/observations. */
 void gateway_hear(struct gateways *all, const json_t *body, struct admin_reply *reply);
 /* Keeps what the gateway says at present for the time when it is silent. */

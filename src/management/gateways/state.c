@@ -45,6 +45,13 @@ const char *gateway_connector(const struct control *c, const struct known_gatewa
     return o ? o->dn : NULL;
 }
 
+const struct mta_queue *gateway_queue(const struct control *c, const struct known_gateway *k)
+{
+    const char *dn = gateway_connector(c, k);
+
+    return dn ? mta_find_queue(c->p.mta, dn) : NULL;
+}
+
 /* Without this, all would look well after a restart until the silent gateway has been called. */
 static void remember_fault(struct gateways *all, const char *dn, json_t *sighting)
 {
@@ -71,7 +78,6 @@ static struct known_gateway *find_or_add(struct gateways *all, const struct conf
     k->own = store_is_shared(control_store(all->task.c)) ? NULL : json_incref(k->best);
     k->unreached =
         json_incref(json_object_get(json_object_get(all->heard[HEARD_GATEWAYS], dn), "unreached"));
-    k->own_unreached = json_incref(k->unreached);
     k->heard_at = control_now(all->task.c);
     k->test_at = k->heard_at + SILENCE_MS;
     all->known[all->count++] = k;
@@ -84,7 +90,6 @@ static void free_known(struct known_gateway *k)
     json_decref(k->own);
     json_decref(k->best);
     json_decref(k->last_deferral);
-    json_decref(k->own_unreached);
     json_decref(k->unreached);
     json_decref(k->channel);
     free(k);
@@ -177,7 +182,7 @@ json_t *gateways_published(const struct control *c)
     unreached = json_object();
     for (size_t i = 0; i < all->count; i++) {
         json_object_set(sightings, all->known[i]->dn, all->known[i]->own);
-        json_object_set(unreached, all->known[i]->dn, all->known[i]->own_unreached);
+        json_object_set(unreached, all->known[i]->dn, all->known[i]->unreached);
     }
     return json_pack("{s:o, s:o, s:o}", "sightings", sightings, "unreached", unreached, "deferrals",
                      json_copy(all->latest));
@@ -193,9 +198,10 @@ static void learn_from(struct gateways *all, const struct cluster_node *node)
     for (size_t i = 0; i < all->count; i++) {
         struct known_gateway *k = all->known[i];
         json_t *unreached = json_object_get(json_object_get(published, "unreached"), k->dn);
+        const struct mta_queue *queue = gateway_queue(all->task.c, k);
 
         consider(k, json_object_get(json_object_get(published, "sightings"), k->dn));
-        if (json_is_string(unreached))
+        if (published && queue && mta_queue_home(queue) == node->epoch)
             set_text(&k->unreached, json_incref(unreached));
     }
     json_object_foreach(json_object_get(published, "deferrals"), key, words)
@@ -205,10 +211,8 @@ static void learn_from(struct gateways *all, const struct cluster_node *node)
         snprintf(dn, sizeof(dn), "%.*s", (int)strcspn(key, "\n"), key);
         k = gateway_find(all, dn);
         if (k && json_is_string(words) &&
-            records_keep_deferral(all->deferrals, DEFERRALS_MOST, key, words)) {
-            json_decref(k->last_deferral);
-            k->last_deferral = json_incref(words);
-        }
+            records_keep_deferral(all->deferrals, DEFERRALS_MOST, key, words))
+            set_text(&k->last_deferral, json_incref(words));
     }
     json_decref(row);
 }
@@ -259,7 +263,6 @@ static void tick(void *ctx)
                                     json_object_get(k->own, "told")));
         json_decref(k->best);
         k->best = json_incref(k->own);
-        set_text(&k->unreached, json_incref(k->own_unreached));
     }
     for (const struct cluster_node *n = view->nodes; n && n < view->nodes + view->node_count; n++) {
         if (!n->dead && !cluster_node_is_silent(c, n) && n->epoch != store_epoch(control_store(c)))

@@ -15,6 +15,7 @@
 #include "conf/node/console.h"
 #include "management/common/handlers.h"
 #include "management/common/notes.h"
+#include "mta/active/active.h"
 #include "mta/core/notes.h"
 
 #include <stdio.h>
@@ -90,6 +91,15 @@ static bool is_silent(const struct gateways *all, const json_t *said)
            wall_ms(all) >= since_ms + x4_json_int(said, "valid-s") * SECOND_MS;
 }
 
+/* The mark is stored, so that a restart does not give the program its time anew. */
+static void miss_if_silent(struct gateways *all, enum heard_kind kind, const char *key,
+                           json_t *said)
+{
+    if (!x4_json_flag(said, "missed") && is_silent(all, said) &&
+        json_object_set_new(said, "missed", json_true()) == 0)
+        heard_set(all, kind, key, said);
+}
+
 static int read_notes(struct store *reader, void *ctx)
 {
     struct gateways *all = ctx;
@@ -157,9 +167,8 @@ static json_t *by_mailbox(struct gateways *all)
                 json_object_set(last, dn, said);
             else if (pass && json_object_get(last, dn) != said)
                 heard_set(all, HEARD_AGENTS, key, NULL);
-            else if (pass && !x4_json_flag(said, "missed") && is_silent(all, said) &&
-                     json_object_set_new(said, "missed", json_true()) == 0)
-                heard_set(all, HEARD_AGENTS, key, said);
+            else if (pass)
+                miss_if_silent(all, HEARD_AGENTS, key, said);
         }
     }
     return last;
@@ -277,6 +286,27 @@ static const char *own_node(const struct control *c)
     return c->cluster_view ? c->p.node : "";
 }
 
+#define FIRST_CONSOLE "first console"
+
+/* Accounts show that the site is meant to have a console. An empty observation stands for it until
+ * one has spoken to any node, or a person has dismissed it. */
+static void expect_first_console(struct gateways *all)
+{
+    const struct control *c = all->task.c;
+    const json_t *last = json_object_get(all->heard[HEARD_CONSOLES], FIRST_CONSOLE);
+
+    if (!json_object_get(all->heard[HEARD_DISMISSALS], FIRST_CONSOLE) &&
+        mta_does_upkeep(c->p.mta) && directory_next(mta_directory(c->p.mta), CONF_ACCOUNT, NULL)) {
+        heard_refresh(all);
+        if (!last || !x4_json_text_is(last, "node", own_node(c)))
+            heard_now(all, HEARD_CONSOLES, FIRST_CONSOLE,
+                      json_pack("{s:s, s:i}", "node", own_node(c), "valid-s", CONSOLE_VALID_S),
+                      json_object());
+    } else if (last) {
+        heard_set(all, HEARD_CONSOLES, FIRST_CONSOLE, NULL);
+    }
+}
+
 json_t *programs_consoles(struct control *c)
 {
     json_t *heard = c->gateways ? c->gateways->heard[HEARD_CONSOLES] : NULL;
@@ -284,6 +314,8 @@ json_t *programs_consoles(struct control *c)
     const char *key;
     void *next;
 
+    if (heard)
+        expect_first_console(c->gateways);
     json_object_foreach_safe(heard, next, key, said)
     {
         if (x4_json_flag(said, "replaced") && is_silent(c->gateways, said))
@@ -291,7 +323,8 @@ json_t *programs_consoles(struct control *c)
         else if (x4_json_text_is(said, "node", own_node(c))) {
             json_t *row = json_copy(json_object_get(said, "gist"));
 
-            json_object_set_new(row, "missed", json_boolean(is_silent(c->gateways, said)));
+            miss_if_silent(c->gateways, HEARD_CONSOLES, key, said);
+            json_object_set(row, "missed", json_object_get(said, "missed"));
             json_array_append_new(list, row);
         }
     }
@@ -305,6 +338,7 @@ static void mark_replaced(struct gateways *all, bool at_once)
     const char *key;
     json_t *said;
 
+    heard_now(all, HEARD_DISMISSALS, FIRST_CONSOLE, json_object(), NULL);
     json_object_foreach(all->heard[HEARD_CONSOLES], key, said)
     {
         if (x4_json_text_is(said, "node", own_node(all->task.c)) &&
@@ -351,7 +385,8 @@ static void hear_console(struct gateways *all, json_t *body, struct admin_reply 
     } else {
         if (!last)
             mark_replaced(all, false);
-        if (x4_json_flag(last, "replaced")) /* The store must lose that mark too. */
+        /* The store must lose these marks too. */
+        if (x4_json_flag(last, "replaced") || x4_json_flag(last, "missed"))
             json_object_del(last, "gist");
         heard_now(all, HEARD_CONSOLES, key,
                   json_pack("{s:s, s:i}", "node", node, "valid-s", CONSOLE_VALID_S),

@@ -2,6 +2,7 @@
 """Health follows the flows of connectors and mailboxes: each way in and out is crossed with each fault.
 The daemons' calendar is moved on, so that no test waits for an age."""
 import contextlib
+import json
 import socket
 import sqlite3
 import ssl
@@ -320,6 +321,26 @@ def test_an_overdue_report_lasts_until_it_comes_or_is_dismissed(office, calendar
     mta.restart()
     assert [overdue() for _ in range(5)] == [0] * 5
     assert mta.events(20192)[0]['fields']['comment'] == 'paris has it'
+
+
+@pytest.mark.needs('minutes')
+def test_more_overdue_reports_than_are_followed_at_once(office, calendar):
+    def overdue():
+        calendar.advance(MINUTE)
+        return sum(m['count'] for m in api.get('/v1/attention')
+                   if (m['rule'], m['level']) == ('report-overdue', 'late'))
+
+    api = Api(office.start({office.here.server: {'collect-alarm': 0}}, prefix=calendar.prefix).mta)
+    envelope = {'originator': office.user('ann'), 'content-type': 'unidentified',
+                'recipients': [{'address': office.peer.user('tess'), 'report': 'delivery'}]}
+    for _ in range(1400):
+        api.post('/v1/messages', json.dumps(envelope).encode() + b'\ntext')
+    sent = office.transferred()
+    calendar.advance(120 * MINUTE)
+    wait_for(lambda: overdue() >= 1000, 'many are overdue')
+    for message in sent[1:]:
+        office.peer.report(message)
+    wait_for(lambda: overdue() == 1, 'the oldest is found behind the others')
 
 
 def test_distress_outlasts_its_event(office, calendar):

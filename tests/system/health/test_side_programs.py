@@ -14,7 +14,7 @@ from harness import aftn
 from harness.amhs import Land, outward
 from harness.api import Api
 from harness.circuit import Circuit
-from harness.console import trust
+from harness.console import ACCOUNTS, HASH, trust
 from harness.crossing import Crossing, letter
 from harness.drop import Drop
 from harness.gateway import Gateway, gateway_objects
@@ -448,7 +448,32 @@ def test_a_console_that_has_stopped_keeps_its_alarm(world):
     observe('old.pem', 3)
     assert 'old.pem' in open_rules(mta.restart())['certificate']['text']
     observe('new.pem', 90)
-    assert not open_rules(mta)
+    assert set(open_rules(mta)) == {'console-silent'}
     observe('new.pem', 3)
     Api(mta).post('/v1/attention', {'id': open_rules(mta)['certificate']['id'], 'dismiss': True})
     assert not open_rules(mta.restart())
+
+
+def test_a_console_is_missed_once_there_are_accounts(world):
+    def after_a_minute():
+        assert not open_rules(mta)
+        calendar.advance(61)
+        return set(open_rules(mta))
+
+    here, calendar = Place('london'), Calendar(world.directory / 'calendar')
+    with Webhook() as hook:
+        mta = trust(world.mta(here, site(here), prefix=calendar.prefix))
+        notify_by(mta, webhook=hook.url, delay=0).start()
+        assert not after_a_minute()
+        Api(mta).call('PUT', f'/v1/objects{ACCOUNTS}ann',
+                      {'role': 'administrator', 'password-hash': HASH})
+        assert after_a_minute() == {'console-silent'} and hook.wait(1)
+        assert mta.restart().run('health')[1].startswith('X400 WARNING - The console does not run.')
+        Api(mta).post('/v1/observations', {'certificate': 'own.pem', 'ends-ms': 1 << 50, 'peers': []},
+                      headers={'X400-As': 'name=x400-admin; role=console'})
+        assert 'solved after' in hook.wait(2)[1]['text']
+        assert after_a_minute() == {'console-silent'} and hook.wait(3)
+        mta.ctl('dismiss', 'console')
+        assert 'dismissed after' in hook.wait(4)[3]['text'] and hook.taken[3]['matters'][0]['dismissed-by']
+        mta.restart()
+        assert not after_a_minute()
