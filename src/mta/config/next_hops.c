@@ -201,10 +201,14 @@ bool mta_has_own_name(const struct mta_settings *s, struct slice name)
 
 bool mta_describe_next_hop(const struct mta *mta, const char *dn, struct mta_next_hop *out)
 {
-    const struct conf_object *o = directory_find(mta->settings->directory, dn);
+    const struct mta_settings *s = mta->settings;
+    const struct conf_object *o = directory_find(s->directory, dn);
+    size_t i = 0;
 
-    if (o)
-        *out = describe(mta, mta->settings, o);
+    while (o && i < s->next_hop_count && s->next_hops[i].dn != o->dn)
+        i++;
+    if (o) /* Only the connectors of other servers have not been described yet. */
+        *out = i < s->next_hop_count ? s->next_hops[i] : describe(mta, s, o);
     return o != NULL;
 }
 
