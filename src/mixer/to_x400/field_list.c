@@ -17,7 +17,8 @@ static const char USUAL[] =
  * come last among the names of what is left out. */
 static const char ROUTINE[] =
     "X-Mailer|User-Agent|X-MimeOLE|Thread-*|Accept-Language|Autocrypt|X-Received|X-Originating-*|"
-    "X-OriginatorOrg|X-MS-*|X-Microsoft-*|X-Forefront-*|X-Google-*|X-Gm-*|X-Mozilla-*|X-Virus-*";
+    "X-OriginatorOrg|X-MS-*|X-Microsoft-*|X-Forefront-*|X-Google-*|X-Gm-*|X-Mozilla-*|X-Virus-*|"
+    "Received-*|DKIM-*|ARC-*|Authentication-*";
 
 /* These fields have a place of their own in the heading or the envelope. */
 static const char MAPPED[] =
@@ -30,12 +31,18 @@ static const char MAPPED[] =
 static const char WITH_TEXT[] = "From|Sender|Reply-To|To|Cc|Subject";
 
 /* These fields are never carried, because they give away blind copies, ask for answers, or are true
- * of this transfer only (5.1.7). */
-static const char NEVER[] =
-    "Bcc|Resent-Bcc|Delivered-To|X-Original-To|Envelope-To|Original-Recipient|"
-    "Disposition-Notification-*|Return-Receipt-To|X-Confirm-Reading-To|"
-    "Received*|Return-Path|DKIM-*|ARC-*|Authentication-*|X-Spam-*|X400-*|Message-Type|Discarded-*|"
-    "Original-Encoded-Information-Types|X-Envelope-*|X-Rcpt-*|Apparently-To|X-Apparently-To";
+ * of this transfer only (5.1.7). The first ones have their counterpart in the envelope. */
+#define OF_ENVELOPE                                                                                \
+    "Bcc|Resent-Bcc|Delivered-To|X-Original-To|Envelope-To|Original-Recipient|X-Envelope-*|"       \
+    "X-Rcpt-*|Apparently-To|X-Apparently-To|Received|X400-Received|X400-Unverified|Return-Path|"   \
+    "Disposition-Notification-To"
+static const char NEVER[] = OF_ENVELOPE
+    "|Disposition-Notification-*|Return-Receipt-To|X-Confirm-Reading-To|Received-*|DKIM-*|ARC-*|"
+    "Authentication-*|X-Spam-*|X400-*|Message-Type|Discarded-*|Original-Encoded-Information-Types";
+
+/* These fields of a part are read for its conversion. */
+static const char OF_PART[] = "MIME-Version|Content-Type|Content-Transfer-Encoding|Content-Length|"
+                              "Content-Disposition|Content-ID|Content-Description|Content-Language";
 
 static void add_label(struct buf *value, const struct mime_label *label)
 {
@@ -146,10 +153,27 @@ static bool is_wanted(const struct mime_header_field *field, const char *cut)
                                           (field->original && mime_name_in(name, WITH_TEXT)));
 }
 
+/* The parts of a signed multipart travel as they came, and the strict mapping keeps the Content-
+ * fields. The reader limits the depth. NOLINTNEXTLINE(misc-no-recursion) */
+static void name_fields_of_parts(struct inbound *in, const struct mime_entity *entity,
+                                 bool is_message)
+{
+    for (size_t i = 0; i < entity->field_count; i++) {
+        const char *name = entity->fields[i].name;
+
+        if (!mime_name_in(name, OF_PART) &&
+            !(mime_name_in(name, "Content-*") ? in->strict : is_message))
+            inbound_leave_out(in, name);
+    }
+    for (size_t i = 0;
+         entity->kind == MIME_MULTIPART && !entity->encoded.read && i < entity->part_count; i++)
+        name_fields_of_parts(in, &entity->parts[i], false);
+}
+
 struct ipm_strings inbound_heading_fields(struct inbound *in, const struct mime_entity *message,
                                           const char *cut)
 {
-    struct buf list = inbound_list();
+    struct buf list = inbound_list(), routine = inbound_list();
     struct ipm_strings out;
     const bool has_list = !in->m->settings->no_extra_fields;
 
@@ -158,16 +182,19 @@ struct ipm_strings inbound_heading_fields(struct inbound *in, const struct mime_
         const bool is_carried = is_wanted(f, cut) || is_our_result(in, message, f) ||
                                 is_unserved_request(in, message, f);
 
-        if (!is_carried && (mime_name_in(f->name, NEVER) || mime_name_in(f->name, MAPPED)))
+        if (!is_carried && (mime_name_in(f->name, OF_ENVELOPE) || mime_name_in(f->name, MAPPED)))
             continue;
-        if ((is_carried || in->strict) && has_list)
+        if ((is_carried || (in->strict && !mime_name_in(f->name, NEVER))) && has_list)
             add_field(in, message, i, &list);
-        else if (!mime_name_in(f->name, ROUTINE))
+        else if (mime_name_in(f->name, ROUTINE))
+            buf_append(&routine, &f->name, sizeof(f->name));
+        else
             inbound_leave_out(in, f->name);
     }
-    for (size_t i = 0; !(in->strict && has_list) && i < message->field_count; i++)
-        if (mime_name_in(message->fields[i].name, ROUTINE))
-            inbound_leave_out(in, message->fields[i].name);
+    name_fields_of_parts(in, message, true);
+    out.items = inbound_items(in, &routine, sizeof(*out.items), &out.count);
+    for (size_t i = 0; i < out.count; i++)
+        inbound_leave_out(in, out.items[i]);
     out.items = inbound_items(in, &list, sizeof(*out.items), &out.count);
     return out;
 }

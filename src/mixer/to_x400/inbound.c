@@ -94,8 +94,13 @@ bool inbound_is_bulk(const struct inbound *in)
 
 void inbound_leave_out(struct inbound *in, const char *what)
 {
-    const size_t len = strlen(in->left_out);
+    enum { RESERVE = 64 }; /* for the words of the verdict, and the count */
+    char *end = in->left_out + in->named_len;
+    const size_t room = sizeof(in->left_out) - in->named_len;
+    const char *before = in->named_len ? ", " : MIXER_LEFT_OUT;
 
-    snprintf(in->left_out + len, sizeof(in->left_out) - len, "%s%s", len ? ", " : MIXER_LEFT_OUT,
-             what);
+    if (in->unnamed || strlen(what) + RESERVE > room)
+        snprintf(end, room, "%sand %u more", before, ++in->unnamed);
+    else
+        in->named_len += (size_t)snprintf(end, room, "%s%s", before, what);
 }

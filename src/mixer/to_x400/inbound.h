@@ -36,6 +36,8 @@ struct inbound {
     uint64_t effort;                /* of all renditions of HTML, also those made only to compare */
     struct inbound_names *names;    /* of the body that is being made */
     char left_out[SMTP_REPLY_TEXT]; /* for the verdict */
+    size_t named_len;               /* of left_out, without the count of what has found no room */
+    unsigned unnamed;
     int error;
 };
 

@@ -52,6 +52,32 @@ static void an_unknown_field_is_named(void **state)
     expect_left_out(rig, "Keywords, X-Order, X-Mailer");
 }
 
+static void fields_of_the_transfer_and_of_parts_are_named(void **state)
+{
+#define REQUEST "DKIM-Signature: v=1\r\nReturn-Receipt-To: jo@example.org\r\nX400-Foo: 1\r\n"
+    struct rig *rig = *state;
+
+    assert_false(carries(rig,
+                         REQUEST "Content-Type: multipart/mixed; boundary=b\r\n\r\n--b\r\n"
+                                 "X-Part: 1\r\nContent-Foo: 2\r\n\r\nx\r\n--b--\r\n",
+                         "X-Part"));
+    expect_left_out(rig, "Return-Receipt-To, X400-Foo, X-Part, Content-Foo, DKIM-Signature");
+    rig->settings.strict = true;
+    assert_true(carries(rig, REQUEST FIELDS "hello\r\n", "X-Order"));
+    expect_left_out(rig, "Return-Receipt-To, X400-Foo, DKIM-Signature");
+}
+
+static void names_without_room_are_counted(void **state)
+{
+    struct rig *rig = *state;
+    const char *mail = "\r\nhello\r\n";
+
+    for (int n = 199; n >= 100; n--)
+        mail = arena_printf(&rig->arena, "X-No-%d: a\r\n%s", n, mail);
+    assert_false(carries(rig, mail, "X-No"));
+    assert_string_equal(strrchr(rig->verdicts->text, 'X'), "X-No-139, and 60 more");
+}
+
 static void a_notice_names_its_text_and_keeps_further_parts(void **state)
 {
 #define MDN                                                                                        \
@@ -72,6 +98,8 @@ int main(void)
     const struct CMUnitTest tests[] = {
         RIG_TEST(a_preamble_with_words_of_its_own_is_kept),
         RIG_TEST(an_unknown_field_is_named),
+        RIG_TEST(fields_of_the_transfer_and_of_parts_are_named),
+        RIG_TEST(names_without_room_are_counted),
         RIG_TEST(a_notice_names_its_text_and_keeps_further_parts),
     };
 
