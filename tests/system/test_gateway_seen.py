@@ -219,7 +219,7 @@ def test_a_connector_that_calls_another_port(x):
     wrong = x.here.port + 1  # at the gateway's own address, where nothing else listens
     x.mta.ctl('set', 'to gate', f'remote-port={wrong}')
     assert until(x, 'blocked')['why'] == (
-        f'it listens on port {x.gate.port}, and its connector calls port {wrong}')
+        f'it listens on port {x.gate.port}, and its connector calls port {wrong} (gate cannot be reached)')
     assert list(matters(x)) == ['gateway-blocked']
     x.mta.ctl('set', 'to gate', f'remote-port={x.gate.port}')
     until(x, 'running')

@@ -177,18 +177,34 @@ static void free_watched(struct watched *w)
     free(w);
 }
 
+static const char *object_of(const struct watched *w)
+{
+    return x4_json_text(json_object_get(w->found, "matter"), "object");
+}
+
+/* One outage can pass from rule to rule, as when a blocked gateway is then found stopped. So a new
+ * entry goes on with the delay of one about the same object that has just ended untold. */
 static void follow_matters(struct notify *n)
 {
+    json_t *untold = json_object();
     size_t kept = 0;
 
     for (size_t i = 0; i < n->count; i++)
         n->by_id[i]->is_open = false;
     attention_each_open(n->task.c, note_open, n);
     for (size_t i = 0; i < n->count; i++) {
+        const struct watched *w = n->by_id[i];
+
+        if (w->was_open && !w->is_open && !w->told)
+            json_object_set_new(untold, object_of(w), json_integer(w->changed_at));
+    }
+    for (size_t i = 0; i < n->count; i++) {
         struct watched *w = n->by_id[i];
+        const json_t *since = json_object_get(untold, object_of(w));
 
         if (w->is_open != w->was_open) {
-            w->changed_at = control_now(n->task.c);
+            w->changed_at =
+                w->is_open && since ? json_integer_value(since) : control_now(n->task.c);
             w->closed_ms = mta_wall(n->task.c->p.mta);
         }
         w->was_open = w->is_open;
@@ -198,6 +214,7 @@ static void follow_matters(struct notify *n)
             free_watched(w);
     }
     n->count = kept;
+    json_decref(untold);
 }
 
 static int severity_of(const json_t *record)

@@ -88,9 +88,11 @@ static json_t *why_unreached(const struct control *c, const struct known_gateway
 
     if (!connector || !leaves_doubt(refused))
         return NULL;
-    if (other_port(c, k))
-        return json_sprintf("it listens on port %lld, and its connector calls port %lld",
-                            other_port(c, k), (long long)conf_int(connector, "remote-port"));
+    /* If anything answers, the port is probably forwarded. */
+    if (other_port(c, k) && x4_json_text_is(refused, "side", "network"))
+        return json_sprintf("it listens on port %lld, and its connector calls port %lld (%s)",
+                            other_port(c, k), (long long)conf_int(connector, "remote-port"),
+                            x4_json_text_or(refused, "summary", ""));
     return json_sprintf("the calls of its connector fail: %s",
                         x4_json_text_or(refused, "summary", ""));
 }

@@ -172,6 +172,17 @@ static void what_does_not_last_is_not_told(void **state)
     assert_told("ended ok; ");
 }
 
+static void an_outage_that_changes_its_rule_keeps_its_delay(void **state)
+{
+    (void)state;
+    site_change(&p->a, "{\"enabled\": true, \"remote-port\": 103}");
+    run(VERDICT_WARNING, 30 * SECOND);
+    pass(20 * SECOND);
+    site_change(&p->a, "{\"enabled\": false}");
+    pass(15 * SECOND);
+    assert_told("open warning; ");
+}
+
 static void a_restart_repeats_nothing_and_forgets_no_end(void **state)
 {
     (void)state;
@@ -271,6 +282,7 @@ int main(void)
     const struct CMUnitTest tests[] = {
         T(the_verdict_follows_the_mail_and_the_level_chooses_what_is_told),
         T(what_does_not_last_is_not_told),
+        T(an_outage_that_changes_its_rule_keeps_its_delay),
         T(a_restart_repeats_nothing_and_forgets_no_end),
         T(a_matter_that_comes_and_goes_makes_no_storm),
         T(distress_does_not_wait_for_its_turn),
