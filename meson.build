@@ -39,7 +39,7 @@ endif
 src_inc = include_directories('src')
 dep_threads = dependency('threads')
 
-# Each version is the first that has what is named beside it. docs/building.md repeats them.
+# Each version is the first that has what is named beside it. docs/reference/building.md repeats them.
 assert(cc.has_function('closefrom'), 'x400d needs glibc 2.34 or later')
 dep_uv = dependency('libuv', version: '>= 1.32')                   # uv_tcp_close_reset()
 dep_sqlite = dependency('sqlite3', version: '>= 3.32')             # iif()

@@ -1,6 +1,6 @@
 # SPDX-License-Identifier: Apache-2.0
-"""A user's build is as docs/building.md says, and the RPM spec agrees with it and with the Debian packages.
-tools/prove-fresh compiles and installs what is only configured or read here."""
+"""A user's build is as docs/reference/building.md says, and the RPM spec agrees with it and with the Debian
+packages. tools/prove-fresh compiles and installs what is only configured or read here."""
 import json
 import os
 import pathlib
@@ -12,7 +12,7 @@ from harness.mta import HANGS
 
 ROOT = pathlib.Path(__file__).resolve().parents[2]
 MESON, SPEC, MANUAL = ((ROOT / name).read_text()
-                       for name in ('meson.build', 'dist/rpm/x400d.spec', 'docs/building.md'))
+                       for name in ('meson.build', 'dist/rpm/x400d.spec', 'docs/reference/building.md'))
 LIBRARIES = {name: least for name, least
              in re.findall(r"dependency\('([^']+)'(?:, version: '>= ([\d.]+)')?", MESON) if name != 'threads'}
 

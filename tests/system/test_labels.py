@@ -1,5 +1,6 @@
 # SPDX-License-Identifier: Apache-2.0
-"""Security labels are shown with their message, and no way out loses one silently (docs/labels.md)."""
+"""Security labels are shown with their message, and no way out loses one silently
+(docs/reference/labels.md)."""
 import base64
 import email
 import email.policy

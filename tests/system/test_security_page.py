@@ -1,10 +1,10 @@
 # SPDX-License-Identifier: Apache-2.0
-"""docs/security.md names limits with their defaults, and events: they are as the program has them."""
+"""docs/reference/security.md names limits with their defaults, and events: they are as the program has them."""
 import pathlib
 import re
 
 ROOT = pathlib.Path(__file__).resolve().parents[2]
-PAGE = (ROOT / 'docs/security.md').read_text()
+PAGE = (ROOT / 'docs/reference/security.md').read_text()
 
 
 def attributes(manual, cls):
@@ -34,4 +34,4 @@ def test_files_exist():
     for name in re.findall(r'`((?:tests|base|connector)/[\w/.]+)`', PAGE):
         assert (ROOT / name).exists() or (ROOT / 'src' / name).exists(), name
     for name in re.findall(r'\]\(([\w/.]+)\)', PAGE):
-        assert (ROOT / 'docs' / name).exists(), name
+        assert (ROOT / 'docs/reference' / name).exists(), name

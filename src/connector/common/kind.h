@@ -133,9 +133,9 @@ struct connector_kind {
     enum mta_associations (*open_associations)(void *connector);
 
     /* These add the kind's values to those that have been filled in for every connector. Setting
-     * figures->failure tells operators that mail is stopped (docs/attention.md). The failure and
-     * the texts of the view remain the kind's property, and must stay valid after the call has
-     * returned. */
+     * figures->failure tells operators that mail is stopped (docs/reference/attention.md). The
+     * failure and the texts of the view remain the kind's property, and must stay valid after the
+     * call has returned. */
     void (*figures)(struct connector *c, struct connector_figures *figures);
     void (*view)(struct connector *c, struct connector_view *view);
 

@@ -9,8 +9,8 @@
  * tells somebody of them.
  *
  * Rules run on the event loop and read only counters, never the store or single items. So the list
- * is cheap, and it is there when the store is in trouble. Read rules.c first; docs/attention.md
- * lists the rules. */
+ * is cheap, and it is there when the store is in trouble. Read rules.c first;
+ * docs/reference/attention.md lists the rules. */
 #pragma once
 
 #include "management/common/common.h"

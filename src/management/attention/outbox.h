@@ -10,7 +10,7 @@ enum { NOTIFICATION_MATTERS = 20 }; /* Further ones are only counted. */
 /* Returns a matter as a notification has it, without its "state". */
 json_t *notification_matter(const char *id, const struct finding *finding, int64_t since_ms);
 /* Returns the notification about such matters, each with a "state", or a test if there are none.
- * docs/attention.md has its form. */
+ * docs/reference/attention.md has its form. */
 json_t *notification_new(struct control *c, const json_t *matters);
 
 struct outbox;

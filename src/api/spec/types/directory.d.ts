@@ -167,7 +167,7 @@ declare namespace Api {
     routes: ChangedRoute[];
   }
 
-  /** Something that a change will break. docs/harms.md lists the kinds. */
+  /** Something that a change will break. docs/reference/impact.md lists the kinds. */
   interface Harm {
     kind: string;
     /** The object that causes it; of several, the first. */

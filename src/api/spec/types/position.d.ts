@@ -87,7 +87,7 @@ declare namespace Api {
   interface AftnCase {
     case: Id;
     'time-ms': Instant;
-    /** See docs/control-position.md. */
+    /** See docs/reference/control-position.md. */
     kind: string;
     title: string;
     text: string;
