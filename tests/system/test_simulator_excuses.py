@@ -100,7 +100,7 @@ def test_runs_count_each_excuse_and_the_manual_has_the_same_table():
     used = [name for seed in (9, 10, 11) for name in excuses_in(run('--seed', seed).stdout)]
     assert used and all(int(count) == used.count(name) for count, name, _ in table)
     assert int(re.search(r'(\d+) recipients judged', told)[1]) > len(used)
-    manual = (SOURCE / 'docs/internals/simulator.md').read_text()
+    manual = (SOURCE / 'tests/sim/README.md').read_text()
     for _, name, sentence in table:
         assert f'| {name} | {sentence} |' in manual
 
