@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: Apache-2.0
-"""The commands of docs/guide/cluster.md as they stand, on one machine without a network that is both db1
+"""The commands of docs/guide/cluster-*.md as they stand, on one machine without a network that is both db1
 and ex1. It has systemd, the installed programs, and Debian's PostgreSQL and keepalived. tools/prove-fresh
 gives it the files of a fresh Debian with our packages instead."""
 import os
@@ -11,7 +11,8 @@ import pytest
 from harness import postgresql, systemd
 from harness.mta import BUILD, wait_for
 
-GUIDE = (pathlib.Path(__file__).parents[2] / 'docs/guide/cluster.md').read_text()
+GUIDE = ''.join((pathlib.Path(__file__).parents[2] / 'docs/guide' / page).read_text()
+                for page in ('cluster-active.md', 'cluster-maintenance.md'))
 EXAMPLES = '/usr/share/doc/x400d/examples'
 FRESH = os.environ.get('X400D_FRESH')
 # What the reader types. The packages are there already.

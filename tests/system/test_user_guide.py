@@ -61,7 +61,10 @@ def blocks(page):
     if page == 'first-partner':
         found.insert(1, found.pop())
     if page == 'tls':
-        return [*found[:2], ('sh', TLS_IN_PARIS), found[2], ('sh', 'x400ctl ping Paris | grep TLS')]
+        checks = re.findall(r'^\*\*Check:\*\* `(.*?)` (?:says|shows) `(.*?)`', text, re.M)
+        assert len(checks) == 3
+        return [*found[:2], ('sh', TLS_IN_PARIS), *found[2:5], ('sh', 'x400ctl ping Paris | grep TLS'),
+                *(('sh', f'{command} | grep -F {said}') for command, said in checks)]
     return found
 
 
@@ -128,11 +131,29 @@ def test_a_centre_for_air_navigation_can_be_set_up(tmp_path):
 def test_every_page_is_listed_and_followed():
     pages = {page.stem for page in GUIDE.glob('*.md')} - {'README'}
     assert set(re.findall(r'\]\(([\w-]+)\.md', (GUIDE / 'README.md').read_text())) == pages
-    assert pages - set(PAGES) == {'ideas', 'cluster', 'gateway', 'aftn', 'container'}
+    assert pages - set(PAGES) == {'ideas', 'cluster', 'cluster-active', 'cluster-maintenance', 'gateway',
+                                  'aftn', 'container'}
+
+
+def test_no_page_has_over_1200_words():
+    words = {page.name: len(page.read_text().split()) for page in GUIDE.glob('*.md')}
+    assert words and not {name: count for name, count in words.items() if count > 1200}
+
+
+@pytest.mark.parametrize('page', ['cluster', 'cluster-active', 'gateway', 'tls', 'exchange'])
+def test_each_step_has_a_check(page):
+    sections = re.split(r'^##+ ', (GUIDE / f'{page}.md').read_text(), flags=re.M)
+    steps = [section for section in sections if section[0].isdigit()]
+    assert steps and not [step for step in steps if '**Check:**' not in step]
+
+
+def test_no_page_is_named_like_one_of_the_reference():
+    """The console's help has both in one folder."""
+    assert not [page for page in (ROOT / 'docs/reference').iterdir() if (GUIDE / page.name).exists()]
 
 
 def test_the_page_on_exchange_names_what_exists():
-    page = (GUIDE / 'exchange.md').read_text()
+    page = (GUIDE / 'exchange.md').read_text() + (ROOT / 'docs/reference/exchange-equivalents.md').read_text()
     manuals = (ROOT / 'man/x400-site.5').read_text() + (ROOT / 'man/x400d.conf.5').read_text()
     attributes = set(re.findall(r'`([a-z][a-z-]*)`', page)) - {'file-transfer'}
     assert len(attributes) > 50 and not attributes - set(re.findall(r'^\.It Ic (\S+)', manuals, re.M))

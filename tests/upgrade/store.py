@@ -230,7 +230,7 @@ def record_sqlite(world, out):
 
 
 def record_postgresql(world, out):
-    """The dump is made while the node runs, as docs/guide/cluster.md has it."""
+    """The dump is made while the node runs, as docs/guide/cluster-maintenance.md has it."""
     with database(world.directory / 'postgresql.log', world.directory) as server:
         mta = new_mta(world, 'ex1')
         use_database(mta, server)
