@@ -117,7 +117,7 @@ let guide: Passage[] | undefined;
 /** Passages that have all the words. A word counts most in a heading, and then by how often it is there. */
 async function findInGuide(text: string): Promise<Found[]> {
   if (text.length < 3) return [];
-  const pages = HELP_PAGES.filter(({ name, part }) => part === 'Guide' || name === SHEETS);
+  const pages = HELP_PAGES.filter(({ name, part }) => part !== 'Manual pages' || name === SHEETS);
   guide ??= (await Promise.all(pages.map(passagesOf))).flat();
   const words = text.toLowerCase().split(/\s+/);
   const times = (where: string, word: string) => where.split(` ${word}`).length - 1;
