@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: Apache-2.0
-"""docs/reference/security.md names limits with their defaults, and events: they are as the program has them."""
+"""docs/reference/security.md names limits with their defaults, and events, as the program has them."""
 import pathlib
 import re
 
