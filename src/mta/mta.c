@@ -76,6 +76,7 @@ int mta_new(const struct mta_params *params, struct mta **out)
     list_init(&mta->works->confirmed_events);
     list_init(&mta->works->failed);
     list_init(&mta->send->unfinished_deletes);
+    mta->former_names = json_object();
     mta->store_name = strdup(params->store_name);
     mta->server_dn = params->server_dn ? strdup(params->server_dn) : NULL;
     mta->housekeeping = mta->io->ops->timer_new(mta->io, mta_housekeeping, mta);
@@ -94,7 +95,7 @@ int mta_new(const struct mta_params *params, struct mta **out)
     }
     if (!mta->deferred || !mta->quarantine || !mta->archive_expiry || !mta->mailbox_expiry ||
         !mta->pin_expiry || !mta->kept_copies || !mta->receipts || !mta->accept->refresh ||
-        !mta->works->lanes) {
+        !mta->works->lanes || !mta->former_names) {
         mta_free(&mta);
         return X4_ENOMEM;
     }

@@ -45,8 +45,7 @@ struct connectors {
     /* Other nodes change pauses, blocks and revocation lists in the store: see other_nodes.c. */
     struct store_listener store_listener;
     uint64_t membership;
-    bool pauses_stale; /* the store may have newer ones than the last fetch finds */
-    struct store_note_fetch *pause_fetch;
+    struct mta_notes pauses;
     /* Is incremented whenever the revocation lists in the store may have changed. */
     unsigned list_changes;
 

@@ -7,9 +7,6 @@
 
 #include "base/error.h"
 #include "base/json.h"
-#include "mta/core/notes.h"
-
-#include <stdio.h>
 
 #define TOPIC  SLICE_LIT("block")
 #define FORMAT "{s:s, s:I, s:I}"
@@ -21,47 +18,36 @@ enum { KEYS_MAX = 64 * 1024 };
 static const char *const address_members[GUARD_CALLERS] = {"address", "users-address"};
 
 /* If there are too many keys, the oldest is forgotten, and its note is left to expire. */
-static void remember_key(struct guard_blocks *b, struct slice key)
+static void remember_key(struct guard_blocks *b, const char *key)
 {
-    char text[IO_ADDR_TEXT];
-
     if (!b->keys)
         b->keys = json_object();
     if (json_object_size(b->keys) >= KEYS_MAX)
         json_object_del(b->keys, json_object_iter_key(json_object_iter(b->keys)));
-    snprintf(text, sizeof(text), "%.*s", SLICE_ARG(key));
-    json_object_del(b->keys, text);
-    json_object_set_new(b->keys, text, json_null());
+    json_object_del(b->keys, key);
+    json_object_set_new(b->keys, key, json_null());
 }
 
 void guard_blocks_save(struct connectors *all, const struct guard_ticket *ticket,
                        const struct io_addr *peer, int64_t block_ms)
 {
     const int64_t until_ms = connectors_wall(all) + block_ms;
-    struct store_txn *txn = store_begin(mta_store(all->mta));
     char address[IO_ADDR_TEXT], key[IO_ADDR_TEXT];
 
-    if (!txn)
-        return;
     io_addr_print(peer, false, address);
     guard_source_print(ticket, key);
-    mta_note_put(txn, TOPIC, slice_str(key), until_ms + GUARD_FORGET_FACTOR * block_ms,
-                 json_pack(FORMAT, address_members[ticket->callers], address, "until",
-                           (json_int_t)until_ms, "length", (json_int_t)block_ms));
-    remember_key(&all->blocks, slice_str(key));
-    store_commit(&txn, NULL, NULL);
+    mta_note_save(all->mta, TOPIC, slice_str(key), until_ms + GUARD_FORGET_FACTOR * block_ms,
+                  json_pack(FORMAT, address_members[ticket->callers], address, "until",
+                            (json_int_t)until_ms, "length", (json_int_t)block_ms));
+    remember_key(&all->blocks, key);
 }
 
 void guard_blocks_delete(struct connectors *all, const struct guard_ticket *ticket)
 {
-    struct store_txn *txn = store_begin(mta_store(all->mta));
     char key[IO_ADDR_TEXT];
 
-    if (!txn)
-        return;
     guard_source_print(ticket, key);
-    store_delete_note(txn, TOPIC, slice_str(key));
-    store_commit(&txn, NULL, NULL);
+    mta_note_delete(all->mta, TOPIC, slice_str(key));
 }
 
 /* If the store fails to delete a block, the block still expires by itself. Other nodes end their
@@ -73,8 +59,8 @@ void guard_blocks_end(struct connectors *all)
     struct store_txn *txn = json_object_size(b->keys) ? store_begin(mta_store(all->mta)) : NULL;
 
     guard_forgive(all->guard);
-    store_cancel_note_fetch(&b->fetch);
-    b->stale = false;
+    mta_notes_cancel(&b->notes);
+    b->notes.is_stale = false;
     if (!txn)
         return;
     for (void *it = json_object_iter(b->keys); it; it = json_object_iter_next(b->keys, it))
@@ -83,10 +69,8 @@ void guard_blocks_end(struct connectors *all)
     store_commit(&txn, NULL, NULL);
 }
 
-static bool restore(void *ctx, const struct store_note *note)
+static void restore(struct connectors *all, json_t *json)
 {
-    struct connectors *all = ctx;
-    json_t *json = x4_json_parse(note->json);
     struct io_addr remote;
     const struct guard_call call = {.remote = &remote,
                                     .now = connectors_now(all),
@@ -95,43 +79,38 @@ static bool restore(void *ctx, const struct store_note *note)
     json_int_t until_ms, block_ms;
     const char *address;
 
-    remember_key(&all->blocks, note->key);
-    if (json &&
-        !json_unpack(json, FORMAT, address_members[call.callers], &address, "until", &until_ms,
+    if (!json_unpack(json, FORMAT, address_members[call.callers], &address, "until", &until_ms,
                      "length", &block_ms) &&
         until_ms > 0 && block_ms > 0 && io_addr_parse(address, 0, &remote) == X4_OK)
         guard_restore(all->guard, &call, block_ms, until_ms - connectors_wall(all));
-    json_decref(json);
-    return true;
+}
+
+static void restore_all(void *ctx, int result, json_t *notes)
+{
+    struct connectors *all = ctx;
+    const char *key;
+    json_t *block;
+
+    all->blocks.notes.is_stale |= result == X4_EAGAIN;
+    json_object_foreach(notes, key, block)
+    {
+        remember_key(&all->blocks, key);
+        restore(all, block);
+    }
 }
 
 void guard_blocks_load(struct connectors *all)
 {
-    const struct store_note_range range = {.topic = TOPIC};
-
-    all->blocks.stale = store_scan_notes(mta_store(all->mta), &range, restore, all) == X4_EAGAIN;
-}
-
-static void fetched(void *ctx, int result, struct store_notes notes)
-{
-    struct connectors *all = ctx;
-
-    all->blocks.stale |= result == X4_EAGAIN;
-    for (size_t i = 0; i < notes.count; i++)
-        restore(all, &notes.note[i]);
+    (void)mta_notes_load(all->mta, (struct store_note_range){TOPIC}, restore_all, all);
 }
 
 void guard_blocks_refresh(struct connectors *all)
 {
-    const struct store_note_range range = {.topic = TOPIC};
-    struct guard_blocks *b = &all->blocks;
-
-    if (b->stale && !b->fetch)
-        b->stale = store_fetch_notes(mta_store(all->mta), &range, fetched, all, &b->fetch) != X4_OK;
+    mta_notes_follow(all->mta, TOPIC, restore_all, all, &all->blocks.notes);
 }
 
 void guard_blocks_free(struct guard_blocks *blocks)
 {
-    store_cancel_note_fetch(&blocks->fetch);
+    mta_notes_cancel(&blocks->notes);
     json_decref(blocks->keys);
 }

@@ -5,15 +5,14 @@
 #pragma once
 
 #include "connector/common/guard.h"
-#include "store/note_fetch.h"
+#include "mta/core/notes.h"
 
 #include <jansson.h>
 
 struct connectors;
 
 struct guard_blocks {
-    bool stale; /* the store may have blocks that the guard lacks */
-    struct store_note_fetch *fetch;
+    struct mta_notes notes;
     /* The keys of the stored blocks that this node has written or read, oldest first; or NULL. */
     json_t *keys;
 };

@@ -30,7 +30,7 @@ static void polled(void *ctx, const struct store_poll *poll)
     if (!poll)
         return;
     if (all->membership != membership(poll)) {
-        all->pauses_stale = all->blocks.stale = true;
+        all->pauses.is_stale = all->blocks.notes.is_stale = true;
         read_revocation_lists(all);
     }
     pause_refresh(all);
@@ -50,7 +50,7 @@ static void notified(void *ctx, const struct store_notification *n, size_t count
         lists |= missed || (note && n[i].about == REVOCATION_NOTES_CHANGED);
     }
     if (notes) {
-        all->pauses_stale = true;
+        all->pauses.is_stale = true;
         pause_refresh(all);
     }
     if (lists)
@@ -82,6 +82,6 @@ void connectors_watch_nodes(struct connectors *all)
 void connectors_unwatch_nodes(struct connectors *all)
 {
     store_unlisten(mta_store(all->mta), &all->store_listener);
-    store_cancel_note_fetch(&all->pause_fetch);
+    mta_notes_cancel(&all->pauses);
     mta_node_observe(all->mta, NULL, NULL);
 }

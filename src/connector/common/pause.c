@@ -23,7 +23,7 @@ enum { MOVED_MS = HOUR_MS };
 
 struct pause_move {
     char from[CONF_DN_MAX + 1];
-    struct store_note_fetch *fetch; /* reads the note under the old name */
+    struct mta_notes notes; /* reads the note under the old name */
 };
 
 bool connector_is_paused(const struct connector *c)
@@ -115,7 +115,7 @@ static void move_note(struct connectors *all, const char *from, const struct con
 static void end_move(struct connector_pause *pause)
 {
     if (pause->move)
-        store_cancel_note_fetch(&pause->move->fetch);
+        mta_notes_cancel(&pause->move->notes);
     free(pause->move);
     pause->move = NULL;
 }
@@ -127,9 +127,9 @@ void pause_free(struct connector_pause *pause)
     free(pause->former);
 }
 
-static bool is_moved(const struct store_note *note)
+static bool is_moved(const json_t *note)
 {
-    return slice_eq(note->json, SLICE_LIT(MOVED));
+    return x4_json_flag(note, "moved");
 }
 
 /* The note of a renamed connector may not have been moved yet, and then stands for its successor.
@@ -142,30 +142,22 @@ static void confirm_successors(struct connectors *all, const char *dn)
     }
 }
 
-struct loading {
-    struct connectors *all;
-    json_t *orphans; /* pauses by the DN of a connector that is not here; may be NULL */
-};
-
-static bool load(void *ctx, const struct store_note *note)
+static void adopt_all(struct connectors *all, json_t *notes)
 {
-    struct loading *l = ctx;
-    json_t *pause = x4_json_parse(note->json);
-    char dn[CONF_DN_MAX + 1];
-    struct connector *c;
+    const char *dn;
+    json_t *note;
 
-    conf_dn_key(note->key, dn);
-    c = connector_find(l->all, dn);
-    if (c && is_moved(note)) {
-        c->pause.stale = false;
-    } else if (c) {
-        adopt(l->all, dn, pause);
-    } else if (!is_moved(note)) {
-        confirm_successors(l->all, dn);
-        json_object_set(l->orphans, dn, pause);
+    json_object_foreach(notes, dn, note)
+    {
+        struct connector *c = connector_find(all, dn);
+
+        if (c && is_moved(note))
+            c->pause.stale = false;
+        else if (c)
+            adopt(all, dn, json_is_null(note) ? NULL : note);
+        else if (!is_moved(note))
+            confirm_successors(all, dn);
     }
-    json_decref(pause);
-    return true;
 }
 
 static void inherit(struct connector *successor, const char *dn, json_t *pause)
@@ -175,16 +167,17 @@ static void inherit(struct connector *successor, const char *dn, json_t *pause)
 }
 
 /* The last run may have ended between a rename and the move of the note. */
-static int finish_moves(struct connectors *all, json_t *orphans)
+static int finish_moves(struct connectors *all, json_t *notes)
 {
     const char *dn;
     json_t *pause;
 
-    json_object_foreach(orphans, dn, pause)
+    json_object_foreach(notes, dn, pause)
     {
         const char *renamed = dn;
-        const int error = mta_read_successor(all->mta, &renamed);
-        struct connector *successor = connector_find(all, renamed);
+        const bool is_orphan = !connector_find(all, dn) && !is_moved(pause) && !json_is_null(pause);
+        const int error = is_orphan ? mta_read_successor(all->mta, &renamed) : X4_OK;
+        struct connector *successor = is_orphan ? connector_find(all, renamed) : NULL;
 
         if (error)
             return error;
@@ -207,45 +200,38 @@ static void end_stale(struct connectors *all)
 
 int connectors_load_pauses(struct connectors *all)
 {
-    struct loading l = {.all = all, .orphans = json_object()};
-    int error =
-        store_scan_notes(mta_store(all->mta), &(struct store_note_range){.topic = TOPIC}, load, &l);
+    json_t *notes;
+    int error = mta_notes_scan(mta_store(all->mta), (struct store_note_range){TOPIC}, &notes);
 
-    if (!error || error == X4_ENOTFOUND)
-        error = finish_moves(all, l.orphans);
-    json_decref(l.orphans);
+    adopt_all(all, notes);
+    if (!error)
+        error = finish_moves(all, notes);
+    json_decref(notes);
     return error;
 }
 
-static void refreshed(void *ctx, int result, struct store_notes notes)
+static void refreshed(void *ctx, int result, json_t *notes)
 {
-    struct loading l = {.all = ctx, .orphans = NULL};
+    struct connectors *all = ctx;
 
-    if (result) {
-        l.all->pauses_stale = true;
+    if (result)
         return;
-    }
-    LIST_FOR(struct connector, c, &l.all->connectors, link)
+    LIST_FOR(struct connector, c, &all->connectors, link)
         c->pause.stale = true;
-    for (size_t i = 0; i < notes.count; i++)
-        load(&l, &notes.note[i]);
-    end_stale(l.all);
-    pause_refresh(l.all);
+    adopt_all(all, notes);
+    end_stale(all);
+    pause_refresh(all);
 }
 
 void pause_refresh(struct connectors *all)
 {
-    const struct store_note_range range = {.topic = TOPIC};
-
-    if (all->pauses_stale && !all->pause_fetch)
-        all->pauses_stale = store_fetch_notes(mta_store(all->mta), &range, refreshed, all,
-                                              &all->pause_fetch) != X4_OK;
+    mta_notes_follow(all->mta, TOPIC, refreshed, all, &all->pauses);
 }
 
 void pause_invalidate(struct connectors *all)
 {
-    store_cancel_note_fetch(&all->pause_fetch);
-    all->pauses_stale = true;
+    mta_notes_cancel(&all->pauses);
+    all->pauses.is_stale = true;
 }
 
 struct pending {
@@ -294,12 +280,12 @@ int connectors_pause(struct connectors *all, const char *dn, json_t *pause, stru
 
 /* Moves the note to the new name, unless another node has done so. A node that learns of the rename
  * late would otherwise bring back a pause that has since been ended under the new name. */
-static void move_unless_moved(void *ctx, int result, struct store_notes notes)
+static void move_unless_moved(void *ctx, int result, json_t *notes)
 {
     struct connector *successor = ctx;
 
     (void)result; /* if the read has failed, the pause holds */
-    if (!notes.count || !is_moved(&notes.note[0]))
+    if (!is_moved(json_object_get(notes, successor->pause.move->from)))
         move_note(successor->all, successor->pause.move->from, successor);
     end_move(&successor->pause);
 }
@@ -315,8 +301,7 @@ static bool begin_move(struct connector *successor, const char *from)
     if (!move)
         return false;
     range.first = range.last = conf_dn_key(slice_str(from), move->from);
-    if (store_fetch_notes(mta_store(successor->all->mta), &range, move_unless_moved, successor,
-                          &move->fetch)) {
+    if (mta_notes_fetch(successor->all->mta, range, move_unless_moved, successor, &move->notes)) {
         free(move);
         return false;
     }
@@ -337,7 +322,7 @@ void pause_inherit(struct connector *successor, struct connector *c)
         !(mta_node_ops(c->all->mta)->settles_in_store && begin_move(successor, from)))
         move_note(c->all, from, successor);
     if (c->pause.move)
-        store_cancel_note_fetch(&c->pause.move->fetch);
+        mta_notes_cancel(&c->pause.move->notes);
 }
 
 void pause_forget(struct connector *c)

@@ -33,7 +33,7 @@ int64_t connector_pause_wait_ms(const struct connector *c);
 
 /* ---- for the files of this folder ------------------------------------------------------------ */
 
-/* Fetches the pauses that other nodes have made or ended, if pauses_stale says so. */
+/* Fetches the pauses that other nodes have made or ended, if ours are stale. */
 void pause_refresh(struct connectors *all);
 /* Marks the pauses as to be read again. A read that is under way is cancelled, because its outdated
  * result would undo a change that was just made here. */

@@ -23,7 +23,6 @@
 enum {
     KEY_LEN = REVOCATION_NOTES_KEY - 1,
     HALF = KEY_LEN / 2,
-    KNOWN_MAX = 1024 * KEY_LEN,
     PEM_MAX = 8 * TLS_KEPT_WHOLE,
 };
 
@@ -42,81 +41,56 @@ static bool put_digest(struct slice text, char *half)
     return true;
 }
 
-static bool is_known(const struct revocation_notes *n, struct slice key)
-{
-    for (size_t at = 0; at < n->known.len; at += KEY_LEN) {
-        if (slice_eq(slice_sub(buf_view(&n->known), at, KEY_LEN), key))
-            return true;
-    }
-    return false;
-}
-
 /* ---- reading --------------------------------------------------------------------------------- */
 
-struct recall {
-    struct revocation_notes *notes;
-    struct buf found; /* keys */
-};
-
-static bool recall_one(void *ctx, const struct store_note *note)
-{
-    struct recall *r = ctx;
-    const char *whole, *heads;
-    json_t *json;
-
-    if (note->key.len != KEY_LEN)
-        return true;
-    buf_slice(&r->found, note->key);
-    if (is_known(r->notes, note->key))
-        return true;
-    json = x4_json_parse(note->json);
-    if (json && !json_unpack(json, FORMAT, "whole", &whole, "heads", &heads))
-        tls_lists_read(&r->notes->recalled, slice_str(whole), slice_str(heads));
-    json_decref(json);
-    return true;
-}
-
-static void end_recall(struct recall *r, int error)
-{
-    struct revocation_notes *n = r->notes;
-
-    n->is_read = !error || error == X4_ENOTFOUND;
-    buf_free(n->is_read ? &n->known : &r->found);
-    if (n->is_read)
-        n->known = r->found;
-}
-
-static void fetched(void *ctx, int result, struct store_notes notes)
+static void recall(void *ctx, int result, json_t *notes)
 {
     struct revocation_notes *n = ctx;
-    struct recall r = {.notes = n};
+    const char *key, *whole, *heads;
+    json_t *note;
+    void *next;
 
-    buf_init(&r.found, KNOWN_MAX);
-    for (size_t i = 0; i < notes.count; i++)
-        recall_one(&r, &notes.note[i]);
-    end_recall(&r, result);
+    n->is_read = !result;
+    if (result)
+        return;
+    json_object_foreach_safe(notes, next, key, note)
+    {
+        if (strlen(key) != KEY_LEN) {
+            json_object_del(notes, key);
+            continue;
+        }
+        if (!json_object_get(n->known, key) &&
+            !json_unpack(note, FORMAT, "whole", &whole, "heads", &heads))
+            tls_lists_read(&n->recalled, slice_str(whole), slice_str(heads));
+        json_object_clear(note); /* It is large, and only its key is needed from now on. */
+    }
+    json_decref(n->known);
+    n->known = json_incref(notes);
+}
+
+static void fetched(void *ctx, int result, json_t *notes)
+{
+    struct revocation_notes *n = ctx;
+
+    recall(n, result, notes);
     if (!result && (n->recalled || n->is_due || n->list_changes != n->all->list_changes))
         n->all->io->ops->timer_set(n->all->files_timer, 0);
 }
 
 static void read_notes(struct revocation_notes *n, const char *prefix)
 {
-    struct store *store = mta_store(n->all->mta);
     struct store_note_range range = {.topic = TOPIC, .first = slice_str(prefix)};
-    struct recall r = {.notes = n};
     char last[REVOCATION_NOTES_KEY];
 
     snprintf(last, sizeof(last), "%.*sz", HALF, prefix);
     range.last = slice_str(last);
     n->list_changes = n->all->list_changes;
     n->is_read = false;
-    if (n->all->starting) {
-        buf_init(&r.found, KNOWN_MAX);
-        end_recall(&r, store_scan_notes(store, &range, recall_one, &r));
-    } else {
-        /* After a failure the next call tries again. */
-        (void)store_fetch_notes(store, &range, fetched, n, &n->fetch);
-    }
+    /* After a failure the next call tries again. */
+    if (n->all->starting)
+        (void)mta_notes_load(n->all->mta, range, recall, n);
+    else
+        (void)mta_notes_fetch(n->all->mta, range, fetched, n, &n->stored);
 }
 
 bool revocation_notes_recall(struct connectors *all, struct revocation_notes *n, const char *path)
@@ -125,7 +99,7 @@ bool revocation_notes_recall(struct connectors *all, struct revocation_notes *n,
     char prefix[REVOCATION_NOTES_KEY];
 
     n->all = all;
-    if (!are_current && !n->commit && !n->fetch && put_digest(slice_str(path), prefix))
+    if (!are_current && !n->commit && !n->stored.fetch && put_digest(slice_str(path), prefix))
         read_notes(n, prefix);
     return n->recalled != NULL;
 }
@@ -158,8 +132,8 @@ static char *text_of(const struct tls_bundle *lists)
 
 static void delete_known(struct store_txn *txn, const struct revocation_notes *n)
 {
-    for (size_t at = 0; at < n->known.len; at += KEY_LEN)
-        store_delete_note(txn, TOPIC, slice_sub(buf_view(&n->known), at, KEY_LEN));
+    for (void *it = json_object_iter(n->known); it; it = json_object_iter_next(n->known, it))
+        store_delete_note(txn, TOPIC, slice_str(json_object_iter_key(it)));
 }
 
 static void committed(void *ctx, int result)
@@ -172,8 +146,8 @@ static void committed(void *ctx, int result)
         return;
     n->commit = NULL;
     if (result == X4_OK) {
-        buf_reset(&n->known);
-        buf_text(&n->known, n->own);
+        json_object_clear(n->known);
+        json_object_set_new(n->known, n->own, json_null());
         /* Writing newer lists and reading those of other nodes both had to wait for this commit. */
         if (n->is_due || n->list_changes != n->all->list_changes)
             n->all->io->ops->timer_set(n->all->files_timer, 0);
@@ -211,7 +185,7 @@ void revocation_notes_keep(struct connectors *all, struct revocation_notes *n, c
         return;
     text = text_of(in_use);
     if (text && put_digest(slice_str(path), key) && put_digest(slice_str(text), key + HALF) &&
-        (strcmp(key, n->own) == 0 || is_known(n, slice_str(key)) ||
+        (strcmp(key, n->own) == 0 || json_object_get(n->known, key) ||
          replace_known(all, n,
                        &(struct store_note){TOPIC, slice_str(key), INT64_MAX, slice_str(text)}))) {
         memcpy(n->own, key, sizeof(key));
@@ -222,7 +196,8 @@ void revocation_notes_keep(struct connectors *all, struct revocation_notes *n, c
 
 void revocation_notes_delete(struct connectors *all, const struct revocation_notes *n)
 {
-    struct store_txn *txn = n->known.len || *n->own ? store_begin(mta_store(all->mta)) : NULL;
+    struct store_txn *txn =
+        json_object_size(n->known) || *n->own ? store_begin(mta_store(all->mta)) : NULL;
 
     if (!txn)
         return;
@@ -236,7 +211,7 @@ void revocation_notes_free(struct revocation_notes *n)
 {
     if (n->commit)
         n->commit->notes = NULL;
-    store_cancel_note_fetch(&n->fetch);
+    mta_notes_cancel(&n->stored);
     tls_bundle_free(&n->recalled);
-    buf_free(&n->known);
+    json_decref(n->known);
 }

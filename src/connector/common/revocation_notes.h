@@ -6,8 +6,7 @@
  */
 #pragma once
 
-#include "base/buf.h"
-#include "store/note_fetch.h"
+#include "mta/core/notes.h"
 #include "tls/certificate.h"
 
 struct connectors;
@@ -22,10 +21,10 @@ struct revocation_notes {
     /* Lists from the store that have yet to be compared with the file's, or NULL. */
     struct tls_bundle *recalled;
     struct connectors *all;
-    struct store_note_fetch *fetch; /* under way, or NULL */
+    struct mta_notes stored;
     bool is_read;
     unsigned list_changes;            /* connectors.list_changes when they were read */
-    struct buf known;                 /* the keys of the notes that were read or written */
+    json_t *known;                    /* the keys of the notes that were read or written */
     char own[REVOCATION_NOTES_KEY];   /* the key of what is in use, once that is stored */
     bool is_due;                      /* what is in use may have changed */
     struct revocation_commit *commit; /* in progress, or NULL */

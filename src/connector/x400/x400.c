@@ -38,7 +38,7 @@ static void stop(void *state)
     x->io->ops->timer_free(&x->recheck_timer);
     x400_node_free(x);
     x400_used_tokens_free(&x->replay);
-    store_cancel_note_fetch(&x->checkpoint_fetch.fetch);
+    mta_notes_cancel(&x->checkpoint_fetch.notes);
     json_decref(x->own_names);
     free(x->ahead.octets);
 }

@@ -116,12 +116,7 @@ static int scan(struct search *s, struct store *reader)
 /* If the commit fails, the next change is written with all of this one. */
 static void save(const struct overdue_watch *w)
 {
-    struct store_txn *txn = store_begin(control_store(w->task.c));
-
-    if (!txn)
-        return;
-    mta_note_put(txn, TOPIC, KEY, INT64_MAX, json_incref(w->kept));
-    store_commit(&txn, NULL, NULL);
+    mta_note_save(control_mta(w->task.c), TOPIC, KEY, INT64_MAX, json_incref(w->kept));
 }
 
 /* A single node needs its note only at the next start, which can read some records twice. */

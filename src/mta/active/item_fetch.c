@@ -52,7 +52,7 @@ struct mta_item_fetch {
     int64_t ids[IDS_AT_ONCE];
     size_t id_count;
     bool with_failed_opens, with_directory;
-    struct buf failed_opens;
+    json_t *failed_opens;
     struct rows of_page, of_ids;
     int64_t directory;
 
@@ -281,8 +281,7 @@ static void use_page(const struct mta_item_fetch *f)
     size_t used = 0;
     int error = X4_OK;
 
-    if (f->failed_opens.len)
-        mta_failed_opens_inherit(mta, buf_view(&f->failed_opens));
+    mta_failed_opens_inherit(mta, X4_OK, f->failed_opens);
     while (used < count && (error = admit(f, q, &rows[used])) == X4_OK) {
         q->ownership.read_to = store_place_of(&rows[used++]);
         if (mta_fresh_now(mta) > until)
@@ -335,7 +334,7 @@ static void fetched(void *ctx, int result)
     }
     rows_free(&f->of_page);
     rows_free(&f->of_ids);
-    buf_free(&f->failed_opens);
+    json_decref(f->failed_opens);
     buf_free(&f->departed);
     free(f);
     read_soon(mta);
@@ -386,7 +385,6 @@ static bool fetch_items(struct mta *mta, struct mta_queue *q)
     f->with_directory = c->wants_directory;
     rows_init(&f->of_page);
     rows_init(&f->of_ids);
-    buf_init(&f->failed_opens, PAGE_OCTETS);
     buf_init(&f->departed, DEPARTED_OCTETS_MAX);
     if (q)
         ask_for_page(f, q);

@@ -10,7 +10,7 @@
 #include "mta/core/notes.h"
 #include "mta/core/state.h"
 
-#define TOPIC SLICE_LIT("former-name")
+#define TOPIC "former-name"
 
 int mta_new_identifier(struct mta *mta, struct arena *arena, struct mts_identifier *out)
 {
@@ -51,14 +51,6 @@ static char *text_of_name(const struct mta_settings *s)
     return text;
 }
 
-/* If memory is short the name is forgotten. That only makes its identifiers count as foreign. */
-static void remember(struct mta *mta, struct slice text)
-{
-    if (!mta->former_names)
-        mta->former_names = json_object();
-    json_object_setn_new(mta->former_names, (const char *)text.p, text.len, x4_json_parse(text));
-}
-
 void mta_identifiers_note(struct store_txn *txn, const struct mta *mta,
                           const struct mta_settings *next, int64_t now_ms)
 {
@@ -71,24 +63,25 @@ void mta_identifiers_note(struct store_txn *txn, const struct mta *mta,
         store_fail(txn, X4_ENOMEM);
         return;
     }
-    store_put_note(
-        txn, &(struct store_note){TOPIC, slice_str(text), now_ms + MTA_FORMER_MS, slice_str(text)});
+    store_put_note(txn, &(struct store_note){SLICE_LIT(TOPIC), slice_str(text),
+                                             now_ms + MTA_FORMER_MS, slice_str(text)});
     conf_json_text_free(text);
 }
 
+/* If memory is short the name is forgotten. That only makes its identifiers count as foreign. */
 void mta_identifiers_follow(struct mta *mta, const struct mta_settings *before)
 {
     char *text = is_renamed(before, mta->settings) ? text_of_name(before) : NULL;
 
     if (!text)
         return;
-    remember(mta, slice_str(text));
+    json_object_set_new(mta->former_names, text, x4_json_parse(slice_str(text)));
     conf_json_text_free(text);
 }
 
 int mta_identifiers_load(struct mta *mta)
 {
-    return mta_notes_load(mta, TOPIC, remember);
+    return mta_notes_read(mta->store, TOPIC, mta->former_names);
 }
 
 /* ---- recognising them ------------------------------------------------------------------------ */

@@ -1,10 +1,14 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Writes JSON values as notes, which are small values in the store under a topic and a key, and
- * loads all notes of a topic when the MTA starts. */
+ * reads ranges of them into JSON objects (notes.h). */
 #include "mta/core/notes.h"
 
 #include "base/json.h"
 #include "conf/document/document.h"
+#include "store/fetch.h"
+
+#include <assert.h>
+#include <stdlib.h>
 
 void mta_note_put(struct store_txn *txn, struct slice topic, struct slice key, int64_t until_ms,
                   json_t *value)
@@ -19,40 +23,164 @@ void mta_note_put(struct store_txn *txn, struct slice topic, struct slice key, i
     json_decref(value);
 }
 
-struct loading {
-    struct mta *mta;
-    void (*each)(struct mta *mta, struct slice json);
+void mta_note_save(struct mta *mta, struct slice topic, struct slice key, int64_t until_ms,
+                   json_t *value)
+{
+    struct store_txn *txn = store_begin(mta_store(mta));
+
+    if (!txn) {
+        json_decref(value);
+        return;
+    }
+    mta_note_put(txn, topic, key, until_ms, value);
+    store_commit(&txn, NULL, NULL);
+}
+
+void mta_note_delete(struct mta *mta, struct slice topic, struct slice key)
+{
+    struct store_txn *txn = store_begin(mta_store(mta));
+
+    if (!txn)
+        return;
+    store_delete_note(txn, topic, key);
+    store_commit(&txn, NULL, NULL);
+}
+
+/* ---- reading --------------------------------------------------------------------------------- */
+
+struct scan {
+    json_t *by_key;
+    bool lacks_memory;
 };
 
-static bool load_note(void *ctx, const struct store_note *note)
+static bool add_note(void *ctx, const struct store_note *note)
 {
-    const struct loading *l = ctx;
+    struct scan *s = ctx;
+    json_t *value = x4_json_parse(note->json);
 
-    l->each(l->mta, note->json);
-    return true;
+    s->lacks_memory =
+        json_object_setn_new_nocheck(s->by_key, note->key.len ? (const char *)note->key.p : "",
+                                     note->key.len, value ? value : json_null());
+    return !s->lacks_memory;
 }
 
-int mta_notes_load(struct mta *mta, struct slice topic,
-                   void (*each)(struct mta *mta, struct slice json))
+int mta_notes_scan(struct store *reader, struct store_note_range range, json_t **by_key)
 {
-    const int error = store_scan_notes(mta_store(mta), &(struct store_note_range){.topic = topic},
-                                       load_note, &(struct loading){mta, each});
+    struct scan s = {json_object(), false};
+    const int result = s.by_key ? store_scan_notes(reader, &range, add_note, &s) : X4_ENOMEM;
+    const int error = s.lacks_memory ? X4_ENOMEM : result == X4_ENOTFOUND ? X4_OK : result;
 
-    return error == X4_ENOTFOUND ? X4_OK : error;
+    if (error)
+        json_decref(s.by_key);
+    *by_key = error ? NULL : s.by_key;
+    return error;
 }
 
-static bool parse_note(void *out, const struct store_note *note)
+int mta_notes_read(struct store *reader, const char *topic, json_t *by_key)
 {
-    *(json_t **)out = x4_json_parse(note->json);
-    return false;
+    json_t *all, *note;
+    const char *key;
+    const int error = mta_notes_scan(reader, (struct store_note_range){slice_str(topic)}, &all);
+
+    json_object_foreach(all, key, note)
+    {
+        if (!json_is_null(note))
+            json_object_set_nocheck(by_key, key, note);
+    }
+    json_decref(all);
+    return error;
 }
 
 int mta_note_read(struct store *reader, struct slice topic, struct slice key, json_t **out)
 {
-    const struct store_note_range range = {topic, key, key, false};
-    json_t *value = json_null();
-    const int error = store_scan_notes(reader, &range, parse_note, &value);
+    json_t *by_key;
+    const int error = mta_notes_scan(reader, (struct store_note_range){topic, key, key}, &by_key);
+    json_t *value = json_incref(json_object_iter_value(json_object_iter(by_key)));
 
+    json_decref(by_key);
     *out = json_is_null(value) ? NULL : value;
-    return value ? error : X4_ENOMEM;
+    return json_is_null(value) ? X4_ENOMEM : error;
+}
+
+int mta_notes_load(struct mta *mta, struct store_note_range range, mta_notes_fn *take, void *ctx)
+{
+    json_t *by_key;
+    const int error = mta_notes_scan(mta_store(mta), range, &by_key);
+
+    take(ctx, error, by_key);
+    json_decref(by_key);
+    return error;
+}
+
+/* ---- in the background ----------------------------------------------------------------------- */
+
+/* Unlike a plain fetch it owns its memory, so that it can be cancelled. */
+struct mta_notes_fetch {
+    struct store_fetch fetch;
+    mta_notes_fn *take;
+    void *ctx;
+    struct mta_notes *owner; /* NULL: it is cancelled */
+    /* These belong to the reading thread. */
+    struct store_note_range range;
+    json_t *by_key;
+    uint8_t texts[]; /* of the range */
+};
+
+static int read_range(struct store *reader, void *ctx)
+{
+    struct mta_notes_fetch *f = ctx;
+
+    return mta_notes_scan(reader, f->range, &f->by_key);
+}
+
+static void hand_over(void *ctx, int result)
+{
+    struct mta_notes_fetch *f = ctx;
+
+    if (f->owner) {
+        f->owner->fetch = NULL;
+        f->owner->is_stale |= result != X4_OK;
+        f->take(f->ctx, result, result ? NULL : f->by_key);
+    }
+    json_decref(f->by_key);
+    free(f);
+}
+
+static void move_text(struct slice *text, uint8_t *to)
+{
+    if (text->p)
+        text->p = memcpy(to, text->p, text->len);
+}
+
+int mta_notes_fetch(struct mta *mta, struct store_note_range range, mta_notes_fn *take, void *ctx,
+                    struct mta_notes *notes)
+{
+    struct mta_notes_fetch *f =
+        malloc(sizeof(*f) + range.topic.len + range.first.len + range.last.len);
+
+    assert(!notes->fetch);
+    *notes = (struct mta_notes){.fetch = f, .is_stale = !f};
+    if (!f)
+        return X4_ENOMEM;
+    *f = (struct mta_notes_fetch){
+        {STORE_FETCH_MAIL, read_range, hand_over, f}, take, ctx, notes, range};
+    move_text(&f->range.topic, f->texts);
+    move_text(&f->range.first, f->texts + range.topic.len);
+    move_text(&f->range.last, f->texts + range.topic.len + range.first.len);
+    store_fetch(mta_store(mta), &f->fetch);
+    return X4_OK;
+}
+
+void mta_notes_follow(struct mta *mta, struct slice topic, mta_notes_fn *take, void *ctx,
+                      struct mta_notes *notes)
+{
+    if (notes->is_stale && !notes->fetch)
+        (void)mta_notes_fetch(mta, (struct store_note_range){topic}, take, ctx, notes);
+}
+
+void mta_notes_cancel(struct mta_notes *notes)
+{
+    if (notes->fetch)
+        notes->fetch->owner = NULL;
+    notes->fetch = NULL;
 }

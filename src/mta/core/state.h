@@ -30,7 +30,7 @@ struct mta {
 
     /* config/ */
     struct mta_settings *settings; /* NULL: not configured yet */
-    json_t *former_names;          /* see identifiers.c; NULL: there are none */
+    json_t *former_names;          /* see identifiers.c */
     uint32_t route_changes;        /* counts changes that may give queued items another route */
 
     /* queue/ */

@@ -96,19 +96,14 @@ static void add(struct mta_failed_opens *f, struct mta_failed_open open)
 static void save(struct mta *mta, const struct mta_queue *q)
 {
     const struct mta_failed_opens *f = &q->failed_opens;
-    struct store_txn *txn = store_begin(mta->store);
     char key[CONF_DN_MAX + 1];
-    json_t *opens;
+    json_t *opens = json_array();
 
-    if (!txn)
-        return;
-    opens = json_array();
     for (size_t i = 0; i < f->count; i++)
         json_array_append_new(opens, json_pack("[I, I]", (json_int_t)f->list[i].at_ms,
                                                (json_int_t)f->list[i].number));
-    mta_note_put(txn, TOPIC, conf_dn_key(slice_str(q->dn), key), mta_wall(mta) + KEPT_MS,
-                 json_pack("{s:s, s:o}", "connector", q->dn, "opens", opens));
-    store_commit(&txn, NULL, NULL);
+    mta_note_save(mta, TOPIC, conf_dn_key(slice_str(q->dn), key), mta_wall(mta) + KEPT_MS,
+                  json_pack("{s:s, s:o}", "connector", q->dn, "opens", opens));
 }
 
 void mta_failed_opens_note(struct mta *mta, struct mta_queue *q)
@@ -139,36 +134,29 @@ static void read_opens(struct mta_failed_opens *f, const json_t *opens, int64_t 
 }
 
 /* The note may belong to a connector that has been removed. No queue must be made for that. */
-void mta_failed_opens_inherit(struct mta *mta, struct slice note)
+void mta_failed_opens_inherit(void *mta, int result, json_t *notes)
 {
-    json_t *json = x4_json_parse(note);
-    const char *dn = x4_json_text(json, "connector");
-    struct mta_queue *q =
-        dn && directory_find(mta_directory(mta), dn) ? mta_queue_of(mta, dn) : NULL;
+    (void)result;
+    for (void *it = json_object_iter(notes); it; it = json_object_iter_next(notes, it)) {
+        const json_t *json = json_object_iter_value(it);
+        const char *dn = x4_json_text(json, "connector");
+        struct mta_queue *q =
+            dn && directory_find(mta_directory(mta), dn) ? mta_queue_of(mta, dn) : NULL;
 
-    if (q)
-        read_opens(&q->failed_opens, json_object_get(json, "opens"), mta_wall(mta));
-    json_decref(json);
+        if (q)
+            read_opens(&q->failed_opens, json_object_get(json, "opens"), mta_wall(mta));
+    }
 }
 
 int mta_failed_opens_load(struct mta *mta)
 {
-    return mta_notes_load(mta, TOPIC, mta_failed_opens_inherit);
+    return mta_notes_load(mta, (struct store_note_range){TOPIC}, mta_failed_opens_inherit, mta);
 }
 
-static bool copy_note(void *copy, const struct store_note *note)
+int mta_failed_opens_read(struct store *reader, const char *dn, json_t **notes)
 {
-    buf_slice(copy, note->json);
-    return false;
-}
+    char space[CONF_DN_MAX + 1];
+    const struct slice key = conf_dn_key(slice_str(dn), space);
 
-int mta_failed_opens_read(struct store *reader, const char *dn, struct buf *note)
-{
-    struct store_note_range range = {.topic = TOPIC};
-    char key[CONF_DN_MAX + 1];
-    int error;
-
-    range.first = range.last = conf_dn_key(slice_str(dn), key);
-    error = store_scan_notes(reader, &range, copy_note, note);
-    return error && error != X4_ENOTFOUND ? error : note->error;
+    return mta_notes_scan(reader, (struct store_note_range){TOPIC, key, key}, notes);
 }

@@ -5,8 +5,7 @@
  * start or when a queue moves to this node. */
 #pragma once
 
-#include "base/buf.h"
-
+#include <jansson.h>
 #include <stddef.h>
 #include <stdint.h>
 
@@ -31,7 +30,7 @@ unsigned mta_failed_opens_since(const struct mta_queue *queue, int64_t wall_ms);
  * reading the store. */
 int mta_failed_opens_load(struct mta *mta);
 /* These load the failed opens of one queue that moves to this node. The first runs on a reading
- * thread, and leaves note empty if there is none. The second applies the note. */
-int mta_failed_opens_read(struct store *reader, const char *dn, struct buf *note);
-void mta_failed_opens_inherit(struct mta *mta, struct slice note);
+ * thread, as mta_notes_scan(). The second applies the notes, as an mta_notes_fn. */
+int mta_failed_opens_read(struct store *reader, const char *dn, json_t **notes);
+void mta_failed_opens_inherit(void *mta, int result, json_t *notes);
 void mta_failed_opens_free(struct mta_failed_opens *opens);

@@ -88,9 +88,8 @@ void mta_profile_save(struct mta *mta, struct mta_queue *queue)
     store_commit(&txn, saved, queue);
 }
 
-static void load_note(struct mta *mta, struct slice note)
+static void load_note(struct mta *mta, const json_t *json)
 {
-    json_t *json = x4_json_parse(note);
     const char *dn = x4_json_text(json, "connector");
     struct mta_queue *queue = dn ? mta_queue_of(mta, dn) : NULL;
     struct mta_next_hop hop;
@@ -102,12 +101,17 @@ static void load_note(struct mta *mta, struct slice note)
             hop.extensions == CONF_EXTENSIONS_AUTO)
             LOG_EVENT(mta->log, mta_wall(mta), EVENT_ENCODING_UNPROVED, EV_STR("connector", dn));
     }
-    json_decref(json);
 }
 
 int mta_profile_load(struct mta *mta)
 {
-    return mta_notes_load(mta, TOPIC, load_note);
+    json_t *notes;
+    const int error = mta_notes_scan(mta->store, (struct store_note_range){TOPIC}, &notes);
+
+    for (void *it = json_object_iter(notes); it; it = json_object_iter_next(notes, it))
+        load_note(mta, json_object_iter_value(it));
+    json_decref(notes);
+    return error;
 }
 
 void mta_profile_inherit(struct mta *mta, struct mta_queue *successor,

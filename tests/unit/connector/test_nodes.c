@@ -456,7 +456,7 @@ static void what_was_fetched_before_undoes_neither_a_pause_nor_its_end(void **st
     const struct mta_done done = {.fn = count_success, .ctx = &durable};
 
     (void)state;
-    s->connectors->pauses_stale = true;
+    s->connectors->pauses.is_stale = true;
     pause_refresh(s->connectors);
     connectors_pause(s->connectors, s->connector, pause, done);
     json_decref(pause);

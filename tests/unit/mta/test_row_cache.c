@@ -5,6 +5,7 @@
 
 #include "base/error.h"
 #include "base/limits.h"
+#include "mta/core/notes.h"
 #include "mta/core/state.h"
 #include "mta/spool/row_fetch.h"
 #include "mta/spool/send_clearance.h"
@@ -541,6 +542,38 @@ static void the_mta_may_end_during_a_fetch(void **state)
     assert_null(handle);
 }
 
+static void keep_notes(void *kept, int result, json_t *notes)
+{
+    assert_int_equal(result, X4_OK);
+    assert_null(*(json_t **)kept);
+    *(json_t **)kept = json_incref(notes);
+}
+
+static void notes_are_followed_and_a_damaged_one_is_not_absent(void **state)
+{
+    struct bench *b = *state;
+    const struct slice topic = SLICE_LIT("topic");
+    struct store_txn *txn = store_begin(b->store);
+    struct mta_notes notes = {.is_stale = true};
+    json_t *kept = NULL;
+
+    store_put_note(txn, &(struct store_note){topic, SLICE_LIT("cut"), INT64_MAX, SLICE_LIT("{")});
+    store_commit(&txn, NULL, NULL);
+    mta_note_save(b->mta, topic, SLICE_LIT("whole"), INT64_MAX, json_integer(7));
+    mta_notes_follow(b->mta, topic, keep_notes, &kept, &notes);
+    mta_notes_cancel(&notes);
+    bench_settle(b);
+    assert_null(kept);
+    notes.is_stale = true;
+    for (int i = 0; i < 2; i++) { /* The second time they are not stale. */
+        mta_notes_follow(b->mta, topic, keep_notes, &kept, &notes);
+        bench_settle(b);
+    }
+    assert_true(json_is_null(json_object_get(kept, "cut")));
+    assert_int_equal(x4_json_int(kept, "whole"), 7);
+    json_decref(kept);
+}
+
 int main(void)
 {
 #define T(fn) cmocka_unit_test_setup_teardown(fn, bench_setup, bench_teardown)
@@ -562,6 +595,7 @@ int main(void)
         T(what_is_gone_is_not_found_but_silence_is_an_error),
         T(an_answer_is_bounded_in_octets),
         T(the_mta_may_end_during_a_fetch),
+        T(notes_are_followed_and_a_damaged_one_is_not_absent),
     };
 
     return cmocka_run_group_tests(tests, NULL, NULL);

@@ -45,40 +45,37 @@ static void adopt(struct open_mailbox *m, enum user_setting setting, struct buf 
 
 /* ---- reading --------------------------------------------------------------------------------- */
 
-static int decode(struct slice note, struct buf *value)
+static int decode(const json_t *note, struct buf *value)
 {
-    json_t *json = x4_json_parse(note);
-    const char *text = x4_json_text(json, "value");
+    const char *text = x4_json_text(note, "value");
 
     if (text)
         buf_text(value, text);
     else
         buf_fail(value, X4_EDAMAGED);
-    json_decref(json);
     if (!value->error)
         value->len = base64_read(&(struct base64_reader){0}, buf_view(value), value->p);
     return value->error;
 }
 
-static int take_setting(struct open_mailbox *m, enum user_setting setting, struct store_notes notes)
+static int take_setting(struct open_mailbox *m, enum user_setting setting, json_t *notes)
 {
     char room[USER_SETTING_KEY];
     const struct slice key = key_of(m, setting, room);
+    const json_t *note = json_object_getn(notes, (const char *)key.p, key.len);
     struct buf value;
     int error = X4_OK;
 
     buf_init(&value, BASE64_MAX);
-    for (size_t i = 0; i < notes.count; i++) {
-        if (slice_eq(notes.note[i].key, key))
-            error = decode(notes.note[i].json, &value);
-    }
+    if (note)
+        error = decode(note, &value);
     if (!error && !m->settings[setting].is_newer_than_read)
         adopt(m, setting, &value);
     buf_free(&value);
     return error;
 }
 
-static void settings_read(void *ctx, int result, struct store_notes notes)
+static void settings_read(void *ctx, int result, json_t *notes)
 {
     struct open_mailbox *m = ctx;
 
@@ -104,15 +101,15 @@ static void begin_read(void *ctx)
 
     for (enum user_setting setting = 0; setting < USER_SETTINGS; setting++)
         m->settings[setting].is_newer_than_read = false;
-    if (store_fetch_notes(mta_store(m->users->all->mta), &range, settings_read, m, &m->fetch))
-        settings_read(m, X4_ENOMEM, (struct store_notes){.count = 0});
+    if (mta_notes_fetch(m->users->all->mta, range, settings_read, m, &m->notes))
+        settings_read(m, X4_ENOMEM, NULL);
 }
 
 /* A read that is under way may have missed what the caller wants to see. */
 uint64_t open_mailbox_read(struct open_mailbox *m)
 {
-    m->reads_wanted = m->reads_ended + (m->fetch ? 2 : 1);
-    if (!m->fetch)
+    m->reads_wanted = m->reads_ended + (m->notes.fetch ? 2 : 1);
+    if (!m->notes.fetch)
         m->users->all->io->ops->timer_set(m->timer, 0);
     return m->reads_wanted;
 }
@@ -213,7 +210,7 @@ void open_mailbox_retire(struct open_mailbox *m)
     m->base.object = NULL;
     list_remove(&m->in_bucket);
     store_unwatch_mailbox(&m->watch);
-    store_cancel_note_fetch(&m->fetch);
+    mta_notes_cancel(&m->notes);
     if (m->timer)
         m->users->all->io->ops->timer_free(&m->timer);
 }

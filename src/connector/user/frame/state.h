@@ -7,8 +7,8 @@
 #include "connector/user/frame/frame.h"
 #include "connector/user/frame/hasher.h"
 #include "mta/core/node.h"
+#include "mta/core/notes.h"
 #include "store/mailbox_watch.h"
-#include "store/note_fetch.h"
 
 enum { USER_PORTS_MAX = 8, USER_MAILBOX_BUCKETS = 256 };
 
@@ -65,7 +65,7 @@ struct open_mailbox {
         bool is_newer_than_read; /* We have stored it since the running read began. */
     } settings[USER_SETTINGS];
     struct store_watch watch;
-    struct store_note_fetch *fetch;
+    struct mta_notes notes;
     struct io_timer *timer; /* begins the next read; NULL once the mailbox is retired */
     uint64_t reads_wanted, reads_ended;
     int read_result;

@@ -5,8 +5,8 @@
 #pragma once
 
 #include "mta/accept/inbound.h"
+#include "mta/core/notes.h"
 #include "osi/stack/stack.h"
-#include "store/note_fetch.h"
 
 /* Where a transfer that broke after a confirmed checkpoint can be resumed. */
 struct x400_resume_point {
@@ -48,7 +48,7 @@ struct x400_recovery {
 
 /* The fetch of the stored checkpoints, which serves all connectors at once. */
 struct x400_checkpoint_fetch {
-    struct store_note_fetch *fetch;
+    struct mta_notes notes;
     int64_t not_before; /* the next try, after the store has not answered */
 };
 

@@ -5,7 +5,7 @@
 #include "connector/x400/state/used_tokens.h"
 
 #include "base/error.h"
-#include "store/note_fetch.h"
+#include "mta/core/notes.h"
 
 #include <stdio.h>
 #include <stdlib.h>
@@ -31,7 +31,7 @@ struct x400_spent {
     enum spent_state state;
     char key[KEY_SIZE];
     int64_t until_ms;
-    struct store_note_fetch *fetch;
+    struct mta_notes notes;
     struct x400_spending *spending; /* that waits for the fetch, or NULL */
 };
 
@@ -53,7 +53,7 @@ void x400_used_tokens_free(struct x400_used_tokens **replay)
     if (!*replay)
         return;
     for (size_t i = 0; i < X400_RECENT_TOKENS; i++)
-        store_cancel_note_fetch(&(*replay)->recent[i].fetch);
+        mta_notes_cancel(&(*replay)->recent[i].notes);
     release(*replay);
     *replay = NULL;
 }
@@ -124,21 +124,21 @@ static int remember(struct x400_used_tokens **replay, struct mta *mta,
     return X4_OK;
 }
 
-static void looked_up(void *ctx, int result, struct store_notes notes)
+static void looked_up(void *ctx, int result, json_t *notes)
 {
     struct x400_spent *token = ctx;
     struct x400_spending *spending = token->spending;
 
     if (result)
         token->state = SPENT_NONE;
-    else if (notes.count)
+    else if (json_object_size(notes))
         token->state = SPENT_STORED;
     else
         write_note(token);
     if (!spending)
         return;
     x400_cancel_spending(spending);
-    spending->done(spending->ctx, notes.count ? X4_EEXIST : result);
+    spending->done(spending->ctx, json_object_size(notes) ? X4_EEXIST : result);
 }
 
 int x400_spend_token(struct x400_used_tokens **replay, struct mta *mta,
@@ -151,7 +151,7 @@ int x400_spend_token(struct x400_used_tokens **replay, struct mta *mta,
     if (error)
         return error;
     range.first = range.last = slice_str(token->key);
-    error = store_fetch_notes(mta_store(mta), &range, looked_up, token, &token->fetch);
+    error = mta_notes_fetch(mta, range, looked_up, token, &token->notes);
     if (error)
         return error;
     token->state = SPENT_FETCHING;

@@ -141,24 +141,17 @@ static bool read_point(const struct x400_connector *c, json_t *json, struct x400
 
 void x400_checkpoint_note_put(struct x400_connector *c, const struct x400_resume_point *b)
 {
-    struct store_txn *txn = store_begin(mta_store(c->x->mta));
     char space[KEY];
 
-    if (!txn)
-        return;
-    mta_note_put(txn, TOPIC, key_of(b->item, space), x400_wall(c->x) + DAY_MS, point_json(c, b));
-    store_commit(&txn, NULL, NULL);
+    mta_note_save(c->x->mta, TOPIC, key_of(b->item, space), x400_wall(c->x) + DAY_MS,
+                  point_json(c, b));
 }
 
 void x400_checkpoint_note_delete(struct x400_connector *c, int64_t item)
 {
-    struct store_txn *txn = store_begin(mta_store(c->x->mta));
     char space[KEY];
 
-    if (!txn)
-        return;
-    store_delete_note(txn, TOPIC, key_of(item, space));
-    store_commit(&txn, NULL, NULL);
+    mta_note_delete(c->x->mta, TOPIC, key_of(item, space));
 }
 
 void x400_checkpoint_note_begin(struct x400_assoc *a)
@@ -208,26 +201,24 @@ static bool is_served_by_fetch(const struct x400_connector *c)
     return needs_notes(c) && c->recovery.notes_asked == ownership_number(c);
 }
 
-static void restore(struct x400 *x, const struct store_note *note)
+static void restore(struct x400 *x, json_t *json)
 {
-    json_t *json = x4_json_parse(note->json);
     const char *dn = json_string_value(json_object_get(json, "connector"));
     struct x400_connector *c = dn ? x400_find(x, dn) : NULL;
     struct x400_resume_point b;
 
     if (c && is_served_by_fetch(c) && read_point(c, json, &b))
         x400_resume_point_add(c, &b);
-    json_decref(json);
 }
 
 /* If the store has not answered, it is asked again. After any other error the transfers start anew.
  */
-static void fetched(void *ctx, int result, struct store_notes notes)
+static void fetched(void *ctx, int result, json_t *notes)
 {
     struct x400 *x = ctx;
 
-    for (size_t i = 0; i < notes.count; i++)
-        restore(x, &notes.note[i]);
+    for (void *it = json_object_iter(notes); it; it = json_object_iter_next(notes, it))
+        restore(x, json_object_iter_value(it));
     if (result == X4_EAGAIN)
         x->checkpoint_fetch.not_before = x400_now(x) + AGAIN_MS;
     LIST_FOR(struct x400_connector, c, &x->connectors, link) {
@@ -248,8 +239,8 @@ static void fetch(struct x400 *x)
 
     LIST_FOR(struct x400_connector, c, &x->connectors, link)
         c->recovery.notes_asked = needs_notes(c) ? ownership_number(c) : 0;
-    if (store_fetch_notes(mta_store(x->mta), &all, fetched, x, &x->checkpoint_fetch.fetch))
-        fetched(x, X4_ENOMEM, (struct store_notes){.count = 0});
+    if (mta_notes_fetch(x->mta, all, fetched, x, &x->checkpoint_fetch.notes))
+        fetched(x, X4_ENOMEM, NULL);
 }
 
 bool x400_await_checkpoints(struct x400_connector *c)
@@ -260,7 +251,7 @@ bool x400_await_checkpoints(struct x400_connector *c)
         return false;
     if (x400_now(x) < x->checkpoint_fetch.not_before)
         x->io->ops->timer_set(c->base.timer, x->checkpoint_fetch.not_before - x400_now(x));
-    else if (!x->checkpoint_fetch.fetch)
+    else if (!x->checkpoint_fetch.notes.fetch)
         fetch(x);
     return needs_notes(c);
 }
