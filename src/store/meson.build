@@ -1,7 +1,7 @@
 lib_store = static_library('store',
   'batch.c', 'checksum.c', 'commit_delay.c', 'content_buffer.c', 'fetcher.c', 'inspect.c',
    'mailbox_watch.c', 'numbered.c',
-   'note_fetch.c', 'record.c', 'shared.c', 'sql_template.c', 'store.c', 'stream.c', 'txn.c', 'writer.c',
+   'record.c', 'shared.c', 'sql_template.c', 'store.c', 'stream.c', 'txn.c', 'writer.c',
    'backup/backup.c', 'backup/restore.c', 'backup/sha256sums.c',
    'copy/copy.c', 'copy/table.c',
    'disk/contents.c', 'disk/files.c', 'disk/lock.c',
