@@ -53,9 +53,9 @@ void mta_cancel_follow(struct mta *mta, int64_t id)
 {
     struct mta_item *item = mta_find_item(mta, id);
 
-    if (!item)
+    if (!item && mta->node.ops->item_dropped)
         mta->node.ops->item_dropped(mta, id);
-    else if (item->place != MTA_PLACE_TAKEN)
+    else if (item && item->place != MTA_PLACE_TAKEN)
         mta_item_drop(mta, &item);
 }
 

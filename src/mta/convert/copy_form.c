@@ -32,7 +32,8 @@ void mta_peer_learn(const struct mta_work *w, struct mta_queue *queue)
             !mts_trace_ends_with(mts_apdu_trace(&w->apdu), &mta_identity(w->mta)->gdi);
     }
     mta_profile_save(w->mta, queue);
-    w->mta->node.ops->announce_profile(w->txn, queue);
+    if (w->mta->node.ops->announce_profile)
+        w->mta->node.ops->announce_profile(w->txn, queue);
 }
 
 void mta_peer_forget(struct mta *mta, struct mta_queue *queue)

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Says what this node (one running x400d) may do in its present state, and tells an observer when
  * that state changes. It stalls the work on items when a read finds the store out of reach. It also
- * has the table of operations for a node outside a cluster, most of which do nothing. The table for
+ * has the table of operations for a node outside a cluster. The table for
  * a member of a cluster is in mta/active/node.c. */
 #include "mta/core/node.h"
 
@@ -65,7 +65,7 @@ bool mta_directory_is_current(const struct mta *mta)
 
 int mta_read_result(struct mta *mta, int result)
 {
-    if (!mta->node.ops->is_outage(mta, result))
+    if (!mta->node.ops->is_outage || !mta->node.ops->is_outage(mta, result))
         return result;
     mta->node.is_stalled = true;
     return X4_EBUSY;
@@ -98,19 +98,6 @@ static void nothing(struct mta *mta)
     (void)mta;
 }
 
-static bool is_outage(const struct mta *mta, int result)
-{
-    (void)mta;
-    (void)result;
-    return false;
-}
-
-static void assign_queue(struct mta *mta, struct mta_queue *queue)
-{
-    (void)mta;
-    (void)queue;
-}
-
 static enum mta_maker maker_of(const struct mta *mta, int64_t id)
 {
     (void)mta;
@@ -118,66 +105,12 @@ static enum mta_maker maker_of(const struct mta *mta, int64_t id)
     return MTA_THIS_NODE;
 }
 
-static void announce_items(struct mta *mta, struct store_txn *txn, struct list *items)
-{
-    (void)mta;
-    (void)txn;
-    (void)items;
-}
-
-static void items_committed(struct mta *mta, struct list *items)
-{
-    (void)mta;
-    (void)items;
-}
-
-static void announce_profile(struct store_txn *txn, const struct mta_queue *queue)
-{
-    (void)txn;
-    (void)queue;
-}
-
-static void claim(struct store_txn *txn, struct slice key, int64_t until_ms)
-{
-    (void)txn;
-    (void)key;
-    (void)until_ms;
-}
-
-static void item_dropped(struct mta *mta, int64_t id)
-{
-    (void)mta;
-    (void)id;
-}
-
-static struct mta_item *tombstone_new(struct mta *mta, const struct mta_item *item)
-{
-    (void)mta;
-    (void)item;
-    return NULL;
-}
-
-static void tombstone_free(struct mta *mta, struct mta_item *tombstone)
-{
-    (void)mta;
-    (void)tombstone;
-}
-
 const struct mta_node_ops mta_single_node = {
     .has_lease = always,
     .trusts_clock = always,
-    .is_outage = is_outage,
     .follow_drain = follow_drain,
-    .assign_queue = assign_queue,
     .maker_of = maker_of,
     .hand_over = nothing,
     .has_handed_over = always,
     .leave = nothing,
-    .announce_items = announce_items,
-    .items_committed = items_committed,
-    .announce_profile = announce_profile,
-    .claim = claim,
-    .item_dropped = item_dropped,
-    .tombstone_new = tombstone_new,
-    .tombstone_free = tombstone_free,
 };

@@ -36,14 +36,15 @@ struct mta_node_ops {
     /* May anything expire by the wall clock? Not if the clock has been set and has not been checked
      * since. */
     bool (*trusts_clock)(const struct mta *mta);
-    /* Does this result of a read mean only that the store has to be asked again later? */
+    /* Does this result of a read mean only that the store has to be asked again later? NULL: none
+     * does. */
     bool (*is_outage)(const struct mta *mta, int result);
     /* Brings the state up to date after mta_node_drain(). */
     void (*follow_drain)(struct mta *mta);
 
     /* ---- who serves what ---- */
 
-    /* Sets the ownership of a new queue, which is ours unless this says otherwise. */
+    /* Sets the ownership of a new queue, which is ours if this is NULL. */
     void (*assign_queue)(struct mta *mta, struct mta_queue *queue);
     enum mta_maker (*maker_of)(const struct mta *mta, int64_t id);
     /* The node is about to stop, and begins to give its queues to the others. */
@@ -55,7 +56,7 @@ struct mta_node_ops {
      * records that too, but may be cut short by the loss of the lease or by a second signal. */
     void (*leave)(struct mta *mta);
 
-    /* ---- what the other nodes must learn ---- */
+    /* ---- what the other nodes must learn; NULL on a single node ---- */
 
     /* Notifies the nodes that serve the queues of these new items, which the transaction stores. */
     void (*announce_items)(struct mta *mta, struct store_txn *txn, struct list *items);
@@ -68,7 +69,7 @@ struct mta_node_ops {
     /* Makes the transaction fail if another node has already done the action that the key names. */
     void (*claim)(struct store_txn *txn, struct slice key, int64_t until_ms);
 
-    /* ---- what must not be read back from the store ---- */
+    /* ---- what must not be read back from the store; NULL on a single node ---- */
 
     void (*item_dropped)(struct mta *mta, int64_t id); /* the item is no longer in memory */
     /* A tombstone stands for a sent item until its deletion is durable. It may be NULL. */

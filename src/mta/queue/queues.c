@@ -76,7 +76,8 @@ struct mta_queue *mta_queue_of(struct mta *mta, const char *dn)
     if (!q)
         return NULL;
     mta_queue_init(q);
-    mta->node.ops->assign_queue(mta, q);
+    if (mta->node.ops->assign_queue)
+        mta->node.ops->assign_queue(mta, q);
     q->dn = strdup(dn);
     if (!q->dn) {
         free(q);

@@ -323,7 +323,8 @@ static int record(void *sending, struct store_txn *txn)
     const int64_t until_ms = mta_wall(s->mta) + NOTE_KEPT_MS;
     char key[MTA_RECEIPT_KEY];
 
-    s->mta->node.ops->claim(txn, mta_receipt_key(s->entry, key), until_ms);
+    if (s->mta->node.ops->claim)
+        s->mta->node.ops->claim(txn, mta_receipt_key(s->entry, key), until_ms);
     mta_track(s->mta, txn, s->subject, "notified", json_incref(s->details));
     if (s->rule_row)
         store_delete_delivery(txn, s->rule_row, s->object_id);

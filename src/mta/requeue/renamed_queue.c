@@ -90,7 +90,8 @@ static int move_item(struct mta *mta, struct mta_item *item, struct mta_queue *t
     list_init(&p->link);
     list_init(&p->items);
     list_push_back(&p->items, &moved->in_place);
-    mta->node.ops->announce_items(mta, txn, &p->items);
+    if (mta->node.ops->announce_items)
+        mta->node.ops->announce_items(mta, txn, &p->items);
     store_commit(&txn, mta_pending_committed, p);
     return X4_OK;
 }

@@ -20,7 +20,8 @@ struct gone {
 
 static void gone_free(struct gone *g)
 {
-    g->mta->node.ops->tombstone_free(g->mta, g->tombstone);
+    if (g->mta->node.ops->tombstone_free)
+        g->mta->node.ops->tombstone_free(g->mta, g->tombstone);
     free(g);
 }
 
@@ -56,7 +57,8 @@ void mta_delete_sent(struct mta *mta, const struct mta_item *item, struct store_
     }
     *g = (struct gone){.mta = mta, .item_id = item->id, .object_id = item->object_id};
     list_init(&g->link);
-    g->tombstone = mta->node.ops->tombstone_new(mta, item);
+    if (mta->node.ops->tombstone_new)
+        g->tombstone = mta->node.ops->tombstone_new(mta, item);
     store_set_lazy(*txn);
     store_commit(txn, committed, g);
 }

@@ -77,8 +77,9 @@ static int hold(struct mta_work *w, const struct store_delivery *row, struct mta
     mta_enqueue_put_item(w, item, recipients, WHY_HELD);
     store_delete_delivery(w->txn, row->id, row->object_id);
     snprintf(key, sizeof(key), "unread %" PRId64, row->id);
-    w->mta->node.ops->claim(w->txn, slice_str(key),
-                            mta_wall(w->mta) + w->mta->settings->duplicate_ms);
+    if (w->mta->node.ops->claim)
+        w->mta->node.ops->claim(w->txn, slice_str(key),
+                                mta_wall(w->mta) + w->mta->settings->duplicate_ms);
     MTA_WORK_EVENT(w, EVENT_KEPT_COPY_HELD, EV_STR("mts-id", w->mts_id),
                    EV_STR("connector", queue->dn));
     return w->error;

@@ -107,7 +107,8 @@ void mta_item_drop(struct mta *mta, struct mta_item **item)
     list_remove(&(*item)->by_age);
     mta_queue_remove(*item);
     mta_table_remove(&mta->queues->items, *item);
-    mta->node.ops->item_dropped(mta, (*item)->id);
+    if (mta->node.ops->item_dropped)
+        mta->node.ops->item_dropped(mta, (*item)->id);
     mta_item_free(*item);
     *item = NULL;
     if (held_up_others)

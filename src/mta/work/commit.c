@@ -78,7 +78,8 @@ void mta_pending_committed(void *ctx, int result)
     if (result == X4_EMISSING && p->partial && p->mta->node.ops->shares_partials)
         result = X4_EBUSY; /* the peer has resumed it at another node */
     list_remove(&p->link);
-    p->mta->node.ops->items_committed(p->mta, &p->items);
+    if (p->mta->node.ops->items_committed)
+        p->mta->node.ops->items_committed(p->mta, &p->items);
     if (p->decision && settle_decision(p, result))
         return;
     if (result == X4_EEXIST) /* the peer must send again */
@@ -127,6 +128,7 @@ void mta_work_commit(struct mta_work *w, struct mta_pending *p)
     list_init(&p->items);
     list_move_all(&p->items, &w->items);
     list_init(&p->link);
-    w->mta->node.ops->announce_items(w->mta, w->txn, &p->items);
+    if (w->mta->node.ops->announce_items)
+        w->mta->node.ops->announce_items(w->mta, w->txn, &p->items);
     store_commit(&w->txn, mta_pending_committed, p);
 }
