@@ -41,7 +41,7 @@ static void test_conditions(struct mta_lookups *lookups, const struct conf_objec
         v->delivered = v->keeps = true;
 }
 
-int mailbox_screen(void *ctx, const void *mailbox, struct mta_senders senders,
+int mailbox_screen(void *ctx, const struct conf_object *mailbox, struct mta_senders senders,
                    struct mta_lookups *lookups, struct mta_verdict *v)
 {
     const enum mta_permission permission = mta_permission(ctx, mailbox, senders);

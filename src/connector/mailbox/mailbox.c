@@ -24,7 +24,7 @@ static int key_of(const struct or_address *address, struct buf *out, const char 
     return error == X4_ENOMEM ? error : X4_OK;
 }
 
-static int find(void *ctx, const struct or_address *address, const void **mailbox)
+static int find(void *ctx, const struct or_address *address, const struct conf_object **mailbox)
 {
     const struct mta *mta = ctx;
     const char *key;
@@ -39,7 +39,7 @@ static int find(void *ctx, const struct or_address *address, const void **mailbo
     return error;
 }
 
-static const void *find_dn(void *ctx, const char *dn)
+static const struct conf_object *find_dn(void *ctx, const char *dn)
 {
     const struct mta *mta = ctx;
     const struct conf_object *o = directory_find(mta_directory(mta), dn);
@@ -64,12 +64,6 @@ static int find_near(void *ctx, const struct or_address *address, const struct c
     *near = key ? directory_find_unit(mta_directory(mta), key) : NULL;
     buf_free(&text);
     return error;
-}
-
-static const char *dn_of(void *ctx, const void *mailbox)
-{
-    (void)ctx;
-    return ((const struct conf_object *)mailbox)->dn;
 }
 
 static uint64_t length_of(const struct mta_delivery *d)
@@ -112,11 +106,10 @@ static enum mts_type_of_user type_of_user(const struct conf_object *o)
     return access == CONF_ACCESS_P7 || access == CONF_ACCESS_BOTH ? MTS_USER_MS : MTS_USER_PRIVATE;
 }
 
-static void deliver(void *ctx, const void *mailbox, const struct mta_delivery *d,
+static void deliver(void *ctx, const struct conf_object *o, const struct mta_delivery *d,
                     struct mta_verdict *v)
 {
     struct mta *mta = ctx;
-    const struct conf_object *o = mailbox;
     uint64_t limit = (uint64_t)conf_int(o, "message-size-limit") * KIB;
     bool report = mts_apdu_envelope(d->apdu) == NULL;
     const uint8_t index[STORE_RECIPIENT_OCTETS] = {
@@ -147,8 +140,7 @@ static int start(void *state, struct connectors *all)
                                     .find_dn = find_dn,
                                     .find_near = find_near,
                                     .screen = mailbox_screen,
-                                    .deliver = deliver,
-                                    .dn = dn_of};
+                                    .deliver = deliver};
 
     (void)state;
     mta_set_local(all->mta, &local);

@@ -8,5 +8,5 @@
 extern const struct connector_kind mailbox_kind;
 
 /* For struct mta_local: does the mailbox accept a message now, and if not, does a deputy get it? */
-int mailbox_screen(void *ctx, const void *mailbox, struct mta_senders senders,
+int mailbox_screen(void *ctx, const struct conf_object *mailbox, struct mta_senders senders,
                    struct mta_lookups *lookups, struct mta_verdict *verdict);

@@ -46,20 +46,18 @@ struct mta_verdict {
 /* Local recipients (connector/mailbox). */
 struct mta_local {
     void *ctx;
-    /* Finds the mailbox of an address; *mailbox is opaque, or NULL. X4_OK, X4_ENOMEM. */
-    int (*find)(void *ctx, const struct or_address *address, const void **mailbox);
+    /* Finds the mailbox of an address, or sets *mailbox to NULL. X4_OK, X4_ENOMEM. */
+    int (*find)(void *ctx, const struct or_address *address, const struct conf_object **mailbox);
     /* The mailbox with this DN, or NULL. */
-    const void *(*find_dn)(void *ctx, const char *dn);
+    const struct conf_object *(*find_dn)(void *ctx, const char *dn);
     /* Would the mailbox accept a message or probe now? */
-    int (*screen)(void *ctx, const void *mailbox, struct mta_senders senders,
+    int (*screen)(void *ctx, const struct conf_object *mailbox, struct mta_senders senders,
                   struct mta_lookups *lookups, struct mta_verdict *verdict);
-    void (*deliver)(void *ctx, const void *mailbox, const struct mta_delivery *delivery,
-                    struct mta_verdict *verdict);
+    void (*deliver)(void *ctx, const struct conf_object *mailbox,
+                    const struct mta_delivery *delivery, struct mta_verdict *verdict);
     /* Finds a local recipient with the same domain, organization and units, or sets *near to NULL.
      * X4_OK, X4_ENOMEM. */
     int (*find_near)(void *ctx, const struct or_address *address, const struct conf_object **near);
-    /* The mailbox's DN. */
-    const char *(*dn)(void *ctx, const void *mailbox);
 };
 
 void mta_set_local(struct mta *mta, const struct mta_local *local);

@@ -259,10 +259,11 @@ static bool lacks_conversion(const struct mta_work *w, uint32_t i)
 
 /* Returns true if the mailbox has got the message now. If it cannot take the message, *v says why.
  * If it has had it before, *v is left alone. */
-static bool try_delivery(struct mta_work *w, uint32_t i, const void *mailbox, struct mta_verdict *v)
+static bool try_delivery(struct mta_work *w, uint32_t i, const struct conf_object *mailbox,
+                         struct mta_verdict *v)
 {
     const struct mta_local *local = &w->mta->local;
-    const char *dn = local->dn(local->ctx, mailbox);
+    const char *dn = mailbox->dn;
     const struct mta_delivery d = mta_work_delivery(w, i);
 
     if (demands_too_much(w, &mta_work_abridged(w)->extensions, MTS_ROLE_DELIVERY) ||
@@ -291,14 +292,13 @@ static bool try_delivery(struct mta_work *w, uint32_t i, const void *mailbox, st
 }
 
 /* What a mailbox with deliver-to-both cannot keep goes to its deputy alone. */
-static void deliver(struct mta_work *w, uint32_t i, const void *mailbox,
+static void deliver(struct mta_work *w, uint32_t i, const struct conf_object *mailbox,
                     const struct mta_verdict *screened)
 {
-    const struct mta_local *local = &w->mta->local;
     struct mta_verdict v = {.delivered = true};
 
     if (try_delivery(w, i, mailbox, &v) && screened->keeps && w->kind == STORE_MESSAGE) {
-        mta_dedup_note_kept(w, i, local->dn(local->ctx, mailbox));
+        mta_dedup_note_kept(w, i, mailbox->dn);
         mta_redirect_copy(w, i, screened->deputy);
     } else if (!v.delivered) {
         v.deputy = screened->deputy;
@@ -307,10 +307,10 @@ static void deliver(struct mta_work *w, uint32_t i, const void *mailbox,
 }
 
 /* A deputy comes before the tests of a delivery, which its MTA may pass. */
-static void to_mailbox(struct mta_work *w, uint32_t i, const void *mailbox)
+static void to_mailbox(struct mta_work *w, uint32_t i, const struct conf_object *mailbox)
 {
     const struct mta_local *local = &w->mta->local;
-    const char *dn = local->dn(local->ctx, mailbox);
+    const char *dn = mailbox->dn;
     struct mta_verdict v;
     const int error =
         local->screen(local->ctx, mailbox, mta_work_senders(w), mta_work_lookups(w), &v);
@@ -385,7 +385,8 @@ static void refuse_malformed(struct mta_work *w, uint32_t i)
 
 /* Whoever asks for no report would never learn that the address is gone. Receipts are such mail,
  * and answer a message that has left under that address. */
-static const void *mailbox_for_receipt(struct mta_work *w, const struct mts_recipient *r)
+static const struct conf_object *mailbox_for_receipt(struct mta_work *w,
+                                                     const struct mts_recipient *r)
 {
     const struct mta_local *local = &w->mta->local;
     struct mta_former_holder holder = {.object = NULL};
@@ -417,7 +418,7 @@ static bool to_contact(struct mta_work *w, uint32_t i)
 void mta_decide_recipient(struct mta_work *w, uint32_t i)
 {
     const struct mts_recipient *r = mta_work_fields(w, i);
-    const void *mailbox;
+    const struct conf_object *mailbox;
     struct mta_route choice;
 
     if (r->unread) {

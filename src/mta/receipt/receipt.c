@@ -122,10 +122,10 @@ static int has_reached(const struct notification *o, bool *reached)
 {
     const struct mta_receipt_facts *f = o->facts;
     const struct mta_local *local = &o->mta->local;
-    const void *mailbox;
+    const struct conf_object *mailbox;
     const int error = local->find(local->ctx, &f->recipient->name.address, &mailbox);
 
-    *reached = !error && mailbox && conf_dn_equal(local->dn(local->ctx, mailbox), f->entry.mailbox);
+    *reached = !error && mailbox && conf_dn_equal(mailbox->dn, f->entry.mailbox);
     *reached |= f->former_holder && conf_dn_equal(f->former_holder, f->entry.mailbox) &&
                 directory_find(mta_directory(o->mta), f->former_holder);
     return error;

@@ -8,7 +8,7 @@ void mta_dead_letter(struct mta_work *w, uint32_t recipient, const char *detail)
 {
     const struct mta_local *local = &w->mta->local;
     const char *dn = w->mta->settings->dead_letters;
-    const void *mailbox = dn ? local->find_dn(local->ctx, dn) : NULL;
+    const struct conf_object *mailbox = dn ? local->find_dn(local->ctx, dn) : NULL;
     struct mta_delivery d = mta_work_delivery(w, recipient);
     struct mta_verdict v = {.delivered = false};
 
@@ -22,10 +22,9 @@ void mta_dead_letter(struct mta_work *w, uint32_t recipient, const char *detail)
     w->deliveries++;
     w->is_retained = true;
     w->root->counters->dead_letters++;
-    mta_track_work(
-        w, "dead-letter",
-        json_pack("{s:s, s:s}", "mailbox", local->dn(local->ctx, mailbox), "why", detail));
+    mta_track_work(w, "dead-letter",
+                   json_pack("{s:s, s:s}", "mailbox", mailbox->dn, "why", detail));
     MTA_WORK_EVENT(w, EVENT_DEAD_LETTER, EV_STR("mts-id", w->mts_id),
-                   EV_STR("kind", mta_kind_name(w->kind)),
-                   EV_STR("mailbox", local->dn(local->ctx, mailbox)), EV_STR("detail", detail));
+                   EV_STR("kind", mta_kind_name(w->kind)), EV_STR("mailbox", mailbox->dn),
+                   EV_STR("detail", detail));
 }

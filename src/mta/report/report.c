@@ -62,7 +62,7 @@ static void absorb(struct mta_work *w, const char *why)
 
 /* Delivers the report to a mailbox of ours, unless the originator wants none (R4.2b, R4.2c). False:
  * the mailbox does not accept it. */
-static bool to_originator(struct mta_work *w, const void *mailbox)
+static bool to_originator(struct mta_work *w, const struct conf_object *mailbox)
 {
     const struct mta_local *local = &w->mta->local;
     const struct mta_delivery d = mta_work_delivery(w, 0);
@@ -80,11 +80,9 @@ static bool to_originator(struct mta_work *w, const void *mailbox)
         return false;
     }
     w->deliveries++;
-    mta_track_work(w, "report-delivered",
-                   json_pack("{s:s}", "mailbox", local->dn(local->ctx, mailbox)));
+    mta_track_work(w, "report-delivered", json_pack("{s:s}", "mailbox", mailbox->dn));
     MTA_WORK_EVENT(w, EVENT_DELIVERY_REPORTED, EV_STR("mts-id", w->mts_id),
-                   EV_STR("subject-mts-id", mta_report_subject(w)),
-                   EV_STR("mailbox", local->dn(local->ctx, mailbox)));
+                   EV_STR("subject-mts-id", mta_report_subject(w)), EV_STR("mailbox", mailbox->dn));
     return true;
 }
 
@@ -102,7 +100,7 @@ static bool deliver_or_route(struct mta_work *w)
 {
     const struct mta_local *local = &w->mta->local;
     const struct or_name *to = &w->apdu.report.envelope.destination;
-    const void *mailbox = mta_work_mailbox(w, &to->address);
+    const struct conf_object *mailbox = mta_work_mailbox(w, &to->address);
     const struct conf_object *list = mailbox ? NULL : mta_work_list(w, to);
     const struct mta_route choice =
         mailbox || list ? (struct mta_route){.queue = NULL} : mta_route_recipient(w, 0, "");

@@ -7,15 +7,14 @@
 
 void mta_archive_submission(struct mta_work *w, const char *user)
 {
-    const struct mta_local *local = &w->mta->local;
-    const void *mailbox;
+    const struct conf_object *mailbox;
     json_t *label;
 
     if (!w->mta->settings->archive || w->kind != STORE_MESSAGE)
         return;
     mailbox = mta_work_mailbox(w, &mta_work_envelope(w)->originator.address);
     label = json_pack("{s:s, s:s*, s:o*}", "direction", "sent", "mailbox",
-                      mailbox ? local->dn(local->ctx, mailbox) : NULL, "user", json_string(user));
+                      mailbox ? mailbox->dn : NULL, "user", json_string(user));
     if (mta_system_mailbox_put(w->mta, w->txn,
                                (struct mta_system_entry){MTA_ARCHIVE, w->object_id, label}))
         w->error = X4_ENOMEM;

@@ -103,7 +103,7 @@ static bool is_from_position(struct arrival *a, const struct or_name *name)
     struct mta_party position;
 
     while (a->hop.trace != MTA_TRACE_EXTERNAL && (o = directory_next(d, CONF_AFTN_GATEWAY, o))) {
-        const void *mailbox = mta_work_mailbox(a->work, &name->address);
+        const struct conf_object *mailbox = mta_work_mailbox(a->work, &name->address);
         const struct conf_object *own = own_connector(a, o);
 
         if ((!own || is_same_peer(a, own)) &&

@@ -21,12 +21,12 @@ static const char *destination(struct mta_work *w, struct mta_settings *settings
 {
     struct mta *mta = w->mta;
     struct mta_settings *in_force = mta->settings;
-    const void *mailbox;
+    const struct conf_object *mailbox;
     const char *dn;
 
     mta->settings = settings;
     mailbox = mta_work_mailbox(w, query->to);
-    dn = mailbox ? mta->local.dn(mta->local.ctx, mailbox) : mta_suppose_route(mta, query);
+    dn = mailbox ? mailbox->dn : mta_suppose_route(mta, query);
     mta->settings = in_force;
     return dn ? dn : "";
 }

@@ -311,7 +311,7 @@ int mta_route_explain(struct mta *mta, const struct mta_route_question *q, struc
                   .content_len = q->content_len,
                   .choices = q->choices},
     };
-    const void *mailbox;
+    const struct conf_object *mailbox;
     struct route_matches matching;
     int error = mta->local.find(mta->local.ctx, q->to, &mailbox);
 
@@ -325,7 +325,7 @@ int mta_route_explain(struct mta *mta, const struct mta_route_question *q, struc
     e.best = e.unassigned ? (struct mta_hop_candidate){.why = MTA_ROUTE_NOT_SHARED}
                           : mta_best_candidate(mta, &matching, &e.query, arena);
     if (mailbox)
-        out->mailbox = mta->local.dn(mta->local.ctx, mailbox);
+        out->mailbox = mailbox->dn;
     else if (!e.best.queue)
         out->no_route = explain_no_route(&e, e.best.why);
     out->is_unknown = out->no_route && e.best.why <= MTA_ROUTE_BACK;

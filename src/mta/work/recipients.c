@@ -138,9 +138,9 @@ const struct conf_object *mta_work_list(struct mta_work *w, const struct or_name
     return mta_party_is_list(&party) ? party.object : NULL;
 }
 
-const void *mta_work_mailbox(struct mta_work *w, const struct or_address *address)
+const struct conf_object *mta_work_mailbox(struct mta_work *w, const struct or_address *address)
 {
-    const void *mailbox;
+    const struct conf_object *mailbox;
     int error = w->mta->local.find(w->mta->local.ctx, address, &mailbox);
 
     if (error)

@@ -25,7 +25,7 @@ struct mta_party mta_work_party(struct mta_work *work, const struct or_name *nam
 /* The list of that name, or NULL. */
 const struct conf_object *mta_work_list(struct mta_work *work, const struct or_name *name);
 /* The mailbox of an address, or NULL. If memory is short, work->error is set. */
-const void *mta_work_mailbox(struct mta_work *work, const struct or_address *address);
+const struct conf_object *mta_work_mailbox(struct mta_work *work, const struct or_address *address);
 
 /* Originator and recipients of an item: addresses as text, in the arena; "-": unknown. */
 struct mta_correspondents {

@@ -19,7 +19,7 @@ static int identify(struct user_connection *c)
     struct binding *b = c->binding;
     const struct mta_local *local = mta_local(c->base.mta);
     struct guess guess = {SLICE_LIT(""), b->password, &c->peer, b->began_at};
-    const void *mailbox = NULL;
+    const struct conf_object *mailbox = NULL;
     struct buf key;
     int error;
 

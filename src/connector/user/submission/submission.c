@@ -140,11 +140,11 @@ static int check_originator(const struct user_assoc *a, const struct or_name *or
                             struct arena *arena, struct p3_refusal *out)
 {
     const struct mta_local *local = mta_local(a->mta);
-    const void *mailbox;
+    const struct conf_object *mailbox;
     const int error = local->find(local->ctx, &originator->address, &mailbox);
     struct buf why;
 
-    if (error || (mailbox && strcmp(local->dn(local->ctx, mailbox), a->mailbox->dn) == 0))
+    if (error || (mailbox && strcmp(mailbox->dn, a->mailbox->dn) == 0))
         return error;
     buf_init(&why, LIMIT_ORADDR_TEXT);
     buf_text(&why, "the originator is no address of this mailbox: ");
