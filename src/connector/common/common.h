@@ -68,7 +68,16 @@ bool connector_figures(const struct mta_queue *queue, struct connector_figures *
 json_t *connectors_show(const struct connectors *all, const char *dn);
 /* Those with other MTAs. This includes connections that have not bound yet. */
 unsigned connectors_association_count(const struct connectors *all);
-json_t *connectors_associations(const struct connectors *all);
+
+enum connector_list {
+    CONNECTOR_ASSOCIATIONS, /* each an Association of the API */
+    CONNECTOR_PINGS,        /* the tests that are under way, each a PingProgress */
+    /* The kinds' own metrics, each {name, help, label, values: {value of the label: number}}. The
+       name of a counter ends in _total. */
+    CONNECTOR_METRICS,
+    CONNECTOR_LISTS
+};
+json_t *connectors_list(const struct connectors *all, enum connector_list which);
 
 /* The user agents at this node. */
 struct connector_users {
@@ -79,9 +88,6 @@ struct connector_users {
 struct connector_users connectors_count_users(const struct connectors *all);
 /* Those who are bound, each a BoundUser of the API. mailbox is a DN, or NULL for all. */
 json_t *connectors_users(const struct connectors *all, const char *mailbox);
-/* The kinds' own metrics, as [{name, help, label, values: {value of the label: number}}]. The name
- * of a counter ends in _total. */
-json_t *connectors_metrics(const struct connectors *all);
 /* The connections of MTAs and users together. */
 unsigned connectors_connection_count(const struct connectors *all);
 
@@ -115,8 +121,6 @@ struct connector_ping {
 };
 /* X4_EINVAL: host or port is wrong. X4_EUNSUPP: the connector's kind has no test. X4_ENOMEM. */
 int connectors_ping(struct connectors *all, const struct connector_ping *ping);
-/* The tests that are under way, each a PingProgress of the API. */
-json_t *connectors_pings(const struct connectors *all);
 
 /* ---- pauses (pause.c) ------------------------------------------------------------------------ */
 

@@ -79,13 +79,10 @@ struct connector_kind {
      * default each connector gets a connector_kick(). */
     void (*node_changed)(void *state);
     unsigned (*association_count)(const void *state);
-    /* These append Associations and PingProgresses of the API. */
-    void (*list_associations)(const void *state, json_t *list);
-    void (*list_pings)(const void *state, json_t *list);
-    /* These add to the results of connectors_count_users(), _users() and _metrics(). */
+    /* These add to the results of connectors_list(), _count_users() and _users(). */
+    void (*list[CONNECTOR_LISTS])(const void *state, json_t *list);
     void (*count_users)(const void *state, struct connector_users *count);
     void (*list_users)(const void *state, const char *mailbox, json_t *list);
-    void (*list_metrics)(const void *state, json_t *list);
     /* See connectors_ping(). A test of a bare host goes to the first kind that has this. */
     int (*ping)(void *state, const struct connector_ping *ping);
 

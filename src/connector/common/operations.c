@@ -63,13 +63,13 @@ unsigned connectors_association_count(const struct connectors *all)
     return count;
 }
 
-json_t *connectors_associations(const struct connectors *all)
+json_t *connectors_list(const struct connectors *all, enum connector_list which)
 {
     json_t *list = json_array();
 
     CONNECTORS_EACH_KIND(k, all) {
-        if (k->kind->list_associations)
-            k->kind->list_associations(k->state, list);
+        if (k->kind->list[which])
+            k->kind->list[which](k->state, list);
     }
     return list;
 }
@@ -92,17 +92,6 @@ json_t *connectors_users(const struct connectors *all, const char *mailbox)
     CONNECTORS_EACH_KIND(k, all) {
         if (k->kind->list_users)
             k->kind->list_users(k->state, mailbox, list);
-    }
-    return list;
-}
-
-json_t *connectors_metrics(const struct connectors *all)
-{
-    json_t *list = json_array();
-
-    CONNECTORS_EACH_KIND(k, all) {
-        if (k->kind->list_metrics)
-            k->kind->list_metrics(k->state, list);
     }
     return list;
 }
@@ -172,15 +161,4 @@ int connectors_ping(struct connectors *all, const struct connector_ping *ping)
             return k->kind->ping(k->state, ping);
     }
     return names_kind ? X4_EUNSUPP : X4_ENOTFOUND;
-}
-
-json_t *connectors_pings(const struct connectors *all)
-{
-    json_t *list = json_array();
-
-    CONNECTORS_EACH_KIND(k, all) {
-        if (k->kind->list_pings)
-            k->kind->list_pings(k->state, list);
-    }
-    return list;
 }

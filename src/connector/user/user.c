@@ -256,7 +256,7 @@ const struct connector_kind user_kind = {
     .node_changed = node_changed,
     .count_users = count_users,
     .list_users = list_users,
-    .list_metrics = list_metrics,
+    .list[CONNECTOR_METRICS] = list_metrics,
     .incoming = incoming,
     .stack_removed = stack_removed,
 };

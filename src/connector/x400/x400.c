@@ -191,8 +191,8 @@ const struct connector_kind x400_kind = {
     .drain = drain,
     .node_changed = x400_node_changed,
     .association_count = association_count,
-    .list_associations = x400_list_associations,
-    .list_pings = x400_list_pings,
+    .list[CONNECTOR_ASSOCIATIONS] = x400_list_associations,
+    .list[CONNECTOR_PINGS] = x400_list_pings,
     .ping = x400_ping,
 
     .incoming = x400_assoc_incoming,

@@ -134,7 +134,8 @@ void control_users(void *ctx, const struct admin_query *query, struct admin_repl
 void control_associations(void *ctx, const struct admin_query *query, struct admin_reply *reply)
 {
     (void)query;
-    admin_reply_json(reply, connectors_associations(((struct control *)ctx)->p.connectors));
+    admin_reply_json(
+        reply, connectors_list(((struct control *)ctx)->p.connectors, CONNECTOR_ASSOCIATIONS));
 }
 
 static void answer(void *ctx, json_t *result)
@@ -167,7 +168,7 @@ void control_pings(void *ctx, const struct admin_query *query, struct admin_repl
     const struct control *c = ctx;
 
     (void)query;
-    admin_reply_json(reply, connectors_pings(c->p.connectors));
+    admin_reply_json(reply, connectors_list(c->p.connectors, CONNECTOR_PINGS));
 }
 
 void control_host_names(void *ctx, const struct admin_query *query, struct admin_reply *reply)

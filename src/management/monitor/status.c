@@ -286,7 +286,7 @@ static void call_metrics(struct control *c, struct admin_metrics *out)
 
 static void kind_metrics(const struct control *c, struct admin_metrics *out)
 {
-    json_t *metrics = connectors_metrics(c->p.connectors), *metric, *number;
+    json_t *metrics = connectors_list(c->p.connectors, CONNECTOR_METRICS), *metric, *number;
     const char *value;
     size_t i;
 

@@ -377,7 +377,7 @@ size_t site_reports(const struct site *s)
 
 size_t site_associations(const struct site *s)
 {
-    json_t *all = connectors_associations(s->connectors);
+    json_t *all = connectors_list(s->connectors, CONNECTOR_ASSOCIATIONS);
     size_t n = json_array_size(all);
 
     json_decref(all);

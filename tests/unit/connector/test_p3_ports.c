@@ -432,7 +432,7 @@ static void an_urgent_message_passes_a_backlog_of_several_portions(void **state)
 
 static void a_full_table_of_failures_forgets_the_oldest(void **state)
 {
-    struct delivery_failures all = {.sorted.len = 0};
+    struct delivery_failures all = {.by_entry = NULL};
 
     (void)state;
     for (int64_t i = 1; i <= DELIVERY_FAILURES_MAX; i++)

@@ -3,7 +3,7 @@
  * crashes at one message would otherwise never get those behind it. */
 #pragma once
 
-#include "base/buf.h"
+#include "base/json.h"
 
 /* Beyond so many entries, the one that has not failed for the longest time is forgotten. */
 enum { DELIVERY_FAILURES_MAX = 65536 };
@@ -16,11 +16,11 @@ struct delivery_failure {
 
 /* It begins as zeros. */
 struct delivery_failures {
-    struct buf sorted; /* struct delivery_failure each, by entry */
+    json_t *by_entry; /* [failed_at, attempts] each, the oldest failure first; or NULL */
 };
 
 /* An entry that is not known has had no attempts. */
 struct delivery_failure delivery_failures_get(const struct delivery_failures *all, int64_t entry);
-/* Without memory the failure is not counted. */
+/* Without memory the failures of this entry are forgotten. */
 void delivery_failures_put(struct delivery_failures *all, struct delivery_failure failure);
 void delivery_failures_free(void *delivery_failures);
