@@ -71,7 +71,7 @@ void mta_housekeeping(void *ctx)
     mta->housekeeping_at = 0;
     complete_failed(mta);
     mta_retry_deletes(mta);
-    mta_damage_review(mta);
+    mta_damage_review(mta, MTA_NO_CALLBACK);
     if (mta->loop_cache->second != now / SECOND_MS)
         mta_loop_cache_free(mta->loop_cache);
     mta_envelope_cache_forget(&mta->spool->envelopes, mta_now(mta) - MTA_HOUSEKEEPING_MS);

@@ -51,7 +51,7 @@ bool sim_is_quiet(const struct sim_world *w)
 
         if (!n->running || store_pending(n->store) ||
             !list_empty(&n->mta->send->unfinished_deletes) ||
-            !list_empty(&n->mta->spool->rows.requests) || n->mta->spool->damage.is_in_review ||
+            !list_empty(&n->mta->spool->rows.requests) || n->mta->spool->damage.reviews ||
             w->place[i].restore_at >= 0)
             return false;
         for (struct mta_queue *q = mta_next_queue(n->mta, NULL); q; q = mta_next_queue(n->mta, q)) {

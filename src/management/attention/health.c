@@ -17,24 +17,13 @@ static void reply_status(struct control *c, struct admin_reply *reply)
 
 /* Whoever has just deleted the last damaged message expects the problem to be gone. So while damage
  * is known, the status first checks whether it is still there. */
-struct status_request {
-    struct task task;
-    struct mta_damage_review review;
-};
-
-static int review_damage(struct store *reader, void *ctx)
-{
-    return mta_damage_read(reader, &((struct status_request *)ctx)->review);
-}
-
 static void reply_after_review(void *ctx, int result)
 {
-    struct status_request *r = ctx;
+    struct task *t = ctx;
 
     (void)result; /* Without an answer the problem stays as it is. */
-    mta_damage_end_review(r->task.c->p.mta, &r->review);
-    reply_status(r->task.c, r->task.reply);
-    task_free(r);
+    reply_status(t->c, t->reply);
+    task_free(t);
 }
 
 /* The status never waits for a shared database, which may be unreachable. So in a cluster the check
@@ -43,15 +32,15 @@ void control_status(void *ctx, const struct admin_query *query, struct admin_rep
 {
     struct control *c = ctx;
     const bool waits = mta_damage_remains(c->p.mta) && !c->cluster_view;
-    struct status_request *r = waits ? task_new(c, NULL, sizeof(*r), NULL) : NULL;
+    struct task *t = waits ? task_new(c, NULL, sizeof(*t), NULL) : NULL;
 
     (void)query;
-    if (!r) {
-        mta_damage_review(c->p.mta);
+    if (!t) {
+        mta_damage_review(c->p.mta, MTA_NO_CALLBACK);
         reply_status(c, reply);
         return;
     }
-    r->task.reply = reply; /* Set only now, so that task_new() cannot send an error reply. */
-    mta_damage_begin_review(c->p.mta, &r->review);
-    task_try_read(r, review_damage, reply_after_review);
+    t->reply = reply; /* Set only now, so that task_new() cannot send an error reply. */
+    if (!mta_damage_review(c->p.mta, (struct mta_done){reply_after_review, t}))
+        reply_after_review(t, X4_ENOMEM);
 }

@@ -161,10 +161,20 @@ bool mta_damage_remains(const struct mta *mta)
     return false;
 }
 
+struct review {
+    struct store_fetch fetch;
+    struct mta *mta;
+    struct mta_done done;
+    int64_t object_ids[STORE_TRUNCATED_NAMED];
+    size_t gone; /* how many of the first ids are no longer in the store */
+};
+
 /* The warning stays as long as one object is left, so the search ends at the first that is still
  * there. */
-int mta_damage_read(struct store *reader, struct mta_damage_review *review)
+static int read_for_review(struct store *reader, void *ctx)
 {
+    struct review *review = ctx;
+
     for (review->gone = 0; review->gone < STORE_TRUNCATED_NAMED; review->gone++) {
         const int64_t id = review->object_ids[review->gone];
         size_t got;
@@ -176,50 +186,31 @@ int mta_damage_read(struct store *reader, struct mta_damage_review *review)
     return X4_OK;
 }
 
-void mta_damage_begin_review(const struct mta *mta, struct mta_damage_review *out)
-{
-    memcpy(out->object_ids, mta->spool->damage.object_ids, sizeof(out->object_ids));
-    out->gone = 0;
-}
-
-void mta_damage_end_review(struct mta *mta, const struct mta_damage_review *review)
-{
-    for (size_t i = 0; i < review->gone; i++) {
-        if (mta->spool->damage.object_ids[i] == review->object_ids[i])
-            mta->spool->damage.object_ids[i] = 0;
-    }
-}
-
-struct review {
-    struct store_fetch fetch;
-    struct mta *mta;
-    struct mta_damage_review objects;
-};
-
-static int read_for_review(struct store *reader, void *ctx)
-{
-    return mta_damage_read(reader, &((struct review *)ctx)->objects);
-}
-
 static void reviewed(void *ctx, int result)
 {
     struct review *r = ctx;
+    struct mta_damage *d = &r->mta->spool->damage;
 
-    (void)result;
-    mta_damage_end_review(r->mta, &r->objects);
-    r->mta->spool->damage.is_in_review = false;
+    for (size_t i = 0; i < r->gone; i++) {
+        if (d->object_ids[i] == r->object_ids[i])
+            d->object_ids[i] = 0;
+    }
+    d->reviews--;
+    if (r->done.fn)
+        r->done.fn(r->done.ctx, result);
     free(r);
 }
 
-void mta_damage_review(struct mta *mta)
+bool mta_damage_review(struct mta *mta, struct mta_done done)
 {
-    const bool is_due = mta_damage_remains(mta) && !mta->spool->damage.is_in_review;
+    const bool is_due = mta_damage_remains(mta) && (done.fn || !mta->spool->damage.reviews);
     struct review *r = is_due ? malloc(sizeof(*r)) : NULL;
 
     if (!r)
-        return;
-    *r = (struct review){{STORE_FETCH_ADMIN, read_for_review, reviewed, r}, mta};
-    mta_damage_begin_review(mta, &r->objects);
-    mta->spool->damage.is_in_review = true;
+        return false;
+    *r = (struct review){{STORE_FETCH_ADMIN, read_for_review, reviewed, r}, mta, done};
+    memcpy(r->object_ids, mta->spool->damage.object_ids, sizeof(r->object_ids));
+    mta->spool->damage.reviews++;
     store_fetch(mta->store, &r->fetch);
+    return true;
 }

@@ -11,7 +11,7 @@
 struct mta_damage {
     int64_t object_ids[STORE_TRUNCATED_NAMED];
     unsigned next;
-    bool is_in_review;
+    unsigned reviews; /* under way */
 };
 
 /* Logs the contents that the store found missing when it was opened. */
@@ -32,15 +32,7 @@ int mta_damage_of_decoding(int error);
 bool mta_damage_in_recipients(struct slice octets);
 /* Did the store still have any of the damaged objects at the last review? */
 bool mta_damage_remains(const struct mta *mta);
-/* Begins a review: a fetch that finds out which of the damaged objects have been deleted since. */
-void mta_damage_review(struct mta *mta);
-
-/* The three steps of a review, for a caller that must know when it has ended. The second runs on a
- * reading thread. */
-struct mta_damage_review {
-    int64_t object_ids[STORE_TRUNCATED_NAMED];
-    size_t gone; /* how many of the first ids are no longer in the store */
-};
-void mta_damage_begin_review(const struct mta *mta, struct mta_damage_review *out);
-int mta_damage_read(struct store *reader, struct mta_damage_review *review);
-void mta_damage_end_review(struct mta *mta, const struct mta_damage_review *review);
+/* Begins a review: a fetch that finds out which of the damaged objects have been deleted since.
+ * Without a callback, one that is under way is enough. False: none has begun, and done will not be
+ * called. */
+bool mta_damage_review(struct mta *mta, struct mta_done done);
