@@ -74,6 +74,14 @@ void task_wake_in(void *task, int64_t ms)
     mta_io(control_mta(t->c))->ops->timer_set(t->timer, ms);
 }
 
+void task_end_timer(void *task)
+{
+    struct task *t = task;
+
+    if (t->timer)
+        mta_io(control_mta(t->c))->ops->timer_free(&t->timer);
+}
+
 struct task *task_with_answer(struct control *c, struct admin_reply *reply, json_t *answer)
 {
     struct task *t = task_new(c, reply, sizeof(*t), NULL);
@@ -91,8 +99,7 @@ void task_free(void *task)
 
     if (!t)
         return;
-    if (t->timer)
-        mta_io(control_mta(t->c))->ops->timer_free(&t->timer);
+    task_end_timer(t);
     t->is_abandoned = true;
     if (t->holds)
         return;

@@ -78,6 +78,8 @@ struct directory *task_directory(void *task);
 /* Sets the task's timer. With 0 it fires as soon as the event loop has done its other work, and -1
  * stops it. */
 void task_wake_in(void *task, int64_t ms);
+/* Frees the timer, for a task that may outlive the event loop from now on. */
+void task_end_timer(void *task);
 
 /* Each of these finishes the reply and frees the task. */
 void task_answer(void *task, json_t *body);

@@ -6,96 +6,143 @@
 #include "management/common/cluster_view.h"
 #include "management/common/context.h"
 #include "management/common/task.h"
-#include "management/submission/envelope_from_json.h"
-#include "management/submission/idempotency.h"
 #include "management/submission/submission.h"
+#include "mta/accept/idempotency.h"
+#include "mta/accept/inbound.h"
+#include "ua/envelope_reader.h"
 
 #include <stdio.h>
 
-enum { CONGESTION_POLL_MS = 10 };
+enum { CONGESTION_POLL_MS = 10, RECIPIENTS_AT_ONCE = 512 };
 
 /* A submission in progress. An envelope with many recipients is read in portions. If the client
  * sends faster than this, or than the disk can write, it has to wait. */
 struct submission {
     struct task task; /* its timer reads the next portion, or checks the disk again */
     struct list link; /* in control.submissions */
-    struct control_envelope *envelope; /* until the MTA has taken it over */
+    json_t *envelope; /* until the MTA has taken it over */
+    struct ua_envelope_reader reader;
+    struct arena scratch; /* for one address at a time */
     struct mta_in *in;
-    bool composed;
-    bool is_long;        /* read in portions */
-    struct slice stored; /* the encoded envelope, when it is complete */
-    struct buf early;    /* content that came before the envelope was complete */
-    bool waits;          /* the client has to wait */
-    bool ends;           /* the client has sent everything */
-    int error;           /* reported at the end */
+    struct buf stored; /* the encoded envelope, when it is complete */
+    struct buf early;  /* content that came before the envelope was complete */
+    bool waits;        /* the client has to wait */
+    bool ends;         /* the client has sent everything */
+    int error;         /* reported at the end */
     char why[CONTROL_TEXT];
+    /* With an Idempotency-Key it is safe to repeat (mta/accept/idempotency.h). */
+    char key[MTA_KEY_MAX];
+    struct mta_idempotent how;
 };
+
+static void drop_envelope(struct submission *s)
+{
+    json_decref(s->envelope);
+    s->envelope = NULL;
+    arena_free(&s->task.arena);
+    arena_free(&s->scratch);
+    buf_free(&s->stored);
+    buf_free(&s->early);
+}
 
 static void clear(void *ctx)
 {
     struct submission *s = ctx;
 
     list_remove(&s->link);
-    task_free(s->envelope);
+    drop_envelope(s);
     mta_in_drop(&s->in);
-    buf_free(&s->early);
 }
 
-/* Reads the next portion of the envelope. When it is complete, gives it to the MTA. */
+/* Reads everything but the recipients, and adds what only the MTA knows. */
+static int begin_envelope(struct submission *s)
+{
+    struct mta *mta = control_mta(s->task.c);
+    const int error = ua_envelope_begin(&s->reader);
+
+    s->reader.s.own = mta_identity(mta);
+    s->reader.s.now_ms = mta_wall(mta);
+    return error ? error : mta_new_identifier(mta, &s->task.arena, &s->reader.s.identifier);
+}
+
+/* Does the next step: reads a portion of the recipients, encodes the envelope, or gives it to the
+ * MTA. */
 static int read_on(struct submission *s)
 {
-    int error;
+    if (ua_envelope_has_more(&s->reader))
+        return ua_envelope_read_recipients(&s->reader, RECIPIENTS_AT_ONCE);
+    if (!s->stored.len) {
+        const int error = mts_submit(&s->reader.s, &s->stored);
 
-    if (!slice_present(s->stored)) {
-        error = control_envelope_read(s->envelope, &s->stored);
-        if (error || s->is_long || !slice_present(s->stored))
-            return error;
+        if (error)
+            snprintf(s->reader.why, sizeof(s->reader.why), "the request is inconsistent: %s",
+                     x4_strerror(error));
+        return error;
     }
-    s->in = mta_submit(s->task.c->p.mta, s->stored);
+    s->in = mta_submit(s->task.c->p.mta, buf_view(&s->stored));
     if (!s->in)
         return X4_ENOMEM;
     mta_in_user(s->in, admin_reply_user(s->task.reply));
-    if (s->composed)
+    if (x4_json_flag(s->envelope, "composed"))
         mta_in_composed(s->in);
     if (s->early.len)
         mta_in_content(s->in, buf_view(&s->early));
-    buf_free(&s->early);
-    task_free(s->envelope);
-    s->envelope = NULL;
+    drop_envelope(s);
     return X4_OK;
 }
 
 static void fail_submission(struct submission *s, int error)
 {
-    const char *why = s->envelope ? control_envelope_why(s->envelope) : "";
-
     s->error = error;
-    snprintf(s->why, sizeof(s->why), "%s", *why ? why : x4_strerror(error));
-    task_free(s->envelope);
-    s->envelope = NULL;
+    snprintf(s->why, sizeof(s->why), "%s", *s->reader.why ? s->reader.why : x4_strerror(error));
+    drop_envelope(s);
 }
 
-static void end_without_key(struct submission *s)
+static void answer_with_key(void *ctx, int error, const struct mta_accepted *accepted)
 {
-    struct task *t = task_with_answer(s->task.c, s->task.reply,
-                                      json_pack("{s:s}", "mts-id", mta_in_mts_id(s->in)));
+    struct submission *s = ctx;
 
-    if (t)
-        mta_in_end(&s->in, task_finish, t);
+    if (error && error == s->error)
+        task_refuse(s, error, "%s", s->why);
+    else if (error)
+        task_refuse(s, error, "%s; repeat the request with the same Idempotency-Key",
+                    x4_strerror(error));
+    else if (accepted->digest != s->how.digest)
+        task_refuse(s, X4_EEXIST, "this Idempotency-Key was used with another envelope or content");
+    else
+        task_answer(s, json_pack("{s:s}", "mts-id", accepted->mts_id));
 }
 
-/* Submits the object, or replies with the error. Frees s. */
+/* A submission that cannot be accepted gets its error only if its key is new, and is otherwise
+ * answered as a repetition. */
+static void end_with_key(struct submission *s)
+{
+    struct admin_reply *reply = s->task.reply;
+
+    /* The key includes the user, so the keys of different users cannot collide. */
+    snprintf(s->key, sizeof(s->key), "%s\n%s", admin_reply_user(reply), admin_reply_key(reply));
+    s->how = (struct mta_idempotent){.key = s->key,
+                                     .digest = (int64_t)admin_reply_digest(reply),
+                                     .done = answer_with_key,
+                                     .ctx = s};
+    if (s->error ? mta_refuse_idempotent(control_mta(s->task.c), s->error, &s->how)
+                 : mta_in_end_idempotent(&s->in, &s->how))
+        task_finish(s, X4_ENOMEM);
+}
+
+/* Submits the object, or replies with the error. From here on only the answer ends the task. */
 static void end(struct submission *s)
 {
-    if (s->error && admin_reply_key(s->task.reply))
-        idempotency_refuse(s->task.c, s->error, s->why, s->task.reply);
-    else if (s->error)
-        admin_reply_error(s->task.reply, s->error, "%s", s->why);
-    else if (admin_reply_key(s->task.reply))
-        idempotency_submit(s->task.c, &s->in, s->task.reply);
-    else
-        end_without_key(s);
-    task_free(s);
+    list_remove(&s->link);
+    task_end_timer(s);
+    if (admin_reply_key(s->task.reply)) {
+        end_with_key(s);
+    } else if (s->error) {
+        task_refuse(s, s->error, "%s", s->why);
+    } else {
+        s->task.answer = json_pack("{s:s}", "mts-id", mta_in_mts_id(s->in));
+        mta_in_end(&s->in, task_finish, s);
+    }
 }
 
 static void go_on(void *ctx)
@@ -122,6 +169,7 @@ static void go_on(void *ctx)
 static struct submission *begin_submission(struct control *c, enum mts_kind kind,
                                            const json_t *json, struct admin_reply *reply)
 {
+    const bool is_long = json_array_size(json_object_get(json, "recipients")) > RECIPIENTS_AT_ONCE;
     struct submission *s;
     int error = X4_OK;
 
@@ -134,16 +182,18 @@ static struct submission *begin_submission(struct control *c, enum mts_kind kind
         return NULL;
     list_push_back(&c->submissions, &s->link);
     buf_init(&s->early, LIMIT_ENVELOPE);
-    s->is_long = json_array_size(json_object_get(json, "recipients")) > CONTROL_NAMES_AT_ONCE;
-    s->composed = x4_json_flag(json, "composed");
-    s->envelope = control_envelope_new(c, kind, json);
-    if (!s->envelope)
-        error = X4_ENOMEM;
-    if (!error && control_commits_wait(c))
+    s->envelope = json_incref((json_t *)(uintptr_t)json);
+    s->reader = (struct ua_envelope_reader){
+        .json = json, .arena = &s->task.arena, .scratch = &s->scratch, .s.kind = kind};
+    arena_init(&s->scratch, CONTROL_ARENA);
+    buf_init(&s->stored, LIMIT_ENVELOPE);
+    if (control_commits_wait(c))
         error = X4_ELOST;
     if (!error)
-        error = mta_has_room(c->p.mta) ? read_on(s) : X4_EFULL;
-    while (!error && !s->is_long && s->envelope)
+        error = mta_has_room(c->p.mta) ? begin_envelope(s) : X4_EFULL;
+    if (!error)
+        error = read_on(s);
+    while (!error && !is_long && s->envelope)
         error = read_on(s);
     if (!error) {
         if (s->envelope)
