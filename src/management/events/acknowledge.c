@@ -3,7 +3,8 @@
  * to show that somebody is at work. A request names events that the operator has seen.
  * Acknowledging one also covers the earlier events with the same number and connector (its group),
  * but never those that have come since. The result is logged, and stored as a note (a small value
- * in the store) for each group; see event_group.h. */
+ * in the store) for each group; see event_group.h. The request to show one event reads it in the
+ * same way. */
 #include "management/events/acknowledge.h"
 
 #include "base/error.h"
@@ -276,16 +277,45 @@ static void act_on_events(void *ctx)
     task_commit(o, &txn, stored);
 }
 
-static void begin(struct control *c, enum action action, json_t *body, struct admin_reply *reply)
+/* NULL after an error reply. */
+static struct operator_action *action_new(struct control *c, struct admin_reply *reply)
 {
     struct operator_action *o = task_new(c, reply, sizeof(*o), clear);
+
+    if (o)
+        event_batch_init(&o->found, true);
+    return o;
+}
+
+static void show_event(void *ctx)
+{
+    struct operator_action *o = ctx;
+
+    if (o->found.count)
+        task_answer(o, event_row(o->found.events[0], &o->found.notes, mta_wall(o->task.c->p.mta)));
+    else
+        task_refuse(o, X4_ENOTFOUND, "the store has no event #%lld", (long long)o->named[0]);
+}
+
+void control_event_show(void *ctx, const struct admin_query *query, struct admin_reply *reply)
+{
+    struct operator_action *o = action_new(ctx, reply);
+
+    if (!o)
+        return;
+    o->named[o->count++] = query->id;
+    task_read(o, read_events, show_event);
+}
+
+static void begin(struct control *c, enum action action, json_t *body, struct admin_reply *reply)
+{
+    struct operator_action *o = action_new(c, reply);
 
     if (!o)
         return;
     o->action = action;
     o->rows = task_keep(o, json_object());
     o->quiet_s = -1;
-    event_batch_init(&o->found, true);
     if (read_body(o, body))
         task_read(o, read_events, act_on_events);
 }

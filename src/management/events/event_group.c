@@ -8,6 +8,7 @@
 #include "base/error.h"
 #include "base/json.h"
 #include "mta/core/notes.h"
+#include "mta/work/lookups.h"
 #include "store/batch.h"
 
 #include <inttypes.h>
@@ -81,39 +82,19 @@ bool event_mark_covers(const struct event_mark *mark, const struct store_event *
 
 /* ---- the notes of many events ---------------------------------------------------------------- */
 
-enum { NOTE_KINDS = sizeof(topics) / sizeof(topics[0]), GROUPS_KEPT = 2048 };
+enum { GROUPS_KEPT = 2048 };
 
-struct note_request {
-    struct arena arena;
-    struct store_note_range *ranges;
-    json_t **places; /* for each range, an array of which it fills one element */
-    size_t *elements;
-    size_t count;
-    int error;
-};
-
-/* Adds a range of keys to the request. It selects the first note of the group whose "up-to" is at
- * least seq, or the group's last note if seq is 0. */
-static void ask(struct note_request *r, const char *group, enum event_note kind, int64_t seq,
-                json_t *place)
+/* Returns the first note of the group whose "up-to" is at least seq, or the group's last note if
+ * seq is 0. NULL: there is none, or it has yet to be read. */
+static json_t *look_up(struct mta_lookups *lookups, const char *group, enum event_note kind,
+                       int64_t seq)
 {
-    char key[KEY_MAX];
-    struct store_note_range *range = &r->ranges[r->count];
+    char first[KEY_MAX], last[KEY_MAX];
+    const struct slice note = mta_lookup_note(
+        lookups, &(struct store_note_range){slice_str(topics[kind]), key_of(group, seq, first),
+                                            key_of(group, INT64_MAX, last), .backward = seq == 0});
 
-    *range = (struct store_note_range){.topic = slice_str(topics[kind]), .backward = seq == 0};
-    range->first = arena_dup(&r->arena, key_of(group, seq, key));
-    range->last = arena_dup(&r->arena, key_of(group, INT64_MAX, key));
-    r->elements[r->count] = kind;
-    r->places[r->count++] = place;
-    if (!slice_present(range->first) || !slice_present(range->last))
-        r->error = X4_ENOMEM;
-}
-
-static json_t *new_place(struct note_request *r, json_t *object, const char *name)
-{
-    if (json_object_set_new_nocheck(object, name, json_pack("[n, n, n]")))
-        r->error = X4_ENOMEM;
-    return json_object_get(object, name);
+    return note.len ? x4_json_parse(note) : NULL;
 }
 
 static const char *seq_text(const struct store_event *event, char text[KEY_MAX])
@@ -122,35 +103,32 @@ static const char *seq_text(const struct store_event *event, char text[KEY_MAX])
     return text;
 }
 
-static void ask_about(struct note_request *r, struct event_notes *notes,
-                      const struct store_event *event)
+static void ask_about(struct mta_lookups *lookups, struct event_notes *notes,
+                      const struct store_event *event, bool has_read)
 {
     char group[EVENT_GROUP_MAX], seq[KEY_MAX];
 
     event_group_of(event, group);
     if (!json_object_get(notes->by_group, group)) {
-        json_t *place = new_place(r, notes->by_group, group);
+        json_t *latest =
+            json_pack("[o?, o?, o?]", look_up(lookups, group, EVENT_NOTE_ACKNOWLEDGED, 0),
+                      look_up(lookups, group, EVENT_NOTE_QUIET, 0),
+                      look_up(lookups, group, EVENT_NOTE_TAKEN, 0));
 
-        for (int kind = 0; kind < NOTE_KINDS; kind++)
-            ask(r, group, (enum event_note)kind, 0, place);
+        if (has_read && json_object_set_nocheck(notes->by_group, group, latest))
+            lookups->error = X4_ENOMEM;
+        json_decref(latest);
     }
     if (notes->for_rows)
-        ask(r, group, EVENT_NOTE_ACKNOWLEDGED, event->seq,
-            new_place(r, notes->by_seq, seq_text(event, seq)));
-}
-
-static void place_note(void *ctx, size_t index, const struct store_note *note)
-{
-    const struct note_request *r = ctx;
-
-    json_array_set_new(r->places[index], r->elements[index], x4_json_parse(note->json));
+        json_object_set_new(notes->by_seq, seq_text(event, seq),
+                            look_up(lookups, group, EVENT_NOTE_ACKNOWLEDGED, event->seq));
 }
 
 int event_notes_read(struct event_notes *notes, struct store *store,
                      const struct store_event *const *events, size_t count)
 {
-    const size_t most = count * (NOTE_KINDS + 1);
-    struct note_request r = {.count = 0};
+    struct mta_lookups lookups;
+    bool has_read = false;
 
     if (!notes->by_group) {
         notes->by_group = json_object();
@@ -159,36 +137,27 @@ int event_notes_read(struct event_notes *notes, struct store *store,
     json_object_clear(notes->by_seq);
     if (json_object_size(notes->by_group) > GROUPS_KEPT)
         json_object_clear(notes->by_group);
-    arena_init(&r.arena, CONTROL_ARENA);
-    r.ranges = arena_array(&r.arena, most, sizeof(*r.ranges));
-    r.places = arena_array(&r.arena, most, sizeof(json_t *));
-    r.elements = arena_array(&r.arena, most, sizeof(*r.elements));
-    r.error = r.ranges && r.places && r.elements ? X4_OK : X4_ENOMEM;
-    for (size_t i = 0; i < count && !r.error; i++) {
-        if (events[i]->severity >= SEVERITY_WARNING)
-            ask_about(&r, notes, events[i]);
-    }
-    if (!r.error)
-        r.error = store_scan_note_ranges(store, &(struct store_notes_wanted){r.ranges, r.count, 1},
-                                         place_note, &r);
-    arena_free(&r.arena);
-    return r.error;
-}
-
-static json_t *note_in(const json_t *object, const char *name, enum event_note kind)
-{
-    json_t *note = json_array_get(json_object_get(object, name), kind);
-
-    return json_is_object(note) ? note : NULL;
+    mta_lookups_init(&lookups, NULL);
+    do {
+        for (size_t i = 0; i < count; i++) {
+            if (events[i]->severity >= SEVERITY_WARNING)
+                ask_about(&lookups, notes, events[i], has_read);
+        }
+        has_read = true;
+    } while (mta_lookups_read_notes(&lookups, store));
+    mta_lookups_free(&lookups);
+    return lookups.error;
 }
 
 json_t *event_notes_latest(const struct event_notes *notes, const struct store_event *event,
                            enum event_note kind)
 {
     char group[EVENT_GROUP_MAX];
+    json_t *note;
 
     event_group_of(event, group);
-    return note_in(notes->by_group, group, kind);
+    note = json_array_get(json_object_get(notes->by_group, group), kind);
+    return json_is_object(note) ? note : NULL;
 }
 
 struct event_mark event_notes_mark(const struct event_notes *notes, const struct store_event *event)
@@ -202,7 +171,7 @@ json_t *event_notes_acknowledgement(const struct event_notes *notes,
                                     const struct store_event *event)
 {
     char seq[KEY_MAX];
-    json_t *note = note_in(notes->by_seq, seq_text(event, seq), EVENT_NOTE_ACKNOWLEDGED);
+    json_t *note = json_object_get(notes->by_seq, seq_text(event, seq));
     json_t *quiet = event_notes_latest(notes, event, EVENT_NOTE_QUIET);
 
     return note ? note : event->time_ms < x4_json_int(quiet, "quiet-until-ms") ? quiet : NULL;

@@ -1,16 +1,13 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Turns a stored event into the JSON that the API shows, with its acknowledgement and the advice
- * from the catalogue. It also answers the requests for one event and for the catalogue. */
+ * from the catalogue. It also answers the request for the catalogue. */
 #include "management/events/event_row.h"
 
 #include "base/error.h"
 #include "base/json.h"
 #include "management/common/handlers.h"
 #include "management/common/task.h"
-#include "management/events/event_batch.h"
 #include "management/events/event_summary.h"
-
-#include <inttypes.h>
 
 static void add_notes(const struct store_event *event, const struct event_notes *notes,
                       int64_t now_ms, json_t *row)
@@ -70,56 +67,6 @@ json_t *event_row(const struct store_event *event, const struct event_notes *not
 const char *event_row_field(const json_t *row, const char *name)
 {
     return x4_json_text(json_object_get(row, "fields"), name);
-}
-
-struct event_request {
-    struct task task;
-    int64_t seq;
-    struct event_batch found;
-};
-
-static bool take_event(void *ctx, const struct store_event *event)
-{
-    struct event_request *w = ctx;
-
-    if (event->seq == w->seq)
-        event_batch_add(&w->found, event);
-    return false;
-}
-
-static int read_event(struct store *reader, void *ctx)
-{
-    struct event_request *w = ctx;
-    const int error = w->seq > 0 ? store_scan_events(reader, w->seq - 1, 0, take_event, w) : X4_OK;
-
-    return error ? error : event_batch_read_notes(&w->found, reader);
-}
-
-static void show_event(void *ctx)
-{
-    struct event_request *w = ctx;
-
-    if (w->found.count)
-        task_answer(
-            w, event_row(w->found.events[0], &w->found.notes, mta_wall(control_mta(w->task.c))));
-    else
-        task_refuse(w, X4_ENOTFOUND, "the store has no event #%" PRId64, w->seq);
-}
-
-static void clear(void *ctx)
-{
-    event_batch_clear(&((struct event_request *)ctx)->found);
-}
-
-void control_event_show(void *ctx, const struct admin_query *query, struct admin_reply *reply)
-{
-    struct event_request *w = task_new(ctx, reply, sizeof(*w), clear);
-
-    if (!w)
-        return;
-    w->seq = query->id;
-    event_batch_init(&w->found, true);
-    task_read(w, read_event, show_event);
 }
 
 void control_event_catalogue(void *ctx, const struct admin_query *query, struct admin_reply *reply)
