@@ -17,7 +17,6 @@
 #include "management/gateways/gateways.h"
 #include "management/mailbox/dead_letters.h"
 #include "management/monitor/series.h"
-#include "management/queue/item_texts.h"
 #include "management/queue/queue.h"
 #include "management/queue/statistics.h"
 #include "management/storage/disk_usage.h"
@@ -119,7 +118,7 @@ void control_free(struct control **handle)
     task_free(c->disk_usage);
     task_free(c->dead_letters);
     task_free(c->late_deliveries);
-    queue_cache_forget(c);
+    task_free(c->queue_cache);
     free(c);
 }
 

@@ -404,14 +404,6 @@ static bool count_event(struct search *s, void *row)
     return true;
 }
 
-static int scan_groups(struct search *s, struct store *reader)
-{
-    const struct events *e = events_of(s);
-
-    (void)reader;
-    return search_take_array(s, e->groups, json_object_size(e->places), sizeof(*e->groups));
-}
-
 static bool show_group(struct search *s, void *row)
 {
     const struct group *g = row;
@@ -423,10 +415,12 @@ static bool show_group(struct search *s, void *row)
 
 static const struct search_pass *go_on_to_groups(struct search *s)
 {
-    static const struct search_pass showing = {scan_groups, load, NULL, show_group};
+    static const struct search_pass showing = {NULL, load, NULL, show_group};
+    struct events *e = events_of(s);
 
-    events_of(s)->next = s->next;
-    events_of(s)->notes.for_rows = true;
+    e->next = s->next;
+    e->notes.for_rows = true;
+    s->array = (struct search_array){e->groups, json_object_size(e->places), sizeof(*e->groups)};
     s->goes_to_end = true;
     return &showing;
 }

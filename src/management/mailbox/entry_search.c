@@ -308,12 +308,6 @@ SEARCH_FIELDS_HANDLER(control_entry_fields, fields)
  * gets them all with one special request, so that the audit trail can tell looking at a list from
  * reading each of its messages. */
 
-static int scan_ids(struct search *s, struct store *reader)
-{
-    (void)reader;
-    return search_take_array(s, entries_of(s)->ids, entries_of(s)->id_count, sizeof(int64_t));
-}
-
 static bool offer_head(struct search *s, void *id, const struct store_row *stored)
 {
     (void)id;
@@ -352,7 +346,7 @@ static bool read_ids(const char *text, struct entries *e)
 
 void control_entry_heads(void *ctx, const struct admin_query *query, struct admin_reply *reply)
 {
-    static const struct search_pass pass = {scan_ids, search_load_stored, NULL, show_head};
+    static const struct search_pass pass = {NULL, search_load_stored, NULL, show_head};
     const char *dn = control_mailbox_of(query, reply), *ids = admin_query_text(query, "ids");
     struct entries *e = dn ? begin(ctx, dn, NULL, reply) : NULL;
     struct search *s = (struct search *)e;
@@ -367,6 +361,7 @@ void control_entry_heads(void *ctx, const struct admin_query *query, struct admi
     LOG_EVENT(mta_log(control_mta(ctx)), s->now_ms, EVENT_HEADS_READ,
               EV_STR("user", admin_reply_user(reply)), EV_STR("mailbox", dn),
               EV_INT("count", (int64_t)e->id_count), EV_STR("entries", ids));
+    s->array = (struct search_array){e->ids, e->id_count, sizeof(*e->ids)};
     s->offer_stored = offer_head;
     s->pass = &pass;
     s->opening = "{";

@@ -153,19 +153,11 @@ static bool rank(struct search *s, void *ctx)
     return true;
 }
 
-static int scan_page(struct search *s, struct store *reader)
-{
-    const struct ranking *r = &mailboxes_of(s)->ranking;
-
-    (void)reader;
-    return search_take_array(s, r->best, r->count, sizeof(*r->best));
-}
-
 static const struct search_pass *go_on_to_page(struct search *s)
 {
-    static const struct search_pass showing = {scan_page, load, NULL, show};
+    static const struct search_pass showing = {NULL, load, NULL, show};
 
-    ranking_finish(&mailboxes_of(s)->ranking);
+    s->array = ranking_finish(&mailboxes_of(s)->ranking);
     mailboxes_of(s)->counts = true;
     return &showing;
 }

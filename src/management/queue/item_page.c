@@ -78,14 +78,6 @@ static json_t *cursor_json(const struct rank *rank)
 
 /* ---- showing --------------------------------------------------------------------------------- */
 
-static int scan_page(struct search *s, struct store *reader)
-{
-    const struct ranking *r = &page_of(s)->ranking;
-
-    (void)reader;
-    return search_take_array(s, r->best, r->count, sizeof(*r->best));
-}
-
 static bool describe(struct search *s, void *row, const struct store_row *stored)
 {
     struct page *p = page_of(s);
@@ -137,12 +129,12 @@ static void print_described(struct search *s)
 
 static const struct search_pass *go_on_to_page(struct queue_search *q)
 {
-    static const struct search_pass showing = {scan_page, search_load_stored,
+    static const struct search_pass showing = {NULL, search_load_stored,
                                                .collect = print_described};
 
     q->search.stored.part = STORE_PART_HEAD;
     q->search.offer_stored = describe;
-    ranking_finish(&page_of(q)->ranking);
+    q->search.array = ranking_finish(&page_of(q)->ranking);
     return page_of(q)->ranking.count ? &showing : NULL;
 }
 

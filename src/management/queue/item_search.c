@@ -172,8 +172,16 @@ static void copy_portion(struct search *s)
 
 static void collect(struct search *s)
 {
-    if (queue_of(s)->collect)
-        queue_of(s)->collect(queue_of(s));
+    struct queue_search *q = queue_of(s);
+    const int64_t *ids = (const void *)q->selected.p;
+
+    for (size_t i = 0; i < q->selected.len / sizeof(*ids); i++) {
+        const struct mta_item *item = mta_find_item(control_mta(s->task.c), ids[i]);
+
+        if (item)
+            q->select(q->job, item);
+    }
+    buf_reset(&q->selected);
 }
 
 static const struct search_pass *next_pass(struct search *s)
@@ -271,62 +279,34 @@ void queue_search_clear(struct search *s)
     buf_free(&q->copies);
     buf_free(&q->unread);
     arena_free(&q->texts);
-    queue_cache_release(&q->cache);
+    if (q->cache)
+        task_release(q->cache);
+    buf_free(&q->selected);
 }
 
 SEARCH_FIELDS_HANDLER(control_queue_fields, queue_fields)
 
 /* ---- the selection for a job ----------------------------------------------------------------- */
 
-struct selection {
-    struct queue_search queue;
-    struct task *job;
-    queue_found_fn *found;
-    struct buf ids; /* found in this portion */
-};
-
 static void note_id(struct queue_search *q, const struct queue_row *row)
 {
-    struct buf *ids = &((struct selection *)q)->ids;
-
-    buf_append(ids, &row->id, sizeof(row->id));
-    search_check(&q->search, ids->error);
-}
-
-static void pass_items(struct queue_search *q)
-{
-    struct selection *selection = (struct selection *)q;
-    const int64_t *ids = (const void *)selection->ids.p;
-
-    for (size_t i = 0; i < selection->ids.len / sizeof(*ids); i++) {
-        const struct mta_item *item = mta_find_item(control_mta(q->search.task.c), ids[i]);
-
-        if (item)
-            selection->found(selection->job, item);
-    }
-    buf_reset(&selection->ids);
-}
-
-static void clear_selection(struct search *s)
-{
-    buf_free(&((struct selection *)s)->ids);
-    queue_search_clear(s);
+    buf_append(&q->selected, &row->id, sizeof(row->id));
+    search_check(&q->search, q->selected.error);
 }
 
 struct search *queue_select(struct task *job, const struct admin_queue_filter *filter,
                             queue_found_fn *found, task_result_fn *ended)
 {
-    static const struct search_source source = {sizeof(struct selection), queue_fields,
-                                                clear_selection};
-    struct selection *selection = queue_search_new(job->c, &source, filter, job->reply);
+    static const struct search_source source = {sizeof(struct queue_search), queue_fields,
+                                                queue_search_clear};
+    struct queue_search *q = queue_search_new(job->c, &source, filter, job->reply);
 
-    if (!selection)
+    if (!q)
         return NULL;
-    selection->job = job;
-    selection->found = found;
-    selection->queue.found = note_id;
-    selection->queue.collect = pass_items;
-    buf_init(&selection->ids, CONTROL_ARENA);
-    search_run(&selection->queue.search, ended, job);
-    return &selection->queue.search;
+    q->job = job;
+    q->select = found;
+    q->found = note_id;
+    buf_init(&q->selected, CONTROL_ARENA);
+    search_run(&q->search, ended, job);
+    return &q->search;
 }

@@ -21,13 +21,14 @@ struct queue_row {
     const struct queue_texts *texts; /* set while it is judged; NULL: not known yet */
 };
 
-/* A search of the queue, for a page or for a job, has this as the first member of its struct. */
+typedef void queue_found_fn(void *job, const struct mta_item *item);
+
+/* The search for a page has this as the first member of its struct. */
 struct queue_search {
     struct search search;
     /* On the reading thread, for each item that matches, in any order. */
     void (*found)(struct queue_search *q, const struct queue_row *row);
-    /* On the loop, as collect() and next() of a pass. Each may be NULL. */
-    void (*collect)(struct queue_search *q);
+    /* On the loop, as next() of a pass; or NULL. */
     const struct search_pass *(*next)(struct queue_search *q);
     size_t by_place[MTA_PLACE_TAKEN + 1]; /* matching items, whatever state is wanted */
 
@@ -41,6 +42,10 @@ struct queue_search {
     struct buf unread; /* those that need the store */
     struct queue_cache *cache;
     struct arena texts;
+    /* For queue_select(): */
+    struct task *job;
+    queue_found_fn *select;
+    struct buf selected; /* the ids that this portion has found */
 };
 
 extern const struct filter_field queue_fields[];
@@ -54,6 +59,5 @@ void queue_search_clear(struct search *s);
 /* Selects the items for a job, and returns the running search; NULL after an error reply. found()
  * and ended() are called on the event loop with the job's task. ended() is also called after an
  * error, but not if the search has been abandoned. */
-typedef void queue_found_fn(void *job, const struct mta_item *item);
 struct search *queue_select(struct task *job, const struct admin_queue_filter *filter,
                             queue_found_fn *found, task_result_fn *ended);

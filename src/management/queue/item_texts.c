@@ -8,9 +8,6 @@
 #include "mta/spool/damage.h"
 #include "mta/spool/item_record.h"
 
-#include <assert.h>
-#include <stdlib.h>
-
 enum {
     CACHE_OCTETS = 64 * 1024 * 1024, /* Items beyond that are read each time. */
     CACHE_MS = 10 * 60 * 1000,
@@ -19,9 +16,7 @@ enum {
 };
 
 struct queue_cache {
-    unsigned holders; /* Only the event loop uses this and the timer. */
-    struct io_timer *timer;
-    struct arena arena;
+    struct task task; /* Each search holds it. Its arena has the texts. */
     struct queue_texts *bucket[CACHE_BUCKETS];
 };
 
@@ -38,49 +33,22 @@ static struct queue_texts *texts_new(struct arena *arena, int64_t id, size_t cou
 
 /* ---- the cache ------------------------------------------------------------------------------- */
 
-void queue_cache_release(struct queue_cache **cache)
+/* Running searches keep the cache, and later ones get a new one. */
+static void expire(void *cache)
 {
-    assert(!*cache || (*cache)->holders > 0);
-    if (*cache && --(*cache)->holders == 0) {
-        arena_free(&(*cache)->arena);
-        free(*cache);
-    }
-    *cache = NULL;
-}
-
-void queue_cache_forget(struct control *c)
-{
-    if (c->queue_cache)
-        mta_io(control_mta(c))->ops->timer_free(&c->queue_cache->timer);
-    queue_cache_release(&c->queue_cache);
-}
-
-static void expire(void *c)
-{
-    queue_cache_forget(c);
-}
-
-static struct queue_cache *cache_new(struct control *c)
-{
-    struct io *io = mta_io(control_mta(c));
-    struct queue_cache *cache = calloc(1, sizeof(*cache));
-
-    if (!cache || !(cache->timer = io->ops->timer_new(io, expire, c))) {
-        free(cache);
-        return NULL;
-    }
-    cache->holders = 1;
-    arena_init(&cache->arena, CACHE_OCTETS);
-    io->ops->timer_set(cache->timer, CACHE_MS);
-    return cache;
+    ((struct task *)cache)->c->queue_cache = NULL;
+    task_free(cache);
 }
 
 struct queue_cache *queue_cache_hold(struct control *c)
 {
-    if (!c->queue_cache)
-        c->queue_cache = cache_new(c);
-    if (c->queue_cache)
-        c->queue_cache->holders++;
+    if (!c->queue_cache) {
+        c->queue_cache = task_new_with_timer(c, NULL, sizeof(*c->queue_cache), NULL, expire);
+        if (!c->queue_cache)
+            return NULL;
+        task_wake_in(c->queue_cache, CACHE_MS);
+    }
+    task_hold(c->queue_cache);
     return c->queue_cache;
 }
 
@@ -91,45 +59,6 @@ struct queue_texts *queue_cache_find(const struct queue_cache *cache, int64_t id
     while (t && t->id != id)
         t = t->next;
     return t;
-}
-
-static bool keep(struct queue_cache *cache, const char *text, const char **out)
-{
-    *out = text ? arena_str(&cache->arena, slice_str(text)) : NULL;
-    return *out || !text;
-}
-
-static struct queue_texts *keep_envelope(struct queue_cache *cache, const struct queue_texts *t)
-{
-    struct queue_texts **bucket = &cache->bucket[(uint64_t)t->id % CACHE_BUCKETS];
-    struct queue_texts *copy = texts_new(&cache->arena, t->id, t->count);
-
-    if (!copy || !keep(cache, t->reason, &copy->reason) ||
-        !keep(cache, t->originator, &copy->originator) || !keep(cache, t->mts_id, &copy->mts_id) ||
-        !keep(cache, t->content_id, &copy->content_id))
-        return NULL;
-    for (size_t n = 0; n < t->count; n++) {
-        if (!keep(cache, t->recipients[n], &copy->recipients[n]))
-            return NULL;
-    }
-    copy->next = *bucket;
-    *bucket = copy;
-    return copy;
-}
-
-static void cache_add(struct queue_cache *cache, const struct queue_texts *t)
-{
-    struct queue_texts *copy = queue_cache_find(cache, t->id);
-    const struct heading *h = t->heading;
-    struct heading *kept;
-
-    copy = copy ? copy : keep_envelope(cache, t);
-    if (!copy || copy->heading || !h)
-        return;
-    kept = arena_alloc(&cache->arena, sizeof(*kept));
-    if (kept && keep(cache, h->subject, &kept->subject) && keep(cache, h->local, &kept->local) &&
-        keep(cache, h->user, &kept->user) && keep(cache, h->message_id, &kept->message_id))
-        copy->heading = kept;
 }
 
 /* ---- reading --------------------------------------------------------------------------------- */
@@ -171,7 +100,7 @@ static struct queue_texts *texts_of(struct search *s, const struct mts_apdu *apd
 }
 
 static struct queue_texts *decode(struct search *s, const struct store_row *stored,
-                                  struct arena *arena)
+                                  struct arena *scratch, struct arena *arena)
 {
     const bool is_quarantined = stored->object.kind == STORE_QUARANTINE;
     struct queue_texts *t;
@@ -179,11 +108,11 @@ static struct queue_texts *decode(struct search *s, const struct store_row *stor
     int error = X4_OK;
 
     if (is_quarantined &&
-        !(mta_quarantine_read(&stored->object, arena, &apdu) && mts_apdu_envelope(&apdu))) {
+        !(mta_quarantine_read(&stored->object, scratch, &apdu) && mts_apdu_envelope(&apdu))) {
         t = texts_new(arena, stored->item.id, 0);
     } else {
         error =
-            is_quarantined ? X4_OK : mts_apdu_decode(stored->object.envelope, arena, &apdu, NULL);
+            is_quarantined ? X4_OK : mts_apdu_decode(stored->object.envelope, scratch, &apdu, NULL);
         t = error ? NULL : texts_of(s, &apdu, &stored->item, arena);
     }
     if (!t && mta_damage_of_decoding(error) != X4_EDAMAGED)
@@ -191,24 +120,40 @@ static struct queue_texts *decode(struct search *s, const struct store_row *stor
     return t;
 }
 
-const struct queue_texts *queue_texts_make(struct search *s, struct queue_cache *cache,
-                                           const struct store_row *stored, struct arena *arena)
+static const struct heading *heading_new(struct search *s, struct slice head, struct arena *arena)
 {
-    struct queue_texts *t = decode(s, stored, arena);
+    struct heading *heading = arena_alloc(arena, sizeof(*heading));
+
+    if (heading)
+        *heading = heading_read(s, head, arena);
+    search_check(s, heading ? X4_OK : X4_ENOMEM);
+    return heading;
+}
+
+/* What the cache lacks is made in its arena, so that nothing has to be copied. */
+const struct queue_texts *queue_texts_make(struct search *s, struct queue_cache *cache,
+                                           const struct store_row *stored, struct arena *scratch)
+{
+    const bool fits = cache && cache->task.arena.used < CACHE_OCTETS &&
+                      mta_recipients_count(stored->item.recipients) <= CACHE_RECIPIENTS;
+    struct queue_texts *cached = fits ? queue_cache_find(cache, stored->item.id) : NULL;
+    struct arena *arena = fits && !cached ? &cache->task.arena : scratch;
+    struct queue_texts *t = decode(s, stored, scratch, arena);
 
     if (!t)
         return NULL;
     t->reason = arena_str(arena, stored->item.reason);
     t->mts_id = search_keep_string(s, control_text(stored->object.mts_id), arena);
-    if (search_uses_contents(s)) {
-        struct heading *heading = arena_alloc(arena, sizeof(*heading));
-
-        if (heading)
-            *heading = heading_read(s, stored->head, arena);
-        t->heading = heading;
-        search_check(s, heading ? X4_OK : X4_ENOMEM);
+    t->heading = cached ? cached->heading : NULL;
+    if (!t->heading && search_uses_contents(s))
+        t->heading = heading_new(s, stored->head, fits ? &cache->task.arena : scratch);
+    if (s->error)
+        return NULL;
+    if (cached) {
+        cached->heading = t->heading;
+    } else if (fits) {
+        t->next = cache->bucket[(uint64_t)t->id % CACHE_BUCKETS];
+        cache->bucket[(uint64_t)t->id % CACHE_BUCKETS] = t;
     }
-    if (cache && t->count <= CACHE_RECIPIENTS && !s->error)
-        cache_add(cache, t);
-    return s->error ? NULL : t;
+    return t;
 }

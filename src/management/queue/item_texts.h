@@ -21,17 +21,14 @@ struct queue_texts {
     const char *recipients[];
 };
 
-/* A search holds the cache for as long as it runs; call these on the event loop. If memory is short
+/* A search holds the cache until task_release(); call both on the event loop. If memory is short
  * the result is NULL, which works as a cache that keeps nothing. */
 struct queue_cache *queue_cache_hold(struct control *c);
-void queue_cache_release(struct queue_cache **cache);
-/* Gives up the present cache. Running searches keep it, and later ones get a new one. */
-void queue_cache_forget(struct control *c);
 
 /* Only the thread on which searches run may use the cache's contents. Returns NULL if the item's
  * texts have to be read. */
 struct queue_texts *queue_cache_find(const struct queue_cache *cache, int64_t id);
-/* Makes the texts in the arena, and caches a copy. Returns NULL if the envelope cannot be decoded,
+/* Makes the texts in the cache, or else in scratch. Returns NULL if the envelope cannot be decoded,
  * or if the search has an error. */
 const struct queue_texts *queue_texts_make(struct search *s, struct queue_cache *cache,
-                                           const struct store_row *stored, struct arena *arena);
+                                           const struct store_row *stored, struct arena *scratch);

@@ -56,8 +56,9 @@ void ranking_add(struct ranking *r, const struct ranked *row)
         keep_best(r);
 }
 
-void ranking_finish(struct ranking *r)
+struct search_array ranking_finish(struct ranking *r)
 {
     keep_best(r);
     r->count -= r->has_more;
+    return (struct search_array){r->best, r->count, sizeof(*r->best)};
 }

@@ -6,6 +6,7 @@
 #pragma once
 
 #include "base/arena.h"
+#include "management/search/search.h"
 #include "store/batch.h"
 
 /* The place of a row in the order. Ranks are compared by key, name, DN and id. */
@@ -32,5 +33,5 @@ struct ranking {
 /* Returns X4_OK or X4_ENOMEM. */
 int ranking_init(struct ranking *r, size_t limit, struct arena *arena);
 void ranking_add(struct ranking *r, const struct ranked *row);
-/* Sorts the rows. Afterwards best[0] to best[count - 1] are the page. */
-void ranking_finish(struct ranking *r);
+/* Sorts the rows. Returns the page, which is best[0] to best[count - 1]. */
+struct search_array ranking_finish(struct ranking *r);

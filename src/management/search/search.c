@@ -269,7 +269,9 @@ static void scan(struct search *s, struct store *reader)
     p->certain = 0;
     p->scanned = s->cursor;
     s->scan_goes_on = false;
-    search_check(s, s->pass->scan(s, reader));
+    search_check(s, s->pass->scan
+                        ? s->pass->scan(s, reader)
+                        : search_take_array(s, s->array.rows, s->array.count, s->array.size));
 }
 
 static void load(struct search *s, struct store *reader)

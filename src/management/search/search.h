@@ -39,7 +39,7 @@ struct search;
 
 struct search_pass {
     /* Goes on after s->cursor (0: from the beginning), and calls search_take() for each row until
-     * that returns false. */
+     * that returns false. NULL: the rows are those of s->array. */
     int (*scan)(struct search *s, struct store *reader);
     /* Calls search_offer() or search_skip() for these rows in their order, until one returns false.
      * It may also stop when the portion is full. NULL: the rows are complete as they are taken. */
@@ -77,6 +77,10 @@ struct search {
 
     /* The source sets these before the search begins, and between passes. */
     const struct search_pass *pass;
+    struct search_array {
+        void *rows;
+        size_t count, size;
+    } array;
     int64_t cursor;
     int64_t rows_left; /* how many more rows the answer takes */
     /* If this is set, the pass does not end early when it has taken long. That is needed if the
