@@ -5,9 +5,9 @@
 #include "api/spec/rights.h"
 #include "base/limits.h"
 #include "conf/directory/aftn.h"
-#include "conf/directory/typed_address.h"
 #include "conf/schema/values.h"
 #include "management/common/handlers.h"
+#include "management/routing/routing.h"
 #include "mta/config/settings.h"
 
 /* ---- one address ----------------------------------------------------------------------------- */
@@ -57,9 +57,7 @@ void control_aftn_map(void *ctx, const struct admin_query *query, struct admin_r
     const bool is_letters = amhs_is_letters(slice_str(text));
     int64_t at_ms = mta_wall(control_mta(ctx));
     struct or_name name;
-    struct arena arena;
-    struct buf why;
-    int error = X4_OK;
+    struct task *t;
 
     if (!is_letters && admin_reply_rights(reply) == API_DROP) {
         admin_reply_error(reply, X4_EDENIED, "permission denied: x400drop may not look up names");
@@ -69,18 +67,11 @@ void control_aftn_map(void *ctx, const struct admin_query *query, struct admin_r
         admin_reply_error(reply, X4_ESYNTAX, "at: must be like 2030-01-17 or 2030-01-17 11:00");
         return;
     }
-    arena_init(&arena, LIMIT_ENVELOPE_ARENA);
-    buf_init(&why, LIMIT_EVENT_TEXT);
-    if (!is_letters)
-        error = conf_meant_name(directory, (struct conf_typed){text, ADDRESS_HEADING}, &arena,
-                                &name, &why);
-    if (error)
-        admin_reply_error(reply, error, "%.*s", SLICE_ARG(buf_view(&why)));
-    else
-        admin_reply_json(reply, round_trip(conf_aftn_edition(directory, at_ms), text,
-                                           is_letters ? NULL : &name.address, &arena));
-    buf_free(&why);
-    arena_free(&arena);
+    t = task_new(ctx, reply, sizeof(*t), NULL);
+    if (t &&
+        (is_letters || control_read_name(t, "", (struct conf_typed){text, ADDRESS_HEADING}, &name)))
+        task_answer(t, round_trip(conf_aftn_edition(directory, at_ms), text,
+                                  is_letters ? NULL : &name.address, &t->arena));
 }
 
 /* ---- editions and domains -------------------------------------------------------------------- */

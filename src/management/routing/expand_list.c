@@ -4,10 +4,9 @@
  * expansion, so a member of several lists is shown under the one through which it would get the
  * message. */
 #include "base/error.h"
-#include "conf/directory/typed_address.h"
 #include "management/common/handlers.h"
 #include "management/common/printing.h"
-#include "management/common/task.h"
+#include "management/routing/routing.h"
 #include "mta/config/lists.h"
 #include "mta/routing/resolve.h"
 #include "mta/routing/routes.h"
@@ -272,39 +271,29 @@ static void clear(void *ctx)
     mta_lookups_free(&((struct expansion *)ctx)->lookups);
 }
 
-static int read_name(struct expansion *w, const char *what, struct conf_typed typed,
-                     struct or_name *name, struct buf *why)
+static void answer(struct expansion *w, const char *address, const char *originator)
 {
-    buf_reset(why);
-    buf_text(why, what);
-    return conf_meant_name(w->directory, typed, &w->task.arena, name, why);
-}
-
-static int read_question(struct expansion *w, const struct admin_query *query, struct buf *why)
-{
-    const char *address = admin_query_text(query, "address");
-    const char *originator = admin_query_text(query, "originator");
     struct or_name name;
-    int error;
 
-    if (!address) {
-        buf_text(why, "address: missing");
-        return X4_ESYNTAX;
-    }
-    error = read_name(w, conf_typed_kind(address) == CONF_TYPED_NAME ? "" : "address: ",
-                      (struct conf_typed){address, ADDRESS_HEADING}, &name, why);
     w->has_originator = originator != NULL;
-    if (!error && originator)
-        error = read_name(w, "originator: ", (struct conf_typed){originator, ADDRESS_ORIGINATOR},
-                          &w->top.envelope.originator, why);
-    return error ? error : mta_party_of(w->directory, &name, &w->task.arena, &w->asked);
+    if (!control_read_name(w, conf_typed_kind(address) == CONF_TYPED_NAME ? "" : "address: ",
+                           (struct conf_typed){address, ADDRESS_HEADING}, &name) ||
+        (originator &&
+         !control_read_name(w, "originator: ", (struct conf_typed){originator, ADDRESS_ORIGINATOR},
+                            &w->top.envelope.originator)))
+        return;
+    w->error = mta_party_of(w->directory, &name, &w->task.arena, &w->asked);
+    if (w->error)
+        task_finish(w, w->error);
+    else
+        admin_reply_pieces(w->task.reply,
+                           &(struct admin_pieces){"application/json", print_some, task_free, w});
 }
 
 void control_expansion(void *ctx, const struct admin_query *query, struct admin_reply *reply)
 {
     struct expansion *w = task_new(ctx, reply, sizeof(*w), clear);
-    struct buf why;
-    int error;
+    const char *address = admin_query_text(query, "address");
 
     if (!w)
         return;
@@ -316,14 +305,10 @@ void control_expansion(void *ctx, const struct admin_query *query, struct admin_
     w->served = task_keep(w, json_object());
     mta_lookups_init(&w->lookups, w->mta);
     list_init(&w->levels);
-    buf_init(&why, LIMIT_EVENT_TEXT);
-    error = read_question(w, query, &why);
-    if (error)
-        task_refuse(w, error, "%.*s", SLICE_ARG(buf_view(&why)));
+    if (address)
+        answer(w, address, admin_query_text(query, "originator"));
     else
-        admin_reply_pieces(reply,
-                           &(struct admin_pieces){"application/json", print_some, task_free, w});
-    buf_free(&why);
+        task_refuse(w, X4_ESYNTAX, "address: missing");
 }
 
 static json_t *list_json(struct control *c, const struct conf_object *list, const json_t *data)

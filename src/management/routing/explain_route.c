@@ -3,9 +3,8 @@
  * considered and every redirection on the way. Nothing is sent. */
 #include "base/error.h"
 #include "base/limits.h"
-#include "conf/directory/typed_address.h"
 #include "management/common/handlers.h"
-#include "management/common/task.h"
+#include "management/routing/routing.h"
 #include "mta/routing/resolve.h"
 
 static json_t *explained_json(const struct mta_route_explained *e)
@@ -98,28 +97,20 @@ static void answer(void *route_request, int error)
     }
 }
 
-/* Sets *out to the O/R address that a parameter means. False: the request has been refused. */
-static bool read_address(struct route_request *q, struct conf_typed typed, struct or_name *out,
-                         struct buf *why)
+void control_route(void *ctx, const struct admin_query *query, struct admin_reply *reply)
 {
-    const int error =
-        conf_meant_name(mta_directory(q->lookups.mta), typed, &q->task.arena, out, why);
-
-    if (error)
-        task_refuse(q, error, "%s%.*s", typed.role == ADDRESS_ORIGINATOR ? "originator: " : "",
-                    SLICE_ARG(buf_view(why)));
-    return !error;
-}
-
-static void begin(struct route_request *q, const struct admin_query *query, struct buf *why)
-{
+    struct route_request *q = task_new(ctx, reply, sizeof(*q), clear);
     const struct conf_typed to = {admin_query_text(query, "address"), ADDRESS_HEADING},
                             from = {admin_query_text(query, "originator"), ADDRESS_ORIGINATOR};
     const char *via = admin_query_text(query, "source");
-    const char *source = via ? arena_str(&q->task.arena, slice_str(via)) : NULL;
+    const char *source = q && via ? arena_str(&q->task.arena, slice_str(via)) : NULL;
 
-    if (!read_address(q, to, &q->parsed, why) ||
-        (from.text && !read_address(q, from, &q->sent_as.originator, why)))
+    if (!q)
+        return;
+    q->sent_as.priority = MTS_NORMAL;
+    mta_lookups_init(&q->lookups, control_mta(ctx));
+    if (!control_read_name(q, "", to, &q->parsed) ||
+        (from.text && !control_read_name(q, "originator: ", from, &q->sent_as.originator)))
         return;
     q->address = arena_str(&q->task.arena, slice_str(to.text));
     q->question = (struct mta_route_question){&q->parsed.address, source,
@@ -131,18 +122,4 @@ static void begin(struct route_request *q, const struct admin_query *query, stru
         task_refuse(q, X4_ENOTFOUND, "source: there is no connector %s", source);
     else
         answer(q, X4_OK);
-}
-
-void control_route(void *ctx, const struct admin_query *query, struct admin_reply *reply)
-{
-    struct route_request *q = task_new(ctx, reply, sizeof(*q), clear);
-    struct buf why;
-
-    if (!q)
-        return;
-    q->sent_as.priority = MTS_NORMAL;
-    mta_lookups_init(&q->lookups, control_mta(ctx));
-    buf_init(&why, LIMIT_EVENT_TEXT);
-    begin(q, query, &why);
-    buf_free(&why);
 }

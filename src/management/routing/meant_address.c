@@ -5,8 +5,23 @@
 #include "conf/directory/typed_address.h"
 #include "conf/schema/values.h"
 #include "management/common/handlers.h"
+#include "management/routing/routing.h"
 
 #include <stdlib.h>
+
+bool control_read_name(void *task, const char *prefix, struct conf_typed typed, struct or_name *out)
+{
+    struct task *t = task;
+    struct buf why;
+    int error;
+
+    buf_init(&why, LIMIT_EVENT_TEXT);
+    error = conf_meant_name(mta_directory(control_mta(t->c)), typed, &t->arena, out, &why);
+    if (error)
+        task_refuse(t, error, "%s%.*s", prefix, SLICE_ARG(buf_view(&why)));
+    buf_free(&why);
+    return !error;
+}
 
 static const char *holder_of(const struct directory *directory, const struct conf_meant *meant)
 {

@@ -7,10 +7,16 @@
  * Nothing here sends or changes anything. The answers come from the code that routes real messages,
  * so they cannot differ from what the MTA does. All of it runs on the event loop, in portions.
  *
- * Read explain_route.c first. The functions below are those of reroute_preview.c. */
+ * Read explain_route.c first. */
 #pragma once
 
+#include "conf/directory/typed_address.h"
 #include "management/common/task.h"
+
+/* Finds the O/R name that a parameter means, in the task's arena. Returns false if it has ended the
+ * task with an error, whose text begins with prefix. */
+bool control_read_name(void *task, const char *prefix, struct conf_typed typed,
+                       struct or_name *out);
 
 /* Whether this change of the configuration touches an attribute that can alter a route. */
 bool reroute_preview_is_needed(const json_t *diff);
