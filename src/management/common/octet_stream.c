@@ -4,18 +4,6 @@
  * reading thread fetches one large portion at a time, and the pieces are served from that. */
 #include "management/common/octet_stream.h"
 
-struct sending {
-    struct task task;
-    struct task *owner;
-    struct control_octets how;
-    uint64_t end; /* of what the client has asked for */
-    int error;
-    bool is_whole;   /* the last octet has been given */
-    uint64_t offset; /* of the portion in octets[] */
-    size_t len;
-    uint8_t octets[];
-};
-
 static size_t portion_of(uint64_t left)
 {
     return left < CONTROL_OCTETS_AT_ONCE ? (size_t)left : CONTROL_OCTETS_AT_ONCE;
@@ -25,7 +13,7 @@ static int read_octets(struct store *reader, void *ctx)
 {
     struct sending *s = ctx;
 
-    return s->how.read(reader, s->owner, s->offset, s->octets, s->len);
+    return s->how.read(reader, s, s->offset, s->octets, s->len);
 }
 
 static void octets_fetched(void *ctx, int result)
@@ -63,36 +51,25 @@ static void end_sending(void *ctx)
 {
     struct sending *s = ctx;
 
+    if (s->error == X4_EDAMAGED && s->how.damaged)
+        s->how.damaged(s);
     if (s->how.ended)
-        s->how.ended(s->owner, s->is_whole);
+        s->how.ended(s, s->is_whole);
     task_free(s);
 }
 
-static void clear(void *ctx)
+void task_send(struct sending *s, const struct control_octets *how)
 {
-    struct sending *s = ctx;
-
-    if (s->error == X4_EDAMAGED && s->how.damaged)
-        s->how.damaged(s->owner);
-    task_free(s->owner);
-}
-
-void task_send(void *task, const struct control_octets *how)
-{
-    struct task *owner = task;
-    struct sending *s =
-        task_new(owner->c, owner->reply, sizeof(*s) + portion_of(how->length), clear);
-
-    if (!s) {
-        task_free(owner);
+    s->octets = arena_alloc(&s->task.arena, portion_of(how->length));
+    if (!s->octets) {
+        task_finish(s, X4_ENOMEM);
         return;
     }
-    s->owner = owner;
     s->how = *how;
     s->end = how->length;
     if (how->ranges)
-        admin_reply_range(owner->reply, how->length, &s->end);
-    admin_reply_stream(owner->reply,
+        admin_reply_range(s->task.reply, how->length, &s->end);
+    admin_reply_stream(s->task.reply,
                        &(struct admin_stream){how->content_type, how->length, give_octets,
                                               end_sending, s, how->ranges});
 }

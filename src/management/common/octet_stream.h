@@ -15,5 +15,18 @@ struct control_octets {
     /* Is called when the answer ends; may be NULL. If the MTA stops, a read may still run then. */
     void (*ended)(void *task, bool is_whole);
 };
+/* The struct of a task that sends octets begins with this. */
+struct sending {
+    struct task task;
+    /* The rest is for octet_stream.c only. */
+    struct control_octets how;
+    uint64_t end; /* of what the client has asked for */
+    int error;
+    bool is_whole;   /* the last octet has been given */
+    uint64_t offset; /* of the portion in octets */
+    size_t len;
+    uint8_t *octets;
+};
+
 /* Replies with the octets, and then frees the task. */
-void task_send(void *task, const struct control_octets *how);
+void task_send(struct sending *s, const struct control_octets *how);

@@ -13,7 +13,7 @@
 #include "store/inspect.h"
 
 struct download {
-    struct task task;
+    struct sending out;
     int64_t object_id;
     struct buf head; /* what comes before the content */
     uint64_t length; /* of head and content together */
@@ -73,7 +73,7 @@ static void report_damage(void *ctx)
 {
     const struct download *r = ctx;
 
-    mta_damage_found(control_mta(r->task.c), r->object_id, "it is not shown");
+    mta_damage_found(control_mta(r->out.task.c), r->object_id, "it is not shown");
 }
 
 /* ---- checking first -------------------------------------------------------------------------- */
@@ -102,8 +102,8 @@ static void check_or_send(void *ctx)
     } else if (r->from < r->end) {
         task_read(r, check_portion, check_or_send);
     } else {
-        task_send(r, &(struct control_octets){"application/octet-stream", r->length, true,
-                                              read_octets, report_damage});
+        task_send(&r->out, &(struct control_octets){"application/octet-stream", r->length, true,
+                                                    read_octets, report_damage});
     }
 }
 
@@ -113,11 +113,11 @@ static void check_or_send(void *ctx)
 static void check_and_send(struct download *r)
 {
     uint64_t end;
-    const uint64_t start = admin_reply_range(r->task.reply, r->length, &end);
+    const uint64_t start = admin_reply_range(r->out.task.reply, r->length, &end);
 
     r->from = start > r->head.len ? start - r->head.len : 0;
     r->end = end > r->head.len ? end - r->head.len : 0;
-    if (r->task.c->cluster_view && r->end - r->from > CONTROL_OCTETS_AT_ONCE)
+    if (r->out.task.c->cluster_view && r->end - r->from > CONTROL_OCTETS_AT_ONCE)
         r->end = r->from + CONTROL_OCTETS_AT_ONCE;
     check_or_send(r);
 }

@@ -18,7 +18,7 @@ static const char is_busy[] = "another backup is being made";
 static const char is_database[] = "the store is a database: use pg_basebackup or pg_dump";
 
 struct backup {
-    struct task task;
+    struct sending out;
     struct store_backup *files;
     json_t *record;  /* for the note */
     bool is_partial; /* The caller has more to save, and says when that is done. */
@@ -69,7 +69,7 @@ static void remember(struct control *c, json_t *record, bool is_of_site)
 static void backup_ended(void *ctx, bool is_whole)
 {
     const struct backup *b = ctx;
-    struct control *c = b->task.c;
+    struct control *c = b->out.task.c;
 
     c->backup.state = is_whole ? WHOLE : "broken";
     if (is_whole && !b->is_partial && c->admin)
@@ -79,20 +79,20 @@ static void backup_ended(void *ctx, bool is_whole)
 static void send_backup(void *ctx, int result)
 {
     struct backup *b = ctx;
-    struct control *c = b->task.c;
+    struct control *c = b->out.task.c;
     const uint64_t length = result ? 0 : store_backup_size(b->files);
 
     if (result) {
         task_refuse(b, result, "%s", result == X4_EBUSY ? is_busy : x4_strerror(result));
         return;
     }
-    CONTROL_EVENT(c, EVENT_BACKUP_READ, EV_STR("user", admin_reply_user(b->task.reply)),
+    CONTROL_EVENT(c, EVENT_BACKUP_READ, EV_STR("user", admin_reply_user(b->out.task.reply)),
                   EV_INT("octets", (int64_t)length));
     c->backup =
         (struct backup_attempt){mta_wall(control_mta(c)), RUNNING, length, c->backup.last_ms};
-    b->record = task_keep(b, record_of(c, b->task.reply));
-    task_send(b, &(struct control_octets){"application/x-tar", length, .read = read_backup,
-                                          .ended = backup_ended});
+    b->record = task_keep(b, record_of(c, b->out.task.reply));
+    task_send(&b->out, &(struct control_octets){"application/x-tar", length, .read = read_backup,
+                                                .ended = backup_ended});
 }
 
 static void begin_backup(struct control *c, bool is_partial, struct admin_reply *reply)
