@@ -467,27 +467,21 @@ void control_each_alert(struct control *c,
     }
 }
 
-struct sums {
-    json_int_t by_severity[SEVERITY_ERROR + 1], rejected_changes;
-};
-
-static void add_up(void *ctx, const struct control_alert *alert)
+static void add_up(void *sums, const struct control_alert *alert)
 {
-    struct sums *sums = ctx;
-
-    sums->by_severity[alert->entry->severity] += alert->count;
+    if (alert->entry->severity >= SEVERITY_WARNING)
+        control_count(sums, alert->entry->severity == SEVERITY_ERROR ? "errors" : "warnings",
+                      (size_t)alert->count);
     if (alert->entry->number == EVENT_CONFIG_REJECTED)
-        sums->rejected_changes += alert->count;
+        control_count(sums, "rejected-changes", (size_t)alert->count);
 }
 
 json_t *control_unacknowledged(struct control *c)
 {
-    struct sums sums = {.rejected_changes = 0};
+    json_t *sums = json_pack("{s:i, s:i}", "errors", 0, "warnings", 0);
 
-    control_each_alert(c, add_up, &sums);
-    return json_pack("{s:I, s:I, s:o*}", "errors", sums.by_severity[SEVERITY_ERROR], "warnings",
-                     sums.by_severity[SEVERITY_WARNING], "rejected-changes",
-                     sums.rejected_changes ? json_integer(sums.rejected_changes) : NULL);
+    control_each_alert(c, add_up, sums);
+    return sums;
 }
 
 const char *control_alert_refusal(const struct control_alert *alert)

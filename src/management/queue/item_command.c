@@ -16,45 +16,23 @@
  * durable. */
 struct running_command {
     struct task task;
-    mta_done_fn *done; /* called at the end */
-    void *ctx;
+    struct mta_done done; /* called at the end */
     struct admin_queue_order command;
-    const char *mts_id;
-    const char *connector; /* NULL: there is no such item */
+    const char *mts_id, *connector;
     struct mta_correspondents people;
     char user[CONTROL_TEXT];
 };
 
-static void find_subject(struct running_command *o)
+static void find_subject(struct running_command *o, const struct mta_item *item)
 {
-    const struct mta_item *item = mta_find_item(control_mta(o->task.c), o->command.item);
     struct store_queued rows;
-    int error;
+    const int error = mta_item_rows(control_mta(o->task.c), item->id, &rows);
 
-    if (!item)
-        return;
     o->connector = arena_str(&o->task.arena, slice_str(item->queue->dn));
-    error = mta_item_rows(control_mta(o->task.c), item->id, &rows);
     o->mts_id = arena_str(&o->task.arena, rows.object.mts_id);
     if (!error)
         o->people =
             mta_item_correspondents(control_mta(o->task.c), o->command.item, &o->task.arena);
-}
-
-/* Returns NULL if there is no memory. */
-static struct running_command *
-command_new(struct control *c, const struct admin_queue_order *command, struct mta_done done)
-{
-    struct running_command *o = task_new(c, NULL, sizeof(*o), NULL);
-
-    if (!o)
-        return NULL;
-    o->command = *command;
-    o->done = done.fn;
-    o->ctx = done.ctx;
-    snprintf(o->user, sizeof(o->user), "%s", done.user);
-    find_subject(o);
-    return o;
 }
 
 static void log_command(const struct running_command *o)
@@ -84,7 +62,7 @@ static void carried_out(void *ctx, int result)
 
     if (result == X4_OK)
         log_command(o);
-    o->done(o->ctx, result);
+    o->done.fn(o->done.ctx, result);
     task_free(o);
 }
 
@@ -141,6 +119,7 @@ static int begin_command(struct running_command *o)
 
     if (obstacle)
         return obstacle;
+    find_subject(o, item);
     switch (command->action) {
     case ADMIN_QUEUE_REROUTE: return mta_reroute(mta, command->item, command->to, done);
     case ADMIN_QUEUE_PRIORITY:
@@ -157,9 +136,15 @@ static int begin_command(struct running_command *o)
 int queue_command_run(struct control *c, const struct admin_queue_order *command,
                       struct mta_done done)
 {
-    struct running_command *o = command_new(c, command, done);
-    int error = o ? begin_command(o) : X4_ENOMEM;
+    struct running_command *o = task_new(c, NULL, sizeof(*o), NULL);
+    int error;
 
+    if (!o)
+        return X4_ENOMEM;
+    o->command = *command;
+    o->done = done;
+    snprintf(o->user, sizeof(o->user), "%s", done.user);
+    error = begin_command(o);
     if (error)
         task_free(o);
     return error;

@@ -5,7 +5,7 @@
 #include "management/storage/prune.h"
 
 #include "base/error.h"
-#include "base/units.h"
+#include "base/json_time.h"
 #include "management/common/handlers.h"
 #include "management/common/task.h"
 #include "management/storage/disk_usage.h"
@@ -15,7 +15,6 @@
 
 #include <assert.h>
 #include <stdio.h>
-#include <time.h>
 
 enum { ROWS_OF_A_REQUEST = 32 * CONTROL_ROWS_AT_ONCE };
 
@@ -44,19 +43,15 @@ struct pruning {
 
 static void log_removal(const struct pruning *p)
 {
-    const time_t seconds = (time_t)(p->before_ms / SECOND_MS);
-    char before[32] = "";
-    struct tm tm;
+    json_t *before = time_json(p->before_ms);
 
-    if (strcmp(p->stored_name, MTA_ARCHIVE) != 0) {
+    if (strcmp(p->stored_name, MTA_ARCHIVE) != 0)
         CONTROL_EVENT(p->task.c, EVENT_REMAINS_DELETED, EV_STR("user", p->user),
                       EV_INT("count", p->removed), EV_STR("from", p->stored_name));
-        return;
-    }
-    if (gmtime_r(&seconds, &tm))
-        strftime(before, sizeof(before), "%Y-%m-%dT%H:%M:%SZ", &tm);
-    CONTROL_EVENT(p->task.c, EVENT_ARCHIVE_PRUNED, EV_STR("user", p->user),
-                  EV_INT("count", p->removed), EV_STR("before", before));
+    else
+        CONTROL_EVENT(p->task.c, EVENT_ARCHIVE_PRUNED, EV_STR("user", p->user),
+                      EV_INT("count", p->removed), EV_STR("before", json_string_value(before)));
+    json_decref(before);
 }
 
 /* Whatever ends the request, what it has removed so far is logged. */
