@@ -16,7 +16,7 @@ struct connector_running_kind {
     void *state;
 };
 
-/* A row of store_take_call() that is in use outside connector/x400, whose audit deletes all other
+/* A row of store_take_call() that is in use. The audit of connector/x400 deletes all other
  * rows of this node. */
 struct connector_reservation {
     struct list link;
@@ -71,6 +71,8 @@ static inline int64_t connectors_wall(const struct connectors *all)
 }
 
 int64_t connectors_stop_timeout_ms(const struct connectors *all);
+/* Deletes a row of store_take_call(). If that fails, the audit tries again. */
+void connectors_end_call(struct connectors *all, int64_t id);
 /* Begins and ends following the changes that other nodes make. */
 void connectors_watch_nodes(struct connectors *all);
 void connectors_unwatch_nodes(struct connectors *all);

@@ -6,6 +6,7 @@
 #include "connector/common/kind.h"
 
 #include "connector/common/revocation_notes.h"
+#include "store/shared.h"
 
 static void read_revocation_lists(struct connectors *all)
 {
@@ -69,6 +70,16 @@ static void node_changed(void *ctx)
         if (!c->kind->node_changed)
             connector_kick(c);
     }
+}
+
+void connectors_end_call(struct connectors *all, int64_t id)
+{
+    struct store_txn *txn = store_begin(mta_store(all->mta));
+
+    if (!txn)
+        return;
+    store_end_call(txn, id);
+    store_commit(&txn, NULL, NULL);
 }
 
 void connectors_watch_nodes(struct connectors *all)

@@ -22,17 +22,6 @@ static void polled(void *delivery_turn, const struct store_poll *poll)
     user_wake(turn->holder);
 }
 
-static void end_row(struct delivery_turn *turn, struct store *store)
-{
-    struct store_txn *txn = store_begin(store);
-
-    list_remove(&turn->reservation.link);
-    if (txn) {
-        store_end_call(txn, turn->reservation.id);
-        store_commit(&txn, NULL, NULL);
-    }
-}
-
 /* A row that was given up during its commit is deleted by a transaction that follows this one. */
 static void answered(void *delivery_turn, int result)
 {
@@ -90,10 +79,12 @@ void delivery_turn_rest(struct delivery_turn *turn, struct user_assoc *a)
 {
     if (turn->holder != a)
         return;
-    if (turn->row == DELIVERY_ROW_ASKED || turn->row == DELIVERY_ROW_OURS)
-        end_row(turn, mta_store(a->mta));
-    else if (turn->row != DELIVERY_ROW_NONE)
+    if (turn->row == DELIVERY_ROW_ASKED || turn->row == DELIVERY_ROW_OURS) {
+        list_remove(&turn->reservation.link);
+        connectors_end_call(a->all, turn->reservation.id);
+    } else if (turn->row != DELIVERY_ROW_NONE) {
         store_unlisten(mta_store(a->mta), &turn->listener);
+    }
     turn->row = DELIVERY_ROW_NONE;
 }
 

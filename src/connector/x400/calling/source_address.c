@@ -14,12 +14,9 @@ static bool is_among(const struct io_addr *address, struct slice list)
     char text[IO_ADDR_TEXT];
 
     io_addr_print(address, false, text);
-    for (size_t from = 0, to = 0; to < list.len; to++) {
-        if (list.p[to] != ' ')
-            continue;
-        if (slice_eq(slice_sub(list, from, to - from), slice_str(text)))
+    while (list.len) {
+        if (slice_eq(slice_take_until(&list, ' '), slice_str(text)))
             return true;
-        from = to + 1;
     }
     return false;
 }

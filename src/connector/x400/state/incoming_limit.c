@@ -5,6 +5,7 @@
 #include "connector/x400/state/state.h"
 
 #include "base/error.h"
+#include "store/shared.h"
 
 #include <assert.h>
 #include <stdlib.h>
@@ -18,7 +19,7 @@ enum {
 struct x400_reservation {
     struct x400_assoc *a; /* NULL: the association has ended before the commit */
     enum { RESERVATION_TO_ASK, RESERVATION_ASKED, RESERVATION_ANSWERED, RESERVATION_DONE } step;
-    int64_t id;
+    struct connector_reservation row;
     int result;
     unsigned tries;
     int64_t since, ask_at;
@@ -56,16 +57,6 @@ bool x400_end_idle_incoming(struct x400 *x, const struct x400_connector *c)
 }
 
 /* ---- reservations in a shared store ---------------------------------------------------------- */
-
-static void end_call(struct x400 *x, int64_t id)
-{
-    struct store_txn *txn = store_begin(mta_store(x->mta));
-
-    if (!txn)
-        return;
-    store_end_call(txn, id);
-    store_commit(&txn, NULL, NULL); /* if it fails, x400_reservations_audit() tries again */
-}
 
 static void answered(void *ctx, int result)
 {
@@ -109,7 +100,7 @@ static void ask(struct x400_reservation *s)
      * still hold reservations for this peer. */
     s->last_try =
         mta_all_nodes_lived_at(c->x->mta, s->since) || x400_now(c->x) > s->since + WAIT_MS;
-    store_take_call(txn, &(struct store_call){s->id, slice_str(c->base.queue->dn)},
+    store_take_call(txn, &(struct store_call){s->row.id, slice_str(c->base.queue->dn)},
                     (int)x400_incoming_limit(c));
     if (s->caller.token)
         x400_claim_token(txn, c->x->mta, s->token);
@@ -129,7 +120,8 @@ int x400_reservation_ask(struct x400_assoc *a, const struct x400_caller *caller)
     s->a = a;
     s->partials = (struct mta_refresh_wait){.done = partials_refreshed, .ctx = s};
     s->since = x400_now(a->x);
-    s->id = store_new_id(mta_store(a->x->mta));
+    s->row.id = store_new_id(mta_store(a->x->mta));
+    list_push_back(&a->x->all->reservations, &s->row.link);
     s->caller.kind = caller->kind;
     s->caller.open = (struct stack_open){
         /* Members that point into the stack's event are left out, because they do not outlive
@@ -152,9 +144,10 @@ void x400_reservation_release(struct x400_assoc *a)
     if (!s)
         return;
     a->reservation = NULL;
+    list_remove(&s->row.link);
     mta_refresh_cancel(&s->partials);
     if (s->result == X4_OK)
-        end_call(a->x, s->id);
+        connectors_end_call(a->x->all, s->row.id);
     if (s->step == RESERVATION_ASKED)
         s->a = NULL;
     else
@@ -197,14 +190,8 @@ const struct x400_caller *x400_reservation_poll(struct x400_assoc *a, int *error
 
 static bool is_held(const struct x400 *x, int64_t id)
 {
-    LIST_FOR(struct x400_assoc, a, &x->associations, link) {
-        const struct x400_reservation *s = a->reservation;
-
-        if (s && s->id == id)
-            return true;
-    }
-    LIST_FOR(const struct connector_reservation, other, &x->all->reservations, link) {
-        if (other->id == id)
+    LIST_FOR(const struct connector_reservation, row, &x->all->reservations, link) {
+        if (row->id == id)
             return true;
     }
     return false;
@@ -216,6 +203,6 @@ void x400_reservations_audit(struct x400 *x, const struct store_poll *polled_sta
         const int64_t id = polled_state->calls[i].id;
 
         if (store_epoch_of(id) == store_epoch(mta_store(x->mta)) && !is_held(x, id))
-            end_call(x, id);
+            connectors_end_call(x->all, id);
     }
 }
