@@ -20,9 +20,8 @@ static uint64_t key_of(const struct mts_apdu *apdu)
     return mta_hash(env ? env->identifier.local : apdu->report.content.subject.local);
 }
 
-size_t mta_serializer_count(const struct mta_serializer *all, const struct mts_apdu *apdu)
+static size_t count_with(const struct mta_serializer *all, uint64_t key)
 {
-    const uint64_t key = key_of(apdu);
     size_t length = 0;
 
     LIST_FOR(struct mta_ticket, t, &all->bucket[key % MTA_SERIALIZER_BUCKETS], link)
@@ -30,12 +29,17 @@ size_t mta_serializer_count(const struct mta_serializer *all, const struct mts_a
     return length;
 }
 
+size_t mta_serializer_count(const struct mta_serializer *all, const struct mts_apdu *apdu)
+{
+    return count_with(all, key_of(apdu));
+}
+
 bool mta_serializer_enter(struct mta_serializer *all, struct mta_ticket *t,
                           const struct mts_apdu *apdu, struct mta_decision *decision)
 {
     const uint64_t key = key_of(apdu);
     struct list *bucket = &all->bucket[key % MTA_SERIALIZER_BUCKETS];
-    const size_t before = mta_serializer_count(all, apdu);
+    const size_t before = count_with(all, key);
 
     if (t->bucket || before == MTA_SERIALIZER_DEPTH)
         return false;
