@@ -108,6 +108,7 @@ static struct connector *connector_new(struct connectors *all, const struct conf
 /* Messages that were being sent return to the queue. The next dispatch frees the connector. */
 static void remove_connector(struct connector *c)
 {
+    assert(!c->removed);
     c->removed = true;
     pause_forget(c);
     mta_peer_forget(c->all->mta, c->queue);
@@ -305,6 +306,7 @@ struct mta_kinds connectors_routing(const struct connector_kind *const *kinds)
 static int start_kind(struct connectors *all, struct connector_running_kind *k,
                       const struct connector_kind *kind)
 {
+    assert(!kind->can_call_from == !kind->open_associations);
     assert(!kind->connector_size || kind->connector_size >= sizeof(struct connector));
     if (kind->state_size && !(k->state = calloc(1, kind->state_size)))
         return X4_ENOMEM;

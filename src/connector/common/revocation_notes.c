@@ -14,6 +14,7 @@
 #include "mta/core/digest.h"
 #include "tls/saved_revocations.h"
 
+#include <assert.h>
 #include <stdio.h>
 #include <stdlib.h>
 
@@ -163,6 +164,7 @@ static bool replace_known(struct connectors *all, struct revocation_notes *n,
 {
     struct store_txn *txn = store_begin(mta_store(all->mta));
 
+    assert(n->is_read && !n->commit);
     n->commit = txn ? malloc(sizeof(*n->commit)) : NULL;
     if (!n->commit) {
         store_abandon(&txn);

@@ -18,6 +18,7 @@
 #include "store/shared.h"
 #include "text/transfer.h"
 
+#include <assert.h>
 #include <stdio.h>
 #include <stdlib.h>
 
@@ -329,6 +330,7 @@ void mta_keyed_review(struct mta_in *in)
 
 static void submit(struct mta_keyed *k)
 {
+    assert(k->in && !k->is_submitted);
     k->is_submitted = true;
     k->in->keyed = k;
     mta_in_record(k->in, record, k);
@@ -441,6 +443,7 @@ int mta_refuse_idempotent(struct mta *mta, int error, const struct mta_idempoten
 {
     struct mta_keyed *k = new_with_key(mta, how, NULL);
 
+    assert(error != X4_OK && how->key);
     if (!k)
         return X4_ENOMEM;
     ended(k, error);

@@ -71,6 +71,7 @@ struct mta_item *mta_queue_after(const struct mta_item *item)
 {
     struct list *next = item->in_place.next;
 
+    assert(item->place == MTA_PLACE_READY);
     for (int rank = item->rank; next == &item->queue->ready[rank];) {
         if (++rank == MTA_RANKS)
             return NULL;
@@ -107,6 +108,7 @@ void mta_queue_remove(struct mta_item *item)
 {
     struct mta_queue *q = item->queue;
 
+    assert(q->count > 0);
     unplace(item);
     q->count--;
     q->octets -= item->content_len;
@@ -115,6 +117,7 @@ void mta_queue_remove(struct mta_item *item)
 
 void mta_queue_move(struct mta_item *item, enum mta_place where)
 {
+    assert(item->place != MTA_PLACE_NONE);
     if (where == MTA_PLACE_TAKEN && item->place != MTA_PLACE_TAKEN)
         item->taken_from = item->place;
     unplace(item);
@@ -125,6 +128,7 @@ void mta_queue_set_rank(struct mta_item *item, enum mta_rank rank)
 {
     const bool ready = item->place == MTA_PLACE_READY;
 
+    assert(rank < MTA_RANKS);
     if (ready)
         unplace(item);
     item->rank = (uint8_t)rank;
@@ -204,6 +208,7 @@ static void grow(struct mta_table *t)
 {
     struct mta_table bigger = {.size = t->size * 2, .count = t->count};
 
+    assert((t->size & (t->size - 1)) == 0);
     bigger.bucket = new_buckets(bigger.size);
     if (!bigger.bucket)
         return;
@@ -225,6 +230,7 @@ void mta_table_add(struct mta_table *t, struct mta_item *item)
 
 void mta_table_remove(struct mta_table *t, struct mta_item *item)
 {
+    assert(t->count > 0);
     list_remove(&item->by_id);
     t->count--;
 }

@@ -87,6 +87,7 @@ static bool lacks_results(const struct mta_item_decision *c)
 
 static void put_back(struct mta *mta, struct mta_item *item)
 {
+    assert(item->place == MTA_PLACE_TAKEN);
     mta_queue_move(item, (enum mta_place)item->taken_from);
     if (item->place == MTA_PLACE_WAITING)
         mta_housekeeping_by(mta, item->next_ms);
@@ -109,6 +110,7 @@ static int give_up(struct mta_work **work, int error)
 
 static void commit(struct mta_work *w, struct mta_pending *p, struct mta_done done)
 {
+    assert(w->replaced->place == MTA_PLACE_TAKEN);
     store_end_item(w->txn, w->replaced->id, w->replaced->object_id);
     p->done = done.fn;
     p->ctx = done.ctx;
@@ -217,6 +219,7 @@ static void decide_again(void *ctx, int error)
     struct mta *mta = w->mta;
     const struct mta_done done = c->done;
 
+    assert(!c->is_waiting || mta->batch->awaiting_lookups > 0);
     if (c->is_waiting && mta->batch->awaiting_lookups-- == WAITING_MAX)
         mta->io->ops->timer_set(mta->batch->timer, 0);
     c->is_waiting = false;
@@ -258,6 +261,7 @@ bool mta_item_decide(struct mta_work *w, mta_decide_fn *decide, struct mta_comma
     static const struct mta_decision_ops ops = {decide_again, end, drop};
     struct mta_item_decision *c = calloc(1, sizeof(*c) + command.detail.len);
 
+    assert(list_empty(&w->items) && list_empty(&w->tasks));
     assert(w->replaced && !w->requeue.decision);
     w->requeue.decision = c;
     if (!c) {

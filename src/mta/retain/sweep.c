@@ -42,6 +42,7 @@ int mta_system_mailbox_put(struct mta *mta, struct store_txn *txn, struct mta_sy
                                        .read = true, /* saves an index entry */
                                        .envelope = slice_make(text, len)};
 
+    assert(*e.mailbox != '/');
     json_decref(e.label);
     if (len == 0 || len > sizeof(text))
         return X4_ENOMEM;
@@ -61,6 +62,7 @@ static bool keep_row(void *sweep, const struct store_delivery *row)
     struct mta_sweep *s = sweep;
     struct store_delivery *copy = &s->portion.rows[s->portion.count++];
 
+    assert(s->portion.count <= s->ops->portion);
     *copy = *row;
     copy->mailbox = slice_str(s->mailbox);
     copy->envelope = arena_dup(&s->portion.arena, row->envelope);
@@ -215,6 +217,7 @@ static void step(void *sweep)
     struct mta_sweep *s = sweep;
     struct store *store = s->mta->store;
 
+    assert(!s->fetching && s->waits == 0);
     if (must_stop(s) || ((s->at_end || !*s->mailbox) && !enter_next_mailbox(s))) {
         end_pass(s);
         return;

@@ -82,6 +82,7 @@ void mta_enqueue_recipient(struct mta_work *w, const struct mta_route *route, ui
 
 void mta_enqueue_staying(struct mta_work *w, uint32_t recipient)
 {
+    assert(w->replaced);
     mta_enqueue_recipient(w, &(struct mta_route){.queue = w->replaced->queue}, recipient);
 }
 

@@ -14,6 +14,7 @@
 #include "mta/send/send.h"
 #include "store/stream.h"
 
+#include <assert.h>
 #include <stdio.h>
 #include <stdlib.h>
 
@@ -174,6 +175,7 @@ static void came(void *ctx, int result)
 {
     struct mta_queue *queue = ctx;
 
+    assert(queue->pending_io > 0);
     (void)result;
     queue->pending_io--;
     mta_kick(queue);
@@ -183,6 +185,7 @@ static void came_adapted(void *ctx, int result)
 {
     struct mta_queue *queue = ctx;
 
+    assert(queue->adapting > 0);
     if (--queue->adapting == 0)
         queue->awaits_adapted = false;
     came(queue, result);
@@ -209,6 +212,7 @@ enum mta_out_outcome mta_out_open(struct mta *mta, struct mta_item *item,
     bool adapted = false, decided = false;
     int error = mta_work_load(mta, item, &w);
 
+    assert(item->place == MTA_PLACE_TAKEN);
     *out = NULL;
     if (error == X4_EDAMAGED) {
         mta_damage_set_aside(mta, item, error);
@@ -388,6 +392,7 @@ void mta_out_sent(struct mta_out **out)
     struct mta *mta = o->mta;
     struct store_txn *txn = store_begin(mta->store);
 
+    assert(o->item->place == MTA_PLACE_TAKEN);
     mta_encoding_taken(mta, o->item->queue, o->risk, o->mts_id);
     mta_flow_succeeded(mta, &o->item->queue->flows[MTA_WAY_OUT], MTA_STAGE_TRANSFER);
     mta_clearance_count_sent(mta, o->item->queue);
@@ -502,6 +507,7 @@ static void end_in_failure(struct mta_out **out, const struct mta_failed *f)
     struct mta *mta = o->mta;
     const bool whole = o->read_to >= mta_out_len(o);
 
+    assert(item->place == MTA_PLACE_TAKEN);
     if (o->damaged) { /* we broke it off, which says nothing about the peer */
         out_free(out);
         mta_damage_hold(mta, item);

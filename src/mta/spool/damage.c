@@ -8,6 +8,7 @@
 #include "mta/spool/spool.h"
 #include "store/fetch.h"
 
+#include <assert.h>
 #include <stdio.h>
 #include <stdlib.h>
 
@@ -127,6 +128,7 @@ static void hold(struct mta *mta, struct mta_item *item, const char *part)
 
 void mta_damage_hold(struct mta *mta, struct mta_item *item)
 {
+    assert(item->place == MTA_PLACE_TAKEN);
     hold(mta, item, "content");
 }
 
@@ -134,6 +136,7 @@ void mta_damage_hold(struct mta *mta, struct mta_item *item)
  * mta_item_retry_later() postpones its expiry, and leaves a held item held. */
 void mta_damage_set_aside(struct mta *mta, struct mta_item *item, int error)
 {
+    assert(item->place == MTA_PLACE_TAKEN);
     if (error == X4_EDAMAGED && item->taken_from != MTA_PLACE_HELD) {
         hold(mta, item, "envelope");
         return;
@@ -191,6 +194,7 @@ static void reviewed(void *ctx, int result)
     struct review *r = ctx;
     struct mta_damage *d = &r->mta->spool->damage;
 
+    assert(d->reviews > 0);
     for (size_t i = 0; i < r->gone; i++) {
         if (d->object_ids[i] == r->object_ids[i])
             d->object_ids[i] = 0;

@@ -8,6 +8,7 @@
 #include "store/content_buffer.h"
 #include "store/record.h"
 
+#include <assert.h>
 #include <stdlib.h>
 
 enum {
@@ -39,6 +40,7 @@ void mta_envelope_release(struct mta_envelope **envelope)
 {
     struct mta_envelope *e = *envelope;
 
+    assert(!e || e->users > 0);
     *envelope = NULL;
     if (!e || --e->users > 0)
         return;
@@ -68,6 +70,7 @@ size_t mta_envelope_read_content(const struct mta_envelope *e, uint64_t offset, 
 {
     struct slice part;
 
+    assert(mta_envelope_has_content(e));
     if (e->content)
         return content_buffer_read(e->content, offset, to, len);
     part = slice_sub(e->object->content, (size_t)offset, len);
@@ -115,6 +118,7 @@ struct mta_envelope *mta_envelope_cache_find(const struct mta_envelope_cache *al
 
 void mta_envelope_cache_put(struct mta_envelope_cache *all, struct mta_envelope *e, int64_t now_ms)
 {
+    assert(e->is_decoded);
     if (list_empty(&e->link)) {
         while (all->octets > KEPT_OCTETS)
             forget_oldest(all);

@@ -37,6 +37,7 @@ struct mta_rows *mta_rows_new(struct mta *mta, int64_t id, struct mta_item *item
 {
     struct mta_rows *rows = malloc(sizeof(*rows));
 
+    assert(!item || item->id == id);
     if (!rows)
         return NULL;
     *rows = (struct mta_rows){.mta = mta, .users = 1, .id = id, .part = STORE_PART_OBJECT};
@@ -76,6 +77,7 @@ void mta_rows_release(struct mta_rows **handle)
 {
     struct mta_rows *rows = *handle;
 
+    assert(!rows || rows->users > 0);
     *handle = NULL;
     if (!rows || --rows->users > 0)
         return;
@@ -165,6 +167,7 @@ void mta_row_cache_free(struct mta *mta)
 
 int mta_rows_error(const struct mta_rows *rows)
 {
+    assert(rows->is_loaded);
     if (rows->error)
         return rows->error;
     if (rows->object_error == X4_ENOTFOUND ||

@@ -54,6 +54,7 @@ static bool take_found(void *ctx, const struct store_row *found)
         !found->item.id || found->error == X4_EMISSING || f->parts[found->index] == STORE_PART_NONE;
     struct store_object object = found->object;
 
+    assert(f->found <= f->count);
     p->item_error = found->item.id ? X4_OK : found->error;
     p->object_error = lacks_object ? X4_ENOTFOUND : found->error;
     if (!p->item_error) {
@@ -201,6 +202,7 @@ struct mta_rows *mta_rows_find(const struct mta *mta, int64_t id)
 
 void mta_request_let_linger(struct mta *mta, size_t count)
 {
+    assert(mta->spool->rows.calling && count <= mta->spool->rows.calling->wanted.count);
     for (size_t i = 0; i < count; i++) {
         if (mta->spool->rows.calling->rows[i]->item)
             mta_item_linger(mta->spool->rows.calling->rows[i]->item);
@@ -214,6 +216,8 @@ static void add_slot(struct mta_row_fetch *f, struct mta_rows *rows)
 {
     struct slot *p = &f->slots[f->count];
 
+    assert(f->count < MTA_REQUEST_MAX);
+    assert(!rows->is_loaded);
     *p = (struct slot){.rows = mta_rows_use(rows)};
     p->envelope =
         mta_envelope_use(mta_envelope_cache_find(&f->mta->spool->envelopes, rows->object_id));

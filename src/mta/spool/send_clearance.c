@@ -14,6 +14,7 @@
 #include "mta/spool/spool.h"
 #include "store/database.h"
 
+#include <assert.h>
 #include <stdlib.h>
 
 enum {
@@ -105,6 +106,7 @@ static void found_unclearable(void *ctx, int result, size_t count)
     struct clearing *c = ctx;
     struct mta_item *item = mta_find_item(c->mta, c->item);
 
+    assert(c->queue->pending_io > 0);
     (void)count;
     c->queue->pending_io--;
     if (item && item->uncleared) {
@@ -144,6 +146,7 @@ static void cleared(void *ctx, int result)
     struct clearing *c = ctx;
     struct mta_item *item = mta_find_item(c->mta, c->item);
 
+    assert(c->queue->clearance.clearing > 0 && c->queue->pending_io > 0);
     c->queue->clearance.clearing--;
     c->queue->clearance.cleared_at = mta_now(c->mta);
     c->queue->pending_io--;
@@ -170,6 +173,7 @@ static int clear(struct mta *mta, struct mta_item *item)
     struct store_txn *txn;
     int error;
 
+    assert(item->unoffered);
     item->unoffered = false;
     error = c ? rewrite(mta, item, &txn) : X4_ENOMEM;
     if (error) {
@@ -201,6 +205,7 @@ bool mta_clearance_obtain(struct mta *mta, struct mta_item *item)
     struct mta_queue *q = item->queue;
     int error;
 
+    assert(item->place == MTA_PLACE_READY);
     if (item->uncleared || q->clearance.cannot_clear)
         return !item->uncleared && !item->unoffered;
     if (!item->unoffered) {

@@ -107,6 +107,7 @@ void mta_pending_fail(struct mta_pending *p, int error)
 {
     struct store_txn *txn = store_begin(p->mta->store);
 
+    assert(error != X4_OK);
     p->result = error;
     if (txn) { /* an empty transaction calls back in order, even if the store is closed */
         store_commit(&txn, mta_pending_committed, p);
@@ -118,6 +119,7 @@ void mta_pending_fail(struct mta_pending *p, int error)
 
 void mta_work_commit(struct mta_work *w, struct mta_pending *p)
 {
+    assert(!w->error);
     assert(w->root == w);
     mta_work_cache_rows(w);
     p->mta = w->mta;

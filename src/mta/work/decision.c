@@ -175,6 +175,7 @@ void mta_decision_free(struct mta_decision *d)
 
 void mta_decision_begin(struct mta_decision *d, struct mta_work *w)
 {
+    assert(!d->events.first && !d->undo);
     assert(w->root == w);
     d->rounds++;
     mta_lookups_begin(&d->lookups);

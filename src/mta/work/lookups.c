@@ -8,6 +8,7 @@
 #include "mta/work/lookups.h"
 #include "store/txn.h"
 
+#include <assert.h>
 #include <search.h>
 #include <stdlib.h>
 
@@ -155,6 +156,7 @@ bool mta_lookups_use(struct mta_lookups *a, const uint8_t digest[MTA_DIGEST],
 {
     struct mta_digest_lookup *d = digest_of(a, digest);
 
+    assert(use != MTA_DIGEST_UNUSED);
     if (!d || d->use != MTA_DIGEST_UNUSED)
         return false;
     d->use = (uint8_t)use;
@@ -250,6 +252,7 @@ struct slice mta_lookup_note(struct mta_lookups *a, const struct store_note_rang
     struct mta_fact_lookup *f = NULL;
     struct buf key;
 
+    assert(slice_present(range->first) && slice_present(range->last));
     buf_init(&key, 4 * LIMIT_ORADDR_TEXT);
     buf_slice(&key, range->topic);
     buf_slice(&key, range->first);
@@ -281,6 +284,7 @@ int64_t mta_lookup_first_track(struct mta_lookups *a, struct slice mts_id)
 
 int mta_lookup_check_content(struct mta_lookups *a, int64_t object_id, uint64_t len)
 {
+    assert(!a->content.object_id || a->content.object_id == object_id);
     a->content.object_id = object_id;
     a->content.len = len;
     return mta_lookups_lack_content_check(a) ? X4_EAGAIN : a->content.error;

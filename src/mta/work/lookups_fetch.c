@@ -10,6 +10,7 @@
 #include "store/fetch.h"
 #include "store/inspect.h"
 
+#include <assert.h>
 #include <stdlib.h>
 
 enum {
@@ -316,6 +317,7 @@ static void fetched(void *batch, int result)
     struct lane *lane = b->lane;
     const bool is_stopping = result == X4_ESTATE;
 
+    assert(!lane || lane->is_busy);
     if (!lane) {
         free(b);
         return;
@@ -344,6 +346,7 @@ void mta_lookups_fetch(struct mta_lookups *a, mta_done_fn *done, void *ctx)
     const bool is_content_only = !a->facts && !a->digests.len && mta_lookups_lack_content_check(a);
     struct lane *lane = is_content_only ? &all->content : &all->mail;
 
+    assert(list_empty(&a->link));
     a->done = done;
     a->ctx = ctx;
     a->found_new = false;

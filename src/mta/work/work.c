@@ -213,6 +213,7 @@ void *mta_work_grow(struct mta_work *w, void *array, size_t count, size_t size)
     enum { FIRST = 8 };
     void *larger;
 
+    assert(array || count == 0);
     if (count > 0 && (count < FIRST || count & (count - 1)))
         return array;
     larger = mta_work_array(w, count ? 2 * count : FIRST, size);

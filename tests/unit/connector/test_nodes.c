@@ -60,16 +60,16 @@ static void receive(struct trio *t, int node, int *secured)
     const struct mta_peer peer = {.own = mta_identity(t->paris.mta)};
     struct mta_in *in = mta_in_new(t->node[node].mta,
                                    &(struct mta_in_source){.connector = t->node[node].connector});
+    struct mta_item *item;
     struct mta_out *out;
     uint8_t octets[4096];
     int64_t id = 0;
     size_t got;
 
     store_scan_items(t->paris.store, note_item, &id);
-    assert_int_equal(mta_out_open(t->paris.mta,
-                                  mta_find_item(t->paris.mta, cached(t->paris.mta, id)), &peer,
-                                  &out),
-                     MTA_OUT_READY);
+    item = mta_find_item(t->paris.mta, cached(t->paris.mta, id));
+    mta_queue_move(item, MTA_PLACE_TAKEN);
+    assert_int_equal(mta_out_open(t->paris.mta, item, &peer, &out), MTA_OUT_READY);
     for (uint64_t at = 0; at < mta_out_len(out); at += got) {
         int error;
 

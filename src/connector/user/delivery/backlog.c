@@ -97,6 +97,7 @@ static void portion_fetched(void *backlog, int result)
 {
     struct backlog *b = backlog;
 
+    assert(b->is_reading);
     b->is_reading = false;
     b->is_fresh = true;
     if (result)
@@ -122,6 +123,7 @@ static int begin_anew(struct backlog *b)
     struct slice controls = buf_view(b->controls);
     const size_t len = registration.len + controls.len;
 
+    assert(!b->is_reading);
     backlog_free(b);
     *f = (struct backlog_findings){.has_terms = len > 0};
     for (int rank = 0; rank < MTA_RANKS; rank++)

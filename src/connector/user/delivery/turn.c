@@ -5,6 +5,7 @@
 
 #include "conf/directory/rename.h"
 
+#include <assert.h>
 #include <stdio.h>
 
 static void polled(void *delivery_turn, const struct store_poll *poll)
@@ -28,6 +29,7 @@ static void answered(void *delivery_turn, int result)
     struct delivery_turn *turn = delivery_turn;
     struct user_assoc *asker = turn->asker;
 
+    assert(asker);
     turn->asker = NULL;
     if (turn->row == DELIVERY_ROW_ASKED && result) {
         list_remove(&turn->reservation.link);
@@ -49,6 +51,7 @@ static int ask_for_row(struct delivery_turn *turn, struct user_assoc *a)
     struct store *store = mta_store(a->mta);
     struct store_txn *txn = store_begin(store);
 
+    assert(turn->holder == a && !turn->asker);
     if (!txn)
         return X4_ENOMEM;
     snprintf(turn->name, sizeof(turn->name), "(delivery %llx)",

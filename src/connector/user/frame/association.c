@@ -77,6 +77,7 @@ void user_port_opened(struct user_assoc *a, int result)
 
 void users_release(struct users *users)
 {
+    assert(users->references > 0);
     if (--users->references > 0)
         return;
     user_port_states_free(users, USER_OF_NODE, users->port_states);
@@ -92,6 +93,7 @@ void user_release(struct user_assoc *a)
 {
     struct user_connection *c = user_connection_of(a);
 
+    assert(c->references > 0);
     if (--c->references > 0)
         return;
     assert(a->has_ended);

@@ -4,6 +4,7 @@
 
 #include "mta/spool/damage.h"
 
+#include <assert.h>
 #include <stdlib.h>
 
 enum {
@@ -39,6 +40,7 @@ void retrieval_release(void *task)
     struct retrieval_task *t = task;
     struct user_assoc *a = t->a;
 
+    assert(t->references > 0);
     if (--t->references > 0)
         return;
     arena_free(&t->arena);
@@ -50,6 +52,7 @@ void retrieval_release(void *task)
 
 void retrieval_end(struct retrieval_task *t)
 {
+    assert(!t->is_writer || t->box->writers > 0);
     list_remove(&t->link);
     if (t->kind->end)
         t->kind->end(t);
@@ -135,6 +138,7 @@ static void has_read(void *task, int result)
     struct retrieval_task *t = task;
     struct retrieval_gate *gate = gate_of(t);
 
+    assert(gate->reading > 0);
     gate->reading--;
     admit(gate, t->fetch.lane);
     if (t->damaged_object && t->a->mta)

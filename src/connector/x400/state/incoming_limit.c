@@ -89,6 +89,7 @@ static void ask(struct x400_reservation *s)
     const struct x400_connector *c = s->a->connector;
     struct store_txn *txn = store_begin(mta_store(c->x->mta));
 
+    assert(s->step == RESERVATION_TO_ASK);
     if (!txn) {
         answered(s, X4_ENOMEM);
         return;

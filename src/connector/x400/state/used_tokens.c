@@ -7,6 +7,7 @@
 #include "base/error.h"
 #include "mta/core/notes.h"
 
+#include <assert.h>
 #include <stdio.h>
 #include <stdlib.h>
 
@@ -44,6 +45,7 @@ struct x400_used_tokens {
 
 static void release(struct x400_used_tokens *r)
 {
+    assert(r->references > 0);
     if (--r->references == 0)
         free(r);
 }
@@ -62,6 +64,7 @@ static void written(void *ctx, int result)
 {
     struct x400_spent *token = ctx;
 
+    assert(token->state == SPENT_WRITING);
     token->state = result ? SPENT_UNSTORED : SPENT_STORED;
     release(token->replay);
 }
@@ -129,6 +132,7 @@ static void looked_up(void *ctx, int result, json_t *notes)
     struct x400_spent *token = ctx;
     struct x400_spending *spending = token->spending;
 
+    assert(token->state == SPENT_FETCHING);
     if (result)
         token->state = SPENT_NONE;
     else if (json_object_size(notes))
