@@ -252,14 +252,6 @@ static int scan_directory(struct search *s, struct store *reader)
     return X4_OK;
 }
 
-static int scan_page(struct search *s, struct store *reader)
-{
-    const struct ranking *r = &people_of(s)->ranking;
-
-    (void)reader;
-    return search_take_array(s, r->best, r->count, sizeof(*r->best));
-}
-
 static bool show(struct search *s, void *row)
 {
     struct people_search *p = people_of(s);
@@ -272,9 +264,9 @@ static bool show(struct search *s, void *row)
 
 static const struct search_pass *go_on_to_page(struct search *s)
 {
-    static const struct search_pass showing = {scan_page, NULL, NULL, show};
+    static const struct search_pass showing = {NULL, NULL, NULL, show};
 
-    ranking_finish(&people_of(s)->ranking);
+    s->array = ranking_finish(&people_of(s)->ranking);
     return &showing;
 }
 
