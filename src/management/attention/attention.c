@@ -15,7 +15,6 @@
 #include "management/attention/flows.h"
 #include "management/attention/notify.h"
 #include "management/common/handlers.h"
-#include "management/common/notes.h"
 #include "management/common/sorted_table.h"
 #include "management/common/task.h"
 #include "management/gateways/gateways.h"
@@ -91,7 +90,7 @@ static void load_notes(struct attention *a)
     json_t *by_id = json_object(), *stored;
     const char *id;
 
-    control_read_notes(control_store(a->task.c), TOPIC, by_id);
+    mta_notes_read(control_store(a->task.c), TOPIC, by_id);
     json_object_foreach(by_id, id, stored)
     {
         struct matter *m = json_object_get(stored, "note") ? find_or_add(a, id) : NULL;
@@ -321,7 +320,7 @@ struct note_fetch {
 
 static int read_notes(struct store *reader, void *ctx)
 {
-    return control_read_notes(reader, TOPIC, ((struct note_fetch *)ctx)->by_id);
+    return mta_notes_read(reader, TOPIC, ((struct note_fetch *)ctx)->by_id);
 }
 
 /* If the notes could not be read, the next evaluation tries again. A waiting request still gets the

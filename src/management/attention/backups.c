@@ -5,7 +5,6 @@
 #include "base/units.h"
 #include "management/attention/rules.h"
 #include "management/common/context.h"
-#include "management/common/notes.h"
 #include "management/common/task.h"
 #include "mta/core/notes.h"
 #include "store/backup/backup.h"
@@ -46,7 +45,7 @@ static bool add_lost_commits(void *notes, const struct store_note *note)
 
 static int read_notes(struct store *reader, void *watch)
 {
-    return control_read_notes(reader, BACKUP_NOTES, ((struct backup_watch *)watch)->fetched);
+    return mta_notes_read(reader, BACKUP_NOTES, ((struct backup_watch *)watch)->fetched);
 }
 
 static int read_lost_commits(struct store *reader, void *watch)

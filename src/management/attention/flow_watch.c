@@ -7,7 +7,6 @@
 #include "base/units.h"
 #include "management/common/cluster_view.h"
 #include "management/common/context.h"
-#include "management/common/notes.h"
 #include "management/common/task.h"
 #include "mta/active/active.h"
 #include "mta/core/notes.h"
@@ -67,7 +66,7 @@ static void adopt_notes(void *ctx, int result)
 
 static int read_notes(struct store *reader, void *ctx)
 {
-    return control_read_notes(reader, TOPIC, ((struct flow_watch *)ctx)->notes);
+    return mta_notes_read(reader, TOPIC, ((struct flow_watch *)ctx)->notes);
 }
 
 /* ---- saving ---------------------------------------------------------------------------------- */

@@ -15,7 +15,6 @@
 #include "base/units.h"
 #include "base/words.h"
 #include "management/common/handlers.h"
-#include "management/common/notes.h"
 #include "management/common/sorted_table.h"
 #include "management/common/task.h"
 #include "management/gateways/gateways.h"
@@ -102,7 +101,7 @@ static bool is_ours(const struct control *c, const json_t *record)
 
 static int read_notes(struct store *reader, void *ctx)
 {
-    return control_read_notes(reader, TOPIC, ((struct notify *)ctx)->notes);
+    return mta_notes_read(reader, TOPIC, ((struct notify *)ctx)->notes);
 }
 
 static void notes_read(void *ctx, int result)

@@ -8,7 +8,6 @@
 #include "base/json.h"
 #include "base/limits.h"
 #include "management/common/handlers.h"
-#include "management/common/notes.h"
 #include "management/common/printing.h"
 #include "management/common/task.h"
 #include "management/config/config.h"
@@ -52,7 +51,7 @@ static int read_notes(struct store *reader, void *ctx)
 
     for (const struct note_kind *k = kinds; k->name && !control_is_unanswered(error); k++) {
         json_object_set_new(notes, k->name, json_object());
-        error = control_read_notes(reader, k->name, json_object_get(notes, k->name));
+        error = mta_notes_read(reader, k->name, json_object_get(notes, k->name));
     }
     return error;
 }

@@ -6,7 +6,6 @@
 
 #include "base/error.h"
 #include "conf/directory/rename.h"
-#include "management/common/notes.h"
 #include "mta/core/notes.h"
 #include "mta/routing/former_holder.h"
 #include "store/numbered.h"
@@ -16,7 +15,7 @@ static const char TOPIC[] = "name";
 int control_read_names(struct store *store, struct directory *directory)
 {
     json_t *records = json_object();
-    const int error = records ? control_read_notes(store, TOPIC, records) : X4_ENOMEM;
+    const int error = records ? mta_notes_read(store, TOPIC, records) : X4_ENOMEM;
 
     directory_load_names(directory, records);
     return error;

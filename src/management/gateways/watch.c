@@ -14,7 +14,6 @@
 #include "conf/directory/typed_address.h"
 #include "conf/node/console.h"
 #include "management/common/handlers.h"
-#include "management/common/notes.h"
 #include "mta/core/notes.h"
 
 #include <stdio.h>
@@ -96,7 +95,7 @@ static int read_notes(struct store *reader, void *ctx)
     int error = X4_OK;
 
     for (size_t i = 0; !error && i < HEARD_SHARED; i++)
-        error = control_read_notes(reader, topics[i], all->fetched[i]);
+        error = mta_notes_read(reader, topics[i], all->fetched[i]);
     return error;
 }
 
@@ -131,7 +130,7 @@ void heard_load(struct gateways *all)
     for (size_t i = 0; i < HEARD_KINDS; i++) {
         all->heard[i] = json_object();
         all->fetched[i] = json_object();
-        control_read_notes(control_store(all->task.c), topics[i], all->heard[i]);
+        mta_notes_read(control_store(all->task.c), topics[i], all->heard[i]);
     }
 }
 

@@ -7,7 +7,6 @@
 #include "base/error.h"
 #include "conf/directory/served.h"
 #include "management/common/handlers.h"
-#include "management/common/notes.h"
 #include "management/common/octet_stream.h"
 #include "mta/core/notes.h"
 
@@ -154,7 +153,7 @@ void control_prepare_backup(void *ctx, const struct admin_query *query, struct a
 
 static int read_last(struct store *reader, void *ctx)
 {
-    return control_read_notes(reader, BACKUP_NOTES, ((struct task *)ctx)->answer);
+    return mta_notes_read(reader, BACKUP_NOTES, ((struct task *)ctx)->answer);
 }
 
 static void show_state(void *ctx)
