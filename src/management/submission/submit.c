@@ -54,15 +54,22 @@ static void clear(void *ctx)
     mta_in_drop(&s->in);
 }
 
-/* Reads everything but the recipients, and adds what only the MTA knows. */
-static int begin_envelope(struct submission *s)
+/* Our identity is added only now, because a change of the configuration between two portions frees
+ * it. */
+static int encode_envelope(struct submission *s)
 {
     struct mta *mta = control_mta(s->task.c);
-    const int error = ua_envelope_begin(&s->reader);
+    int error = mta_new_identifier(mta, &s->task.arena, &s->reader.s.identifier);
 
+    if (error)
+        return error;
     s->reader.s.own = mta_identity(mta);
     s->reader.s.now_ms = mta_wall(mta);
-    return error ? error : mta_new_identifier(mta, &s->task.arena, &s->reader.s.identifier);
+    error = mts_submit(&s->reader.s, &s->stored);
+    if (error)
+        snprintf(s->reader.why, sizeof(s->reader.why), "the request is inconsistent: %s",
+                 x4_strerror(error));
+    return error;
 }
 
 /* Does the next step: reads a portion of the recipients, encodes the envelope, or gives it to the
@@ -71,14 +78,8 @@ static int read_on(struct submission *s)
 {
     if (ua_envelope_has_more(&s->reader))
         return ua_envelope_read_recipients(&s->reader, RECIPIENTS_AT_ONCE);
-    if (!s->stored.len) {
-        const int error = mts_submit(&s->reader.s, &s->stored);
-
-        if (error)
-            snprintf(s->reader.why, sizeof(s->reader.why), "the request is inconsistent: %s",
-                     x4_strerror(error));
-        return error;
-    }
+    if (!s->stored.len)
+        return encode_envelope(s);
     s->in = mta_submit(s->task.c->p.mta, buf_view(&s->stored));
     if (!s->in)
         return X4_ENOMEM;
@@ -190,7 +191,7 @@ static struct submission *begin_submission(struct control *c, enum mts_kind kind
     if (control_commits_wait(c))
         error = X4_ELOST;
     if (!error)
-        error = mta_has_room(c->p.mta) ? begin_envelope(s) : X4_EFULL;
+        error = mta_has_room(c->p.mta) ? ua_envelope_begin(&s->reader) : X4_EFULL;
     if (!error)
         error = read_on(s);
     while (!error && !is_long && s->envelope)

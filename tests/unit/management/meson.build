@@ -5,7 +5,7 @@ test('control-track', executable('test_control_track', ['test_track.c', 'ask.c',
   suite: 'unit', timeout: 60)
 test('control-lists', executable('test_control_lists', 'test_lists.c',
     link_args: ['-Wl,--wrap=admin_reply_user,--wrap=admin_reply_error',
-                '-Wl,--wrap=admin_reply_key'],
+                '-Wl,--wrap=admin_reply_key,--wrap=admin_reply_json'],
     dependencies: [dep_lib_control, dep_mta_test]),
   suite: 'unit', timeout: 60)
 test('control-search', executable('test_control_search', ['test_search.c', 'ask.c', '../../sim/reply.c'],
