@@ -6,6 +6,7 @@
 #include "connector/common/kind.h"
 
 #include "connector/common/revocation_notes.h"
+#include "store/shared.h"
 
 static void read_revocation_lists(struct connectors *all)
 {
@@ -30,7 +31,7 @@ static void polled(void *ctx, const struct store_poll *poll)
     if (!poll)
         return;
     if (all->membership != membership(poll)) {
-        all->pauses_stale = all->blocks.stale = true;
+        all->pauses.is_stale = all->blocks.notes.is_stale = true;
         read_revocation_lists(all);
     }
     pause_refresh(all);
@@ -50,7 +51,7 @@ static void notified(void *ctx, const struct store_notification *n, size_t count
         lists |= missed || (note && n[i].about == REVOCATION_NOTES_CHANGED);
     }
     if (notes) {
-        all->pauses_stale = true;
+        all->pauses.is_stale = true;
         pause_refresh(all);
     }
     if (lists)
@@ -71,6 +72,16 @@ static void node_changed(void *ctx)
     }
 }
 
+void connectors_end_call(struct connectors *all, int64_t id)
+{
+    struct store_txn *txn = store_begin(mta_store(all->mta));
+
+    if (!txn)
+        return;
+    store_end_call(txn, id);
+    store_commit(&txn, NULL, NULL);
+}
+
 void connectors_watch_nodes(struct connectors *all)
 {
     all->store_listener =
@@ -82,6 +93,6 @@ void connectors_watch_nodes(struct connectors *all)
 void connectors_unwatch_nodes(struct connectors *all)
 {
     store_unlisten(mta_store(all->mta), &all->store_listener);
-    store_cancel_note_fetch(&all->pause_fetch);
+    mta_notes_cancel(&all->pauses);
     mta_node_observe(all->mta, NULL, NULL);
 }

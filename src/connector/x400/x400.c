@@ -38,7 +38,7 @@ static void stop(void *state)
     x->io->ops->timer_free(&x->recheck_timer);
     x400_node_free(x);
     x400_used_tokens_free(&x->replay);
-    store_cancel_note_fetch(&x->checkpoint_fetch.fetch);
+    mta_notes_cancel(&x->checkpoint_fetch.notes);
     json_decref(x->own_names);
     free(x->ahead.octets);
 }
@@ -191,8 +191,8 @@ const struct connector_kind x400_kind = {
     .drain = drain,
     .node_changed = x400_node_changed,
     .association_count = association_count,
-    .list_associations = x400_list_associations,
-    .list_pings = x400_list_pings,
+    .list[CONNECTOR_ASSOCIATIONS] = x400_list_associations,
+    .list[CONNECTOR_PINGS] = x400_list_pings,
     .ping = x400_ping,
 
     .incoming = x400_assoc_incoming,

@@ -122,10 +122,10 @@ static int has_reached(const struct notification *o, bool *reached)
 {
     const struct mta_receipt_facts *f = o->facts;
     const struct mta_local *local = &o->mta->local;
-    const void *mailbox;
+    const struct conf_object *mailbox;
     const int error = local->find(local->ctx, &f->recipient->name.address, &mailbox);
 
-    *reached = !error && mailbox && conf_dn_equal(local->dn(local->ctx, mailbox), f->entry.mailbox);
+    *reached = !error && mailbox && conf_dn_equal(mailbox->dn, f->entry.mailbox);
     *reached |= f->former_holder && conf_dn_equal(f->former_holder, f->entry.mailbox) &&
                 directory_find(mta_directory(o->mta), f->former_holder);
     return error;
@@ -323,7 +323,8 @@ static int record(void *sending, struct store_txn *txn)
     const int64_t until_ms = mta_wall(s->mta) + NOTE_KEPT_MS;
     char key[MTA_RECEIPT_KEY];
 
-    s->mta->node.ops->claim(txn, mta_receipt_key(s->entry, key), until_ms);
+    if (s->mta->node.ops->claim)
+        s->mta->node.ops->claim(txn, mta_receipt_key(s->entry, key), until_ms);
     mta_track(s->mta, txn, s->subject, "notified", json_incref(s->details));
     if (s->rule_row)
         store_delete_delivery(txn, s->rule_row, s->object_id);

@@ -5,6 +5,7 @@
 
 #include "conf/directory/rename.h"
 
+#include <assert.h>
 #include <stdio.h>
 
 static void polled(void *delivery_turn, const struct store_poll *poll)
@@ -22,23 +23,13 @@ static void polled(void *delivery_turn, const struct store_poll *poll)
     user_wake(turn->holder);
 }
 
-static void end_row(struct delivery_turn *turn, struct store *store)
-{
-    struct store_txn *txn = store_begin(store);
-
-    list_remove(&turn->reservation.link);
-    if (txn) {
-        store_end_call(txn, turn->reservation.id);
-        store_commit(&txn, NULL, NULL);
-    }
-}
-
 /* A row that was given up during its commit is deleted by a transaction that follows this one. */
 static void answered(void *delivery_turn, int result)
 {
     struct delivery_turn *turn = delivery_turn;
     struct user_assoc *asker = turn->asker;
 
+    assert(asker);
     turn->asker = NULL;
     if (turn->row == DELIVERY_ROW_ASKED && result) {
         list_remove(&turn->reservation.link);
@@ -60,6 +51,7 @@ static int ask_for_row(struct delivery_turn *turn, struct user_assoc *a)
     struct store *store = mta_store(a->mta);
     struct store_txn *txn = store_begin(store);
 
+    assert(turn->holder == a && !turn->asker);
     if (!txn)
         return X4_ENOMEM;
     snprintf(turn->name, sizeof(turn->name), "(delivery %llx)",
@@ -90,10 +82,12 @@ void delivery_turn_rest(struct delivery_turn *turn, struct user_assoc *a)
 {
     if (turn->holder != a)
         return;
-    if (turn->row == DELIVERY_ROW_ASKED || turn->row == DELIVERY_ROW_OURS)
-        end_row(turn, mta_store(a->mta));
-    else if (turn->row != DELIVERY_ROW_NONE)
+    if (turn->row == DELIVERY_ROW_ASKED || turn->row == DELIVERY_ROW_OURS) {
+        list_remove(&turn->reservation.link);
+        connectors_end_call(a->all, turn->reservation.id);
+    } else if (turn->row != DELIVERY_ROW_NONE) {
         store_unlisten(mta_store(a->mta), &turn->listener);
+    }
     turn->row = DELIVERY_ROW_NONE;
 }
 
