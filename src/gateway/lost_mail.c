@@ -10,7 +10,6 @@
 
 #include <limits.h>
 #include <time.h>
-#include <unistd.h>
 
 /* Events may expire after a day, so the alarm's event is repeated before that. */
 enum { REPEAT_MS = 12 * HOUR_MS, LIST_MAX = 1024 * MIB, QUOTED_MAX = 300 };
@@ -27,20 +26,6 @@ static int64_t time_of(const json_t *span, const char *name)
     return strptime(x4_json_text_or(span, name, ""), "%Y-%m-%dT%H:%M:%SZ", &tm)
                ? (int64_t)timegm(&tm) * SECOND_MS
                : 0;
-}
-
-static int append(const struct gateway *g, const char *path, const struct buf *lines,
-                  struct why *why)
-{
-    FILE *file = fopen(path, "ae");
-    const bool is_kept = file && fwrite(lines->p, lines->len, 1, file) == 1 && fflush(file) == 0 &&
-                         fsync(fileno(file)) == 0 &&
-                         durable_flush_folder(conf_str(&g->node, "state"));
-    const int error = is_kept ? X4_OK : why_errno(why, path);
-
-    if (file)
-        fclose(file);
-    return error;
 }
 
 static int list_once(const struct gateway *g, const json_t *lost, const char *path, struct why *why)
@@ -64,8 +49,8 @@ static int list_once(const struct gateway *g, const json_t *lost, const char *pa
     }
     if (!error && (lines.error || fresh.error))
         error = why_no_memory(why);
-    if (!error && fresh.len)
-        error = append(g, path, &fresh, why);
+    if (!error && fresh.len && !durable_append(path, buf_view(&fresh), 0666))
+        error = why_errno(why, path);
     state_add(g->state, &spans_table, key, 1);
     state_end(g->state, error);
     buf_free(&fresh);

@@ -26,13 +26,6 @@ static FILE *create_private(const char *path)
     return fd < 0 ? NULL : fdopen(fd, "wb");
 }
 
-static bool commit_file(FILE *file, const char *part, const char *path)
-{
-    const bool kept = fflush(file) == 0 && fsync(fileno(file)) == 0;
-
-    return fclose(file) == 0 && kept && durable_rename(part, path);
-}
-
 static int download(struct ctl *ctl, FILE *to)
 {
     struct request r = request_begin(ctl, "GET", "/v1/backup");
@@ -49,7 +42,7 @@ static int write_backup(struct ctl *ctl, const char *part, const char *path)
     if (!file)
         return complain(EXIT_USAGE, "%s: %s", part, strerror(errno));
     status = download(ctl, file);
-    if (status == EXIT_DONE && commit_file(file, part, path))
+    if (status == EXIT_DONE && durable_close(file) && durable_rename(part, path))
         return status;
     if (status == EXIT_DONE)
         status = complain(EXIT_REFUSED, "%s: %s", path, strerror(errno));

@@ -3,6 +3,7 @@
 #include "prog/x400ctl/config/new_file.h"
 
 #include "conf/document/document.h"
+#include "file/durable.h"
 
 #include <errno.h>
 #include <fcntl.h>
@@ -60,7 +61,9 @@ static bool make_directory(const struct place *place)
 
 bool place_write(const struct place *place, const char *path, const char *head, const char *text)
 {
-    bool is_written;
+    struct slice octets = slice_str(text);
+    const struct ipm_source source = ipm_source_of(&octets);
+    bool is_begun;
     int fd;
 
     if (!make_directory(place))
@@ -68,15 +71,14 @@ bool place_write(const struct place *place, const char *path, const char *head, 
     fd = open(path, O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC, 0600);
     if (fd < 0)
         return complain(false, "%s cannot be written: %s", path, strerror(errno));
-    is_written =
+    is_begun =
         (place_is_private(place) || (fchown(fd, 0, place->group) == 0 && fchmod(fd, 0640) == 0)) &&
-        dprintf(fd, "%s%s", head, text) >= 0 && fsync(fd) == 0;
-    if (!is_written) {
-        complain(0, "%s cannot be written: %s", path, strerror(errno));
-        unlink(path);
-    }
-    close(fd);
-    return is_written;
+        dprintf(fd, "%s", head) >= 0;
+    if (durable_fill(fd, &source) && is_begun && durable_flush_folder(place->directory))
+        return true;
+    complain(0, "%s cannot be written: %s", path, strerror(errno));
+    unlink(path);
+    return false;
 }
 
 char *yaml_of_new(json_t *tree)

@@ -3,6 +3,7 @@
  * follows one message through both, and "aftn export" writes the journal as text. */
 #include "prog/x400ctl/position/position.h"
 
+#include "file/durable.h"
 #include "prog/x400ctl/operate/track_message.h"
 #include "prog/x400ctl/request/paging.h"
 
@@ -190,9 +191,8 @@ struct day_files {
 
 static int end_file(struct day_files *d)
 {
-    bool has_failed = d->file && (fflush(d->file) || fsync(fileno(d->file)));
+    const bool has_failed = d->file && !durable_close(d->file);
 
-    has_failed |= d->file && fclose(d->file);
     d->file = NULL;
     return has_failed ? complain(EXIT_REFUSED, "%s: %s", d->path, strerror(errno)) : EXIT_DONE;
 }
