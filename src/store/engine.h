@@ -52,8 +52,8 @@ enum op_kind {
     OP_RENAME_NUMBERED, /* move; OP_MOVE_DELIVERIES follows */
     OP_SKIP_NUMBERS,    /* number: the time */
     /* Those for a copy, see txn.h: */
-    OP_COPY_TRACK,    /* track */
-    OP_COPY_EVENT,    /* event */
+    OP_COPY_TRACK,    /* track, which keeps its number */
+    OP_COPY_EVENT,    /* event, likewise */
     OP_NUMBER_EVENTS, /* nothing */
     OP_RAISE_IDS,     /* number */
     /* Those of shared.h, which only a shared engine gets, and their members of op.u: */
@@ -211,12 +211,6 @@ struct content_span {
     size_t got;
 };
 
-/* Deliveries to a mailbox with ids above after; or, if before is not 0, below it and backward. */
-struct delivery_range {
-    struct slice mailbox;
-    int64_t after, before;
-};
-
 /* How much of an object's content exists, for content_is_complete(). */
 struct content_size {
     enum store_kind kind;
@@ -287,19 +281,12 @@ struct engine_shared_ops {
     void (*set_upkeep)(struct engine *engine, bool ours);
     /* May be NULL. From now on no read waits long for a silent server, on any thread. */
     void (*stop_reading)(struct engine *engine);
-    int (*scan_queue)(struct engine *engine, const struct store_page *page, store_queued_fn *each,
-                      void *ctx);
-    int (*scan_ids)(struct engine *engine, const int64_t *ids, size_t count, store_queued_fn *each,
-                    void *ctx);
-    int (*scan_lengths)(struct engine *engine, store_length_fn *each, void *ctx);
-    int (*scan_requests)(struct engine *engine, store_request_fn *each, void *ctx);
-    int (*directory_version)(struct engine *engine, int64_t *out);
     /* May be NULL. See store_has_condition(). */
     bool (*condition)(struct engine *engine, enum database_condition condition, char *text,
                       size_t size);
 };
 
-typedef bool store_digest_fn(void *ctx, struct slice digest, int64_t until_ms);
+struct scan;
 
 struct engine_ops {
     const struct engine_shared_ops *shared; /* NULL: one node has the store for itself */
@@ -329,6 +316,7 @@ struct engine_ops {
     const char *(*text)(const struct engine *engine);
 
     /* -- reading, as in store.h -- */
+    int (*scan)(struct engine *engine, struct scan *scan); /* see scan.h */
     int (*get_object)(struct engine *engine, int64_t id, struct arena *arena,
                       struct store_object *out);
     int (*read_content)(struct engine *engine, int64_t object_id, struct content_span *span);
@@ -336,44 +324,17 @@ struct engine_ops {
                        struct store_partial *out);
     int (*read_partial)(struct engine *engine, int64_t object_id, uint32_t seq, void *to,
                         size_t *got);
-    int (*scan_partials)(struct engine *engine, store_partial_fn *each, void *ctx);
-    int (*get_item)(struct engine *engine, int64_t id, struct arena *arena, struct store_item *out);
     void (*read_together)(struct engine *engine, void (*read)(void *ctx), void *ctx); /* or NULL */
-    int (*scan_items)(struct engine *engine, store_queued_fn *each, void *ctx);
-    int (*scan_deliveries)(struct engine *engine, const struct delivery_range *range,
-                           store_delivery_fn *each, void *ctx);
-    int (*get_delivery)(struct engine *engine, int64_t id, struct arena *arena,
-                        struct store_delivery *out);
-    int (*scan_track)(struct engine *engine, struct slice local_id, int64_t after,
-                      store_track_fn *each, void *ctx);
-    int (*scan_track_before)(struct engine *engine, int64_t before, store_track_fn *each,
-                             void *ctx);
-    int (*scan_events)(struct engine *engine, const struct store_event_filter *range,
-                       store_event_fn *each, void *ctx);
-    int (*scan_entries)(struct engine *engine, store_entry_fn *each, void *ctx);
-    /* range->last is present. */
-    int (*scan_notes)(struct engine *engine, const struct store_note_range *range,
-                      store_note_fn *each, void *ctx);
-    const struct engine_numbered_ops *numbered;
+    /* These two are as in numbered.h. Their results are zeros when they are called. */
+    int (*find_unnumbered)(struct engine *engine, struct slice mailbox,
+                           struct store_unnumbered *out);
+    int (*count_numbered)(struct engine *engine, const struct store_selection *selection,
+                          struct store_span *out);
     const struct engine_batch_ops *batch; /* see batch.h; NULL: the following two serve instead */
     int (*has_digest)(struct engine *engine, struct slice digest, bool *out);
     /* Adds up to STORE_TALLY_STEP of those after out->last. */
     int (*tally_deliveries)(struct engine *engine, struct slice mailbox, struct store_tally *out);
     int (*check)(struct engine *engine, char *text, size_t size);
     int64_t (*free_space)(struct engine *engine); /* octets, INT64_MAX: not limited */
-
-    /* -- for a copy of the store, in any order; NULL in an engine that cannot be copied -- */
-    int (*scan_digests)(struct engine *engine, store_digest_fn *each, void *ctx);
-    /* Of all topics but those that the engine keeps for itself. */
-    int (*scan_all_notes)(struct engine *engine, store_note_fn *each, void *ctx);
-    /* May be NULL if it is engine.epoch. No id that the store has given out has a higher epoch. */
-    int (*highest_epoch)(struct engine *engine, int64_t *out);
-
-    /* -- as in inspect.h; the last two may be NULL -- */
-    int (*scan_mailboxes)(struct engine *engine, struct slice after, unsigned limit,
-                          store_name_fn *each, void *ctx);
-
-    int (*scan_objects)(struct engine *engine, int64_t after, store_object_summary_fn *each,
-                        void *ctx);
-    int64_t (*used_space)(struct engine *engine);
+    int64_t (*used_space)(struct engine *engine); /* may be NULL */
 };

@@ -5,6 +5,7 @@
 #include "store/inspect.h"
 
 #include "base/limits.h"
+#include "store/scan.h"
 #include "store/state.h"
 
 #include <stdlib.h>
@@ -13,16 +14,15 @@ enum { NAMES_AT_ONCE = 256 };
 
 int store_scan_objects(struct store *store, int64_t after, store_object_summary_fn *each, void *ctx)
 {
-    const struct engine_ops *ops = store->engine->ops;
-
-    return ops->scan_objects ? ops->scan_objects(engine_to_read(store), after, each, ctx)
-                             : X4_EUNSUPP;
+    return store_scan(store, &(struct scan){SCAN_OBJECTS, ctx, {.object = each}, .id = after});
 }
 
 int store_scan_mailboxes(struct store *store, struct slice after, unsigned limit,
                          store_name_fn *each, void *ctx)
 {
-    return store->engine->ops->scan_mailboxes(engine_to_read(store), after, limit, each, ctx);
+    return store_scan(
+        store,
+        &(struct scan){SCAN_MAILBOXES, ctx, {.mailbox = each}, .limit = limit, .name = after});
 }
 
 struct delivery_walk {

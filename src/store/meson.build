@@ -1,7 +1,8 @@
 lib_store = static_library('store',
   'batch.c', 'checksum.c', 'commit_delay.c', 'content_buffer.c', 'fetcher.c', 'inspect.c',
    'mailbox_watch.c', 'numbered.c',
-   'note_fetch.c', 'record.c', 'shared.c', 'sql_template.c', 'store.c', 'stream.c', 'txn.c', 'writer.c',
+   'note_fetch.c', 'record.c', 'scan.c', 'shared.c', 'sql_template.c',
+   'store.c', 'stream.c', 'txn.c', 'writer.c',
    'backup/backup.c', 'backup/restore.c', 'backup/sha256sums.c',
    'copy/copy.c', 'copy/table.c',
    'disk/contents.c', 'disk/files.c', 'disk/lock.c',
@@ -14,4 +15,4 @@ lib_store = static_library('store',
 dep_lib_store = declare_dependency(link_with: lib_store, include_directories: src_inc,
   dependencies: [dep_lib_base, dep_lib_clock, dep_sqlite, dep_crypto, dep_threads])
 # The PostgreSQL module cannot call into the daemon, so it links its own copy of these.
-store_sources_for_module = files('checksum.c', 'record.c', 'sql_template.c')
+store_sources_for_module = files('checksum.c', 'record.c', 'scan.c', 'sql_template.c')

@@ -5,19 +5,10 @@
 
 #include "store/mailbox_watch.h"
 #include "store/record.h"
+#include "store/scan.h"
 #include "store/state.h"
 
 /* ---- writing --------------------------------------------------------------------------------- */
-
-void store_copy_counter(struct store_txn *txn, const struct store_counter *counter)
-{
-    txn_add_record(txn, OP_SET_COUNTER, &record_counter, counter);
-}
-
-void store_copy_numbered(struct store_txn *txn, const struct store_numbered *entry)
-{
-    txn_add_record(txn, OP_PUT_NUMBERED, &record_numbered, entry);
-}
 
 /* The counter is written first, so that a node that has lost the race fails there, and not at the
  * key of an entry. Times that never go back let a range of times be read as one of numbers. */
@@ -64,18 +55,13 @@ void store_skip_numbers(struct store_txn *txn, int64_t now_ms)
 
 /* ---- reading --------------------------------------------------------------------------------- */
 
-static const struct engine_numbered_ops *ops_of(const struct store *store)
-{
-    return store->engine->ops->numbered;
-}
-
 /* An engine sets `through` to the mailbox's last delivery. */
 int store_find_unnumbered(struct store *store, struct slice mailbox, struct store_unnumbered *out)
 {
     int rc;
 
     *out = (struct store_unnumbered){.count = 0};
-    rc = ops_of(store)->find_unnumbered(engine_to_read(store), mailbox, out);
+    rc = store->engine->ops->find_unnumbered(engine_to_read(store), mailbox, out);
     out->counter.mailbox = mailbox;
     if (out->count == STORE_NUMBERING_PORTION)
         out->through = out->ids[out->count - 1];
@@ -87,23 +73,23 @@ int store_find_unnumbered(struct store *store, struct slice mailbox, struct stor
 int store_scan_numbered(struct store *store, const struct store_selection *selection,
                         store_numbered_fn *each, void *ctx)
 {
-    return ops_of(store)->scan(engine_to_read(store), selection, each, ctx);
+    return store_scan(
+        store, &(struct scan){SCAN_SELECTED, ctx, {.numbered = each}, .selection = selection});
 }
 
 int store_get_numbered(struct store *store, const struct store_numbers *wanted,
                        store_numbered_fn *each, void *ctx)
 {
-    return wanted->count ? ops_of(store)->get(engine_to_read(store), wanted, each, ctx) : X4_OK;
+    struct scan scan = {SCAN_BY_NUMBERS,        ctx,
+                        {.numbered = each},     .name = wanted->mailbox,
+                        .ids = wanted->numbers, .count = wanted->count};
+
+    return wanted->count ? store_scan(store, &scan) : X4_OK;
 }
 
 int store_count_numbered(struct store *store, const struct store_selection *selection,
                          struct store_span out[STORE_STATUSES])
 {
     memset(out, 0, STORE_STATUSES * sizeof(*out));
-    return ops_of(store)->count(engine_to_read(store), selection, out);
-}
-
-int store_scan_counters(struct store *store, store_counter_fn *each, void *ctx)
-{
-    return ops_of(store)->scan_counters(engine_to_read(store), each, ctx);
+    return store->engine->ops->count_numbered(engine_to_read(store), selection, out);
 }

@@ -106,6 +106,7 @@ static inline struct store_selection store_select_all(struct slice mailbox)
                                     .limit = STORE_NUMBER_MAX};
 }
 
+typedef bool store_counter_fn(void *ctx, const struct store_counter *counter);
 typedef bool store_numbered_fn(void *ctx, const struct store_numbered *entry);
 /* In the order of their numbers. */
 int store_scan_numbered(struct store *store, const struct store_selection *selection,
@@ -128,34 +129,12 @@ struct store_span {
 int store_count_numbered(struct store *store, const struct store_selection *selection,
                          struct store_span out[STORE_STATUSES]);
 
-/* ---- for a copy of a whole store (store/copy/copy.h) ----------------------------------------- */
-
-typedef bool store_counter_fn(void *ctx, const struct store_counter *counter);
-int store_scan_counters(struct store *store, store_counter_fn *each, void *ctx);
-/* The target must not have them yet. */
-void store_copy_counter(struct store_txn *txn, const struct store_counter *counter);
-void store_copy_numbered(struct store_txn *txn, const struct store_numbered *entry);
-
 /* ---- for engines ----------------------------------------------------------------------------- */
 
-/* The reads above. The results are zeros when they are called.
+/* The counter of the mailbox "" is a floor for the numbers of all mailboxes, also of those that
+ * have no counter. Only store_skip_numbers() raises it.
  *
- * The counter of the mailbox "" is a floor for the numbers of all mailboxes, also of those that
- * have no counter. Only store_skip_numbers() raises it. */
-struct engine_numbered_ops {
-    int (*find_unnumbered)(struct engine *engine, struct slice mailbox,
-                           struct store_unnumbered *out);
-    int (*scan)(struct engine *engine, const struct store_selection *selection,
-                store_numbered_fn *each, void *ctx);
-    int (*get)(struct engine *engine, const struct store_numbers *wanted, store_numbered_fn *each,
-               void *ctx);
-    int (*count)(struct engine *engine, const struct store_selection *selection,
-                 struct store_span *out);
-    /* NULL in an engine that cannot be copied. */
-    int (*scan_counters)(struct engine *engine, store_counter_fn *each, void *ctx);
-};
-
-/* For the SQL of both engines: how many numbers store_skip_numbers() leaves out at that time. */
+ * For the SQL of both engines: how many numbers store_skip_numbers() leaves out at that time. */
 #define SQL_NUMBERS_SKIPPED(now_ms)                                                                \
     "(1000000 + COALESCE((SELECT CASE WHEN age > 10000000000 THEN 100000000"                       \
     " WHEN age > 0 THEN age / 100 END FROM (SELECT " now_ms " - time_ms AS age"                    \

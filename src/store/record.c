@@ -98,8 +98,8 @@ const struct record_shape record_note = {sizeof(struct store_note), FIELDS(
 
 /* These list their slices, and the numbers that a copy of the store has to verify. */
 const struct record_shape record_partial = {sizeof(struct store_partial), FIELDS(
-    {MEMBER(store_partial, object_id)}, {MEMBER(store_partial, chunks)}, {MEMBER(store_partial, tail)},
-    {MEMBER(store_partial, frame)}, {MEMBER(store_partial, state)}, {MEMBER(store_partial, former_state)})};
+    {KEY(store_partial, chunks)}, {KEY(store_partial, state)}, {KEY(store_partial, object_id)},
+    {MEMBER(store_partial, tail)}, {MEMBER(store_partial, frame)}, {MEMBER(store_partial, former_state)})};
 const struct record_shape record_digest = {sizeof(struct op_digest), FIELDS(
     {MEMBER(op_digest, digest)}, {MEMBER(op_digest, until_ms)})};
 const struct record_shape record_addition = {sizeof(struct op_addition), delivery_fields};
@@ -117,6 +117,8 @@ const struct record_shape record_summary = {sizeof(struct store_object_summary),
     {KEY(store_object_summary, queued)}, {KEY(store_object_summary, first_mailbox)},
     {KEY(store_object_summary, last_mailbox)})};
 
+const struct record_shape record_one_number = {sizeof(int64_t), FIELDS({.size = sizeof(int64_t)})};
+const struct record_shape record_one_slice = {sizeof(struct slice), FIELDS({.size = sizeof(struct slice), true})};
 /* clang-format on */
 
 /* ---- fields ---------------------------------------------------------------------------------- */

@@ -60,6 +60,7 @@ extern const struct record_shape record_node;
 extern const struct record_shape record_queue;
 extern const struct record_shape record_request;
 extern const struct record_shape record_summary; /* struct store_object_summary */
+extern const struct record_shape record_one_number, record_one_slice; /* a column by itself */
 
 struct slice record_slice(const struct record_field *field, const void *record);
 void record_set_slice(const struct record_field *field, void *record, struct slice value);

@@ -7,6 +7,7 @@
 #include "store/shared.h"
 
 #include "store/bulk.h"
+#include "store/scan.h"
 #include "store/state.h"
 
 static const struct engine_shared_ops *ops_of(const struct store *store)
@@ -276,31 +277,28 @@ int store_poll_now(struct store *store, struct arena *arena, struct store_poll *
 int store_scan_queue(struct store *store, const struct store_page *page, store_queued_fn *each,
                      void *ctx)
 {
-    return ops_of(store) ? ops_of(store)->scan_queue(engine_to_read(store), page, each, ctx)
-                         : X4_EUNSUPP;
+    return store_scan(store, &(struct scan){SCAN_QUEUE, ctx, {.queued = each}, .page = page});
 }
 
 int store_scan_ids(struct store *store, const int64_t *ids, size_t count, store_queued_fn *each,
                    void *ctx)
 {
-    return ops_of(store) ? ops_of(store)->scan_ids(engine_to_read(store), ids, count, each, ctx)
-                         : X4_EUNSUPP;
+    return store_scan(store,
+                      &(struct scan){SCAN_IDS, ctx, {.queued = each}, .ids = ids, .count = count});
 }
 
 int store_scan_lengths(struct store *store, store_length_fn *each, void *ctx)
 {
-    return ops_of(store) ? ops_of(store)->scan_lengths(engine_to_read(store), each, ctx)
-                         : X4_EUNSUPP;
+    return store_scan(store, &(struct scan){SCAN_LENGTHS, ctx, {.pair = each}});
 }
 
 int store_scan_requests(struct store *store, store_request_fn *each, void *ctx)
 {
-    return ops_of(store) ? ops_of(store)->scan_requests(engine_to_read(store), each, ctx)
-                         : X4_EUNSUPP;
+    return store_scan(store, &(struct scan){SCAN_REQUESTS, ctx, {.request = each}});
 }
 
 int store_directory_version(struct store *store, int64_t *out)
 {
     *out = 0;
-    return ops_of(store) ? ops_of(store)->directory_version(engine_to_read(store), out) : X4_OK;
+    return ops_of(store) ? store_scan(store, &(struct scan){SCAN_DIRECTORY_VERSION, out}) : X4_OK;
 }

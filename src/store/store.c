@@ -3,6 +3,7 @@
  * engine. */
 #include "store/store.h"
 
+#include "store/scan.h"
 #include "store/state.h"
 
 #include <stdio.h>
@@ -244,6 +245,13 @@ static void ignore_result(void *ctx, int result)
 
 /* ---- reading --------------------------------------------------------------------------------- */
 
+int store_scan(struct store *store, struct scan *scan)
+{
+    const int rc = store->engine->ops->scan(engine_to_read(store), scan);
+
+    return rc ? rc : scan->result;
+}
+
 int store_get_object(struct store *store, int64_t id, struct arena *arena, struct store_object *out)
 {
     return store->engine->ops->get_object(engine_to_read(store), id, arena, out);
@@ -273,12 +281,13 @@ int store_read_partial(struct store *store, int64_t object_id, uint32_t seq, voi
 
 int store_scan_partials(struct store *store, store_partial_fn *each, void *ctx)
 {
-    return store->engine->ops->scan_partials(engine_to_read(store), each, ctx);
+    return store_scan(store, &(struct scan){SCAN_PARTIALS, ctx, {.partial = each}});
 }
 
 int store_get_item(struct store *store, int64_t id, struct arena *arena, struct store_item *out)
 {
-    return store->engine->ops->get_item(engine_to_read(store), id, arena, out);
+    return store_scan(
+        store, &(struct scan){SCAN_ITEM, out, .id = id, .arena = arena, .result = X4_ENOTFOUND});
 }
 
 void store_read_together(struct store *store, void (*read)(void *ctx), void *ctx)
@@ -291,29 +300,30 @@ void store_read_together(struct store *store, void (*read)(void *ctx), void *ctx
 
 int store_scan_items(struct store *store, store_queued_fn *each, void *ctx)
 {
-    return store->engine->ops->scan_items(engine_to_read(store), each, ctx);
+    return store_scan(store, &(struct scan){SCAN_ITEMS, ctx, {.queued = each}});
 }
 
 int store_scan_deliveries_after(struct store *store, struct slice mailbox, int64_t after,
                                 store_delivery_fn *each, void *ctx)
 {
-    const struct delivery_range range = {mailbox, .after = after};
-
-    return store->engine->ops->scan_deliveries(engine_to_read(store), &range, each, ctx);
+    return store_scan(
+        store, &(struct scan){
+                   SCAN_DELIVERIES_AFTER, ctx, {.delivery = each}, .id = after, .name = mailbox});
 }
 
 int store_scan_deliveries_before(struct store *store, struct slice mailbox, int64_t before,
                                  store_delivery_fn *each, void *ctx)
 {
-    const struct delivery_range range = {mailbox, .before = before};
-
-    return store->engine->ops->scan_deliveries(engine_to_read(store), &range, each, ctx);
+    return store_scan(
+        store, &(struct scan){
+                   SCAN_DELIVERIES_BEFORE, ctx, {.delivery = each}, .id = before, .name = mailbox});
 }
 
 int store_get_delivery(struct store *store, int64_t id, struct arena *arena,
                        struct store_delivery *out)
 {
-    return store->engine->ops->get_delivery(engine_to_read(store), id, arena, out);
+    return store_scan(store, &(struct scan){SCAN_DELIVERY, out, .id = id, .arena = arena,
+                                            .result = X4_ENOTFOUND});
 }
 
 struct slice store_local_id(struct slice mts_id)
@@ -326,13 +336,15 @@ struct slice store_local_id(struct slice mts_id)
 int store_scan_track_after(struct store *store, struct slice mts_id, int64_t after,
                            store_track_fn *each, void *ctx)
 {
-    return store->engine->ops->scan_track(engine_to_read(store), store_local_id(mts_id), after,
-                                          each, ctx);
+    return store_scan(
+        store,
+        &(struct scan){
+            SCAN_TRACK_AFTER, ctx, {.track = each}, .id = after, .name = store_local_id(mts_id)});
 }
 
 int store_scan_track_before(struct store *store, int64_t before, store_track_fn *each, void *ctx)
 {
-    return store->engine->ops->scan_track_before(engine_to_read(store), before, each, ctx);
+    return store_scan(store, &(struct scan){SCAN_TRACK_BEFORE, ctx, {.track = each}, .id = before});
 }
 
 int store_scan_events(struct store *store, int64_t after, unsigned limit, store_event_fn *each,
@@ -346,7 +358,7 @@ int store_scan_events(struct store *store, int64_t after, unsigned limit, store_
 int store_scan_events_of(struct store *store, const struct store_event_filter *filter,
                          store_event_fn *each, void *ctx)
 {
-    return store->engine->ops->scan_events(engine_to_read(store), filter, each, ctx);
+    return store_scan(store, &(struct scan){SCAN_EVENTS, ctx, {.event = each}, .events = filter});
 }
 
 int store_scan_notes(struct store *store, const struct store_note_range *range, store_note_fn *each,
@@ -356,12 +368,12 @@ int store_scan_notes(struct store *store, const struct store_note_range *range, 
 
     if (!slice_present(closed.last))
         closed.last = SLICE_LIT("\xf4\x8f\xbf\xbf"); /* U+10FFFF sorts after any text */
-    return store->engine->ops->scan_notes(engine_to_read(store), &closed, each, ctx);
+    return store_scan(store, &(struct scan){SCAN_NOTES, ctx, {.note = each}, .notes = &closed});
 }
 
 int store_scan_entries(struct store *store, store_entry_fn *each, void *ctx)
 {
-    return store->engine->ops->scan_entries(engine_to_read(store), each, ctx);
+    return store_scan(store, &(struct scan){SCAN_ENTRIES, ctx, {.entry = each}});
 }
 
 const char *store_trouble(struct store *store, int *error)

@@ -509,16 +509,6 @@ void store_delete_request(struct store_txn *txn, int64_t id)
 
 /* ---- for a copy of the store ----------------------------------------------------------------- */
 
-void store_copy_track(struct store_txn *txn, const struct store_track *track)
-{
-    txn_add_record(txn, OP_COPY_TRACK, &record_track, track);
-}
-
-void store_copy_event(struct store_txn *txn, const struct store_event *event)
-{
-    txn_add_record(txn, OP_COPY_EVENT, &record_event, event);
-}
-
 void store_number_events(struct store_txn *txn)
 {
     add_number(txn, OP_NUMBER_EVENTS, 0);

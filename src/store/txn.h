@@ -49,9 +49,6 @@ bool store_has_completed(const struct store *store, uint64_t commit);
 
 /* ---- for a copy of a whole store (store/copy/copy.h) ----------------------------------------- */
 
-/* As store_put_track() and store_put_event(), but they keep their numbers. */
-void store_copy_track(struct store_txn *txn, const struct store_track *track);
-void store_copy_event(struct store_txn *txn, const struct store_event *event);
 /* Gives numbers to some of the events that have none yet. It takes effect only in a shared store,
  * and only on the node that does the upkeep (store_set_upkeep()). */
 void store_number_events(struct store_txn *txn);

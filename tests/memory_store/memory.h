@@ -27,6 +27,7 @@
 #include "base/limits.h"
 #include "memory_store/kv.h"
 #include "store/engine.h"
+#include "store/scan.h"
 
 #include <pthread.h>
 
@@ -118,31 +119,22 @@ int memory_raise_status(struct engine_memory *e, const struct op *op);
 int memory_rename_numbered(struct engine_memory *e, const struct op *op);
 int memory_unnumber(struct engine_memory *e, const struct store_delivery *delivery);
 int memory_follow_move(struct engine_memory *e, const struct op_move *move);
-extern const struct engine_numbered_ops memory_numbered_ops;
+int memory_find_unnumbered(struct engine *engine, struct slice mailbox,
+                           struct store_unnumbered *out);
+int memory_count_numbered(struct engine *engine, const struct store_selection *selection,
+                          struct store_span *out);
+int memory_scan_selected(struct engine *engine, const struct store_selection *s,
+                         store_numbered_fn *each, void *ctx);
+int memory_get_numbered(struct engine *engine, const struct store_numbers *wanted,
+                        store_numbered_fn *each, void *ctx);
 
 /* ---- memory_read.c: as in store.h ------------------------------------------------------------ */
+int memory_scan(struct engine *engine, struct scan *scan);
 int memory_get_object(struct engine *engine, int64_t id, struct arena *arena,
                       struct store_object *out);
 int memory_read_content(struct engine *engine, int64_t object_id, struct content_span *span);
-int memory_get_item(struct engine *engine, int64_t id, struct arena *arena, struct store_item *out);
-int memory_scan_items(struct engine *engine, store_queued_fn *each, void *ctx);
 int memory_has_digest(struct engine *engine, struct slice digest, bool *out);
-int memory_scan_deliveries(struct engine *engine, const struct delivery_range *range,
-                           store_delivery_fn *each, void *ctx);
-int memory_scan_mailboxes(struct engine *engine, struct slice after, unsigned limit,
-                          store_name_fn *each, void *ctx);
 int memory_tally_deliveries(struct engine *engine, struct slice mailbox, struct store_tally *out);
-int memory_get_delivery(struct engine *engine, int64_t id, struct arena *arena,
-                        struct store_delivery *out);
-int memory_scan_track(struct engine *engine, struct slice local_id, int64_t after,
-                      store_track_fn *each, void *ctx);
-int memory_scan_track_before(struct engine *engine, int64_t before, store_track_fn *each,
-                             void *ctx);
-int memory_scan_events(struct engine *engine, const struct store_event_filter *range,
-                       store_event_fn *each, void *ctx);
-int memory_scan_notes(struct engine *engine, const struct store_note_range *range,
-                      store_note_fn *each, void *ctx);
-int memory_scan_entries(struct engine *engine, store_entry_fn *each, void *ctx);
 int memory_check(struct engine *engine, char *text, size_t size);
 /* The number of the content that an object has, or is receiving, in chunks; 0: none. */
 int64_t memory_content(const struct engine_memory *e, int64_t object_id);

@@ -165,7 +165,7 @@ static bool is_numbered(const struct engine_memory *e, int64_t delivery_id)
     return memory_next(e, &prefix, &(struct kv_entry){.value = NULL});
 }
 
-static int find_unnumbered(struct engine *engine, struct slice mailbox,
+int memory_find_unnumbered(struct engine *engine, struct slice mailbox,
                            struct store_unnumbered *out)
 {
     struct engine_memory *e = memory_of(engine);
@@ -193,8 +193,8 @@ static bool is_selected(const struct store_selection *s, const struct store_numb
            s->statuses & 1U << entry->status && (s->with_children || !entry->parent);
 }
 
-static int scan(struct engine *engine, const struct store_selection *s, store_numbered_fn *each,
-                void *ctx)
+int memory_scan_selected(struct engine *engine, const struct store_selection *s,
+                         store_numbered_fn *each, void *ctx)
 {
     const struct memory_key before =
         memory_key_of_text('U', s->mailbox, s->first > 0 ? s->first - 1 : 0);
@@ -212,8 +212,8 @@ static int scan(struct engine *engine, const struct store_selection *s, store_nu
     return X4_OK;
 }
 
-static int get(struct engine *engine, const struct store_numbers *wanted, store_numbered_fn *each,
-               void *ctx)
+int memory_get_numbered(struct engine *engine, const struct store_numbers *wanted,
+                        store_numbered_fn *each, void *ctx)
 {
     struct engine_memory *e = memory_of(engine);
 
@@ -238,13 +238,11 @@ static bool count_entry(void *spans, const struct store_numbered *entry)
     return true;
 }
 
-static int count(struct engine *engine, const struct store_selection *selection,
-                 struct store_span *out)
+int memory_count_numbered(struct engine *engine, const struct store_selection *selection,
+                          struct store_span *out)
 {
     struct store_selection all = *selection;
 
     all.limit = INT64_MAX;
-    return scan(engine, &all, count_entry, out);
+    return memory_scan_selected(engine, &all, count_entry, out);
 }
-
-const struct engine_numbered_ops memory_numbered_ops = {find_unnumbered, scan, get, count};

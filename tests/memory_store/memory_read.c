@@ -39,7 +39,7 @@ int memory_get_object(struct engine *engine, int64_t id, struct arena *arena,
     return unlock(e, get_object(e, id, arena, out));
 }
 
-int memory_get_item(struct engine *engine, int64_t id, struct arena *arena, struct store_item *out)
+static int get_item(struct engine *engine, int64_t id, struct arena *arena, struct store_item *out)
 {
     struct engine_memory *e = memory_of(engine);
     const struct store_item *item;
@@ -49,7 +49,7 @@ int memory_get_item(struct engine *engine, int64_t id, struct arena *arena, stru
     return unlock(e, item ? record_copy(&record_item, arena, item, out) : X4_ENOTFOUND);
 }
 
-int memory_get_delivery(struct engine *engine, int64_t id, struct arena *arena,
+static int get_delivery(struct engine *engine, int64_t id, struct arena *arena,
                         struct store_delivery *out)
 {
     struct engine_memory *e = memory_of(engine);
@@ -146,7 +146,7 @@ int memory_read_content(struct engine *engine, int64_t object_id, struct content
 
 /* ---- scans ----------------------------------------------------------------------------------- */
 
-int memory_scan_items(struct engine *engine, store_queued_fn *each, void *ctx)
+static int scan_items(struct engine *engine, store_queued_fn *each, void *ctx)
 {
     struct engine_memory *e = memory_of(engine);
     struct kv_entry at = {.value = NULL};
@@ -166,7 +166,13 @@ int memory_scan_items(struct engine *engine, store_queued_fn *each, void *ctx)
     return unlock(e, X4_OK);
 }
 
-int memory_scan_deliveries(struct engine *engine, const struct delivery_range *range,
+/* Deliveries to a mailbox with ids above after; or, if before is not 0, below it and backward. */
+struct delivery_range {
+    struct slice mailbox;
+    int64_t after, before;
+};
+
+static int scan_deliveries(struct engine *engine, const struct delivery_range *range,
                            store_delivery_fn *each, void *ctx)
 {
     struct engine_memory *e = memory_of(engine);
@@ -226,7 +232,7 @@ static int next_mailbox(struct engine *engine, struct slice after, struct buf *o
     return unlock(e, first ? out->error : X4_ENOTFOUND);
 }
 
-int memory_scan_mailboxes(struct engine *engine, struct slice after, unsigned limit,
+static int scan_mailboxes(struct engine *engine, struct slice after, unsigned limit,
                           store_name_fn *each, void *ctx)
 {
     struct buf names[2];
@@ -260,11 +266,11 @@ static bool tally(void *ctx, const struct store_delivery *delivery)
 
 int memory_tally_deliveries(struct engine *engine, struct slice mailbox, struct store_tally *out)
 {
-    return memory_scan_deliveries(engine, &(struct delivery_range){mailbox, .after = out->last},
-                                  tally, out);
+    return scan_deliveries(engine, &(struct delivery_range){mailbox, .after = out->last}, tally,
+                           out);
 }
 
-int memory_scan_track(struct engine *engine, struct slice local_id, int64_t after,
+static int scan_track(struct engine *engine, struct slice local_id, int64_t after,
                       store_track_fn *each, void *ctx)
 {
     struct engine_memory *e = memory_of(engine);
@@ -284,7 +290,7 @@ int memory_scan_track(struct engine *engine, struct slice local_id, int64_t afte
     return unlock(e, X4_OK);
 }
 
-int memory_scan_track_before(struct engine *engine, int64_t before, store_track_fn *each, void *ctx)
+static int scan_track_before(struct engine *engine, int64_t before, store_track_fn *each, void *ctx)
 {
     struct engine_memory *e = memory_of(engine);
     bool go_on = true;
@@ -331,7 +337,7 @@ static int scan_events_before(struct engine_memory *e, const struct store_event_
     return unlock(e, X4_OK);
 }
 
-int memory_scan_events(struct engine *engine, const struct store_event_filter *range,
+static int scan_events(struct engine *engine, const struct store_event_filter *range,
                        store_event_fn *each, void *ctx)
 {
     struct engine_memory *e = memory_of(engine);
@@ -364,7 +370,7 @@ static bool is_after(struct slice a, struct slice b)
 }
 
 /* The map has no way back, so the notes are collected first. */
-int memory_scan_notes(struct engine *engine, const struct store_note_range *range,
+static int scan_notes(struct engine *engine, const struct store_note_range *range,
                       store_note_fn *each, void *ctx)
 {
     const struct memory_key topic = memory_key_of_note(range->topic, SLICE_NONE);
@@ -392,7 +398,7 @@ int memory_scan_notes(struct engine *engine, const struct store_note_range *rang
     return unlock(e, rc);
 }
 
-int memory_scan_entries(struct engine *engine, store_entry_fn *each, void *ctx)
+static int scan_entries(struct engine *engine, store_entry_fn *each, void *ctx)
 {
     struct engine_memory *e = memory_of(engine);
     struct kv_entry at = {.value = NULL};
@@ -404,6 +410,33 @@ int memory_scan_entries(struct engine *engine, store_entry_fn *each, void *ctx)
     while (go_on && memory_next(e, &prefix, &at))
         go_on = each(ctx, at.value);
     return unlock(e, X4_OK);
+}
+
+int memory_scan(struct engine *engine, struct scan *s)
+{
+    const struct delivery_range after = {s->name, .after = s->id},
+                                before = {s->name, .before = s->id};
+
+    switch (s->kind) {
+    case SCAN_ITEM: return s->result = get_item(engine, s->id, s->arena, s->ctx);
+    case SCAN_DELIVERY: return s->result = get_delivery(engine, s->id, s->arena, s->ctx);
+    case SCAN_PARTIALS: return memory_scan_partials(engine, s->each.partial, s->ctx);
+    case SCAN_ITEMS: return scan_items(engine, s->each.queued, s->ctx);
+    case SCAN_DELIVERIES_AFTER: return scan_deliveries(engine, &after, s->each.delivery, s->ctx);
+    case SCAN_DELIVERIES_BEFORE: return scan_deliveries(engine, &before, s->each.delivery, s->ctx);
+    case SCAN_MAILBOXES:
+        return scan_mailboxes(engine, s->name, (unsigned)s->limit, s->each.mailbox, s->ctx);
+    case SCAN_SELECTED: return memory_scan_selected(engine, s->selection, s->each.numbered, s->ctx);
+    case SCAN_BY_NUMBERS:
+        return memory_get_numbered(engine, &(struct store_numbers){s->name, s->ids, s->count},
+                                   s->each.numbered, s->ctx);
+    case SCAN_TRACK_AFTER: return scan_track(engine, s->name, s->id, s->each.track, s->ctx);
+    case SCAN_TRACK_BEFORE: return scan_track_before(engine, s->id, s->each.track, s->ctx);
+    case SCAN_EVENTS: return scan_events(engine, s->events, s->each.event, s->ctx);
+    case SCAN_ENTRIES: return scan_entries(engine, s->each.entry, s->ctx);
+    case SCAN_NOTES: return scan_notes(engine, s->notes, s->each.note, s->ctx);
+    default: return X4_EUNSUPP;
+    }
 }
 
 /* ---- checking -------------------------------------------------------------------------------- */

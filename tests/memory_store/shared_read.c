@@ -63,36 +63,9 @@ static int read_partial(struct engine *engine, int64_t id, uint32_t seq, void *t
     PASS_ON(memory_read_partial, id, seq, to, got);
 }
 
-static int scan_partials(struct engine *engine, store_partial_fn *each, void *ctx)
-{
-    PASS_ON(memory_scan_partials, each, ctx);
-}
-
-static int get_item(struct engine *engine, int64_t id, struct arena *arena, struct store_item *out)
-{
-    PASS_ON(memory_get_item, id, arena, out);
-}
-
-static int scan_items(struct engine *engine, store_queued_fn *each, void *ctx)
-{
-    PASS_ON(memory_scan_items, each, ctx);
-}
-
 static int has_digest(struct engine *engine, struct slice digest, bool *out)
 {
     PASS_ON(memory_has_digest, digest, out);
-}
-
-static int scan_deliveries(struct engine *engine, const struct delivery_range *range,
-                           store_delivery_fn *each, void *ctx)
-{
-    PASS_ON(memory_scan_deliveries, range, each, ctx);
-}
-
-static int scan_mailboxes(struct engine *engine, struct slice after, unsigned limit,
-                          store_name_fn *each, void *ctx)
-{
-    PASS_ON(memory_scan_mailboxes, after, limit, each, ctx);
 }
 
 static int tally_deliveries(struct engine *engine, struct slice mailbox, struct store_tally *out)
@@ -100,66 +73,17 @@ static int tally_deliveries(struct engine *engine, struct slice mailbox, struct 
     PASS_ON(memory_tally_deliveries, mailbox, out);
 }
 
-static int get_delivery(struct engine *engine, int64_t id, struct arena *arena,
-                        struct store_delivery *out)
-{
-    PASS_ON(memory_get_delivery, id, arena, out);
-}
-
-static int scan_track(struct engine *engine, struct slice local_id, int64_t after,
-                      store_track_fn *each, void *ctx)
-{
-    PASS_ON(memory_scan_track, local_id, after, each, ctx);
-}
-
-static int scan_track_before(struct engine *engine, int64_t before, store_track_fn *each, void *ctx)
-{
-    PASS_ON(memory_scan_track_before, before, each, ctx);
-}
-
-static int scan_events(struct engine *engine, const struct store_event_filter *range,
-                       store_event_fn *each, void *ctx)
-{
-    PASS_ON(memory_scan_events, range, each, ctx);
-}
-
-static int scan_notes(struct engine *engine, const struct store_note_range *range,
-                      store_note_fn *each, void *ctx)
-{
-    PASS_ON(memory_scan_notes, range, each, ctx);
-}
-
-static int scan_entries(struct engine *engine, store_entry_fn *each, void *ctx)
-{
-    PASS_ON(memory_scan_entries, each, ctx);
-}
-
 static int find_unnumbered(struct engine *engine, struct slice mailbox,
                            struct store_unnumbered *out)
 {
-    PASS_ON(memory_numbered_ops.find_unnumbered, mailbox, out);
-}
-
-static int scan_numbered(struct engine *engine, const struct store_selection *selection,
-                         store_numbered_fn *each, void *ctx)
-{
-    PASS_ON(memory_numbered_ops.scan, selection, each, ctx);
-}
-
-static int get_numbered(struct engine *engine, const struct store_numbers *wanted,
-                        store_numbered_fn *each, void *ctx)
-{
-    PASS_ON(memory_numbered_ops.get, wanted, each, ctx);
+    PASS_ON(memory_find_unnumbered, mailbox, out);
 }
 
 static int count_numbered(struct engine *engine, const struct store_selection *selection,
                           struct store_span *out)
 {
-    PASS_ON(memory_numbered_ops.count, selection, out);
+    PASS_ON(memory_count_numbered, selection, out);
 }
-
-static const struct engine_numbered_ops numbered_ops = {find_unnumbered, scan_numbered,
-                                                        get_numbered, count_numbered};
 
 static int check(struct engine *engine, char *text, size_t size)
 {
@@ -358,31 +282,31 @@ static int poll_now(struct engine *engine, struct arena *arena, struct store_pol
     return leave(e, out->nodes && out->queues && out->calls ? X4_OK : X4_ENOMEM);
 }
 
+static int scan(struct engine *engine, struct scan *s)
+{
+    switch (s->kind) {
+    case SCAN_QUEUE: return scan_queue(engine, s->page, s->each.queued, s->ctx);
+    case SCAN_IDS: return scan_ids(engine, s->ids, s->count, s->each.queued, s->ctx);
+    case SCAN_LENGTHS: return scan_lengths(engine, s->each.pair, s->ctx);
+    case SCAN_REQUESTS: return scan_requests(engine, s->each.request, s->ctx);
+    case SCAN_DIRECTORY_VERSION: return directory_version(engine, s->ctx);
+    case SCAN_OBJECTS: return X4_EUNSUPP;
+    default: break;
+    }
+    PASS_ON(memory_scan, s);
+}
+
 void member_add_reads(struct engine_ops *ops, struct engine_shared_ops *shared)
 {
     ops->get_object = get_object;
     ops->read_content = read_content;
     ops->get_partial = get_partial;
     ops->read_partial = read_partial;
-    ops->scan_partials = scan_partials;
-    ops->get_item = get_item;
-    ops->scan_items = scan_items;
     ops->has_digest = has_digest;
-    ops->scan_deliveries = scan_deliveries;
-    ops->scan_mailboxes = scan_mailboxes;
     ops->tally_deliveries = tally_deliveries;
-    ops->get_delivery = get_delivery;
-    ops->scan_track = scan_track;
-    ops->scan_track_before = scan_track_before;
-    ops->scan_events = scan_events;
-    ops->scan_notes = scan_notes;
-    ops->scan_entries = scan_entries;
-    ops->numbered = &numbered_ops;
+    ops->scan = scan;
+    ops->find_unnumbered = find_unnumbered;
+    ops->count_numbered = count_numbered;
     ops->check = check;
     shared->poll_now = poll_now;
-    shared->scan_queue = scan_queue;
-    shared->scan_ids = scan_ids;
-    shared->scan_lengths = scan_lengths;
-    shared->scan_requests = scan_requests;
-    shared->directory_version = directory_version;
 }

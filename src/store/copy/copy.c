@@ -5,6 +5,7 @@
  * mark. */
 #include "base/limits.h"
 #include "store/copy/table.h"
+#include "store/scan.h"
 #include "store/state.h"
 
 #include <stdio.h>
@@ -137,10 +138,11 @@ static int remove_mark(struct store_copy *copy)
  * it has accepted must not be dropped with an unfinished copy. */
 static int begin(struct store_copy *copy)
 {
-    struct engine *from = copy->from->engine;
     struct store_txn *txn;
-    int64_t epoch = from->epoch;
-    int rc = from->ops->highest_epoch ? from->ops->highest_epoch(from, &epoch) : X4_OK;
+    int64_t epoch = store_epoch(copy->from);
+    int rc = store_is_shared(copy->from)
+                 ? store_scan(copy->from, &(struct scan){SCAN_HIGHEST_EPOCH, &epoch})
+                 : X4_OK;
 
     if (rc)
         return fail(copy, copy->from, rc, NULL);

@@ -7,6 +7,7 @@
 #include "base/limits.h"
 #include "store/batch.h"
 #include "store/record.h"
+#include "store/scan.h"
 #include "store/state.h"
 
 #include <openssl/evp.h>
@@ -204,29 +205,24 @@ static bool take_partial(void *ctx, const struct store_partial *listed)
 
 /* ---- the other rows -------------------------------------------------------------------------- */
 
-/* Adds a row to the fingerprint. True: it is also to be put into w->txn. */
-static bool take_row(struct walker *w, const struct record_shape *shape, const void *record)
+/* Adds a row to the fingerprint, and copies it with that operation. */
+static bool take_row(struct walker *w, enum op_kind put, const struct record_shape *shape,
+                     const void *record)
 {
     hash_record(w, shape, record);
-    return end_row(w) && writes(w);
+    if (end_row(w) && writes(w))
+        txn_add_record(w->txn, put, shape, record);
+    return !w->error;
 }
 
 static bool take_item(void *ctx, const struct store_queued *queued)
 {
-    struct walker *w = ctx;
-
-    if (take_row(w, &record_item, &queued->item))
-        store_put_item(w->txn, &queued->item);
-    return !w->error;
+    return take_row(ctx, OP_PUT_ITEM, &record_item, &queued->item);
 }
 
 static bool take_delivery(void *ctx, const struct store_delivery *d)
 {
-    struct walker *w = ctx;
-
-    if (take_row(w, &record_delivery, d))
-        store_put_delivery(w->txn, d);
-    return !w->error;
+    return take_row(ctx, OP_PUT_DELIVERY, &record_delivery, d);
 }
 
 static bool take_numbered(void *ctx, const struct store_numbered *entry)
@@ -234,9 +230,7 @@ static bool take_numbered(void *ctx, const struct store_numbered *entry)
     struct walker *w = ctx;
 
     w->last_number = entry->number;
-    if (take_row(w, &record_numbered, entry))
-        store_copy_numbered(w->txn, entry);
-    return !w->error;
+    return take_row(w, OP_PUT_NUMBERED, &record_numbered, entry);
 }
 
 /* Every mailbox that has numbered entries has a counter, so they are found from there. */
@@ -245,8 +239,7 @@ static bool take_counter(void *ctx, const struct store_counter *counter)
     struct walker *w = ctx;
     struct store_selection page = store_select_all(counter->mailbox);
 
-    if (take_row(w, &record_counter, counter))
-        store_copy_counter(w->txn, counter);
+    take_row(w, OP_SET_COUNTER, &record_counter, counter);
     page.with_children = true;
     page.limit = NUMBERED_AT_ONCE;
     w->last_number = 0;
@@ -259,47 +252,28 @@ static bool take_counter(void *ctx, const struct store_counter *counter)
 
 static bool take_digest(void *ctx, struct slice digest, int64_t until_ms)
 {
-    struct walker *w = ctx;
-
-    if (take_row(w, &record_digest, &(struct op_digest){digest, until_ms}))
-        store_put_digest(w->txn, digest, until_ms);
-    return !w->error;
+    return take_row(ctx, OP_PUT_DIGEST, &record_digest, &(struct op_digest){digest, until_ms});
 }
 
 static bool take_track(void *ctx, const struct store_track *t)
 {
-    struct walker *w = ctx;
-
-    if (take_row(w, &record_track, t))
-        store_copy_track(w->txn, t);
-    return !w->error;
+    return take_row(ctx, OP_COPY_TRACK, &record_track, t);
 }
 
 static bool take_event(void *ctx, const struct store_event *e)
 {
-    struct walker *w = ctx;
-
-    if (take_row(w, &record_event, e))
-        store_copy_event(w->txn, e);
-    return !w->error;
+    return take_row(ctx, OP_COPY_EVENT, &record_event, e);
 }
 
 static bool take_note(void *ctx, const struct store_note *n)
 {
-    struct walker *w = ctx;
-
-    if (!slice_eq(n->topic, SLICE_LIT(COPY_MARK_TOPIC)) && take_row(w, &record_note, n))
-        store_put_note(w->txn, n);
-    return !w->error;
+    return slice_eq(n->topic, SLICE_LIT(COPY_MARK_TOPIC)) ||
+           take_row(ctx, OP_PUT_NOTE, &record_note, n);
 }
 
 static bool take_entry(void *ctx, const struct store_entry *e)
 {
-    struct walker *w = ctx;
-
-    if (take_row(w, &record_entry, e))
-        store_put_entry(w->txn, e);
-    return !w->error;
+    return take_row(ctx, OP_PUT_ENTRY, &record_entry, e);
 }
 
 /* ---- a table --------------------------------------------------------------------------------- */
@@ -308,18 +282,20 @@ static int read_table(struct walker *w, enum store_table table)
 {
     const struct store_event_filter all_events = {.limit = 0};
     struct store *from = w->walk->from;
-    const struct engine_ops *ops = from->engine->ops;
 
     switch (table) {
     case STORE_TABLE_OBJECTS: return walk_objects(w);
     case STORE_TABLE_ITEMS: return store_scan_items(from, take_item, w);
     case STORE_TABLE_DELIVERIES: return store_scan_all_deliveries(from, take_delivery, w);
-    case STORE_TABLE_NUMBERED: return store_scan_counters(from, take_counter, w);
+    case STORE_TABLE_NUMBERED:
+        return store_scan(from, &(struct scan){SCAN_COUNTERS, w, {.counter = take_counter}});
     case STORE_TABLE_PARTIALS: return store_scan_partials(from, take_partial, w);
-    case STORE_TABLE_DIGESTS: return ops->scan_digests(from->engine, take_digest, w);
+    case STORE_TABLE_DIGESTS:
+        return store_scan(from, &(struct scan){SCAN_DIGESTS, w, {.pair = take_digest}});
     case STORE_TABLE_TRACK: return store_scan_track_before(from, INT64_MAX, take_track, w);
     case STORE_TABLE_EVENTS: return store_scan_events_of(from, &all_events, take_event, w);
-    case STORE_TABLE_NOTES: return ops->scan_all_notes(from->engine, take_note, w);
+    case STORE_TABLE_NOTES:
+        return store_scan(from, &(struct scan){SCAN_ALL_NOTES, w, {.note = take_note}});
     case STORE_TABLE_ENTRIES: return store_scan_entries(from, take_entry, w);
     case STORE_TABLES: break;
     }

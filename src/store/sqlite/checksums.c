@@ -128,8 +128,8 @@ static int open_partials(struct engine_sqlite *e, int64_t size)
     int failed = X4_OK;
 
     while (!failed && query_row(&q)) {
-        const struct slice blocks = query_get(&q, 2);
-        const struct placed_content content = {SQL_PARTIAL_SUMS, query_get_int(&q, 0),
+        const struct slice blocks = query_get(&q, 3);
+        const struct placed_content content = {SQL_PARTIAL_SUMS, query_get_int(&q, 2),
                                                blocks.len / CONTENTS_NUMBER * LIMIT_CHUNK, blocks};
 
         if (!contents_is_whole(blocks, content.len, size))

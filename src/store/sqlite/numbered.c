@@ -76,19 +76,18 @@ static int list_unnumbered(struct conn *c, struct slice mailbox, struct store_un
 }
 
 /* The first statement stays open, so that the second sees the same state of the store. */
-static int find_unnumbered(struct engine *engine, struct slice mailbox,
+int sqlite_find_unnumbered(struct engine *engine, struct slice mailbox,
                            struct store_unnumbered *out)
 {
     struct conn *c = &sqlite_of(engine)->reader;
     struct query q = QUERY(c, SQL_GET_COUNTER, AS_TEXT(mailbox));
-    int column;
 
     if (!query_row(&q))
         return query_end(&q);
-    column = query_get_record(&q, 0, &record_counter, &out->counter);
-    out->counter.last_number = query_get_int(&q, column);
-    out->newest_ms = query_get_int(&q, column + 1);
-    out->through = query_get_int(&q, column + 2);
+    query_take(&q, &record_counter, &out->counter);
+    out->counter.last_number = query_get_int(&q, q.column);
+    out->newest_ms = query_get_int(&q, q.column + 1);
+    out->through = query_get_int(&q, q.column + 2);
     return query_end_with(&q, list_unnumbered(c, mailbox, out));
 }
 
@@ -108,43 +107,15 @@ static struct query narrow_by_times(struct conn *c, struct store_selection *s)
     return q;
 }
 
-static int give_entries(struct query q, store_numbered_fn *each, void *ctx, bool *go_on)
+int numbered_scan(struct conn *c, struct scan *scan)
 {
-    struct store_numbered entry;
-
-    while (*go_on && query_row(&q)) {
-        query_get_record(&q, 0, &record_numbered, &entry);
-        *go_on = each(ctx, &entry);
-    }
-    return query_end(&q);
-}
-
-static int scan(struct engine *engine, const struct store_selection *selection,
-                store_numbered_fn *each, void *ctx)
-{
-    struct conn *c = &sqlite_of(engine)->reader;
-    struct store_selection s = *selection;
+    struct store_selection s = *scan->selection;
     struct query times = narrow_by_times(c, &s);
     const struct query q =
         QUERY(c, SQL_SCAN_NUMBERED, AS_TEXT(s.mailbox), AS_INT(s.first), AS_INT(s.last),
               AS_INT(s.with_children), AS_INT(s.statuses), AS_INT(s.limit));
-    bool go_on = true;
 
-    return query_end_with(&times, give_entries(q, each, ctx, &go_on));
-}
-
-static int get(struct engine *engine, const struct store_numbers *wanted, store_numbered_fn *each,
-               void *ctx)
-{
-    struct conn *c = &sqlite_of(engine)->reader;
-    bool go_on = true;
-    int rc = X4_OK;
-
-    for (size_t i = 0; i < wanted->count && go_on && !rc; i++)
-        rc = give_entries(
-            QUERY(c, SQL_GET_NUMBERED, AS_TEXT(wanted->mailbox), AS_INT(wanted->numbers[i])), each,
-            ctx, &go_on);
-    return rc;
+    return query_end_with(&times, query_scan(q, scan));
 }
 
 static int count_status(struct conn *c, const struct store_selection *s, int status,
@@ -159,8 +130,8 @@ static int count_status(struct conn *c, const struct store_selection *s, int sta
     return query_end(&q);
 }
 
-static int count(struct engine *engine, const struct store_selection *selection,
-                 struct store_span *out)
+int sqlite_count_numbered(struct engine *engine, const struct store_selection *selection,
+                          struct store_span *out)
 {
     struct conn *c = &sqlite_of(engine)->reader;
     struct store_selection s = *selection;
@@ -173,17 +144,3 @@ static int count(struct engine *engine, const struct store_selection *selection,
     }
     return query_end_with(&times, rc);
 }
-
-static int scan_counters(struct engine *engine, store_counter_fn *each, void *ctx)
-{
-    struct query q = query_begin(&sqlite_of(engine)->reader, SQL_SCAN_COUNTERS, NULL);
-    struct store_counter counter;
-
-    while (query_row(&q) && query_get_record(&q, 0, &record_counter, &counter) &&
-           each(ctx, &counter))
-        ;
-    return query_end(&q);
-}
-
-const struct engine_numbered_ops sqlite_numbered_ops = {find_unnumbered, scan, get, count,
-                                                        scan_counters};

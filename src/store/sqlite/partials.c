@@ -6,7 +6,7 @@
 #include "store/record.h"
 #include "store/sqlite/sqlite.h"
 
-enum { COLUMN_ID, COLUMN_STATE, COLUMN_BLOCKS, COLUMN_TAIL };
+enum { COLUMN_CHUNKS, COLUMN_STATE, COLUMN_ID, COLUMN_BLOCKS, COLUMN_TAIL };
 enum { TAILS_WORTH_FREEING = 1024 * 1024 };
 
 /* ---- writing --------------------------------------------------------------------------------- */
@@ -71,20 +71,11 @@ int partial_restore_all(struct engine_sqlite *e)
 
 /* ---- reading --------------------------------------------------------------------------------- */
 
-static struct store_partial partial_of(const struct query *q)
-{
-    return (struct store_partial){
-        .object_id = query_get_int(q, COLUMN_ID),
-        .state = query_get(q, COLUMN_STATE),
-        .chunks = (uint32_t)(query_get(q, COLUMN_BLOCKS).len / CONTENTS_NUMBER),
-    };
-}
-
 static int check_tail(struct engine_sqlite *e, const struct query *q)
 {
-    const struct store_partial p = partial_of(q);
     uint64_t sum;
-    const int rc = sums_of_partial(e, p.object_id, p.chunks, &sum);
+    const int rc = sums_of_partial(e, query_get_int(q, COLUMN_ID),
+                                   (uint32_t)query_get_int(q, COLUMN_CHUNKS), &sum);
 
     return rc || checksum_matches(e->checksummer, query_get(q, COLUMN_TAIL), sum) ? rc
                                                                                   : X4_EDAMAGED;
@@ -117,9 +108,9 @@ int sqlite_get_partial(struct engine *engine, int64_t object_id, struct arena *a
     if (!failed)
         failed = check_tail(sqlite_of(engine), &q);
     if (!failed) {
-        *out = partial_of(&q);
-        out->tail = query_get(&q, COLUMN_TAIL);
-        out->frame = buf_view(&frame);
+        *out =
+            (struct store_partial){.tail = query_get(&q, COLUMN_TAIL), .frame = buf_view(&frame)};
+        query_take(&q, &record_partial, out);
         failed = record_copy(&record_partial, arena, out, out);
     }
     buf_free(&frame);
@@ -135,9 +126,9 @@ int sqlite_read_partial(struct engine *engine, int64_t object_id, uint32_t seq, 
     struct query q = QUERY(&e->reader, SQL_GET_PARTIAL, AS_INT(object_id));
     int failed = X4_OK;
 
-    if (!query_row(&q) || seq > partial_of(&q).chunks) {
+    if (!query_row(&q) || seq > query_get_int(&q, COLUMN_CHUNKS)) {
         failed = X4_ENOTFOUND;
-    } else if (seq < partial_of(&q).chunks) {
+    } else if (seq < query_get_int(&q, COLUMN_CHUNKS)) {
         struct place place = contents_place(query_get(&q, COLUMN_BLOCKS), UINT64_MAX, seq);
 
         failed = sums_of_partial(e, object_id, seq, &place.sum);
@@ -153,17 +144,4 @@ int sqlite_read_partial(struct engine *engine, int64_t object_id, uint32_t seq, 
         *got = failed ? 0 : tail.len;
     }
     return query_end_with(&q, failed);
-}
-
-int sqlite_scan_partials(struct engine *engine, store_partial_fn *each, void *ctx)
-{
-    struct query q = query_begin(&sqlite_of(engine)->reader, SQL_SCAN_PARTIALS, NULL);
-    bool go_on = true;
-
-    while (go_on && query_row(&q)) {
-        const struct store_partial partial = partial_of(&q);
-
-        go_on = each(ctx, &partial);
-    }
-    return query_end(&q);
 }

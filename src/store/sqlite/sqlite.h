@@ -180,7 +180,11 @@ int sums_read(struct engine_sqlite *e, struct place place, size_t offset, void *
 int numbered_apply(struct conn *c, const struct op *op);
 /* Called when deliveries have been moved. */
 int numbered_follow_move(struct conn *c, const struct op_move *move);
-extern const struct engine_numbered_ops sqlite_numbered_ops;
+int sqlite_find_unnumbered(struct engine *engine, struct slice mailbox,
+                           struct store_unnumbered *out);
+int sqlite_count_numbered(struct engine *engine, const struct store_selection *selection,
+                          struct store_span *out);
+int numbered_scan(struct conn *c, struct scan *scan);
 
 /* ---- partials.c */
 int partial_put(struct engine_sqlite *e, const struct store_partial *partial);
@@ -193,36 +197,15 @@ int sqlite_get_partial(struct engine *engine, int64_t object_id, struct arena *a
                        struct store_partial *out);
 int sqlite_read_partial(struct engine *engine, int64_t object_id, uint32_t seq, void *to,
                         size_t *got);
-int sqlite_scan_partials(struct engine *engine, store_partial_fn *each, void *ctx);
 
 /* ---- sqlite_read.c: as in store.h */
+int sqlite_scan(struct engine *engine, struct scan *scan);
 int sqlite_get_object(struct engine *engine, int64_t id, struct arena *arena,
                       struct store_object *out);
 int sqlite_read_content(struct engine *engine, int64_t object_id, struct content_span *span);
 void sqlite_read_together(struct engine *engine, void (*read)(void *ctx), void *ctx);
-int sqlite_get_item(struct engine *engine, int64_t id, struct arena *arena, struct store_item *out);
-int sqlite_scan_items(struct engine *engine, store_queued_fn *each, void *ctx);
 int sqlite_has_digest(struct engine *engine, struct slice digest, bool *out);
-int sqlite_scan_deliveries(struct engine *engine, const struct delivery_range *range,
-                           store_delivery_fn *each, void *ctx);
 int sqlite_tally_deliveries(struct engine *engine, struct slice mailbox, struct store_tally *out);
-int sqlite_get_delivery(struct engine *engine, int64_t id, struct arena *arena,
-                        struct store_delivery *out);
-int sqlite_scan_track(struct engine *engine, struct slice local_id, int64_t after,
-                      store_track_fn *each, void *ctx);
-int sqlite_scan_track_before(struct engine *engine, int64_t before, store_track_fn *each,
-                             void *ctx);
-int sqlite_scan_events(struct engine *engine, const struct store_event_filter *range,
-                       store_event_fn *each, void *ctx);
-int sqlite_scan_notes(struct engine *engine, const struct store_note_range *range,
-                      store_note_fn *each, void *ctx);
-int sqlite_scan_entries(struct engine *engine, store_entry_fn *each, void *ctx);
 int sqlite_check(struct engine *engine, char *text, size_t size);
-int sqlite_scan_mailboxes(struct engine *engine, struct slice after, unsigned limit,
-                          store_name_fn *each, void *ctx);
-int sqlite_scan_digests(struct engine *engine, store_digest_fn *each, void *ctx);
-int sqlite_scan_all_notes(struct engine *engine, store_note_fn *each, void *ctx);
-int sqlite_scan_objects(struct engine *engine, int64_t after, store_object_summary_fn *each,
-                        void *ctx);
 int64_t sqlite_free_space(struct engine *engine);
 int64_t sqlite_used_space(struct engine *engine);

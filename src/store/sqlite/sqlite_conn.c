@@ -245,6 +245,7 @@ bool query_row(struct query *q)
 
     if (rc != SQLITE_ROW && rc != SQLITE_DONE)
         q->error = conn_error(q->conn);
+    q->column = 0;
     return rc == SQLITE_ROW;
 }
 
@@ -263,16 +264,17 @@ struct slice query_get(const struct query *q, int column)
     return slice_make(p, p ? (size_t)len : 0);
 }
 
-int query_get_record(const struct query *q, int column, const struct record_shape *shape,
-                     void *record)
+void *query_take(void *query, const struct record_shape *shape, void *record)
 {
+    struct query *q = query;
+
     for (const struct record_field *f = shape->fields; f->size; f++) {
         if (f->use != RECORD_MEMBER && f->is_slice)
-            record_set_slice(f, record, query_get(q, column++));
+            record_set_slice(f, record, query_get(q, q->column++));
         else if (f->use != RECORD_MEMBER)
-            record_set_number(f, record, query_get_int(q, column++));
+            record_set_number(f, record, query_get_int(q, q->column++));
     }
-    return column;
+    return record;
 }
 
 int query_end(struct query *q)
@@ -313,5 +315,12 @@ int query_number(struct query q, int64_t *value)
 {
     if (query_row(&q))
         *value = query_get_int(&q, 0);
+    return query_end(&q);
+}
+
+int query_scan(struct query q, struct scan *scan)
+{
+    while (query_row(&q) && scan_row(scan, query_take, &q))
+        ;
     return query_end(&q);
 }

@@ -2,8 +2,7 @@
 /* A connection to a SQLite database, its prepared statements, and functions that run them. */
 #pragma once
 
-#include "store/engine.h"
-#include "store/record.h"
+#include "store/scan.h"
 #include "store/sqlite/sql.h"
 
 #include <sqlite3.h>
@@ -78,6 +77,7 @@ struct query {
     enum sql_id id;
     sqlite3_stmt *stmt;
     int bound;
+    int column; /* the next one for query_take() */
     int error;
 };
 /* values ends with BIND_END, or is NULL if there are no parameters. */
@@ -88,17 +88,17 @@ bool query_row(struct query *q);
 int64_t query_get_int(const struct query *q, int column);
 /* Valid until the next query_row() or query_end(); never absent, but for NULL. */
 struct slice query_get(const struct query *q, int column);
-/* Fills the keys and columns of a record from that column on, and returns the next one. */
-int query_get_record(const struct query *q, int column, const struct record_shape *shape,
-                     void *record);
+/* Fills the keys and columns of a record from the next columns of the row, and returns it. */
+scan_take_fn query_take;
 /* Ends the execution; the error, if there was one. */
 int query_end(struct query *q);
 /* The same, but without an error of its own it returns that result. */
 int query_end_with(struct query *q, int result);
 
-/* These three run a statement and end its execution. This one is for those that give no rows. */
+/* These four run a statement and end its execution. This one is for those that give no rows. */
 int query_run(struct query q);
 /* X4_ENOTFOUND: it gives no row. */
 int query_find(struct query q);
 /* Takes the number in its first row. *value stays as it is if there is none. */
 int query_number(struct query q, int64_t *value);
+int query_scan(struct query q, struct scan *scan);

@@ -10,21 +10,6 @@ static struct conn *reader_of(struct engine *engine)
     return &sqlite_of(engine)->reader;
 }
 
-/* Reads the record with that id, and copies it into the caller's arena. */
-static int look_up(struct query q, const struct record_shape *shape, struct arena *arena, void *out)
-{
-    if (!query_row(&q))
-        return query_end_with(&q, X4_ENOTFOUND);
-    query_get_record(&q, 0, shape, out);
-    return query_end_with(&q, record_copy(shape, arena, out, out));
-}
-
-/* Reads the next row of a scan, if there is one. */
-static bool next_record(struct query *q, const struct record_shape *shape, void *out)
-{
-    return query_row(q) && query_get_record(q, 0, shape, out);
-}
-
 /* SQLite keeps its lock while any statement is open. If this one fails, each takes its own. */
 void sqlite_read_together(struct engine *engine, void (*read)(void *ctx), void *ctx)
 {
@@ -46,7 +31,8 @@ int sqlite_get_object(struct engine *engine, int64_t id, struct arena *arena,
 
     if (query_row(&q)) {
         *out = (struct store_object){.id = id, .envelope = query_get(&q, 1)};
-        query_get_record(&q, 2, &record_object, out);
+        q.column = 2;
+        query_take(&q, &record_object, out);
         found = record_copy(&record_object, arena, out, out);
         if (!found &&
             !checksum_matches_envelope(e->checksummer, out, checksum_at(query_get(&q, 0), 0)))
@@ -124,60 +110,56 @@ int sqlite_read_content(struct engine *engine, int64_t object_id, struct content
     return rc ? rc : failed;
 }
 
-int sqlite_scan_objects(struct engine *engine, int64_t after, store_object_summary_fn *each,
-                        void *ctx)
-{
-    struct query q = QUERY(reader_of(engine), SQL_SCAN_OBJECTS, AS_INT(after));
-    struct store_object_summary summary;
+/* ---- records --------------------------------------------------------------------------------- */
 
-    while (next_record(&q, &record_summary, &summary) && each(ctx, &summary))
-        ;
-    return query_end(&q);
+static struct query select_events(struct conn *c, const struct store_event_filter *filter)
+{
+    static const enum sql_id statements[2][EVENT_WAYS] = {
+        {SQL_SCAN_EVENTS_AFTER, SQL_SCAN_EVENTS_BEFORE, SQL_SCAN_EVENTS_LAST},
+        {SQL_SCAN_GRAVE_AFTER, SQL_SCAN_GRAVE_BEFORE, SQL_SCAN_GRAVE_LAST}};
+    int64_t bound;
+    const enum event_way way = scan_event_way(filter, &bound);
+
+    if (filter->least >= SQL_GRAVE)
+        return QUERY(c, statements[1][way], AS_INT(filter->least), AS_INT(bound));
+    return QUERY(c, statements[0][way], AS_INT(bound));
 }
 
-/* ---- items ----------------------------------------------------------------------------------- */
-
-int sqlite_get_item(struct engine *engine, int64_t id, struct arena *arena, struct store_item *out)
+int sqlite_scan(struct engine *engine, struct scan *s)
 {
-    return look_up(QUERY(reader_of(engine), SQL_GET_ITEM, AS_INT(id)), &record_item, arena, out);
-}
+    const struct sql_value id = AS_INT(s->id), name = AS_TEXT(s->name);
+    struct conn *c = reader_of(engine);
+    int rc = X4_OK;
 
-int sqlite_scan_items(struct engine *engine, store_queued_fn *each, void *ctx)
-{
-    struct query q = query_begin(reader_of(engine), SQL_SCAN_ITEMS, NULL);
-    struct store_queued queued;
-    bool go_on = true;
-
-    while (go_on && query_row(&q)) {
-        const int column = query_get_record(&q, 0, &record_item, &queued.item);
-
-        queued.object = (struct store_object){.id = queued.item.object_id};
-        query_get_record(&q, column, &record_object, &queued.object);
-        go_on = each(ctx, &queued);
+    switch (s->kind) {
+    case SCAN_ITEM: return query_scan(QUERY(c, SQL_GET_ITEM, id), s);
+    case SCAN_DELIVERY: return query_scan(QUERY(c, SQL_GET_DELIVERY, id), s);
+    case SCAN_OBJECTS: return query_scan(QUERY(c, SQL_SCAN_OBJECTS, id), s);
+    case SCAN_PARTIALS: return query_scan(query_begin(c, SQL_SCAN_PARTIALS, NULL), s);
+    case SCAN_ITEMS: return query_scan(query_begin(c, SQL_SCAN_ITEMS, NULL), s);
+    case SCAN_ENTRIES: return query_scan(query_begin(c, SQL_SCAN_ENTRIES, NULL), s);
+    case SCAN_COUNTERS: return query_scan(query_begin(c, SQL_SCAN_COUNTERS, NULL), s);
+    case SCAN_DIGESTS: return query_scan(query_begin(c, SQL_SCAN_DIGESTS, NULL), s);
+    case SCAN_ALL_NOTES: return query_scan(query_begin(c, SQL_SCAN_ALL_NOTES, NULL), s);
+    case SCAN_DELIVERIES_AFTER: return query_scan(QUERY(c, SQL_SCAN_DELIVERIES, name, id), s);
+    case SCAN_DELIVERIES_BEFORE:
+        return query_scan(QUERY(c, SQL_SCAN_DELIVERIES_BEFORE, name, id), s);
+    case SCAN_MAILBOXES: return query_scan(QUERY(c, SQL_SCAN_MAILBOXES, name, AS_INT(s->limit)), s);
+    case SCAN_TRACK_AFTER: return query_scan(QUERY(c, SQL_SCAN_TRACK, name, id), s);
+    case SCAN_TRACK_BEFORE: return query_scan(QUERY(c, SQL_SCAN_TRACK_BEFORE, id), s);
+    case SCAN_EVENTS: return query_scan(select_events(c, s->events), s);
+    case SCAN_NOTES:
+        return query_scan(QUERY(c, s->notes->backward ? SQL_SCAN_NOTES_BACKWARD : SQL_SCAN_NOTES,
+                                AS_TEXT(s->notes->topic), AS_TEXT(s->notes->first),
+                                AS_TEXT(s->notes->last)),
+                          s);
+    case SCAN_SELECTED: return numbered_scan(c, s);
+    case SCAN_BY_NUMBERS:
+        for (size_t i = 0; i < s->count && !s->has_ended && !rc; i++)
+            rc = query_scan(QUERY(c, SQL_GET_NUMBERED, name, AS_INT(s->ids[i])), s);
+        return rc;
+    default: return X4_EUNSUPP;
     }
-    return query_end(&q);
-}
-
-/* ---- deliveries ------------------------------------------------------------------------------ */
-
-int sqlite_get_delivery(struct engine *engine, int64_t id, struct arena *arena,
-                        struct store_delivery *out)
-{
-    return look_up(QUERY(reader_of(engine), SQL_GET_DELIVERY, AS_INT(id)), &record_delivery, arena,
-                   out);
-}
-
-int sqlite_scan_deliveries(struct engine *engine, const struct delivery_range *range,
-                           store_delivery_fn *each, void *ctx)
-{
-    struct query q =
-        QUERY(reader_of(engine), range->before ? SQL_SCAN_DELIVERIES_BEFORE : SQL_SCAN_DELIVERIES,
-              AS_TEXT(range->mailbox), AS_INT(range->before ? range->before : range->after));
-    struct store_delivery delivery;
-
-    while (next_record(&q, &record_delivery, &delivery) && each(ctx, &delivery))
-        ;
-    return query_end(&q);
 }
 
 int sqlite_tally_deliveries(struct engine *engine, struct slice mailbox, struct store_tally *out)
@@ -193,106 +175,11 @@ int sqlite_tally_deliveries(struct engine *engine, struct slice mailbox, struct 
     return query_end(&q);
 }
 
-int sqlite_scan_mailboxes(struct engine *engine, struct slice after, unsigned limit,
-                          store_name_fn *each, void *ctx)
-{
-    struct query q = QUERY(reader_of(engine), SQL_SCAN_MAILBOXES, AS_TEXT(after), AS_INT(limit));
-
-    while (query_row(&q))
-        each(ctx, query_get(&q, 0));
-    return query_end(&q);
-}
-
-/* ---- digests, tracking, events, directory ---------------------------------------------------- */
-
 int sqlite_has_digest(struct engine *engine, struct slice digest, bool *out)
 {
     struct query q = QUERY(reader_of(engine), SQL_HAS_DIGEST, AS_BLOB(digest));
 
     *out = query_row(&q);
-    return query_end(&q);
-}
-
-int sqlite_scan_digests(struct engine *engine, store_digest_fn *each, void *ctx)
-{
-    struct query q = query_begin(reader_of(engine), SQL_SCAN_DIGESTS, NULL);
-
-    while (query_row(&q) && each(ctx, query_get(&q, 0), query_get_int(&q, 1)))
-        ;
-    return query_end(&q);
-}
-
-static int read_track(struct query q, store_track_fn *each, void *ctx)
-{
-    struct store_track track;
-
-    while (next_record(&q, &record_track, &track) && each(ctx, &track))
-        ;
-    return query_end(&q);
-}
-
-int sqlite_scan_track(struct engine *engine, struct slice local_id, int64_t after,
-                      store_track_fn *each, void *ctx)
-{
-    return read_track(QUERY(reader_of(engine), SQL_SCAN_TRACK, AS_TEXT(local_id), AS_INT(after)),
-                      each, ctx);
-}
-
-int sqlite_scan_track_before(struct engine *engine, int64_t before, store_track_fn *each, void *ctx)
-{
-    return read_track(QUERY(reader_of(engine), SQL_SCAN_TRACK_BEFORE, AS_INT(before)), each, ctx);
-}
-
-int sqlite_scan_events(struct engine *engine, const struct store_event_filter *range,
-                       store_event_fn *each, void *ctx)
-{
-    enum { AFTER, LAST, BEFORE, WAYS };
-    const int way = range->before ? BEFORE : range->after == 0 && range->limit > 0 ? LAST : AFTER;
-    const int64_t bounds[WAYS] = {range->after, range->limit, range->before};
-    const bool grave = range->least >= SQL_GRAVE;
-    static const enum sql_id statements[2][WAYS] = {
-        {SQL_SCAN_EVENTS_AFTER, SQL_SCAN_EVENTS_LAST, SQL_SCAN_EVENTS_BEFORE},
-        {SQL_SCAN_GRAVE_AFTER, SQL_SCAN_GRAVE_LAST, SQL_SCAN_GRAVE_BEFORE}};
-    struct conn *c = reader_of(engine);
-    struct query q = grave ? QUERY(c, statements[1][way], AS_INT(range->least), AS_INT(bounds[way]))
-                           : QUERY(c, statements[0][way], AS_INT(bounds[way]));
-    struct store_event event;
-
-    while (next_record(&q, &record_event, &event) && each(ctx, &event))
-        ;
-    return query_end(&q);
-}
-
-static int read_notes(struct query q, store_note_fn *each, void *ctx)
-{
-    struct store_note note;
-
-    while (next_record(&q, &record_note, &note) && each(ctx, &note))
-        ;
-    return query_end(&q);
-}
-
-int sqlite_scan_notes(struct engine *engine, const struct store_note_range *range,
-                      store_note_fn *each, void *ctx)
-{
-    return read_notes(QUERY(reader_of(engine),
-                            range->backward ? SQL_SCAN_NOTES_BACKWARD : SQL_SCAN_NOTES,
-                            AS_TEXT(range->topic), AS_TEXT(range->first), AS_TEXT(range->last)),
-                      each, ctx);
-}
-
-int sqlite_scan_all_notes(struct engine *engine, store_note_fn *each, void *ctx)
-{
-    return read_notes(query_begin(reader_of(engine), SQL_SCAN_ALL_NOTES, NULL), each, ctx);
-}
-
-int sqlite_scan_entries(struct engine *engine, store_entry_fn *each, void *ctx)
-{
-    struct query q = query_begin(reader_of(engine), SQL_SCAN_ENTRIES, NULL);
-    struct store_entry entry;
-
-    while (next_record(&q, &record_entry, &entry) && each(ctx, &entry))
-        ;
     return query_end(&q);
 }
 

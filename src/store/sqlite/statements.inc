@@ -83,8 +83,9 @@ STATEMENT(SQL_PUT_PARTIAL,
     " blocks = excluded.blocks, tail = excluded.tail")
 STATEMENT(SQL_DELETE_PARTIAL, "DELETE FROM partials WHERE object_id = $1")
 STATEMENT(SQL_GET_PARTIAL,
-    "SELECT object_id, state, blocks, tail FROM partials WHERE object_id = $1")
-STATEMENT(SQL_SCAN_PARTIALS, "SELECT object_id, state, blocks FROM partials ORDER BY object_id")
+    "SELECT LENGTH(blocks) / 4, state, object_id, blocks, tail FROM partials WHERE object_id = $1")
+STATEMENT(SQL_SCAN_PARTIALS,
+    "SELECT LENGTH(blocks) / 4, state, object_id, blocks FROM partials ORDER BY object_id")
 STATEMENT(SQL_PUT_FRAME, "INSERT INTO frames (object_id, start, octets) VALUES ($1, $2, $3)")
 STATEMENT(SQL_CUT_FRAME, "DELETE FROM frames WHERE object_id = $1 AND start >= $2")
 STATEMENT(SQL_GET_FRAME, "SELECT start, octets FROM frames WHERE object_id = $1 ORDER BY start")

@@ -4,7 +4,9 @@
 #include "server.h"
 #include "store/copy/copy.h"
 #include "store/deliver.h"
+#include "store/engine.h"
 #include "store/numbered.h"
+#include "store/record.h"
 #include "store/sqlite/sqlite.h"
 #include "store/state.h"
 
@@ -263,7 +265,7 @@ static void the_series_ends_and_does_not_begin_again(void **state)
     struct store_unnumbered found;
 
     (void)state;
-    COMMIT_OK(f, store_copy_counter(txn, &nearly));
+    COMMIT_OK(f, txn_add_record(txn, OP_SET_COUNTER, &record_counter, &nearly));
     fill(ANNA, 1);
     deliver(ANNA, 1);
     found = look(ANNA);

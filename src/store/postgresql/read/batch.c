@@ -9,18 +9,6 @@ enum { OCTETS_AT_ONCE = 4 * 1024 * 1024, RECORDS_AT_ONCE = 1000 };
 
 /* ---- items or deliveries, with their objects ------------------------------------------------- */
 
-int pg_scan_ids(struct engine *engine, const int64_t *ids, size_t count, store_queued_fn *each,
-                void *ctx)
-{
-    static const struct pg_scan scan = {
-        {"I", "SELECT " PG_QUEUED " FROM items WHERE id = ANY ($1)"}};
-    struct pg_cursor c = pg_cursor_for_keys(engine, &scan, NULL, count);
-
-    for (size_t n = 0; n < count; n++)
-        pg_add_key(&c, PG_VALUES({ids[n]}));
-    return pg_give_queued(c, each, ctx);
-}
-
 /* clang-format off */
 /* The result ends with the row at which its size reaches $1 octets. Adding up the sizes is cheap,
  * because length() does not read a value. $2 is the length of a chunk, and $4 has numbers of enum

@@ -121,15 +121,6 @@ int pg_read_content(struct engine *engine, int64_t object_id, struct content_spa
 
 /* ---- partials -------------------------------------------------------------------------------- */
 
-static struct store_partial partial_of(struct pg_row *row)
-{
-    struct store_partial p = {.chunks = (uint32_t)pg_int(row)};
-
-    p.state = pg_octets(row);
-    p.object_id = pg_int(row);
-    return p;
-}
-
 /* Compares the octets with the sum in the next column. */
 static bool fits_sum(struct pg_cursor *c, struct slice octets)
 {
@@ -150,7 +141,8 @@ int pg_get_partial(struct engine *engine, int64_t object_id, struct arena *arena
     struct pg_cursor c = pg_cursor(engine, &get, PG_VALUES({object_id}));
 
     if (pg_find(&c)) {
-        *out = partial_of(&c.row);
+        *out = (struct store_partial){.object_id = 0};
+        pg_record(&c.row, &record_partial, out);
         out->tail = pg_octets(&c.row);
         out->frame = pg_octets(&c.row);
         c.error = pg_int(&c.row) == (int64_t)out->frame.len
@@ -183,22 +175,6 @@ int pg_read_partial(struct engine *engine, int64_t object_id, uint32_t seq, void
         } else {
             c.error = X4_EDAMAGED;
         }
-    }
-    return pg_end(&c);
-}
-
-int pg_scan_partials(struct engine *engine, store_partial_fn *each, void *ctx)
-{
-    static const struct pg_scan scan = {{"ii", "SELECT chunks, state, object_id FROM partials"
-                                               " WHERE object_id > $2 ORDER BY object_id LIMIT $1"},
-                                        .keys = 1,
-                                        .page_max = 256};
-    struct pg_cursor c = pg_cursor(engine, &scan, NULL);
-
-    for (bool go_on = true; go_on && pg_next(&c);) {
-        const struct store_partial partial = partial_of(&c.row);
-
-        go_on = each(ctx, &partial);
     }
     return pg_end(&c);
 }

@@ -147,3 +147,18 @@ bool pg_find(struct pg_cursor *c)
         c->error = X4_ENOTFOUND;
     return !c->error;
 }
+
+static void *take(void *row, const struct record_shape *shape, void *record)
+{
+    pg_record(row, shape, record);
+    return record;
+}
+
+int pg_give_rows(struct pg_cursor c, struct scan *scan)
+{
+    for (size_t i = 0; i < scan->count; i++)
+        pg_add_key(&c, PG_VALUES({scan->ids[i]}));
+    while (pg_next(&c) && scan_row(scan, take, &c.row))
+        ;
+    return pg_end(&c);
+}

@@ -54,8 +54,7 @@ static struct pg_cursor if_it_has_tables(struct pg_cursor c)
     return c;
 }
 
-static int find_unnumbered(struct engine *engine, struct slice mailbox,
-                           struct store_unnumbered *out)
+int pg_find_unnumbered(struct engine *engine, struct slice mailbox, struct store_unnumbered *out)
 {
     struct pg_cursor c = if_it_has_tables(
         pg_cursor(engine, &unnumbered, PG_VALUES({.b = mailbox}, {STORE_NUMBERING_PORTION})));
@@ -81,34 +80,21 @@ static struct pg_cursor select_entries(struct engine *engine, const struct pg_sc
                             {s->statuses}, {s->with_children}, {s->limit})));
 }
 
-static int give_entries(struct pg_cursor c, store_numbered_fn *each, void *ctx)
+int pg_scan_numbered(struct engine *engine, struct scan *s)
 {
-    struct store_numbered entry;
-
-    while (pg_next_record(&c, &record_numbered, &entry) && each(ctx, &entry))
-        ;
-    return pg_end(&c);
+    /* A database of release 0.2 has no counters, and can be copied all the same. */
+    if (!has_tables(engine))
+        return s->kind == SCAN_COUNTERS ? X4_OK : X4_EUNSUPP;
+    if (s->kind == SCAN_COUNTERS)
+        return pg_give_rows(pg_cursor(engine, &counters, PG_VALUES({.b = SLICE_LIT("")})), s);
+    if (s->kind == SCAN_SELECTED)
+        return pg_give_rows(select_entries(engine, &selected, s->selection), s);
+    return pg_give_rows(
+        pg_cursor_for_keys(engine, &by_numbers, PG_VALUES({.b = s->name}), s->count), s);
 }
 
-static int scan(struct engine *engine, const struct store_selection *selection,
-                store_numbered_fn *each, void *ctx)
-{
-    return give_entries(select_entries(engine, &selected, selection), each, ctx);
-}
-
-static int get(struct engine *engine, const struct store_numbers *wanted, store_numbered_fn *each,
-               void *ctx)
-{
-    struct pg_cursor c =
-        pg_cursor_for_keys(engine, &by_numbers, PG_VALUES({.b = wanted->mailbox}), wanted->count);
-
-    for (size_t i = 0; i < wanted->count; i++)
-        pg_add_key(&c, PG_VALUES({wanted->numbers[i]}));
-    return give_entries(if_it_has_tables(c), each, ctx);
-}
-
-static int count(struct engine *engine, const struct store_selection *selection,
-                 struct store_span *out)
+int pg_count_numbered(struct engine *engine, const struct store_selection *selection,
+                      struct store_span *out)
 {
     struct pg_cursor c = select_entries(engine, &counted, selection);
 
@@ -121,18 +107,3 @@ static int count(struct engine *engine, const struct store_selection *selection,
     }
     return pg_end(&c);
 }
-
-/* A database of release 0.2 has no counters, and can be copied all the same. */
-static int scan_counters(struct engine *engine, store_counter_fn *each, void *ctx)
-{
-    struct pg_cursor c = pg_cursor(engine, &counters, PG_VALUES({.b = SLICE_LIT("")}));
-    struct store_counter counter;
-
-    while (has_tables(engine) && pg_next_record(&c, &record_counter, &counter) &&
-           each(ctx, &counter))
-        ;
-    return pg_end(&c);
-}
-
-const struct engine_numbered_ops pg_numbered_ops = {find_unnumbered, scan, get, count,
-                                                    scan_counters};

@@ -8,6 +8,7 @@
 #pragma once
 
 #include "store/postgresql/node/node.h"
+#include "store/scan.h"
 
 /* As pg_run(). X4_EAGAIN: the database does not answer, or not in time. */
 int pg_read(struct engine *engine, const struct pg_statement *statement,
@@ -52,56 +53,33 @@ bool pg_find(struct pg_cursor *c);
 /* As pg_next(), and takes a record from the beginning of the row. */
 bool pg_next_record(struct pg_cursor *c, const struct record_shape *shape, void *out);
 
-/* What a statement selects for pg_record(), and for pg_give_queued(). */
+/* What a statement selects for pg_record(). */
 #define PG_ITEM     "id, object_id, {item*}"
-#define PG_QUEUED   PG_ITEM ", {object*}"
 #define PG_DELIVERY "id, object_id, {delivery*}"
 #define PG_TRACK    "id, {track*}"
 #define PG_NOTE     "topic, name, {note*}"
-/* Passes each row on, and ends the cursor. */
-int pg_give_queued(struct pg_cursor c, store_queued_fn *each, void *ctx);
+/* Adds the scan's ids as keys, passes each row on, and ends the cursor. */
+int pg_give_rows(struct pg_cursor c, struct scan *scan);
 
 /* ---- poll.c ---- */
 extern const struct pg_statement pg_poll_cluster; /* takes the epoch */
 int pg_poll_of(const PGresult *rows, struct arena *arena, struct store_poll *out);
 int pg_poll_now(struct engine *engine, struct arena *arena, struct store_poll *out);
 
-extern const struct engine_batch_ops pg_batch_ops;       /* batch.c */
-extern const struct engine_numbered_ops pg_numbered_ops; /* numbered.c */
+extern const struct engine_batch_ops pg_batch_ops; /* batch.c */
 
-/* ---- the engine's functions: records.c, content.c, batch.c ----------------------------------- */
+/* ---- numbered.c ---- */
+int pg_find_unnumbered(struct engine *engine, struct slice mailbox, struct store_unnumbered *out);
+int pg_count_numbered(struct engine *engine, const struct store_selection *selection,
+                      struct store_span *out);
+int pg_scan_numbered(struct engine *engine, struct scan *scan);
+
+/* ---- the engine's functions: records.c, content.c -------------------------------------------- */
+int pg_scan(struct engine *engine, struct scan *scan);
 int pg_get_object(struct engine *engine, int64_t id, struct arena *arena, struct store_object *out);
 int pg_read_content(struct engine *engine, int64_t object_id, struct content_span *span);
 void pg_close_window(struct pg_window *window);
 int pg_get_partial(struct engine *engine, int64_t object_id, struct arena *arena,
                    struct store_partial *out);
 int pg_read_partial(struct engine *engine, int64_t object_id, uint32_t seq, void *to, size_t *got);
-int pg_scan_partials(struct engine *engine, store_partial_fn *each, void *ctx);
-int pg_get_item(struct engine *engine, int64_t id, struct arena *arena, struct store_item *out);
-int pg_scan_items(struct engine *engine, store_queued_fn *each, void *ctx);
-int pg_scan_queue(struct engine *engine, const struct store_page *page, store_queued_fn *each,
-                  void *ctx);
-int pg_scan_ids(struct engine *engine, const int64_t *ids, size_t count, store_queued_fn *each,
-                void *ctx);
-int pg_scan_lengths(struct engine *engine, store_length_fn *each, void *ctx);
-int pg_get_delivery(struct engine *engine, int64_t id, struct arena *arena,
-                    struct store_delivery *out);
-int pg_scan_deliveries(struct engine *engine, const struct delivery_range *range,
-                       store_delivery_fn *each, void *ctx);
-int pg_scan_track(struct engine *engine, struct slice local_id, int64_t after, store_track_fn *each,
-                  void *ctx);
-int pg_scan_track_before(struct engine *engine, int64_t before, store_track_fn *each, void *ctx);
-int pg_scan_events(struct engine *engine, const struct store_event_filter *range,
-                   store_event_fn *each, void *ctx);
-int pg_scan_entries(struct engine *engine, store_entry_fn *each, void *ctx);
-int pg_scan_notes(struct engine *engine, const struct store_note_range *range, store_note_fn *each,
-                  void *ctx);
-int pg_scan_requests(struct engine *engine, store_request_fn *each, void *ctx);
-int pg_directory_version(struct engine *engine, int64_t *out);
-int pg_scan_mailboxes(struct engine *engine, struct slice after, unsigned limit,
-                      store_name_fn *each, void *ctx);
-int pg_scan_objects(struct engine *engine, int64_t after, store_object_summary_fn *each, void *ctx);
-int pg_scan_digests(struct engine *engine, store_digest_fn *each, void *ctx);
-int pg_scan_all_notes(struct engine *engine, store_note_fn *each, void *ctx);
-int pg_highest_epoch(struct engine *engine, int64_t *out);
 int pg_check(struct engine *engine, char *text, size_t size);

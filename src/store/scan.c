@@ -1,0 +1,71 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* Turns a row of either engine into the record that the caller of a scan expects (scan.h). */
+#include "store/scan.h"
+
+#include <assert.h>
+
+static bool keep(struct scan *s, const struct record_shape *shape, scan_take_fn *take, void *row)
+{
+    s->result = record_copy(shape, s->arena, take(row, shape, s->ctx), s->ctx);
+    return false;
+}
+
+static bool give(struct scan *s, scan_take_fn *take, void *row)
+{
+    struct store_queued queued;
+    struct store_object_summary summary;
+    struct op op; /* Its union has room for each of the other records. */
+    struct slice name;
+
+    switch (s->kind) {
+    case SCAN_ITEM: return keep(s, &record_item, take, row);
+    case SCAN_DELIVERY: return keep(s, &record_delivery, take, row);
+    case SCAN_DIRECTORY_VERSION:
+    case SCAN_HIGHEST_EPOCH: return keep(s, &record_one_number, take, row);
+    case SCAN_OBJECTS: return s->each.object(s->ctx, take(row, &record_summary, &summary));
+    case SCAN_PARTIALS:
+        return s->each.partial(s->ctx, take(row, &record_partial, &(struct store_partial){0}));
+    case SCAN_DELIVERIES_AFTER:
+    case SCAN_DELIVERIES_BEFORE:
+        return s->each.delivery(s->ctx, take(row, &record_delivery, &op.u));
+    case SCAN_SELECTED:
+    case SCAN_BY_NUMBERS: return s->each.numbered(s->ctx, take(row, &record_numbered, &op.u));
+    case SCAN_COUNTERS: return s->each.counter(s->ctx, take(row, &record_counter, &op.u));
+    case SCAN_TRACK_AFTER:
+    case SCAN_TRACK_BEFORE: return s->each.track(s->ctx, take(row, &record_track, &op.u));
+    case SCAN_EVENTS: return s->each.event(s->ctx, take(row, &record_event, &op.u));
+    case SCAN_ENTRIES: return s->each.entry(s->ctx, take(row, &record_entry, &op.u));
+    case SCAN_NOTES:
+    case SCAN_ALL_NOTES: return s->each.note(s->ctx, take(row, &record_note, &op.u));
+    case SCAN_REQUESTS: return s->each.request(s->ctx, take(row, &record_request, &op.u));
+    case SCAN_ITEMS:
+    case SCAN_QUEUE:
+    case SCAN_IDS:
+        take(row, &record_item, &queued.item);
+        queued.object = (struct store_object){.id = queued.item.object_id};
+        take(row, &record_object, &queued.object);
+        return s->each.queued(s->ctx, &queued);
+    case SCAN_DIGESTS:
+    case SCAN_LENGTHS:
+        take(row, &record_one_slice, &name);
+        take(row, &record_one_number, &op.u.number);
+        return s->each.pair(s->ctx, name, op.u.number);
+    case SCAN_MAILBOXES: take(row, &record_one_slice, &name); s->each.mailbox(s->ctx, name);
+    }
+    return true;
+}
+
+bool scan_row(struct scan *scan, scan_take_fn *take, void *row)
+{
+    assert(!scan->has_ended);
+    scan->has_ended = !give(scan, take, row);
+    return !scan->has_ended;
+}
+
+enum event_way scan_event_way(const struct store_event_filter *filter, int64_t *bound)
+{
+    const bool wants_last = filter->after == 0 && filter->limit > 0;
+
+    *bound = filter->before ? filter->before : wants_last ? filter->limit : filter->after;
+    return filter->before ? EVENTS_BEFORE : wants_last ? EVENTS_LAST : EVENTS_AFTER;
+}
