@@ -4,6 +4,7 @@
  * reads. */
 #include "store/batch.h"
 
+#include "store/scan.h"
 #include "store/state.h"
 
 #include <stdlib.h>
@@ -126,8 +127,10 @@ int store_find_digests(struct store *store, const struct slice *digests, size_t 
 
     if (batch_ops(store) && count)
         return batch_ops(store)->find_digests(engine_to_read(store), digests, count, stored);
-    for (size_t n = 0; n < count && !rc; n++)
-        rc = store->engine->ops->has_digest(engine_to_read(store), digests[n], &stored[n]);
+    for (size_t n = 0; n < count && !rc; n++) {
+        stored[n] = false;
+        rc = store_scan(store, &(struct scan){SCAN_HAS_DIGEST, &stored[n], .name = digests[n]});
+    }
     return rc;
 }
 

@@ -317,8 +317,6 @@ struct engine_ops {
 
     /* -- reading, as in store.h -- */
     int (*scan)(struct engine *engine, struct scan *scan); /* see scan.h */
-    int (*get_object)(struct engine *engine, int64_t id, struct arena *arena,
-                      struct store_object *out);
     int (*read_content)(struct engine *engine, int64_t object_id, struct content_span *span);
     int (*get_partial)(struct engine *engine, int64_t object_id, struct arena *arena,
                        struct store_partial *out);
@@ -330,8 +328,7 @@ struct engine_ops {
                            struct store_unnumbered *out);
     int (*count_numbered)(struct engine *engine, const struct store_selection *selection,
                           struct store_span *out);
-    const struct engine_batch_ops *batch; /* see batch.h; NULL: the following two serve instead */
-    int (*has_digest)(struct engine *engine, struct slice digest, bool *out);
+    const struct engine_batch_ops *batch; /* see batch.h; NULL: single reads serve instead */
     /* Adds up to STORE_TALLY_STEP of those after out->last. */
     int (*tally_deliveries)(struct engine *engine, struct slice mailbox, struct store_tally *out);
     int (*check)(struct engine *engine, char *text, size_t size);

@@ -103,12 +103,16 @@ const struct record_shape record_partial = {sizeof(struct store_partial), FIELDS
 const struct record_shape record_digest = {sizeof(struct op_digest), FIELDS(
     {MEMBER(op_digest, digest)}, {MEMBER(op_digest, until_ms)})};
 const struct record_shape record_addition = {sizeof(struct op_addition), delivery_fields};
-const struct record_shape record_node = {sizeof(struct store_node), FIELDS(
-    {MEMBER(store_node, name)}, {MEMBER(store_node, state.addresses)}, {MEMBER(store_node, state.json)})};
-const struct record_shape record_queue = {sizeof(struct store_queue), FIELDS(
-    {MEMBER(store_queue, dn)}, {MEMBER(store_queue, state.json)})};
-
 /* These are read in this order. */
+const struct record_shape record_node = {sizeof(struct store_node), FIELDS(
+    {KEY(store_node, name)}, {KEY(store_node, state.json)}, {KEY(store_node, epoch)},
+    {KEY(store_node, session)}, {KEY(store_node, heartbeat)}, {KEY(store_node, dead)},
+    {KEY(store_node, speaks)}, {KEY(store_node, state.directory)}, {KEY(store_node, state.flags)},
+    {KEY(store_node, state.addresses)})};
+const struct record_shape record_queue = {sizeof(struct store_queue), FIELDS(
+    {KEY(store_queue, dn)}, {KEY(store_queue, state.json)}, {KEY(store_queue, id)},
+    {KEY(store_queue, home)}, {KEY(store_queue, moves)}, {KEY(store_queue, state.activation)},
+    {KEY(store_queue, state.open_retry)}, {KEY(store_queue, state.length)})};
 const struct record_shape record_request = {sizeof(struct store_request), FIELDS(
     {KEY(store_request, id)}, {KEY(store_request, to)}, {KEY(store_request, what)}, {KEY(store_request, answer)})};
 const struct record_shape record_summary = {sizeof(struct store_object_summary), FIELDS(

@@ -1,12 +1,27 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Turns a row of either engine into the record that the caller of a scan expects (scan.h). */
 #include "store/scan.h"
+#include "store/checksum.h"
 
 #include <assert.h>
 
 static bool keep(struct scan *s, const struct record_shape *shape, scan_take_fn *take, void *row)
 {
     s->result = record_copy(shape, s->arena, take(row, shape, s->ctx), s->ctx);
+    return false;
+}
+
+static bool keep_object(struct scan *s, scan_take_fn *take, void *row)
+{
+    struct store_object *out = s->ctx;
+    struct slice sums;
+
+    *out = (struct store_object){.id = s->id};
+    take(row, &record_one_slice, &sums);
+    take(row, &record_one_slice, &out->envelope);
+    keep(s, &record_object, take, row);
+    if (!s->result && !checksum_matches_envelope(s->checksummer, out, checksum_at(sums, 0)))
+        s->result = X4_EDAMAGED;
     return false;
 }
 
@@ -18,10 +33,12 @@ static bool give(struct scan *s, scan_take_fn *take, void *row)
     struct slice name;
 
     switch (s->kind) {
+    case SCAN_OBJECT: return keep_object(s, take, row);
     case SCAN_ITEM: return keep(s, &record_item, take, row);
     case SCAN_DELIVERY: return keep(s, &record_delivery, take, row);
     case SCAN_DIRECTORY_VERSION:
     case SCAN_HIGHEST_EPOCH: return keep(s, &record_one_number, take, row);
+    case SCAN_HAS_DIGEST: *(bool *)s->ctx = true; return false;
     case SCAN_OBJECTS: return s->each.object(s->ctx, take(row, &record_summary, &summary));
     case SCAN_PARTIALS:
         return s->each.partial(s->ctx, take(row, &record_partial, &(struct store_partial){0}));

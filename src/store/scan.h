@@ -9,6 +9,7 @@
 
 /* The comments name the members of struct scan that select the rows. */
 enum scan_kind {
+    SCAN_OBJECT,   /* id */
     SCAN_ITEM,     /* id */
     SCAN_DELIVERY, /* id */
     SCAN_OBJECTS,  /* id */
@@ -22,6 +23,7 @@ enum scan_kind {
     SCAN_TRACK_AFTER,       /* name, id */
     SCAN_TRACK_BEFORE,      /* id */
     SCAN_EVENTS,            /* events */
+    SCAN_HAS_DIGEST,        /* name; only in an engine without batch.h */
     SCAN_ENTRIES,
     SCAN_NOTES, /* notes, whose last key is present */
     /* These are for a copy of the store, and may give their rows in any order. */
@@ -65,9 +67,10 @@ struct scan {
     const struct store_note_range *notes;
     const struct store_page *page;
 
-    struct arena *arena; /* for the octets of an item or a delivery */
-    int result;          /* what the scan returns if the engine has no error */
-    bool has_ended;      /* the caller wants no further row */
+    struct arena *arena;             /* for the octets of a single record */
+    struct checksummer *checksummer; /* the engine sets this for SCAN_OBJECT */
+    int result;                      /* what the scan returns if the engine has no error */
+    bool has_ended;                  /* the caller wants no further row */
 };
 
 /* X4_EUNSUPP: the engine has no such scan. */

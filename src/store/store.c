@@ -254,7 +254,8 @@ int store_scan(struct store *store, struct scan *scan)
 
 int store_get_object(struct store *store, int64_t id, struct arena *arena, struct store_object *out)
 {
-    return store->engine->ops->get_object(engine_to_read(store), id, arena, out);
+    return store_scan(
+        store, &(struct scan){SCAN_OBJECT, out, .id = id, .arena = arena, .result = X4_ENOTFOUND});
 }
 
 int store_read_content(struct store *store, int64_t object_id, uint64_t offset, void *to,

@@ -130,10 +130,7 @@ int memory_get_numbered(struct engine *engine, const struct store_numbers *wante
 
 /* ---- memory_read.c: as in store.h ------------------------------------------------------------ */
 int memory_scan(struct engine *engine, struct scan *scan);
-int memory_get_object(struct engine *engine, int64_t id, struct arena *arena,
-                      struct store_object *out);
 int memory_read_content(struct engine *engine, int64_t object_id, struct content_span *span);
-int memory_has_digest(struct engine *engine, struct slice digest, bool *out);
 int memory_tally_deliveries(struct engine *engine, struct slice mailbox, struct store_tally *out);
 int memory_check(struct engine *engine, char *text, size_t size);
 /* The number of the content that an object has, or is receiving, in chunks; 0: none. */

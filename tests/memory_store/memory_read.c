@@ -30,8 +30,8 @@ static int get_object(struct engine_memory *e, int64_t id, struct arena *arena,
     return record_copy(&record_object, arena, &shown, out);
 }
 
-int memory_get_object(struct engine *engine, int64_t id, struct arena *arena,
-                      struct store_object *out)
+static int get_object_locked(struct engine *engine, int64_t id, struct arena *arena,
+                             struct store_object *out)
 {
     struct engine_memory *e = memory_of(engine);
 
@@ -60,7 +60,7 @@ static int get_delivery(struct engine *engine, int64_t id, struct arena *arena,
     return unlock(e, delivery ? record_copy(&record_delivery, arena, delivery, out) : X4_ENOTFOUND);
 }
 
-int memory_has_digest(struct engine *engine, struct slice digest, bool *out)
+static int has_digest(struct engine *engine, struct slice digest, bool *out)
 {
     struct engine_memory *e = memory_of(engine);
     struct memory_key key;
@@ -418,6 +418,8 @@ int memory_scan(struct engine *engine, struct scan *s)
                                 before = {s->name, .before = s->id};
 
     switch (s->kind) {
+    case SCAN_OBJECT: return s->result = get_object_locked(engine, s->id, s->arena, s->ctx);
+    case SCAN_HAS_DIGEST: return has_digest(engine, s->name, s->ctx);
     case SCAN_ITEM: return s->result = get_item(engine, s->id, s->arena, s->ctx);
     case SCAN_DELIVERY: return s->result = get_delivery(engine, s->id, s->arena, s->ctx);
     case SCAN_PARTIALS: return memory_scan_partials(engine, s->each.partial, s->ctx);

@@ -41,12 +41,6 @@ const void *member_next(const struct engine_memory *e, char table, struct kv_ent
     struct engine_memory *e = reach(engine);                                                       \
     return e ? leave(e, read(&e->base, __VA_ARGS__)) : X4_EAGAIN
 
-static int get_object(struct engine *engine, int64_t id, struct arena *arena,
-                      struct store_object *out)
-{
-    PASS_ON(memory_get_object, id, arena, out);
-}
-
 static int read_content(struct engine *engine, int64_t id, struct content_span *span)
 {
     PASS_ON(memory_read_content, id, span);
@@ -61,11 +55,6 @@ static int get_partial(struct engine *engine, int64_t id, struct arena *arena,
 static int read_partial(struct engine *engine, int64_t id, uint32_t seq, void *to, size_t *got)
 {
     PASS_ON(memory_read_partial, id, seq, to, got);
-}
-
-static int has_digest(struct engine *engine, struct slice digest, bool *out)
-{
-    PASS_ON(memory_has_digest, digest, out);
 }
 
 static int tally_deliveries(struct engine *engine, struct slice mailbox, struct store_tally *out)
@@ -298,11 +287,9 @@ static int scan(struct engine *engine, struct scan *s)
 
 void member_add_reads(struct engine_ops *ops, struct engine_shared_ops *shared)
 {
-    ops->get_object = get_object;
     ops->read_content = read_content;
     ops->get_partial = get_partial;
     ops->read_partial = read_partial;
-    ops->has_digest = has_digest;
     ops->tally_deliveries = tally_deliveries;
     ops->scan = scan;
     ops->find_unnumbered = find_unnumbered;

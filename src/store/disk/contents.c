@@ -182,9 +182,7 @@ static int take(struct contents *c, uint32_t preferred, uint32_t *block)
 
 static uint32_t number_at(struct slice blocks, uint64_t i)
 {
-    const uint8_t *p = blocks.p + i * CONTENTS_NUMBER;
-
-    return (uint32_t)p[0] << 24 | (uint32_t)p[1] << 16 | (uint32_t)p[2] << 8 | p[3];
+    return (uint32_t)slice_big_endian(slice_sub(blocks, i * CONTENTS_NUMBER, CONTENTS_NUMBER));
 }
 
 struct place contents_place(struct slice blocks, uint64_t len, uint64_t i)

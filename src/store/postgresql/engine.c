@@ -304,7 +304,6 @@ static const struct engine_ops ops = {
     .rollback = pg_rollback,
     .upkeep = pg_expire_more,
     .text = engine_text,
-    .get_object = pg_get_object,
     .read_content = pg_read_content,
     .get_partial = pg_get_partial,
     .read_partial = pg_read_partial,

@@ -200,11 +200,8 @@ int sqlite_read_partial(struct engine *engine, int64_t object_id, uint32_t seq, 
 
 /* ---- sqlite_read.c: as in store.h */
 int sqlite_scan(struct engine *engine, struct scan *scan);
-int sqlite_get_object(struct engine *engine, int64_t id, struct arena *arena,
-                      struct store_object *out);
 int sqlite_read_content(struct engine *engine, int64_t object_id, struct content_span *span);
 void sqlite_read_together(struct engine *engine, void (*read)(void *ctx), void *ctx);
-int sqlite_has_digest(struct engine *engine, struct slice digest, bool *out);
 int sqlite_tally_deliveries(struct engine *engine, struct slice mailbox, struct store_tally *out);
 int sqlite_check(struct engine *engine, char *text, size_t size);
 int64_t sqlite_free_space(struct engine *engine);

@@ -20,26 +20,7 @@ void sqlite_read_together(struct engine *engine, void (*read)(void *ctx), void *
     (void)query_end(&q);
 }
 
-/* ---- objects and contents -------------------------------------------------------------------- */
-
-int sqlite_get_object(struct engine *engine, int64_t id, struct arena *arena,
-                      struct store_object *out)
-{
-    struct engine_sqlite *e = sqlite_of(engine);
-    struct query q = QUERY(&e->reader, SQL_GET_OBJECT, AS_INT(id));
-    int found = X4_ENOTFOUND;
-
-    if (query_row(&q)) {
-        *out = (struct store_object){.id = id, .envelope = query_get(&q, 1)};
-        q.column = 2;
-        query_take(&q, &record_object, out);
-        found = record_copy(&record_object, arena, out, out);
-        if (!found &&
-            !checksum_matches_envelope(e->checksummer, out, checksum_at(query_get(&q, 0), 0)))
-            found = X4_EDAMAGED;
-    }
-    return query_end_with(&q, found);
-}
+/* ---- contents -------------------------------------------------------------------------------- */
 
 /* The columns of SQL_GET_CONTENT. Blocks and sums are those from the first chunk of the span on. */
 enum { COLUMN_STATED, COLUMN_INSIDE, COLUMN_PLACED, COLUMN_BLOCKS, COLUMN_SUMS };
@@ -131,9 +112,12 @@ int sqlite_scan(struct engine *engine, struct scan *s)
     struct conn *c = reader_of(engine);
     int rc = X4_OK;
 
+    s->checksummer = sqlite_of(engine)->checksummer;
     switch (s->kind) {
+    case SCAN_OBJECT: return query_scan(QUERY(c, SQL_GET_OBJECT, id), s);
     case SCAN_ITEM: return query_scan(QUERY(c, SQL_GET_ITEM, id), s);
     case SCAN_DELIVERY: return query_scan(QUERY(c, SQL_GET_DELIVERY, id), s);
+    case SCAN_HAS_DIGEST: return query_scan(QUERY(c, SQL_HAS_DIGEST, AS_BLOB(s->name)), s);
     case SCAN_OBJECTS: return query_scan(QUERY(c, SQL_SCAN_OBJECTS, id), s);
     case SCAN_PARTIALS: return query_scan(query_begin(c, SQL_SCAN_PARTIALS, NULL), s);
     case SCAN_ITEMS: return query_scan(query_begin(c, SQL_SCAN_ITEMS, NULL), s);
@@ -172,14 +156,6 @@ int sqlite_tally_deliveries(struct engine *engine, struct slice mailbox, struct 
         out->unread += query_get_int(&q, 1);
         out->last = query_get_int(&q, 2);
     }
-    return query_end(&q);
-}
-
-int sqlite_has_digest(struct engine *engine, struct slice digest, bool *out)
-{
-    struct query q = QUERY(reader_of(engine), SQL_HAS_DIGEST, AS_BLOB(digest));
-
-    *out = query_row(&q);
     return query_end(&q);
 }
 

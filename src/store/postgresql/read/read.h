@@ -76,7 +76,6 @@ int pg_scan_numbered(struct engine *engine, struct scan *scan);
 
 /* ---- the engine's functions: records.c, content.c -------------------------------------------- */
 int pg_scan(struct engine *engine, struct scan *scan);
-int pg_get_object(struct engine *engine, int64_t id, struct arena *arena, struct store_object *out);
 int pg_read_content(struct engine *engine, int64_t object_id, struct content_span *span);
 void pg_close_window(struct pg_window *window);
 int pg_get_partial(struct engine *engine, int64_t object_id, struct arena *arena,

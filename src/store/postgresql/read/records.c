@@ -14,24 +14,6 @@ enum {
     CHECK_TIMEOUT_MS = 24 * 3600 * 1000
 };
 
-int pg_get_object(struct engine *engine, int64_t id, struct arena *arena, struct store_object *out)
-{
-    static const struct pg_scan get = {
-        {"i", "SELECT {object*}, envelope," PG_SUMS("$1", "1", "8") " FROM objects WHERE id = $1"}};
-    struct pg_cursor c = pg_cursor(engine, &get, PG_VALUES({id}));
-
-    if (pg_find(&c)) {
-        *out = (struct store_object){.id = id};
-        pg_record(&c.row, &record_object, out);
-        out->envelope = pg_octets(&c.row);
-        c.error = record_copy(&record_object, arena, out, out);
-        if (!c.error && !checksum_matches_envelope(pg_of(engine)->reader.checksummer, out,
-                                                   checksum_at(pg_octets(&c.row), 0)))
-            c.error = X4_EDAMAGED;
-    }
-    return pg_end(&c);
-}
-
 /* ---- scans ----------------------------------------------------------------------------------- */
 
 #define QUEUED PG_ITEM ", {object*}"
@@ -55,6 +37,8 @@ int pg_get_object(struct engine *engine, int64_t id, struct arena *arena, struct
 
 /* clang-format off */
 static const struct pg_scan statements[] = {
+    [SCAN_OBJECT] = {{"i",
+        "SELECT" PG_SUMS("$1", "1", "8") ", envelope, {object*} FROM objects WHERE id = $1"}},
     [SCAN_ITEM] = {{"i", "SELECT " PG_ITEM " FROM items WHERE id = $1"}},
     [SCAN_DELIVERY] = {{"i", "SELECT " PG_DELIVERY " FROM deliveries WHERE id = $1"}},
     [SCAN_OBJECTS] = {{"ii",
@@ -161,6 +145,7 @@ int pg_scan(struct engine *engine, struct scan *scan)
 {
     if (scan->kind == SCAN_SELECTED || scan->kind == SCAN_BY_NUMBERS || scan->kind == SCAN_COUNTERS)
         return pg_scan_numbered(engine, scan);
+    scan->checksummer = pg_of(engine)->reader.checksummer;
     return pg_give_rows(select_rows(engine, scan), scan);
 }
 
