@@ -3,8 +3,7 @@
  * said of hundred millions. Several senders may be told apart: each has a run number. */
 #pragma once
 
-#include <stddef.h>
-#include <stdint.h>
+#include "base/buf.h"
 
 enum { LEDGER_RUNS = 64 };
 /* Messages times recipients of one run. */
@@ -12,8 +11,7 @@ enum { LEDGER_RUNS = 64 };
 
 struct ledger_run {
     uint32_t run;
-    uint8_t *bits;
-    size_t octets;
+    struct buf bits;
 };
 
 struct ledger {

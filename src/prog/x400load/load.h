@@ -186,8 +186,7 @@ void takers_free(struct load *load);
 /* ---- result.c -------------------------------------------------------------------------------- */
 
 void result_listening(const struct load *load, const struct io_addr *at);
-void result_bound(const struct load *load);
-void result_opened(const struct load *load);
-/* All is acknowledged, and the associations stay open for a while. */
-void result_holding(const struct load *load);
+/* Tells a count, as that member of an object or between these words. */
+void result_progress(const struct load *load, const char *member, const char *before,
+                     unsigned count, const char *after);
 void result_print(const struct load *load);

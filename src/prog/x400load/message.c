@@ -94,12 +94,11 @@ struct builder {
 
 static int parse_name(struct arena *arena, const char *text, struct or_name *out, struct buf *why)
 {
-    char *kept = arena_alloc(arena, strlen(text) + 1);
+    const char *kept = arena_str(arena, slice_str(text));
     int error;
 
     if (!kept)
         return X4_ENOMEM;
-    memcpy(kept, text, strlen(text));
     error = or_name_check(slice_str(kept), arena, out, why);
     if (error)
         buf_printf(why, " in the address '%s'", text);

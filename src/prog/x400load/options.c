@@ -1,12 +1,12 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The command line. */
+/* The command line: a table of options, from which the parser and --help follow. */
 #include "prog/x400load/load.h"
 
+#include "base/scan.h"
 #include "ber/constraint.h"
 #include "p1/p1_bind.h"
 #include "terminal/terminal.h"
 
-#include <errno.h>
 #include <getopt.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -28,134 +28,110 @@ static const char usage_text[] =
     "       x400load [options] [--to ADDRESS:PORT] --take-p3|--take-p7 ADDRESS:PORT\n"
     "\n"
     "Sends messages to an X.400 MTA, receives what it relays or delivers, and measures\n"
-    "throughput, latency, and whether each message arrived exactly once and unchanged.\n"
-    "\n"
-    "  -t, --to ADDRESS:PORT      send to the MTA that listens there\n"
-    "  -l, --listen ADDRESS:PORT  receive messages and reports there; port 0: any free one\n"
-    "      --protocol P           of --to: p1 (the default), or p3 or p7 as the originator\n"
-    "      --take-p3 ADDRESS:PORT bind there as each recipient, and take the deliveries\n"
-    "      --take-p7 ADDRESS:PORT likewise, but poll, fetch and delete\n"
-    "      --poll MILLISECONDS    between the polls of one recipient (2000)\n"
-    "      --user-password TEXT   password of all users (empty)\n"
-    "      --certificate FILE     users call with TLS, and expect this certificate\n"
-    "  -f, --from ADDRESS         local address to connect from\n"
-    "  -n, --name NAME            our MTA name (LOAD)\n"
-    "  -w, --password TEXT        password of both binds (empty)\n"
-    "      --tsel TEXT            called T-selector\n"
-    "      --mode MODE            1988-normal (the default), 1988-x410 or 1984\n"
-    "  -c, --associations N       associations to open (1)\n"
-    "  -m, --messages N           messages to send, or to wait for (1); 0: none, or until a "
-    "signal\n"
-    "  -s, --size N               octets of content; K, M and G may follow (1K)\n"
-    "  -r, --recipients N         of each message (1)\n"
-    "      --rate N               messages per second in total; default: as fast as accepted\n"
-    "      --priority P           normal (the default), non-urgent, urgent or mixed\n"
-    "      --reports R            none (the default), non-delivery or all\n"
-    "  -O, --originator ADDRESS   O/R address (/S=load/PRMD=LOAD/ADMD= /C=GB/)\n"
-    "  -R, --recipient ADDRESS    likewise; # is replaced by the recipient's number\n"
-    "      --wait SECONDS         give up after this time without progress (30)\n"
-    "      --hold SECONDS         keep the associations open after the last message (0)\n"
-    "  -j, --json                 one JSON object per line\n"
-    "  -h, --help                 this text\n"
-    "      --version              the version\n"
-    "\n"
-    "exit status: 0 all messages were transferred correctly, 1 not all were, 2 wrong usage\n";
+    "throughput, latency, and whether each message arrived exactly once and unchanged.\n";
 
-enum {
-    OPTION_TSEL = 256,
-    OPTION_MODE,
-    OPTION_RATE,
-    OPTION_PRIORITY,
-    OPTION_REPORTS,
-    OPTION_WAIT,
-    OPTION_HOLD,
-    OPTION_VERSION,
-    OPTION_PROTOCOL,
-    OPTION_TAKE_P3,
-    OPTION_TAKE_P7,
-    OPTION_POLL,
-    OPTION_USER_PASSWORD,
-    OPTION_CERTIFICATE,
-};
+static struct load_settings given = {.name = "LOAD",
+                                     .originator = "/S=load/PRMD=LOAD/ADMD= /C=GB/",
+                                     .associations = 1,
+                                     .messages = 1,
+                                     .size = 1024,
+                                     .recipients = 1,
+                                     .poll_ms = 2000,
+                                     .wait_s = 30};
 
-static const struct option long_options[] = {
-    {"to", required_argument, NULL, 't'},
-    {"listen", required_argument, NULL, 'l'},
-    {"protocol", required_argument, NULL, OPTION_PROTOCOL},
-    {"take-p3", required_argument, NULL, OPTION_TAKE_P3},
-    {"take-p7", required_argument, NULL, OPTION_TAKE_P7},
-    {"poll", required_argument, NULL, OPTION_POLL},
-    {"user-password", required_argument, NULL, OPTION_USER_PASSWORD},
-    {"certificate", required_argument, NULL, OPTION_CERTIFICATE},
-    {"from", required_argument, NULL, 'f'},
-    {"name", required_argument, NULL, 'n'},
-    {"password", required_argument, NULL, 'w'},
-    {"tsel", required_argument, NULL, OPTION_TSEL},
-    {"mode", required_argument, NULL, OPTION_MODE},
-    {"associations", required_argument, NULL, 'c'},
-    {"messages", required_argument, NULL, 'm'},
-    {"size", required_argument, NULL, 's'},
-    {"recipients", required_argument, NULL, 'r'},
-    {"rate", required_argument, NULL, OPTION_RATE},
-    {"priority", required_argument, NULL, OPTION_PRIORITY},
-    {"reports", required_argument, NULL, OPTION_REPORTS},
-    {"originator", required_argument, NULL, 'O'},
-    {"recipient", required_argument, NULL, 'R'},
-    {"wait", required_argument, NULL, OPTION_WAIT},
-    {"hold", required_argument, NULL, OPTION_HOLD},
-    {"json", no_argument, NULL, 'j'},
-    {"help", no_argument, NULL, 'h'},
-    {"version", no_argument, NULL, OPTION_VERSION},
-    {NULL, 0, NULL, 0},
+/* The place of each word is its value in the option's enum. */
+static const char *const protocols[] = {"p1", "p3", "p7", NULL};
+static const char *const priorities[] = {"normal", "non-urgent", "urgent", "mixed", NULL};
+static const char *const modes[] = {[STACK_NORMAL] = "1988-normal",
+                                    [STACK_X410_1988] = "1988-x410",
+                                    [STACK_X410_1984] = "1984",
+                                    NULL};
+static const char *const reports[] = {[MTS_NO_REPORT] = "none",
+                                      [MTS_NON_DELIVERY_REPORT] = "non-delivery",
+                                      [MTS_REPORT_BOTH] = "all",
+                                      NULL};
+
+enum kind { HELP, VERSION, FLAG, TEXT, PASSWORD, WORD, NUMBER, COUNT, SIZE, RATE, HOST, ENDPOINT };
+
+static const struct load_option {
+    char letter;
+    const char *name, *argument, *help;
+    enum kind kind;
+    void *value; /* a NUMBER is an unsigned, and a COUNT has 64 bits */
+    unsigned min, max;
+    const char *const *words;
+    bool *is_given;
+} options[] = {
+    {'t', "to", "ADDRESS:PORT", "send to the MTA that listens there", ENDPOINT, &given.to,
+     .is_given = &given.sends},
+    {'l', "listen", "ADDRESS:PORT", "receive messages and reports there; port 0: any free one",
+     ENDPOINT, &given.listen, .is_given = &given.listens},
+    {0, "protocol", "P", "of --to: p1 (the default), or p3 or p7 as the originator", WORD,
+     &given.protocol, .words = protocols},
+    {0, "take-p3", "ADDRESS:PORT", "bind there as each recipient, and take the deliveries",
+     ENDPOINT, &given.take, .is_given = &given.takes},
+    {0, "take-p7", "ADDRESS:PORT", "likewise, but poll, fetch and delete", ENDPOINT, &given.take,
+     .is_given = &given.takes},
+    {0, "poll", "MILLISECONDS", "between the polls of one recipient (2000)", NUMBER, &given.poll_ms,
+     1, SECONDS_MAX * 1000},
+    {0, "user-password", "TEXT", "password of all users (empty)", PASSWORD, given.user_password},
+    {0, "certificate", "FILE", "users call with TLS, and expect this certificate", TEXT,
+     &given.certificate},
+    {'f', "from", "ADDRESS", "local address to connect from", HOST, &given.from,
+     .is_given = &given.has_from},
+    {'n', "name", "NAME", "our MTA name (LOAD)", TEXT, &given.name},
+    {'w', "password", "TEXT", "password of both binds (empty)", PASSWORD, given.password},
+    {0, "tsel", "TEXT", "called T-selector", TEXT, &given.tsel},
+    {0, "mode", "MODE", "1988-normal (the default), 1988-x410 or 1984", WORD, &given.mode,
+     .words = modes},
+    {'c', "associations", "N", "associations to open (1)", NUMBER, &given.associations, 1,
+     ASSOCIATIONS_MAX},
+    {'m', "messages", "N", "messages to send, or to wait for (1); 0: none, or until a signal",
+     COUNT, &given.messages, 0, LEDGER_MAX},
+    {'s', "size", "N", "octets of content; K, M and G may follow (1K)", SIZE, &given.size},
+    {'r', "recipients", "N", "of each message (1)", NUMBER, &given.recipients, 1,
+     MTS_UB_RECIPIENTS},
+    {0, "rate", "N", "messages per second in total; default: as fast as accepted", RATE,
+     &given.rate},
+    {0, "priority", "P", "normal (the default), non-urgent, urgent or mixed", WORD, &given.priority,
+     .words = priorities},
+    {0, "reports", "R", "none (the default), non-delivery or all", WORD, &given.reports,
+     .words = reports},
+    {'O', "originator", "ADDRESS", "O/R address (/S=load/PRMD=LOAD/ADMD= /C=GB/)", TEXT,
+     &given.originator},
+    {'R', "recipient", "ADDRESS", "likewise; # is replaced by the recipient's number", TEXT,
+     &given.recipient},
+    {0, "wait", "SECONDS", "give up after this time without progress (30)", NUMBER, &given.wait_s,
+     1, SECONDS_MAX},
+    {0, "hold", "SECONDS", "keep the associations open after the last message (0)", NUMBER,
+     &given.hold_s, 0, SECONDS_MAX},
+    {'j', "json", "", "one JSON object per line", FLAG, .is_given = &given.json},
+    {'h', "help", "", "this text", HELP},
+    {0, "version", "", "the version", VERSION},
 };
+enum { OPTIONS = sizeof(options) / sizeof(options[0]), HELP_COLUMN = 29 };
 
 /* ---- values ---------------------------------------------------------------------------------- */
 
-/* A number from min to max, and where it ends in *end. */
-static bool read_number(const char *text, uint64_t min, uint64_t max, char **end)
-{
-    unsigned long long value;
-
-    errno = 0;
-    value = strtoull(text, end, 10);
-    return *text >= '0' && *text <= '9' && errno == 0 && value >= min && value <= max;
-}
-
 static bool set_number(const char *text, uint64_t min, uint64_t max, uint64_t *out)
 {
-    char *end;
+    struct slice rest = slice_str(text);
 
-    if (!read_number(text, min, max, &end) || *end != '\0')
-        return false;
-    *out = strtoull(text, NULL, 10);
-    return true;
-}
-
-static bool set_unsigned(const char *text, unsigned min, unsigned max, unsigned *out)
-{
-    uint64_t value = 0;
-    bool fine = set_number(text, min, max, &value);
-
-    *out = (unsigned)value;
-    return fine;
+    return scan_number(&rest, SIZE_MAX, out) && !rest.len && *out >= min && *out <= max;
 }
 
 static bool set_size(const char *text, uint64_t *out)
 {
     static const char units[] = "KMG";
-    const char *unit;
-    char *end;
+    struct slice rest = slice_str(text);
+    const bool is_number = scan_number(&rest, SIZE_MAX, out);
+    const char *unit = rest.len == 1 ? strchr(units, *rest.p) : NULL;
+    const long shift = unit ? 10 * (unit - units + 1) : 0;
 
-    if (!read_number(text, 1, SIZE_MAX_OCTETS, &end))
+    if (!is_number || (rest.len && !unit) || *out < 1 || *out > SIZE_MAX_OCTETS >> shift)
         return false;
-    *out = strtoull(text, NULL, 10);
-    if (*end == '\0')
-        return true;
-    unit = strchr(units, *end);
-    if (!unit || end[1] != '\0')
-        return false;
-    *out <<= 10 * (unit - units + 1);
-    return *out <= SIZE_MAX_OCTETS;
+    *out <<= shift;
+    return true;
 }
 
 static bool set_rate(const char *text, double *out)
@@ -174,56 +150,6 @@ static bool set_choice(const char *text, const char *const *words, unsigned *out
             return true;
     }
     return false;
-}
-
-static bool set_mode(const char *text, enum stack_mode *out)
-{
-    static const char *const words[] = {[STACK_NORMAL] = "1988-normal",
-                                        [STACK_X410_1988] = "1988-x410",
-                                        [STACK_X410_1984] = "1984",
-                                        NULL};
-    unsigned at;
-    bool fine = set_choice(text, words, &at);
-
-    *out = (enum stack_mode)at;
-    return fine;
-}
-
-static bool set_protocol(const char *text, enum load_protocol *out)
-{
-    static const char *const words[] = {[LOAD_P1] = "p1", [LOAD_P3] = "p3", [LOAD_P7] = "p7", NULL};
-    unsigned at;
-    bool fine = set_choice(text, words, &at);
-
-    *out = (enum load_protocol)at;
-    return fine;
-}
-
-static bool set_priority(const char *text, enum load_priority *out)
-{
-    static const char *const words[] = {[LOAD_NORMAL] = "normal",
-                                        [LOAD_NON_URGENT] = "non-urgent",
-                                        [LOAD_URGENT] = "urgent",
-                                        [LOAD_MIXED] = "mixed",
-                                        NULL};
-    unsigned at;
-    bool fine = set_choice(text, words, &at);
-
-    *out = (enum load_priority)at;
-    return fine;
-}
-
-static bool set_reports(const char *text, enum mts_originator_report_request *out)
-{
-    static const char *const words[] = {[MTS_NO_REPORT] = "none",
-                                        [MTS_NON_DELIVERY_REPORT] = "non-delivery",
-                                        [MTS_REPORT_BOTH] = "all",
-                                        NULL};
-    unsigned at;
-    bool fine = set_choice(text, words, &at);
-
-    *out = (enum mts_originator_report_request)at;
-    return fine;
 }
 
 /* "192.0.2.1:102", "[2001:db8::1]:102" */
@@ -246,23 +172,6 @@ static bool set_endpoint(const char *text, struct io_addr *out)
 
 /* ---- options --------------------------------------------------------------------------------- */
 
-static bool set_load(struct load_settings *s, int option, const char *value)
-{
-    switch (option) {
-    case 'c': return set_unsigned(value, 1, ASSOCIATIONS_MAX, &s->associations);
-    case 'm': return set_number(value, 0, LEDGER_MAX, &s->messages);
-    case 's': return set_size(value, &s->size);
-    case 'r': return set_unsigned(value, 1, MTS_UB_RECIPIENTS, &s->recipients);
-    case OPTION_RATE: return set_rate(value, &s->rate);
-    case OPTION_PRIORITY: return set_priority(value, &s->priority);
-    case OPTION_REPORTS: return set_reports(value, &s->reports);
-    case OPTION_WAIT: return set_unsigned(value, 1, SECONDS_MAX, &s->wait_s);
-    case OPTION_POLL: return set_unsigned(value, 1, SECONDS_MAX * 1000, &s->poll_ms);
-    case OPTION_HOLD: return set_unsigned(value, 0, SECONDS_MAX, &s->hold_s);
-    default: return false;
-    }
-}
-
 /* Everybody on the machine can read the arguments of a process: it goes as soon as it has been
  * taken. */
 static bool take_password(char *value, char password[LIMIT_PASSWORD + 1])
@@ -276,39 +185,44 @@ static bool take_password(char *value, char password[LIMIT_PASSWORD + 1])
     return true;
 }
 
-/* False: the value, or the option, is not right. */
-static bool set_option(struct load_settings *s, int option, char *value)
+/* False: the value is not right. */
+static bool set_option(const struct load_option *o, char *text)
 {
-    switch (option) {
-    case 't': s->sends = true; return set_endpoint(value, &s->to);
-    case 'l': s->listens = true; return set_endpoint(value, &s->listen);
-    case OPTION_TAKE_P3:
-    case OPTION_TAKE_P7:
-        s->takes = true;
-        s->take_protocol = option == OPTION_TAKE_P3 ? LOAD_P3 : LOAD_P7;
-        return set_endpoint(value, &s->take);
-    case OPTION_PROTOCOL: return set_protocol(value, &s->protocol);
-    case OPTION_USER_PASSWORD: return take_password(value, s->user_password);
-    case OPTION_CERTIFICATE: s->certificate = value; return true;
-    case 'f': s->has_from = true; return io_addr_parse(value, 0, &s->from) == 0;
-    case 'n': s->name = value; return true;
-    case 'w': return take_password(value, s->password);
-    case OPTION_TSEL: s->tsel = value; return true;
-    case OPTION_MODE: return set_mode(value, &s->mode);
-    case 'O': s->originator = value; return true;
-    case 'R': s->recipient = value; return true;
-    case 'j': s->json = true; return true;
-    default: return set_load(s, option, value);
+    uint64_t number;
+
+    if (o->is_given)
+        *o->is_given = true;
+    if (o->value == &given.take)
+        given.take_protocol = strcmp(o->name, "take-p3") == 0 ? LOAD_P3 : LOAD_P7;
+    switch (o->kind) {
+    case TEXT: *(const char **)o->value = text; return true;
+    case PASSWORD: return take_password(text, o->value);
+    case WORD: return set_choice(text, o->words, o->value);
+    case COUNT: return set_number(text, o->min, o->max, o->value);
+    case SIZE: return set_size(text, o->value);
+    case RATE: return set_rate(text, o->value);
+    case HOST: return io_addr_parse(text, 0, o->value) == 0;
+    case ENDPOINT: return set_endpoint(text, o->value);
+    case NUMBER:
+        if (!set_number(text, o->min, o->max, &number))
+            return false;
+        *(unsigned *)o->value = (unsigned)number;
+        return true;
+    default: return true;
     }
 }
 
-static const char *name_of(int option)
+static int print_help(void)
 {
-    for (const struct option *o = long_options; o->name; o++) {
-        if (o->val == option)
-            return o->name;
+    puts(usage_text);
+    for (const struct load_option *o = options; o < options + OPTIONS; o++) {
+        int width = o->letter ? printf("  -%c, ", o->letter) : printf("      ");
+
+        width += printf("--%s %s", o->name, o->argument);
+        printf("%*s%s\n", HELP_COLUMN - width, "", o->help);
     }
-    return "?";
+    puts("\nexit status: 0 all messages were transferred correctly, 1 not all were, 2 wrong usage");
+    return EXIT_FINE;
 }
 
 static int check(const struct load_settings *s, bool words_left)
@@ -338,32 +252,32 @@ static int check(const struct load_settings *s, bool words_left)
 
 int options_parse(int argc, char **argv, struct load_settings *out)
 {
-    int option;
+    struct option names[OPTIONS + 1] = {{NULL}};
+    int found;
 
-    *out = (struct load_settings){.name = "LOAD",
-                                  .originator = "/S=load/PRMD=LOAD/ADMD= /C=GB/",
-                                  .associations = 1,
-                                  .messages = 1,
-                                  .size = 1024,
-                                  .recipients = 1,
-                                  .poll_ms = 2000,
-                                  .wait_s = 30};
-    while ((option = getopt_long(argc, argv, "t:l:f:n:w:c:m:s:r:O:R:jh", long_options, NULL)) !=
-           -1) {
-        if (option == 'h') {
-            fputs(usage_text, stdout);
-            return EXIT_FINE;
+    /* getopt_long() returns the place of a long option in the table, counted from 1. */
+    for (int i = 0; i < OPTIONS; i++)
+        names[i] = (struct option){options[i].name, *options[i].argument != '\0', NULL, i + 1};
+    while ((found = getopt_long(argc, argv, "t:l:f:n:w:c:m:s:r:O:R:jh", names, NULL)) != -1) {
+        const struct load_option *o = NULL;
+
+        for (int i = 0; i < OPTIONS; i++) {
+            if (found == i + 1 || found == options[i].letter)
+                o = &options[i];
         }
-        if (option == OPTION_VERSION) {
+        if (o && o->kind == HELP)
+            return print_help();
+        if (o && o->kind == VERSION) {
             puts("x400load " X400D_VERSION);
             return EXIT_FINE;
         }
-        if (option == '?' || !set_option(out, option, optarg)) {
-            if (option != '?')
-                terminal_error("x400load: --%s: invalid value \"%s\"", name_of(option), optarg);
+        if (!o || !set_option(o, optarg)) {
+            if (o)
+                terminal_error("x400load: --%s: invalid value \"%s\"", o->name, optarg);
             fputs("x400load: try --help\n", stderr);
             return EXIT_USAGE;
         }
     }
+    *out = given;
     return check(out, optind < argc);
 }

@@ -32,33 +32,13 @@ void result_listening(const struct load *load, const struct io_addr *at)
     fflush(stdout);
 }
 
-void result_opened(const struct load *load)
+void result_progress(const struct load *load, const char *member, const char *before,
+                     unsigned count, const char *after)
 {
-    if (load->settings->json) {
-        print_json(json_pack("{sI}", "opened", (json_int_t)load->opened));
-        return;
-    }
-    printf("%u associations are open\n", load->opened);
-    fflush(stdout);
-}
-
-void result_bound(const struct load *load)
-{
-    if (load->settings->json) {
-        print_json(json_pack("{sI}", "bound", (json_int_t)load->takers_bound));
-        return;
-    }
-    printf("%u recipients are bound\n", load->takers_bound);
-    fflush(stdout);
-}
-
-void result_holding(const struct load *load)
-{
-    if (load->settings->json) {
-        print_json(json_pack("{sI}", "holding", (json_int_t)load->callers));
-        return;
-    }
-    printf("all is sent; %u associations are held\n", load->callers);
+    if (load->settings->json)
+        print_json(json_pack("{sI}", member, (json_int_t)count));
+    else
+        printf("%s%u %s\n", before, count, after);
     fflush(stdout);
 }
 

@@ -77,10 +77,7 @@ static void close_callers(void *ctx)
     struct load *load = ctx;
 
     load->closing = true;
-    LIST_EACH_SAFE(it, &load->associations)
-    {
-        struct assoc *a = LIST_ITEM(it, struct assoc, link);
-
+    LIST_FOR_SAFE(struct assoc, a, &load->associations, link) {
         if (a->caller)
             assoc_close(a);
     }
@@ -195,10 +192,7 @@ static void call_again(void *ctx)
 
 static void forget_unsent(struct load *load)
 {
-    LIST_EACH_SAFE(it, &load->unsent)
-    {
-        struct unsent *u = LIST_ITEM(it, struct unsent, link);
-
+    LIST_FOR_SAFE(struct unsent, u, &load->unsent, link) {
         message_copy_free(&u->copy);
         free(u);
     }
@@ -270,7 +264,7 @@ void run_next(struct load *load, struct assoc *a)
 static void end_sending(struct load *load)
 {
     if (load->settings->hold_s > 0)
-        result_holding(load);
+        result_progress(load, "holding", "all is sent; ", load->callers, "associations are held");
     load->io->ops->timer_set(load->hold, (int64_t)load->settings->hold_s * 1000);
 }
 
@@ -278,13 +272,10 @@ static void end_sending(struct load *load)
 static void start_sending(struct load *load)
 {
     load->start_us = run_monotonic_us();
-    result_opened(load);
+    result_progress(load, "opened", "", load->opened, "associations are open");
     if (load->settings->messages == 0)
         end_sending(load);
-    LIST_EACH_SAFE(it, &load->associations)
-    {
-        struct assoc *a = LIST_ITEM(it, struct assoc, link);
-
+    LIST_FOR_SAFE(struct assoc, a, &load->associations, link) {
         if (a->caller)
             list_push_back(&load->ready, &a->ready);
     }

@@ -135,7 +135,7 @@ static void on_bound(void *ctx)
     struct load *load = t->load;
 
     if (!t->was_bound && ++load->takers_bound == load->settings->recipients)
-        result_bound(load);
+        result_progress(load, "bound", "", load->takers_bound, "recipients are bound");
     t->was_bound = true;
     call_next(load);
     check_begin(&t->check, &load->text);
