@@ -71,8 +71,8 @@ static const struct ber_name abort_diagnostic_names[] = {
 
 static const struct ber_name version_bits[] = {{0, "version1"}, {0, NULL}};
 
-static BER_NUMBER_TYPE(type_result, "Associate-result", BER_INTEGER, BER_T_INTEGER, 0, 2,
-                       result_names);
+BER_NUMBER_TYPE(acse_type_result, "Associate-result", BER_INTEGER, BER_T_INTEGER, 0, 2,
+                result_names);
 static BER_NUMBER_TYPE(type_user_diagnostic, "acse-service-user", BER_INTEGER, BER_T_INTEGER, 0, 14,
                        user_diagnostic_names);
 static BER_NUMBER_TYPE(type_provider_diagnostic, "acse-service-provider", BER_INTEGER,
@@ -125,7 +125,7 @@ static const struct ber_field aare_fields[] = {
     ASSOCIATE_FIELD("protocol-version", version, type_version, BER_CONTEXT(0), BER_DEFAULT),
     ASSOCIATE_FIELD("application-context-name", context_name, ber_type_oid, BER_CONTEXT(1),
                     BER_EXPLICIT),
-    ASSOCIATE_FIELD("result", result, type_result, BER_CONTEXT(2), BER_EXPLICIT),
+    ASSOCIATE_FIELD("result", result, acse_type_result, BER_CONTEXT(2), BER_EXPLICIT),
     ASSOCIATE_FIELD("result-source-diagnostic", diagnostic, type_diagnostic, BER_CONTEXT(3),
                     BER_MANDATORY),
     ASSOCIATE_FIELD("responding-AP-title", called_ap_title, ber_type_any, BER_CONTEXT(4),

@@ -58,7 +58,7 @@ struct acse_abort {
 };
 
 extern const struct ber_type acse_type_aarq, acse_type_aare, acse_type_rlrq, acse_type_rlre,
-    acse_type_abrt;
+    acse_type_abrt, acse_type_result;
 
 /* One value of user information: the TLV and the presentation context it belongs to. */
 struct acse_value {

@@ -110,7 +110,7 @@ static const struct ber_type type_selector = {.name = "Presentation-selector",
                                               .max = BER_MAX};
 static BER_NUMBER_TYPE(type_context_number, "Presentation-context-identifier", BER_INTEGER,
                        BER_T_INTEGER, 1, BER_MAX, NULL);
-static BER_NUMBER_TYPE(type_result, "Result", BER_INTEGER, BER_T_INTEGER, 0, 0, result_names);
+BER_NUMBER_TYPE(p_type_result, "Result", BER_INTEGER, BER_T_INTEGER, 0, 0, result_names);
 static BER_NUMBER_TYPE(type_result_reason, "provider-reason", BER_INTEGER, BER_T_INTEGER, 0, 0,
                        result_reason_names);
 static BER_NUMBER_TYPE(type_provider_reason, "Provider-reason", BER_INTEGER, BER_T_INTEGER, 0, 0,
@@ -145,7 +145,7 @@ static BER_LIST_TYPE(type_contexts, "Presentation-context-definition-list", BER_
                      BER_T_SEQUENCE, &type_context_item, 0, 0);
 
 static const struct ber_field result_item_fields[] = {
-    BER_FIELD("result", struct p_result_item, result, &type_result, BER_CONTEXT(0), BER_MANDATORY,
+    BER_FIELD("result", struct p_result_item, result, &p_type_result, BER_CONTEXT(0), BER_MANDATORY,
               0),
     BER_FIELD("transfer-syntax-name", struct p_result_item, transfer_syntax, &ber_type_oid,
               BER_CONTEXT(1), BER_OPTIONAL, 0),
@@ -275,7 +275,7 @@ static const struct ber_field cpr_fields[] = {
                   BER_CONTEXT(3), BER_OPTIONAL),
     CONNECT_FIELD("presentation-context-definition-result-list", results, type_results,
                   BER_CONTEXT(5), BER_OPTIONAL),
-    CONNECT_FIELD("default-context-result", default_context_result, type_result, BER_CONTEXT(7),
+    CONNECT_FIELD("default-context-result", default_context_result, p_type_result, BER_CONTEXT(7),
                   BER_OPTIONAL),
     CONNECT_FIELD("provider-reason", provider_reason, type_provider_reason, BER_CONTEXT(10),
                   BER_OPTIONAL),

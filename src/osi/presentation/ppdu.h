@@ -124,4 +124,4 @@ struct p_arp {
 };
 
 extern const struct ber_type p_type_cp, p_type_cpa, p_type_cpr, p_type_aru, p_type_arp,
-    p_type_user_data;
+    p_type_user_data, p_type_result;

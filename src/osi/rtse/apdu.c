@@ -41,10 +41,10 @@ static BER_NUMBER_TYPE(type_dialogue_mode, "dialogueMode", BER_INTEGER, BER_T_IN
                        dialogue_mode_names);
 static BER_NUMBER_TYPE(type_application_protocol, "applicationProtocol", BER_INTEGER, BER_T_INTEGER,
                        0, 0, application_protocol_names);
-static BER_NUMBER_TYPE(type_refuse_reason, "RefuseReason", BER_INTEGER, BER_T_INTEGER, 0, 0,
-                       refuse_reason_names);
-static BER_NUMBER_TYPE(type_abort_reason, "AbortReason", BER_INTEGER, BER_T_INTEGER, 0, 0,
-                       abort_reason_names);
+BER_NUMBER_TYPE(rtse_type_refuse_reason, "RefuseReason", BER_INTEGER, BER_T_INTEGER, 0, 0,
+                refuse_reason_names);
+BER_NUMBER_TYPE(rtse_type_abort_reason, "AbortReason", BER_INTEGER, BER_T_INTEGER, 0, 0,
+                abort_reason_names);
 
 /* ConnectionData stays a TLV here, because "open [0]" without user data is encoded as [0] IMPLICIT
  * NULL: see rtse_take_connection_data(). */
@@ -73,7 +73,7 @@ static const struct ber_field rtoac_fields[] = {
 };
 
 static const struct ber_field rtorj_fields[] = {
-    BER_FIELD("refuseReason", struct rtorj, refuse_reason, &type_refuse_reason, BER_CONTEXT(0),
+    BER_FIELD("refuseReason", struct rtorj, refuse_reason, &rtse_type_refuse_reason, BER_CONTEXT(0),
               BER_OPTIONAL, 0),
     BER_FIELD("userDataRJ", struct rtorj, user_data, &ber_type_any, BER_CONTEXT(1), BER_OPTIONAL,
               0),
@@ -81,8 +81,8 @@ static const struct ber_field rtorj_fields[] = {
 };
 
 static const struct ber_field rtab_fields[] = {
-    BER_FIELD("abortReason", struct rtab, reason, &type_abort_reason, BER_CONTEXT(0), BER_OPTIONAL,
-              0),
+    BER_FIELD("abortReason", struct rtab, reason, &rtse_type_abort_reason, BER_CONTEXT(0),
+              BER_OPTIONAL, 0),
     BER_FIELD("reflectedParameter", struct rtab, reflected, &ber_type_bit_string, BER_CONTEXT(1),
               BER_OPTIONAL, 0),
     BER_FIELD("userdataAB", struct rtab, user_data, &ber_type_any, BER_CONTEXT(2), BER_OPTIONAL, 0),

@@ -53,6 +53,7 @@ struct rtab {
 
 /* Tagged [16], [17], [18], [22]. */
 extern const struct ber_type rtse_type_rtorq, rtse_type_rtoac, rtse_type_rtorj, rtse_type_rtab;
+extern const struct ber_type rtse_type_refuse_reason, rtse_type_abort_reason;
 
 /* Decodes in, whose tag must be tag, by the members of type. */
 int rtse_take(const struct ber_type *type, uint32_t tag, struct slice in, struct arena *arena,

@@ -37,6 +37,18 @@ struct ber_calendar calendar_at(const struct out_where *where)
                                  where->time_us ? where->time_us / 1000 : clock_wall_ms()};
 }
 
+void tree_block(struct out *o, const struct out_where *where, const char *name,
+                const struct ber_type *type, struct slice octets)
+{
+    const struct ber_calendar calendar = calendar_at(where);
+    struct buf text;
+
+    buf_init(&text, ASSOC_APDU_MAX);
+    ber_dump(type, octets, 0, &calendar, &text);
+    out_block(o, name, &text);
+    buf_free(&text);
+}
+
 void content_record(struct out *o, const struct out_where *where,
                     const struct mts_content_type *type, struct slice content)
 {
@@ -178,15 +190,11 @@ void apdu_record(struct out *o, const struct out_where *where, const struct mts_
                            : kind == MTS_REPORT ? apdu->report.content.returned_content
                                                 : SLICE_NONE;
     const struct ber_calendar calendar = calendar_at(where);
-    struct buf text;
 
     tell_malformed(o, where, apdu);
     out_begin(o, where, "mts", names[kind], NULL);
     put_head(o, apdu, octets.len);
-    buf_init(&text, TEXT_MAX);
-    ber_dump(&ber_type_mts_apdu, octets, 0, &calendar, &text);
-    out_block(o, "tree", &text);
-    buf_free(&text);
+    tree_block(o, where, "tree", &ber_type_mts_apdu, octets);
     extensions_block(o, apdu, &calendar);
     out_hex(o, "octets", octets);
     out_end(o);
@@ -222,16 +230,10 @@ void assoc_apdu(struct assoc *a, struct slice octets)
 
     a->counts.apdu_octets += octets.len;
     if (error) {
-        const struct ber_calendar calendar = calendar_at(&a->where);
-        struct buf text;
-
         out_problem(a->out, &a->where, "the MTS-APDU of %zu octets cannot be read: %s", octets.len,
                     x4_strerror(error));
         out_begin(a->out, &a->where, "mts", "APDU", "as TLVs");
-        buf_init(&text, TEXT_MAX);
-        ber_dump(NULL, inner, 0, &calendar, &text);
-        out_block(a->out, "tree", &text);
-        buf_free(&text);
+        tree_block(a->out, &a->where, "tree", NULL, inner);
         out_end(a->out);
         return;
     }

@@ -16,3 +16,6 @@ void apdu_record(struct out *o, const struct out_where *where, const struct mts_
  * value of MTS_CONTENT_*, or -1 when it is not known. */
 void content_record(struct out *o, const struct out_where *where,
                     const struct mts_content_type *type, struct slice content);
+/* A block with the octets as a tree. type may be NULL. */
+void tree_block(struct out *o, const struct out_where *where, const char *name,
+                const struct ber_type *type, struct slice octets);

@@ -17,17 +17,12 @@ enum {
     BLOCK_MIN = 12,
 };
 
-static uint32_t swap32(uint32_t v)
-{
-    return v >> 24 | (v >> 8 & 0xff00u) | (v << 8 & 0xff0000u) | v << 24;
-}
-
 static uint32_t get32(struct cursor *in, bool little)
 {
     uint32_t high = cursor_be16(in);
     uint32_t v = high << 16 | cursor_be16(in);
 
-    return little ? swap32(v) : v;
+    return little ? __builtin_bswap32(v) : v;
 }
 
 static unsigned get16(struct cursor *in, bool little)
@@ -56,10 +51,10 @@ static int64_t to_us(uint64_t ticks, uint32_t per_second)
 
 static int open_classic(struct capture *c, uint32_t magic)
 {
-    c->little = magic == swap32(PCAP_MICRO) || magic == swap32(PCAP_NANO);
+    c->little = magic == __builtin_bswap32(PCAP_MICRO) || magic == __builtin_bswap32(PCAP_NANO);
     c->interface_count = 1;
     c->interfaces[0].ticks_per_second =
-        magic == PCAP_NANO || magic == swap32(PCAP_NANO) ? NANO : MICRO;
+        magic == PCAP_NANO || magic == __builtin_bswap32(PCAP_NANO) ? NANO : MICRO;
     cursor_take(&c->in, 16); /* version, zone, accuracy, snapshot length */
     /* the upper half holds the length of frame check sequences */
     c->interfaces[0].link = get32(&c->in, c->little) & 0xffff;
@@ -212,8 +207,9 @@ int capture_open(struct capture *c, struct slice file)
         c->in = cursor_make(file);
         return X4_OK;
     }
-    if (!c->in.error && (magic == PCAP_MICRO || magic == PCAP_NANO || magic == swap32(PCAP_MICRO) ||
-                         magic == swap32(PCAP_NANO)))
+    if (!c->in.error &&
+        (magic == PCAP_MICRO || magic == PCAP_NANO || magic == __builtin_bswap32(PCAP_MICRO) ||
+         magic == __builtin_bswap32(PCAP_NANO)))
         return open_classic(c, magic);
     return broken(c, X4_ESYNTAX, "not a capture file");
 }

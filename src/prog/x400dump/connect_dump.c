@@ -60,38 +60,23 @@ static void put_contexts(struct out *o, const struct ber_list *list)
 
 static void put_results(struct out *o, const struct ber_list *list)
 {
-    static const char *const results[] = {"acceptance", "user-rejection", "provider-rejection"};
-
     for (size_t i = 0; i < list->count; i++) {
         const struct p_result_item *item = BER_ITEM(*list, struct p_result_item, i);
         char field[FIELD_NAME];
 
         snprintf(field, sizeof(field), "result %zu", i + 1);
-        out_field(o, field, "%s (%lld)",
-                  item->result >= 0 && item->result <= 2 ? results[item->result] : "unknown",
-                  (long long)item->result);
+        out_named(o, field, &p_type_result, item->result);
     }
 }
 
 static int read_normal(struct assoc *a, enum assoc_connect_kind kind, struct slice data,
-                       struct p_connect_params *out, struct ber_optint *provider_reason)
+                       struct p_connect_params *out)
 {
     struct p_connect_ppdu ppdu;
-    struct p_connect_params cpr;
     int error;
 
-    *provider_reason = (struct ber_optint){false, 0};
-    *out = (struct p_connect_params){.raw = SLICE_NONE};
-    if (kind == ASSOC_REFUSE) {
-        error = ber_decode(&p_type_cpr, data, &a->arena, &cpr, NULL, NULL);
-        if (!error) {
-            out->responding_psel = cpr.responding_psel;
-            out->results = cpr.results;
-            out->user_data = cpr.user_data;
-            *provider_reason = cpr.provider_reason;
-        }
-        return error;
-    }
+    if (kind == ASSOC_REFUSE)
+        return ber_decode(&p_type_cpr, data, &a->arena, out, NULL, NULL);
     error = ber_decode(kind == ASSOC_REQUEST ? &p_type_cp : &p_type_cpa, data, &a->arena, &ppdu,
                        NULL, NULL);
     if (!error && !ppdu.normal)
@@ -108,8 +93,7 @@ static void dump_normal(struct assoc *a, enum assoc_connect_kind kind, struct sl
                                              "CONNECT PRESENTATION REJECT"};
     static const struct ber_type *const types[] = {&p_type_cp, &p_type_cpa, &p_type_cpr};
     struct p_connect_params p;
-    struct ber_optint reason;
-    int error = read_normal(a, kind, data, &p, &reason);
+    int error = read_normal(a, kind, data, &p);
 
     if (error) {
         out_problem(a->out, &a->where, "the %s PPDU cannot be read: %s", names[kind],
@@ -122,8 +106,8 @@ static void dump_normal(struct assoc *a, enum assoc_connect_kind kind, struct sl
     out_octets(a->out, "responding presentation selector", p.responding_psel);
     put_contexts(a->out, &p.contexts);
     put_results(a->out, &p.results);
-    if (reason.present)
-        out_field(a->out, "provider-reason", "%lld", (long long)reason.value);
+    if (p.provider_reason.present)
+        out_field(a->out, "provider-reason", "%lld", (long long)p.provider_reason.value);
     out_breaches(a->out, types[kind], data);
     out_end(a->out);
     access_note_contexts(&a->access, &p.contexts);
@@ -186,7 +170,6 @@ static struct slice find_rtse(struct assoc *a, enum assoc_connect_kind kind, str
                               uint32_t *tag)
 {
     struct p_connect_params p;
-    struct ber_optint reason;
     struct acse_associate acse;
     struct acse_value value = {.tlv = SLICE_NONE};
     struct slice params = SLICE_NONE;
@@ -197,8 +180,7 @@ static struct slice find_rtse(struct assoc *a, enum assoc_connect_kind kind, str
         *tag = BER_CONTEXT(1);
         return presentation_take_x410(data, &params) == X4_OK ? params : SLICE_NONE;
     }
-    if (read_normal(a, kind, data, &p, &reason) || p.user_data.which != 2 ||
-        p.user_data.full.count == 0)
+    if (read_normal(a, kind, data, &p) || p.user_data.which != 2 || p.user_data.full.count == 0)
         return SLICE_NONE;
     pdv = BER_ITEM(p.user_data.full, struct p_pdv_list, 0);
     if (ber_decode(kind == ASSOC_REQUEST ? &acse_type_aarq : &acse_type_aare, pdv->values.single,

@@ -83,22 +83,16 @@ static bool is_well_formed(struct slice in, unsigned depth)
 /* Any number of TLVs, one after the other. */
 static int dump_tree(struct slice file, struct arena *arena, struct out *out)
 {
-    const struct ber_calendar calendar = calendar_at(&nowhere);
-    struct buf text;
-
     (void)arena;
     if (file.len == 0)
         return X4_ETRUNC;
     if (!is_well_formed(file, 0))
         out_problem(out, &nowhere, "not well-formed BER");
-    buf_init(&text, ASSOC_APDU_MAX);
-    ber_dump(NULL, file, 0, &calendar, &text);
     out_begin(out, &nowhere, "ber", "BER", NULL);
     out_field(out, "octets", "%zu", file.len);
-    out_block(out, "tree", &text);
+    tree_block(out, &nowhere, "tree", NULL, file);
     out_hex(out, "octets", file);
     out_end(out);
-    buf_free(&text);
     return X4_OK;
 }
 

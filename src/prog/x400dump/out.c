@@ -2,6 +2,7 @@
 #include "prog/x400dump/out.h"
 
 #include "ber/constraint.h"
+#include "ber/table.h"
 #include "text/utf8.h"
 
 #include <inttypes.h>
@@ -197,6 +198,13 @@ void out_field(struct out *o, const char *name, const char *format, ...)
         return;
     FORMAT_ARGUMENTS(text, sizeof(text), format);
     put_field(o, name, slice_str(text));
+}
+
+void out_named(struct out *o, const char *name, const struct ber_type *type, int64_t value)
+{
+    const char *word = ber_name_of(type->names, value);
+
+    out_field(o, name, "%s (%lld)", word ? word : "unknown", (long long)value);
 }
 
 void out_octets(struct out *o, const char *name, struct slice value)

@@ -47,6 +47,8 @@ void out_begin(struct out *o, const struct out_where *where, const char *layer, 
                const char *long_name);
 void out_field(struct out *o, const char *name, const char *format, ...)
     __attribute__((format(printf, 3, 4)));
+/* A number with the name that its type has for it. */
+void out_named(struct out *o, const char *name, const struct ber_type *type, int64_t value);
 /* Text where all of it is printable ASCII, else hexadecimal. Absent: no field. */
 void out_octets(struct out *o, const char *name, struct slice value);
 /* "2026-11-22T17:30:57.120000Z" */

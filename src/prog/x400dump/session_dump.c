@@ -223,10 +223,7 @@ static bool has_octets_of(const struct assoc_side *s, const struct rt_point *old
 
 static struct assoc_side *side_with(const struct list *all, const struct rt_point *old)
 {
-    LIST_EACH(it, all)
-    {
-        struct assoc *other = LIST_ITEM(it, struct assoc, link);
-
+    LIST_FOR(struct assoc, other, all, link) {
         for (unsigned i = 0; i < 2; i++)
             if (has_octets_of(&other->side[i], old))
                 return &other->side[i];

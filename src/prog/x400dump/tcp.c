@@ -29,10 +29,7 @@ static struct list *bucket(struct tcp *t, const struct ip_endpoint *from,
 
 static struct tcp_conn *find_conn(struct tcp *t, const struct tcp_segment *s, unsigned *side)
 {
-    LIST_EACH(it, bucket(t, &s->from, &s->to))
-    {
-        struct tcp_path *path = LIST_ITEM(it, struct tcp_path, node);
-
+    LIST_FOR(struct tcp_path, path, bucket(t, &s->from, &s->to), node) {
         if (ip_endpoint_equal(&path->from, &s->from) && ip_endpoint_equal(&path->to, &s->to)) {
             *side = path->side;
             return path->conn;
@@ -65,10 +62,7 @@ static struct tcp_conn *find_translated(struct tcp *t, const struct tcp_segment 
 {
     if (!is_answer(s))
         return NULL;
-    LIST_EACH(it, &t->order)
-    {
-        struct tcp_conn *conn = LIST_ITEM(it, struct tcp_conn, order);
-
+    LIST_FOR(struct tcp_conn, conn, &t->order, order) {
         if (conn->from_start && conn->path_count == 2 && !conn->side[1].known &&
             conn->side[0].next == s->ack && conn->side[0].end.port == s->to.port &&
             conn->side[1].end.port == s->from.port)

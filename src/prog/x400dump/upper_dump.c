@@ -21,21 +21,24 @@ enum {
     PP_PROTOCOL_12 = 12 << 8,
 };
 
-static void put_tree(struct assoc *a, const char *name, const struct ber_type *type,
-                     struct slice tlv)
-{
-    const struct ber_calendar calendar = calendar_at(&a->where);
-    struct buf text;
-
-    buf_init(&text, tlv.len * 64 + 4096);
-    ber_dump(type, tlv, 0, &calendar, &text);
-    out_block(a->out, name, &text);
-    buf_free(&text);
-}
-
 static void unreadable(struct assoc *a, const char *what, int error)
 {
     out_problem(a->out, &a->where, "%s cannot be read: %s", what, x4_strerror(error));
+}
+
+/* The caller has chosen the type. The PDU may have another tag: in X.410 mode the members of an
+ * RTSE APDU stand in a SET of another one. */
+static bool read_pdu(struct assoc *a, const char *what, const struct ber_type *type,
+                     struct slice pdu, void *out)
+{
+    struct ber_tlv tlv;
+    int error = ber_single(pdu, &tlv);
+
+    if (!error)
+        error = rtse_take(type, tlv.tag, pdu, &a->arena, out);
+    if (error)
+        unreadable(a, what, error);
+    return !error;
 }
 
 /* ---- MTABind -------------------------------------------------------------------------------- */
@@ -88,7 +91,8 @@ void assoc_bind(struct assoc *a, const char *name, struct slice tlv, bool error)
     else
         out_octets(a->out, "password", bind.password);
     if (slice_present(bind.strong))
-        put_tree(a, "strong-credentials", &ber_type_strong_credentials, bind.strong);
+        tree_block(a->out, &a->where, "strong-credentials", &ber_type_strong_credentials,
+                   bind.strong);
     if (bind.security_context)
         out_field(a->out, "security-context", "present");
     out_breaches(a->out, &ber_type_mta_bind, tlv);
@@ -140,15 +144,12 @@ static void connection_data(struct assoc *a, const char *bind, struct slice tlv)
         user_bind(a, bind, cd.user_data);
 }
 
-static void dump_rtorq(struct assoc *a, uint32_t tag, struct slice apdu)
+static void dump_rtorq(struct assoc *a, struct slice apdu)
 {
     struct rtorq rq;
-    int error = rtse_take(&rtse_type_rtorq, tag, apdu, &a->arena, &rq);
 
-    if (error) {
-        unreadable(a, "RTORQ", error);
+    if (!read_pdu(a, "RTORQ", &rtse_type_rtorq, apdu, &rq))
         return;
-    }
     out_begin(a->out, &a->where, "rtse", "RTORQ", "OPEN REQUEST");
     out_field(a->out, "checkpointSize", "%lld", (long long)rq.checkpoint_size);
     out_field(a->out, "windowSize", "%lld", (long long)rq.window_size);
@@ -162,69 +163,40 @@ static void dump_rtorq(struct assoc *a, uint32_t tag, struct slice apdu)
     connection_data(a, "MTABindArgument", rq.connection_data);
 }
 
-static void dump_rtoac(struct assoc *a, uint32_t tag, struct slice apdu)
+static void dump_rtoac(struct assoc *a, struct slice apdu)
 {
     struct rtoac ac;
-    int error = rtse_take(&rtse_type_rtoac, tag, apdu, &a->arena, &ac);
 
-    if (error) {
-        unreadable(a, "RTOAC", error);
+    if (!read_pdu(a, "RTOAC", &rtse_type_rtoac, apdu, &ac))
         return;
-    }
     out_begin(a->out, &a->where, "rtse", "RTOAC", "OPEN ACCEPT");
     out_field(a->out, "checkpointSize", "%lld", (long long)ac.checkpoint_size);
     out_field(a->out, "windowSize", "%lld", (long long)ac.window_size);
     connection_data(a, "MTABindResult", ac.connection_data);
 }
 
-static const char *refuse_reason(int64_t reason)
-{
-    static const char *const names[] = {"rtsBusy", "cannotRecover", "validationFailure",
-                                        "unacceptableDialogueMode"};
-
-    return reason >= 0 && reason <= 3 ? names[reason] : "unknown";
-}
-
-static void dump_rtorj(struct assoc *a, uint32_t tag, struct slice apdu)
+static void dump_rtorj(struct assoc *a, struct slice apdu)
 {
     struct rtorj rj;
-    int error = rtse_take(&rtse_type_rtorj, tag, apdu, &a->arena, &rj);
 
-    if (error) {
-        unreadable(a, "RTORJ", error);
+    if (!read_pdu(a, "RTORJ", &rtse_type_rtorj, apdu, &rj))
         return;
-    }
     out_begin(a->out, &a->where, "rtse", "RTORJ", "OPEN REJECT");
     if (rj.refuse_reason.present)
-        out_field(a->out, "refuseReason", "%s (%lld)", refuse_reason(rj.refuse_reason.value),
-                  (long long)rj.refuse_reason.value);
+        out_named(a->out, "refuseReason", &rtse_type_refuse_reason, rj.refuse_reason.value);
     out_end(a->out);
     user_bind(a, "MTABindError", rj.user_data);
 }
 
-static const char *abort_reason(int64_t reason)
-{
-    static const char *const names[] = {
-        "localSystemProblem", "invalidParameter", "unrecognizedActivity",
-        "temporaryProblem",   "protocolError",    "permanentProblem",
-        "userError",          "transferCompleted"};
-
-    return reason >= 0 && reason <= 7 ? names[reason] : "unknown";
-}
-
-static void dump_rtab(struct assoc *a, uint32_t tag, struct slice apdu)
+static void dump_rtab(struct assoc *a, struct slice apdu)
 {
     struct rtab ab;
-    int error = rtse_take(&rtse_type_rtab, tag, apdu, &a->arena, &ab);
 
-    if (error) {
-        unreadable(a, "RTAB", error);
+    if (!read_pdu(a, "RTAB", &rtse_type_rtab, apdu, &ab))
         return;
-    }
     out_begin(a->out, &a->where, "rtse", "RTAB", "ABORT");
     if (ab.reason.present)
-        out_field(a->out, "abortReason", "%s (%lld)", abort_reason(ab.reason.value),
-                  (long long)ab.reason.value);
+        out_named(a->out, "abortReason", &rtse_type_abort_reason, ab.reason.value);
     out_octets(a->out, "reflectedParameter", ab.reflected.octets);
     out_end(a->out);
     user_bind(a, "MTABindError", ab.user_data);
@@ -233,19 +205,16 @@ static void dump_rtab(struct assoc *a, uint32_t tag, struct slice apdu)
 void assoc_rtse(struct assoc *a, uint32_t tag, struct slice apdu)
 {
     struct ber_tlv tlv;
-    uint32_t own;
 
-    /* In X.410 mode the members stand in a SET of another tag. */
     if (ber_single(apdu, &tlv)) {
         unreadable(a, "the RTSE APDU", X4_ESYNTAX);
         return;
     }
-    own = tlv.tag;
     switch (tag & 0xff) {
-    case RTORQ: dump_rtorq(a, own, apdu); break;
-    case RTOAC: dump_rtoac(a, own, apdu); break;
-    case RTORJ: dump_rtorj(a, own, apdu); break;
-    case RTAB: dump_rtab(a, own, apdu); break;
+    case RTORQ: dump_rtorq(a, apdu); break;
+    case RTOAC: dump_rtoac(a, apdu); break;
+    case RTORJ: dump_rtorj(a, apdu); break;
+    case RTAB: dump_rtab(a, apdu); break;
     default: unreadable(a, "the RTSE APDU", X4_EUNSUPP); break;
     }
 }
@@ -272,13 +241,10 @@ static void dump_associate(struct assoc *a, struct slice apdu, bool request)
 {
     struct acse_associate acse;
     char oid[OID_TEXT];
-    int error =
-        ber_decode(request ? &acse_type_aarq : &acse_type_aare, apdu, &a->arena, &acse, NULL, NULL);
 
-    if (error) {
-        unreadable(a, request ? "AARQ" : "AARE", error);
+    if (!read_pdu(a, request ? "AARQ" : "AARE", request ? &acse_type_aarq : &acse_type_aare, apdu,
+                  &acse))
         return;
-    }
     out_begin(a->out, &a->where, "acse", request ? "AARQ" : "AARE",
               request ? "A-ASSOCIATE-REQUEST" : "A-ASSOCIATE-RESPONSE");
     if (ber_oid_print(acse.context_name, oid, sizeof(oid)) > 0)
@@ -286,13 +252,9 @@ static void dump_associate(struct assoc *a, struct slice apdu, bool request)
     if (access_oid_name(acse.context_name))
         out_field(a->out, "protocol", "%s", access_oid_name(acse.context_name));
     if (!request) {
-        static const char *const results[] = {"accepted", "rejected-permanent",
-                                              "rejected-transient"};
         bool user = acse.diagnostic.which == ACSE_SERVICE_USER;
 
-        out_field(a->out, "result", "%s (%lld)",
-                  acse.result >= 0 && acse.result <= 2 ? results[acse.result] : "unknown",
-                  (long long)acse.result);
+        out_named(a->out, "result", &acse_type_result, acse.result);
         out_field(a->out, "diagnostic", "%s %lld", user ? "service-user" : "service-provider",
                   (long long)(user ? acse.diagnostic.user : acse.diagnostic.provider));
     }
@@ -309,13 +271,10 @@ static void dump_associate(struct assoc *a, struct slice apdu, bool request)
 static void dump_release(struct assoc *a, struct slice apdu, bool request)
 {
     struct acse_release release;
-    int error = ber_decode(request ? &acse_type_rlrq : &acse_type_rlre, apdu, &a->arena, &release,
-                           NULL, NULL);
 
-    if (error) {
-        unreadable(a, request ? "RLRQ" : "RLRE", error);
+    if (!read_pdu(a, request ? "RLRQ" : "RLRE", request ? &acse_type_rlrq : &acse_type_rlre, apdu,
+                  &release))
         return;
-    }
     out_begin(a->out, &a->where, "acse", request ? "RLRQ" : "RLRE",
               request ? "A-RELEASE-REQUEST" : "A-RELEASE-RESPONSE");
     if (release.reason.present)
@@ -329,12 +288,9 @@ static void dump_release(struct assoc *a, struct slice apdu, bool request)
 static void dump_abrt(struct assoc *a, struct slice apdu)
 {
     struct acse_abort abrt;
-    int error = ber_decode(&acse_type_abrt, apdu, &a->arena, &abrt, NULL, NULL);
 
-    if (error) {
-        unreadable(a, "ABRT", error);
+    if (!read_pdu(a, "ABRT", &acse_type_abrt, apdu, &abrt))
         return;
-    }
     out_begin(a->out, &a->where, "acse", "ABRT", "A-ABORT");
     out_field(a->out, "source", "%s", abrt.source == 0 ? "service-user" : "service-provider");
     if (abrt.diagnostic.present)
@@ -374,7 +330,7 @@ void assoc_acse(struct assoc *a, struct slice apdu)
     case BER_T_INTEGER: dump_turn_please(a, tlv.value); break;
     default:
         out_begin(a->out, &a->where, "presentation", "PDV", "of an unknown kind");
-        put_tree(a, "value", NULL, apdu);
+        tree_block(a->out, &a->where, "value", NULL, apdu);
         out_end(a->out);
         break;
     }
@@ -412,12 +368,9 @@ void assoc_user_data(struct assoc *a, struct slice data)
 static void provider_abort(struct assoc *a, struct slice data)
 {
     struct p_arp arp;
-    int error = ber_decode(&p_type_arp, data, &a->arena, &arp, NULL, NULL);
 
-    if (error) {
-        unreadable(a, "the ARP PPDU", error);
+    if (!read_pdu(a, "the ARP PPDU", &p_type_arp, data, &arp))
         return;
-    }
     out_begin(a->out, &a->where, "presentation", "ARP", "ABNORMAL RELEASE PROVIDER");
     if (arp.provider_reason.present)
         out_field(a->out, "provider-reason", "%lld", (long long)arp.provider_reason.value);
