@@ -2,6 +2,7 @@
 /* Names of reason codes, diagnostic codes and types of user (X.411; R3.2, R4.10, R4.11). */
 #include "mts/report.h"
 
+#include "ber/table.h"
 #include "mts/table.h"
 
 const struct ber_name mts_reason_names[] = {
@@ -113,21 +114,12 @@ static const struct ber_name user_names[] = {
 BER_NUMBER_TYPE(mts_type_type_of_user, "TypeOfMTSUser", BER_INTEGER, BER_T_INTEGER, 0, 256,
                 user_names);
 
-static const char *name_of(const struct ber_name *names, int64_t value)
-{
-    for (; names->name; names++) {
-        if (names->value == value)
-            return names->name;
-    }
-    return NULL;
-}
-
 const char *mts_reason_text(int64_t reason)
 {
-    return name_of(mts_reason_names, reason);
+    return ber_name_of(mts_reason_names, reason);
 }
 
 const char *mts_diagnostic_text(int64_t diagnostic)
 {
-    return name_of(mts_diagnostic_names, diagnostic);
+    return ber_name_of(mts_diagnostic_names, diagnostic);
 }

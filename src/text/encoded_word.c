@@ -3,7 +3,7 @@
  * raw octets between them into UTF-8 (RFC 2047). */
 #include "text/encoded_word.h"
 
-#include "base/ascii.h"
+#include "base/scan.h"
 #include "text/ascii_text.h"
 #include "text/decoder.h"
 #include "text/transfer.h"
@@ -54,12 +54,10 @@ static void add_octets(const struct encoded_word *word, struct buf *out)
         return;
     }
     for (size_t i = 0; i < text.len; i++) {
-        const int high = text.p[i] == '=' && i + 2 < text.len ? ascii_hex_value(text.p[i + 1]) : -1;
-        const int low = high >= 0 ? ascii_hex_value(text.p[i + 2]) : -1;
-        const int octet = low >= 0 ? high * 16 + low : text.p[i] == '_' ? ' ' : text.p[i];
+        const int quoted = text.p[i] == '=' ? scan_hex_octet(slice_from(text, i + 1)) : -1;
 
-        buf_u8(out, (uint8_t)octet);
-        i += low >= 0 ? 2 : 0;
+        buf_u8(out, (uint8_t)(quoted >= 0 ? quoted : text.p[i] == '_' ? ' ' : text.p[i]));
+        i += quoted >= 0 ? 2 : 0;
     }
 }
 

@@ -2,7 +2,8 @@
 /* The table of the character sets of Internet mail, and the lookup of a MIME charset label in it.
  * It has the labels of the WHATWG Encoding Standard, which reads many of them as a superset, and
  * those that occur only in mail. */
-#include "base/ascii.h"
+#include "base/scan.h"
+#include "base/words.h"
 #include "text/decoder_internal.h"
 #include "text/graphic_sets.h"
 
@@ -137,24 +138,15 @@ enum { ENCODINGS = sizeof(encodings) / sizeof(encodings[0]) };
 /* Reduces labels such as "windows1252", "cp1252" and "ibm00858" to their numbers. */
 static struct slice without_vendor(struct slice label)
 {
-    static const char *const vendors[] = {"windows", "cswindows", "win", "cp", "mscp",
-                                          "ibm",     "csibm",     "ms",  "dos"};
-    size_t letters = 0, end;
+    static const char vendors[] = "windows|cswindows|win|cp|mscp|ibm|csibm|ms|dos";
+    size_t letters = scan_span(label, "abcdefghijklmnopqrstuvwxyz");
 
-    while (letters < label.len && ascii_is_alpha(label.p[letters]))
-        letters++;
-    for (end = letters; end < label.len && ascii_is_digit(label.p[end]);)
-        end++;
-    if (end == letters || end < label.len)
+    if (letters == label.len || !scan_has_only(slice_from(label, letters), SCAN_DIGITS) ||
+        words_find(vendors, slice_sub(label, 0, letters)) < 0)
         return label;
-    for (size_t i = 0; i < sizeof(vendors) / sizeof(vendors[0]); i++) {
-        if (!slice_eq(slice_sub(label, 0, letters), slice_str(vendors[i])))
-            continue;
-        while (letters + 1 < label.len && label.p[letters] == '0')
-            letters++;
-        return slice_from(label, letters);
-    }
-    return label;
+    while (letters + 1 < label.len && label.p[letters] == '0')
+        letters++;
+    return slice_from(label, letters);
 }
 
 /* Reduces a label to a form that can be compared. Programs differ in case, punctuation and "x-",

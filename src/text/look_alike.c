@@ -3,6 +3,7 @@
 #include "text/look_alike.h"
 
 #include "base/ascii.h"
+#include "text/ascii_text.h"
 #include "text/utf8.h"
 
 static const char INVISIBLE[] = "an invisible character", BLANK[] = "an unusual blank",
@@ -100,12 +101,9 @@ static struct slice take_word(struct slice *text, bool *has_latin)
 bool look_alike_find(struct slice text, struct look_alike *first, struct buf *plain)
 {
     const size_t start = plain->len;
-    size_t ascii = 0;
 
     *first = (struct look_alike){.what = NULL};
-    while (ascii < text.len && text.p[ascii] < 0x80)
-        ascii++;
-    if (ascii == text.len)
+    if (text_is_ascii(text))
         return false;
     while (text.len) {
         bool has_latin;

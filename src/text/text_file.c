@@ -9,6 +9,7 @@
 #include "text/spelling.h"
 
 #include <limits.h>
+#include <unistr.h>
 
 #define MARK       "\xef\xbb\xbf" /* the byte order mark in UTF-8 */
 #define AS_CSV     "; save it with File, Save As, as the type CSV UTF-8"
@@ -79,16 +80,9 @@ static struct text_file_fault fault_at(struct slice text, size_t offset, const c
 /* The length of the beginning that is valid UTF-8. */
 static size_t utf8_prefix(struct slice text)
 {
-    struct slice rest = text;
-    uint32_t code;
+    const uint8_t *bad = text.len ? u8_check(text.p, text.len) : NULL;
 
-    while (rest.len) {
-        if (rest.p[0] < 0x80)
-            rest = slice_make(rest.p + 1, rest.len - 1);
-        else if (!utf8_take(&rest, &code))
-            break;
-    }
-    return text.len - rest.len;
+    return bad ? (size_t)(bad - text.p) : text.len;
 }
 
 /* Without a label, the decoder's evidence must tell Windows-1252 from other alphabets and

@@ -2,6 +2,8 @@
 #include "text/utf8.h"
 #include "text/control.h"
 
+#include <unistr.h>
+
 unsigned utf8_length(uint8_t lead)
 {
     if (lead < 0x80)
@@ -13,54 +15,24 @@ unsigned utf8_length(uint8_t lead)
     return lead >= 0xf0 && lead < 0xf5 ? 4 : 0;
 }
 
-static bool is_character(uint32_t code)
-{
-    return code <= 0x10ffff && !(code >= 0xd800 && code < 0xe000);
-}
-
 bool utf8_take(struct slice *text, uint32_t *code)
 {
-    static const uint32_t smallest[] = {0, 0, 0x80, 0x800, 0x10000};
-    unsigned n = text->len ? utf8_length(text->p[0]) : 0;
-    uint32_t c;
+    ucs4_t c = text->len ? text->p[0] : 0;
+    /* ASCII is most of all text, and is not worth a call. */
+    const int len = !text->len ? 0 : c < 0x80 ? 1 : u8_mbtoucr(&c, text->p, text->len);
 
-    if (n == 0 || n > text->len)
+    if (len <= 0)
         return false;
-    c = n == 1 ? text->p[0] : text->p[0] & (0x7fu >> n);
-    for (unsigned i = 1; i < n; i++) {
-        if ((text->p[i] & 0xc0) != 0x80)
-            return false;
-        c = c << 6 | (text->p[i] & 0x3fu);
-    }
-    if (c < smallest[n] || !is_character(c))
-        return false;
-    *text = slice_from(*text, n);
+    *text = slice_from(*text, (size_t)len);
     *code = c;
     return true;
 }
 
 size_t utf8_write(uint32_t code, uint8_t *to)
 {
-    if (code < 0x80) {
-        to[0] = (uint8_t)code;
-        return 1;
-    }
-    if (code < 0x800) {
-        to[0] = (uint8_t)(0xc0 | code >> 6);
-        to[1] = (uint8_t)(0x80 | (code & 0x3f));
-        return 2;
-    }
-    if (code < 0x10000) {
-        to[0] = (uint8_t)(0xe0 | code >> 12);
-        to[1] = (uint8_t)(0x80 | (code >> 6 & 0x3f));
-        to[2] = (uint8_t)(0x80 | (code & 0x3f));
-        return 3;
-    }
-    to[0] = (uint8_t)(0xf0 | code >> 18);
-    to[1] = (uint8_t)(0x80 | (code >> 12 & 0x3f));
-    to[2] = (uint8_t)(0x80 | (code >> 6 & 0x3f));
-    to[3] = (uint8_t)(0x80 | (code & 0x3f));
-    return 4;
+    const int len = u8_uctomb(to, code, UTF8_MAX);
+
+    return (size_t)(len > 0 ? len : u8_uctomb(to, UTF8_REPLACEMENT, UTF8_MAX));
 }
 
 uint32_t utf8_next(struct slice *text)
@@ -77,16 +49,12 @@ void utf8_put(uint32_t code, struct buf *out)
 {
     uint8_t octets[UTF8_MAX];
 
-    buf_append(out, octets, utf8_write(is_character(code) ? code : UTF8_REPLACEMENT, octets));
+    buf_append(out, octets, utf8_write(code, octets));
 }
 
 bool utf8_valid(struct slice text)
 {
-    uint32_t code;
-
-    while (utf8_take(&text, &code))
-        ;
-    return text.len == 0;
+    return !text.len || !u8_check(text.p, text.len);
 }
 
 void utf8_put_plain(struct buf *out, struct slice *s)

@@ -145,12 +145,10 @@ static int read_base64(const struct ipm_pieces *p, const struct ipm_piece *piece
     const uint64_t line = offset / BASE64_LINE_OUT;
     const size_t skip = (size_t)(offset % BASE64_LINE_OUT);
     const uint64_t left = piece->taken - line * BASE64_LINE_IN;
-    const size_t want = left < sizeof(in) ? (size_t)left : sizeof(in);
-    size_t have = 0, made = 0;
-    int error = p->source.read(p->source.ctx, piece->from + line * BASE64_LINE_IN, in, want, &have);
+    const size_t have = left < sizeof(in) ? (size_t)left : sizeof(in);
+    const int error = ipm_source_read(&p->source, piece->from + line * BASE64_LINE_IN, in, have);
+    size_t made = 0;
 
-    if (!error && have < want)
-        error = X4_ETRUNC;
     if (error)
         return error;
     for (size_t at = 0; at < have; at += BASE64_LINE_IN) {

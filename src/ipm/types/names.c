@@ -176,7 +176,6 @@ const struct slice ipm_oid_military_labels = {military_labels, sizeof(military_l
 const struct slice ipm_oid_unstructured_binary = {(const uint8_t *)"\x28\xc2\x7b\x05\x03", 5};
 const struct slice ipm_oid_unstructured_text = {(const uint8_t *)"\x28\xc2\x7b\x05\x01", 5};
 const struct slice ipm_oid_binary_syntax = {(const uint8_t *)"\x28\xc2\x7b\x02\x04", 5};
-const struct slice ipm_oid_basic_encoding = {(const uint8_t *)"\x51\x01", 2};
 
 /* ---- extended body part types --------------------------------------------------------------- */
 

@@ -48,8 +48,8 @@ const struct ipm_extension_info *ipm_extension_find(struct slice oid);
 
 /* OIDs that heading and parts are written with; contents, static. */
 extern const struct slice ipm_oid_extended_subject, ipm_oid_languages, ipm_oid_unstructured_binary,
-    ipm_oid_unstructured_text, ipm_oid_binary_syntax, ipm_oid_basic_encoding,
-    ipm_oid_incomplete_copy, ipm_oid_auto_submitted, ipm_oid_field_list, ipm_oid_authorization_time,
+    ipm_oid_unstructured_text, ipm_oid_binary_syntax, ipm_oid_incomplete_copy,
+    ipm_oid_auto_submitted, ipm_oid_field_list, ipm_oid_authorization_time,
     ipm_oid_originators_reference, ipm_oid_precedence_policy, ipm_oid_precedence,
     ipm_oid_security_label, ipm_oid_military_labels;
 /* SET OF Language; ExtendedSubject, a struct or_universal_string */
