@@ -3,6 +3,8 @@
 
 #include "base/error.h"
 
+#include <assert.h>
+
 static struct ber_stream_level *top(struct ber_stream *s)
 {
     return &s->level[s->depth - 1];
@@ -102,6 +104,7 @@ static int on_header(struct ber_stream *s, struct slice *in, struct ber_token *o
 
 uint64_t ber_stream_pass_raw(struct ber_stream *s)
 {
+    assert(s->depth > 0 && !s->is_raw);
     s->is_raw = true;
     s->raw_header_due = true;
     s->raw_open = top(s)->indefinite;

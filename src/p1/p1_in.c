@@ -58,6 +58,7 @@ static void hand_on(struct p1_in *in, struct slice octets)
  * is being read, come first. */
 static void fail_split(struct p1_in *in, int error)
 {
+    assert(error && !in->error);
     in->error = error;
     in->error_at = in->position - in->header_len;
     if (in->has_content) {
@@ -416,6 +417,7 @@ static int store_gathered(struct p1_in *in)
 {
     const struct slice envelope = part(in, in->envelope.from, in->envelope.to);
 
+    assert(!in->error && in->kind >= 0);
     buf_reset(&in->stored);
     if (in->argument_tag)
         store_members(in, in->argument_tag);

@@ -134,6 +134,7 @@ static void ask(struct smtp_client *c)
 
 static void noted(struct smtp_client *c)
 {
+    assert(c->answered < c->asked && c->asked <= c->count);
     c->results[c->answered] = c->reply;
     ask(c);
 }
@@ -218,6 +219,7 @@ static bool take_reply(struct smtp_client *c)
 {
     int rc = read_reply(c);
 
+    assert(c->state < DONE);
     if (rc == X4_EAGAIN)
         return false;
     if (rc)

@@ -162,6 +162,7 @@ static void on_rcpt(struct smtp_server *s, struct slice text)
 
 static void on_data(struct smtp_server *s, struct slice text)
 {
+    assert(s->envelope.recipient_count > 0);
     if (text.len) {
         say(s, "501 5.5.4 DATA has no parameters");
         return;
@@ -226,6 +227,7 @@ static bool read_command(struct smtp_server *s)
     struct slice line, verb;
     int rc = wire_line(&s->in, &line);
 
+    assert(s->state <= HAS_RECIPIENT);
     if (rc == X4_EAGAIN)
         return false;
     if (rc) {
@@ -316,6 +318,7 @@ void smtp_server_answer(struct smtp_server *s, const struct smtp_reply *reply)
         *count -= !smtp_reply_positive(reply);
         next = *count ? HAS_RECIPIENT : HAS_SENDER;
     } else {
+        assert(s->answers < *count);
         next = ++s->answers == *count ? IDLE : ASKED_MESSAGE;
     }
     enter(s, next, SMTP_SERVER_NOTHING);

@@ -30,6 +30,7 @@ struct content_buffer *content_buffer_new(size_t *total)
 
 struct content_buffer *content_buffer_ref(struct content_buffer *c)
 {
+    assert(c->users > 0);
     c->users++;
     return c;
 }
@@ -41,6 +42,7 @@ void content_buffer_unref(struct content_buffer **content)
     *content = NULL;
     if (!c || --c->users > 0)
         return;
+    assert(*c->total >= c->len);
     *c->total -= c->len;
     for (uint32_t i = 0; i < c->count; i++)
         buf_free(&c->chunks[i]);

@@ -140,6 +140,7 @@ void store_run_fetches(struct store *store)
     struct fetcher *f = &store->fetcher;
     struct store_fetch *fetch;
 
+    assert(!f->reading);
     f->reading = true;
     for (int lane = 0; lane < STORE_FETCH_LANES && !f->threaded; lane++) {
         while ((fetch = take_first(&f->threads[lane].wanted)) != NULL)
@@ -168,6 +169,7 @@ unsigned fetcher_complete(struct store *store)
     unsigned n = 0;
 
     while (n < most && (fetch = take_ended(f)) != NULL) {
+        assert(f->pending > 0);
         f->pending--;
         f->unanswered[fetch->lane] = fetch->result == X4_EAGAIN;
         n++;
@@ -206,6 +208,7 @@ void fetcher_close(struct store *store)
     struct fetcher *f = &store->fetcher;
 
     store_stop_fetching(store);
+    assert(!f->pending);
     for (int lane = 0; lane < STORE_FETCH_LANES; lane++)
         pthread_cond_destroy(&f->threads[lane].work);
     pthread_mutex_destroy(&f->lock);

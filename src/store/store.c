@@ -6,6 +6,7 @@
 #include "store/scan.h"
 #include "store/state.h"
 
+#include <assert.h>
 #include <stdio.h>
 #include <stdlib.h>
 
@@ -31,6 +32,7 @@ int store_open(const struct store_params *params, struct store **out, char *text
     char why[ENGINE_TEXT] = "out of memory";
     int rc = store ? X4_OK : X4_ENOMEM;
 
+    assert(!params->parent || params->read_only);
     *out = NULL;
     if (!rc)
         rc = ops->open(params, &store->engine, why);
@@ -76,6 +78,7 @@ void store_close(struct store **store)
         store_stop_fetching(s);
         store_flush(s);
     }
+    assert(!s->main.pending && !s->bulk.pending);
     fetcher_close(s);
     streams_close(s);
     watches_close(s);
@@ -168,6 +171,7 @@ static unsigned complete(struct store *store)
     while (!list_empty(&store->ended)) {
         struct store_txn *txn = LIST_ITEM(store->ended.next, struct store_txn, link);
 
+        assert(txn->number == lane_of(txn)->completed + 1);
         list_remove(&txn->link);
         lane_of(txn)->pending -= txn->arena.used;
         lane_of(txn)->completed = txn->number;

@@ -8,6 +8,7 @@
 #include "base/limits.h"
 #include "store/state.h"
 
+#include <assert.h>
 #include <stdlib.h>
 
 enum {
@@ -76,6 +77,7 @@ struct store_stream *store_stream_new(struct store *store, int64_t object_id, ui
 
 static void close_window(struct window *w)
 {
+    assert(!w->busy);
     if (w->stream->store)
         w->stream->store->stream_octets -= w->len;
     buf_free(&w->octets);
@@ -127,6 +129,7 @@ static void filled(void *ctx, int result)
     struct window *w = ctx;
     struct store_stream *s = w->stream;
 
+    assert(w->busy);
     w->busy = false;
     w->error = result == X4_EAGAIN ? X4_ETIMEOUT : result;
     if (s->fetched)
@@ -156,6 +159,7 @@ static struct window *open_window(struct store_stream *s, uint64_t at, const str
     struct window *w = window_with(s, at);
     size_t most;
 
+    assert(at < s->source.len);
     if (w)
         return w;
     for (w = s->windows; w < s->windows + WINDOWS && (w == keep || w->busy); w++)
@@ -192,6 +196,7 @@ static size_t copy_from(const struct window *w, uint64_t at, uint8_t *to, size_t
 {
     const struct slice part = slice_sub(buf_view(&w->octets), (size_t)(at - w->offset), len);
 
+    assert(!w->busy && !w->error && at - w->offset < w->len);
     memcpy(to, part.p, part.len);
     return part.len;
 }

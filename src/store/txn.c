@@ -33,6 +33,7 @@ void store_abandon(struct store_txn **txn)
 {
     if (!*txn)
         return;
+    assert(list_empty(&(*txn)->link));
     content_buffer_unref(&(*txn)->content);
     arena_free(&(*txn)->arena);
     free(*txn);
@@ -271,6 +272,7 @@ void store_claim_digest(struct store_txn *txn, struct slice digest, int64_t unti
 
 void store_expect_absent(struct store_txn *txn, struct store_digests digests)
 {
+    assert(digests.size > 0);
     if (digests.octets.len && check_key(txn, store_digests_at(digests, 0)))
         txn_add(txn, &(struct op){.kind = OP_EXPECT_ABSENT,
                                   .u.digests = {keep(txn, digests.octets), digests.size}});
@@ -345,6 +347,7 @@ void store_sort_notes(struct store_txn *txn)
     struct placed_op *notes;
     size_t count = 0;
 
+    assert(!txn->number);
     for (const struct op *op = txn->first; op; op = op->next)
         count += is_on_note(op);
     notes = count ? calloc(count, sizeof(*notes)) : NULL;

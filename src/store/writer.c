@@ -3,6 +3,7 @@
 
 #include "clock/clock.h"
 
+#include <assert.h>
 #include <stdio.h>
 
 enum { MS_NS = 1000 * 1000, SECOND_NS = 1000 * 1000 * 1000, STRIDE_GROWTH = 8 };
@@ -74,6 +75,7 @@ static int commit_range(struct writer *w, struct list *from, const struct list *
     int rc = engine->ops->begin ? engine->ops->begin(engine) : X4_OK;
     const bool begun = !rc;
 
+    assert(!w->lost && !w->out);
     for (struct list *link = from; link != to && !rc; link = link->next) {
         struct store_txn *txn = txn_of(link);
         const int tested = w->testing ? test_txn(engine, txn) : X4_OK;
@@ -211,6 +213,7 @@ static bool fail_culprits(struct writer *w, const struct list *to, int error)
  * before it applies it, and a shared store asks its engine for the culprits or else bisects. */
 static void narrow(struct writer *w, const struct list *to, unsigned count, int error)
 {
+    assert(count > 1 && error != X4_EIO);
     if (error == X4_EEXIST && w->engine->ops->test && !w->testing) {
         w->testing = true;
     } else if (!w->engine->ops->shared) {
@@ -243,6 +246,7 @@ static void execute_stride(struct writer *w, struct list *group)
     unsigned count = 0;
     int rc;
 
+    assert(w->rest != group && w->stride > 0);
     for (; to != group && count < w->stride; to = to->next)
         count++;
     rc = commit_once(w, w->rest, to);
@@ -323,6 +327,7 @@ static void execute_upkeep(struct writer *w)
     bool more = false;
     int rc = w->out || !w->engine->ops->upkeep ? X4_OK : w->engine->ops->upkeep(w->engine, &more);
 
+    assert(!w->lost);
     if (rc == X4_ELOST || rc == X4_EFENCED) /* the next commit finds that too */
         w->upkeep_error = rc;
     if (rc && rc != w->upkeep_error)
@@ -362,6 +367,7 @@ static unsigned take_group(struct writer *w, struct list *group)
         w->awaited -= !txn_of(link)->lazy;
         messages += brings_message(w, txn_of(link));
     }
+    assert(w->awaited <= w->queued && messages <= w->delay.queued);
     w->delay.queued -= messages;
     return messages;
 }
@@ -420,6 +426,7 @@ static bool is_pressed(const struct writer *w)
 /* The queue is not empty: must it be executed now? */
 static bool is_due(const struct writer *w)
 {
+    assert(!list_empty(&w->queue));
     return w->awaited > 0 || is_pressed(w) || is_over(w->due_ns);
 }
 
@@ -496,6 +503,7 @@ void writer_submit(struct writer *w, struct store_txn *txn)
 
 void writer_run(struct writer *w)
 {
+    assert(!w->threaded);
     pthread_mutex_lock(&w->lock);
     do
         work_once(w);
@@ -505,6 +513,7 @@ void writer_run(struct writer *w)
 
 void writer_wait(struct writer *w)
 {
+    assert(w->threaded);
     pthread_mutex_lock(&w->lock);
     w->hurry = true;
     w->give_up_ns = after_ms(RECONNECT_TIMEOUT_MS);
@@ -517,6 +526,7 @@ void writer_wait(struct writer *w)
 
 void writer_insist(struct writer *w)
 {
+    assert(!w->threaded);
     if (w->lost)
         writer_run(w);
     if (w->lost)

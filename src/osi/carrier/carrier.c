@@ -6,6 +6,8 @@
 #include "base/error.h"
 #include "base/limits.h"
 
+#include <assert.h>
+
 enum {
     KEEP_MAX = 16 * 1024,        /* selectors, references */
     INBOX_MAX = 16 * LIMIT_TSDU, /* one input, its TSDUs, and what decoding makes of them */
@@ -317,6 +319,7 @@ static struct list *pop(struct list *queue)
 
 enum carrier_step carrier_step(struct carrier *c, const struct s_prim **prim)
 {
+    assert(carrier_has_input(c));
     if (list_empty(&c->from_session))
         return deliver_transport(c,
                                  &LIST_ITEM(pop(&c->from_transport), struct queued_t, item)->prim);

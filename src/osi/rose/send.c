@@ -5,6 +5,7 @@
  */
 #include "osi/rose/internal.h"
 
+#include <assert.h>
 #include <stdlib.h>
 
 enum {
@@ -55,6 +56,7 @@ static void send_part(struct rose *r, struct outgoing *o, struct slice piece)
                           .part = data_part_of(o->sent == 0, ends)};
     int error;
 
+    assert(o == first_outgoing(r));
     gather_add(&prim.data, piece);
     error = session_request(r->carrier.session, &prim);
     if (error != X4_ESTATE) /* Then the session has ended, and is about to tell us why. */
@@ -69,6 +71,7 @@ static void send_part(struct rose *r, struct outgoing *o, struct slice piece)
     }
     if (!ends)
         return;
+    assert(o->call || r->rejects_waiting > 0);
     if (!o->call)
         r->rejects_waiting--;
     else if (!o->call->invocation.is_ours)
@@ -86,6 +89,7 @@ bool ro_send_step(struct rose *r)
         send_part(r, o, SLICE_NONE);
         return true;
     }
+    assert(o->call);
     o->asked = true;
     r->event = (struct rose_event){.type = ROSE_EV_SEND,
                                    .invocation = &o->call->invocation,
@@ -127,6 +131,7 @@ static int encode(const struct rose *r, unsigned syntax, const struct rose_head 
     struct buf front;
     int error;
 
+    assert(value.len <= head->length);
     buf_init(&front, HEAD_MAX);
     buf_init(&o->octets, HEAD_MAX + value.len);
     buf_reserve(&o->octets, HEAD_MAX + value.len);

@@ -6,6 +6,8 @@
 #include "base/error.h"
 #include "osi/transport/tpdu.h"
 
+#include <assert.h>
+
 enum {
     PIECE_MAX = LIMIT_CHUNK,
     OVERHEAD = 1024, /* of all layers, for the segments of a window */
@@ -51,6 +53,7 @@ static int send_part(struct stack *st, const struct gather *piece)
     struct stack_sending *s = &st->sending;
     enum data_part part = !s->begun ? PART_FIRST : s->left ? PART_MIDDLE : PART_LAST;
 
+    assert(s->active && s->in_parts);
     s->begun = true;
     return rtpm_part(&st->rtpm, piece, part, piece->len + s->left);
 }
@@ -76,6 +79,7 @@ bool stack_send_offer(struct stack *st, struct stack_event *event)
         st->carrier.output.len - st->carrier.written >= STACK_OUTPUT_HIGH)
         return false;
     want = segment_target(st) - s->segment.len;
+    assert(want > 0 && want <= s->left);
     *event = (struct stack_event){.type = STACK_EV_SEND};
     event->u.want = want < PIECE_MAX ? want : PIECE_MAX;
     s->asked = true;

@@ -9,6 +9,7 @@
 #include "store/backup/sha256sums.h"
 #include "store/engine.h"
 
+#include <assert.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <time.h>
@@ -35,6 +36,7 @@ struct store_backup *store_backup_new(void)
 
 void store_put_backup(struct store_txn *txn, struct store_backup *backup)
 {
+    assert(!backup->snapshot.hold);
     store_take_snapshot(txn, &backup->snapshot);
 }
 
@@ -76,6 +78,7 @@ uint64_t store_backup_size(const struct store_backup *b)
 {
     uint64_t size = TAR_END;
 
+    assert(b->snapshot.hold);
     for (int i = 0; i <= BACKUP_FILES; i++)
         size += TAR_BLOCK + padded(member_of(b, i).size);
     return size;

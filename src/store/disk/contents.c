@@ -3,6 +3,7 @@
 
 #include "base/error.h"
 
+#include <assert.h>
 #include <errno.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -130,6 +131,7 @@ static void mark_free(struct contents *c, uint32_t block)
 
     if (!is_used(c, block))
         return;
+    assert(c->in_use > 0);
     c->in_use--;
     c->used[word] &= ~(UINT64_C(1) << block % WORD_BITS);
     if (word < c->lowest)
@@ -172,6 +174,7 @@ static int take(struct contents *c, uint32_t preferred, uint32_t *block)
     int rc;
 
     *block = preferred != NO_BLOCK && !is_used(c, preferred) ? preferred : lowest_free(c);
+    assert(!is_used(c, *block));
     rc = append(c, &c->taken, *block);
     if (!rc)
         rc = mark_used(c, *block);
@@ -321,6 +324,7 @@ int contents_put(struct contents *c, int64_t object_id, uint32_t seq, struct sli
     struct place place = {.len = (uint32_t)data.len, .sum = checksum_of(c->checksummer, data)};
     int rc;
 
+    assert(data.len > 0 && data.len <= LIMIT_CHUNK);
     if (!r)
         return out_of_memory(c);
     rc = take(c, follows ? r->places[seq - 1].block + 1 : NO_BLOCK, &place.block);
@@ -538,5 +542,6 @@ int contents_read(const struct contents *c, struct place place, size_t offset, v
     const int64_t at = (int64_t)place.block * LIMIT_CHUNK + (int64_t)offset;
     const int64_t got = c->file < 0 ? 0 : c->files->read(c->files->ctx, c->file, to, len, at);
 
+    assert(offset + len <= place.len);
     return got < 0 ? X4_EIO : got < (int64_t)len ? X4_EDAMAGED : X4_OK;
 }

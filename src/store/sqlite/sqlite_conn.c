@@ -3,6 +3,7 @@
 
 #include "store/sql_template.h"
 
+#include <assert.h>
 #include <errno.h>
 #include <limits.h>
 #include <stdio.h>
@@ -163,6 +164,7 @@ int conn_open(struct conn *c, const char *path, const char *vfs, int flags, cons
 
 void conn_close(struct conn *c)
 {
+    assert(!c->running);
     for (int i = 0; i < SQL_COUNT; i++) {
         sqlite3_finalize(c->cached[i]);
         c->cached[i] = NULL;
@@ -177,6 +179,7 @@ static void end_reading(struct readers *readers)
 {
     uint_fast64_t seen = readers->state;
 
+    assert(seen % READERS_IDLE_ONCE > 0);
     while (!atomic_compare_exchange_weak(
         &readers->state, &seen, seen - 1 + (seen % READERS_IDLE_ONCE == 1 ? READERS_IDLE_ONCE : 0)))
         ;

@@ -84,6 +84,7 @@ void pg_add_key(struct pg_cursor *c, const union pg_value *elements)
 {
     const char *types = c->scan->statement.types;
 
+    assert(!c->page);
     for (size_t at = strcspn(types, "IB"), i = 0; types[at]; at++, i++) {
         pg_array_add(&c->arrays[i], types[at], elements[i]);
         use_array(c, at, &c->arrays[i]);
