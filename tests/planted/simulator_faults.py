@@ -287,8 +287,8 @@ OF_HARDSHIPS = {
         "a user's repeated submission is a new message": [
             ('src/mta/accept/idempotency.c', '!= k->token && !k->is_spent', '== k->token && !k->is_spent')],
         "a user's numbers go on from his last entry": [
-            ('src/store/sqlite/numbered.c', 'out->counter.last_number = query_get_int(&q, column);',
-             'if (!query_get_int(&q, column + 1)) out->counter.last_number = 0;')],
+            ('src/store/sqlite/numbered.c', 'out->counter.last_number = query_get_int(&q, q.column);',
+             'if (!query_get_int(&q, q.column + 1)) out->counter.last_number = 0;')],
         'what a user has taken stays in the mailbox': [
             ('src/connector/user/delivery/offer.c', 'store_delete_delivery(txn, o->entry.id,',
              'store_delete_delivery(txn, 0,')],
