@@ -42,8 +42,13 @@ static int keep(const char *folder, const char *path, struct slice head, struct 
 
     if ((mkdir(folder, 0700) && errno != EEXIST) || !has_space(folder))
         return errno;
-    fd = durable_create(path, head, 0666) ? open(path, O_WRONLY | O_APPEND | O_CLOEXEC) : -1;
-    if (fd >= 0 && durable_fill(fd, &source))
+    fd = open(path, O_WRONLY | O_CREAT | O_TRUNC | O_CLOEXEC, 0666);
+    if (fd < 0)
+        return errno;
+    errno = ENOSPC; /* A short write sets none. */
+    if (head.len && write(fd, head.p, head.len) != (ssize_t)head.len)
+        close(fd);
+    else if (durable_fill(fd, &source) && durable_flush_folder(folder))
         return 0;
     cause = errno;
     unlink(path);
