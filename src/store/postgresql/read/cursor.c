@@ -84,6 +84,7 @@ void pg_add_key(struct pg_cursor *c, const union pg_value *elements)
 {
     const char *types = c->scan->statement.types;
 
+    assert(!c->page);
     for (size_t at = strcspn(types, "IB"), i = 0; types[at]; at++, i++) {
         pg_array_add(&c->arrays[i], types[at], elements[i]);
         use_array(c, at, &c->arrays[i]);
@@ -146,4 +147,19 @@ bool pg_find(struct pg_cursor *c)
     if (!pg_next(c) && !c->error)
         c->error = X4_ENOTFOUND;
     return !c->error;
+}
+
+static void *take(void *row, const struct record_shape *shape, void *record)
+{
+    pg_record(row, shape, record);
+    return record;
+}
+
+int pg_give_rows(struct pg_cursor c, struct scan *scan)
+{
+    for (size_t i = 0; i < scan->count; i++)
+        pg_add_key(&c, PG_VALUES({scan->ids[i]}));
+    while (pg_next(&c) && scan_row(scan, take, &c.row))
+        ;
+    return pg_end(&c);
 }
