@@ -2,7 +2,7 @@
 /* A partner's sheet: any text yields errors or a connector, and never one with a file, a password
  * or a name of ours that the partner has chosen. */
 /* needs: dep_lib_conf */
-/* words: src/conf/directory/partner_sheet.c */
+/* words: src/conf/directory/edit/partner_sheet.c */
 #include "conf/directory/new_object.h"
 
 #include <stdlib.h>

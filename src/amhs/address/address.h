@@ -3,7 +3,8 @@
  * table and by the schemes XF and CAAS (ICAO Doc 9880 Part IIB, 2.5.1, 4.4.2.1.4 and 4.5.2.2.6).
  *
  * Tables are filled row by row and then sealed. From then on they do not change, and any thread may
- * use them. There is no I/O and no clock here: conf/directory/aftn.h says which tables hold when.
+ * use them. There is no I/O and no clock here: conf/directory/index/aftn.h says which tables hold
+ * when.
  */
 #pragma once
 

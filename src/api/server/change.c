@@ -4,10 +4,10 @@
 #include "api/server/admin_internal.h"
 #include "api/spec/body.h"
 #include "base/error.h"
+#include "conf/directory/former_names.h"
 #include "conf/directory/history.h"
 #include "conf/directory/leaver.h"
 #include "conf/directory/new_object.h"
-#include "conf/directory/rename.h"
 #include "conf/sheet/sheet.h"
 #include "text/utf8.h"
 

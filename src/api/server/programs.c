@@ -8,7 +8,7 @@
 #include "api/server/admin_internal.h"
 #include "base/json.h"
 #include "base/words.h"
-#include "conf/directory/drop_mailbox.h"
+#include "conf/directory/index/drop_mailbox.h"
 
 #include <stdio.h>
 

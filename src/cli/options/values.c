@@ -7,7 +7,7 @@
 #include "base/error.h"
 #include "base/limits.h"
 #include "base/words.h"
-#include "conf/directory/typed_address.h"
+#include "conf/directory/index/typed_address.h"
 #include "oraddr/oraddr.h"
 
 #include <stdlib.h>

@@ -3,7 +3,7 @@
 #pragma once
 
 #include "conf/directory/directory.h"
-#include "conf/directory/parties.h"
+#include "conf/directory/index/parties.h"
 #include "conf/directory/sorted.h"
 #include "conf/document/document.h"
 #include "conf/document/error.h"

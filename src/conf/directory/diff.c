@@ -3,7 +3,7 @@
 #include "conf/directory/conf_internal.h"
 
 #include "base/json.h"
-#include "conf/directory/rename.h"
+#include "conf/directory/former_names.h"
 
 typedef void diff_fn(void *ctx, enum directory_change change, const struct conf_object *before,
                      const struct conf_object *after);

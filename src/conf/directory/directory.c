@@ -4,7 +4,7 @@
 
 #include "base/error.h"
 #include "conf/directory/conf_internal.h"
-#include "conf/directory/served.h"
+#include "conf/directory/index/served.h"
 #include "conf/schema/values.h"
 
 #include <assert.h>

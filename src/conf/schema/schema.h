@@ -66,7 +66,7 @@ enum conf_type {
     CONF_STORE,     /* that, or the address of a database */
     CONF_SINKS,     /* list of {to: stderr|system|FILE, level: debug|info|warning|error} */
 
-    /* see conf/directory/parties.h */
+    /* see conf/directory/index/parties.h */
     CONF_RECIPIENT,   /* a mailbox, list or contact by name, or an O/R address */
     CONF_RECIPIENTS,  /* list of them, min..max */
     CONF_SENDERS,     /* list of mailboxes, contacts, lists (with their members), address spaces */

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* The part of the table in schema.c that describes gateways to the AFTN and the tables of
- * addresses. Their rows are checked later, when conf/directory/aftn.c makes the tables. */
+ * addresses. Their rows are checked later, when conf/directory/index/aftn.c makes the tables. */
 
 #define AFTN_GATEWAY_SHAPE "/o=*/ou=*/cn=Configuration/cn=AFTN Gateways/cn=*"
 

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* The part of the table in schema.c that describes gateways to Internet mail, with their aliases
- * and mappings. The addresses in them are checked later, when conf/directory/gateway.c makes the
+ * and mappings. The addresses in them are checked later, when conf/directory/index/gateway.c makes the
  * address map. */
 
 #define GATEWAY_SHAPE "/o=*/ou=*/cn=Configuration/cn=Gateways/cn=*"

@@ -2,7 +2,7 @@
 /* Sorts the addresses in a row by their type. It sets the O/R addresses of the recipient and the
  * target of a contact, makes an address for a new recipient that has none, and keeps the Internet
  * addresses for internet.c. */
-#include "conf/directory/typed_address.h"
+#include "conf/directory/index/typed_address.h"
 #include "conf/sheet/import.h"
 
 #include "base/json.h"

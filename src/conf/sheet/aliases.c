@@ -3,7 +3,7 @@
 #include "conf/sheet/aliases.h"
 
 #include "base/error.h"
-#include "conf/directory/gateway.h"
+#include "conf/directory/index/gateway.h"
 #include "conf/schema/values.h"
 
 #include <stdlib.h>

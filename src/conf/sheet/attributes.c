@@ -6,7 +6,7 @@
 
 #include "base/json.h"
 #include "base/words.h"
-#include "conf/directory/parties.h"
+#include "conf/directory/index/parties.h"
 #include "conf/schema/normal_form.h"
 #include "text/spelling.h"
 

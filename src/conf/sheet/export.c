@@ -6,9 +6,9 @@
 
 #include "base/error.h"
 #include "base/json.h"
-#include "conf/directory/naming.h"
-#include "conf/directory/parties.h"
-#include "conf/directory/typed_address.h"
+#include "conf/directory/edit/naming.h"
+#include "conf/directory/index/parties.h"
+#include "conf/directory/index/typed_address.h"
 #include "conf/schema/normal_form.h"
 #include "conf/sheet/aliases.h"
 #include "conf/sheet/columns.h"

@@ -4,7 +4,7 @@
 #pragma once
 
 #include "base/arena.h"
-#include "conf/directory/naming.h"
+#include "conf/directory/edit/naming.h"
 #include "conf/sheet/aliases.h"
 #include "conf/sheet/columns.h"
 #include "conf/sheet/sheet.h"

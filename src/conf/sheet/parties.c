@@ -2,12 +2,12 @@
 /* Sets the attributes in which a row names other recipients: members, deputy, owner and
  * restrictions. A name may be that of a row further down. This file also follows the column "member
  * of", and takes deleted recipients out of their lists. */
-#include "conf/directory/typed_address.h"
+#include "conf/directory/index/typed_address.h"
 #include "conf/sheet/import.h"
 
 #include "base/json.h"
 #include "base/words.h"
-#include "conf/directory/parties.h"
+#include "conf/directory/index/parties.h"
 #include "conf/schema/normal_form.h"
 #include "conf/schema/values.h"
 

@@ -7,7 +7,7 @@
 #include "base/json.h"
 #include "base/scan.h"
 #include "base/words.h"
-#include "conf/directory/parties.h"
+#include "conf/directory/index/parties.h"
 #include "oraddr/attr.h"
 
 #include <stdio.h>

@@ -12,7 +12,7 @@
 #include "connector/common/kind.h"
 
 #include "base/error.h"
-#include "conf/directory/partner_sheet.h"
+#include "conf/directory/edit/partner_sheet.h"
 
 #include <stdio.h>
 #include <stdlib.h>

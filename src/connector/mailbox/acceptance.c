@@ -4,7 +4,7 @@
  * its owner is away, the message may go to a configured deputy instead, or to both. */
 #include "connector/mailbox/mailbox.h"
 
-#include "conf/directory/parties.h"
+#include "conf/directory/index/parties.h"
 #include "mta/config/restrictions.h"
 #include "mta/work/lookups.h"
 

@@ -6,7 +6,7 @@
  * change is done in portions. */
 #include "base/error.h"
 #include "base/limits.h"
-#include "conf/directory/rename.h"
+#include "conf/directory/former_names.h"
 #include "management/common/cluster_view.h"
 #include "management/common/context.h"
 #include "management/common/printing.h"

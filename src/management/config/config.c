@@ -6,7 +6,7 @@
 
 #include "api/server/server.h"
 #include "base/error.h"
-#include "conf/directory/served.h"
+#include "conf/directory/index/served.h"
 #include "management/common/context.h"
 #include "management/config/reload.h"
 #include "management/mailbox/dead_letters.h"

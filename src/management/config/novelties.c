@@ -5,14 +5,15 @@
 
 #include "base/error.h"
 #include "base/json.h"
-#include "conf/directory/served.h"
+#include "conf/directory/index/served.h"
 #include "management/common/cluster_view.h"
 
 #include <stdio.h>
 
 enum { OLD_SCHEMA = 1 }; /* of PostgreSQL; a node that knows no later one is of release 0.2 */
 
-/* The first rows count only where the store has the attribute, see conf/directory/served.h. */
+/* The first rows count only where the store has the attribute, see conf/directory/index/served.h.
+ */
 enum { CONNECTOR_ROWS = 2 };
 
 /* The newest come first, because most nodes lack them. */

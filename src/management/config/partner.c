@@ -1,10 +1,10 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Answers GET /v1/partner with the sheet that tells a partner how to reach this MTA. Most of it
- * comes from the configuration (conf/directory/partner_sheet.h). This file adds what only the
+ * comes from the configuration (conf/directory/edit/partner_sheet.h). This file adds what only the
  * running MTA knows: the name of its machine, a port that the system has chosen, the names in
  * its certificate, and the address from which it calls. */
 #include "base/error.h"
-#include "conf/directory/partner_sheet.h"
+#include "conf/directory/edit/partner_sheet.h"
 #include "management/common/context.h"
 #include "management/common/handlers.h"
 

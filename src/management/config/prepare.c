@@ -5,8 +5,8 @@
 #include "management/config/prepare.h"
 
 #include "base/error.h"
-#include "conf/directory/rename.h"
-#include "conf/directory/served.h"
+#include "conf/directory/former_names.h"
+#include "conf/directory/index/served.h"
 #include "management/common/context.h"
 #include "management/config/revision.h"
 #include "management/routing/routing.h"

@@ -1,11 +1,11 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* The part that renames have in a change of the configuration: what the transaction does with the
  * mail of a renamed object, and the storing and loading of the records of names
- * (conf/directory/rename.h), each of which is a note (a small value in the store). */
+ * (conf/directory/former_names.h), each of which is a note (a small value in the store). */
 #include "management/config/config.h"
 
 #include "base/error.h"
-#include "conf/directory/rename.h"
+#include "conf/directory/former_names.h"
 #include "management/common/notes.h"
 #include "mta/core/notes.h"
 #include "mta/routing/former_holder.h"

@@ -4,7 +4,7 @@
 
 #include "base/flow.h"
 #include "base/units.h"
-#include "conf/directory/served.h"
+#include "conf/directory/index/served.h"
 #include "management/common/task.h"
 #include "management/gateways/gateways.h"
 

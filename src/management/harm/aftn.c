@@ -1,9 +1,9 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* The checks of air navigation: what an edition of the address tables breaks when it takes over,
  * and what a centre must keep. */
-#include "conf/directory/aftn.h"
+#include "conf/directory/index/aftn.h"
 
-#include "conf/directory/parties.h"
+#include "conf/directory/index/parties.h"
 #include "management/harm/checks.h"
 
 /* The tables at one time, before and after the change. */

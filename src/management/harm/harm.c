@@ -3,7 +3,7 @@
  * what they find, and folds many harms of a kind into one line. It also has the helpers that
  * several checks use. */
 #include "base/limits.h"
-#include "conf/directory/rename.h"
+#include "conf/directory/former_names.h"
 #include "conf/schema/dn.h"
 #include "management/harm/checks.h"
 

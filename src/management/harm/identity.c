@@ -5,9 +5,9 @@
 #include "management/harm/checks.h"
 
 #include "base/words.h"
-#include "conf/directory/naming.h"
-#include "conf/directory/partner_sheet.h"
-#include "conf/directory/served.h"
+#include "conf/directory/edit/naming.h"
+#include "conf/directory/edit/partner_sheet.h"
+#include "conf/directory/index/served.h"
 #include "connector/common/common.h"
 
 #include <strings.h>

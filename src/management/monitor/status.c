@@ -2,7 +2,7 @@
 /* Gives the figures of the running MTA for /v1/status, /v1/cluster and /metrics, and collects its
  * present problems, such as a full disk or a database that does not answer. */
 #include "base/units.h"
-#include "conf/directory/partner_sheet.h"
+#include "conf/directory/edit/partner_sheet.h"
 #include "management/common/context.h"
 #include "management/common/handlers.h"
 #include "management/events/alerts.h"

@@ -6,7 +6,7 @@
 
 #include "base/error.h"
 #include "base/json.h"
-#include "conf/directory/drop_mailbox.h"
+#include "conf/directory/index/drop_mailbox.h"
 #include "ipm/open/open.h"
 #include "management/common/context.h"
 #include "management/common/task.h"

@@ -7,7 +7,7 @@
  * because one person may be named by any number of objects. Read person.c first. */
 #pragma once
 
-#include "conf/directory/parties.h"
+#include "conf/directory/index/parties.h"
 #include "management/common/common.h"
 
 /* What is needed to describe people. Begin with zeros in the rest, and end with people_free(). */

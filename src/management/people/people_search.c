@@ -5,7 +5,7 @@
 #include "base/ascii.h"
 #include "base/limits.h"
 #include "base/scan.h"
-#include "conf/directory/typed_address.h"
+#include "conf/directory/index/typed_address.h"
 #include "conf/schema/values.h"
 #include "management/common/handlers.h"
 #include "management/people/people.h"

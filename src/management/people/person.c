@@ -3,7 +3,7 @@
  * absence, and whose deputy it is. It also answers /v1/people{dn}, which adds the number of its
  * entries and all else that would be affected if it left. */
 #include "base/limits.h"
-#include "conf/directory/gateway.h"
+#include "conf/directory/index/gateway.h"
 #include "management/common/handlers.h"
 #include "management/common/task.h"
 #include "management/mailbox/entry_counts.h"

@@ -4,7 +4,7 @@
  * expansion, so a member of several lists is shown under the one through which it would get the
  * message. */
 #include "base/error.h"
-#include "conf/directory/typed_address.h"
+#include "conf/directory/index/typed_address.h"
 #include "management/common/handlers.h"
 #include "management/common/printing.h"
 #include "management/common/task.h"

@@ -3,7 +3,7 @@
  * considered and every redirection on the way. Nothing is sent. */
 #include "base/error.h"
 #include "base/limits.h"
-#include "conf/directory/typed_address.h"
+#include "conf/directory/index/typed_address.h"
 #include "management/common/handlers.h"
 #include "management/common/task.h"
 #include "mta/routing/resolve.h"

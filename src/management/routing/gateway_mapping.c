@@ -3,7 +3,7 @@
  * direction. It uses the gateway's own rules from the configuration, so x400gw need not be
  * running. */
 #include "base/limits.h"
-#include "conf/directory/gateway.h"
+#include "conf/directory/index/gateway.h"
 #include "management/common/handlers.h"
 
 void control_gateway_map(void *ctx, const struct admin_query *query, struct admin_reply *reply)

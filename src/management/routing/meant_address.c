@@ -2,7 +2,7 @@
 /* Answers /v1/address: which O/R address a name or an Internet address stands for. Programs that
  * write a message ask this first, because its heading needs the address too. */
 #include "base/limits.h"
-#include "conf/directory/typed_address.h"
+#include "conf/directory/index/typed_address.h"
 #include "conf/schema/values.h"
 #include "management/common/handlers.h"
 

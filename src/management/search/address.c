@@ -9,11 +9,11 @@
 #include "base/error.h"
 #include "base/limits.h"
 #include "base/scan.h"
-#include "conf/directory/aftn.h"
-#include "conf/directory/gateway.h"
-#include "conf/directory/parties.h"
+#include "conf/directory/index/aftn.h"
+#include "conf/directory/index/gateway.h"
+#include "conf/directory/index/parties.h"
+#include "conf/directory/index/typed_address.h"
 #include "conf/directory/search.h"
-#include "conf/directory/typed_address.h"
 #include "management/search/search.h"
 #include "oraddr/attr.h"
 #include "oraddr/charset.h"
@@ -463,8 +463,8 @@ static struct filter_value *unaccented_value(struct search *s, const struct filt
     return plain;
 }
 
-/* The address that is made for "Müller" has S=Muller (conf/directory/naming.h). This returns a term
- * with those values that have accents, spelt in the same way. */
+/* The address that is made for "Müller" has S=Muller (conf/directory/edit/naming.h). This returns a
+ * term with those values that have accents, spelt in the same way. */
 static const struct filter_term *unaccented_term(struct search *s, const struct filter_term *term)
 {
     const struct filter_term **known = &s->unaccented[term->values->index];

@@ -6,7 +6,7 @@
 
 #include "base/error.h"
 #include "base/limits.h"
-#include "conf/directory/gateway.h"
+#include "conf/directory/index/gateway.h"
 #include "ipm/open/excerpt.h"
 #include "mixer/address/message_id.h"
 #include "mta/retain/stored_mail.h"

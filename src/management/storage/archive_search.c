@@ -5,7 +5,7 @@
  * message's envelope and heading are loaded. Every search of the archive is logged as an event. */
 #include "api/spec/columns.h"
 #include "base/error.h"
-#include "conf/directory/rename.h"
+#include "conf/directory/former_names.h"
 #include "management/common/handlers.h"
 #include "management/object/object.h"
 #include "management/search/heading.h"

@@ -5,7 +5,7 @@
  * store), so that an operator can see how old it is. */
 #include "store/backup/backup.h"
 #include "base/error.h"
-#include "conf/directory/served.h"
+#include "conf/directory/index/served.h"
 #include "management/common/handlers.h"
 #include "management/common/notes.h"
 #include "management/common/octet_stream.h"

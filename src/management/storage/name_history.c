@@ -9,7 +9,7 @@
 #include "base/error.h"
 #include "base/json.h"
 #include "base/limits.h"
-#include "conf/directory/rename.h"
+#include "conf/directory/former_names.h"
 #include "store/batch.h"
 
 #include <inttypes.h>

@@ -3,7 +3,7 @@
  * (renamed_mailboxes.h). */
 #include "management/storage/renamed_mailboxes.h"
 
-#include "conf/directory/rename.h"
+#include "conf/directory/former_names.h"
 #include "management/common/context.h"
 #include "management/common/task.h"
 #include "store/batch.h"

@@ -3,7 +3,7 @@
  * configuration. */
 #pragma once
 
-#include "conf/directory/gateway.h"
+#include "conf/directory/index/gateway.h"
 #include "mixer/settings.h"
 
 /* The settings hold a reference to the directory. The caller has to fill in own.mta_name and

@@ -8,7 +8,7 @@
 #include "mta/accept/cancel.h"
 
 #include "base/json.h"
-#include "conf/directory/rename.h"
+#include "conf/directory/former_names.h"
 #include "mta/accept/reception.h"
 #include "mta/core/notes.h"
 #include "mta/retain/track.h"

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Receives objects. The content goes to the store in chunks while it arrives; at the end, one
  * transaction writes the object and everything that follows from it. */
-#include "conf/directory/rename.h"
+#include "conf/directory/former_names.h"
 #include "mta/accept/reception.h"
 #include "mta/dedup/resend.h"
 #include "mta/retain/archive.h"

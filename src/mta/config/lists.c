@@ -5,7 +5,7 @@
 #include "mta/config/lists.h"
 
 #include "base/units.h"
-#include "conf/directory/parties.h"
+#include "conf/directory/index/parties.h"
 #include "mta/config/restrictions.h"
 #include "mts/amend.h"
 

@@ -4,7 +4,7 @@
  * quick to read for every message. */
 #pragma once
 
-#include "conf/directory/parties.h"
+#include "conf/directory/index/parties.h"
 #include "mta/config/config.h"
 #include "mta/config/next_hop.h"
 #include "mts/report.h"

@@ -3,7 +3,7 @@
 #include "mta/config/user_settings.h"
 
 #include "base/ascii.h"
-#include "conf/directory/rename.h"
+#include "conf/directory/former_names.h"
 
 #include <stdio.h>
 

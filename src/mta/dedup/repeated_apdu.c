@@ -5,7 +5,7 @@
 
 #include "mta/dedup/dedup.h"
 
-#include "conf/directory/rename.h"
+#include "conf/directory/former_names.h"
 
 /* Leaving out the times is safe only if the object cannot be in a loop. Its trace must begin in the
  * domain that made its identifier, which shows that nobody has started the trace afresh. And the

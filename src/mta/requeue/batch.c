@@ -4,7 +4,7 @@
  * other routes for those whose connector fails or was removed, and moves those of a renamed one. */
 #include "mta/requeue/batch.h"
 
-#include "conf/directory/rename.h"
+#include "conf/directory/former_names.h"
 #include "mta/requeue/item_decision.h"
 
 enum { ORPHANS_REST_MS = 60 * 1000, DOUBT_AFTER_START_MS = 10 * 60 * 1000 };

@@ -4,8 +4,8 @@
  * and only a name that is plainly somebody else's counts against it. */
 #include "mta/routing/name_owner.h"
 
-#include "conf/directory/gateway.h"
-#include "conf/directory/served.h"
+#include "conf/directory/index/gateway.h"
+#include "conf/directory/index/served.h"
 #include "mta/routing/routes.h"
 
 struct arrival {

@@ -2,7 +2,7 @@
 /* Makes the requests to x400d, and sorts their failures. */
 #include "prog/x400drop/calls.h"
 
-#include "conf/directory/typed_address.h"
+#include "conf/directory/index/typed_address.h"
 #include "ua/json_text.h"
 #include "ua/submission.h"
 

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Reads x400drop.conf(5), and finds a partner by its name or by one of its addresses. */
-#include "conf/directory/typed_address.h"
+#include "conf/directory/index/typed_address.h"
 #include "conf/node/keys.h"
 #include "conf/schema/values.h"
 #include "prog/x400drop/files.h"

@@ -3,7 +3,7 @@
  * takes a copy of the AMC's tables. Without one, the user's own address is the pattern for the
  * others at the same location. */
 #include "cli/mail/amc_files.h"
-#include "conf/directory/typed_address.h"
+#include "conf/directory/index/typed_address.h"
 #include "prog/x400ua/profile.h"
 
 bool profile_means_aftn(const struct profile *p, const char *text)

@@ -2,7 +2,7 @@
 /* Finds, reads, checks and writes the profile, and gets the password. */
 #include "prog/x400ua/profile.h"
 
-#include "conf/directory/typed_address.h"
+#include "conf/directory/index/typed_address.h"
 #include "conf/document/document.h"
 #include "conf/schema/values.h"
 #include "file/durable.h"

@@ -2,7 +2,7 @@
 /* The DN and the address that a new object gets from its name and its site. */
 #include "check_errors.h"
 
-#include "conf/directory/naming.h"
+#include "conf/directory/edit/naming.h"
 
 #include <stdlib.h>
 

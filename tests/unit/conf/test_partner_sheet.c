@@ -3,8 +3,8 @@
 #include "check_errors.h"
 
 #include "base/error.h"
+#include "conf/directory/edit/partner_sheet.h"
 #include "conf/directory/new_object.h"
-#include "conf/directory/partner_sheet.h"
 
 #include <string.h>
 

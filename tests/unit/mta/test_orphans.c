@@ -4,7 +4,7 @@
 #include "fixture.h"
 
 #include "base/error.h"
-#include "conf/directory/rename.h"
+#include "conf/directory/former_names.h"
 #include "mta/routing/former_holder.h"
 
 #include <setjmp.h>

@@ -3,7 +3,7 @@
  * by the audit of reservations (connector/common/context.h). */
 #include "connector/user/delivery/turn.h"
 
-#include "conf/directory/rename.h"
+#include "conf/directory/former_names.h"
 
 #include <stdio.h>
 

@@ -5,7 +5,7 @@
 #include "connector/x400/calling/calling.h"
 
 #include "base/json.h"
-#include "conf/directory/partner_sheet.h"
+#include "conf/directory/edit/partner_sheet.h"
 #include "conf/node/keys.h"
 
 enum { AWAIT_MS = 500, CHECK_MS = 10 * 1000, NAME_HOLDS_MS = 60 * 1000 };

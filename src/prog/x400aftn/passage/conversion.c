@@ -3,7 +3,7 @@
  * key the memo's key, its expiry and its id, so that the newest are found without reading all. */
 #include "prog/x400aftn/passage/conversion.h"
 
-#include "conf/directory/aftn.h"
+#include "conf/directory/index/aftn.h"
 #include "gateway/state/pack.h"
 
 #define MEMOS "memos"

@@ -3,7 +3,7 @@
 #include "prog/x400aftn/passage/editions.h"
 
 #include "base/json.h"
-#include "conf/directory/aftn.h"
+#include "conf/directory/index/aftn.h"
 #include "gateway/settings/api.h"
 #include "gateway/state/pack.h"
 #include "gateway/state/state.h"

@@ -4,7 +4,7 @@
  * got no answer repeats the order, and it is carried out exactly once. */
 #include "prog/x400aftn/position/request.h"
 
-#include "conf/directory/aftn.h"
+#include "conf/directory/index/aftn.h"
 #include "gateway/core/connection.h"
 #include "gateway/settings/in_force.h"
 #include "mtcu/mtcu.h"

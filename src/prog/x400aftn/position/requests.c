@@ -4,7 +4,7 @@
 #include "prog/x400aftn/position/position.h"
 
 #include "api/client/client.h"
-#include "conf/directory/aftn.h"
+#include "conf/directory/index/aftn.h"
 #include "gateway/core/connection.h"
 #include "gateway/settings/in_force.h"
 #include "prog/x400aftn/passage/siblings.h"

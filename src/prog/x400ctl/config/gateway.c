@@ -6,7 +6,7 @@
 
 #include "base/limits.h"
 #include "cli/output/answer.h"
-#include "conf/directory/gateway.h"
+#include "conf/directory/index/gateway.h"
 #include "mixer/address/map.h"
 #include "oraddr/charset.h"
 

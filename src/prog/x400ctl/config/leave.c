@@ -5,7 +5,7 @@
 #include "prog/x400ctl/config/config.h"
 
 #include "cli/output/answer.h"
-#include "conf/directory/typed_address.h"
+#include "conf/directory/index/typed_address.h"
 #include "conf/schema/dn.h"
 #include "prog/x400ctl/mail/mail.h"
 

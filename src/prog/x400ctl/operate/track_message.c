@@ -6,7 +6,7 @@
 #include "base/error.h"
 #include "base/limits.h"
 #include "conf/directory/directory.h"
-#include "conf/directory/typed_address.h"
+#include "conf/directory/index/typed_address.h"
 #include "ipm/types/ats.h"
 #include "mts/identifier_text.h"
 #include "oraddr/oraddr.h"

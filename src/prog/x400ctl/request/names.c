@@ -3,8 +3,8 @@
 #include "prog/x400ctl/request/request.h"
 
 #include "base/words.h"
+#include "conf/directory/index/typed_address.h"
 #include "conf/directory/search.h"
-#include "conf/directory/typed_address.h"
 #include "terminal/terminal.h"
 
 #include <string.h>

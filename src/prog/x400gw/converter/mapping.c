@@ -5,7 +5,7 @@
 #include "prog/x400gw/converter/mapping.h"
 
 #include "base/json.h"
-#include "conf/directory/gateway.h"
+#include "conf/directory/index/gateway.h"
 #include "mixer/configured/configured.h"
 
 _Static_assert((int)MIXER_DIGEST == (int)DIGEST_OCTETS, "the mapping gets the gateway's digests");

@@ -1,15 +1,15 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Turns what people type for an address into an O/R address: it checks an O/R address, asks the
  * gateways' maps about an Internet address, and searches the recipients for a name. */
-#include "conf/directory/typed_address.h"
+#include "conf/directory/index/typed_address.h"
 
 #include "base/ascii.h"
 #include "base/json.h"
 #include "base/limits.h"
 #include "base/words.h"
 #include "conf/directory/conf_internal.h"
-#include "conf/directory/gateway.h"
-#include "conf/directory/parties.h"
+#include "conf/directory/index/gateway.h"
+#include "conf/directory/index/parties.h"
 #include "conf/directory/search.h"
 #include "conf/schema/normal_form.h"
 #include "conf/schema/values.h"

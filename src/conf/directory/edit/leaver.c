@@ -6,8 +6,8 @@
 #include "base/json.h"
 #include "base/limits.h"
 #include "conf/directory/conf_internal.h"
-#include "conf/directory/parties.h"
-#include "conf/directory/typed_address.h"
+#include "conf/directory/index/parties.h"
+#include "conf/directory/index/typed_address.h"
 #include "conf/schema/values.h"
 
 #include <stdio.h>

@@ -4,7 +4,7 @@
  * an index, which is built here with its object, so that no message has to wait for a search
  * through a long list. It also finds the recipient that an attribute assigns to an address, and all
  * that names a recipient. */
-#include "conf/directory/parties.h"
+#include "conf/directory/index/parties.h"
 
 #include "base/limits.h"
 #include "conf/directory/conf_internal.h"

@@ -2,8 +2,8 @@
 /* Shows an administrator how a gateway would map an address, and map the result back, without
  * sending any mail. It serves "x400ctl gateway map" and the web interface. */
 #include "base/limits.h"
-#include "conf/directory/gateway.h"
-#include "conf/directory/typed_address.h"
+#include "conf/directory/index/gateway.h"
+#include "conf/directory/index/typed_address.h"
 
 /* The table of short addresses is in the state of x400gw, which is not at hand here. key and value
  * stand in for it with a single row, so that a short address that was just made can be mapped back.

@@ -6,12 +6,12 @@
 #include "base/json.h"
 #include "base/limits.h"
 #include "base/words.h"
-#include "conf/directory/aftn.h"
-#include "conf/directory/gateway.h"
-#include "conf/directory/naming.h"
-#include "conf/directory/parties.h"
-#include "conf/directory/partner_sheet.h"
-#include "conf/directory/typed_address.h"
+#include "conf/directory/edit/naming.h"
+#include "conf/directory/edit/partner_sheet.h"
+#include "conf/directory/index/aftn.h"
+#include "conf/directory/index/gateway.h"
+#include "conf/directory/index/parties.h"
+#include "conf/directory/index/typed_address.h"
 
 #include <stdio.h>
 #include <stdlib.h>

@@ -5,8 +5,8 @@
  * change that would leave a contact without an address is refused. */
 #include "base/limits.h"
 #include "conf/directory/conf_internal.h"
-#include "conf/directory/parties.h"
-#include "conf/directory/typed_address.h"
+#include "conf/directory/index/parties.h"
+#include "conf/directory/index/typed_address.h"
 #include "conf/schema/values.h"
 
 #include <stdlib.h>

@@ -4,8 +4,8 @@
  * letters of an AFTN address. */
 #pragma once
 
-#include "conf/directory/aftn.h"
 #include "conf/directory/directory.h"
+#include "conf/directory/index/aftn.h"
 #include "mixer/address/address.h"
 
 /* What a text looks like. Only the directory can tell whether it means anybody. */

@@ -3,7 +3,7 @@
  * clear by oversight. And TLS begins before a caller names a selector, so the port alone has to
  * tell users from MTAs. */
 #include "conf/directory/conf_internal.h"
-#include "conf/directory/naming.h"
+#include "conf/directory/edit/naming.h"
 
 #include <arpa/inet.h>
 

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Finds the mailboxes that x400drop may use. */
-#include "conf/directory/drop_mailbox.h"
+#include "conf/directory/index/drop_mailbox.h"
 
 #include "conf/schema/values.h"
 

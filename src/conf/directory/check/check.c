@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Checks rules that concern several attributes or several objects. */
 #include "conf/directory/conf_internal.h"
-#include "conf/directory/parties.h"
+#include "conf/directory/index/parties.h"
 #include "conf/schema/values.h"
 
 #include <stdlib.h>

@@ -2,8 +2,8 @@
 /* Checks that each mailbox, list or contact that an attribute names as a recipient or sender
  * exists, and that a short name cannot mean two of them. */
 #include "conf/directory/conf_internal.h"
-#include "conf/directory/parties.h"
-#include "conf/directory/typed_address.h"
+#include "conf/directory/index/parties.h"
+#include "conf/directory/index/typed_address.h"
 
 /* A suggestion takes a search through all recipients, and a file may have any number of wrong
  * names. */

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Builds the editions of the AFTN address tables as part of a new snapshot of the directory, which
  * is also how their rows are checked, and checks the object of an AFTN gateway. */
-#include "conf/directory/aftn.h"
+#include "conf/directory/index/aftn.h"
 
 #include "base/ascii.h"
 #include "base/hash.h"

@@ -3,7 +3,7 @@
  * a new version (snapshot) of the configuration. Building it is also how these objects are checked,
  * so a change that makes them contradict each other is refused. This file also looks up gateways
  * and their maps. */
-#include "conf/directory/gateway.h"
+#include "conf/directory/index/gateway.h"
 
 #include "conf/directory/conf_internal.h"
 #include "conf/schema/values.h"

@@ -1,11 +1,11 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Finds the objects that side programs serve, and gives gateways their connectors (served.h). */
-#include "conf/directory/served.h"
+#include "conf/directory/index/served.h"
 
 #include "base/json.h"
 #include "base/limits.h"
 #include "conf/directory/conf_internal.h"
-#include "conf/directory/gateway.h"
+#include "conf/directory/index/gateway.h"
 #include "route/route.h"
 
 const struct side_program *conf_served_by(const struct conf_object *object)

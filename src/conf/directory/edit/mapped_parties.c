@@ -5,7 +5,7 @@
  * address may also stand where only an O/R address will do, as that of a recipient itself. */
 #include "base/limits.h"
 #include "conf/directory/conf_internal.h"
-#include "conf/directory/typed_address.h"
+#include "conf/directory/index/typed_address.h"
 #include "conf/schema/values.h"
 
 #include <string.h>

@@ -5,13 +5,13 @@
  *     renames   [{revision, to}]: each time that an object of this name was renamed
  *     former    the DN as it was spelt, while the last of these renames is the name's last use
  *     lasting   see directory_lasting_name() */
-#include "conf/directory/rename.h"
+#include "conf/directory/former_names.h"
 
 #include "base/error.h"
 #include "base/json.h"
 #include "conf/directory/conf_internal.h"
-#include "conf/directory/naming.h"
-#include "conf/directory/parties.h"
+#include "conf/directory/edit/naming.h"
+#include "conf/directory/index/parties.h"
 #include "conf/schema/values.h"
 
 #include <stdio.h>

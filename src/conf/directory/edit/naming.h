@@ -6,8 +6,8 @@
  * only read a snapshot, on any thread. */
 #pragma once
 
-#include "conf/directory/aftn.h"
 #include "conf/directory/directory.h"
+#include "conf/directory/index/aftn.h"
 
 enum { CONF_NAMING_SPACE_MAX = 1024 };
 

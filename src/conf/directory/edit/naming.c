@@ -1,12 +1,12 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Makes the DN and the O/R address of a new object from its name and its site (naming.h). */
-#include "conf/directory/naming.h"
+#include "conf/directory/edit/naming.h"
 
 #include "base/ascii.h"
 #include "base/limits.h"
 #include "base/words.h"
+#include "conf/directory/index/typed_address.h"
 #include "conf/directory/search.h"
-#include "conf/directory/typed_address.h"
 #include "conf/schema/values.h"
 #include "oraddr/attr.h"
 #include "oraddr/charset.h"

@@ -2,8 +2,8 @@
 /* Applies changes to a snapshot of the directory, which gives a new snapshot. */
 #include "base/error.h"
 #include "conf/directory/conf_internal.h"
-#include "conf/directory/rename.h"
-#include "conf/directory/typed_address.h"
+#include "conf/directory/former_names.h"
+#include "conf/directory/index/typed_address.h"
 
 #include <stdlib.h>
 

@@ -1,12 +1,12 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Prints the sheet that tells a partner how to reach us, and makes the attributes of a connector
  * from the sheet of a partner (partner_sheet.h). */
-#include "conf/directory/partner_sheet.h"
+#include "conf/directory/edit/partner_sheet.h"
 
 #include "base/json.h"
 #include "base/limits.h"
 #include "base/words.h"
-#include "conf/directory/naming.h"
+#include "conf/directory/edit/naming.h"
 #include "conf/schema/normal_form.h"
 #include "conf/schema/values.h"
 #include "oraddr/attr.h"
