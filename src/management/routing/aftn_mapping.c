@@ -4,7 +4,7 @@
 #include "amhs/address/rows.h"
 #include "api/spec/rights.h"
 #include "base/limits.h"
-#include "conf/directory/aftn.h"
+#include "conf/directory/index/aftn.h"
 #include "conf/schema/values.h"
 #include "management/common/handlers.h"
 #include "management/routing/routing.h"

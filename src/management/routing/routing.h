@@ -10,7 +10,7 @@
  * Read explain_route.c first. */
 #pragma once
 
-#include "conf/directory/typed_address.h"
+#include "conf/directory/index/typed_address.h"
 #include "management/common/task.h"
 
 /* Finds the O/R name that a parameter means, in the task's arena. Returns false if it has ended the
