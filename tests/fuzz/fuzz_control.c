@@ -222,6 +222,7 @@ static const struct call {
 #define ROUTE(...)
 #define CALL(method, path, right, body, answer, name, ...) {#name, API_ROUTE(name), control_##name},
 #include "api/spec/routes.inc"
+#include "conf/directory/edit/edit.h"
 };
 
 /* Those that api/server/call.c would let pass. */

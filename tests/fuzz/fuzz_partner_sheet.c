@@ -3,7 +3,7 @@
  * or a name of ours that the partner has chosen. */
 /* needs: dep_lib_conf */
 /* words: src/conf/directory/edit/partner_sheet.c */
-#include "conf/directory/new_object.h"
+#include "conf/directory/edit/edit.h"
 
 #include <stdlib.h>
 #include <string.h>

@@ -5,6 +5,7 @@
 /* words: src/conf/sheet/columns.c src/conf/sheet/rows.c src/conf/sheet/addresses.c */
 /* slow: 8 */
 #include "base/error.h"
+#include "conf/directory/edit/edit.h"
 #include "conf/sheet/sheet.h"
 
 #include <stdlib.h>

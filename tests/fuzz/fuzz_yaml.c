@@ -4,7 +4,7 @@
 /* needs: dep_lib_conf */
 /* words: src/conf/schema/schema.c src/conf/schema/values.c src/conf/document/document.c */
 #include "base/error.h"
-#include "conf/directory/directory.h"
+#include "conf/directory/edit/edit.h"
 #include "conf/node/node.h"
 
 #include <stdlib.h>

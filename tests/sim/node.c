@@ -2,6 +2,7 @@
 #include "node.h"
 
 #include "base/error.h"
+#include "conf/directory/edit/edit.h"
 #include "mta/active/cluster.h"
 #include "world.h"
 

@@ -2,6 +2,7 @@
 #include "operate.h"
 
 #include "base/error.h"
+#include "conf/directory/edit/edit.h"
 #include "management/queue/queue.h"
 #include "zone.h"
 

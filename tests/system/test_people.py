@@ -144,6 +144,29 @@ def test_a_leaver_is_taken_out_of_everything(mta):
     assert mta.ctl('remains', 'list') == []
 
 
+def test_a_sheet_removes_a_person_as_leave_does(mta, tmp_path):
+    sheet = tmp_path / 'people.csv'
+    sheet.write_text('mode,name\ndelete,bob\n')
+    assert mta.ctl('import', sheet, '--dry-run')['changes'] == mta.ctl('leave', 'bob', '--dry-run')['changes']
+
+    # What other rows say holds, and a restriction that all its senders leave does not open.
+    mta.ctl('set', 'cay', 'accept-from+=carol')
+    sheet.write_text('mode,name,deputy,e-mail\ndelete,bob\ndelete,carol\n,ann,cay,bob@example.com\n')
+    mta.ctl('import', sheet)
+    assert mta.ctl('show', 'ann')['deputy'] == 'cay'
+    assert mta.ctl('show', 'bob.smith')['or-address'] == HERE.user('ann')
+    assert mta.ctl('show', 'sales')['members'] == [DUPONT]
+    assert len(mta.ctl('show', 'cay')['accept-from']) == 1
+
+
+def test_delete_leaves_no_alias_behind(mta):
+    mta.ctl('add', 'alias', 'cay@example.com', 'cay')
+    answer = mta.ctl('delete', 'cay')
+    assert [(c['change'], c['class']) for c in answer['changes']] == [
+        ('removed', 'mailbox'), ('removed', 'alias')]
+    assert answer['warnings'] == []
+
+
 def test_forwarding_to_somebody_who_leaves_too(mta):
     mta.ctl('leave', 'bob', '--forward-to', 'ann')
     assert 'contact bob: its target' in str(mta.ctl('leave', 'ann', '--dry-run')['warnings'])

@@ -68,6 +68,8 @@ def test_the_configuration_takes_internet_addresses(mta):
     assert mta.ctl('apply', str(mta.seed))['changes'] == []
     mta.ctl('set', 'ann', 'deputy=carol@example.org', 'reject-from=[carol@example.org]')
     assert (attribute('ann', 'deputy'), attribute('ann', 'reject-from')) == (CAROL, [CAROL])
+    mta.ctl('set', 'ann', 'reject-from=[dan@example.org, bob, carol@example.org]')
+    assert attribute('ann', 'reject-from') == [CAROL.replace('carol', 'dan'), 'bob', CAROL]
     for owner, kept in ('carol@example.org', CAROL), ('desk@example.org', 'desk@example.org'):
         mta.ctl('set', 'Sales Team', f'owner={owner}', 'report-failures-to=owner')
         assert attribute('Sales Team', 'owner') == kept

@@ -4,10 +4,9 @@
 #include "api/server/admin_internal.h"
 #include "api/spec/body.h"
 #include "base/error.h"
+#include "conf/directory/edit/edit.h"
 #include "conf/directory/former_names.h"
 #include "conf/directory/history.h"
-#include "conf/directory/leaver.h"
-#include "conf/directory/new_object.h"
 #include "conf/sheet/sheet.h"
 #include "text/utf8.h"
 
@@ -328,11 +327,12 @@ static int rename_one(const struct directory *from, const char *dn, const json_t
         return X4_ECONFIG;
     }
     if (!json_is_true(flag))
-        return directory_rename(from, object, name, out, errors);
+        return directory_rename(from, (struct directory_renaming){object, name, NULL}, out, errors);
     addresses = directory_addresses_for_name(from, object, name, errors);
     if (!addresses)
         return errors->count ? X4_ECONFIG : X4_ENOMEM;
-    error = directory_rename_and_address(from, object, name, addresses, out, errors);
+    error =
+        directory_rename(from, (struct directory_renaming){object, name, addresses}, out, errors);
     json_decref(addresses);
     return error;
 }
@@ -341,9 +341,11 @@ static int rename_back(const struct directory *from, const char *dn, const json_
                        struct directory **out, struct conf_errors *errors)
 {
     (void)dn;
-    return directory_rename_and_address(from, x4_json_text_or(json, "object", ""),
-                                        x4_json_text_or(json, "name", ""),
-                                        json_object_get(json, "addresses"), out, errors);
+    return directory_rename(from,
+                            (struct directory_renaming){x4_json_text_or(json, "object", ""),
+                                                        x4_json_text_or(json, "name", ""),
+                                                        json_object_get(json, "addresses")},
+                            out, errors);
 }
 
 static json_t *addresses_in(const json_t *change, const char *side)

@@ -5,6 +5,7 @@
 
 #include "api/server/admin_internal.h"
 #include "base/error.h"
+#include "conf/directory/edit/edit.h"
 
 static int refuse(struct conf_errors *errors, const char *dn, const char *member, const char *why)
 {

@@ -6,6 +6,7 @@
  * like a real change, and never put in force. */
 #include "api/server/admin_internal.h"
 #include "base/error.h"
+#include "conf/directory/edit/edit.h"
 
 #include <stdlib.h>
 

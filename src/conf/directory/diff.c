@@ -17,25 +17,22 @@ struct comparison {
 static void note_removed(void *ctx, void *before, void *after)
 {
     struct comparison *c = ctx;
-    struct slot *slot = before;
+    struct entry *entry = before;
 
     if (after)
         return;
-    slot->entry->next = c->removed;
-    c->removed = slot->entry;
+    entry->next = c->removed;
+    c->removed = entry;
 }
 
 /* Over several revisions an object can have been changed, and changed back. */
 static void tell_others(void *ctx, void *before, void *after)
 {
     const struct comparison *c = ctx;
-    const struct slot *old = before, *slot = after;
+    const struct conf_object *old = before, *now = after;
 
-    if (!old)
-        c->each(c->ctx, DIRECTORY_ADDED, NULL, &slot->object);
-    else if (slot && (old->object.revision != slot->object.revision ||
-                      !json_equal(old->entry->json, slot->entry->json)))
-        c->each(c->ctx, DIRECTORY_CHANGED, &old->object, &slot->object);
+    if (!old || (now && (old->revision != now->revision || !json_equal(old->json, now->json))))
+        c->each(c->ctx, old ? DIRECTORY_CHANGED : DIRECTORY_ADDED, old, now);
 }
 
 void directory_diff(const struct directory *before, const struct directory *after, diff_fn *each,
@@ -49,7 +46,7 @@ void directory_diff(const struct directory *before, const struct directory *afte
 
         c.removed = entry->next;
         entry->next = NULL;
-        each(ctx, DIRECTORY_REMOVED, &entry->slot.object, NULL);
+        each(ctx, DIRECTORY_REMOVED, &entry->object, NULL);
     }
     sorted_compare(&before->objects, &after->objects, tell_others, &c);
 }
@@ -174,12 +171,7 @@ json_t *directory_json(const struct directory *directory, bool secrets)
 {
     json_t *objects = json_object();
 
-    for (struct sorted_at at = sorted_first(&directory->objects, ~0u);
-         sorted_get(&directory->objects, at); sorted_next(&directory->objects, &at, ~0u)) {
-        const struct slot *slot = sorted_get(&directory->objects, at);
-
-        json_object_set_new(objects, slot->object.dn,
-                            conf_object_json(&slot->object, secrets, false));
-    }
+    for (const struct conf_object *o = NULL; (o = directory_next(directory, CONF_CLASS_COUNT, o));)
+        json_object_set_new(objects, o->dn, conf_object_json(o, secrets, false));
     return json_pack("{s:o}", "objects", objects);
 }

@@ -2,10 +2,8 @@
 /* Snapshots of the directory: makes and frees them, and finds objects. */
 #include "conf/directory/directory.h"
 
-#include "base/error.h"
 #include "conf/directory/conf_internal.h"
-#include "conf/directory/index/served.h"
-#include "conf/schema/values.h"
+#include "route/route.h"
 
 #include <assert.h>
 #include <stdio.h>
@@ -13,161 +11,97 @@
 
 /* ---- entries --------------------------------------------------------------------------------- */
 
-struct entry *conf_entry_ref(struct entry *entry)
+void conf_entry_ref(void *entry)
 {
-    entry->refs++;
-    return entry;
+    if (entry)
+        ((struct entry *)entry)->refs++;
 }
 
-void conf_entry_unref(struct entry *entry)
+static void free_keys(struct key_list *list)
 {
+    if (!list)
+        return;
+    free_keys(list->next);
+    for (size_t i = 0; i < list->count; i++)
+        free(list->keys[i].text);
+    route_table_free(&list->spaces);
+    free(list);
+}
+
+void conf_entry_unref(void *item)
+{
+    struct entry *entry = item;
+
     if (!entry || --entry->refs > 0)
         return;
-    for (size_t i = 0; i < entry->key_count; i++)
-        free(entry->keys[i].text);
-    free(entry->keys);
-    conf_free_parties(entry);
+    free_keys(entry->addresses);
+    free_keys(entry->parties);
     free(entry->address);
     free(entry->target.text);
-    conf_entry_unref(entry->defaults);
-    free(entry->dn);
+    conf_entry_unref(conf_entry_of(entry->object.defaults));
     json_decref(entry->json);
     free(entry);
 }
 
-/* Makes the keys of addresses that must be unique; false: out of memory. */
-static bool make_keys(struct entry *entry)
+struct conf_spot conf_spot_of(const struct conf_object *object, const char *attribute,
+                              struct conf_errors *errors)
 {
-    const struct conf_class *class_ = entry->slot.object.class_;
-    const json_t *list = NULL;
+    const json_t *where = conf_entry_of(object)->where;
+    const json_t *at = attribute ? conf_where_key(where, attribute) : NULL;
 
-    for (size_t i = 0; i < class_->count; i++)
-        if (class_->attributes[i].flags & CONF_UNIQUE)
-            list = json_object_get(entry->json, class_->attributes[i].name);
-    if (json_array_size(list) == 0)
-        return true;
-    entry->keys = calloc(json_array_size(list), sizeof(*entry->keys));
-    if (!entry->keys)
-        return false;
-    for (size_t i = 0; i < json_array_size(list); i++) {
-        char *text = conf_oraddr_key(json_string_value(json_array_get(list, i)));
-
-        if (!text)
-            return false;
-        conf_address_key(text);
-        entry->keys[entry->key_count++] =
-            (struct address_key){.text = text, .slot = &entry->slot, .item = i};
-    }
-    return true;
+    return (struct conf_spot){errors, at ? at : where, object->dn, attribute};
 }
 
-struct entry *conf_entry_new(const char *dn, const struct conf_class *class_, json_t *json)
+void conf_refuse(struct conf_errors *errors, const struct conf_object *object,
+                 const char *attribute, const char *format, ...)
 {
-    struct entry *entry = calloc(1, sizeof(*entry));
+    const struct conf_spot spot = conf_spot_of(object, attribute, errors);
+    char text[CONF_ERROR_TEXT];
 
-    if (!entry) {
-        json_decref(json);
-        return NULL;
-    }
-    *entry = (struct entry){.refs = 1, .dn = strdup(dn), .json = json};
-    entry->slot = (struct slot){
-        .object = {.dn = entry->dn, .class_ = class_, .json = json},
-        .entry = entry,
-    };
-    if (!entry->dn || !json || !make_keys(entry) || !conf_index_parties(entry)) {
-        conf_entry_unref(entry);
-        return NULL;
-    }
-    return entry;
-}
-
-struct entry *conf_entry_copy(const struct entry *of)
-{
-    const struct conf_object *object = &of->slot.object;
-    struct entry *entry = conf_entry_new(of->dn, object->class_, json_incref(of->json));
-
-    if (entry) {
-        entry->slot.object.fallback = object->fallback;
-        entry->slot.object.revision = object->revision;
-    }
-    return entry;
+    FORMAT_ARGUMENTS(text, sizeof(text), format);
+    conf_error_add(&spot, "%s", text);
 }
 
 /* ---- snapshots ------------------------------------------------------------------------------- */
 
-static int compare_slots(const void *a, const void *b)
+static int compare_dn(const void *dn, const void *entry)
 {
-    return conf_dn_compare(((const struct slot *)a)->object.dn,
-                           ((const struct slot *)b)->object.dn);
+    return conf_dn_compare(dn, ((const struct entry *)entry)->dn);
 }
 
-static void take_slot(void *item)
+static int compare_entries(const void *a, const void *b)
 {
-    conf_entry_ref(((struct slot *)item)->entry);
+    return compare_dn(((const struct entry *)a)->dn, b);
 }
 
-static void drop_slot(void *item)
+static unsigned marks_of(const void *entry)
 {
-    conf_entry_unref(((struct slot *)item)->entry);
+    return ((const struct entry *)entry)->marks;
 }
 
-static unsigned marks_of(const void *item)
+struct directory *conf_directory_after(const struct directory *from)
 {
-    const struct slot *slot = item;
+    static const struct sorted_kind entries = {compare_entries, conf_entry_ref, conf_entry_unref,
+                                               marks_of};
+    struct directory *directory = malloc(sizeof(*directory));
 
-    return 1u << slot->object.class_->id | conf_party_marks(slot->entry) |
-           (conf_served_by(&slot->object) ? CONF_MARK_SERVED : 0);
-}
-
-static void take_address(void *item)
-{
-    conf_entry_ref(((struct address_key *)item)->slot->entry);
-}
-
-static void drop_address(void *item)
-{
-    conf_entry_unref(((struct address_key *)item)->slot->entry);
-}
-
-static const struct sorted_kind slots = {compare_slots, take_slot, drop_slot, marks_of};
-static const struct sorted_kind addresses = {conf_address_compare, take_address, drop_address,
-                                             NULL};
-
-/* fallback: the snapshot gets its own reference. */
-static struct directory *directory_new(json_t *fallback)
-{
-    struct directory *directory = calloc(1, sizeof(*directory));
-
-    if (!directory)
-        return NULL;
-    directory->refs = 1;
-    directory->objects.kind = &slots;
-    directory->addresses.kind = &addresses;
-    directory->memberships.kind = &conf_memberships;
-    directory->fallback = json_incref(fallback);
+    if (directory)
+        *directory = (struct directory){.refs = 1,
+                                        .revision = from->revision + 1,
+                                        .objects.kind = &entries,
+                                        .fallback = json_incref(from->fallback),
+                                        .names = json_incref(from->names)};
     return directory;
 }
 
 struct directory *directory_empty(void)
 {
-    json_t *fallback = json_object();
-    struct directory *directory;
+    const struct directory nothing = {.revision = -1, .fallback = json_object()};
+    struct directory *directory = conf_directory_after(&nothing);
 
     for (const struct conf_class *c = NULL; (c = conf_next_class(c)) != NULL;)
-        json_object_set_new(fallback, c->name, conf_class_defaults(c));
-    directory = directory_new(fallback);
-    json_decref(fallback);
-    return directory;
-}
-
-struct directory *conf_directory_after(const struct directory *from)
-{
-    struct directory *directory = directory_new(from->fallback);
-
-    if (directory) {
-        directory->revision = from->revision + 1;
-        directory->names = json_incref(from->names);
-    }
+        json_object_set_new(nothing.fallback, c->name, conf_class_defaults(c));
+    json_decref(nothing.fallback);
     return directory;
 }
 
@@ -184,15 +118,24 @@ void directory_unref(struct directory **directory)
     *directory = NULL;
     if (!d || --d->refs > 0)
         return;
-    conf_gateways_unref(d->gateways);
-    conf_aftn_unref(d->aftn);
-    sorted_free(&d->memberships);
-    sorted_free(&d->addresses);
+    for (int id = 0; id < INDEXES; id++) {
+        if (d->indexes[id] && --d->indexes[id]->refs == 0) {
+            d->indexes[id]->clear(d->indexes[id]);
+            free(d->indexes[id]);
+        }
+    }
     sorted_free(&d->objects);
     json_decref(d->fallback);
     json_decref(d->names);
-    json_decref(d->loading);
     free(d);
+}
+
+const struct sorted *conf_keys(const struct directory *directory, enum conf_index_id id)
+{
+    static const struct sorted none;
+
+    assert(id == INDEX_ADDRESSES || id == INDEX_REFERENCES);
+    return directory->indexes[id] ? &directory->indexes[id]->keys : &none;
 }
 
 size_t directory_size(const struct directory *directory)
@@ -205,83 +148,52 @@ int64_t directory_revision(const struct directory *directory)
     return directory->revision;
 }
 
-int conf_slot_compare(const void *dn, const void *slot)
-{
-    return conf_dn_compare(dn, ((const struct slot *)slot)->object.dn);
-}
-
-struct slot *conf_find_slot(const struct directory *directory, const char *dn, size_t len)
-{
-    char copy[CONF_DN_MAX + 1];
-    struct sorted_at at;
-
-    if (len > CONF_DN_MAX)
-        return NULL;
-    memcpy(copy, dn, len);
-    copy[len] = '\0';
-    return sorted_find(&directory->objects, copy, conf_slot_compare, &at)
-               ? sorted_get(&directory->objects, at)
-               : NULL;
-}
-
 const struct conf_object *directory_find(const struct directory *directory, const char *dn)
 {
-    const struct slot *slot = conf_find_slot(directory, dn, strlen(dn));
-
-    return slot ? &slot->object : NULL;
+    return sorted_lookup(&directory->objects, dn, compare_dn);
 }
 
 const struct conf_object *directory_find_as_written(const struct directory *directory,
                                                     const char *text)
 {
-    const struct conf_object *object;
-    struct conf_errors errors;
-    char *dn;
+    char *dn = conf_dn_normal(NULL, NULL, text);
+    const struct conf_object *object = dn ? directory_find(directory, dn) : NULL;
 
-    conf_errors_init(&errors, NULL);
-    dn = conf_dn_normal(&(struct conf_spot){.errors = &errors}, NULL, text);
-    object = dn ? directory_find(directory, dn) : NULL;
     free(dn);
-    conf_errors_free(&errors);
     return object;
 }
 
 /* Remembers the last result, so that a loop over all objects needs no search. */
-const struct conf_object *directory_next(const struct directory *directory, enum conf_class_id id,
-                                         const struct conf_object *after)
+const struct conf_object *directory_next_of(const struct directory *directory, unsigned classes,
+                                            const struct conf_object *after)
 {
     const struct sorted *objects = &directory->objects;
     /* Where this thread has found its last result. It is a guess, which saves a search. */
     static _Thread_local struct sorted_at last;
-    struct sorted_at *at = &last;
-    const unsigned marks = id == CONF_CLASS_COUNT ? ~0u : 1u << id;
-    const struct slot *slot = after ? sorted_get(objects, *at) : NULL;
-    bool found = after && ((slot && &slot->object == after) ||
-                           sorted_find(objects, after->dn, conf_slot_compare, at));
+    const bool found = after && (sorted_get(objects, last) == after ||
+                                 sorted_find(objects, after->dn, compare_dn, &last));
 
     assert(found || !after);
-    if (found)
-        sorted_next(objects, at, marks);
-    else
-        *at = sorted_first(objects, marks);
-    slot = sorted_get(objects, *at);
-    if (!slot)
-        *at = (struct sorted_at){.page = 0};
-    return slot ? &slot->object : NULL;
+    last = found ? (struct sorted_at){last.page, last.index + 1} : (struct sorted_at){.page = 0};
+    return sorted_skip(objects, &last, classes);
+}
+
+const struct conf_object *directory_next(const struct directory *directory, enum conf_class_id id,
+                                         const struct conf_object *after)
+{
+    return directory_next_of(directory, id == CONF_CLASS_COUNT ? ~0u : 1u << id, after);
 }
 
 const struct conf_object *directory_seek(const struct directory *directory, const char *dn,
                                          bool beyond)
 {
     char key[CONF_DN_MAX + 2];
-    const struct slot *slot;
     struct sorted_at at;
 
     /* A control character sorts after '/', and before all that a name may contain. */
     snprintf(key, sizeof(key), "%.*s%s", CONF_DN_MAX, dn, beyond ? "\1" : "");
-    sorted_find(&directory->objects, key, conf_slot_compare, &at);
-    slot = sorted_get(&directory->objects, at);
-    return slot ? &slot->object : NULL;
+    sorted_find(&directory->objects, key, compare_dn, &at);
+    return sorted_get(&directory->objects, at);
 }
 
 const struct conf_object *directory_next_within(const struct directory *directory,
@@ -321,11 +233,10 @@ const struct conf_object *directory_above(const struct directory *directory,
     assert(len <= CONF_DN_MAX);
     memcpy(dn, object->dn, len + 1);
     while ((len = conf_dn_parent_len(dn)) > 0) {
-        const struct slot *slot = conf_find_slot(directory, dn, len);
-
-        if (slot && slot->object.class_->id == id)
-            return &slot->object;
         dn[len] = '\0';
+        object = directory_find(directory, dn);
+        if (object && object->class_->id == id)
+            return object;
     }
     return NULL;
 }

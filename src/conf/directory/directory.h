@@ -7,7 +7,8 @@
  * A snapshot may be read, referenced and freed on any thread.
  * Changes are made one after the other, on any thread.
  *
- * Read apply.c first, which reads a document, and then builder.c, which makes the snapshot.
+ * This folder holds, finds and compares objects. On it stand index/, which finds them by other
+ * things than their DNs, check/ with the rules between them, and edit/, which makes snapshots.
  *
  * DNs are written /o=Acme/ou=London/cn=Configuration/cn=Connections/cn=to Paris, compared without
  * regard to case (ASCII). The form in files and in the API:
@@ -45,8 +46,11 @@ const struct conf_object *directory_find_as_written(const struct directory *dire
 /* The objects of a class in the order of their DNs: start with NULL. CONF_CLASS_COUNT: of any. */
 const struct conf_object *directory_next(const struct directory *directory, enum conf_class_id id,
                                          const struct conf_object *after);
-/* The same within a site or another object, for a class that has one container there. Unlike
- * directory_next(), it keeps no position in the snapshot, so any thread may use it. */
+/* The same for several classes, given as bits 1 << id. */
+const struct conf_object *directory_next_of(const struct directory *directory, unsigned classes,
+                                            const struct conf_object *after);
+enum { CONF_RECIPIENT_CLASSES = 1u << CONF_MAILBOX | 1u << CONF_LIST | 1u << CONF_CONTACT };
+/* The same within a site or another object, for a class that has one container there. */
 const struct conf_object *directory_next_within(const struct directory *directory,
                                                 const struct conf_object *parent,
                                                 enum conf_class_id id,
@@ -61,55 +65,6 @@ const struct conf_object *directory_follow(const struct directory *directory,
 /* The nearest object above, of the class; NULL when there is none (connector -> site). */
 const struct conf_object *directory_above(const struct directory *directory,
                                           const struct conf_object *object, enum conf_class_id id);
-
-/* The object that has an O/R address, by the text of or_address_key(); NULL: none. */
-const struct conf_object *directory_find_address(const struct directory *directory,
-                                                 const char *key);
-/* The part of such a key that has the domain, organization and units, together called the unit. */
-struct slice directory_unit_of(const char *key);
-/* An object that has an address with the same unit; NULL: none. */
-const struct conf_object *directory_find_unit(const struct directory *directory, const char *key);
-/* An object with an address that agrees with this one down to a level, and is free below it. */
-enum directory_level {
-    DIRECTORY_LEVEL_NONE,
-    DIRECTORY_LEVEL_COUNTRY,
-    DIRECTORY_LEVEL_ADMD,
-    DIRECTORY_LEVEL_PRMD,
-    DIRECTORY_LEVEL_ORGANIZATION,
-    DIRECTORY_LEVEL_OU1,
-    DIRECTORY_LEVEL_OU4 = DIRECTORY_LEVEL_OU1 + 3,
-};
-const struct conf_object *directory_find_within(const struct directory *directory, const char *key,
-                                                enum directory_level level);
-
-/* How a document changes a directory. */
-enum directory_mode {
-    DIRECTORY_MERGE,   /* objects named are replaced, others stay */
-    DIRECTORY_REPLACE, /* objects not named are removed */
-};
-/* A new snapshot with the document's objects (form above; an object null is removed). Secrets
- * given as "***" keep their value. X4_OK, X4_ECONFIG (errors tells, nothing changed), X4_ENOMEM. */
-int directory_apply(const struct directory *from, const struct conf_document *document,
-                    enum directory_mode mode, struct directory **out, struct conf_errors *errors);
-/* A new snapshot with one object put, patched or deleted. In a patch, null removes an attribute.
- * A member such as "members+" adds values to a list, and "members-" removes some. */
-int directory_put(const struct directory *from, const char *dn, const json_t *object,
-                  struct directory **out, struct conf_errors *errors);
-int directory_patch(const struct directory *from, const char *dn, const json_t *changes,
-                    struct directory **out, struct conf_errors *errors);
-int directory_delete(const struct directory *from, const char *dn, struct directory **out,
-                     struct conf_errors *errors);
-
-/* Building from the store's entries: json is the object without "class", and with "revision"
- * unless that is 1; stolen. Then check. */
-int directory_load(struct directory *directory, const char *dn, const char *class_name,
-                   json_t *json);
-void directory_load_revision(struct directory *directory, int64_t revision);
-int directory_finish(struct directory *directory, struct conf_errors *errors);
-/* Instead of that: a snapshot of what was loaded that shares unchanged objects with an older one.
- */
-int directory_finish_after(struct directory *loaded, const struct directory *before,
-                           struct directory **out, struct conf_errors *errors);
 
 enum directory_change { DIRECTORY_ADDED, DIRECTORY_CHANGED, DIRECTORY_REMOVED };
 /* A change of an mta-defaults object shows as its own change only, not in the connectors that

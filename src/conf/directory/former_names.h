@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Renames an object, and remembers what has become of former names.
+/* Remembers what has become of the names that objects had before they were renamed.
  *
  * In a snapshot, a rename removes the object, adds it under the new name, and rewrites whatever
  * refers to it. But the store keeps mail, queue items and archive entries under DNs, and some of
@@ -9,21 +9,6 @@
 #pragma once
 
 #include "conf/directory/directory.h"
-
-/* A new snapshot in which the object has this name as the last value of its DN. X4_OK, X4_ECONFIG
- * (errors tells), X4_ENOMEM. */
-int directory_rename(const struct directory *from, const char *dn, const char *name,
-                     struct directory **out, struct conf_errors *errors);
-
-/* The same, and the object gets these addresses, unless that is NULL. With addresses, the name may
- * be the one that it has. */
-int directory_rename_and_address(const struct directory *from, const char *dn, const char *name,
-                                 json_t *addresses, struct directory **out,
-                                 struct conf_errors *errors);
-/* The addresses that follow from a new name for a mailbox or list, and then those that it has. NULL
- * after an error was added, or without memory. */
-json_t *directory_addresses_for_name(const struct directory *from, const char *dn, const char *name,
-                                     struct conf_errors *errors);
 
 /* The DN that this revision has given to the object of that name; NULL if it did not rename it. */
 const char *directory_renamed_in(const struct directory *directory, const char *dn,
@@ -50,5 +35,3 @@ const char *directory_lasting_name(const struct directory *directory, const char
 
 /* The record of a name, or NULL. Snapshots share it as long as it does not change. */
 json_t *directory_name_record(const struct directory *directory, const char *dn);
-/* Takes over the records that the store had, as {DN in lower case: record}. */
-void directory_load_names(struct directory *directory, json_t *records);

@@ -8,7 +8,6 @@
 
 #include <assert.h>
 #include <stdlib.h>
-#include <string.h>
 
 enum { PAGE_FILLED = SORTED_PAGE * 3 / 4 }; /* leaves room for later additions */
 
@@ -17,9 +16,8 @@ enum { PAGE_FILLED = SORTED_PAGE * 3 / 4 }; /* leaves room for later additions *
 /* A set that is being made. */
 struct set_builder {
     struct sorted *out;
-    size_t capacity;
     void **merged; /* items for the next new pages */
-    size_t merged_count, merged_capacity;
+    size_t merged_count;
     int error;
 };
 
@@ -35,22 +33,9 @@ static void drop_page(const struct sorted_kind *kind, struct sorted_page *page)
 /* Takes over the caller's reference to page. */
 static void add_page(struct set_builder *m, struct sorted_page *page)
 {
-    struct sorted *out = m->out;
-
-    if (out->page_count == m->capacity) {
-        size_t capacity = m->capacity * 2 + 1;
-        struct sorted_page **more = realloc(out->page, capacity * sizeof(struct sorted_page *));
-
-        if (!more) {
-            m->error = X4_ENOMEM;
-            drop_page(out->kind, page);
-            return;
-        }
-        out->page = more;
-        m->capacity = capacity;
-    }
-    out->page[out->page_count++] = page;
-    out->count += page->count;
+    assert(page->count > 0);
+    m->out->page[m->out->page_count++] = page;
+    m->out->count += page->count;
 }
 
 static void make_page(struct set_builder *m, void **items, size_t count)
@@ -89,22 +74,6 @@ static void end_merging(struct set_builder *m)
     m->merged_count = 0;
 }
 
-static void merge_item(struct set_builder *m, void *item)
-{
-    if (m->merged_count == m->merged_capacity) {
-        size_t capacity = m->merged_capacity * 2 + SORTED_PAGE;
-        void **more = realloc(m->merged, capacity * sizeof(void *));
-
-        if (!more) {
-            m->error = X4_ENOMEM;
-            return;
-        }
-        m->merged = more;
-        m->merged_capacity = capacity;
-    }
-    m->merged[m->merged_count++] = item;
-}
-
 /* Merges the items of a page (NULL: none) with the changes that belong there. */
 static void merge_page(struct set_builder *m, const struct sorted_page *page,
                        const struct sorted_change *changes, size_t count)
@@ -116,14 +85,14 @@ static void merge_page(struct set_builder *m, const struct sorted_page *page,
 
         while (page && i < page->count &&
                (order = m->out->kind->compare(page->item[i], changes[c].item)) < 0)
-            merge_item(m, page->item[i++]);
+            m->merged[m->merged_count++] = page->item[i++];
         if (page && i < page->count && order == 0)
             i++;
         if (!changes[c].gone)
-            merge_item(m, changes[c].item);
+            m->merged[m->merged_count++] = changes[c].item;
     }
     while (page && i < page->count)
-        merge_item(m, page->item[i++]);
+        m->merged[m->merged_count++] = page->item[i++];
     end_merging(m);
 }
 
@@ -151,18 +120,15 @@ static void share(struct set_builder *m, const struct sorted *from, size_t first
     }
 }
 
-int sorted_change(const struct sorted *from, const struct sorted_change *changes, size_t count,
-                  struct sorted *out)
+static void merge(struct set_builder *m, const struct sorted *from,
+                  const struct sorted_change *changes, size_t count)
 {
-    struct set_builder m = {.out = out};
     size_t page = 0, done = 0;
 
-    assert(out != from);
     for (size_t i = 1; i < count; i++)
         assert(from->kind->compare(changes[i - 1].item, changes[i].item) < 0);
-    *out = (struct sorted){.kind = from->kind};
     if (from->page_count == 0)
-        merge_page(&m, NULL, changes, count);
+        merge_page(m, NULL, changes, count);
     while (from->page_count > 0 && done < count) {
         size_t at = page_of(from, page, changes[done].item);
         const void *next = at + 1 < from->page_count ? from->page[at + 1]->item[0] : NULL;
@@ -170,12 +136,32 @@ int sorted_change(const struct sorted *from, const struct sorted_change *changes
 
         while (end < count && (!next || from->kind->compare(changes[end].item, next) < 0))
             end++;
-        share(&m, from, page, at);
-        merge_page(&m, from->page[at], changes + done, end - done);
+        share(m, from, page, at);
+        merge_page(m, from->page[at], changes + done, end - done);
         page = at + 1;
         done = end;
     }
-    share(&m, from, page, from->page_count);
+    share(m, from, page, from->page_count);
+}
+
+void sorted_note(struct buf *changes, void *item, bool gone)
+{
+    buf_append(changes, &(struct sorted_change){item, gone}, sizeof(struct sorted_change));
+}
+
+int sorted_change(const struct sorted *from, struct buf *changes, struct sorted *out)
+{
+    const size_t count = changes->len / sizeof(struct sorted_change);
+    struct set_builder m = {out, calloc(SORTED_PAGE + count, sizeof(void *))};
+
+    assert(out != from);
+    /* Each change adds at most one page. */
+    *out = (struct sorted){from->kind, calloc(from->page_count + count + 1, sizeof(void *))};
+    if (changes->error || !m.merged || !out->page)
+        m.error = X4_ENOMEM;
+    else
+        merge(&m, from, (const void *)changes->p, count);
+    buf_free(changes);
     free(m.merged);
     if (m.error)
         sorted_free(out);
@@ -234,47 +220,32 @@ void *sorted_get(const struct sorted *set, struct sorted_at at)
                : NULL;
 }
 
-static bool has_mark(const struct sorted *set, struct sorted_at at, unsigned marks)
+void *sorted_lookup(const struct sorted *set, const void *key,
+                    int (*compare)(const void *key, const void *item))
 {
-    return !set->kind->mark || (set->kind->mark(sorted_get(set, at)) & marks);
+    struct sorted_at at;
+
+    return sorted_find(set, key, compare, &at) ? sorted_get(set, at) : NULL;
 }
 
-/* Advances to the next item that has one of the marks, unless the present item has one. Pages
- * without such an item are skipped whole. */
-static void skip(const struct sorted *set, struct sorted_at *at, unsigned marks)
+/* Pages without such an item are skipped whole. */
+void *sorted_skip(const struct sorted *set, struct sorted_at *at, unsigned marks)
 {
-    while (at->page < set->page_count) {
+    for (; at->page < set->page_count; *at = (struct sorted_at){.page = at->page + 1}) {
         const struct sorted_page *page = set->page[at->page];
 
-        if (at->index < page->count && (!set->kind->mark || (page->marks & marks))) {
-            if (has_mark(set, *at, marks))
-                return;
-            at->index++;
-        } else {
-            at->page++;
-            at->index = 0;
-        }
+        for (; (page->marks & marks) && at->index < page->count; at->index++)
+            if (set->kind->mark(page->item[at->index]) & marks)
+                return page->item[at->index];
     }
+    return NULL;
 }
 
 void sorted_step(const struct sorted *set, struct sorted_at *at)
 {
+    assert(sorted_get(set, *at));
     if (++at->index == set->page[at->page]->count)
         *at = (struct sorted_at){.page = at->page + 1};
-}
-
-void sorted_next(const struct sorted *set, struct sorted_at *at, unsigned marks)
-{
-    at->index++;
-    skip(set, at, marks);
-}
-
-struct sorted_at sorted_first(const struct sorted *set, unsigned marks)
-{
-    struct sorted_at at = {.page = 0};
-
-    skip(set, &at, marks);
-    return at;
 }
 
 /* ---- comparing ------------------------------------------------------------------------------- */

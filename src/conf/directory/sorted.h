@@ -5,9 +5,9 @@
  * only those with certain marks. */
 #pragma once
 
+#include "base/buf.h"
+
 #include <stdatomic.h>
-#include <stdbool.h>
-#include <stddef.h>
 
 enum { SORTED_PAGE = 128 };
 
@@ -42,24 +42,26 @@ struct sorted_at {
     size_t index;
 };
 
-/* Applies the changes to a copy of `from`, which becomes *out. The changes must be sorted, with at
- * most one for each item. X4_OK, X4_ENOMEM. */
-int sorted_change(const struct sorted *from, const struct sorted_change *changes, size_t count,
-                  struct sorted *out);
+/* Appends a struct sorted_change to a buffer of them. */
+void sorted_note(struct buf *changes, void *item, bool gone);
+/* Applies the changes to a copy of `from`, which becomes *out, and frees the buffer. They must be
+ * sorted, with at most one for each item. X4_OK, X4_ENOMEM. */
+int sorted_change(const struct sorted *from, struct buf *changes, struct sorted *out);
 void sorted_free(struct sorted *set);
 
 /* Finds the first item that is not before the key. compare: like that of the kind, with the key
  * first. True: the item is equal. */
 bool sorted_find(const struct sorted *set, const void *key,
                  int (*compare)(const void *key, const void *item), struct sorted_at *at);
+/* The item that is equal to the key, or NULL. */
+void *sorted_lookup(const struct sorted *set, const void *key,
+                    int (*compare)(const void *key, const void *item));
 /* The item at a position, NULL at the end. */
 void *sorted_get(const struct sorted *set, struct sorted_at at);
 /* Goes from an item to the next. */
 void sorted_step(const struct sorted *set, struct sorted_at *at);
-/* Goes to the next item that has one of the marks. */
-void sorted_next(const struct sorted *set, struct sorted_at *at, unsigned marks);
-/* The first item that has one of the marks. */
-struct sorted_at sorted_first(const struct sorted *set, unsigned marks);
+/* Goes to the next item that has one of the marks, unless the present one has, and returns it. */
+void *sorted_skip(const struct sorted *set, struct sorted_at *at, unsigned marks);
 /* Calls each(), in order, for every item that is in only one of the sets, with NULL for the other,
  * and for every pair of equal items that are not the same object. */
 void sorted_compare(const struct sorted *before, const struct sorted *after,

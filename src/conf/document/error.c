@@ -4,7 +4,6 @@
 #include "text/control.h"
 #include "text/utf8.h"
 
-#include <stdarg.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -86,43 +85,30 @@ static char *printable(const char *text)
     return copy;
 }
 
-__attribute__((format(printf, 4, 0))) static void add(struct conf_errors *errors,
-                                                      struct conf_error at,
-                                                      const struct conf_spot *spot,
-                                                      const char *format, va_list args)
+static void add(const struct conf_spot *spot, int line, int column, const char *text)
 {
-    char text[CONF_ERROR_TEXT];
+    const size_t n = spot->errors->count++;
 
-    if (errors->count++ >= CONF_ERRORS)
-        return;
-    vsnprintf(text, sizeof(text), format, args);
-    at.where = printable(spot ? spot->dn : NULL);
-    at.attribute = printable(spot ? spot->attribute : NULL);
-    at.message = printable(text);
-    errors->item[errors->count - 1] = at;
+    if (n < CONF_ERRORS)
+        spot->errors->item[n] = (struct conf_error){line, column, printable(spot->dn),
+                                                    printable(spot->attribute), printable(text)};
 }
 
 void conf_error_add(const struct conf_spot *spot, const char *format, ...)
 {
-    struct conf_error at = {
-        .line = conf_where_line(spot->where),
-        .column = conf_where_column(spot->where),
-    };
-    va_list args;
+    char text[CONF_ERROR_TEXT];
 
-    va_start(args, format);
-    add(spot->errors, at, spot, format, args);
-    va_end(args);
+    FORMAT_ARGUMENTS(text, sizeof(text), format);
+    if (spot)
+        add(spot, conf_where_line(spot->where), conf_where_column(spot->where), text);
 }
 
 void conf_error_at(struct conf_errors *errors, int line, int column, const char *format, ...)
 {
-    struct conf_error at = {.line = line, .column = column};
-    va_list args;
+    char text[CONF_ERROR_TEXT];
 
-    va_start(args, format);
-    add(errors, at, NULL, format, args);
-    va_end(args);
+    FORMAT_ARGUMENTS(text, sizeof(text), format);
+    add(&(struct conf_spot){errors}, line, column, text);
 }
 
 void conf_error_append(struct conf_errors *errors, size_t n, const char *format, ...)

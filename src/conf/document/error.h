@@ -45,6 +45,7 @@ struct conf_spot {
     const char *attribute;
 };
 
+/* The spot is NULL if nobody is to be told. */
 void conf_error_add(const struct conf_spot *spot, const char *format, ...)
     __attribute__((format(printf, 2, 3)));
 void conf_error_at(struct conf_errors *errors, int line, int column, const char *format, ...)

@@ -15,6 +15,23 @@ static json_t *known_secret(const struct conf_spot *spot, const struct conf_attr
     return json_incref(value);
 }
 
+void conf_refuse_class(const struct conf_spot *spot, const char *name)
+{
+    const char *near = conf_suggest_class(name);
+
+    conf_error_add(spot, "'%.64s' is not a class%s%s%s", name, near ? "; did you mean " : "",
+                   near ? near : "", near ? "?" : "");
+}
+
+void conf_refuse_attribute(const struct conf_spot *spot, const struct conf_class *class_,
+                           const char *name)
+{
+    const char *near = conf_suggest_attribute(class_, name);
+
+    conf_error_add(spot, "no such attribute of class %s%s%s%s", class_->name,
+                   near ? "; did you mean " : "", near ? near : "", near ? "?" : "");
+}
+
 static void check_names(const struct conf_spot *spot, const struct conf_class *class_,
                         const json_t *object)
 {
@@ -23,16 +40,10 @@ static void check_names(const struct conf_spot *spot, const struct conf_class *c
 
     json_object_foreach((json_t *)(uintptr_t)object, key, value)
     {
-        struct conf_spot at = *spot;
-        const char *near;
+        const struct conf_spot at = {spot->errors, conf_where_key(spot->where, key), spot->dn, key};
 
-        if (strcmp(key, "class") == 0 || conf_attribute_find(class_, key))
-            continue;
-        at.where = conf_where_key(spot->where, key);
-        at.attribute = key;
-        near = conf_suggest_attribute(class_, key);
-        conf_error_add(&at, "no such attribute of class %s%s%s%s", class_->name,
-                       near ? "; did you mean " : "", near ? near : "", near ? "?" : "");
+        if (strcmp(key, "class") != 0 && !conf_attribute_find(class_, key))
+            conf_refuse_attribute(&at, class_, key);
     }
 }
 

@@ -24,3 +24,8 @@ json_t *conf_normal_party(const struct conf_spot *spot, enum conf_type type, con
                           const char *base);
 /* Is such an item the name or DN of a mailbox or list, and not an O/R address or address space? */
 bool conf_party_is_name(const char *item);
+
+/* These add the error for a name that the schema does not have, with a suggestion. */
+void conf_refuse_class(const struct conf_spot *spot, const char *name);
+void conf_refuse_attribute(const struct conf_spot *spot, const struct conf_class *class_,
+                           const char *name);

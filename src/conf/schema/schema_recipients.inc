@@ -77,7 +77,7 @@ static const struct conf_attribute list_attributes[] = {
     NOTE,
 };
 
-/* The target is checked later, when conf/directory/edit/contacts.c finds its O/R address. */
+/* The target is checked later, when conf/directory/edit/builder.c finds its O/R address. */
 static const struct conf_attribute contact_attributes[] = {
     A("display-name", TEXT, 0, 256, NULL, "", LIVE, 0, "Display name"),
     A("target", TEXT, 1, 1024, NULL, "", LIVE, CONF_REQUIRED,

@@ -4,6 +4,7 @@
 
 #include "base/error.h"
 #include "conf/directory/index/gateway.h"
+#include "conf/directory/index/parties.h"
 #include "conf/schema/values.h"
 
 #include <stdlib.h>

@@ -146,26 +146,23 @@ static const char *party_text(struct export *e, const struct conf_object *party,
  */
 static const char *address_text(struct export *e, const char *address)
 {
-    struct conf_typed internet = {NULL, ADDRESS_HEADING};
+    struct conf_typed internet = {NULL, ADDRESS_HEADING, .is_address = true};
+    const char *type = e->is_plain ? "" : "SMTP:";
     struct conf_meant meant;
-    struct arena scratch;
+    json_t *mapped = NULL;
     bool is_same;
 
     buf_reset(&e->value);
-    if (!strchr(address, '@') || !or_text_internet(slice_str(address), &e->value))
-        return typed(e, "X400", address);
-    arena_init(&scratch, SCRATCH_MAX);
-    internet.text = arena_str(&scratch, buf_view(&e->value));
-    is_same =
-        internet.text && !strpbrk(internet.text, "=/:") &&
-        !conf_find_in_site(e->directory, e->site->dn, internet.text, NULL) &&
-        conf_map_internet_address(e->directory, internet, &scratch, &meant, &e->value) == X4_OK &&
-        strcmp(meant.address, address) == 0;
-    buf_reset(&e->value);
-    if (is_same)
-        buf_printf(&e->value, "%s%s", e->is_plain ? "" : "SMTP:", internet.text);
-    arena_free(&scratch);
-    return is_same && buf_cstr(&e->value) ? buf_cstr(&e->value) : typed(e, "X400", address);
+    buf_text(&e->value, type);
+    if (strchr(address, '@') && or_text_internet(slice_str(address), &e->value) &&
+        buf_cstr(&e->value))
+        internet.text = buf_cstr(&e->value) + strlen(type);
+    if (internet.text && !strpbrk(internet.text, "=/:") &&
+        !conf_find_in_site(e->directory, e->site->dn, internet.text, NULL))
+        mapped = conf_meant_value(e->directory, internet, NULL, &meant);
+    is_same = mapped && strcmp(meant.address, address) == 0;
+    json_decref(mapped);
+    return is_same ? buf_cstr(&e->value) : typed(e, "X400", address);
 }
 
 static void put_parties(struct export *e, const struct conf_object *o,

@@ -327,13 +327,11 @@ static void make_objects(struct import *im)
 
 static int apply_objects(struct import *im, struct sheet_import *import)
 {
-    struct conf_document document = {.root = json_pack("{s:O}", "objects", im->objects)};
-    int error = X4_ENOMEM;
+    int error;
 
     import->report = report_of(im);
-    if (document.root && import->report && !im->failed)
-        error = directory_apply(im->from, &document, DIRECTORY_MERGE, &import->after, im->errors);
-    conf_document_free(&document);
+    error = conf_draft_apply(im->from, import->report && !im->failed ? im->objects : NULL,
+                             &import->after, im->errors);
     trace_errors(im);
     return error;
 }

@@ -4,6 +4,7 @@
 #pragma once
 
 #include "base/arena.h"
+#include "conf/directory/edit/edit.h"
 #include "conf/directory/edit/naming.h"
 #include "conf/sheet/aliases.h"
 #include "conf/sheet/columns.h"
@@ -64,7 +65,7 @@ void import_drop_aliases(struct import *im, const struct row *row);
 void import_sift_contacts(struct import *im);
 void import_put_aliases(struct import *im, const struct row *row);
 /* parties.c: sets the attributes that name other recipients; then follows the column "member of",
- * and takes those who are deleted out of their lists. */
+ * and takes those who are deleted out of all that names them. */
 void import_parties(struct import *im, struct row *row);
 void import_memberships(struct import *im);
 

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Sets the attributes in which a row names other recipients: members, deputy, owner and
  * restrictions. A name may be that of a row further down. This file also follows the column "member
- * of", and takes deleted recipients out of their lists. */
+ * of", and takes deleted recipients out of all that names them. */
 #include "conf/directory/index/typed_address.h"
 #include "conf/sheet/import.h"
 
@@ -267,27 +267,16 @@ void import_parties(struct import *im, struct row *row)
 
 /* ---- "member of", and leavers ---------------------------------------------------------------- */
 
-/* The attributes that a list is going to have, which may be changed. */
-static json_t *list_to_change(struct import *im, const struct conf_object *list)
-{
-    if (!json_object_get(im->objects, list->dn))
-        import_set(im, im->objects, list->dn, json_copy((json_t *)(uintptr_t)list->json));
-    return json_object_get(im->objects, list->dn);
-}
-
 static bool leaves_all_lists(const struct import *im, const struct row *row)
 {
-    return row && (row->action == ROW_DELETE ||
-                   (row->action == ROW_PUT && cell_empties(row_text(im, row, SHEET_MEMBER_OF))));
+    return row && row->action == ROW_PUT && cell_empties(row_text(im, row, SHEET_MEMBER_OF));
 }
 
 /* A member may be written as an address of the recipient. */
 static const struct row *row_of_member(const struct import *im, const char *member)
 {
-    char *key = conf_party_is_name(member) ? NULL : conf_oraddr_key(member);
-    const struct conf_object *object = key ? directory_find_address(im->from, key) : NULL;
+    const struct conf_object *object = conf_party_recipient(im->from, im->naming.site, member);
 
-    free(key);
     return import_find_row(im, im->by_name, short_name(im, object ? object->dn : member));
 }
 
@@ -304,7 +293,7 @@ static void remove_leavers(struct import *im, const struct conf_object *list)
             import_append(im, staying, json_incref(member));
     }
     if (json_array_size(staying) < json_array_size(members))
-        import_set(im, list_to_change(im, list), "members", json_incref(staying));
+        import_set(im, conf_draft_of(im->objects, list), "members", json_incref(staying));
     json_decref(staying);
 }
 
@@ -336,7 +325,7 @@ static void join(struct import *im, const struct row *row, const char *item, jso
 static void add_members(struct import *im, const char *dn, const json_t *names)
 {
     const struct conf_object *old = directory_find(im->from, dn);
-    json_t *list = old ? list_to_change(im, old) : json_object_get(im->objects, dn);
+    json_t *list = old ? conf_draft_of(im->objects, old) : json_object_get(im->objects, dn);
     json_t *had = json_object_get(list, "members"), *name;
     json_t *members = had ? json_copy(had) : json_array(), *set = set_of(im, had);
     size_t i;
@@ -365,7 +354,7 @@ static void add_members(struct import *im, const char *dn, const json_t *names)
 void import_memberships(struct import *im)
 {
     const struct conf_object *list = NULL;
-    json_t *joining = json_object(), *names;
+    json_t *joining = json_object(), *deleted = json_object(), *names;
     bool has_leavers = false;
     const char *dn;
 
@@ -375,6 +364,8 @@ void import_memberships(struct import *im)
         struct sheet_values values =
             sheet_values_of(cell_empties(cell) ? NULL : cell, !im->header.is_exchange);
 
+        if (row->action == ROW_DELETE)
+            import_set(im, deleted, row->dn, json_null());
         has_leavers |= leaves_all_lists(im, row);
         for (const char *item; (item = import_next_value(im, &values)) != NULL;)
             join(im, row, item, joining);
@@ -383,5 +374,8 @@ void import_memberships(struct import *im)
            (list = directory_next_within(im->from, im->naming.site, CONF_LIST, list)))
         remove_leavers(im, list);
     json_object_foreach(joining, dn, names) add_members(im, dn, names);
+    if (json_object_size(deleted))
+        im->failed |= !conf_draft_leavers(im->from, im->objects, deleted, true);
+    json_decref(deleted);
     json_decref(joining);
 }

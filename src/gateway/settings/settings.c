@@ -5,6 +5,7 @@
 #include "gateway/settings/settings.h"
 
 #include "base/json.h"
+#include "conf/directory/edit/edit.h"
 #include "conf/document/document.h"
 #include "gateway/settings/api.h"
 #include "p1/p1_bind.h"

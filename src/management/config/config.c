@@ -67,13 +67,11 @@ int control_put_entry(struct store_txn *txn, const struct directory *d, const st
 
 int control_put_entries(struct store_txn *txn, const struct directory *d)
 {
+    const struct conf_object *o = NULL;
     int error = X4_OK;
 
-    for (int id = 0; id < CONF_CLASS_COUNT; id++) {
-        for (const struct conf_object *o = directory_next(d, (enum conf_class_id)id, NULL);
-             o && !error; o = directory_next(d, (enum conf_class_id)id, o))
-            error = control_put_entry(txn, d, o);
-    }
+    while (!error && (o = directory_next(d, CONF_CLASS_COUNT, o)))
+        error = control_put_entry(txn, d, o);
     return error;
 }
 

@@ -35,8 +35,8 @@ void control_free_aside(const struct control *c, void (*free_it)(void *what), vo
 /* The MTA stops: refuses a change that is not being committed yet. */
 void control_end_change(struct control *c);
 
-/* Gives a directory that is being loaded the records of its former names. */
-int control_read_names(struct store *store, struct directory *directory);
+/* Adds the records of former names to a JSON object. */
+int control_read_names(struct store *store, json_t *records);
 /* These add to the transaction of a change: the record of a name if that has changed, and what
  * follows an object to its new DN. The second comes after the object is added under that DN. */
 void control_put_name(struct store_txn *txn, const struct admin_change *change, const char *dn);

@@ -7,59 +7,57 @@
 #include "management/config/config.h"
 #include "store/shared.h"
 
-#include <stdlib.h>
-
 struct loading {
-    struct directory *directory;
-    size_t count;
+    json_t *objects;
     int error;
 };
 
 static bool load_entry(void *ctx, const struct store_entry *entry)
 {
     struct loading *l = ctx;
-    char *dn = slice_strdup(entry->dn);
-    char *class_name = slice_strdup(entry->class_name);
     json_t *json = x4_json_parse(entry->json);
+    const struct slice dn = entry->dn, class_ = entry->class_name;
 
-    if (!dn || !class_name)
+    if (!json)
+        l->error = X4_ESYNTAX;
+    else if (json_object_setn_new(l->objects, (const char *)dn.p, dn.len, json) ||
+             json_object_set_new(json, "class", json_stringn((const char *)class_.p, class_.len)))
         l->error = X4_ENOMEM;
-    else
-        l->error = json ? directory_load(l->directory, dn, class_name, json) : X4_ESYNTAX;
-    if (!dn || !class_name)
-        json_decref(json);
-    l->count++;
-    free(dn);
-    free(class_name);
     return l->error == X4_OK;
+}
+
+void stored_directory_free(struct stored_directory *stored)
+{
+    json_decref(stored->loaded.objects);
+    json_decref(stored->loaded.names);
+    stored->loaded = (struct directory_stored){NULL};
 }
 
 /* A store that cannot be read must not count as empty: the seed would replace its configuration. */
 int control_read_directory(struct store *store, struct stored_directory *out)
 {
-    struct loading l = {.directory = directory_empty()};
-    int error = l.directory ? store_directory_version(store, &out->version) : X4_ENOMEM;
+    struct loading l = {json_object()};
+    json_t *names = json_object();
+    int error = l.objects ? store_directory_version(store, &out->version) : X4_ENOMEM;
     int64_t version = 0;
 
     if (!error)
         error = store_scan_entries(store, load_entry, &l);
     if (!error)
         error = l.error;
-    if (!error && l.count == 0)
+    if (!error && json_object_size(l.objects) == 0)
         error = X4_ENOTFOUND;
     if (!error)
-        error = control_read_names(store, l.directory);
+        error = control_read_names(store, names);
     if (!error)
         error = revision_read_head(store, &out->head);
     if (!error)
         error = store_directory_version(store, &version);
     if (!error && version != out->version)
         error = X4_ESTALE;
+    out->loaded = (struct directory_stored){l.objects, names, out->head.revision};
     if (error)
-        directory_unref(&l.directory);
-    else
-        directory_load_revision(l.directory, out->head.revision);
-    out->loaded = l.directory;
+        stored_directory_free(out);
     return error;
 }
 
@@ -67,17 +65,14 @@ int control_load_directory(struct store *store, const struct directory *before,
                            struct directory **out, struct conf_errors *errors)
 {
     enum { ATTEMPTS = 10 };
-    struct stored_directory stored = {.loaded = NULL};
+    struct stored_directory stored = {.version = 0};
     int error = X4_ESTALE;
 
     for (int i = 0; i < ATTEMPTS && error == X4_ESTALE; i++)
         error = control_read_directory(store, &stored);
     *out = NULL;
     if (!error)
-        error = before ? directory_finish_after(stored.loaded, before, out, errors)
-                       : directory_finish(stored.loaded, errors);
-    if (!error && !before)
-        *out = directory_ref(stored.loaded);
-    directory_unref(&stored.loaded);
+        error = directory_load(before, &stored.loaded, out, errors);
+    stored_directory_free(&stored);
     return error;
 }

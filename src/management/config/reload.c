@@ -60,8 +60,7 @@ static void prepare(void *ctx)
 
     conf_errors_init(&errors, NULL);
     if (r->stored.version > r->task.c->version)
-        r->error =
-            directory_finish_after(r->stored.loaded, mta_directory(mta), &directory, &errors);
+        r->error = directory_load(mta_directory(mta), &r->stored.loaded, &directory, &errors);
     if (errors.count)
         conf_error_print(&errors, 0, r->why);
     if (directory)
@@ -71,7 +70,7 @@ static void prepare(void *ctx)
                                     mta_settings_server(r->settings), &r->large_files));
     conf_errors_free(&errors);
     directory_unref(&directory);
-    directory_unref(&r->stored.loaded);
+    stored_directory_free(&r->stored);
 }
 
 static void free_settings(void *ctx)
@@ -115,7 +114,7 @@ static void conclude(void *ctx)
     if (r->with_api && !c->admin)
         return; /* the MTA stops */
     r->state = IDLE;
-    directory_unref(&r->stored.loaded);
+    stored_directory_free(&r->stored);
     if (r->settings)
         put_in_force(r);
     if (r->error != X4_ECONFIG && r->error != X4_ESYNTAX)
@@ -168,7 +167,7 @@ static void clear(void *ctx)
 {
     struct reload *r = ctx;
 
-    directory_unref(&r->stored.loaded);
+    stored_directory_free(&r->stored);
     mta_settings_free(&r->settings);
     trust_read_ahead_free(&r->large_files);
 }

@@ -6,16 +6,18 @@
  * here. */
 #pragma once
 
+#include "conf/directory/edit/edit.h"
 #include "management/config/revision.h"
 
 struct stored_directory {
-    struct directory *loaded; /* directory_finish_after() has yet to check it */
+    struct directory_stored loaded; /* directory_load() has yet to check it */
     int64_t version;
     struct revision_head head;
 };
 /* Reads the directory and its version from the store. It fails like control_load_directory(), or
  * with X4_ESTALE if the directory was changed during the read. */
 int control_read_directory(struct store *store, struct stored_directory *out);
+void stored_directory_free(struct stored_directory *stored);
 
 /* It is a task, which task_free() ends. NULL: out of memory. */
 struct reload *reload_new(struct control *c);

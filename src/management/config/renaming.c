@@ -13,13 +13,9 @@
 
 static const char TOPIC[] = "name";
 
-int control_read_names(struct store *store, struct directory *directory)
+int control_read_names(struct store *store, json_t *records)
 {
-    json_t *records = json_object();
-    const int error = records ? control_read_notes(store, TOPIC, records) : X4_ENOMEM;
-
-    directory_load_names(directory, records);
-    return error;
+    return records ? control_read_notes(store, TOPIC, records) : X4_ENOMEM;
 }
 
 void control_put_name(struct store_txn *txn, const struct admin_change *change, const char *dn)

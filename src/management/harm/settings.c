@@ -3,7 +3,7 @@
  * the time for which it keeps the archive, and who sends a mailbox's receipts. */
 #include "management/harm/checks.h"
 
-#include "conf/directory/edit/naming.h"
+#include "conf/directory/check/check.h"
 #include "conf/schema/values.h"
 
 /* ---- protection ------------------------------------------------------------------------------ */

@@ -3,16 +3,12 @@
  * search (search/search.h). One pass ranks all that match by name, and a second one describes those
  * of the page. */
 #include "base/ascii.h"
-#include "base/limits.h"
 #include "base/scan.h"
 #include "conf/directory/index/typed_address.h"
-#include "conf/schema/values.h"
 #include "management/common/handlers.h"
 #include "management/people/people.h"
 #include "management/search/ranking.h"
 #include "management/search/search.h"
-
-#include <stdlib.h>
 
 enum { NAMED_IN_A_ROW = 20, CLUE_MAX = 32, WORK_OF_A_LOOKUP = 3, WORK_OF_A_DESCRIPTION = 64 };
 
@@ -95,23 +91,17 @@ static bool address_fits(struct search *s, const struct filter_term *term, const
 static const struct conf_object *owner_of(struct search *s, const struct filter_value *value)
 {
     struct owner *owner = &people_of(s)->owners[value->index];
-    struct conf_typed typed = {.role = ADDRESS_HEADING};
+    struct conf_typed typed = {.role = ADDRESS_HEADING, .is_address = true};
     struct conf_meant meant;
-    struct buf why;
+    json_t *address;
 
     if (owner->is_known)
         return owner->object;
     owner->is_known = true;
     typed.text = arena_str(&s->task.arena, value->text);
-    buf_init(&why, LIMIT_EVENT_TEXT);
-    if (typed.text &&
-        conf_map_internet_address(s->directory, typed, &s->task.arena, &meant, &why) == X4_OK) {
-        char *key = conf_oraddr_key(meant.address);
-
-        owner->object = key ? directory_find_address(s->directory, key) : NULL;
-        free(key);
-    }
-    buf_free(&why);
+    address = typed.text ? conf_meant_value(s->directory, typed, NULL, &meant) : NULL;
+    owner->object = conf_recipient_at(s->directory, json_string_value(address));
+    json_decref(address);
     return owner->object;
 }
 
@@ -215,18 +205,6 @@ static void charge(struct people_search *p)
     p->people.work = 0;
 }
 
-/* The mailboxes, then the lists, then the contacts. */
-static const struct conf_object *next_person(const struct directory *directory,
-                                             const struct conf_object *after)
-{
-    int id = after ? (int)after->class_->id : CONF_MAILBOX;
-    const struct conf_object *next = directory_next(directory, (enum conf_class_id)id, after);
-
-    while (!next && id < CONF_CONTACT)
-        next = directory_next(directory, (enum conf_class_id)(++id), NULL);
-    return next;
-}
-
 static struct rank rank_of(const struct people_search *p, const char *dn)
 {
     return (struct rank){.name = conf_dn_leaf(dn), .dn = dn, .reversed = p->reversed};
@@ -241,7 +219,7 @@ static int scan_directory(struct search *s, struct store *reader)
     for (bool goes_on = true; goes_on && p->next;) {
         struct ranked row = {.rank = rank_of(p, p->next->dn), .row = p->next};
 
-        p->next = next_person(s->directory, p->next);
+        p->next = directory_next_of(s->directory, CONF_RECIPIENT_CLASSES, p->next);
         if (search_judge(s, &row) == SEARCH_YES) {
             p->total++;
             ranking_add(&p->ranking, &row);
@@ -316,7 +294,7 @@ void control_people(void *ctx, const struct admin_query *query, struct admin_rep
     s->rest = end_page;
     s->goes_to_end = true;
     p->people = (struct people){s->directory, s->now_ms, NAMED_IN_A_ROW};
-    p->next = next_person(s->directory, NULL);
+    p->next = directory_next_of(s->directory, CONF_RECIPIENT_CLASSES, NULL);
     p->has_aliases = directory_next(s->directory, CONF_ALIAS, NULL) != NULL;
     p->reversed = reversed;
     search_check(s, ranking_init(&p->ranking, limit, &s->task.arena));

@@ -2,18 +2,15 @@
 /* Answers /v1/address: which O/R address a name or an Internet address stands for. Programs that
  * write a message ask this first, because its heading needs the address too. */
 #include "base/limits.h"
+#include "conf/directory/index/parties.h"
 #include "conf/directory/index/typed_address.h"
-#include "conf/schema/values.h"
 #include "management/common/handlers.h"
-
-#include <stdlib.h>
 
 static const char *holder_of(const struct directory *directory, const struct conf_meant *meant)
 {
-    char *key = meant->recipient ? NULL : conf_oraddr_key(meant->address);
-    const struct conf_object *holder = key ? directory_find_address(directory, key) : NULL;
+    const struct conf_object *holder =
+        meant->recipient ? NULL : conf_recipient_at(directory, meant->address);
 
-    free(key);
     return holder ? holder->dn : NULL;
 }
 

@@ -6,6 +6,7 @@
 
 #include "base/error.h"
 #include "base/limits.h"
+#include "conf/directory/edit/edit.h"
 #include "management/config/config.h"
 #include "prog/x400d/store_copy.h"
 

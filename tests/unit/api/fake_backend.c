@@ -3,6 +3,7 @@
 
 #include "api/spec/columns.h"
 #include "base/error.h"
+#include "conf/directory/edit/edit.h"
 
 #include <inttypes.h>
 #include <stdio.h>

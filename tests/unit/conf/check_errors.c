@@ -2,6 +2,7 @@
 #include "check_errors.h"
 
 #include "base/error.h"
+#include "conf/directory/edit/edit.h"
 
 #include <string.h>
 

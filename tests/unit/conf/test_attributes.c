@@ -2,6 +2,7 @@
 /* What the schema says of every attribute: its unit, and whether partners rely on it. */
 #include "check_errors.h"
 
+#include "conf/directory/edit/edit.h"
 #include "conf/directory/edit/partner_sheet.h"
 #include "conf/schema/values.h"
 

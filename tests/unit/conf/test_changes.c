@@ -4,6 +4,8 @@
 #include "check_errors.h"
 
 #include "base/error.h"
+#include "conf/directory/edit/edit.h"
+#include "conf/directory/index/parties.h"
 
 #include <stdlib.h>
 #include <string.h>

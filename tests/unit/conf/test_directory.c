@@ -2,6 +2,7 @@
 #include "check_errors.h"
 
 #include "base/error.h"
+#include "conf/directory/edit/edit.h"
 
 #include <stdio.h>
 #include <stdlib.h>
@@ -183,12 +184,22 @@ static void lists_can_be_text(void **state)
     directory_unref(&d);
 }
 
+/* Takes over the objects. */
+static int load(json_t *objects, struct directory **out, struct conf_errors *errors)
+{
+    const int error = directory_load(NULL, &(struct directory_stored){objects}, out, errors);
+
+    json_decref(objects);
+    return error;
+}
+
 /* Values that release 0.1.0 took: a store with them opens, and the rest of an object can change. */
 static void old_values_stay_valid(void **state)
 {
     static const char password[] =
         "1234567890123456789012345678901234567890123456789012345678901234";
-    struct directory *from = sample(), *loaded = directory_empty(), *after;
+    struct directory *from = sample(), *loaded, *after;
+    json_t *objects = json_object();
     const struct conf_object *o = NULL;
     struct conf_errors errors;
     json_t *changes = json_pack("{s:s}", "remote-port", "103");
@@ -206,9 +217,9 @@ static void old_values_stay_valid(void **state)
                     json, json_pack("{s:[{s:s, s:i}], s:s, s:[s], s:s}", "address-spaces", "space",
                                     "C=FR, A= , P=ACME", "cost", 1, "remote-mta-password", password,
                                     "remote-hosts", "fe80::1", "display-name", "a\xc2\x85"));
-            assert_int_equal(directory_load(loaded, o->dn, o->class_->name, json), X4_OK);
+            json_object_set_new(objects, o->dn, json);
         }
-    assert_int_equal(directory_finish(loaded, &errors), X4_OK);
+    assert_int_equal(load(objects, &loaded, &errors), X4_OK);
     assert_int_equal(directory_patch(loaded, PARIS, changes, &after, &errors), X4_OK);
     check_errors(&errors, "");
     assert_int_equal(conf_int(directory_find(after, PARIS), "remote-port"), 103);
@@ -615,6 +626,8 @@ static void one_object_can_be_changed(void **state)
     directory_unref(&after);
 
     object = json_pack("{s:[s]}", "addresses", "C=GB; A= ; P=ACME; S=Bob");
+    assert_int_equal(directory_put(d, "/o=\xff", object, &after, &errors), X4_ECONFIG);
+    check_errors(&errors, "the name is not UTF-8");
     assert_int_equal(directory_put(d, SITE "/cn=Recipients/cn=bob", object, &after, &errors),
                      X4_OK);
     assert_int_equal(directory_size(after), 7);
@@ -658,34 +671,25 @@ static void replacing_removes_the_rest(void **state)
 
 static void a_directory_can_be_loaded_from_entries(void **state)
 {
-    struct directory *d = sample(), *loaded = directory_empty();
+    struct directory *d = sample(), *loaded;
     struct conf_errors errors;
-    json_t *all = directory_json(d, true), *diff, *object;
-    const char *dn;
+    json_t *all = directory_json(d, true), *diff;
+    json_t *objects = json_incref(json_object_get(all, "objects"));
 
     (void)state;
-    json_object_foreach(json_object_get(all, "objects"), dn, object)
-    {
-        json_t *copy = json_deep_copy(object);
-        char *class_name = strdup(json_string_value(json_object_get(copy, "class")));
-
-        json_object_del(copy, "class");
-        assert_int_equal(directory_load(loaded, dn, class_name, copy), X4_OK);
-        free(class_name);
-    }
     conf_errors_init(&errors, NULL);
-    assert_int_equal(directory_finish(loaded, &errors), X4_OK);
+    assert_int_equal(load(objects, &loaded, &errors), X4_OK);
     diff = directory_diff_json(d, loaded);
     assert_int_equal(json_array_size(diff), 0);
     assert_int_equal(directory_size(loaded), 6);
     json_decref(diff);
     json_decref(all);
     directory_unref(&loaded);
-    loaded = directory_empty();
-    assert_int_equal(directory_load(loaded, "/o=A/ou=B", "site", json_object()), X4_OK);
-    assert_int_equal(directory_finish(loaded, &errors), X4_ECONFIG);
+    objects = json_pack("{s:{s:s}}", "/o=A/ou=B", "class", "site");
+    assert_int_equal(load(objects, &loaded, &errors), X4_ECONFIG);
     check_errors(&errors, "/o=A/ou=B: its organization does not exist");
-    assert_int_equal(directory_finish(loaded, &errors), X4_OK);
+    assert_null(loaded);
+    assert_int_equal(load(json_object(), &loaded, &errors), X4_OK);
     directory_unref(&loaded);
     directory_unref(&d);
 }
@@ -693,7 +697,8 @@ static void a_directory_can_be_loaded_from_entries(void **state)
 /* A store of an earlier release may have more. */
 static void a_directory_does_not_grow_beyond_its_limit(void **state)
 {
-    struct directory *loaded = directory_empty(), *changed, *full, *more;
+    struct directory *loaded, *changed, *full, *more;
+    json_t *objects = json_object();
     json_t *organization = json_object();
     struct conf_errors errors;
 
@@ -703,10 +708,9 @@ static void a_directory_does_not_grow_beyond_its_limit(void **state)
         char dn[16];
 
         snprintf(dn, sizeof(dn), "/o=%06d", n);
-        assert_int_equal(directory_load(loaded, dn, "organization", json_incref(organization)),
-                         X4_OK);
+        json_object_set(objects, dn, organization);
     }
-    assert_int_equal(directory_finish(loaded, &errors), X4_OK);
+    assert_int_equal(load(objects, &loaded, &errors), X4_OK);
     assert_int_equal(directory_put(loaded, "/o=000000", organization, &changed, &errors), X4_OK);
     directory_unref(&changed);
     assert_int_equal(directory_delete(loaded, "/o=000000", &full, &errors), X4_OK);

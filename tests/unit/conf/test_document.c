@@ -3,6 +3,7 @@
 
 #include "base/error.h"
 #include "conf/directory/conf_internal.h"
+#include "conf/directory/edit/edit.h"
 #include "conf/node/node.h"
 
 #include <stdlib.h>

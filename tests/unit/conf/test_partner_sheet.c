@@ -3,8 +3,8 @@
 #include "check_errors.h"
 
 #include "base/error.h"
+#include "conf/directory/edit/edit.h"
 #include "conf/directory/edit/partner_sheet.h"
-#include "conf/directory/new_object.h"
 
 #include <string.h>
 

@@ -2,6 +2,7 @@
 /* Recipients from a spreadsheet and from Exchange, and back: what a sheet changes, what is said of
  * a wrong one, and that importing an export changes nothing. */
 #include "base/json.h"
+#include "conf/directory/edit/edit.h"
 #include "conf/sheet/cells.h"
 #include "conf/sheet/sheet.h"
 #include "text/text_file.h"

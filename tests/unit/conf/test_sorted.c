@@ -48,10 +48,21 @@ static unsigned is_odd(const void *item)
 
 static const struct sorted_kind kind = {compare, take, drop, is_odd};
 
+static int change(const struct sorted *from, const struct sorted_change *all, size_t count,
+                  struct sorted *out)
+{
+    struct buf changes;
+
+    buf_init(&changes, SIZE_MAX / 2);
+    for (size_t i = 0; i < count; i++)
+        sorted_note(&changes, all[i].item, all[i].gone);
+    return sorted_change(from, &changes, out);
+}
+
 /* The set has the things that present names, in order, and finds those of one mark. */
 static void check(const struct sorted *set, struct thing *const present[KEYS])
 {
-    struct sorted_at at = {.page = 0}, odd = sorted_first(set, BIT);
+    struct sorted_at at = {.page = 0}, odd = at;
     size_t count = 0;
 
     for (int key = 0; key < KEYS; key++) {
@@ -64,11 +75,11 @@ static void check(const struct sorted *set, struct thing *const present[KEYS])
         count++;
         assert_ptr_equal(sorted_get(set, found), present[key]);
         if (is_odd(present[key])) {
-            assert_ptr_equal(sorted_get(set, odd), present[key]);
-            sorted_next(set, &odd, BIT);
+            assert_ptr_equal(sorted_skip(set, &odd, BIT), present[key]);
+            sorted_step(set, &odd);
         }
     }
-    assert_null(sorted_get(set, odd));
+    assert_null(sorted_skip(set, &odd, BIT));
     assert_int_equal(set->count, count);
     for (struct thing *last = NULL, *t; (t = sorted_get(set, at)); last = t) {
         assert_true(!last || last->key < t->key);
@@ -128,7 +139,7 @@ static void changes_do_what_they_would_do_to_an_array(void **state)
             changes[count++] = (struct sorted_change){.item = t, .gone = gone};
             next[key] = gone ? NULL : t;
         }
-        assert_int_equal(sorted_change(&set, changes, count, &after), X4_OK);
+        assert_int_equal(change(&set, changes, count, &after), X4_OK);
         check(&after, next);
         check(&set, present);
         sorted_compare(&set, &after, told, &expected);
@@ -167,10 +178,10 @@ static void a_change_of_one_in_many_touches_few(void **state)
         all[i] = (struct sorted_change){.item = &things[i]};
     }
     things[LARGE].key = LARGE / 3;
-    assert_int_equal(sorted_change(&empty, all, LARGE, &large), X4_OK);
+    assert_int_equal(change(&empty, all, LARGE, &large), X4_OK);
     compared = taken = 0;
-    assert_int_equal(
-        sorted_change(&large, &(struct sorted_change){.item = &things[LARGE]}, 1, &after), X4_OK);
+    assert_int_equal(change(&large, &(struct sorted_change){.item = &things[LARGE]}, 1, &after),
+                     X4_OK);
     sorted_compare(&large, &after, nothing, &differences);
     assert_int_equal(differences, 1);
     assert_in_range(compared, 1, 3 * SORTED_PAGE);

@@ -4,6 +4,7 @@
 
 #include "base/error.h"
 #include "base/limits.h"
+#include "conf/directory/edit/edit.h"
 #include "memory_store/engine.h"
 #include "mta/accept/inbound.h"
 

@@ -3,6 +3,7 @@
 #include "connector/x400/profile/identify.h"
 
 #include "base/error.h"
+#include "conf/directory/edit/edit.h"
 
 #include <setjmp.h>
 #include <stdarg.h>

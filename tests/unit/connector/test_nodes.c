@@ -5,6 +5,7 @@
 
 #include "base/error.h"
 #include "base/limits.h"
+#include "conf/directory/edit/edit.h"
 #include "connector/x400/x400.h"
 #include "mta/accept/inbound.h"
 #include "mta/accept/reception.h"

@@ -2,6 +2,7 @@
 #include "trio.h"
 
 #include "../api/http.h"
+#include "conf/directory/edit/edit.h"
 #include "network.h"
 #include "store/fetch.h"
 

@@ -3,6 +3,7 @@
  * like a store that has none yet, because then the seed would take its place. */
 #include "management/control.h"
 
+#include "conf/directory/edit/edit.h"
 #include "fault_vfs.h"
 #include "fixture.h"
 

@@ -4,6 +4,7 @@
 #include "fixture.h"
 
 #include "base/error.h"
+#include "conf/directory/edit/edit.h"
 #include "conf/directory/former_names.h"
 #include "mta/routing/former_holder.h"
 
@@ -170,7 +171,10 @@ static void rename_paris(struct bench *b)
 
     renew(b, TO_PARIS);
     conf_errors_init(&errors, "test");
-    assert_int_equal(directory_rename(b->directory, TO_PARIS, "to France", &after, &errors), X4_OK);
+    assert_int_equal(directory_rename(b->directory,
+                                      (struct directory_renaming){TO_PARIS, "to France"}, &after,
+                                      &errors),
+                     X4_OK);
     directory_unref(&b->directory);
     b->directory = after;
     assert_int_equal(mta_configure(b->mta, after, text, sizeof(text)), X4_OK);

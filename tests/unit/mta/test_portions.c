@@ -4,6 +4,7 @@
 #include "fixture.h"
 
 #include "base/error.h"
+#include "conf/directory/edit/edit.h"
 #include "mta/housekeeping.h"
 #include "mta/requeue/batch.h"
 #include "mta/work/work.h"

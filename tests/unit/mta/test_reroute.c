@@ -4,6 +4,7 @@
 #include "fixture.h"
 
 #include "../mts/ber_text.h"
+#include "conf/directory/edit/edit.h"
 
 #define CONTENT SLICE_LIT("content, opaque to an MTA")
 

@@ -5,6 +5,7 @@
 
 #include "base/error.h"
 #include "base/limits.h"
+#include "conf/directory/edit/edit.h"
 #include "mta/core/state.h"
 #include "mta/spool/row_fetch.h"
 #include "mta/spool/send_clearance.h"

@@ -1,102 +1,60 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Checks rules that concern several attributes or several objects. */
-#include "conf/directory/conf_internal.h"
-#include "conf/directory/index/parties.h"
+/* Checks rules that concern several attributes or several objects. It checks only the objects that
+ * have changed and those that may depend on them, because checking all would make every change to a
+ * large directory slow. */
+#include "conf/directory/check/check.h"
+#include "conf/directory/index/index.h"
+#include "conf/directory/index/typed_address.h"
 #include "conf/schema/values.h"
 
-#include <stdlib.h>
+#define WRONG(c, ...) conf_refuse((c)->errors, __VA_ARGS__)
 
-struct check {
-    const struct directory *before, *directory;
-    struct conf_errors *errors;
-};
-
-struct conf_spot conf_spot_of(const struct slot *slot, const char *name, struct conf_errors *errors)
+static void check_parent(const struct conf_check *c, const struct conf_object *o,
+                         enum conf_class_id id)
 {
-    const json_t *at = name ? conf_where_key(slot->entry->where, name) : NULL;
-
-    return (struct conf_spot){errors, at ? at : slot->entry->where, slot->object.dn, name};
-}
-
-#define WRONG(c, slot, name, ...)                                                                  \
-    do {                                                                                           \
-        struct conf_spot spot_ = conf_spot_of((slot), (name), (c)->errors);                        \
-        conf_error_add(&spot_, __VA_ARGS__);                                                       \
-    } while (0)
-
-static void check_parent(const struct check *c, const struct slot *slot)
-{
-    static const enum conf_class_id parents[CONF_CLASS_COUNT] = {
-        [CONF_ORGANIZATION] = CONF_CLASS_COUNT,
-        [CONF_SITE] = CONF_ORGANIZATION,
-        [CONF_MTA_DEFAULTS] = CONF_SITE,
-        [CONF_SERVER] = CONF_SITE,
-        [CONF_STACK] = CONF_SERVER,
-        [CONF_CONNECTOR] = CONF_SITE,
-        [CONF_MAILBOX] = CONF_SITE,
-        [CONF_LIST] = CONF_SITE,
-        [CONF_CONTACT] = CONF_SITE,
-        [CONF_ACCOUNT] = CONF_ORGANIZATION,
-        [CONF_GATEWAY] = CONF_SITE,
-        [CONF_ALIAS] = CONF_GATEWAY,
-        [CONF_MAPPING] = CONF_GATEWAY,
-        [CONF_AFTN_GATEWAY] = CONF_SITE,
-        [CONF_AFTN_TABLES] = CONF_SITE,
-        [CONF_AFTN_USER] = CONF_SITE,
-        [CONF_NODE] = CONF_CLASS_COUNT,
-    };
-    enum conf_class_id id = parents[slot->object.class_->id];
     const struct conf_object *removed;
 
-    if (id == CONF_CLASS_COUNT || directory_above(c->directory, &slot->object, id))
+    if (id == CONF_CLASS_COUNT || directory_above(c->directory, o, id))
         return;
-    removed = directory_above(c->before, &slot->object, id);
+    removed = directory_above(c->before, o, id);
     if (removed)
-        WRONG(c, slot, NULL, "it is below %s, which would be removed", removed->dn);
+        WRONG(c, o, NULL, "it is below %s, which would be removed", removed->dn);
     else
-        WRONG(c, slot, NULL, "its %s does not exist", conf_class(id)->name);
+        WRONG(c, o, NULL, "its %s does not exist", conf_class(id)->name);
 }
 
-static void check_references(const struct check *c, const struct slot *slot)
+static void check_references(const struct conf_check *c, const struct conf_object *o)
 {
-    const struct conf_class *class_ = slot->object.class_;
+    const struct conf_class *class_ = o->class_;
 
     for (size_t i = 0; i < class_->count; i++) {
         const struct conf_attribute *a = &class_->attributes[i];
         const struct conf_object *target;
 
-        if (a->type != CONF_DN || !conf_str(&slot->object, a->name))
+        if (a->type != CONF_DN || !conf_str(o, a->name))
             continue;
-        target = directory_follow(c->directory, &slot->object, a->name);
-        if (!target && directory_follow(c->before, &slot->object, a->name))
-            WRONG(c, slot, a->name, "it needs %s, which would be removed",
-                  conf_str(&slot->object, a->name));
+        target = directory_follow(c->directory, o, a->name);
+        if (!target && directory_follow(c->before, o, a->name))
+            WRONG(c, o, a->name, "it needs %s, which would be removed", conf_str(o, a->name));
         else if (!target)
-            WRONG(c, slot, a->name, "there is no object %s", conf_str(&slot->object, a->name));
+            WRONG(c, o, a->name, "there is no object %s", conf_str(o, a->name));
         else if (target->class_->id != a->refers)
-            WRONG(c, slot, a->name, "%s is a %s, it must be a %s", target->dn, target->class_->name,
+            WRONG(c, o, a->name, "%s is a %s, it must be a %s", target->dn, target->class_->name,
                   conf_class(a->refers)->name);
     }
 }
 
-static void check_selectors(const struct check *c, const struct slot *slot)
+static void check_selectors(const struct conf_check *c, const struct conf_object *o)
 {
-    static const struct {
-        const char *name;
-        bool x410; /* allowed in the X.410 modes */
-    } selectors[] = {
-        {"outgoing-s-selector", false},
-        {"outgoing-p-selector", false},
-        {"incoming-s-selector", false},
-        {"incoming-p-selector", false},
-    };
+    static const char *const selectors[] = {"outgoing-s-selector", "outgoing-p-selector",
+                                            "incoming-s-selector", "incoming-p-selector"};
 
-    if (conf_enum(&slot->object, "conformance") == CONF_1988_NORMAL)
+    if (conf_enum(o, "conformance") == CONF_1988_NORMAL)
         return;
     for (size_t i = 0; i < sizeof(selectors) / sizeof(selectors[0]); i++)
-        if (conf_value(&slot->object, selectors[i].name))
-            WRONG(c, slot, selectors[i].name, "not allowed with conformance %s",
-                  conf_enum_name(&slot->object, "conformance"));
+        if (conf_value(o, selectors[i]))
+            WRONG(c, o, selectors[i], "not allowed with conformance %s",
+                  conf_enum_name(o, "conformance"));
 }
 
 /* Is there a host that can be called? Prefixes only identify callers. */
@@ -108,38 +66,33 @@ static bool has_callable_host(const struct conf_object *connector)
     return false;
 }
 
-static void check_stack(const struct check *c, const struct slot *slot)
+static void check_stack(const struct conf_check *c, const struct conf_object *o)
 {
-    if (conf_serves_users(&slot->object))
-        conf_check_users_stack(c->directory, slot, c->errors);
-    if (conf_value(&slot->object, "client-private-key") &&
-        !conf_value(&slot->object, "client-certificate"))
-        WRONG(c, slot, "client-certificate", "missing, but there is a client-private-key");
-    if (conf_value(&slot->object, "certificate"))
+    if (conf_serves_users(o))
+        conf_check_users_stack(c, o);
+    if (conf_value(o, "client-private-key") && !conf_value(o, "client-certificate"))
+        WRONG(c, o, "client-certificate", "missing, but there is a client-private-key");
+    if (conf_value(o, "certificate"))
         return;
-    if (conf_enum(&slot->object, "tls") != CONF_TLS_OFF)
-        WRONG(c, slot, "certificate", "missing, but tls is %s",
-              conf_enum_name(&slot->object, "tls"));
-    else if (conf_value(&slot->object, "private-key"))
-        WRONG(c, slot, "certificate", "missing, but there is a private-key");
+    if (conf_enum(o, "tls") != CONF_TLS_OFF)
+        WRONG(c, o, "certificate", "missing, but tls is %s", conf_enum_name(o, "tls"));
+    else if (conf_value(o, "private-key"))
+        WRONG(c, o, "certificate", "missing, but there is a private-key");
 }
 
-static void check_certificates(const struct check *c, const struct slot *slot,
+static void check_certificates(const struct conf_check *c, const struct conf_object *o,
                                const struct conf_object *stack, const char *needed_by)
 {
-    const struct conf_object *o = &slot->object;
 
     if (!conf_value(stack, "certificate"))
-        WRONG(c, slot, needed_by, "needs a certificate in its stack");
+        WRONG(c, o, needed_by, "needs a certificate in its stack");
     if (!conf_value(o, "remote-certificates") && !conf_value(o, "trust-anchors") &&
         !conf_value(stack, "trust-anchors"))
-        WRONG(c, slot, needed_by,
-              "needs trust-anchors, here or in its stack, or remote-certificates");
+        WRONG(c, o, needed_by, "needs trust-anchors, here or in its stack, or remote-certificates");
 }
 
-static void check_connector_tls(const struct check *c, const struct slot *slot)
+static void check_connector_tls(const struct conf_check *c, const struct conf_object *o)
 {
-    const struct conf_object *o = &slot->object;
     const struct conf_object *stack = directory_follow(c->directory, o, "stack");
     const bool pinned = conf_value(o, "remote-certificates") != NULL;
     const int tls = conf_enum(o, "tls");
@@ -147,36 +100,35 @@ static void check_connector_tls(const struct check *c, const struct slot *slot)
     if (!stack || stack->class_->id != CONF_STACK)
         return;
     if (tls != CONF_TLS_REQUIRED && conf_flags(o, "identify-by") & 1u << CONF_BY_CERTIFICATE)
-        WRONG(c, slot, "tls", "must be required, because identify-by contains certificate");
+        WRONG(c, o, "tls", "must be required, because identify-by contains certificate");
     if (tls != CONF_TLS_REQUIRED && conf_enum(stack, "tls") == CONF_TLS_REQUIRED)
-        WRONG(c, slot, "tls", "must be required, because its stack requires TLS");
+        WRONG(c, o, "tls", "must be required, because its stack requires TLS");
     if (pinned && (conf_value(o, "trust-anchors") || conf_value(o, "remote-certificate-name")))
-        WRONG(c, slot, "remote-certificates", "excludes trust-anchors and remote-certificate-name");
+        WRONG(c, o, "remote-certificates", "excludes trust-anchors and remote-certificate-name");
     if (tls == CONF_TLS_OFF)
         return;
-    check_certificates(c, slot, stack, "tls");
+    check_certificates(c, o, stack, "tls");
     if (conf_value(stack, "certificate") && tls == CONF_TLS_REQUIRED &&
         conf_enum(stack, "tls") == CONF_TLS_OFF)
-        WRONG(c, slot, "tls", "is required, but its stack has tls: off");
+        WRONG(c, o, "tls", "is required, but its stack has tls: off");
 }
 
-static void check_authentication(const struct check *c, const struct slot *slot)
+static void check_authentication(const struct conf_check *c, const struct conf_object *o)
 {
-    const struct conf_object *o = &slot->object;
     const struct conf_object *stack = directory_follow(c->directory, o, "stack");
 
     if (conf_enum(o, "authentication") != CONF_STRONG || !stack || stack->class_->id != CONF_STACK)
         return;
     if (conf_enum(o, "conformance") == CONF_1984)
-        WRONG(c, slot, "authentication", "the protocol of 1984 has no strong credentials");
-    check_certificates(c, slot, stack, "authentication");
+        WRONG(c, o, "authentication", "the protocol of 1984 has no strong credentials");
+    check_certificates(c, o, stack, "authentication");
 }
 
-static void check_collect(const struct check *c, const struct slot *slot)
+static void check_collect(const struct conf_check *c, const struct conf_object *o)
 {
     struct conf_week calls, collections;
-    const enum conf_schedule schedule = conf_schedule(&slot->object, "schedule", &calls);
-    const enum conf_schedule collect = conf_schedule(&slot->object, "collect", &collections);
+    const enum conf_schedule schedule = conf_schedule(o, "schedule", &calls);
+    const enum conf_schedule collect = conf_schedule(o, "collect", &collections);
     bool meet = schedule != CONF_TIMES || collect != CONF_TIMES;
 
     if (collect == CONF_NEVER)
@@ -184,115 +136,187 @@ static void check_collect(const struct check *c, const struct slot *slot)
     for (unsigned minute = 0; minute < CONF_WEEK_MINUTES && !meet; minute++)
         meet = conf_week_has(&calls, minute) && conf_week_has(&collections, minute);
     if (!meet || schedule == CONF_REMOTE_INITIATED)
-        WRONG(c, slot, "collect", "schedule allows no call at any of these times");
-    if (!conf_bool(&slot->object, "two-way-alternate"))
-        WRONG(c, slot, "collect",
-              "needs two-way-alternate, otherwise the other MTA could not send");
+        WRONG(c, o, "collect", "schedule allows no call at any of these times");
+    if (!conf_bool(o, "two-way-alternate"))
+        WRONG(c, o, "collect", "needs two-way-alternate, otherwise the other MTA could not send");
 }
 
-static void check_connector(const struct check *c, const struct slot *slot)
+static void check_connector(const struct conf_check *c, const struct conf_object *o)
 {
-    const struct conf_object *object = &slot->object;
-    const struct conf_object *stack = directory_follow(c->directory, object, "stack");
-    unsigned evidence = conf_flags(object, "identify-by");
+    const struct conf_object *stack = directory_follow(c->directory, o, "stack");
+    unsigned evidence = conf_flags(o, "identify-by");
     struct conf_week week;
-    enum conf_schedule schedule = conf_schedule(object, "schedule", &week);
+    enum conf_schedule schedule = conf_schedule(o, "schedule", &week);
 
     if (stack && conf_serves_users(stack))
-        WRONG(c, slot, "stack", "%s serves users, not MTAs", conf_dn_leaf(stack->dn));
-    check_authentication(c, slot);
-    check_collect(c, slot);
-    check_selectors(c, slot);
-    check_connector_tls(c, slot);
+        WRONG(c, o, "stack", "%s serves users, not MTAs", conf_dn_leaf(stack->dn));
+    check_authentication(c, o);
+    check_collect(c, o);
+    check_selectors(c, o);
+    check_connector_tls(c, o);
     if (evidence == 0)
-        WRONG(c, slot, "identify-by", "must list at least one criterion");
-    if ((evidence & (1u << CONF_BY_ADDRESS)) && conf_count(object, "remote-hosts") == 0)
-        WRONG(c, slot, "remote-hosts", "missing, but identify-by contains address");
-    if ((schedule == CONF_ALWAYS || schedule == CONF_TIMES) && conf_bool(object, "enabled") &&
-        !has_callable_host(object))
-        WRONG(c, slot, "remote-hosts",
+        WRONG(c, o, "identify-by", "must list at least one criterion");
+    if ((evidence & (1u << CONF_BY_ADDRESS)) && conf_count(o, "remote-hosts") == 0)
+        WRONG(c, o, "remote-hosts", "missing, but identify-by contains address");
+    if ((schedule == CONF_ALWAYS || schedule == CONF_TIMES) && conf_bool(o, "enabled") &&
+        !has_callable_host(o))
+        WRONG(c, o, "remote-hosts",
               "no host to connect to, which only schedule remote-initiated or never allows");
-    if (schedule == CONF_REMOTE_INITIATED && !conf_bool(object, "two-way-alternate"))
-        WRONG(c, slot, "schedule",
+    if (schedule == CONF_REMOTE_INITIATED && !conf_bool(o, "two-way-alternate"))
+        WRONG(c, o, "schedule",
               "remote-initiated needs two-way-alternate, otherwise nothing could be sent");
-    if ((evidence & (1u << CONF_BY_CALLING)) && !conf_value(object, "incoming-t-selector") &&
-        !conf_value(object, "outgoing-t-selector"))
-        WRONG(c, slot, "identify-by",
+    if ((evidence & (1u << CONF_BY_CALLING)) && !conf_value(o, "incoming-t-selector") &&
+        !conf_value(o, "outgoing-t-selector"))
+        WRONG(c, o, "identify-by",
               "calling-selectors needs incoming-t-selector or outgoing-t-selector");
 }
 
-static void check_server(const struct check *c, const struct slot *slot)
+static void check_server(const struct conf_check *c, const struct conf_object *o)
 {
-    const struct conf_object *site = directory_above(c->directory, &slot->object, CONF_SITE);
+    const struct conf_object *site = directory_above(c->directory, o, CONF_SITE);
     struct conf_gdi gdi;
 
-    if (!conf_gdi(&slot->object, "gdi", &gdi) && !(site && conf_gdi(site, "gdi", &gdi)))
-        WRONG(c, slot, "gdi", "missing in the server and in its site");
+    if (!conf_gdi(o, "gdi", &gdi) && !(site && conf_gdi(site, "gdi", &gdi)))
+        WRONG(c, o, "gdi", "missing in the server and in its site");
 }
 
-static void check_list(const struct check *c, const struct slot *slot)
+static void check_list(const struct conf_check *c, const struct conf_object *o)
 {
-    const char *owner = conf_str(&slot->object, "owner");
-    const struct conf_object *object =
-        owner ? conf_party_object(c->directory, &slot->object, owner) : NULL;
+    const char *owner = conf_str(o, "owner");
+    const struct conf_object *object = owner ? conf_party_object(c->directory, o, owner) : NULL;
 
-    if (strcmp(conf_enum_name(&slot->object, "report-failures-to"), "owner") == 0 && !owner)
-        WRONG(c, slot, "owner", "missing, but report-failures-to is owner");
+    if (strcmp(conf_enum_name(o, "report-failures-to"), "owner") == 0 && !owner)
+        WRONG(c, o, "owner", "missing, but report-failures-to is owner");
     if (object && object->class_->id == CONF_LIST)
-        WRONG(c, slot, "owner", "%s is a list, and reports are not distributed", owner);
+        WRONG(c, o, "owner", "%s is a list, and reports are not distributed", owner);
 }
 
-static void check_mailbox(const struct check *c, const struct slot *slot)
+static void check_mailbox(const struct conf_check *c, const struct conf_object *o)
 {
-    const struct conf_object *o = &slot->object;
     const char *deputy = conf_str(o, "deputy");
     int64_t from, until;
 
-    conf_check_password_hash(slot, c->errors);
+    conf_check_password_hash(c, o);
     if (deputy && conf_party_object(c->directory, o, deputy) == o)
-        WRONG(c, slot, "deputy", "a mailbox cannot be its own deputy");
+        WRONG(c, o, "deputy", "a mailbox cannot be its own deputy");
     if (conf_time(o, "away-from", false, &from) && conf_time(o, "away-until", true, &until) &&
         until <= from)
-        WRONG(c, slot, "away-until", "must be after away-from");
+        WRONG(c, o, "away-until", "must be after away-from");
+}
+
+const struct conf_object *conf_site_defaults(const struct directory *directory,
+                                             const struct conf_object *object)
+{
+    const struct conf_object *site = directory_above(directory, object, CONF_SITE), *o = NULL;
+
+    while (site && (o = directory_next(directory, CONF_MTA_DEFAULTS, o)))
+        if (conf_dn_is_below(o->dn, site->dn))
+            break;
+    return o;
 }
 
 /* A site may have only one mta-defaults object. */
-static void check_defaults(const struct check *c, const struct slot *slot)
+static void check_defaults(const struct conf_check *c, const struct conf_object *o)
 {
-    const struct conf_object *site = directory_above(c->directory, &slot->object, CONF_SITE);
-    const struct conf_object *first = NULL;
+    const struct conf_object *first = conf_site_defaults(c->directory, o);
 
-    while ((first = directory_next(c->directory, CONF_MTA_DEFAULTS, first)))
-        if (site && directory_above(c->directory, first, CONF_SITE) == site)
-            break;
-    if (first && first != &slot->object)
-        WRONG(c, slot, NULL, "the site already has mta-defaults: %s", first->dn);
+    if (first && first != o)
+        WRONG(c, o, NULL, "the site already has mta-defaults: %s", first->dn);
 }
 
-void conf_check_object(const struct directory *before, const struct directory *directory,
-                       const struct slot *slot, struct conf_errors *errors)
+static void check_aftn_gateway(const struct conf_check *c, const struct conf_object *o)
 {
-    const struct check c = {before, directory, errors};
+    char why[CONF_WHY];
 
-    check_parent(&c, slot);
-    check_references(&c, slot);
-    conf_check_parties(before, directory, slot, errors);
-    if (slot->object.class_ == conf_class(CONF_CONNECTOR)) /* not those of other kinds */
-        check_connector(&c, slot);
-    if (slot->object.class_->id == CONF_LIST)
-        check_list(&c, slot);
-    if (slot->object.class_->id == CONF_STACK)
-        check_stack(&c, slot);
-    if (slot->object.class_->id == CONF_MAILBOX)
-        check_mailbox(&c, slot);
-    if (slot->object.class_->id == CONF_CONTACT)
-        conf_check_contact(slot, errors);
-    if (slot->object.class_->id == CONF_SERVER)
-        check_server(&c, slot);
-    if (slot->object.class_->id == CONF_MTA_DEFAULTS)
-        check_defaults(&c, slot);
-    if (slot->object.class_->id == CONF_ACCOUNT)
-        conf_check_account(slot, errors);
-    if (slot->object.class_->id == CONF_AFTN_GATEWAY)
-        conf_check_aftn_gateway(slot, errors);
+    if (!conf_is_aftn_address(conf_str(o, "aftn-address")))
+        WRONG(c, o, "aftn-address", "must be eight capital letters");
+    if (!conf_is_oraddr(conf_str(o, "control-position"), why))
+        WRONG(c, o, "control-position", "not an O/R address: %s", why);
+    for (size_t i = 0; i < conf_count(o, "extended-recipients"); i++) {
+        const char *pattern = conf_item(o, "extended-recipients", i);
+
+        if (strlen(pattern) > AMHS_LETTERS ||
+            pattern[strspn(pattern, "ABCDEFGHIJKLMNOPQRSTUVWXYZ*")])
+            WRONG(c, o, "extended-recipients", "'%.64s' must be up to eight capital letters or *",
+                  pattern);
+    }
+}
+
+static const struct {
+    enum conf_class_id parent; /* CONF_CLASS_COUNT: none */
+    conf_rule_fn *check;
+    unsigned reads; /* the classes of the other objects that check() looks at */
+} rules[CONF_CLASS_COUNT] = {
+    [CONF_ORGANIZATION] = {CONF_CLASS_COUNT},
+    [CONF_SITE] = {CONF_ORGANIZATION},
+    [CONF_MTA_DEFAULTS] = {CONF_SITE, check_defaults, 1u << CONF_MTA_DEFAULTS},
+    [CONF_SERVER] = {CONF_SITE, check_server, 1u << CONF_SITE},
+    [CONF_STACK] = {CONF_SERVER, check_stack, 1u << CONF_STACK},
+    [CONF_CONNECTOR] = {CONF_SITE, check_connector, 1u << CONF_STACK},
+    [CONF_MAILBOX] = {CONF_SITE, check_mailbox},
+    [CONF_LIST] = {CONF_SITE, check_list},
+    [CONF_CONTACT] = {CONF_SITE, conf_check_contact},
+    [CONF_ACCOUNT] = {CONF_ORGANIZATION, conf_check_account},
+    [CONF_GATEWAY] = {CONF_SITE},
+    [CONF_ALIAS] = {CONF_GATEWAY},
+    [CONF_MAPPING] = {CONF_GATEWAY},
+    [CONF_AFTN_GATEWAY] = {CONF_SITE, check_aftn_gateway},
+    [CONF_AFTN_TABLES] = {CONF_SITE},
+    [CONF_AFTN_USER] = {CONF_SITE},
+};
+
+static void check_object(const struct conf_check *c, const struct conf_object *o)
+{
+    const enum conf_class_id id = o->class_->id;
+
+    check_parent(c, o, rules[id].parent);
+    check_references(c, o);
+    conf_check_parties(c, o);
+    if (rules[id].check && o->class_ == conf_class(id)) /* not connectors of other kinds */
+        rules[id].check(c, o);
+}
+
+static void check_change(void *ctx, void *before, void *after)
+{
+    struct conf_check *c = ctx;
+    const struct conf_object *o = after ? after : before;
+
+    c->changed |= 1u << o->class_->id;
+    if (after)
+        check_object(c, o);
+    else
+        c->removed |= 1u << o->class_->id;
+}
+
+/* Classes whose objects must all be checked, because they may depend on those that have changed. */
+static unsigned dependent_classes(const struct conf_check *c)
+{
+    unsigned classes = c->removed & CONF_RECIPIENT_CLASSES ? CONF_MARK_PARTIES : 0;
+
+    for (const struct conf_class *class_ = NULL; (class_ = conf_next_class(class_)) != NULL;) {
+        if ((c->changed & rules[class_->id].reads) || (c->removed & 1u << rules[class_->id].parent))
+            classes |= 1u << class_->id;
+        for (size_t i = 0; i < class_->count; i++) {
+            const struct conf_attribute *a = &class_->attributes[i];
+
+            if (a->type == CONF_DN && (c->removed & 1u << a->refers))
+                classes |= 1u << class_->id;
+        }
+    }
+    return classes;
+}
+
+void conf_check_changes(const struct directory *before, const struct directory *after,
+                        struct conf_errors *errors)
+{
+    struct conf_check c = {before, after, errors};
+    unsigned classes;
+
+    sorted_compare(&before->objects, &after->objects, check_change, &c);
+    if (c.changed & 1u << CONF_ACCOUNT)
+        conf_check_administrators(&c);
+    classes = dependent_classes(&c);
+    for (const struct conf_object *o = NULL; (o = directory_next_of(after, classes, o));)
+        if (directory_find(before, o->dn) == o) /* The others have just been checked. */
+            check_object(&c, o);
 }

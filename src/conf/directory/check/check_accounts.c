@@ -1,18 +1,10 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Checks the accounts of the web interface, and refuses a change that would lock all
  * administrators out. */
+#include "conf/directory/check/check.h"
 #include "conf/directory/conf_internal.h"
 
 #include <time.h>
-
-static void refuse(const struct slot *slot, const char *name, const char *why,
-                   struct conf_errors *errors)
-{
-    const struct conf_spot spot = {errors, conf_where_key(slot->entry->where, name),
-                                   slot->object.dn, name};
-
-    conf_error_add(&spot, "%s", why);
-}
 
 static bool is_day(const char *text)
 {
@@ -28,52 +20,48 @@ static bool has_role(const struct conf_object *account, const char *role)
     return strcmp(conf_enum_name(account, "role"), role) == 0;
 }
 
-void conf_check_password_hash(const struct slot *slot, struct conf_errors *errors)
+void conf_check_password_hash(const struct conf_check *c, const struct conf_object *o)
 {
-    const char *hash = conf_str(&slot->object, "password-hash");
+    const char *hash = conf_str(o, "password-hash");
 
     if (hash && *hash != '$')
-        refuse(slot, "password-hash", "must be a hash such as $y$..., not the password", errors);
+        conf_refuse(c->errors, o, "password-hash",
+                    "must be a hash such as $y$..., not the password");
 }
 
-void conf_check_account(const struct slot *slot, struct conf_errors *errors)
+void conf_check_account(const struct conf_check *c, const struct conf_object *o)
 {
-    const struct conf_object *account = &slot->object;
-    const char *expires = conf_str(account, "expires");
-    const char *key = conf_str(account, "totp-secret");
+    const char *expires = conf_str(o, "expires");
+    const char *key = conf_str(o, "totp-secret");
 
     if (expires && !is_day(expires))
-        refuse(slot, "expires", "must be a day such as 2030-12-31", errors);
-    conf_check_password_hash(slot, errors);
+        conf_refuse(c->errors, o, "expires", "must be a day such as 2030-12-31");
+    conf_check_password_hash(c, o);
     if (key && key[strspn(key, "ABCDEFGHIJKLMNOPQRSTUVWXYZ234567")])
-        refuse(slot, "totp-secret", "must be base 32: A to Z and 2 to 7, without padding", errors);
-    if (conf_count(account, "wall-screens") > 0 &&
-        (!has_role(account, "viewer") || conf_bool(account, "contents")))
-        refuse(slot, "wall-screens", "only for a viewer who may not read contents", errors);
+        conf_refuse(c->errors, o, "totp-secret",
+                    "must be base 32: A to Z and 2 to 7, without padding");
+    if (conf_count(o, "wall-screens") > 0 && (!has_role(o, "viewer") || conf_bool(o, "contents")))
+        conf_refuse(c->errors, o, "wall-screens", "only for a viewer who may not read contents");
 }
 
 /* Finds an enabled administrator, if possible one who does not expire. NULL: there is none. */
 static const struct conf_object *best_administrator(const struct directory *directory)
 {
-    const struct sorted *all = &directory->objects;
-    const unsigned accounts = 1u << CONF_ACCOUNT;
     const struct conf_object *best = NULL;
-    const struct slot *slot;
 
-    for (struct sorted_at at = sorted_first(all, accounts); (slot = sorted_get(all, at));
-         sorted_next(all, &at, accounts)) {
-        if (has_role(&slot->object, "administrator") && conf_bool(&slot->object, "enabled") &&
+    for (const struct conf_object *o = NULL; (o = directory_next(directory, CONF_ACCOUNT, o));) {
+        if (has_role(o, "administrator") && conf_bool(o, "enabled") &&
             (!best || conf_value(best, "expires")))
-            best = &slot->object;
+            best = o;
     }
     return best;
 }
 
-void conf_check_administrators(const struct directory *before, const struct directory *after,
-                               struct conf_errors *errors)
+void conf_check_administrators(const struct conf_check *c)
 {
-    const struct conf_object *had = best_administrator(before), *has = best_administrator(after);
-    const struct conf_spot spot = {errors, NULL, had ? had->dn : NULL, NULL};
+    const struct conf_object *had = best_administrator(c->before);
+    const struct conf_object *has = best_administrator(c->directory);
+    const struct conf_spot spot = {c->errors, NULL, had ? had->dn : NULL, NULL};
 
     if (had && !has)
         conf_error_add(&spot, "it is the last administrator; make another one first");

@@ -1,8 +1,9 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Checks that each mailbox, list or contact that an attribute names as a recipient or sender
- * exists, and that a short name cannot mean two of them. */
-#include "conf/directory/conf_internal.h"
-#include "conf/directory/index/parties.h"
+ * exists, that a short name cannot mean two of them, and that no contact leads to itself. */
+#include "base/limits.h"
+#include "conf/directory/check/check.h"
+#include "conf/directory/index/index.h"
 #include "conf/directory/index/typed_address.h"
 
 /* A suggestion takes a search through all recipients, and a file may have any number of wrong
@@ -23,8 +24,8 @@ static void refuse_name(const struct directory *directory, const char *name,
         conf_error_add(spot, "there is no mailbox, list or contact '%.200s'", name);
 }
 
-static void check_names(const struct directory *before, const struct directory *directory,
-                        const struct conf_object *holder, const struct conf_spot *spot)
+static void check_names(const struct conf_check *c, const struct conf_object *holder,
+                        const struct conf_spot *spot)
 {
     const json_t *value = json_object_get(holder->json, spot->attribute);
     const char *item;
@@ -32,32 +33,43 @@ static void check_names(const struct directory *before, const struct directory *
     for (size_t n = 0; (item = conf_party_item(value, n)); n++) {
         const struct conf_object *removed;
 
-        if (!conf_party_is_name(item) || conf_party_object(directory, holder, item))
+        if (!conf_party_is_name(item) || conf_party_object(c->directory, holder, item))
             continue;
-        removed = conf_party_object(before, holder, item);
+        removed = conf_party_object(c->before, holder, item);
         if (removed)
             conf_error_add(spot, "it needs %s, which would be removed", removed->dn);
         else
-            refuse_name(directory, item, spot);
+            refuse_name(c->directory, item, spot);
     }
 }
 
-void conf_check_parties(const struct directory *before, const struct directory *directory,
-                        const struct slot *slot, struct conf_errors *errors)
+void conf_check_parties(const struct conf_check *c, const struct conf_object *o)
 {
-    const struct conf_object *o = &slot->object;
     const struct conf_object *twin =
-        conf_class_receives(o->class_) ? conf_find_in_site(directory, o->dn, conf_dn_leaf(o->dn), o)
-                                       : NULL;
-    struct conf_spot spot = {errors, slot->entry->where, o->dn, NULL};
+        conf_is_recipient(o) ? conf_find_in_site(c->directory, o->dn, conf_dn_leaf(o->dn), o)
+                             : NULL;
 
     if (twin)
-        conf_error_add(&spot, "the site already has a %s of this name", twin->class_->name);
-    for (size_t i = 0; slot->entry->parties && i < o->class_->count; i++) {
-        if (!conf_type_names_parties(o->class_->attributes[i].type))
-            continue;
-        spot.attribute = o->class_->attributes[i].name;
-        spot.where = conf_where_key(slot->entry->where, spot.attribute);
-        check_names(before, directory, o, &spot);
+        conf_refuse(c->errors, o, NULL, "the site already has a %s of this name",
+                    twin->class_->name);
+    for (size_t i = 0; conf_entry_of(o)->parties && i < o->class_->count; i++) {
+        const struct conf_spot spot = conf_spot_of(o, o->class_->attributes[i].name, c->errors);
+
+        if (conf_type_names_parties(o->class_->attributes[i].type))
+            check_names(c, o, &spot);
+    }
+}
+
+void conf_check_contact(const struct conf_check *c, const struct conf_object *o)
+{
+    const struct entry *entry = conf_entry_of(o);
+    char key[2 * LIMIT_ORADDR_TEXT + 1];
+
+    for (size_t i = 0; entry->target.text && entry->addresses && i < entry->addresses->count; i++) {
+        conf_plain_key(entry->addresses->keys[i].text, key, sizeof(key));
+        if (strcmp(key, entry->target.text) == 0)
+            conf_refuse(c->errors, o, "target",
+                        "it is one of the contact's local addresses, so mail would go in a circle; "
+                        "a contact needs none of those");
     }
 }

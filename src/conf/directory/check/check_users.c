@@ -2,8 +2,8 @@
 /* Checks the stacks at which user agents call. Their passwords must not cross a network in the
  * clear by oversight. And TLS begins before a caller names a selector, so the port alone has to
  * tell users from MTAs. */
+#include "conf/directory/check/check.h"
 #include "conf/directory/conf_internal.h"
-#include "conf/directory/edit/naming.h"
 
 #include <arpa/inet.h>
 
@@ -51,23 +51,20 @@ static bool share_a_socket(const struct conf_object *a, const struct conf_object
     return of_a == 0 || of_b == 0;
 }
 
-void conf_check_users_stack(const struct directory *directory, const struct slot *slot,
-                            struct conf_errors *errors)
+void conf_check_users_stack(const struct conf_check *c, const struct conf_object *stack)
 {
-    const struct conf_object *stack = &slot->object;
-    const struct conf_object *server = directory_above(directory, stack, CONF_SERVER);
-    const struct conf_spot tls = conf_spot_of(slot, "tls", errors);
-    const struct conf_spot port = conf_spot_of(slot, "port", errors);
+    const struct conf_object *server = directory_above(c->directory, stack, CONF_SERVER);
 
     if (!conf_is_set(stack, "tls") && !conf_stack_is_on_loopback(stack))
-        conf_error_add(&tls, "missing, but users send their passwords here; set it to required, "
-                             "or to off if the network is protected by other means");
-    for (const struct conf_object *o = NULL; (o = directory_next(directory, CONF_STACK, o));) {
-        if (o != stack && directory_above(directory, o, CONF_SERVER) == server &&
+        conf_refuse(c->errors, stack, "tls",
+                    "missing, but users send their passwords here; set it to required, "
+                    "or to off if the network is protected by other means");
+    for (const struct conf_object *o = NULL; (o = directory_next(c->directory, CONF_STACK, o));) {
+        if (o != stack && directory_above(c->directory, o, CONF_SERVER) == server &&
             share_a_socket(stack, o))
-            conf_error_add(&port,
-                           "the stack %s has the same address and port, but a stack for "
-                           "users needs its own",
-                           conf_dn_leaf(o->dn));
+            conf_refuse(c->errors, stack, "port",
+                        "the stack %s has the same address and port, but a stack for "
+                        "users needs its own",
+                        conf_dn_leaf(o->dn));
     }
 }

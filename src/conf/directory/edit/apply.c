@@ -1,20 +1,15 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Applies changes to a snapshot of the directory, which gives a new snapshot. */
-#include "base/error.h"
-#include "conf/directory/conf_internal.h"
-#include "conf/directory/former_names.h"
-#include "conf/directory/index/typed_address.h"
+#include "conf/directory/edit/steps.h"
+#include "text/utf8.h"
 
 #include <stdlib.h>
 
 /* One run of directory_apply(). */
 struct run {
-    const struct directory *from;
-    struct conf_errors *errors;
-    struct builder builder;
-    char *base;   /* NULL: none */
-    bool loading; /* read from the store: what was valid once stays valid */
-    /* The snapshot whose gateways map Internet addresses; see directory_apply(). */
+    struct builder b;
+    char *base; /* NULL: none */
+                /* The snapshot whose gateways map Internet addresses; see directory_apply(). */
     const struct directory *mapping;
     bool *has_addresses_to_map;
 };
@@ -50,10 +45,7 @@ static const struct conf_class *find_class(const struct conf_spot *spot, const j
     if (name)
         at.where = conf_where_key(spot->where, "class");
     if (name && !named) {
-        const char *near = conf_suggest_class(name);
-
-        conf_error_add(&at, "'%.64s' is not a class%s%s%s", name, near ? "; did you mean " : "",
-                       near ? near : "", near ? "?" : "");
+        conf_refuse_class(&at, name);
         return NULL;
     }
     if (named && shaped != named) {
@@ -65,15 +57,18 @@ static const struct conf_class *find_class(const struct conf_spot *spot, const j
     return shaped;
 }
 
-static void remove_object(struct run *run, const struct conf_spot *spot)
+/* Takes over a new entry, which is NULL if memory was short. */
+static void add_entry(struct builder *b, struct entry *entry, enum built_state state,
+                      const json_t *where)
 {
-    const struct slot *slot = conf_find_slot(run->from, spot->dn, strlen(spot->dn));
-
-    if (!slot)
-        conf_error_add(spot, "null removes an object, but this one does not exist; write {} for an "
-                             "object without attributes");
-    else
-        conf_builder_add(&run->builder, conf_entry_ref(slot->entry), true);
+    b->failed |= !entry;
+    if (!entry)
+        return;
+    if (state != BUILT_NEW)
+        conf_entry_ref(entry);
+    entry->where = where;
+    b->items[b->count] = (struct built){entry, state, b->count};
+    b->count++;
 }
 
 /* Is there nothing after the name, or "~"? This does not remove the object: perhaps all attributes
@@ -105,8 +100,9 @@ static int64_t take_revision(json_t *stored)
 static json_t *normal_object(struct run *run, const struct conf_spot *spot,
                              const struct conf_class *class_, json_t *object, const json_t *old)
 {
-    json_t *mapped = run->loading ? json_incref(object)
-                                  : conf_map_parties(run->from, run->mapping, spot, class_, object);
+    json_t *mapped = run->b.is_loading
+                         ? json_incref(object)
+                         : conf_map_parties(run->b.from, run->mapping, spot, class_, object);
     json_t *json = mapped ? conf_normal_object(spot, class_, mapped, old, run->base) : NULL;
 
     if (mapped != object)
@@ -117,17 +113,19 @@ static json_t *normal_object(struct run *run, const struct conf_spot *spot,
 
 static void put_object(struct run *run, const struct conf_spot *spot, json_t *object)
 {
-    const int64_t revision = run->loading ? take_revision(object) : run->from->revision + 1;
-    const struct slot *slot = conf_find_slot(run->from, spot->dn, strlen(spot->dn));
-    const struct conf_object *old = slot ? &slot->object : NULL;
-    const json_t *known = run->loading ? object : NULL;
+    const int64_t revision = run->b.is_loading ? take_revision(object) : run->b.from->revision + 1;
+    const struct conf_object *old = directory_find(run->b.from, spot->dn);
+    const json_t *known = run->b.is_loading ? object : NULL;
     bool blank = is_blank(spot, object);
     const struct conf_class *class_;
-    struct entry *entry;
     json_t *json;
 
     if (json_is_null(object) && !blank) {
-        remove_object(run, spot);
+        if (old)
+            add_entry(&run->b, conf_entry_of(old), BUILT_GONE, NULL);
+        else
+            conf_error_add(spot, "null removes an object, but this one does not exist; write {} "
+                                 "for an object without attributes");
         return;
     }
     if (!json_is_object(object) && !blank) {
@@ -144,16 +142,15 @@ static void put_object(struct run *run, const struct conf_spot *spot, json_t *ob
     json = normal_object(run, spot, class_, object, old && !known ? old->json : known);
     if (old && json_equal(old->json, json) &&
         (!known || old->revision == revision)) { /* nothing changes */
-        entry = conf_entry_ref(slot->entry);
+        add_entry(&run->b, conf_entry_of(old), BUILT_SAME, spot->where);
         json_decref(json);
     } else {
-        entry = conf_entry_new(old && !known ? old->dn : spot->dn, class_, json);
-        if (entry)
-            entry->slot.object.revision = revision;
+        const struct conf_object like = {
+            old && !known ? old->dn : spot->dn, class_,
+            .fallback = json_object_get(run->b.from->fallback, class_->name), .revision = revision};
+
+        add_entry(&run->b, conf_entry_new(&like, json), BUILT_NEW, spot->where);
     }
-    if (entry)
-        entry->where = spot->where;
-    conf_builder_add(&run->builder, entry, false);
 }
 
 static void refuse_so_many(struct conf_errors *errors, const json_t *where)
@@ -169,18 +166,18 @@ static void put_objects(struct run *run, const json_t *objects, const json_t *wh
     json_t *object;
 
     if (objects && !json_is_object(objects) && !json_is_null(objects)) {
-        struct conf_spot spot = {run->errors, where, NULL, "objects"};
+        struct conf_spot spot = {run->b.errors, where, NULL, "objects"};
 
         conf_error_add(&spot, "must be a mapping of names to objects");
         return;
     }
-    if (!run->loading && json_object_size(objects) > CONF_OBJECTS_MAX) {
-        refuse_so_many(run->errors, where);
+    if (!run->b.is_loading && json_object_size(objects) > CONF_OBJECTS_MAX) {
+        refuse_so_many(run->b.errors, where);
         return;
     }
     json_object_foreach((json_t *)(uintptr_t)objects, key, object)
     {
-        struct conf_spot spot = {run->errors, conf_where_key(where, key), key, NULL};
+        struct conf_spot spot = {run->b.errors, conf_where_key(where, key), key, NULL};
         char *dn = conf_dn_normal(&spot, run->base, key);
 
         spot.dn = dn;
@@ -193,7 +190,7 @@ static void put_objects(struct run *run, const json_t *objects, const json_t *wh
 /* Reads base, and refuses unknown keys at the top level. */
 static void read_head(struct run *run, const struct conf_document *document)
 {
-    struct conf_spot spot = {run->errors, NULL, NULL, NULL};
+    struct conf_spot spot = {run->b.errors, NULL, NULL, NULL};
     const char *key;
     json_t *value;
 
@@ -217,38 +214,35 @@ static void read_head(struct run *run, const struct conf_document *document)
 /* What a store has is opened and can be changed, however much it is; it only does not grow. */
 static bool has_grown_too_much(const struct run *run, const struct directory *after)
 {
-    return !run->loading && directory_size(after) > CONF_OBJECTS_MAX &&
-           directory_size(after) > directory_size(run->from);
+    return !run->b.is_loading && directory_size(after) > CONF_OBJECTS_MAX &&
+           directory_size(after) > directory_size(run->b.from);
 }
 
-static int apply(struct run run, const struct conf_document *document, enum directory_mode mode,
-                 struct directory **out)
+static int apply(struct run run, const struct conf_document *document, struct directory **out)
 {
-    struct conf_errors *errors = run.errors;
-    int result;
+    const json_t *objects = json_object_get(document->root, "objects");
+    struct builder *b = &run.b;
 
-    *out = NULL;
-    run.builder.is_loading = run.loading;
+    *out = b->directory = conf_directory_after(b->from);
+    b->items = calloc(json_object_size(objects) + 1, sizeof(*b->items));
+    b->failed = !b->directory || !b->items;
     read_head(&run, document);
-    if (errors->count == 0)
-        put_objects(&run, json_object_get(document->root, "objects"),
-                    conf_where_key(document->where, "objects"));
-    if (run.builder.failed)
-        result = X4_ENOMEM;
-    else
-        result = errors->count > 0 ? X4_ECONFIG : X4_OK;
-    if (result == X4_OK)
-        result =
-            conf_builder_finish(&run.builder, run.from, mode == DIRECTORY_REPLACE, out, errors);
-    else
-        conf_builder_free(&run.builder);
-    if (result == X4_OK && has_grown_too_much(&run, *out)) {
-        refuse_so_many(errors, NULL);
-        directory_unref(out);
-        result = X4_ECONFIG;
+    if (!b->failed && !b->errors->count)
+        put_objects(&run, objects, conf_where_key(document->where, "objects"));
+    if (!b->failed && !b->errors->count)
+        conf_build(b);
+    if (!b->failed && !b->errors->count && has_grown_too_much(&run, *out))
+        refuse_so_many(b->errors, NULL);
+    for (size_t i = 0; i < b->count; i++) {
+        b->items[i].entry->where = NULL; /* other snapshots may have the same entry */
+        conf_entry_unref(b->items[i].entry);
     }
+    free(b->items);
     free(run.base);
-    return result;
+    if (!b->failed && !b->errors->count)
+        return X4_OK;
+    directory_unref(out);
+    return b->failed ? X4_ENOMEM : X4_ECONFIG;
 }
 
 /* A document may have Internet or AFTN addresses as members or deputies, and also what maps
@@ -258,40 +252,50 @@ int directory_apply(const struct directory *from, const struct conf_document *do
                     enum directory_mode mode, struct directory **out, struct conf_errors *errors)
 {
     bool again = false;
-    struct run run = {.from = from, .errors = errors, .has_addresses_to_map = &again};
+    struct run run = {{from, .errors = errors, .replaces = mode == DIRECTORY_REPLACE},
+                      .has_addresses_to_map = &again};
     struct directory *without;
-    int result = apply(run, document, mode, out);
+    int result = apply(run, document, out);
 
     if (result != X4_OK || !again)
         return result;
     run.mapping = without = *out;
-    result = apply(run, document, mode, out);
+    result = apply(run, document, out);
     directory_unref(&without);
     return result;
 }
 
-/* Sets one object; object NULL: removes it. */
-static int apply_one(const struct directory *from, const char *dn, const json_t *object,
-                     struct directory **out, struct conf_errors *errors)
+json_t *conf_draft_of(json_t *draft, const struct conf_object *object)
 {
-    struct conf_document document = {.root = json_object()};
-    json_t *objects = json_object();
-    int result;
+    if (!json_object_get(draft, object->dn))
+        json_object_set_new(draft, object->dn, json_deep_copy(object->json));
+    return json_object_get(draft, object->dn);
+}
 
-    json_object_set_new(objects, dn, object ? json_deep_copy(object) : json_null());
-    if (json_object_set_new(document.root, "objects", objects) != 0) {
-        json_decref(document.root);
-        return X4_ENOMEM;
-    }
-    result = directory_apply(from, &document, DIRECTORY_MERGE, out, errors);
+int conf_draft_apply(const struct directory *from, json_t *draft, struct directory **out,
+                     struct conf_errors *errors)
+{
+    struct conf_document document = {.root = json_pack("{s:O}", "objects", draft)};
+    int error = errors->count ? X4_ECONFIG : X4_ENOMEM;
+
+    *out = NULL;
+    if (document.root && !errors->count)
+        error = directory_apply(from, &document, DIRECTORY_MERGE, out, errors);
     conf_document_free(&document);
-    return result;
+    return error;
 }
 
 int directory_put(const struct directory *from, const char *dn, const json_t *object,
                   struct directory **out, struct conf_errors *errors)
 {
-    return apply_one(from, dn, object, out, errors);
+    json_t *draft = json_pack("{s:o}", dn, json_deep_copy(object));
+    int error;
+
+    if (!utf8_valid(slice_str(dn)))
+        conf_error_at(errors, 0, 0, "the name is not UTF-8");
+    error = conf_draft_apply(from, draft, out, errors);
+    json_decref(draft);
+    return error;
 }
 
 int directory_patch(const struct directory *from, const char *dn, const json_t *changes,
@@ -313,74 +317,26 @@ int directory_patch(const struct directory *from, const char *dn, const json_t *
     }
     result = conf_edit_lists(from, old, changes, merged, errors);
     if (result == X4_OK)
-        result = apply_one(from, old->dn, merged, out, errors);
+        result = directory_put(from, old->dn, merged, out, errors);
     json_decref(merged);
     return result;
 }
 
-int directory_delete(const struct directory *from, const char *dn, struct directory **out,
-                     struct conf_errors *errors)
+int directory_load(const struct directory *before, const struct directory_stored *stored,
+                   struct directory **out, struct conf_errors *errors)
 {
-    *out = NULL;
-    return directory_find(from, dn) ? apply_one(from, dn, NULL, out, errors) : X4_ENOTFOUND;
-}
-
-int directory_load(struct directory *directory, const char *dn, const char *class_name,
-                   json_t *json)
-{
-    if (!directory->loading)
-        directory->loading = json_object();
-    if (json_object_set_new(json, "class", json_string(class_name)) != 0) {
-        json_decref(json);
-        return X4_ENOMEM;
-    }
-    return json_object_set_new(directory->loading, dn, json) == 0 ? X4_OK : X4_ENOMEM;
-}
-
-void directory_load_revision(struct directory *directory, int64_t revision)
-{
-    directory->revision = revision;
-}
-
-int directory_finish_after(struct directory *loaded, const struct directory *before,
-                           struct directory **out, struct conf_errors *errors)
-{
-    const struct run run = {.from = before, .errors = errors, .loading = true};
-    struct conf_document document = {.root = json_pack("{s:O?}", "objects", loaded->loading)};
-    const int result = document.root ? apply(run, &document, DIRECTORY_REPLACE, out) : X4_ENOMEM;
+    struct directory *empty = before ? NULL : directory_empty();
+    const struct run run = {
+        {before ? before : empty, .errors = errors, .replaces = true, .is_loading = true}};
+    struct conf_document document = {.root = json_pack("{s:O}", "objects", stored->objects)};
+    const int result = document.root && run.b.from ? apply(run, &document, out) : X4_ENOMEM;
 
     conf_document_free(&document);
+    directory_unref(&empty);
     if (result == X4_OK) {
-        (*out)->revision = loaded->revision;
-        directory_load_names(*out, json_incref(loaded->names));
+        (*out)->revision = stored->revision;
+        json_decref((*out)->names);
+        (*out)->names = json_incref(stored->names);
     }
-    return result;
-}
-
-int directory_finish(struct directory *directory, struct conf_errors *errors)
-{
-    struct directory *built = NULL;
-    const int result = directory_finish_after(directory, directory, &built, errors);
-
-    if (result == X4_OK) {
-        const struct sorted objects = directory->objects, addresses = directory->addresses;
-        const struct sorted memberships = directory->memberships;
-
-        directory->objects = built->objects;
-        directory->addresses = built->addresses;
-        directory->memberships = built->memberships;
-        conf_gateways_unref(directory->gateways);
-        directory->gateways = built->gateways;
-        built->gateways = NULL;
-        conf_aftn_unref(directory->aftn);
-        directory->aftn = built->aftn;
-        built->aftn = NULL;
-        built->objects = objects;
-        built->addresses = addresses;
-        built->memberships = memberships;
-    }
-    directory_unref(&built);
-    json_decref(directory->loading);
-    directory->loading = NULL;
     return result;
 }

@@ -1,51 +1,14 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Makes a new snapshot from the one before and the objects of a document. */
-#include "base/error.h"
-#include "conf/directory/conf_internal.h"
+#include "base/json.h"
+#include "conf/directory/check/check.h"
+#include "conf/directory/edit/steps.h"
+#include "conf/directory/index/served.h"
+#include "conf/directory/index/typed_address.h"
+#include "conf/schema/values.h"
 
-#include <limits.h>
+#include <assert.h>
 #include <stdlib.h>
-
-enum { FIRST_CAP = 64 };
-
-static bool grow(struct builder *b)
-{
-    size_t cap = b->cap ? b->cap * 2 : FIRST_CAP;
-    struct built *items = b->count < b->cap ? b->items : realloc(b->items, cap * sizeof(*items));
-
-    if (!items) {
-        b->failed = true;
-        return false;
-    }
-    if (b->count == b->cap)
-        b->cap = cap;
-    b->items = items;
-    return true;
-}
-
-void conf_builder_add(struct builder *b, struct entry *entry, bool gone)
-{
-    if (!entry || !grow(b)) {
-        b->failed = true;
-        if (entry)
-            entry->where = NULL; /* other snapshots may have the same entry */
-        conf_entry_unref(entry);
-        return;
-    }
-    b->items[b->count] = (struct built){
-        .entry = entry, .gone = gone, .is_there = !gone && entry->refs > 1, .order = b->count};
-    b->count++;
-}
-
-void conf_builder_free(struct builder *b)
-{
-    for (size_t i = 0; i < b->count; i++) {
-        b->items[i].entry->where = NULL;
-        conf_entry_unref(b->items[i].entry);
-    }
-    free(b->items);
-    *b = (struct builder){.items = NULL};
-}
 
 static int compare_built(const void *a, const void *b)
 {
@@ -71,277 +34,199 @@ static void put_in_order(struct builder *b, struct conf_errors *errors)
     }
 }
 
-/* False: the entry comes from the snapshot before, and stays or is removed. */
-static bool is_new(const struct built *item)
+static void take_over(struct builder *b)
 {
-    return !item->gone && !item->is_there;
-}
+    const struct conf_object *old =
+        b->replaces ? directory_next(b->from, CONF_CLASS_COUNT, NULL) : NULL;
+    struct buf changes;
 
-/* ---- changes --------------------------------------------------------------------------------- */
-
-struct changes {
-    struct sorted_change *items;
-    size_t count;
-};
-
-static void note(struct changes *c, struct slot *slot, bool gone)
-{
-    c->items[c->count++] = (struct sorted_change){.item = slot, .gone = gone};
-}
-
-/* Lists the changes. replace: objects that are not in the document are removed. */
-static void find_changes(const struct builder *b, const struct sorted *before, bool replace,
-                         struct changes *c)
-{
-    struct sorted_at at = sorted_first(before, UINT_MAX);
-    struct slot *old = replace ? sorted_get(before, at) : NULL;
-
-    for (size_t i = 0; i < b->count; i++) {
-        struct entry *entry = b->items[i].entry;
-        int order = -1;
-
-        while (old && (order = conf_dn_compare(old->object.dn, entry->dn)) <= 0) {
+    buf_init(&changes, SIZE_MAX / 2);
+    for (const struct built *item = b->items; item < b->items + b->count; item++) {
+        for (int order; old && (order = conf_dn_compare(old->dn, item->entry->dn)) <= 0;) {
             if (order < 0)
-                note(c, old, true);
-            sorted_next(before, &at, UINT_MAX);
-            old = sorted_get(before, at);
+                sorted_note(&changes, conf_entry_of(old), true);
+            old = directory_next(b->from, CONF_CLASS_COUNT, old);
         }
-        if (!b->items[i].is_there)
-            note(c, &entry->slot, b->items[i].gone);
+        if (item->state != BUILT_SAME)
+            sorted_note(&changes, item->entry, item->state == BUILT_GONE);
+        if (item->state == BUILT_NEW)
+            b->failed |= conf_note_added_name(b->from, b->directory, &item->entry->object) != X4_OK;
     }
-    while (old) {
-        note(c, old, true);
-        sorted_next(before, &at, UINT_MAX);
-        old = sorted_get(before, at);
-    }
-}
-
-static int take_over(const struct builder *b, const struct directory *from, bool replace,
-                     struct directory *directory)
-{
-    const size_t most = b->count + (replace ? from->objects.count : 0) + 1;
-    struct changes c = {.items = calloc(most, sizeof(*c.items))};
-    int error = X4_ENOMEM;
-
-    if (c.items) {
-        find_changes(b, &from->objects, replace, &c);
-        error = sorted_change(&from->objects, c.items, c.count, &directory->objects);
-    }
-    free(c.items);
-    return error;
-}
-
-static void note_class(void *classes, void *before, void *after)
-{
-    const struct slot *slot = before ? before : after;
-
-    *(unsigned *)classes |= 1u << slot->object.class_->id;
-}
-
-unsigned conf_changed_classes(const struct directory *before, const struct directory *after)
-{
-    unsigned classes = 0;
-
-    sorted_compare(&before->objects, &after->objects, note_class, &classes);
-    return classes;
-}
-
-struct changed_keys {
-    conf_key_fn *key_of;
-    struct changes changes; /* while items is NULL, they are only counted */
-};
-
-static void note_keys(struct changed_keys *k, const struct slot *slot, bool gone)
-{
-    void *key;
-
-    for (size_t n = 0; slot && (key = k->key_of(slot->entry, n)); n++, k->changes.count++)
-        if (k->changes.items)
-            k->changes.items[k->changes.count] = (struct sorted_change){.item = key, .gone = gone};
-}
-
-static void note_both_keys(void *ctx, void *before, void *after)
-{
-    note_keys(ctx, before, true);
-    note_keys(ctx, after, false);
-}
-
-struct sorted_change *conf_changed_keys(const struct directory *before,
-                                        const struct directory *after, conf_key_fn *key_of,
-                                        size_t *count)
-{
-    struct changed_keys k = {.key_of = key_of};
-
-    sorted_compare(&before->objects, &after->objects, note_both_keys, &k);
-    *count = k.changes.count;
-    k.changes = (struct changes){.items = calloc(*count + 1, sizeof(*k.changes.items))};
-    if (k.changes.items)
-        sorted_compare(&before->objects, &after->objects, note_both_keys, &k);
-    return k.changes.items;
+    for (; old; old = directory_next(b->from, CONF_CLASS_COUNT, old))
+        sorted_note(&changes, conf_entry_of(old), true);
+    b->failed |= sorted_change(&b->from->objects, &changes, &b->directory->objects) != X4_OK;
 }
 
 /* ---- what objects have from others ----------------------------------------------------------- */
 
-/* An existing entry cannot be changed, because it belongs to older snapshots, too. So copies take
- * the places of those that depend on a changed object. Frees the builder. */
-static int put_copies(struct directory *directory, struct builder *copies)
-{
-    struct sorted *objects = &directory->objects;
-    struct sorted linked = {.kind = objects->kind};
-    struct changes c = {.items = calloc(copies->count + 1, sizeof(*c.items))};
-    int error = X4_ENOMEM;
+/* Returns the entry that is to take the place of this one, or NULL. It may complete a new entry as
+ * it is, but an existing one belongs to older snapshots too, and so it needs a copy. */
+typedef struct entry *link_fn(struct builder *b, struct entry *entry, bool is_new);
 
-    for (size_t i = 0; c.items && i < copies->count; i++)
-        note(&c, &copies->items[i].entry->slot, false);
-    if (c.items && !copies->failed)
-        error = sorted_change(objects, c.items, c.count, &linked);
-    if (!error) {
-        sorted_free(objects);
-        *objects = linked;
-    }
-    free(c.items);
-    conf_builder_free(copies);
-    return error;
+/* Takes over json. */
+static struct entry *copy_of(struct builder *b, const struct entry *entry, json_t *json)
+{
+    struct entry *copy = conf_entry_new(&entry->object, json);
+
+    b->failed |= !copy;
+    return copy;
 }
 
-static struct slot *defaults_of(const struct directory *directory, const struct conf_object *object)
+static void link_new(struct builder *b, enum conf_class_id id, link_fn *link)
 {
-    const struct conf_object *site = directory_above(directory, object, CONF_SITE);
-    struct sorted_at at = sorted_first(&directory->objects, 1u << CONF_MTA_DEFAULTS);
-    struct slot *defaults;
+    for (const struct built *item = b->items; !b->failed && item < b->items + b->count; item++)
+        if (item->state == BUILT_NEW && item->entry->object.class_->id == id)
+            link(b, item->entry, true);
+}
 
-    while ((defaults = sorted_get(&directory->objects, at))) {
-        if (site && directory_above(directory, &defaults->object, CONF_SITE) == site)
-            return defaults;
-        sorted_next(&directory->objects, &at, 1u << CONF_MTA_DEFAULTS);
+static void link_all(struct builder *b, unsigned marks, link_fn *link)
+{
+    struct sorted old = b->directory->objects;
+    const struct conf_object *o = NULL;
+    struct entry *copies = NULL, *copy;
+    struct buf changes;
+
+    buf_init(&changes, SIZE_MAX / 2);
+    while (!b->failed && (o = directory_next_of(b->directory, marks, o))) {
+        if ((copy = link(b, conf_entry_of(o), false))) {
+            assert(copy->refs == 1);
+            sorted_note(&changes, copy, false);
+            copy->next = copies;
+            copies = copy;
+        }
     }
+    if (!copies)
+        return;
+    b->failed |= sorted_change(&old, &changes, &b->directory->objects) != X4_OK;
+    sorted_free(&old);
+    while ((copy = copies)) {
+        copies = copy->next;
+        conf_entry_unref(copy);
+    }
+}
+
+static struct entry *link_defaults(struct builder *b, struct entry *entry, bool is_new)
+{
+    const struct conf_object *defaults = conf_site_defaults(b->directory, &entry->object);
+
+    if (entry->object.defaults == defaults ||
+        (!is_new && !(entry = copy_of(b, entry, json_incref(entry->json)))))
+        return NULL;
+    assert(!entry->object.defaults);
+    entry->object.defaults = defaults;
+    conf_entry_ref(conf_entry_of(defaults));
+    return entry;
+}
+
+/* An originator's address is the one that a gateway gives to the person's own mail, so restrictions
+ * recognise the contact by it. NULL after an error was added. */
+static json_t *read_target(const struct builder *b, const struct entry *contact,
+                           struct conf_meant *out)
+{
+    const struct conf_spot spot = conf_spot_of(&contact->object, "target", b->errors);
+    const struct conf_typed target = {conf_str(&contact->object, "target"), ADDRESS_ORIGINATOR,
+                                      .is_address = true};
+    char why[CONF_WHY];
+
+    *out = (struct conf_meant){.address = target.text};
+    if (conf_is_oraddr(target.text, why))
+        return json_incref(json_object_get(contact->json, "target"));
+    if (conf_typed_kind(target.text) == CONF_TYPED_INTERNET)
+        return conf_meant_value(b->directory, target, &spot, out);
+    if (strchr(target.text, '='))
+        conf_error_add(&spot, "'%.100s' is not an O/R address: %s", target.text, why);
+    else
+        conf_error_add(&spot,
+                       "'%.100s' is neither an Internet address such as carol@example.org nor an "
+                       "O/R address such as S=Dupont; P=BISTRO; A= ; C=FR",
+                       target.text);
     return NULL;
 }
 
-static void inherit(struct entry *entry, const struct slot *defaults)
+/* A contact's target may be an Internet address, whose O/R address depends on the aliases and
+ * mappings of a gateway. So it is mapped here once, and again when these change, and no message
+ * waits for that. A change that would leave a contact without an address is refused. */
+static struct entry *link_target(struct builder *b, struct entry *entry, bool is_new)
 {
-    conf_entry_unref(entry->defaults);
-    entry->defaults = defaults ? conf_entry_ref(defaults->entry) : NULL;
-    entry->slot.object.defaults = defaults ? &defaults->object : NULL;
+    struct conf_meant meant;
+    json_t *address = is_new || entry->is_mapped ? read_target(b, entry, &meant) : NULL;
+
+    if (!address)
+        return NULL;
+    if (!is_new)
+        entry = strcmp(meant.address, entry->address) == 0
+                    ? NULL
+                    : copy_of(b, entry, json_incref(entry->json));
+    if (entry) {
+        assert(!entry->address);
+        entry->address = strdup(meant.address);
+        entry->is_mapped = meant.gateway != NULL;
+        entry->target = (struct index_key){conf_oraddr_key(meant.address), entry,
+                                           conf_attribute_find(entry->object.class_, "target"),
+                                           .is_member = true};
+        b->failed |= !entry->address || !entry->target.text;
+    }
+    json_decref(address);
+    return entry;
 }
 
-/* Replaces existing connectors whose defaults have changed by copies. */
-static int link_old(struct directory *directory)
+/* A gateway that names no connector keeps the one that it had, or else gets the implied one. What
+ * is loaded must not depend on the snapshot before, or the nodes of a cluster could differ. */
+static struct entry *link_connector(struct builder *b, struct entry *entry, bool is_new)
 {
-    const unsigned connectors = 1u << CONF_CONNECTOR;
-    const struct sorted *objects = &directory->objects;
-    struct builder heirs = {.items = NULL};
+    const struct conf_object *o = &entry->object;
+    const struct conf_object *old = b->is_loading ? NULL : directory_find(b->from, o->dn);
+    const char *dn = old ? x4_json_text(old->json, "connector") : NULL;
 
-    for (struct sorted_at at = sorted_first(objects, connectors); sorted_get(objects, at);
-         sorted_next(objects, &at, connectors)) {
-        const struct slot *slot = sorted_get(objects, at);
-        const struct slot *defaults = defaults_of(directory, &slot->object);
-        struct entry *heir;
-
-        if (slot->object.defaults == (defaults ? &defaults->object : NULL))
-            continue;
-        heir = conf_entry_copy(slot->entry);
-        if (heir)
-            inherit(heir, defaults);
-        conf_builder_add(&heirs, heir, false);
-    }
-    return put_copies(directory, &heirs);
-}
-
-static int link_defaults(const struct builder *b, const struct directory *from,
-                         struct directory *directory)
-{
-    const unsigned inherited = 1u << CONF_MTA_DEFAULTS | 1u << CONF_SITE;
-
-    for (size_t i = 0; i < b->count; i++) {
-        struct entry *entry = b->items[i].entry;
-
-        if (is_new(&b->items[i]) && entry->slot.object.class_->id == CONF_CONNECTOR)
-            inherit(entry, defaults_of(directory, &entry->slot.object));
-    }
-    return conf_changed_classes(from, directory) & inherited ? link_old(directory) : X4_OK;
-}
-
-/* The gateways have their maps by now. The old contacts come first, so that no new one is mapped
- * twice. */
-static int link_contacts(const struct builder *b, const struct directory *from,
-                         struct directory *directory, struct conf_errors *errors)
-{
-    struct builder copies = {.items = NULL};
-    int error = X4_OK;
-
-    if (directory->gateways != from->gateways) {
-        error = conf_remap_contacts(directory, &copies, errors);
-        if (error)
-            conf_builder_free(&copies);
-        else
-            error = put_copies(directory, &copies);
-    }
-    for (size_t i = 0; !error && i < b->count; i++) {
-        struct entry *entry = b->items[i].entry;
-
-        if (is_new(&b->items[i]) && entry->slot.object.class_->id == CONF_CONTACT)
-            error = conf_resolve_contact(directory, entry, errors);
-    }
-    return error;
-}
-
-/* What is loaded must not depend on the snapshot before, or the nodes of a cluster could differ. */
-static int link_gateways(const struct builder *b, const struct directory *from,
-                         struct directory *directory)
-{
-    struct builder copies = {.items = NULL};
-
-    conf_connect_gateways(b->is_loading ? NULL : from, directory, &copies);
-    return copies.count || copies.failed ? put_copies(directory, &copies) : X4_OK;
+    (void)is_new;
+    if (!conf_is_gateway(o->class_) || conf_str(o, "connector"))
+        return NULL;
+    if (!dn || !directory_find(b->directory, dn))
+        dn = conf_implied_connector(b->directory, o);
+    if (!dn || !(entry = copy_of(b, entry, json_deep_copy(o->json))))
+        return NULL;
+    b->failed |= json_object_set_new(entry->json, "connector", json_string(dn)) != 0;
+    if (old && json_equal(old->json, entry->json))
+        entry->object.revision = old->revision;
+    return entry;
 }
 
 /* ---- the whole ------------------------------------------------------------------------------- */
 
-static int build(struct builder *b, const struct directory *from, bool replace,
-                 struct directory *directory, struct conf_errors *errors)
+static void build_indexes(struct builder *b, enum conf_index_id id, enum conf_index_id end)
 {
-    int error;
-
-    put_in_order(b, errors);
-    if (errors->count > 0)
-        return X4_ECONFIG;
-    for (size_t i = 0; i < b->count; i++) {
-        struct conf_object *object = &b->items[i].entry->slot.object;
-
-        if (is_new(&b->items[i]))
-            object->fallback = json_object_get(directory->fallback, object->class_->name);
-    }
-    error = take_over(b, from, replace, directory);
-    if (!error)
-        error = link_defaults(b, from, directory);
-    if (!error)
-        error = conf_index_gateways(from, directory, errors);
-    if (!error)
-        error = conf_index_aftn(from, directory, errors);
-    if (!error && errors->count == 0) /* a gateway that is wrong may have no map */
-        error = link_contacts(b, from, directory, errors);
-    for (size_t i = 0; !error && i < b->count; i++)
-        if (is_new(&b->items[i]))
-            error = conf_note_added_name(from, directory, &b->items[i].entry->slot.object);
-    if (error)
-        return error;
-    conf_check_changes(from, directory, errors);
-    error = conf_index_addresses(from, directory, errors);
-    if (!error)
-        error = conf_index_memberships(from, directory);
-    return error ? error : errors->count > 0 ? X4_ECONFIG : link_gateways(b, from, directory);
+    for (; !b->failed && id < end; id++)
+        b->failed = conf_build_index(id, b->from, b->directory, b->errors) != X4_OK;
 }
 
-int conf_builder_finish(struct builder *b, const struct directory *from, bool replace,
-                        struct directory **out, struct conf_errors *errors)
+static bool touches_defaults(const struct builder *b)
 {
-    struct directory *directory = b->failed ? NULL : conf_directory_after(from);
-    int result = directory ? build(b, from, replace, directory, errors) : X4_ENOMEM;
+    for (size_t i = 0; i < b->count; i++)
+        if (b->items[i].entry->object.class_->id == CONF_MTA_DEFAULTS)
+            return true;
+    return b->replaces;
+}
 
-    conf_builder_free(b);
-    if (result != X4_OK && directory)
-        directory_unref(&directory);
-    *out = directory;
-    return result;
+void conf_build(struct builder *b)
+{
+    assert(directory_size(b->directory) == 0);
+    put_in_order(b, b->errors);
+    if (b->errors->count > 0)
+        return;
+    take_over(b);
+    link_new(b, CONF_CONNECTOR, link_defaults);
+    if (touches_defaults(b))
+        link_all(b, 1u << CONF_CONNECTOR, link_defaults);
+    build_indexes(b, INDEX_GATEWAYS, INDEX_ADDRESSES);
+    if (b->errors->count == 0) { /* a gateway that is wrong may have no map */
+        /* The old contacts come first, so that no new one is mapped twice. */
+        if (b->directory->indexes[INDEX_GATEWAYS] != b->from->indexes[INDEX_GATEWAYS])
+            link_all(b, 1u << CONF_CONTACT, link_target);
+        link_new(b, CONF_CONTACT, link_target);
+    }
+    if (!b->failed)
+        conf_check_changes(b->from, b->directory, b->errors);
+    build_indexes(b, INDEX_ADDRESSES, INDEXES);
+    if (b->errors->count == 0)
+        link_all(b, CONF_MARK_SERVED, link_connector);
 }

@@ -1,97 +1,111 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Writes the document that removes a recipient and edits every object that names it, and applies
- * that like any other (leaver.h). */
-#include "conf/directory/leaver.h"
-
+/* Removes recipients, for "leave", for "delete" and for the rows of a sheet. Each of them writes a
+ * draft without the leavers, and this file adds what follows for all that names them. */
 #include "base/json.h"
-#include "base/limits.h"
-#include "conf/directory/conf_internal.h"
-#include "conf/directory/index/parties.h"
+#include "base/words.h"
+#include "conf/directory/edit/steps.h"
 #include "conf/directory/index/typed_address.h"
-#include "conf/schema/values.h"
 
-#include <stdio.h>
-#include <stdlib.h>
+#include <assert.h>
 
 struct leaving {
-    const struct directory *directory;
-    const struct conf_object *leaver;
-    bool is_forwarded;
-    json_t *objects; /* of the document */
-    bool failed;     /* out of memory */
+    const struct directory *from;
+    json_t *draft;
+    json_t *leavers; /* {DN: true if the draft gives one of its addresses to another, else null} */
+    bool edits_others; /* Otherwise only the aliases go. */
+    bool is_forwarded; /* that, of the leaver whose turn it is */
+    bool failed;       /* out of memory */
 };
 
-static void put(struct leaving *l, json_t *object, const char *name, json_t *value)
+static bool leaves(const struct leaving *l, const struct conf_object *o)
 {
-    l->failed |= json_object_set_new(object, name, value) != 0;
+    return o && json_object_get(l->leavers, o->dn);
 }
 
-/* In a list of senders an address is an address space, which does not depend on the leaver. */
-static bool is_leaver(const struct leaving *l, const struct conf_object *holder,
-                      enum conf_type type, const char *item)
-{
-    char *key;
-    bool is;
-
-    if (conf_party_is_name(item) || type == CONF_SENDERS)
-        return conf_party_object(l->directory, holder, item) == l->leaver;
-    key = conf_oraddr_key(item);
-    is = key && directory_find_address(l->directory, key) == l->leaver;
-    free(key);
-    return is;
-}
-
-static json_t *without_leaver(struct leaving *l, const struct conf_object *holder,
-                              const struct conf_attribute *attribute)
-{
-    const json_t *items = json_object_get(holder->json, attribute->name);
-    json_t *rest = json_array();
-    const char *item;
-
-    for (size_t n = 0; (item = conf_party_item(items, n)); n++) {
-        if (!is_leaver(l, holder, attribute->type, item))
-            l->failed |= json_array_append(rest, json_array_get(items, n)) != 0;
-    }
-    if (json_array_size(rest) == 0 && (strcmp(attribute->name, "accept-from") == 0 ||
-                                       strcmp(attribute->name, "originators") == 0))
-        l->failed |=
-            json_array_append_new(rest, json_string(conf_recipient_address(l->leaver))) != 0;
-    return rest;
-}
-
-/* The attributes that the document gives to an object. It may name the leaver in several. */
-static json_t *draft_of(struct leaving *l, const struct conf_object *holder)
-{
-    if (!json_object_get(l->objects, holder->dn))
-        put(l, l->objects, holder->dn, json_copy((json_t *)(uintptr_t)holder->json));
-    return json_object_get(l->objects, holder->dn);
-}
-
-static bool take_out(void *ctx, const struct conf_object *holder,
-                     const struct conf_attribute *attribute)
+/* A list of values is only put into the draft here, and is sifted once for all leavers. */
+static bool take_out(void *ctx, const struct conf_object *holder, const struct conf_attribute *a)
 {
     struct leaving *l = ctx;
     const enum conf_class_id id = holder->class_->id;
-    json_t *draft;
+    const json_t *value = json_object_get(holder->json, a->name);
+    json_t *attributes;
 
-    /* A contact is somebody's own entry, and has no other target to fall back on. */
-    if (holder == l->leaver || id == CONF_CONTACT ||
-        (l->is_forwarded && (id == CONF_ALIAS || id == CONF_GATEWAY || id == CONF_AFTN_USER ||
-                             id == CONF_AFTN_GATEWAY)))
+    /* Aliases and gateways have a plain address, which goes on working if it is forwarded. */
+    if (l->is_forwarded && a->type != CONF_DN && !conf_type_names_parties(a->type))
         return true;
-    if (id == CONF_ALIAS || id == CONF_AFTN_USER) {
-        put(l, l->objects, holder->dn, json_null());
-        return !l->failed;
+    if (id == CONF_ALIAS || id == CONF_AFTN_USER) { /* unless the draft gives it to somebody else */
+        l->failed |= json_object_update_missing_new(l->draft, json_pack("{s:n}", holder->dn)) != 0;
+        return true;
     }
-    draft = draft_of(l, holder);
-    if (json_is_array(json_object_get(holder->json, attribute->name)))
-        put(l, draft, attribute->name, without_leaver(l, holder, attribute));
-    else
-        json_object_del(draft, attribute->name);
-    if (strcmp(attribute->name, "owner") == 0 &&
-        x4_json_text_is(draft, "report-failures-to", "owner"))
-        json_object_del(draft, "report-failures-to"); /* so that somebody is still told */
-    return !l->failed;
+    /* A contact's target or a control position has nothing to fall back on, and gets a warning. */
+    if (!l->edits_others || (a->flags & CONF_REQUIRED))
+        return true;
+    attributes = conf_draft_of(l->draft, holder);
+    l->failed |= !attributes;
+    if (json_is_array(value) || !json_equal(value, json_object_get(attributes, a->name)))
+        return true;
+    json_object_del(attributes, a->name);
+    if (strcmp(a->name, "owner") == 0 && x4_json_text_is(attributes, "report-failures-to", "owner"))
+        json_object_del(attributes, "report-failures-to"); /* so that somebody is still told */
+    return true;
+}
+
+/* In a list of senders an address is an address space, which does not depend on the leaver. */
+static void sift(struct leaving *l, const struct conf_object *holder,
+                 const struct conf_attribute *a, json_t *attributes)
+{
+    const json_t *items = json_object_get(attributes, a->name);
+    const struct conf_object *o = NULL;
+    json_t *rest;
+
+    if (!conf_type_names_parties(a->type) || !json_is_array(items))
+        return;
+    rest = json_array();
+    for (size_t n = 0; n < json_array_size(items); n++) {
+        o = a->type == CONF_SENDERS
+                ? conf_party_object(l->from, holder, conf_party_item(items, n))
+                : conf_party_recipient(l->from, holder, conf_party_item(items, n));
+        if (!leaves(l, o))
+            l->failed |= json_array_append(rest, json_array_get(items, n)) != 0;
+    }
+    if (o && !json_array_size(rest) && words_index("accept-from|originators", a->name) >= 0)
+        l->failed |= json_array_append_new(rest, json_string(conf_recipient_address(o))) != 0;
+    l->failed |= json_object_set_new(attributes, a->name, rest) != 0;
+}
+
+static void note_forwarded(struct leaving *l, const json_t *addresses)
+{
+    for (size_t n = 0; n < json_array_size(addresses); n++) {
+        const struct conf_object *o = conf_recipient_at(l->from, conf_party_item(addresses, n));
+
+        if (leaves(l, o))
+            l->failed |= json_object_set(l->leavers, o->dn, json_true()) != 0;
+    }
+}
+
+bool conf_draft_leavers(const struct directory *from, json_t *draft, json_t *leavers,
+                        bool edits_others)
+{
+    struct leaving l = {from, draft, leavers, edits_others};
+    json_t *value;
+    const char *dn;
+
+    l.failed = json_object_update_missing(draft, leavers) != 0;
+    json_object_foreach(draft, dn, value) note_forwarded(&l, json_object_get(value, "addresses"));
+    json_object_foreach(leavers, dn, value)
+    {
+        assert(conf_is_recipient(directory_find(from, dn)));
+        l.is_forwarded = json_is_true(value);
+        conf_each_reference(from, directory_find(from, dn), take_out, &l);
+    }
+    json_object_foreach(draft, dn, value)
+    {
+        const struct conf_object *holder = directory_find(from, dn);
+
+        for (size_t i = 0; holder && i < holder->class_->count; i++)
+            sift(&l, holder, &holder->class_->attributes[i], value);
+    }
+    return !l.failed;
 }
 
 /* An Internet address stays one, so that it goes on following the gateway's mappings. */
@@ -102,65 +116,66 @@ static const char *target_of(const struct conf_meant *meant, const char *typed)
     return meant->gateway ? typed : meant->address;
 }
 
-static void add_contact(struct leaving *l, const char *target)
+/* Returns the attributes of the contact that takes over the leaver's addresses. */
+static json_t *forward(const struct directory *from, const struct conf_object *leaver,
+                       const char *to, struct conf_errors *errors)
 {
-    const struct conf_object *site = directory_above(l->directory, l->leaver, CONF_SITE);
-    char dn[2 * CONF_DN_MAX];
-
-    snprintf(dn, sizeof(dn), "%s/cn=Contacts/cn=%s", site->dn, conf_dn_leaf(l->leaver->dn));
-    put(l, l->objects, dn,
-        json_pack("{s:s, s:O, s:s*}", "target", target, "addresses",
-                  conf_value(l->leaver, "addresses"), "display-name",
-                  conf_str(l->leaver, "display-name")));
-}
-
-static void forward(struct leaving *l, const char *to, struct conf_errors *errors)
-{
-    const struct conf_spot spot = {errors, NULL, l->leaver->dn, "forward-to"};
+    const struct conf_spot spot = {errors, NULL, leaver->dn, "forward-to"};
+    const struct conf_typed typed = {to, ADDRESS_ORIGINATOR};
     struct conf_meant meant;
-    struct arena arena;
-    struct buf why;
-    int error;
+    json_t *address = conf_meant_value(from, typed, &spot, &meant), *contact = NULL;
 
-    arena_init(&arena, LIMIT_ENVELOPE_ARENA);
-    buf_init(&why, LIMIT_EVENT_TEXT);
-    error = conf_meant_address(l->directory, (struct conf_typed){to, ADDRESS_ORIGINATOR}, &arena,
-                               &meant, &why);
-    if (error == X4_ENOMEM)
-        l->failed = true;
-    else if (error)
-        conf_error_add(&spot, "%.*s", SLICE_ARG(buf_view(&why)));
-    else if (conf_count(l->leaver, "addresses") == 0)
+    if (!address)
+        return NULL;
+    if (conf_count(leaver, "addresses") == 0)
         conf_error_add(&spot, "this contact has no address here whose mail could be sent on");
-    else if (meant.recipient == l->leaver || is_leaver(l, l->leaver, CONF_RECIPIENT, meant.address))
+    else if (meant.recipient == leaver || conf_recipient_at(from, meant.address) == leaver)
         conf_error_add(&spot, "'%.200s' is the one who leaves", to);
     else
-        add_contact(l, target_of(&meant, to));
-    buf_free(&why);
-    arena_free(&arena);
+        contact = json_pack("{s:s, s:O, s:s*}", "target", target_of(&meant, to), "addresses",
+                            conf_value(leaver, "addresses"), "display-name",
+                            conf_str(leaver, "display-name"));
+    json_decref(address);
+    return contact;
+}
+
+/* Takes over the draft. */
+static int remove_one(struct leaving l, const struct conf_object *o, struct directory **out,
+                      struct conf_errors *errors)
+{
+    json_t *gone = json_pack("{s:n}", o->dn);
+    const bool good = conf_is_recipient(o)
+                          ? conf_draft_leavers(l.from, l.draft, gone, l.edits_others)
+                          : json_object_update(l.draft, gone) == 0;
+    const int error = conf_draft_apply(l.from, good ? l.draft : NULL, out, errors);
+
+    json_decref(gone);
+    json_decref(l.draft);
+    return error;
 }
 
 int directory_leave(const struct directory *from, const char *dn, const json_t *options,
                     struct directory **out, struct conf_errors *errors)
 {
+    const struct conf_object *o = directory_find(from, dn);
     const char *to = x4_json_text(options, "forward-to");
-    struct leaving l = {from, directory_find(from, dn), .is_forwarded = to != NULL};
-    struct conf_document document;
-    int result;
+    struct leaving l = {from, .edits_others = true};
+    char contact[2 * CONF_DN_MAX];
 
     *out = NULL;
-    if (!l.leaver || !conf_class_receives(l.leaver->class_))
+    if (!conf_is_recipient(o))
         return X4_ENOTFOUND;
-    document = (struct conf_document){.root = json_pack("{s:{}}", "objects")};
-    l.objects = json_object_get(document.root, "objects");
-    put(&l, l.objects, l.leaver->dn, json_null());
-    if (to)
-        forward(&l, to, errors);
-    conf_each_reference(from, l.leaver, take_out, &l);
-    if (l.failed || errors->count > 0)
-        result = l.failed ? X4_ENOMEM : X4_ECONFIG;
-    else
-        result = directory_apply(from, &document, DIRECTORY_MERGE, out, errors);
-    conf_document_free(&document);
-    return result;
+    snprintf(contact, sizeof(contact), "%s/cn=Contacts/cn=%s",
+             directory_above(from, o, CONF_SITE)->dn, conf_dn_leaf(o->dn));
+    l.draft = to ? json_pack("{s:o}", contact, forward(from, o, to, errors)) : json_object();
+    return remove_one(l, o, out, errors);
+}
+
+int directory_delete(const struct directory *from, const char *dn, struct directory **out,
+                     struct conf_errors *errors)
+{
+    const struct conf_object *o = directory_find(from, dn);
+
+    *out = NULL;
+    return o ? remove_one((struct leaving){from, json_object()}, o, out, errors) : X4_ENOTFOUND;
 }

@@ -2,17 +2,15 @@
 /* Adds single values to an attribute that is a list, and removes them: the members "NAME+" and
  * "NAME-" of a patch. Such a patch says nothing about the other values, so it cannot undo what
  * somebody else has added meanwhile. Values are compared by what they mean. A member is therefore
- * found under its name and under each of its addresses, however these are spelt. */
-#include "base/error.h"
+ * found under its name and under each of its addresses, however these are spelt. Names that are
+ * typed for a whole attribute are read in the same way. */
 #include "base/limits.h"
-#include "conf/directory/conf_internal.h"
-#include "conf/directory/index/parties.h"
+#include "conf/directory/edit/steps.h"
 #include "conf/directory/index/typed_address.h"
 #include "conf/schema/values.h"
 #include "oraddr/attr.h"
 #include "text/caseless.h"
 
-#include <stdio.h>
 #include <stdlib.h>
 
 /* A name that is not spelt exactly is compared with all recipients, and other changes wait
@@ -78,50 +76,61 @@ static const char *key_of(struct edit *e, const json_t *item)
 
 /* ---- who is meant ---------------------------------------------------------------------------- */
 
-/* Returns how the object that is edited names whom a person means by a name or an Internet address,
- * or NULL after an error was added. */
-static json_t *meant_party(struct edit *e, const char *text)
+/* Returns a value as the attribute would have it, or NULL after an error was added at the spot. A
+ * name or an Internet address becomes what the edited object calls the one whom it means. */
+static json_t *meant_value(struct edit *e, json_t *value, const struct conf_spot *spot)
 {
-    const struct conf_typed typed = {text, e->attribute->type == CONF_SENDERS ? ADDRESS_ORIGINATOR
-                                                                              : ADDRESS_HEADING};
-    const bool is_name = conf_typed_kind(text) == CONF_TYPED_NAME;
+    const enum conf_type type = e->attribute->type;
+    const char *text = json_string_value(value), *leaf;
+    struct conf_typed typed = {text, type == CONF_SENDERS ? ADDRESS_ORIGINATOR : ADDRESS_HEADING};
     struct conf_meant meant;
-    const char *leaf;
 
-    if (is_name && e->comparisons > COMPARISONS_MAX) {
-        conf_error_add(&e->spot,
+    if (!text || !conf_type_names_parties(type) || type == CONF_ASSIGNMENTS ||
+        conf_typed_kind(text) == CONF_TYPED_OR_ADDRESS ||
+        conf_party_object(e->directory, e->object, text))
+        return json_incref(value);
+    typed.is_address = conf_typed_kind(text) != CONF_TYPED_NAME;
+    if (!typed.is_address && e->comparisons > COMPARISONS_MAX) {
+        conf_error_add(spot,
                        "too many names in one change have to be searched for; give '%.200s' by the "
                        "exact name of its mailbox, list or contact",
                        text);
         return NULL;
     }
-    e->comparisons += is_name ? directory_size(e->directory) : 0;
-    buf_reset(&e->key);
-    if (is_name ? conf_meant_address(e->directory, typed, &e->arena, &meant, &e->key)
-                : conf_map_internet_address(e->directory, typed, &e->arena, &meant, &e->key)) {
-        conf_error_add(&e->spot, "%.*s",
-                       SLICE_ARG(e->key.len ? buf_view(&e->key) : SLICE_LIT("out of memory")));
-        return NULL;
-    }
-    if (!meant.recipient)
-        return json_string(meant.address);
+    e->comparisons += typed.is_address ? 0 : directory_size(e->directory);
+    value = conf_meant_value(e->directory, typed, spot, &meant);
+    if (!value || !meant.recipient)
+        return value;
+    json_decref(value);
     leaf = conf_dn_leaf(meant.recipient->dn);
     return json_string(conf_party_object(e->directory, e->object, leaf) == meant.recipient
                            ? leaf
                            : meant.recipient->dn);
 }
 
-/* Returns a value as the attribute would have it, or NULL after an error was added. */
-static json_t *meant_value(struct edit *e, json_t *typed)
+/* A name that fits somebody of another site stays, and is refused with that DN as a suggestion. */
+static void spell_out(struct edit *e, json_t *item)
 {
-    const enum conf_type type = e->attribute->type;
-    const char *text = json_string_value(typed);
+    json_t *meant = meant_value(e, item, NULL);
+    const char *name = json_string_value(meant);
 
-    if (!text || (type != CONF_RECIPIENTS && type != CONF_SENDERS) ||
-        conf_typed_kind(text) == CONF_TYPED_OR_ADDRESS ||
-        conf_party_object(e->directory, e->object, text))
-        return json_incref(typed);
-    return meant_party(e, text);
+    if (name && meant != item && *name != '/' && conf_party_is_name(name))
+        json_string_set(item, name);
+    json_decref(meant);
+}
+
+void conf_spell_out_names(const struct directory *directory, const char *dn,
+                          const struct conf_class *class_, json_t *attributes)
+{
+    struct edit e = {directory, &(struct conf_object){dn, class_}, class_->attributes};
+
+    for (; e.attribute < class_->attributes + class_->count; e.attribute++) {
+        json_t *value = json_object_get(attributes, e.attribute->name);
+
+        spell_out(&e, value);
+        for (size_t n = 0; n < json_array_size(value); n++)
+            spell_out(&e, json_array_get(value, n));
+    }
 }
 
 /* ---- the edit -------------------------------------------------------------------------------- */
@@ -144,7 +153,7 @@ static int add_values(struct edit *e, const json_t *values, json_t *list)
         const json_int_t end = (json_int_t)json_array_size(list);
         const json_t *place;
 
-        item = meant_value(e, json_array_get(values, i));
+        item = meant_value(e, json_array_get(values, i), &e->spot);
         if (!item)
             continue;
         key = key_of(e, item);
@@ -170,7 +179,7 @@ static int remove_values(struct edit *e, const json_t *values, json_t *list)
     size_t i;
 
     for (i = 0; good && i < json_array_size(values); i++) {
-        item = meant_value(e, json_array_get(values, i));
+        item = meant_value(e, json_array_get(values, i), &e->spot);
         key = item ? key_of(e, item) : NULL;
         good = !item || (key && !json_object_set(unwanted, key, json_array_get(values, i)));
         json_decref(item);
@@ -231,7 +240,6 @@ static int edit_attribute(struct edit *e, const json_t *value, char sign, json_t
 static bool choose_attribute(struct edit *e, const char *member)
 {
     const struct conf_class *class_ = e->object->class_;
-    const char *near;
     char name[128];
 
     snprintf(name, sizeof(name), "%.*s", (int)strlen(member) - 1, member);
@@ -239,12 +247,10 @@ static bool choose_attribute(struct edit *e, const char *member)
     e->spot.attribute = e->attribute ? e->attribute->name : member;
     if (e->attribute && conf_type_is_list(e->attribute->type))
         return true;
-    near = conf_suggest_attribute(class_, name);
     if (e->attribute)
         conf_error_add(&e->spot, "it has only one value, so none can be added or removed");
     else
-        conf_error_add(&e->spot, "no such attribute of class %s%s%s%s", class_->name,
-                       near ? "; did you mean " : "", near ? near : "", near ? "?" : "");
+        conf_refuse_attribute(&e->spot, class_, name);
     return false;
 }
 

@@ -3,12 +3,9 @@
  * sender, such as a member or a deputy. It is replaced by the O/R address that it is mapped to,
  * before the object is checked. So the directory itself has only names and O/R addresses. An AFTN
  * address may also stand where only an O/R address will do, as that of a recipient itself. */
-#include "base/limits.h"
-#include "conf/directory/conf_internal.h"
+#include "conf/directory/edit/steps.h"
 #include "conf/directory/index/typed_address.h"
 #include "conf/schema/values.h"
-
-#include <string.h>
 
 static bool is_internet(const json_t *item)
 {
@@ -37,9 +34,9 @@ static bool needs_mapping(const struct mapping *m, const json_t *item)
 
     if (!conf_type_names_parties(m->attribute->type))
         return conf_is_aftn_address(text);
-    if (conf_is_aftn_address(text)
-            ? (m->by && !m->by->aftn) || conf_find_in_site(m->before, m->spot.dn, text, NULL)
-            : !is_internet(item))
+    if (conf_is_aftn_address(text) ? (m->by && !m->by->indexes[INDEX_AFTN]) ||
+                                         conf_find_in_site(m->before, m->spot.dn, text, NULL)
+                                   : !is_internet(item))
         return false;
     return !m->by || !conf_find_in_site(m->by, m->spot.dn, text, NULL);
 }
@@ -52,61 +49,35 @@ static bool has_item_to_map(const struct mapping *m, json_t *value)
     return needs_mapping(m, value);
 }
 
-/* Changes the text of the party in place. False: the item is to be left out. */
+/* Changes the text of the party in place. While the maps are not known, an address that nobody else
+ * has stands in for it, because the object or its other attributes may need one. */
 static bool map_party(const struct mapping *m, json_t *party)
 {
-    const struct conf_typed typed = {json_string_value(party), m->attribute->type == CONF_SENDERS
-                                                                   ? ADDRESS_ORIGINATOR
-                                                                   : ADDRESS_HEADING};
+    const enum address_role role =
+        m->attribute->type == CONF_SENDERS ? ADDRESS_ORIGINATOR : ADDRESS_HEADING;
+    const struct conf_typed typed = {json_string_value(party), role, .is_address = true};
     struct conf_meant meant;
-    struct arena arena;
-    struct buf why;
-    bool is_mapped;
+    json_t *address;
+    bool good;
 
     if (!needs_mapping(m, party))
         return true;
-    if (!m->by && conf_type_names_parties(m->attribute->type))
-        return false;
-    arena_init(&arena, LIMIT_ENVELOPE_ARENA);
-    buf_init(&why, CONF_ERROR_TEXT);
-    if (!m->by) /* The object needs an address meanwhile, and one that nobody else has. */
-        meant.address = arena_printf(&arena, "S=%s; A= ; C=ZZ", typed.text);
-    else if (is_internet(party))
-        conf_map_internet_address(m->by, typed, &arena, &meant, &why);
-    else
-        conf_map_aftn_address(conf_aftn_tables_now(m->by), typed.text, &arena, &meant, &why);
-    is_mapped = meant.address && json_string_set(party, meant.address) == 0;
-    if (!is_mapped)
-        conf_error_add(&m->spot, "%.*s",
-                       SLICE_ARG(why.len ? buf_view(&why) : SLICE_LIT("out of memory")));
-    buf_free(&why);
-    arena_free(&arena);
-    return is_mapped;
+    address = m->by ? conf_meant_value(m->by, typed, &m->spot, &meant) : NULL;
+    if (!address) /* also after an error, so that no second one follows from it */
+        address =
+            json_sprintf("S=%s; A= ; C=ZZ", is_internet(party) ? "not yet mapped" : typed.text);
+    good = json_string_set(party, json_string_value(address)) == 0;
+    json_decref(address);
+    return good;
 }
 
-/* Returns the new value. A single party cannot be left out while it is not mapped,
- * because other attributes may depend on it. So an address that means nobody stands in for it. */
-static json_t *map_value(const struct mapping *m, const json_t *value)
+/* False: out of memory. */
+static bool map_value(const struct mapping *m, json_t *value)
 {
-    json_t *copy = json_deep_copy(value), *result, *item;
-    size_t i;
-
-    if (!json_is_array(copy)) {
-        result = !copy || map_party(m, copy) ? json_incref(copy)
-                                             : json_string("S=not yet mapped; A= ; C=ZZ");
-    } else {
-        result = json_array();
-        json_array_foreach(copy, i, item)
-        {
-            if (map_party(m, party_of(item)) && json_array_append(result, item)) {
-                json_decref(result);
-                result = NULL;
-                break;
-            }
-        }
-    }
-    json_decref(copy);
-    return result;
+    for (size_t i = 0; i < json_array_size(value); i++)
+        if (!map_party(m, party_of(json_array_get(value, i))))
+            return false;
+    return map_party(m, value);
 }
 
 static bool has_addresses(const struct conf_class *class_, const struct conf_attribute *a)
@@ -158,7 +129,8 @@ json_t *conf_map_parties(const struct directory *before, const struct directory 
         }
         m.spot.attribute = a->name;
         m.spot.where = conf_where_key(spot->where, a->name);
-        if (json_object_set_new(result, a->name, map_value(&m, value))) {
+        if (json_object_set_new(result, a->name, json_deep_copy(value)) ||
+            !map_value(&m, json_object_get(result, a->name))) {
             json_decref(result);
             result = NULL;
         }

@@ -24,25 +24,14 @@ enum {
     SPELLED_MAX = 1024,
 };
 
-/* Unlike directory_next(), this keeps no position in the snapshot, so any thread may use it. */
-static const struct conf_object *next_below(const struct directory *directory, const char *above,
-                                            const struct conf_object *after)
-{
-    char first[CONF_DN_MAX + 2];
-    const struct conf_object *o;
-
-    snprintf(first, sizeof(first), "%.*s/", CONF_DN_MAX, above);
-    o = directory_seek(directory, after ? after->dn : first, after != NULL);
-    return o && conf_dn_is_below(o->dn, above) ? o : NULL;
-}
-
 const struct conf_object *conf_only_stack(const struct directory *directory,
                                           const struct conf_object *site)
 {
     const struct conf_object *server = NULL, *only = NULL;
 
     while ((server = directory_next_within(directory, site, CONF_SERVER, server))) {
-        for (const struct conf_object *o = NULL; (o = next_below(directory, server->dn, o));) {
+        for (const struct conf_object *o = NULL;
+             (o = directory_next_within(directory, server, CONF_STACK, o));) {
             if (conf_serves_users(o))
                 continue;
             if (only)
@@ -55,18 +44,6 @@ const struct conf_object *conf_only_stack(const struct directory *directory,
 
 /* ---- the site -------------------------------------------------------------------------------- */
 
-static const struct conf_object *next_site(const struct directory *directory,
-                                           const struct conf_object *after)
-{
-    const struct conf_object *o = directory_seek(directory, after ? after->dn : "", after != NULL);
-
-    while (o && o->class_->id != CONF_SITE)
-        o = o->class_->id == CONF_ORGANIZATION && next_below(directory, o->dn, NULL)
-                ? next_below(directory, o->dn, NULL)
-                : directory_seek(directory, o->dn, true);
-    return o;
-}
-
 static const struct conf_object *find_site(const struct directory *directory, const char *name,
                                            const struct conf_spot *spot)
 {
@@ -78,7 +55,8 @@ static const struct conf_object *find_site(const struct directory *directory, co
         found = directory_above(directory, found, CONF_SITE);
     if (found)
         return found;
-    for (const struct conf_object *o = NULL; (o = next_site(directory, o)); last = o, sites++) {
+    for (const struct conf_object *o = NULL; (o = directory_next(directory, CONF_SITE, o));
+         last = o, sites++) {
         if (name ? conf_name_fit(o->dn, name) != CONF_FIT_NONE
                  : directory_next_within(directory, o, CONF_SERVER, NULL) != NULL) {
             found = o;
@@ -253,42 +231,35 @@ static void print_space(const struct directory *directory, const struct conf_obj
     or_attributes_print(&space, OR_TEXT_A, out);
 }
 
-bool conf_naming_init(struct conf_naming *naming, const struct directory *directory,
-                      const char *site, const struct conf_spot *spot)
-{
-    struct arena arena;
-    struct buf space;
-
-    *naming = (struct conf_naming){.site = find_site(directory, site, spot),
-                                   .aftn = conf_aftn_tables_now(directory)};
-    if (!naming->site)
-        return false;
-    arena_init(&arena, NAMING_ARENA);
-    buf_init(&space, sizeof(naming->space) - 1);
-    print_space(directory, naming->site, &arena, &space);
-    if (!space.error)
-        snprintf(naming->space, sizeof(naming->space), "%.*s", SLICE_ARG(buf_view(&space)));
-    buf_free(&space);
-    arena_free(&arena);
-    return true;
-}
-
 void conf_naming_init_like(struct conf_naming *naming, const struct directory *directory,
-                           const struct conf_object *recipient)
+                           const struct conf_object *model)
 {
+    const bool is_site = model->class_->id == CONF_SITE;
     struct or_attributes a;
     struct arena arena;
     struct buf space;
 
-    *naming = (struct conf_naming){.site = directory_above(directory, recipient, CONF_SITE),
-                                   .aftn = conf_aftn_tables_now(directory)};
+    *naming = (struct conf_naming){is_site ? model : directory_above(directory, model, CONF_SITE),
+                                   conf_aftn_tables_now(directory)};
     arena_init(&arena, NAMING_ARENA);
     buf_init(&space, sizeof(naming->space) - 1);
-    if (read_upper_attributes(recipient, &arena, &a) &&
-        or_attributes_print(&a, OR_TEXT_A, &space) == X4_OK)
+    if (is_site)
+        print_space(directory, model, &arena, &space);
+    else if (read_upper_attributes(model, &arena, &a))
+        buf_fail(&space, or_attributes_print(&a, OR_TEXT_A, &space));
+    if (!space.error)
         snprintf(naming->space, sizeof(naming->space), "%.*s", SLICE_ARG(buf_view(&space)));
     buf_free(&space);
     arena_free(&arena);
+}
+
+bool conf_naming_init(struct conf_naming *naming, const struct directory *directory,
+                      const char *site, const struct conf_spot *spot)
+{
+    *naming = (struct conf_naming){.site = find_site(directory, site, spot)};
+    if (naming->site)
+        conf_naming_init_like(naming, directory, naming->site);
+    return naming->site != NULL;
 }
 
 /* ---- the DN ---------------------------------------------------------------------------------- */

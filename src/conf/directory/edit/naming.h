@@ -27,12 +27,10 @@ struct conf_naming {
 bool conf_naming_init(struct conf_naming *naming, const struct directory *directory,
                       const char *site, const struct conf_spot *spot);
 
-/* For addresses that end like the main address of this mailbox or list. */
+/* For addresses that end like the main address of this mailbox or list, or as in this site. */
 void conf_naming_init_like(struct conf_naming *naming, const struct directory *directory,
-                           const struct conf_object *recipient);
+                           const struct conf_object *model);
 
-/* Does the stack listen only where no other machine can call? */
-bool conf_stack_is_on_loopback(const struct conf_object *stack);
 /* The stack that a new connector of the site takes; NULL if it has none, or several. */
 const struct conf_object *conf_only_stack(const struct directory *directory,
                                           const struct conf_object *site);

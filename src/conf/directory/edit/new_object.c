@@ -1,16 +1,14 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Makes a document for one new object from its name, and applies it (new_object.h). */
-#include "conf/directory/new_object.h"
+/* Adds an object of which little more than the name is given, and fills in what follows from its
+ * site: the DN, the address of a mailbox or list, and the stack of a connector. */
 
-#include "base/error.h"
 #include "base/json.h"
 #include "base/limits.h"
 #include "base/words.h"
 #include "conf/directory/edit/naming.h"
 #include "conf/directory/edit/partner_sheet.h"
-#include "conf/directory/index/aftn.h"
+#include "conf/directory/edit/steps.h"
 #include "conf/directory/index/gateway.h"
-#include "conf/directory/index/parties.h"
 #include "conf/directory/index/typed_address.h"
 
 #include <stdio.h>
@@ -54,12 +52,9 @@ static const struct conf_class *find_class(const json_t *order, struct conf_erro
 {
     const char *name = x4_json_text_or(order, "class", "");
     const struct conf_class *class_ = conf_class_find(name);
-    const char *near = class_ ? NULL : conf_suggest_class(name);
 
     if (!class_)
-        conf_error_add(&(struct conf_spot){errors, NULL, NULL, "class"},
-                       "'%.64s' is not a class%s%s%s", name, near ? "; did you mean " : "",
-                       near ? near : "", near ? "?" : "");
+        conf_refuse_class(&(struct conf_spot){errors, NULL, NULL, "class"}, name);
     return class_;
 }
 
@@ -260,14 +255,13 @@ static void add_control_position(struct addition *a)
 
 static void raise_to_aftn_minimums(struct addition *a, const struct conf_object *server)
 {
-    json_t *attributes = json_deep_copy(server->json);
+    json_t *attributes = conf_draft_of(a->objects, server);
 
     json_object_set_new(attributes, "archive", json_true());
     for (const struct conf_aftn_minimum *m = conf_aftn_minimums; m->attribute; m++) {
         if (conf_int(server, m->attribute) < m->value)
             json_object_set_new(attributes, m->attribute, json_integer(m->value));
     }
-    json_object_set_new(a->objects, server->dn, attributes);
 }
 
 /* The gateway refuses calls while its channel is down, so it is tried again soon, and a transfer
@@ -313,25 +307,18 @@ static bool sends_under_alias(const struct addition *a, const char *text, struct
 static void complete_alias(struct addition *a, const char *name)
 {
     const struct conf_typed owner = {x4_json_text(a->attributes, "or-address"), ADDRESS_HEADING};
+    const struct conf_spot spot = {a->spot.errors, NULL, a->spot.dn, "or-address"};
     struct conf_meant meant;
     struct arena arena;
-    struct buf why;
 
     if (!is_given(a, "internet-address"))
         json_object_set_new(a->attributes, "internet-address", json_string(name));
-    if (!owner.text)
+    if (!owner.text || json_object_set_new(a->attributes, "or-address",
+                                           conf_meant_value(a->from, owner, &spot, &meant)))
         return;
     arena_init(&arena, LIMIT_ENVELOPE_ARENA);
-    buf_init(&why, CONF_ERROR_TEXT);
-    if (conf_meant_address(a->from, owner, &arena, &meant, &why)) {
-        conf_error_add(&(struct conf_spot){a->spot.errors, NULL, a->spot.dn, "or-address"}, "%.*s",
-                       SLICE_ARG(buf_view(&why)));
-    } else {
-        json_object_set_new(a->attributes, "or-address", json_string(meant.address));
-        if (!is_given(a, "direction") && sends_under_alias(a, meant.address, &arena))
-            json_object_set_new(a->attributes, "direction", json_string("to-x400"));
-    }
-    buf_free(&why);
+    if (!is_given(a, "direction") && sends_under_alias(a, meant.address, &arena))
+        json_object_set_new(a->attributes, "direction", json_string("to-x400"));
     arena_free(&arena);
 }
 
@@ -369,23 +356,18 @@ static void complete(struct addition *a, const char *dn)
 int directory_add(const struct directory *from, const json_t *order, struct directory **out,
                   struct conf_errors *errors)
 {
-    struct conf_document document = {.root = json_pack("{s:{}}", "objects")};
     struct addition a = {.from = from,
                          .order = order,
                          .class_ = is_well_formed(order, errors) ? find_class(order, errors) : NULL,
                          .spot = {.errors = errors},
-                         .objects = json_object_get(document.root, "objects")};
+                         .objects = json_object()};
     char *dn = a.class_ ? place(&a) : NULL;
-    int error = X4_ENOMEM;
+    int error;
 
-    *out = NULL;
     if (dn)
         complete(&a, dn);
-    if (errors->count > 0)
-        error = X4_ECONFIG;
-    else if (a.attributes)
-        error = directory_apply(from, &document, DIRECTORY_MERGE, out, errors);
-    conf_document_free(&document);
+    error = conf_draft_apply(from, a.attributes ? a.objects : NULL, out, errors);
+    json_decref(a.objects);
     free(dn);
     return error;
 }

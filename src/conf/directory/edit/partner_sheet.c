@@ -6,6 +6,7 @@
 #include "base/json.h"
 #include "base/limits.h"
 #include "base/words.h"
+#include "conf/directory/check/check.h"
 #include "conf/directory/edit/naming.h"
 #include "conf/schema/normal_form.h"
 #include "conf/schema/values.h"

@@ -4,15 +4,13 @@
  *
  * Keys begin with the domain, organization and units, here together called the unit. So the same
  * index also answers whether any object belongs to a unit. */
-#include "base/error.h"
-#include "conf/directory/conf_internal.h"
+#include "conf/directory/index/index.h"
+#include "conf/schema/values.h"
 
 #include <stdio.h>
 #include <stdlib.h>
 
 enum { UNIT_END = 1 }; /* ends the attributes of the unit, and sorts before all text */
-
-/* ---- keys ------------------------------------------------------------------------------------ */
 
 /* Does the attribute name the domain, organization or unit, and not the person? */
 static bool is_of_unit(const char *attribute)
@@ -60,11 +58,6 @@ void conf_plain_key(const char *text, char *key, size_t size)
         *end = ';';
 }
 
-int conf_address_compare(const void *a, const void *b)
-{
-    return strcmp(((const struct address_key *)a)->text, ((const struct address_key *)b)->text);
-}
-
 /* A key of or_address_key() to look for. */
 struct wanted {
     const char *text;
@@ -87,14 +80,14 @@ static int compare_octets(const struct wanted *w, const char *text, size_t len)
 
 static int compare_address(const void *key, const void *item)
 {
-    return compare_octets(key, ((const struct address_key *)item)->text, SIZE_MAX);
+    return compare_octets(key, ((const struct index_key *)item)->text, SIZE_MAX);
 }
 
 static int compare_unit(const void *key, const void *item)
 {
     const struct wanted *w = key;
 
-    return compare_octets(w, ((const struct address_key *)item)->text, w->unit_len);
+    return compare_octets(w, ((const struct index_key *)item)->text, w->unit_len);
 }
 
 /* Finds the addresses in which more of the unit follows what is wanted. */
@@ -102,20 +95,17 @@ static int compare_start(const void *key, const void *item)
 {
     const struct wanted *w = key;
 
-    return strncmp(w->text, ((const struct address_key *)item)->text, w->unit_len);
+    return strncmp(w->text, ((const struct index_key *)item)->text, w->unit_len);
 }
 
 static const struct conf_object *find_holder(const struct directory *directory,
                                              const struct wanted *wanted,
                                              int (*compare)(const void *key, const void *item))
 {
-    struct sorted_at at;
-    const struct address_key *found;
+    const struct index_key *found =
+        sorted_lookup(conf_keys(directory, INDEX_ADDRESSES), wanted, compare);
 
-    if (!sorted_find(&directory->addresses, wanted, compare, &at))
-        return NULL;
-    found = sorted_get(&directory->addresses, at);
-    return &found->slot->object;
+    return found ? &found->holder->object : NULL;
 }
 
 const struct conf_object *directory_find_address(const struct directory *directory, const char *key)
@@ -152,79 +142,11 @@ const struct conf_object *directory_find_within(const struct directory *director
     return found ? found : find_holder(directory, &wanted, compare_start);
 }
 
-/* ---- the index ------------------------------------------------------------------------------- */
-
-static void *nth_address(const struct entry *entry, size_t n)
+const struct conf_object *conf_recipient_at(const struct directory *directory, const char *address)
 {
-    return n < entry->key_count ? &entry->keys[n] : NULL;
-}
+    char *key = address ? conf_oraddr_key(address) : NULL;
+    const struct conf_object *found = key ? directory_find_address(directory, key) : NULL;
 
-/* Sorts by address, then removed before added ones, then in the order of the objects. */
-static int compare_changes(const void *a, const void *b)
-{
-    const struct sorted_change *x = a, *y = b;
-    const struct address_key *k = x->item, *l = y->item;
-    int order = strcmp(k->text, l->text);
-
-    if (!order)
-        order = (int)y->gone - (int)x->gone;
-    if (!order)
-        order = conf_dn_compare(k->slot->object.dn, l->slot->object.dn);
-    return order ? order : (k->item > l->item) - (k->item < l->item);
-}
-
-static void refuse_second(const struct address_key *second, const struct address_key *first,
-                          struct conf_errors *errors)
-{
-    const struct slot *slot = second->slot;
-    struct conf_spot spot = conf_spot_of(slot, "addresses", errors);
-    const json_t *item = conf_where_item(spot.where, second->item);
-
-    spot.where = item ? item : spot.where;
-    conf_error_add(&spot, "'%s' already belongs to %s",
-                   conf_item(&slot->object, "addresses", second->item), first->slot->object.dn);
-}
-
-/* Combines the leading changes, which all concern one address, into one, and adds an error if a
- * second object would have that address. Returns how many changes were combined. */
-static size_t combine(const struct sorted *before, const struct sorted_change *all, size_t count,
-                      struct sorted_change *out, struct conf_errors *errors)
-{
-    const struct address_key *holder = NULL;
-    struct sorted_at at;
-    size_t n = 0;
-
-    if (!all[0].gone && sorted_find(before, all[0].item, conf_address_compare, &at))
-        holder = sorted_get(before, at);
-    for (*out = all[0]; n < count && conf_address_compare(all[n].item, all[0].item) == 0; n++) {
-        if (all[n].gone)
-            continue;
-        if (holder)
-            refuse_second(all[n].item, holder, errors);
-        else
-            *out = all[n];
-        holder = holder ? holder : all[n].item;
-    }
-    return n;
-}
-
-int conf_index_addresses(const struct directory *before, struct directory *after,
-                         struct conf_errors *errors)
-{
-    size_t count, combined = 0;
-    struct sorted_change *changes = conf_changed_keys(before, after, nth_address, &count);
-    int error;
-
-    if (!changes)
-        return X4_ENOMEM;
-    qsort(changes, count, sizeof(*changes), compare_changes);
-    for (size_t i = 0; i < count; combined++) {
-        struct sorted_change change;
-
-        i += combine(&before->addresses, changes + i, count - i, &change, errors);
-        changes[combined] = change;
-    }
-    error = sorted_change(&before->addresses, changes, combined, &after->addresses);
-    free(changes);
-    return error;
+    free(key);
+    return found;
 }

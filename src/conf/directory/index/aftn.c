@@ -1,26 +1,26 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Builds the editions of the AFTN address tables as part of a new snapshot of the directory, which
- * is also how their rows are checked, and checks the object of an AFTN gateway. */
+ * is also how their rows are checked. */
 #include "conf/directory/index/aftn.h"
 
 #include "base/ascii.h"
 #include "base/hash.h"
 #include "base/json.h"
 #include "clock/clock.h"
-#include "conf/directory/conf_internal.h"
+#include "conf/directory/index/index.h"
 #include "conf/schema/values.h"
 
+#include <assert.h>
 #include <inttypes.h>
 #include <stdio.h>
 #include <stdlib.h>
 
-enum { EDITIONS = 1u << CONF_AFTN_TABLES, USERS = 1u << CONF_AFTN_USER, EDITIONS_MAX = 16 };
+enum { EDITIONS_MAX = 16 };
 enum { PAGE_ROWS = 500 }; /* of each table */
 
 /* Snapshots share this until an edition or a user changes. The first edition has no object: it has
  * only the centre's own users, and holds before all others. */
 struct aftn_editions {
-    atomic_uint refs;
     size_t count;
     struct edition {
         char dn[CONF_DN_MAX + 1]; /* empty for the first */
@@ -29,6 +29,13 @@ struct aftn_editions {
         char version[sizeof("0123456789abcdef")]; /* a hash of the published rows */
     } items[EDITIONS_MAX + 1];
 };
+
+static const struct aftn_editions *editions_of(const struct directory *directory)
+{
+    static const struct aftn_editions none;
+
+    return directory->indexes[INDEX_AFTN] ? directory->indexes[INDEX_AFTN]->aftn : &none;
+}
 
 static int add_row(struct amhs_tables *tables, enum amhs_table table, const char *row,
                    const struct conf_spot *spot)
@@ -49,34 +56,31 @@ static int add_row(struct amhs_tables *tables, enum amhs_table table, const char
 static int add_own_users(const struct directory *directory, struct amhs_tables *tables,
                          struct conf_errors *errors)
 {
-    const struct slot *slot;
+    const struct conf_object *o = NULL;
     struct buf row;
     int error = X4_OK;
 
     buf_init(&row, CONF_FILE_MAX);
-    for (struct sorted_at at = sorted_first(&directory->objects, USERS);
-         !error && (slot = sorted_get(&directory->objects, at));
-         sorted_next(&directory->objects, &at, USERS)) {
-        const struct conf_spot spot = conf_spot_of(slot, NULL, errors);
+    while (!error && (o = directory_next(directory, CONF_AFTN_USER, o))) {
+        const struct conf_spot spot = conf_spot_of(o, NULL, errors);
 
         buf_reset(&row);
-        buf_printf(&row, "%s;%s", conf_dn_leaf(slot->object.dn),
-                   conf_str(&slot->object, "or-address"));
+        buf_printf(&row, "%s;%s", conf_dn_leaf(o->dn), conf_str(o, "or-address"));
         error = add_row(tables, AMHS_OWN_USERS, buf_cstr(&row), &spot);
     }
     buf_free(&row);
     return error;
 }
 
-static int add_published_rows(const struct slot *slot, struct edition *edition,
+static int add_published_rows(const struct conf_object *o, struct edition *edition,
                               struct conf_errors *errors)
 {
     uint64_t hash = HASH_START;
     int error = X4_OK;
 
     for (enum amhs_table table = AMHS_DOMAINS; table <= AMHS_USERS; table++) {
-        const struct conf_spot spot = conf_spot_of(slot, amhs_table_name(table), errors);
-        const json_t *rows = conf_value(&slot->object, amhs_table_name(table));
+        const struct conf_spot spot = conf_spot_of(o, amhs_table_name(table), errors);
+        const json_t *rows = conf_value(o, amhs_table_name(table));
 
         for (size_t i = 0; !error && i < json_array_size(rows); i++) {
             const char *row = json_string_value(json_array_get(rows, i));
@@ -89,10 +93,10 @@ static int add_published_rows(const struct slot *slot, struct edition *edition,
     return error;
 }
 
-static bool has_place(const struct aftn_editions *all, const struct slot *slot, int64_t from_ms,
+static bool has_place(const struct aftn_editions *all, const struct conf_object *o, int64_t from_ms,
                       struct conf_errors *errors)
 {
-    const struct conf_spot spot = conf_spot_of(slot, "from", errors);
+    const struct conf_spot spot = conf_spot_of(o, "from", errors);
 
     for (size_t i = 1; i < all->count; i++) {
         if (all->items[i].from_ms == from_ms)
@@ -111,71 +115,59 @@ static void borrow(const struct aftn_editions *all, size_t i, const struct direc
                        before ? conf_aftn_edition(before, all->items[i].from_ms).tables : NULL);
 }
 
-/* The slot is NULL for the first edition. */
-static int add_edition(const struct directory *before, struct directory *directory,
-                       const struct slot *slot, struct conf_errors *errors)
+/* The object is NULL for the first edition. */
+static int add_edition(const struct directory *before, const struct directory *directory,
+                       const struct conf_object *o, struct conf_errors *errors)
 {
-    struct aftn_editions *all = directory->aftn;
+    struct aftn_editions *all = directory->indexes[INDEX_AFTN]->aftn;
     struct edition made = {.tables = NULL};
     int error;
 
-    if (!slot || !conf_time(&slot->object, "from", false, &made.from_ms))
+    if (!o || !conf_time(o, "from", false, &made.from_ms))
         made.from_ms = INT64_MIN;
-    if (slot && !has_place(all, slot, made.from_ms, errors))
+    if (o && !has_place(all, o, made.from_ms, errors))
         return X4_OK;
     made.tables = amhs_tables_new();
     if (!made.tables)
         return X4_ENOMEM;
-    if (slot)
-        snprintf(made.dn, sizeof(made.dn), "%s", slot->object.dn);
+    if (o)
+        snprintf(made.dn, sizeof(made.dn), "%s", o->dn);
+    assert(all->count <= EDITIONS_MAX && !o == (all->count == 0));
     all->items[all->count++] = made;
     borrow(all, all->count - 1, before);
     error = add_own_users(directory, made.tables, errors);
-    if (!error && slot)
-        error = add_published_rows(slot, &all->items[all->count - 1], errors);
+    if (!error && o)
+        error = add_published_rows(o, &all->items[all->count - 1], errors);
     amhs_tables_seal(made.tables);
     return error;
 }
 
-int conf_index_aftn(const struct directory *before, struct directory *after,
-                    struct conf_errors *errors)
+int conf_index_aftn(struct conf_index *index, const struct directory *before,
+                    const struct directory *after, struct conf_errors *errors)
 {
-    const struct sorted *objects = &after->objects;
+    const struct conf_object *o = NULL;
     int error;
 
-    if (!sorted_get(objects, sorted_first(objects, EDITIONS | USERS)))
-        return X4_OK;
-    if (before->aftn && !(conf_changed_classes(before, after) & (EDITIONS | USERS))) {
-        after->aftn = before->aftn;
-        after->aftn->refs++;
-        return X4_OK;
-    }
-    after->aftn = calloc(1, sizeof(*after->aftn));
-    if (!after->aftn)
-        return X4_ENOMEM;
-    after->aftn->refs = 1;
-    error = add_edition(before, after, NULL, errors);
-    for (struct sorted_at at = sorted_first(objects, EDITIONS);
-         !error && !errors->count && sorted_get(objects, at); sorted_next(objects, &at, EDITIONS))
-        error = add_edition(before, after, sorted_get(objects, at), errors);
+    index->aftn = calloc(1, sizeof(*index->aftn));
+    error = index->aftn ? add_edition(before, after, NULL, errors) : X4_ENOMEM;
+    while (!error && !errors->count && (o = directory_next(after, CONF_AFTN_TABLES, o)))
+        error = add_edition(before, after, o, errors);
     return error;
 }
 
-void conf_aftn_unref(struct aftn_editions *editions)
+void conf_clear_aftn(struct conf_index *index)
 {
-    if (!editions || --editions->refs > 0)
-        return;
-    for (size_t i = 0; i < editions->count; i++)
-        amhs_tables_free(&editions->items[i].tables);
-    free(editions);
+    for (size_t i = 0; index->aftn && i < index->aftn->count; i++)
+        amhs_tables_free(&index->aftn->items[i].tables);
+    free(index->aftn);
 }
 
 struct conf_aftn_edition conf_aftn_edition(const struct directory *directory, int64_t at_ms)
 {
     struct conf_aftn_edition found = {.from_ms = INT64_MIN, .until_ms = INT64_MAX};
 
-    for (size_t i = 0; directory->aftn && i < directory->aftn->count; i++) {
-        const struct edition *e = &directory->aftn->items[i];
+    for (size_t i = 0; i < editions_of(directory)->count; i++) {
+        const struct edition *e = &editions_of(directory)->items[i];
 
         if (e->from_ms > at_ms && e->from_ms < found.until_ms)
             found.until_ms = e->from_ms;
@@ -190,14 +182,15 @@ struct conf_aftn_edition conf_aftn_edition(const struct directory *directory, in
 
 const struct amhs_tables *conf_aftn_tables_now(const struct directory *directory)
 {
-    return directory->aftn ? conf_aftn_edition(directory, clock_wall_ms()).tables : NULL;
+    return directory->indexes[INDEX_AFTN] ? conf_aftn_edition(directory, clock_wall_ms()).tables
+                                          : NULL;
 }
 
 int conf_aftn_find_position(const struct directory *directory, const struct or_address *address,
                             const struct conf_object **holder)
 {
     const struct conf_object *gateway =
-        directory->aftn ? directory_next(directory, CONF_AFTN_GATEWAY, NULL) : NULL;
+        directory->indexes[INDEX_AFTN] ? directory_next(directory, CONF_AFTN_GATEWAY, NULL) : NULL;
     struct amhs_mapped mapped;
     const int error =
         gateway ? amhs_to_letters(conf_aftn_tables_now(directory), address, &mapped) : X4_ENOTFOUND;
@@ -224,8 +217,8 @@ json_t *conf_aftn_editions_json(const struct directory *directory)
 {
     json_t *list = json_array();
 
-    for (size_t i = 1; directory->aftn && i < directory->aftn->count; i++) {
-        const struct edition *e = &directory->aftn->items[i];
+    for (size_t i = 1; i < editions_of(directory)->count; i++) {
+        const struct edition *e = &editions_of(directory)->items[i];
         const char *from = x4_json_text(directory_find(directory, e->dn)->json, "from");
 
         if (json_array_append_new(list, json_pack("{s:s, s:s*, s:s}", "object", e->dn, "from", from,
@@ -262,9 +255,10 @@ int conf_aftn_rows_json(const struct directory *directory, const char *version, 
                         json_t **page)
 {
     *page = NULL;
-    for (size_t i = 1; directory->aftn && i < directory->aftn->count; i++) {
-        if (strcmp(directory->aftn->items[i].version, version) == 0) {
-            *page = page_json(directory_find(directory, directory->aftn->items[i].dn), offset);
+    for (size_t i = 1; i < editions_of(directory)->count; i++) {
+        if (strcmp(editions_of(directory)->items[i].version, version) == 0) {
+            *page =
+                page_json(directory_find(directory, editions_of(directory)->items[i].dn), offset);
             return *page ? X4_OK : X4_ENOMEM;
         }
     }
@@ -274,10 +268,10 @@ int conf_aftn_rows_json(const struct directory *directory, const char *version, 
 int conf_aftn_fill(struct directory *directory, const struct directory *before,
                    int (*add)(void *ctx, const char *dn, struct amhs_tables *tables), void *ctx)
 {
-    const struct aftn_editions *all = directory->aftn;
+    const struct aftn_editions *all = editions_of(directory);
     int error = X4_OK;
 
-    for (size_t i = 1; !error && all && i < all->count; i++) {
+    for (size_t i = 1; !error && i < all->count; i++) {
         borrow(all, i, before);
         error = add(ctx, all->items[i].dn, all->items[i].tables);
         amhs_tables_seal(all->items[i].tables);
@@ -286,8 +280,6 @@ int conf_aftn_fill(struct directory *directory, const struct directory *before,
 }
 
 /* ---- the gateway ----------------------------------------------------------------------------- */
-
-#define CAPITALS "ABCDEFGHIJKLMNOPQRSTUVWXYZ"
 
 /* Doc 9880 has logs and messages kept for 30 days (2.7, 3.2.3). Centres in Europe have agreed on a
  * lifetime of a week, so that nothing is returned while a neighbour is under maintenance. */
@@ -318,24 +310,4 @@ bool conf_aftn_is_extended(const struct conf_object *gateway, const char *letter
             return true;
     }
     return false;
-}
-
-void conf_check_aftn_gateway(const struct slot *slot, struct conf_errors *errors)
-{
-    const struct conf_object *o = &slot->object;
-    struct conf_spot spot = conf_spot_of(slot, "aftn-address", errors);
-    char why[CONF_WHY];
-
-    if (strspn(conf_str(o, "aftn-address"), CAPITALS) != AMHS_LETTERS)
-        conf_error_add(&spot, "must be eight capital letters");
-    spot = conf_spot_of(slot, "control-position", errors);
-    if (!conf_is_oraddr(conf_str(o, "control-position"), why))
-        conf_error_add(&spot, "not an O/R address: %s", why);
-    spot = conf_spot_of(slot, "extended-recipients", errors);
-    for (size_t i = 0; i < conf_count(o, "extended-recipients"); i++) {
-        const char *pattern = conf_item(o, "extended-recipients", i);
-
-        if (strlen(pattern) > AMHS_LETTERS || pattern[strspn(pattern, CAPITALS "*")])
-            conf_error_add(&spot, "'%.64s' must be up to eight capital letters or *", pattern);
-    }
 }

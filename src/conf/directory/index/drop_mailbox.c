@@ -2,20 +2,9 @@
 /* Finds the mailboxes that x400drop may use. */
 #include "conf/directory/index/drop_mailbox.h"
 
-#include "conf/schema/values.h"
-
 bool conf_is_drop_mailbox(const struct conf_object *object)
 {
     return object && object->class_->id == CONF_MAILBOX && conf_bool(object, "drop-folders");
-}
-
-const struct conf_object *conf_recipient_at(const struct directory *directory, const char *address)
-{
-    char *key = address ? conf_oraddr_key(address) : NULL;
-    const struct conf_object *found = key ? directory_find_address(directory, key) : NULL;
-
-    free(key);
-    return found;
 }
 
 const struct conf_object *conf_drop_mailbox_at(const struct directory *directory,

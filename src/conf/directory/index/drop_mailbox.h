@@ -2,10 +2,8 @@
 /* Finds the mailboxes that x400drop may use, which are those with the attribute drop-folders. */
 #pragma once
 
-#include "conf/directory/directory.h"
+#include "conf/directory/index/parties.h"
 
-/* Returns the mailbox, list or contact that has this O/R address as a local one, or NULL. */
-const struct conf_object *conf_recipient_at(const struct directory *directory, const char *address);
 /* The object may be NULL, or of any class. */
 bool conf_is_drop_mailbox(const struct conf_object *object);
 /* Returns such a mailbox that has this O/R address, or NULL. */

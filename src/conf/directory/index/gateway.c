@@ -5,22 +5,16 @@
  * and their maps. */
 #include "conf/directory/index/gateway.h"
 
-#include "conf/directory/conf_internal.h"
+#include "conf/directory/index/index.h"
 #include "conf/schema/values.h"
 #include "mixer/address/map.h"
 
 #include <stdlib.h>
 
-enum {
-    GATEWAYS = 1u << CONF_GATEWAY,
-    LINES = 1u << CONF_ALIAS | 1u << CONF_MAPPING,
-};
-
 /* The maps of all gateways, as a linked list. Snapshots share it until a gateway, an alias or a
  * mapping changes. */
 struct gateway_maps {
-    atomic_uint refs;
-    struct entry *gateway;
+    char dn[CONF_DN_MAX + 1];
     struct address_map *map;
     struct gateway_maps *next;
 };
@@ -33,31 +27,30 @@ struct map_builder {
 };
 
 /* If a step of building has failed, adds its reason as an error of this attribute. */
-static void report(struct map_builder *m, int error, const struct slot *slot, const char *attribute)
+static void report(struct map_builder *m, int error, const struct conf_object *o,
+                   const char *attribute)
 {
-    const struct conf_spot spot = conf_spot_of(slot, attribute, m->errors);
 
     if (error == X4_ENOMEM)
         m->error = error;
     else if (error)
-        conf_error_add(&spot, "%.*s", SLICE_ARG(buf_view(&m->why)));
+        conf_refuse(m->errors, o, attribute, "%.*s", SLICE_ARG(buf_view(&m->why)));
     buf_reset(&m->why);
 }
 
-static void add_list(struct map_builder *m, const struct slot *slot, const char *attribute,
+static void add_list(struct map_builder *m, const struct conf_object *o, const char *attribute,
                      enum address_table table)
 {
-    for (size_t i = 0; m->map && i < conf_count(&slot->object, attribute); i++) {
-        const char *item = conf_item(&slot->object, attribute, i);
+    for (size_t i = 0; m->map && i < conf_count(o, attribute); i++) {
+        const char *item = conf_item(o, attribute, i);
         const struct address_line line = {.table = table, .internet = item, .x400 = item};
 
-        report(m, address_map_add(m->map, &line, &m->why), slot, attribute);
+        report(m, address_map_add(m->map, &line, &m->why), o, attribute);
     }
 }
 
-static void begin_map(struct map_builder *m, const struct slot *slot)
+static void begin_map(struct map_builder *m, const struct conf_object *o)
 {
-    const struct conf_object *o = &slot->object;
     struct address_options options = {
         .domain = conf_str(o, "domain"),
         .gateway = conf_str(o, "or-address"),
@@ -70,18 +63,18 @@ static void begin_map(struct map_builder *m, const struct slot *slot)
 
     if (options.postmaster && !conf_is_oraddr(options.postmaster, why)) {
         buf_printf(&m->why, "not an O/R address: %s", why);
-        report(m, X4_ESYNTAX, slot, "postmaster");
+        report(m, X4_ESYNTAX, o, "postmaster");
         options.postmaster = NULL;
     }
     error = address_map_new(&options, &m->map, &m->why);
-    report(m, error, slot, error == X4_EINVAL ? "domain" : "or-address");
-    add_list(m, slot, "local-domains", ADDRESS_LOCAL_DOMAINS);
-    add_list(m, slot, "relay-from", ADDRESS_RELAY_FROM);
-    add_list(m, slot, "trusted-gateways", ADDRESS_TRUSTED_GATEWAYS);
-    add_list(m, slot, "allow-from", ADDRESS_ALLOW_FROM);
+    report(m, error, o, error == X4_EINVAL ? "domain" : "or-address");
+    add_list(m, o, "local-domains", ADDRESS_LOCAL_DOMAINS);
+    add_list(m, o, "relay-from", ADDRESS_RELAY_FROM);
+    add_list(m, o, "trusted-gateways", ADDRESS_TRUSTED_GATEWAYS);
+    add_list(m, o, "allow-from", ADDRESS_ALLOW_FROM);
 }
 
-static void add_line(struct map_builder *m, const struct slot *slot)
+static void add_line(struct map_builder *m, const struct conf_object *o)
 {
     static const struct kind {
         const char *internet, *x400;
@@ -91,7 +84,6 @@ static void add_line(struct map_builder *m, const struct slot *slot)
         {"domain", "or-prefix", ADDRESS_DOMAIN_TO_GATEWAY, ADDRESS_OR_TO_GATEWAY},
         {"internet-address", "or-address", ADDRESS_ALIAS_TO_X400, ADDRESS_ALIAS_TO_INTERNET},
     };
-    const struct conf_object *o = &slot->object;
     const struct kind *kind =
         &kinds[o->class_->id == CONF_ALIAS ? 2 : conf_bool(o, "preferred-gateway")];
     const char *direction = conf_enum_name(o, "direction");
@@ -104,12 +96,13 @@ static void add_line(struct map_builder *m, const struct slot *slot)
     line.table = kind->to_internet;
     if (!error && strcmp(direction, "to-x400") != 0)
         error = address_map_add(m->map, &line, &m->why);
-    report(m, error, slot, error == X4_EINVAL ? kind->internet : kind->x400);
+    report(m, error, o, error == X4_EINVAL ? kind->internet : kind->x400);
 }
 
-static int add_gateway(struct directory *directory, struct sorted_at at, struct conf_errors *errors)
+static int add_gateway(struct conf_index *index, const struct directory *directory,
+                       const struct conf_object *gateway, struct conf_errors *errors)
 {
-    const struct slot *gateway = sorted_get(&directory->objects, at), *slot;
+    const struct conf_object *o = gateway;
     struct gateway_maps *maps = malloc(sizeof(*maps));
     struct map_builder m = {.errors = errors};
 
@@ -117,12 +110,9 @@ static int add_gateway(struct directory *directory, struct sorted_at at, struct 
         return X4_ENOMEM;
     buf_init(&m.why, 4 * CONF_ERROR_TEXT);
     begin_map(&m, gateway);
-    sorted_next(&directory->objects, &at, LINES);
-    while (m.map && (slot = sorted_get(&directory->objects, at)) &&
-           conf_dn_is_below(slot->object.dn, gateway->object.dn)) {
-        add_line(&m, slot);
-        sorted_next(&directory->objects, &at, LINES);
-    }
+    while (m.map && (o = directory_next_of(directory, 1u << CONF_ALIAS | 1u << CONF_MAPPING, o)) &&
+           conf_dn_is_below(o->dn, gateway->dn))
+        add_line(&m, o);
     if (m.map) {
         const int error = address_map_seal(m.map, &m.why);
 
@@ -130,59 +120,40 @@ static int add_gateway(struct directory *directory, struct sorted_at at, struct 
         report(&m, error, gateway, NULL);
     }
     buf_free(&m.why);
-    *maps = (struct gateway_maps){1, conf_entry_ref(gateway->entry), m.map, directory->gateways};
-    directory->gateways = maps;
+    *maps = (struct gateway_maps){.map = m.map, .next = index->gateways};
+    snprintf(maps->dn, sizeof(maps->dn), "%s", gateway->dn);
+    index->gateways = maps;
     return m.error;
 }
 
-/* A gateway that comes without its connector is a new entry each time, but maps as it did. */
-static void note_other_map(void *differs, void *before, void *after)
+int conf_index_gateways(struct conf_index *index, const struct directory *before,
+                        const struct directory *after, struct conf_errors *errors)
 {
-    const struct slot *old = before, *slot = after;
-    const unsigned class_ = 1u << (old ? old : slot)->object.class_->id;
-    json_t *was = old && slot && class_ == GATEWAYS ? json_copy(old->entry->json) : NULL;
-
-    json_object_del(was, "connector");
-    if (class_ & (GATEWAYS | LINES))
-        *(bool *)differs |= !was || !json_equal(was, slot->entry->json);
-    json_decref(was);
-}
-
-int conf_index_gateways(const struct directory *before, struct directory *after,
-                        struct conf_errors *errors)
-{
-    struct sorted_at at = sorted_first(&after->objects, GATEWAYS);
+    const struct conf_object *o = NULL;
     int error = X4_OK;
-    bool differs = false;
 
-    sorted_compare(&before->objects, &after->objects, note_other_map, &differs);
-    if (before->gateways && !differs) {
-        after->gateways = before->gateways;
-        after->gateways->refs++;
-        return X4_OK;
-    }
-    for (; !error && sorted_get(&after->objects, at); sorted_next(&after->objects, &at, GATEWAYS))
-        error = add_gateway(after, at, errors);
+    (void)before;
+    while (!error && (o = directory_next(after, CONF_GATEWAY, o)))
+        error = add_gateway(index, after, o, errors);
     return error;
 }
 
-void conf_gateways_unref(struct gateway_maps *maps)
+void conf_clear_gateways(struct conf_index *index)
 {
-    while (maps && --maps->refs == 0) {
-        struct gateway_maps *next = maps->next;
-
+    for (struct gateway_maps *maps; (maps = index->gateways);) {
+        index->gateways = maps->next;
         address_map_free(&maps->map);
-        conf_entry_unref(maps->gateway);
         free(maps);
-        maps = next;
     }
 }
 
 const struct address_map *conf_gateway_map(const struct directory *directory,
                                            const struct conf_object *gateway)
 {
-    for (const struct gateway_maps *maps = directory->gateways; maps; maps = maps->next)
-        if (conf_dn_equal(maps->gateway->dn, gateway->dn))
+    const struct conf_index *index = directory->indexes[INDEX_GATEWAYS];
+
+    for (const struct gateway_maps *maps = index ? index->gateways : NULL; maps; maps = maps->next)
+        if (conf_dn_equal(maps->dn, gateway->dn))
             return maps->map;
     return NULL;
 }
@@ -221,11 +192,9 @@ const struct conf_object *conf_gateway_find(const struct directory *directory, c
     const struct conf_object *found = NULL;
     size_t count = 0;
 
-    for (const struct gateway_maps *maps = directory->gateways; maps; maps = maps->next) {
-        const char *dn = maps->gateway->dn;
-
-        if (!name || conf_dn_equal(name, dn) || conf_dn_equal(name, conf_dn_leaf(dn))) {
-            found = &maps->gateway->slot.object;
+    for (const struct conf_object *o = NULL; (o = directory_next(directory, CONF_GATEWAY, o));) {
+        if (!name || conf_dn_equal(name, o->dn) || conf_dn_equal(name, conf_dn_leaf(o->dn))) {
+            found = found ? found : o;
             count++;
         }
     }

@@ -1,13 +1,13 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Finds the recipients and senders that attributes of the configuration name, and decides whether a
  * sender is among those of an attribute, directly or through nested lists. Each such attribute has
- * an index, which is built here with its object, so that no message has to wait for a search
+ * an index, which is built with its object (entry.c), so that no message has to wait for a search
  * through a long list. It also finds the recipient that an attribute assigns to an address, and all
  * that names a recipient. */
 #include "conf/directory/index/parties.h"
 
 #include "base/limits.h"
-#include "conf/directory/conf_internal.h"
+#include "conf/directory/index/index.h"
 #include "conf/schema/values.h"
 #include "route/route.h"
 
@@ -16,14 +16,6 @@
 #include <stdlib.h>
 
 enum { LOOKUP_ARENA = 4 * LIMIT_ENVELOPE_ARENA };
-
-struct party_index {
-    struct party_index *next;
-    const struct conf_attribute *attribute;
-    struct route_table *spaces; /* the targets are the numbers of items; NULL: none */
-    size_t count;
-    struct party_key keys[]; /* sorted */
-};
 
 /* ---- names ----------------------------------------------------------------------------------- */
 
@@ -34,9 +26,15 @@ const char *conf_party_item(const json_t *value, size_t n)
     return json_string_value(json_is_object(item) ? json_object_get(item, "to") : item);
 }
 
-bool conf_class_receives(const struct conf_class *class_)
+bool conf_is_recipient(const struct conf_object *object)
 {
-    return conf_attribute_find(class_, "addresses") != NULL;
+    return object && (CONF_RECIPIENT_CLASSES & 1u << object->class_->id);
+}
+
+bool conf_contact_is_internet(const struct conf_object *contact)
+{
+    assert(contact->class_->id == CONF_CONTACT);
+    return conf_entry_of(contact)->is_mapped;
 }
 
 /* The length of the part of a DN or shape that names the site. */
@@ -57,14 +55,12 @@ static bool is_same_site(const char *a, const char *b)
 const struct conf_object *conf_find_in_site(const struct directory *directory, const char *near,
                                             const char *name, const struct conf_object *except)
 {
-    for (int id = CONF_MAILBOX; id < CONF_NODE; id++) {
+    for (int id = CONF_MAILBOX; id <= CONF_CONTACT; id++) {
         const struct conf_class *class_ = conf_class((enum conf_class_id)id);
         const char *container = class_->shape + site_len(class_->shape);
         const struct conf_object *found;
         char dn[2 * CONF_DN_MAX];
 
-        if (!conf_class_receives(class_))
-            continue;
         snprintf(dn, sizeof(dn), "%.*s%.*s%s", (int)site_len(near), near,
                  (int)strlen(container) - 1, container, name);
         found = directory_find(directory, dn);
@@ -83,14 +79,14 @@ const struct conf_object *conf_party_object(const struct directory *directory,
         return NULL;
     found = *item == '/' ? directory_find(directory, item)
                          : conf_find_in_site(directory, holder->dn, item, NULL);
-    return found && conf_class_receives(found->class_) ? found : NULL;
+    return conf_is_recipient(found) ? found : NULL;
 }
 
 const char *conf_recipient_address(const struct conf_object *object)
 {
     if (object->class_->id == CONF_CONTACT)
-        return ((const struct slot *)object)->entry->address;
-    return conf_class_receives(object->class_) ? conf_item(object, "addresses", 0) : NULL;
+        return conf_entry_of(object)->address;
+    return conf_is_recipient(object) ? conf_item(object, "addresses", 0) : NULL;
 }
 
 const char *conf_party_address(const struct directory *directory, const struct conf_object *holder,
@@ -99,6 +95,13 @@ const char *conf_party_address(const struct directory *directory, const struct c
     const struct conf_object *object = conf_party_object(directory, holder, item);
 
     return object ? conf_recipient_address(object) : item;
+}
+
+const struct conf_object *conf_party_recipient(const struct directory *directory,
+                                               const struct conf_object *holder, const char *item)
+{
+    return conf_party_is_name(item) ? conf_party_object(directory, holder, item)
+                                    : conf_recipient_at(directory, item);
 }
 
 char *conf_party_key(const struct directory *directory, const struct conf_object *holder,
@@ -140,130 +143,20 @@ bool conf_type_names_parties(enum conf_type type)
            type == CONF_ASSIGNMENTS;
 }
 
-int conf_party_key_compare(const void *text, const void *key)
+static int compare_text(const void *text, const void *key)
 {
-    return conf_dn_compare(text, ((const struct party_key *)key)->text);
-}
-
-static int compare_keys(const void *a, const void *b)
-{
-    return conf_party_key_compare(((const struct party_key *)a)->text, b);
-}
-
-static bool add_space(struct party_index *index, const char *space, size_t n)
-{
-    return (index->spaces || route_table_new(&index->spaces) == X4_OK) &&
-           route_table_add(index->spaces, slice_str(space), 1, (uint32_t)n, NULL) == X4_OK;
-}
-
-static bool add_item(struct entry *entry, const json_t *value, size_t n)
-{
-    struct party_index *index = entry->parties;
-    const struct conf_attribute *a = index->attribute;
-    const char *text = conf_party_item(value, n);
-    const json_t *space = json_object_get(json_array_get(value, n), "space");
-    char *key;
-
-    if (space && !add_space(index, json_string_value(space), n))
-        return false;
-    if (a->type == CONF_SENDERS && !conf_party_is_name(text))
-        return add_space(index, text, 0);
-    key = conf_party_is_name(text) ? strdup(text) : conf_oraddr_key(text);
-    index->keys[index->count++] = (struct party_key){key, entry, a, a->type == CONF_RECIPIENTS};
-    return key != NULL;
-}
-
-static bool add_index(struct entry *entry, const struct conf_attribute *a, const json_t *value)
-{
-    const size_t count = json_is_array(value) ? json_array_size(value) : 1;
-    struct party_index *index = calloc(1, sizeof(*index) + count * sizeof(*index->keys));
-
-    if (!index)
-        return false;
-    index->attribute = a;
-    index->next = entry->parties;
-    entry->parties = index;
-    for (size_t n = 0; n < count && conf_party_item(value, n); n++)
-        if (!add_item(entry, value, n))
-            return false;
-    qsort(index->keys, index->count, sizeof(*index->keys), compare_keys);
-    return !index->spaces || route_table_seal(index->spaces) == X4_OK;
-}
-
-/* These attributes have other types, and name a recipient all the same. An address that is wrong
- * has no key, and is refused later. */
-static void index_target(struct entry *entry)
-{
-    static const char *const names[CONF_CLASS_COUNT] = {[CONF_SERVER] = "dead-letter-mailbox",
-                                                        [CONF_GATEWAY] = "postmaster",
-                                                        [CONF_AFTN_GATEWAY] = "control-position",
-                                                        [CONF_AFTN_USER] = "or-address",
-                                                        [CONF_ALIAS] = "or-address"};
-    const struct conf_class *class_ = entry->slot.object.class_;
-    const char *name = names[class_->id];
-    const char *text = name ? json_string_value(json_object_get(entry->json, name)) : NULL;
-    const struct conf_attribute *a = text ? conf_attribute_find(class_, name) : NULL;
-
-    if (a)
-        entry->target =
-            (struct party_key){a->type == CONF_DN ? strdup(text) : conf_oraddr_key(text), entry, a};
-}
-
-bool conf_index_parties(struct entry *entry)
-{
-    const struct conf_class *class_ = entry->slot.object.class_;
-
-    for (size_t i = 0; i < class_->count; i++) {
-        const struct conf_attribute *a = &class_->attributes[i];
-        const json_t *value =
-            conf_type_names_parties(a->type) ? json_object_get(entry->json, a->name) : NULL;
-
-        if (value && !add_index(entry, a, value))
-            return false;
-    }
-    index_target(entry);
-    return true;
-}
-
-void conf_free_parties(struct entry *entry)
-{
-    while (entry->parties) {
-        struct party_index *index = entry->parties;
-
-        entry->parties = index->next;
-        for (size_t i = 0; i < index->count; i++)
-            free(index->keys[i].text);
-        route_table_free(&index->spaces);
-        free(index);
-    }
+    return conf_dn_compare(text, ((const struct index_key *)key)->text);
 }
 
 /* NULL: the attribute is absent. */
-static struct party_index *index_of(const struct conf_object *object, const char *attribute)
+static struct key_list *index_of(const struct conf_object *object, const char *attribute)
 {
-    struct party_index *index = ((const struct slot *)object)->entry->parties;
+    struct key_list *index = conf_entry_of(object)->parties;
 
     while (index && strcmp(index->attribute->name, attribute) != 0)
         index = index->next;
     return index;
 }
-
-unsigned conf_party_marks(const struct entry *entry)
-{
-    return entry->parties ? CONF_MARK_PARTIES : 0;
-}
-
-void *conf_member_key(const struct entry *entry, size_t n)
-{
-    for (struct party_index *index = entry->parties; index; index = index->next) {
-        if (n < index->count)
-            return &index->keys[n];
-        n -= index->count;
-    }
-    return n == 0 && entry->target.text ? &entry->slot.entry->target : NULL;
-}
-
-/* ---- look-ups -------------------------------------------------------------------------------- */
 
 /* A text by which items name an object: one of its addresses, its DN, or its name. */
 struct reference {
@@ -275,26 +168,26 @@ struct reference {
 /* Gives the n-th text by which items can name the object. False: there are no more. */
 static bool nth_reference(const struct conf_object *object, size_t n, struct reference *out)
 {
-    const struct entry *entry = ((const struct slot *)object)->entry;
+    const struct key_list *own = conf_entry_of(object)->addresses;
+    const size_t count = own ? own->count : 0;
 
-    out->near = n > entry->key_count ? object->dn : NULL;
+    out->near = n > count ? object->dn : NULL;
     out->text = out->near ? conf_dn_leaf(object->dn) : object->dn;
-    if (n < entry->key_count) {
-        conf_plain_key(entry->keys[n].text, out->key, sizeof(out->key));
+    if (n < count) {
+        conf_plain_key(own->keys[n].text, out->key, sizeof(out->key));
         out->text = out->key;
     }
-    return n < entry->key_count + 2;
+    return n < count + 2;
 }
 
 /* Does the attribute name the object by one of its first `most` texts? */
-static bool has_reference(const struct party_index *index, const struct conf_object *holder,
+static bool has_reference(const struct key_list *index, const struct conf_object *holder,
                           const struct conf_object *object, size_t most)
 {
     struct reference name;
 
     for (size_t n = 0; n < most && nth_reference(object, n, &name); n++) {
-        if (bsearch(name.text, index->keys, index->count, sizeof(*index->keys),
-                    conf_party_key_compare) &&
+        if (bsearch(name.text, index->keys, index->count, sizeof(*index->keys), compare_text) &&
             (!name.near || is_same_site(name.near, holder->dn)))
             return true;
     }
@@ -303,7 +196,7 @@ static bool has_reference(const struct party_index *index, const struct conf_obj
 
 /* Returns 1 if an address space matches, with the number of its item in *n; 0 if none does; or
  * X4_ENOMEM. */
-static int find_space(const struct party_index *index, const struct or_address *address, size_t *n)
+static int find_space(const struct key_list *index, const struct or_address *address, size_t *n)
 {
     struct route_candidates found;
     struct arena arena;
@@ -394,7 +287,7 @@ static bool add_object(struct conf_sender *s, const struct conf_object *object,
 /* Does the attribute name one of the objects of the sender? Either side can have thousands of
  * items, so this goes through the shorter one and looks each item up in the other. */
 static bool has_any(const struct directory *directory, const struct conf_object *holder,
-                    const struct party_index *index, const struct conf_sender *s)
+                    const struct key_list *index, const struct conf_sender *s)
 {
     bool found = false;
 
@@ -415,7 +308,7 @@ static bool has_any(const struct directory *directory, const struct conf_object 
 /* Never returns 0, so that a search ends at the first of all keys with this text. */
 static int compare_before(const void *text, const void *key)
 {
-    return conf_party_key_compare(text, key) > 0 ? 1 : -1;
+    return compare_text(text, key) > 0 ? 1 : -1;
 }
 
 /* Adds the lists that have this text among their members. It stands for the object `through`, or
@@ -423,15 +316,14 @@ static int compare_before(const void *text, const void *key)
 static bool add_lists(struct conf_sender *s, const struct directory *directory, const char *text,
                       const char *near, const struct conf_object *through)
 {
-    const struct sorted *all = &directory->memberships;
-    const struct party_key *member;
+    const struct sorted *all = conf_keys(directory, INDEX_REFERENCES);
+    const struct index_key *member;
     struct sorted_at at;
 
     sorted_find(all, text, compare_before, &at);
-    for (; (member = sorted_get(all, at)) && member->is_member &&
-           conf_party_key_compare(text, member) == 0;
+    for (; (member = sorted_get(all, at)) && member->is_member && compare_text(text, member) == 0;
          sorted_step(all, &at)) {
-        const struct conf_object *list = &member->holder->slot.object;
+        const struct conf_object *list = &member->holder->object;
 
         if ((!near || is_same_site(near, list->dn)) && !add_object(s, list, through))
             return false;
@@ -467,7 +359,7 @@ static int find_objects(struct conf_sender *s, const struct directory *directory
 int conf_find_lists(const struct directory *directory, const struct conf_object *recipient,
                     struct conf_sender *out)
 {
-    const char *target = ((const struct slot *)recipient)->entry->target.text;
+    const char *target = conf_entry_of(recipient)->target.text;
 
     conf_sender_free(out);
     if (!add_object(out, recipient, NULL) ||
@@ -477,10 +369,10 @@ int conf_find_lists(const struct directory *directory, const struct conf_object 
 }
 
 /* Has this attribute of the holder one of the first n texts that name the object? */
-static bool names_earlier(const struct party_key *key, const struct conf_object *object, size_t n)
+static bool names_earlier(const struct index_key *key, const struct conf_object *object, size_t n)
 {
-    const struct conf_object *holder = &key->holder->slot.object;
-    const struct party_index *index = index_of(holder, key->attribute->name);
+    const struct conf_object *holder = &key->holder->object;
+    const struct key_list *index = index_of(holder, key->attribute->name);
 
     return index && has_reference(index, holder, object, n);
 }
@@ -488,18 +380,18 @@ static bool names_earlier(const struct party_key *key, const struct conf_object 
 void conf_each_reference(const struct directory *directory, const struct conf_object *recipient,
                          conf_reference_fn *each, void *ctx)
 {
-    const struct sorted *all = &directory->memberships;
-    const struct party_key *key;
+    const struct sorted *all = conf_keys(directory, INDEX_REFERENCES);
+    const struct index_key *key;
     struct reference name;
     struct sorted_at at;
 
     for (size_t n = 0; nth_reference(recipient, n, &name); n++) {
         sorted_find(all, name.text, compare_before, &at);
-        for (; (key = sorted_get(all, at)) && conf_party_key_compare(name.text, key) == 0;
+        for (; (key = sorted_get(all, at)) && compare_text(name.text, key) == 0;
              sorted_step(all, &at)) {
             if ((!name.near || is_same_site(name.near, key->holder->dn)) &&
                 !names_earlier(key, recipient, n) &&
-                !each(ctx, &key->holder->slot.object, key->attribute))
+                !each(ctx, &key->holder->object, key->attribute))
                 return;
         }
     }
@@ -529,7 +421,7 @@ int conf_has_sender(const struct directory *directory, const struct conf_object 
                     const char *attribute, const struct or_address *address,
                     struct conf_sender *memory)
 {
-    const struct party_index *index = index_of(holder, attribute);
+    const struct key_list *index = index_of(holder, attribute);
     size_t n;
     int found = find_space(index, address, &n);
 

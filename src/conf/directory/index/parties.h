@@ -10,6 +10,31 @@
 #include "conf/directory/directory.h"
 #include "oraddr/oraddr.h"
 
+/* The object that has an O/R address, by the text of or_address_key(); NULL: none. */
+const struct conf_object *directory_find_address(const struct directory *directory,
+                                                 const char *key);
+/* The part of such a key that has the domain, organization and units, together called the unit. */
+struct slice directory_unit_of(const char *key);
+/* An object that has an address with the same unit; NULL: none. */
+const struct conf_object *directory_find_unit(const struct directory *directory, const char *key);
+/* An object with an address that agrees with this one down to a level, and is free below it. */
+enum directory_level {
+    DIRECTORY_LEVEL_NONE,
+    DIRECTORY_LEVEL_COUNTRY,
+    DIRECTORY_LEVEL_ADMD,
+    DIRECTORY_LEVEL_PRMD,
+    DIRECTORY_LEVEL_ORGANIZATION,
+    DIRECTORY_LEVEL_OU1,
+    DIRECTORY_LEVEL_OU4 = DIRECTORY_LEVEL_OU1 + 3,
+};
+const struct conf_object *directory_find_within(const struct directory *directory, const char *key,
+                                                enum directory_level level);
+
+/* Returns the mailbox, list or contact that has this O/R address as a local one, or NULL. */
+const struct conf_object *conf_recipient_at(const struct directory *directory, const char *address);
+
+/* Is it a mailbox, list or contact? It may be NULL. */
+bool conf_is_recipient(const struct conf_object *object);
 /* The O/R address, as text, to which mail for an object is sent: the first of a mailbox or list, or
  * that of a contact's target, as the gateway maps it if that is an Internet address. NULL: the
  * object is no recipient. */
@@ -26,6 +51,9 @@ const struct conf_object *conf_find_in_site(const struct directory *directory, c
 /* The mailbox, list or contact that an item of holder names. NULL: the item is an address. */
 const struct conf_object *conf_party_object(const struct directory *directory,
                                             const struct conf_object *holder, const char *item);
+/* The same, but an address leads to the one who has it. */
+const struct conf_object *conf_party_recipient(const struct directory *directory,
+                                               const struct conf_object *holder, const char *item);
 /* The O/R address of a recipient as text: the item itself, or the address of the object that
  * it names. */
 const char *conf_party_address(const struct directory *directory, const struct conf_object *holder,

@@ -1,11 +1,11 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Finds the objects that side programs serve, and gives gateways their connectors (served.h). */
+/* Finds the objects that side programs serve, and the connectors of gateways (served.h). */
 #include "conf/directory/index/served.h"
 
 #include "base/json.h"
 #include "base/limits.h"
-#include "conf/directory/conf_internal.h"
 #include "conf/directory/index/gateway.h"
+#include "conf/directory/index/index.h"
 #include "route/route.h"
 
 const struct side_program *conf_served_by(const struct conf_object *object)
@@ -21,15 +21,7 @@ const struct side_program *conf_served_by(const struct conf_object *object)
 const struct conf_object *conf_next_served(const struct directory *directory,
                                            const struct conf_object *after)
 {
-    struct sorted_at at = sorted_first(&directory->objects, CONF_MARK_SERVED);
-    const struct slot *slot;
-
-    if (after) {
-        sorted_find(&directory->objects, after->dn, conf_slot_compare, &at);
-        sorted_next(&directory->objects, &at, CONF_MARK_SERVED);
-    }
-    slot = sorted_get(&directory->objects, at);
-    return slot ? &slot->object : NULL;
+    return directory_next_of(directory, CONF_MARK_SERVED, after);
 }
 
 static bool calls(const struct conf_object *connector, const char *mta_name)
@@ -41,13 +33,10 @@ static bool calls(const struct conf_object *connector, const char *mta_name)
 static bool leads_to_a_server(const struct directory *directory,
                               const struct conf_object *connector)
 {
-    struct sorted_at at = sorted_first(&directory->objects, 1u << CONF_SERVER);
-    const struct slot *server;
-
-    while ((server = sorted_get(&directory->objects, at)) &&
-           !calls(connector, conf_str(&server->object, "mta-name")))
-        sorted_next(&directory->objects, &at, 1u << CONF_SERVER);
-    return server != NULL;
+    for (const struct conf_object *o = NULL; (o = directory_next(directory, CONF_SERVER, o));)
+        if (calls(connector, conf_str(o, "mta-name")))
+            return true;
+    return false;
 }
 
 bool conf_gateway_is_elsewhere(const struct directory *directory, const struct conf_object *gateway,
@@ -96,8 +85,8 @@ static const char *routed_connector(const struct directory *directory,
 }
 
 /* Stored configurations rely on this rule, so it must not change. */
-static const char *implied_connector(const struct directory *directory,
-                                     const struct conf_object *gateway)
+const char *conf_implied_connector(const struct directory *directory,
+                                   const struct conf_object *gateway)
 {
     const struct conf_object *site = directory_above(directory, gateway, CONF_SITE), *o = NULL;
     const char *name = conf_dn_leaf(gateway->dn);
@@ -118,28 +107,6 @@ bool conf_must_store_connector(const struct directory *directory, const struct c
 {
     const char *named = object ? x4_json_text(object->json, "connector") : NULL;
 
-    return named && !slice_eq(slice_str(named), slice_str(implied_connector(directory, object)));
-}
-
-void conf_connect_gateways(const struct directory *before, const struct directory *after,
-                           struct builder *copies)
-{
-    for (const struct conf_object *o = NULL; (o = conf_next_served(after, o));) {
-        const struct conf_object *old = before ? directory_find(before, o->dn) : NULL;
-        const char *dn = old ? x4_json_text(old->json, "connector") : NULL;
-        struct entry *copy;
-        json_t *json;
-
-        if (!conf_is_gateway(o->class_) || conf_str(o, "connector") ||
-            !(dn = dn && directory_find(after, dn) ? dn : implied_connector(after, o)))
-            continue;
-        json = json_deep_copy(o->json);
-        copies->failed |= json_object_set_new(json, "connector", json_string(dn)) != 0;
-        copy = conf_entry_new(o->dn, o->class_, json);
-        if (copy) {
-            copy->slot.object.fallback = o->fallback;
-            copy->slot.object.revision = (old && json_equal(old->json, json) ? old : o)->revision;
-        }
-        conf_builder_add(copies, copy, false);
-    }
+    return named &&
+           !slice_eq(slice_str(named), slice_str(conf_implied_connector(directory, object)));
 }

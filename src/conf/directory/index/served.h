@@ -26,5 +26,8 @@ static inline bool conf_is_gateway(const struct conf_class *class_)
 /* Whether this server reaches the gateway only through another MTA of the directory. */
 bool conf_gateway_is_elsewhere(const struct directory *directory, const struct conf_object *gateway,
                                const struct conf_object *server);
+/* The DN of the connector that the other objects imply, or NULL. */
+const char *conf_implied_connector(const struct directory *directory,
+                                   const struct conf_object *gateway);
 /* Whether the object, which may be NULL, is a gateway whose connector is not the implied one. */
 bool conf_must_store_connector(const struct directory *directory, const struct conf_object *object);

@@ -7,15 +7,12 @@
 #include "base/json.h"
 #include "base/limits.h"
 #include "base/words.h"
-#include "conf/directory/conf_internal.h"
 #include "conf/directory/index/gateway.h"
-#include "conf/directory/index/parties.h"
+#include "conf/directory/index/index.h"
 #include "conf/directory/search.h"
-#include "conf/schema/normal_form.h"
 #include "conf/schema/values.h"
 
 #include <ctype.h>
-#include <string.h>
 
 /* Both kinds of address may contain "@" and "=", but only an Internet address ends in a domain. */
 enum conf_typed_kind conf_typed_kind(const char *text)
@@ -40,10 +37,7 @@ struct slice conf_bare_internet_address(struct slice text)
 
     if (close)
         text = slice_make(open + 1, (size_t)(close - open - 1));
-    while (text.len && text.p[0] == ' ')
-        text = slice_from(text, 1);
-    while (text.len && text.p[text.len - 1] == ' ')
-        text.len--;
+    text = slice_trim(text, " ");
     for (size_t i = 0; i < sizeof(types) / sizeof(types[0]); i++) {
         if (slice_starts_with_nocase(text, types[i]))
             return slice_from(text, types[i].len);
@@ -63,23 +57,19 @@ static int print_address(const struct or_address *address, struct arena *arena, 
     return *out ? X4_OK : X4_ENOMEM;
 }
 
-int conf_map_internet_address(const struct directory *directory, struct conf_typed typed,
-                              struct arena *arena, struct conf_meant *out, struct buf *why)
+static int map_internet_address(const struct directory *directory, struct conf_typed typed,
+                                struct arena *arena, struct conf_meant *out, struct buf *why)
 {
     const struct slice internet = conf_bare_internet_address(slice_str(typed.text));
-    struct sorted_at at = sorted_first(&directory->objects, 1u << CONF_GATEWAY);
     struct address_result best = {.refusal = NULL}, mapped;
-    const struct slot *slot;
 
-    *out = (struct conf_meant){.address = NULL};
-    for (; (slot = sorted_get(&directory->objects, at));
-         sorted_next(&directory->objects, &at, 1u << CONF_GATEWAY)) {
-        const struct address_mapper mapper = {.map = conf_gateway_map(directory, &slot->object)};
+    for (const struct conf_object *o = NULL; (o = directory_next(directory, CONF_GATEWAY, o));) {
+        const struct address_mapper mapper = {.map = conf_gateway_map(directory, o)};
 
         if (address_to_x400(&mapper, internet, typed.role, arena, &mapped))
             return X4_ENOMEM;
         if (!out->gateway || merit(&mapped) > merit(&best)) {
-            out->gateway = &slot->object;
+            out->gateway = o;
             best = mapped;
         }
     }
@@ -191,16 +181,10 @@ static struct name_search search(const struct directory *directory, const char *
                                  void (*note)(struct name_search *, const struct conf_object *))
 {
     struct name_search s = {.name = name};
-    const struct slot *slot;
-    unsigned classes = 0;
+    const struct conf_object *o = NULL;
 
-    for (int id = CONF_MAILBOX; id < CONF_NODE; id++)
-        if (conf_class_receives(conf_class((enum conf_class_id)id)))
-            classes |= 1u << id;
-    for (struct sorted_at at = sorted_first(&directory->objects, classes);
-         (slot = sorted_get(&directory->objects, at));
-         sorted_next(&directory->objects, &at, classes))
-        note(&s, &slot->object);
+    while ((o = directory_next_of(directory, CONF_RECIPIENT_CLASSES, o)))
+        note(&s, o);
     return s;
 }
 
@@ -213,7 +197,7 @@ static bool is_station(const struct directory *directory, const char *name,
     struct arena arena;
     bool is_mapped;
 
-    if (!directory->aftn || strlen(name) != AMHS_LETTERS)
+    if (!directory->indexes[INDEX_AFTN] || strlen(name) != AMHS_LETTERS)
         return false;
     for (size_t i = 0; i <= AMHS_LETTERS; i++)
         letters[i] = (char)toupper((uint8_t)name[i]);
@@ -251,52 +235,16 @@ static int explain_name(const struct directory *directory, const struct name_sea
         buf_printf(why, "; as an AFTN address it needs capitals: %s", letters);
     else if (conf_is_aftn_address(s->name))
         buf_text(why, ", and an AFTN address needs tables (x400ctl aftn import)");
-    else if (directory->aftn && !strchr(s->name, ' '))
+    else if (directory->indexes[INDEX_AFTN] && !strchr(s->name, ' '))
         buf_text(why, "; an AFTN address is eight capital letters");
     return X4_ESYNTAX;
-}
-
-/* A name that is not spelt exactly is compared with all recipients, which a long request may do
- * only so many times. */
-enum { SEARCHES_MAX = 100 };
-
-/* A name that fits somebody of another site stays, and is refused with that DN as a suggestion. */
-static void spell_out(const struct directory *directory, const char *dn, json_t *item,
-                      unsigned *searches)
-{
-    const char *name = json_string_value(item), *leaf;
-    struct name_search s;
-
-    if (!name || conf_typed_kind(name) != CONF_TYPED_NAME || *name == '/' ||
-        conf_find_in_site(directory, dn, name, NULL) || (*searches)++ >= SEARCHES_MAX)
-        return;
-    s = search(directory, name, note_fit);
-    leaf = s.count == 1 ? conf_dn_leaf(s.found[0]->dn) : NULL;
-    if (leaf && conf_find_in_site(directory, dn, leaf, NULL) == s.found[0])
-        json_string_set(item, leaf);
-}
-
-void conf_spell_out_names(const struct directory *directory, const char *dn,
-                          const struct conf_class *class_, json_t *attributes)
-{
-    unsigned searches = 0;
-
-    for (size_t i = 0; i < class_->count; i++) {
-        json_t *value = json_object_get(attributes, class_->attributes[i].name);
-
-        if (!conf_type_names_parties(class_->attributes[i].type))
-            continue;
-        spell_out(directory, dn, value, &searches);
-        for (size_t n = 0; n < json_array_size(value); n++)
-            spell_out(directory, dn, json_array_get(value, n), &searches);
-    }
 }
 
 int conf_meant_address(const struct directory *directory, struct conf_typed typed,
                        struct arena *arena, struct conf_meant *out, struct buf *why)
 {
     const enum conf_typed_kind kind = conf_typed_kind(typed.text);
-    struct name_search s;
+    struct name_search s = {.name = typed.text};
     struct or_name name;
     int error;
 
@@ -308,16 +256,38 @@ int conf_meant_address(const struct directory *directory, struct conf_typed type
         return error && out->address ? X4_ESYNTAX : error;
     }
     /* An object may be named like an Internet address, and then it is the one that is meant. */
-    s = search(directory, typed.text, note_fit);
+    if (!typed.is_address)
+        s = search(directory, typed.text, note_fit);
     if (kind == CONF_TYPED_INTERNET && (s.count != 1 || s.fit == FIT_DISPLAY_NAME))
-        return conf_map_internet_address(directory, typed, arena, out, why);
-    if (s.count == 0 && directory->aftn && conf_is_aftn_address(typed.text))
+        return map_internet_address(directory, typed, arena, out, why);
+    if (s.count == 0 && (typed.is_address || directory->indexes[INDEX_AFTN]) &&
+        conf_is_aftn_address(typed.text))
         return conf_map_aftn_address(conf_aftn_tables_now(directory), typed.text, arena, out, why);
     if (s.count != 1)
         return explain_name(directory, &s, why);
     out->recipient = s.found[0];
     out->address = conf_recipient_address(out->recipient);
     return X4_OK;
+}
+
+json_t *conf_meant_value(const struct directory *directory, struct conf_typed typed,
+                         const struct conf_spot *spot, struct conf_meant *out)
+{
+    json_t *value = NULL;
+    struct arena arena;
+    struct buf why;
+
+    arena_init(&arena, LIMIT_ENVELOPE_ARENA);
+    buf_init(&why, LIMIT_EVENT_TEXT);
+    if (conf_meant_address(directory, typed, &arena, out, &why) == X4_OK)
+        value = json_string(out->address);
+    if (!value)
+        conf_error_add(spot, "%.*s",
+                       SLICE_ARG(why.len ? buf_view(&why) : SLICE_LIT("out of memory")));
+    out->address = json_string_value(value);
+    buf_free(&why);
+    arena_free(&arena);
+    return value;
 }
 
 int conf_meant_name(const struct directory *directory, struct conf_typed typed, struct arena *arena,

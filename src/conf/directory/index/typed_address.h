@@ -29,13 +29,8 @@ struct conf_meant {
 struct conf_typed {
     const char *text;
     enum address_role role; /* ADDRESS_ORIGINATOR for a sender, otherwise ADDRESS_HEADING */
+    bool is_address;        /* It is known to be no name, which saves the search. */
 };
-
-/* Maps a text of the kind CONF_TYPED_INTERNET, on any thread. Of several gateways, one that has a
- * rule for the address is preferred. X4_ESYNTAX: there is no gateway, or it refuses the address,
- * and `why` has the reason. X4_ENOMEM. */
-int conf_map_internet_address(const struct directory *directory, struct conf_typed typed,
-                              struct arena *arena, struct conf_meant *out, struct buf *why);
 
 /* Is the text eight capital letters? Many names have eight letters, and the tables map nearly any.
  * So those in lower case are no address, or a mistyped name would send mail across the world. */
@@ -46,17 +41,17 @@ int conf_map_aftn_address(const struct amhs_tables *tables, const char *text, st
 
 /* The same for a text of any kind. A name may be what x400ctl takes for an object, or a display
  * name. It is compared with all recipients, so this is for what one person types, not for the rows
- * of a file. After X4_ESYNTAX `why` says what was probably meant. */
+ * of a file. Of several gateways, one that has a rule for an Internet address is preferred.
+ * After X4_ESYNTAX `why` says what was probably meant. */
 int conf_meant_address(const struct directory *directory, struct conf_typed typed,
                        struct arena *arena, struct conf_meant *out, struct buf *why);
+/* The same for a value of the configuration: returns a new string, into which out->address points,
+ * or NULL after an error was added. */
+json_t *conf_meant_value(const struct directory *directory, struct conf_typed typed,
+                         const struct conf_spot *spot, struct conf_meant *out);
 /* The same with the address as a name, which lies wholly in the arena. */
 int conf_meant_name(const struct directory *directory, struct conf_typed typed, struct arena *arena,
                     struct or_name *out, struct buf *why);
-
-/* In attributes that somebody has typed for the object dn, replaces each name such as "ann-smith"
- * by that of the recipient whom it means. All else stays, for the check of the object to judge. */
-void conf_spell_out_names(const struct directory *directory, const char *dn,
-                          const struct conf_class *class_, json_t *attributes);
 
 /* For a suggestion: the recipient that has this name or display name, or else the one whose name is
  * most like it; NULL: none is. This too goes through all recipients. */

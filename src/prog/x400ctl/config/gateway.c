@@ -6,6 +6,7 @@
 
 #include "base/limits.h"
 #include "cli/output/answer.h"
+#include "conf/directory/edit/edit.h"
 #include "conf/directory/index/gateway.h"
 #include "mixer/address/map.h"
 #include "oraddr/charset.h"

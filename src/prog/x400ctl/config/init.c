@@ -6,7 +6,7 @@
 
 #include "base/error.h"
 #include "cli/output/answer.h"
-#include "conf/directory/new_object.h"
+#include "conf/directory/edit/edit.h"
 #include "conf/node/node.h"
 #include "conf/schema/values.h"
 #include "prog/x400ctl/config/new_file.h"
