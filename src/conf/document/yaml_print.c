@@ -3,6 +3,7 @@
  * the same text. Strings are quoted whenever a parser might take them for something else. */
 #include "base/ascii.h"
 #include "base/buf.h"
+#include "base/words.h"
 #include "conf/document/document.h"
 #include "text/control.h"
 #include "text/utf8.h"
@@ -14,13 +15,7 @@ enum { PRINT_MAX = 256 * 1024 * 1024 };
 
 static bool is_reserved(const char *text)
 {
-    static const char *const words[] = {"null", "true", "false", "yes", "no",
-                                        "on",   "off",  "y",     "n"};
-
-    for (size_t i = 0; i < sizeof(words) / sizeof(words[0]); i++)
-        if (slice_eq_nocase(slice_str(text), slice_str(words[i])))
-            return true;
-    return false;
+    return words_index("null|true|false|yes|no|on|off|y|n", text) >= 0;
 }
 
 /* Does every YAML parser read this as text without quotation marks? It must begin with a letter or

@@ -415,9 +415,7 @@ static json_t *normal_gdi_members(const struct task *task, const json_t *value)
     if (prmd && !(*prmd && conf_is_domain(prmd)))
         return REFUSE(
             task, "prmd: '%.32s' is not allowed: must be 1..16 PrintableString characters", prmd);
-    if (!prmd)
-        return json_pack("{s:s, s:s}", "country", country, "admd", admd && *admd ? admd : " ");
-    return json_pack("{s:s, s:s, s:s}", "country", country, "admd", admd && *admd ? admd : " ",
+    return json_pack("{s:s, s:s, s:s*}", "country", country, "admd", admd && *admd ? admd : " ",
                      "prmd", prmd);
 }
 

@@ -3,6 +3,7 @@
 
 #include "base/ascii.h"
 #include "base/limits.h"
+#include "base/words.h"
 #include "oraddr/charset.h"
 #include "oraddr/oraddr.h"
 
@@ -50,17 +51,11 @@ int conf_selector_parse(const char *text, uint8_t octets[CONF_SELECTOR_MAX])
 
 bool conf_parse_bool(const char *text, bool *out)
 {
-    static const char *const words[][2] = {{"false", "true"}, {"no", "yes"}, {"off", "on"}};
+    const int word = words_index("false|true|no|yes|off|on", text);
 
-    for (size_t i = 0; i < sizeof(words) / sizeof(words[0]); i++) {
-        for (int truth = 0; truth < 2; truth++) {
-            if (!slice_eq_nocase(slice_str(text), slice_str(words[i][truth])))
-                continue;
-            *out = truth;
-            return true;
-        }
-    }
-    return false;
+    if (word >= 0)
+        *out = word % 2;
+    return word >= 0;
 }
 
 /* ---- numbers --------------------------------------------------------------------------------- */
@@ -148,10 +143,7 @@ bool conf_is_plausible(const struct conf_attribute *a, int64_t number)
 
 static void append_text(json_t *list, struct slice text)
 {
-    while (text.len && text.p[0] == ' ')
-        text = slice_from(text, 1);
-    while (text.len && text.p[text.len - 1] == ' ')
-        text.len--;
+    text = slice_trim(text, " ");
     json_array_append_new(list, json_stringn((const char *)text.p, text.len));
 }
 
@@ -316,47 +308,35 @@ bool conf_is_domain(const char *text)
     return len <= DOMAIN_MAX;
 }
 
-/* Copies the reason why a check failed, cut to the available length. */
-static void explain(const struct buf *reason, char why[CONF_WHY])
-{
-    struct slice text = or_text_head(buf_view(reason), CONF_WHY - 1);
-
-    snprintf(why, CONF_WHY, "%.*s", SLICE_ARG(text.len ? text : SLICE_LIT("not readable")));
-}
-
-bool conf_is_oraddr(const char *text, char why[CONF_WHY])
+/* why gets the reason of a failure, cut to the available length. */
+static bool check_address(const char *text, bool is_space, char why[CONF_WHY])
 {
     struct or_address address;
     struct arena arena;
     struct buf reason;
-    bool good;
+    int error;
 
     arena_init(&arena, ADDRESS_ARENA);
     buf_init(&reason, REASON_MAX);
-    good = or_address_check(slice_str(text), &arena, &address, &reason) == X4_OK;
-    if (!good)
-        explain(&reason, why);
+    error = is_space ? or_space_check(slice_str(text), &arena, &reason)
+                     : or_address_check(slice_str(text), &arena, &address, &reason);
+    if (error)
+        snprintf(why, CONF_WHY, "%.*s",
+                 SLICE_ARG(reason.len ? or_text_head(buf_view(&reason), CONF_WHY - 1)
+                                      : SLICE_LIT("not readable")));
     buf_free(&reason);
     arena_free(&arena);
-    return good;
+    return !error;
+}
+
+bool conf_is_oraddr(const char *text, char why[CONF_WHY])
+{
+    return check_address(text, false, why);
 }
 
 bool conf_is_space(const char *text, char why[CONF_WHY])
 {
-    struct arena arena;
-    struct buf reason;
-    bool good = strcmp(text, "*") == 0;
-
-    if (good)
-        return true;
-    arena_init(&arena, ADDRESS_ARENA);
-    buf_init(&reason, REASON_MAX);
-    good = or_space_check(slice_str(text), &arena, &reason) == X4_OK;
-    if (!good)
-        explain(&reason, why);
-    buf_free(&reason);
-    arena_free(&arena);
-    return good;
+    return strcmp(text, "*") == 0 || check_address(text, true, why);
 }
 
 char *conf_oraddr_key(const char *text)

@@ -10,6 +10,7 @@
 #include "conf/directory/index/parties.h"
 #include "oraddr/attr.h"
 
+#include <assert.h>
 #include <stdio.h>
 #include <stdlib.h>
 
@@ -20,6 +21,7 @@ enum { FIRST_ROWS = 256, NAME_NEAR = 2 };
 const char *row_cell(const struct import *im, const struct row *row,
                      const struct sheet_column *column)
 {
+    assert(!column || (size_t)(column - im->header.columns) < im->header.count);
     return column ? row->cells[column - im->header.columns] : NULL;
 }
 

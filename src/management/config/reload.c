@@ -13,6 +13,7 @@
 #include "mta/config/settings.h"
 #include "store/shared.h"
 
+#include <assert.h>
 #include <stdio.h>
 
 struct reload {
@@ -130,6 +131,7 @@ static void step(void *ctx)
 {
     struct reload *r = ctx;
 
+    assert(r->state == READING);
     r->state = PREPARING;
     r->with_api = r->task.c->admin != NULL;
     if (!r->error && r->with_api && admin_work_alone(r->task.c->admin, prepare, conclude, r))

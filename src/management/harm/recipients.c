@@ -205,16 +205,14 @@ struct period {
 /* Returns the deputy who gets all mail of a mailbox at some time of a period, and narrows the
  * period to that time. NULL: there is none, or the mailbox keeps a copy. A contact passes its mail
  * to its target at any time. */
-static const struct conf_object *stand_in(struct harms *h, const struct directory *directory,
+static const struct conf_object *stand_in(const struct directory *directory,
                                           const struct conf_object *o, struct period *when)
 {
     const char *item = o->class_->id == CONF_MAILBOX ? conf_str(o, "deputy") : NULL;
-    const struct conf_object *deputy;
-    struct harm_address a;
     int64_t ms;
 
-    if (o->class_->id == CONF_CONTACT && harm_read_address(h, conf_recipient_address(o), &a))
-        return directory_find_address(directory, a.key);
+    if (o->class_->id == CONF_CONTACT)
+        return conf_recipient_at(directory, conf_recipient_address(o));
     if (!item)
         return NULL;
     if (conf_bool(o, "enabled") || !(conf_flags(o, "deputy-when") & 1u << CONF_WHEN_DISABLED)) {
@@ -226,10 +224,7 @@ static const struct conf_object *stand_in(struct harms *h, const struct director
         if (conf_time(o, "away-until", true, &ms) && ms < when->until)
             when->until = ms;
     }
-    deputy = conf_party_object(directory, o, item);
-    if (!deputy && harm_read_address(h, item, &a))
-        deputy = directory_find_address(directory, a.key);
-    return when->from < when->until ? deputy : NULL;
+    return when->from < when->until ? conf_party_recipient(directory, o, item) : NULL;
 }
 
 /* Two people may well be each other's deputies. That is a circle only while both are away. Returns
@@ -240,7 +235,7 @@ static const struct conf_object *find_circle(struct harms *h, const struct direc
     struct period when = {h->now_ms, INT64_MAX};
     const struct conf_object *o = start, *first = start;
 
-    for (int step = 0; step < DEPUTIES_FOLLOWED && (o = stand_in(h, directory, o, &when)); step++) {
+    for (int step = 0; step < DEPUTIES_FOLLOWED && (o = stand_in(directory, o, &when)); step++) {
         if (o == start)
             return first;
         if (conf_dn_compare(o->dn, first->dn) < 0)

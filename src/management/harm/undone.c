@@ -10,6 +10,7 @@
 #include "conf/schema/dn.h"
 #include "management/harm/checks.h"
 
+#include <assert.h>
 #include <time.h>
 
 void harms_begin_history(struct harms *h, const json_t *difference, bool removes_unnamed)
@@ -18,6 +19,7 @@ void harms_begin_history(struct harms *h, const json_t *difference, bool removes
     json_t *change;
     size_t i;
 
+    assert(!h->open_changes);
     h->open_changes = json_object();
     json_array_foreach(difference, i, change)
     {
