@@ -122,7 +122,8 @@ def test_a_leaver_is_taken_out_of_everything(mta):
                        (('--keep-mail', '--forward-to', 'bob@example.com'), 'the one who leaves')):
         code, _, said = mta.run('leave', 'bob', *wrong)
         assert code != 0 and why in said, said
-    mta.ctl('leave', 'bob', '--delete-mail', '--dry-run')
+    assert 'left behind' in str(mta.ctl('leave', 'bob', '--keep-mail', '--dry-run'))
+    assert 'left behind' not in str(mta.ctl('leave', 'bob', '--delete-mail', '--dry-run'))
     assert mta.run('export')[1] == before
 
     revision = mta.ctl('leave', 'bob', '--keep-mail')['revision']
@@ -140,7 +141,9 @@ def test_a_leaver_is_taken_out_of_everything(mta):
     assert [mta.ctl('people', name)['entries'] for name in ('cay', 'ann')] == [1, 1]
     assert mta.ctl('people', 'bob')['kind'] == 'contact'
 
-    assert '1 entry was deleted' in mta.run('leave', 'ann', '--delete-mail')[1]
+    assert 'would be deleted' in mta.run('leave', 'ann', '--delete-mail', '--dry-run')[1]
+    _, out, err = mta.run('leave', 'ann', '--delete-mail')
+    assert '1 entry was deleted' in out and 'left behind' not in out + err
     assert mta.ctl('remains', 'list') == []
 
 

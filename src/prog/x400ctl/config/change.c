@@ -96,6 +96,19 @@ static void drop_accepted(json_t *answer, const json_t *withheld)
     json_decref(accepted);
 }
 
+/* x400d warns of the entries that a removal leaves behind, but --delete-mail deletes them next. */
+static bool send_once(struct request *r)
+{
+    const bool is_sent = request_send(r);
+    json_t *warnings =
+        args_option(&r->ctl->args, "delete-mail") ? json_object_get(r->json, "warnings") : NULL;
+
+    for (size_t i = json_array_size(warnings); i-- > 0;)
+        if (strstr(json_string_value(json_array_get(warnings, i)), " will be left behind"))
+            json_array_remove(warnings, i);
+    return is_sent;
+}
+
 /* Sends the change until it is made or given up. Returns whether the person was asked. */
 static bool send_and_ask(struct request *r)
 {
@@ -103,7 +116,7 @@ static bool send_and_ask(struct request *r)
     json_t *withheld = NULL;
 
     request_add(r, "if-harmless", "1");
-    while (request_send(r) && x4_json_flag(r->json, "withheld")) {
+    while (send_once(r) && x4_json_flag(r->json, "withheld")) {
         if (withheld)
             printf("Somebody has changed the configuration meanwhile. Your change would now be:\n");
         json_decref(withheld);
@@ -143,7 +156,7 @@ bool request_change(struct request *r, show_fn *show)
     request_add_option(r, "dry-run");
     request_add_option(r, "comment");
     if (!may_ask(ctl) || args_option(&ctl->args, "dry-run"))
-        request_send(r);
+        send_once(r);
     else if (send_and_ask(r))
         show = show == show_changes || json_object_get(r->json, "sheet") ? show_applied : show;
     if (r->status != EXIT_DONE)

@@ -100,7 +100,11 @@ static int send_leave(struct ctl *ctl, const json_t *person)
     request_append_dn(&r, NULL, dn);
     buf_text(&r.target, "/leave");
     request_set_json(&r, body);
-    if (!request_change(&r, show_removal) || args_option(args, "dry-run"))
+    if (!request_change(&r, show_removal))
+        return request_end(&r);
+    if (args_option(args, "dry-run") && args_option(args, "delete-mail") && !ctl->json)
+        print_fact("Old mail", "would be deleted for good");
+    if (args_option(args, "dry-run"))
         return request_end(&r);
     if (!ctl->json)
         show_outcome(ctl, person, heir);

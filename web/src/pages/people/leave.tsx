@@ -69,8 +69,10 @@ async function leave(dn: Api.Dn, { fate, heir, forward }: Choices, query: Query,
     body,
     headers: ifMatch(seen),
   });
-  if (fate === 'delete' && !query['dry-run']) void attempt(() => deleteMail(dn, result.revision));
-  return result;
+  if (fate !== 'delete') return result;
+  if (!query['dry-run']) void attempt(() => deleteMail(dn, result.revision));
+  // x400d warns of the entries that are left behind, but those are the ones that we delete.
+  return { ...result, warnings: result.warnings.filter((text) => !text.startsWith(`${dn}: `)) };
 }
 
 interface FormProps {
