@@ -12,6 +12,7 @@
 #include "../unit/connector/pair.h"
 #include "api/spec/spec.h"
 #include "base/error.h"
+#include "conf/directory/edit/edit.h"
 #include "management/common/handlers.h"
 #include "management/control.h"
 #include "store/fetch.h"
@@ -222,7 +223,6 @@ static const struct call {
 #define ROUTE(...)
 #define CALL(method, path, right, body, answer, name, ...) {#name, API_ROUTE(name), control_##name},
 #include "api/spec/routes.inc"
-#include "conf/directory/edit/edit.h"
 };
 
 /* Those that api/server/call.c would let pass. */
