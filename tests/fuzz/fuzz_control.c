@@ -12,6 +12,7 @@
 #include "../unit/connector/pair.h"
 #include "api/spec/spec.h"
 #include "base/error.h"
+#include "conf/directory/edit/edit.h"
 #include "management/common/handlers.h"
 #include "management/control.h"
 #include "store/fetch.h"

@@ -68,6 +68,8 @@ def test_the_configuration_takes_internet_addresses(mta):
     assert mta.ctl('apply', str(mta.seed))['changes'] == []
     mta.ctl('set', 'ann', 'deputy=carol@example.org', 'reject-from=[carol@example.org]')
     assert (attribute('ann', 'deputy'), attribute('ann', 'reject-from')) == (CAROL, [CAROL])
+    mta.ctl('set', 'ann', 'reject-from=[dan@example.org, bob, carol@example.org]')
+    assert attribute('ann', 'reject-from') == [CAROL.replace('carol', 'dan'), 'bob', CAROL]
     for owner, kept in ('carol@example.org', CAROL), ('desk@example.org', 'desk@example.org'):
         mta.ctl('set', 'Sales Team', f'owner={owner}', 'report-failures-to=owner')
         assert attribute('Sales Team', 'owner') == kept
@@ -118,7 +120,9 @@ def test_a_mailbox_is_given_internet_addresses(mta):
     mta.ctl('delete', 'help@example.com')
     mta.ctl('set', GATEWAY, f'postmaster={HERE.user("bea")}')
     harms = str(mta.ctl('delete', 'bea', '--dry-run')['harms'])
-    assert 'its postmaster' in harms and 'alias info@example.com' in harms
+    assert 'its postmaster' in harms and 'alias' not in harms  # which goes with the mailbox
+    moved = mta.ctl('set', 'bea', 'addresses=' + HERE.user('beatrix'), '--dry-run')
+    assert 'alias info@example.com' in str(moved['warnings'])
 
 
 def test_people_are_shown_an_internet_address_as_such(mta):
