@@ -162,14 +162,6 @@ def test_a_sheet_removes_a_person_as_leave_does(mta, tmp_path):
     assert len(mta.ctl('show', 'cay')['accept-from']) == 1
 
 
-def test_delete_leaves_no_alias_behind(mta):
-    mta.ctl('add', 'alias', 'cay@example.com', 'cay')
-    answer = mta.ctl('delete', 'cay')
-    assert [(c['change'], c['class']) for c in answer['changes']] == [
-        ('removed', 'mailbox'), ('removed', 'alias')]
-    assert answer['warnings'] == []
-
-
 def test_forwarding_to_somebody_who_leaves_too(mta):
     mta.ctl('leave', 'bob', '--forward-to', 'ann')
     assert 'contact bob: its target' in str(mta.ctl('leave', 'ann', '--dry-run')['warnings'])

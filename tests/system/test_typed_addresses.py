@@ -120,7 +120,7 @@ def test_a_mailbox_is_given_internet_addresses(mta):
     mta.ctl('delete', 'help@example.com')
     mta.ctl('set', GATEWAY, f'postmaster={HERE.user("bea")}')
     harms = str(mta.ctl('delete', 'bea', '--dry-run')['harms'])
-    assert 'its postmaster' in harms and 'alias' not in harms  # which goes with the mailbox
+    assert 'its postmaster' in harms and 'alias info@example.com' in harms
     moved = mta.ctl('set', 'bea', 'addresses=' + HERE.user('beatrix'), '--dry-run')
     assert 'alias info@example.com' in str(moved['warnings'])
 

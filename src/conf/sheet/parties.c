@@ -375,7 +375,7 @@ void import_memberships(struct import *im)
         remove_leavers(im, list);
     json_object_foreach(joining, dn, names) add_members(im, dn, names);
     if (json_object_size(deleted))
-        im->failed |= !conf_draft_leavers(im->from, im->objects, deleted, true);
+        im->failed |= !conf_draft_leavers(im->from, im->objects, deleted);
     json_decref(deleted);
     json_decref(joining);
 }

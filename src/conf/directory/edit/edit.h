@@ -22,7 +22,7 @@ int directory_put(const struct directory *from, const char *dn, const json_t *ob
                   struct directory **out, struct conf_errors *errors);
 int directory_patch(const struct directory *from, const char *dn, const json_t *changes,
                     struct directory **out, struct conf_errors *errors);
-/* A recipient's aliases go with it. Nothing else is edited, so this is refused if it is named. */
+/* Nothing else is edited, so this is refused if another object names it. */
 int directory_delete(const struct directory *from, const char *dn, struct directory **out,
                      struct conf_errors *errors);
 
@@ -73,9 +73,8 @@ int directory_load(const struct directory *before, const struct directory_stored
 /* The attributes that the draft gives to an object, at first a copy of its own, to be changed. */
 json_t *conf_draft_of(json_t *draft, const struct conf_object *object);
 /* Adds what directory_leave() does for each of the recipients in {DN: null}, whose values it
- * changes; or without edits_others what directory_delete() does. False: out of memory. */
-bool conf_draft_leavers(const struct directory *from, json_t *draft, json_t *leavers,
-                        bool edits_others);
+ * changes. False: out of memory. */
+bool conf_draft_leavers(const struct directory *from, json_t *draft, json_t *leavers);
 /* Merges the draft, unless there are errors already. A draft that is NULL gives X4_ENOMEM. */
 int conf_draft_apply(const struct directory *from, json_t *draft, struct directory **out,
                      struct conf_errors *errors);

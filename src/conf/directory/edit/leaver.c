@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Removes recipients, for "leave", for "delete" and for the rows of a sheet. Each of them writes a
+/* Removes recipients, for "leave" and for the rows of a sheet. Each of them writes a
  * draft without the leavers, and this file adds what follows for all that names them. */
 #include "base/json.h"
 #include "base/words.h"
@@ -12,7 +12,6 @@ struct leaving {
     const struct directory *from;
     json_t *draft;
     json_t *leavers; /* {DN: true if the draft gives one of its addresses to another, else null} */
-    bool edits_others; /* Otherwise only the aliases go. */
     bool is_forwarded; /* that, of the leaver whose turn it is */
     bool failed;       /* out of memory */
 };
@@ -38,7 +37,7 @@ static bool take_out(void *ctx, const struct conf_object *holder, const struct c
         return true;
     }
     /* A contact's target or a control position has nothing to fall back on, and gets a warning. */
-    if (!l->edits_others || (a->flags & CONF_REQUIRED))
+    if (a->flags & CONF_REQUIRED)
         return true;
     attributes = conf_draft_of(l->draft, holder);
     l->failed |= !attributes;
@@ -83,10 +82,9 @@ static void note_forwarded(struct leaving *l, const json_t *addresses)
     }
 }
 
-bool conf_draft_leavers(const struct directory *from, json_t *draft, json_t *leavers,
-                        bool edits_others)
+bool conf_draft_leavers(const struct directory *from, json_t *draft, json_t *leavers)
 {
-    struct leaving l = {from, draft, leavers, edits_others};
+    struct leaving l = {from, draft, leavers};
     json_t *value;
     const char *dn;
 
@@ -139,43 +137,38 @@ static json_t *forward(const struct directory *from, const struct conf_object *l
     return contact;
 }
 
-/* Takes over the draft. */
-static int remove_one(struct leaving l, const struct conf_object *o, struct directory **out,
-                      struct conf_errors *errors)
-{
-    json_t *gone = json_pack("{s:n}", o->dn);
-    const bool good = conf_is_recipient(o)
-                          ? conf_draft_leavers(l.from, l.draft, gone, l.edits_others)
-                          : json_object_update(l.draft, gone) == 0;
-    const int error = conf_draft_apply(l.from, good ? l.draft : NULL, out, errors);
-
-    json_decref(gone);
-    json_decref(l.draft);
-    return error;
-}
-
 int directory_leave(const struct directory *from, const char *dn, const json_t *options,
                     struct directory **out, struct conf_errors *errors)
 {
     const struct conf_object *o = directory_find(from, dn);
     const char *to = x4_json_text(options, "forward-to");
-    struct leaving l = {from, .edits_others = true};
     char contact[2 * CONF_DN_MAX];
+    json_t *draft, *gone;
+    int error;
 
     *out = NULL;
     if (!conf_is_recipient(o))
         return X4_ENOTFOUND;
     snprintf(contact, sizeof(contact), "%s/cn=Contacts/cn=%s",
              directory_above(from, o, CONF_SITE)->dn, conf_dn_leaf(o->dn));
-    l.draft = to ? json_pack("{s:o}", contact, forward(from, o, to, errors)) : json_object();
-    return remove_one(l, o, out, errors);
+    draft = to ? json_pack("{s:o}", contact, forward(from, o, to, errors)) : json_object();
+    gone = json_pack("{s:n}", o->dn);
+    error =
+        conf_draft_apply(from, conf_draft_leavers(from, draft, gone) ? draft : NULL, out, errors);
+    json_decref(gone);
+    json_decref(draft);
+    return error;
 }
 
 int directory_delete(const struct directory *from, const char *dn, struct directory **out,
                      struct conf_errors *errors)
 {
     const struct conf_object *o = directory_find(from, dn);
+    json_t *draft = o ? json_pack("{s:n}", o->dn) : NULL;
+    int error;
 
     *out = NULL;
-    return o ? remove_one((struct leaving){from, json_object()}, o, out, errors) : X4_ENOTFOUND;
+    error = o ? conf_draft_apply(from, draft, out, errors) : X4_ENOTFOUND;
+    json_decref(draft);
+    return error;
 }
