@@ -52,6 +52,24 @@ static void an_unknown_field_is_named(void **state)
     expect_left_out(rig, "Keywords, X-Order, X-Mailer");
 }
 
+/* The file has a text, and a list with one MAPI property, which is the class of the message. */
+static void the_properties_of_outlook_are_named_or_kept(void **state)
+{
+#define WINMAIL(class)                                                                             \
+    "Content-Type: application/ms-tnef\r\nContent-Transfer-Encoding: quoted-printable\r\n\r\n"     \
+    "=78=9F=3E=22=01=01=01=0C=80=02=00=05=00=00=00hello=00=00=\r\n"                                \
+    "=01=03=90=06=00=18=00=00=00=01=00=00=00=\r\n"                                                 \
+    "=1E=00=1A=00=01=00=00=00=08=00=00=00" class "=00=00\r\n"
+    struct rig *rig = *state;
+
+    assert_true(carries(rig, WINMAIL("IPM.Note"), "hello"));
+    assert_false(carries(rig, WINMAIL("IPM.Note"), "IPM.Note"));
+    expect_left_out(rig, "Outlook's properties in winmail.dat");
+    assert_true(carries(rig, WINMAIL("IPM.Task"), "IPM.Task"));
+    assert_true(carries(rig, WINMAIL("IPM.Task"), "more than could be unpacked"));
+    assert_null(strstr(rig->verdicts->text, MIXER_LEFT_OUT));
+}
+
 static void a_notice_names_its_text_and_keeps_further_parts(void **state)
 {
 #define MDN                                                                                        \
@@ -72,6 +90,7 @@ int main(void)
     const struct CMUnitTest tests[] = {
         RIG_TEST(a_preamble_with_words_of_its_own_is_kept),
         RIG_TEST(an_unknown_field_is_named),
+        RIG_TEST(the_properties_of_outlook_are_named_or_kept),
         RIG_TEST(a_notice_names_its_text_and_keeps_further_parts),
     };
 

@@ -539,11 +539,30 @@ static void an_unproved_form_stays_only_where_pp_would_discard(void **state)
     mta_out_sent(&out);
 }
 
+/* PP ends the association at the object after a probe, so a probe of ours could cost a message. */
+static void a_silent_peer_is_not_probed(void **state)
+{
+    struct bench *b = *state;
+    struct mta_peer x410 = neighbour;
+    struct mta_out *out;
+
+    x410.confirms_unread = true;
+    relay_with(b, LABEL);
+    assert_int_equal(encoding_of(next(b, &x410, &out)), 'S');
+    mta_out_sent(&out);
+    for (int minutes = 0; minutes < 10; minutes++) {
+        bench_settle(b);
+        assert_int_equal(bench_queued(b, TO_PARIS), 0);
+        bench_advance(b, MINUTE);
+    }
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test_setup_teardown(contents_become_p2, bench_setup, bench_teardown),
         cmocka_unit_test_setup_teardown(others_stay_as_they_are, bench_setup, bench_teardown),
+        cmocka_unit_test_setup_teardown(a_silent_peer_is_not_probed, bench_setup, bench_teardown),
         cmocka_unit_test_setup_teardown(passing_trouble_changes_and_returns_nothing, bench_setup,
                                         bench_teardown),
         cmocka_unit_test_setup_teardown(hang_ups_over_many_messages_prove_nothing, bench_setup,

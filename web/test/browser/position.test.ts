@@ -178,4 +178,15 @@ test('with two gateways nothing is hidden, and letters are typed as on a telepri
   await until('the centre has it for both', () =>
     ['BAAAZPZX', 'BAAAZTZX'].every((to) => (gateway.sent() + spare.sent()).includes(to)),
   );
+
+  await ada.page.unrouteAll();
+  const tower = `${mta.space}; O=Centre; S=tower`;
+  const labelled = 'a02231166b03130131af0f300d0604560105043005a0030201043008a006310016024869';
+  const secret = await mta.api<{ 'mts-id': string }>('POST /v1/messages', {
+    originator: tower,
+    recipients: [{ address: tower }],
+    content: Buffer.from(labelled, 'hex').toString('base64'),
+  });
+  await ada.open(`/aftn/G1/journal?q=${encodeURIComponent(secret['mts-id'])}`);
+  await ada.sees(ada.role('grid', 'Tracked messages').getByText('[SECRET]'));
 });
