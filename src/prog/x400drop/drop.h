@@ -60,6 +60,7 @@ struct drop {
     int root;               /* the folder that holds all others */
     int work;               /* its folder ".work" */
     int64_t restored_ms;    /* when x400-backup has put the folders back; 0: never */
+    int64_t queued_ms;      /* What was submitted earlier may be in the queue of that backup. */
     const char *folders_id; /* by which x400d tells these folders from others */
 
     struct api_connection *connection;

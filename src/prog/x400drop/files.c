@@ -348,6 +348,7 @@ static int identify(struct drop *d)
     json_decref(identity);
     file_load_json(d, path_of(WORK "/restored"), &restored);
     d->restored_ms = x4_json_int(restored, "time-ms");
+    d->queued_ms = x4_json_int(restored, "queued-ms");
     json_decref(restored);
     return error;
 }

@@ -125,12 +125,15 @@ static int fetch(struct drop *d, long long id)
 /* ---- from ARRIVED to "in" -------------------------------------------------------------------- */
 
 /* The description goes first, so that it is there for whoever sees the file. What was delivered
- * before the folders were restored may have been in "in" already, so a person must decide. */
+ * before the folders were restored, or was queued at their backup, may have been in "in" already,
+ * so a person must decide. */
 static int publish_file(struct drop *d, const char *key, const json_t *manifest, const char *name)
 {
     static const char *const endings[] = {".json", ""};
     const char *partner = x4_json_text_or(manifest, "partner", "");
-    const bool is_old = strcmp(key, key_at(d->restored_ms, 0).text) < 0;
+    const int64_t submitted_ms = x4_json_int(manifest, "submitted-ms");
+    const bool is_old = strcmp(key, key_at(d->restored_ms, 0).text) < 0 ||
+                        (submitted_ms > 0 && submitted_ms < d->queued_ms);
     const struct path to = path_of("%s/%s", partner, is_old ? "restored-in" : "in");
 
     for (size_t i = 0; i < sizeof(endings) / sizeof(*endings); i++) {

@@ -121,9 +121,11 @@ int unpack(struct drop *d, const struct arrival *arrival)
         is_message(arrival) && !x4_json_flag(arrival->entry, "originator-borrowed");
     const char *partner =
         partner_at(d, is_believed ? x4_json_text(arrival->entry, "originator") : NULL)->name;
-    json_t *manifest = json_pack("{s:s, s:s, s:s*, s:[]}", "partner", partner, "fingerprint",
-                                 arrival->fingerprint.text, "mts-id",
-                                 x4_json_text(arrival->entry, "mts-id"), "files");
+    const json_t *origin = json_array_get(json_object_get(arrival->entry, "trace"), 0);
+    json_t *manifest =
+        json_pack("{s:s, s:s, s:s*, s:O*, s:[]}", "partner", partner, "fingerprint",
+                  arrival->fingerprint.text, "mts-id", x4_json_text(arrival->entry, "mts-id"),
+                  "submitted-ms", json_object_get(origin, "arrival-ms"), "files");
     struct mts_marking marking = {.rank = 0};
     struct pieces all = {.count = 0};
     int error = ipm_add_all_labels(&arrival->content, &marking);
