@@ -49,10 +49,16 @@ static int read_notes(struct store *reader, void *watch)
     return control_read_notes(reader, BACKUP_NOTES, ((struct backup_watch *)watch)->fetched);
 }
 
-static int read_lost_commits(struct store *reader, void *watch)
+/* Any node may have made a backup. Notes of a restore can only have been copied from SQLite. */
+static int read_shared_notes(struct store *reader, void *watch)
 {
-    return store_scan_notes(reader, &(struct store_note_range){.topic = SLICE_LIT(DATABASE_LOSSES)},
-                            add_lost_commits, ((struct backup_watch *)watch)->fetched);
+    const struct store_note_range losses = {.topic = SLICE_LIT(DATABASE_LOSSES)};
+    json_t *notes = ((struct backup_watch *)watch)->fetched;
+    const int error = read_notes(reader, watch);
+
+    json_object_del(notes, BACKUP_ALARM);
+    json_object_del(notes, BACKUP_LOST_SPAN);
+    return error ? error : store_scan_notes(reader, &losses, add_lost_commits, notes);
 }
 
 static void take_notes(void *ctx, int result)
@@ -100,13 +106,12 @@ static void wake(void *ctx)
     struct control *c = w->task.c;
 
     task_wake_in(w, MINUTE_MS);
-    if (w->read_at && !c->cluster_view && !unsaved_since(c))
+    if (w->read_at && !unsaved_since(c))
         begin_ageing(w);
-    if (w->task.is_reading ||
-        (c->cluster_view ? !control_count_losses(c) : control_now(c) < w->read_at))
+    if (w->task.is_reading || (!c->cluster_view && control_now(c) < w->read_at))
         return;
     json_object_clear(w->fetched);
-    task_try_read(w, c->cluster_view ? read_lost_commits : read_notes, take_notes);
+    task_try_read(w, c->cluster_view ? read_shared_notes : read_notes, take_notes);
 }
 
 struct backup_watch *backup_watch_new(struct control *c)
@@ -146,8 +151,6 @@ bool backup_is_old(const struct subject *s, struct finding *f)
 
 void backup_metrics(const struct control *c, struct admin_metrics *out)
 {
-    if (c->cluster_view) /* PostgreSQL's tools do not tell us of their backups. */
-        return;
     admin_metric(out, ADMIN_GAUGE, "x400d_backup_age_seconds",
                  "Age of the last backup, or of a store that has had none");
     admin_metric_value(out, NULL, NULL, (double)age_ms(c) / SECOND_MS);

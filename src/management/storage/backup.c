@@ -15,7 +15,7 @@
 #define WHOLE   "whole"
 
 static const char is_busy[] = "another backup is being made";
-static const char is_database[] = "the store is a database: use pg_basebackup or pg_dump";
+static const char is_database[] = "the store is a database: use x400-backup or pg_dump";
 
 struct backup {
     struct task task;
@@ -127,6 +127,8 @@ void control_complete_backup(void *ctx, const struct admin_query *query, struct 
     json_t *record;
 
     (void)query;
+    if (c->cluster_view) /* The caller has had the store from the database. */
+        c->backup = (struct backup_attempt){mta_wall(control_mta(c)), WHOLE};
     if (!c->backup.begun_ms || strcmp(c->backup.state, WHOLE) != 0) {
         admin_reply_error(reply, X4_ENOTFOUND, "the store has not been sent to its end");
         return;

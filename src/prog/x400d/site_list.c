@@ -5,11 +5,13 @@
 #include "api/spec/side_programs.h"
 #include "base/error.h"
 #include "base/json.h"
+#include "base/words.h"
 #include "conf/document/document.h"
 #include "prog/x400d/recovery.h"
 #include "store/disk/lock.h"
 
 #include <glob.h>
+#include <stdlib.h>
 #include <unistd.h>
 
 /* The length of the node file's folder, with its last slash. */
@@ -32,6 +34,8 @@ static void list_paths(json_t *value)
         list_paths(json_array_get(value, i));
     json_object_foreach(value, key, member)
     {
+        if (json_is_string(member) && words_index("user|mta-name|files-in|files-out", key) >= 0)
+            printf("%s\t%s\n", key, json_string_value(member));
         if (strcmp(key, "log") != 0)
             list_paths(member);
     }
@@ -81,13 +85,16 @@ static int list_program(const struct daemon *d, const struct side_program *p)
 
 int site_list(const struct daemon *d)
 {
+    const char *tls = getenv("PGSSLMINPROTOCOLVERSION"); /* storage_choose() may have set it. */
     char holder[LOCK_TEXT];
     int error;
 
     printf("node\t%s\nsocket\t%s\n", d->name, conf_str(&d->node, "socket"));
     printf("%s\tx400d\tx400d\t%s\t%s\n", *d->storage.file ? "store" : "postgresql", d->config,
            d->storage.name);
-    if (*d->storage.file && lock_is_held(d->storage.name, holder))
+    if (!*d->storage.file)
+        printf("address\t%s\nlowest-tls\t%s\n", conf_str(&d->node, "store"), tls ? tls : "");
+    else if (lock_is_held(d->storage.name, holder))
         printf("holder\t%s\n", holder);
     for (const struct conf_class *c = NULL; (c = conf_next_class(c));) {
         for (size_t i = 0; i < c->count; i++) {

@@ -154,7 +154,7 @@ static void ask_about_mail(void)
     ask("POST /v1/store/check", NULL, is_cluster() ? 501 : 200); /* not of a database in memory */
     ask("POST /v1/backup/prepare", NULL, is_cluster() ? 501 : 200);
     post("/v1/certificates/reload", NULL);
-    ask("POST /v1/backup/complete", NULL, 404);
+    ask("POST /v1/backup/complete", NULL, is_cluster() ? 200 : 404);
     ask("GET /v1/backup", NULL, is_cluster() ? 501 : 200);
 }
 
