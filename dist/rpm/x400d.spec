@@ -87,6 +87,7 @@ P1 with x400d, and keeps a channel to an AFTN centre over TCP or by files.
 %package postgresql
 Summary:        X.400 message transfer agent - store in PostgreSQL
 Requires:       %{name}%{?_isa} = %{version}-%{release}
+Recommends:     /usr/bin/pg_dump
 Suggests:       keepalived
 
 %description postgresql

@@ -5,36 +5,26 @@ import contextlib
 import fcntl
 import os
 import pathlib
+import re
 import shutil
 import sqlite3
 import subprocess
 import tarfile
 import tempfile
 import time
+import types
 
 import pytest
 
 from harness.aftn import Message
 from harness.api import Api
+from harness.backup import PATH, backup, holding
 from harness.crossing import SENDER, letter
 from harness.drop import ORDER, Drop
-from harness.mta import BUILD, HANGS, wait_for
+from harness.mta import wait_for
+from upgrade.clock import Calendar
 
 RESTORED, MAIL_LOST = 20940, 20590
-PATH = ':'.join([*map(str, BUILD.glob('src/prog/*')), os.environ['PATH']])
-
-
-def backup(mta, *words, status=0, path=PATH):
-    done = subprocess.run([BUILD / 'dist/x400-backup', '-c', mta.config, *words], timeout=HANGS, text=True,
-                          env={**os.environ, 'PATH': path, 'TMPDIR': str(mta.directory.parent)},
-                          stdout=subprocess.PIPE, stderr=subprocess.STDOUT, check=False)
-    assert done.returncode == status, done.stdout
-    return done.stdout
-
-
-def holding(mta, rule):
-    return [one['text'] for one in Api(mta).get('/v1/attention')
-            if one['rule'] == rule and one['level'] != 'solved']
 
 
 def drop_beside(mta, address):
@@ -49,7 +39,7 @@ def drop_beside(mta, address):
 def test_side_programs_list_what_the_mta_has_lost_and_repeat_nothing(crossing, tmp_path):
     x, file = crossing(), tmp_path / 'site.tar'
     mta, drop = x.mta, drop_beside(x.mta, x.x400('bob'))
-    assert 'a gateway has no node file' in backup(mta, 'save', file)
+    assert 'the gateway gate has no node file' in backup(mta, 'save', file)
     shutil.copy(x.gateway.config, mta.directory / 'gateway.yaml')
     connector = Api(mta).get('/v1/gateways')[0]['connector']
     x.post(letter('saved'), ['bob'], 'early@example.org')
@@ -170,9 +160,11 @@ def test_only_a_backup_holds_drop_folders_and_only_a_long_one_is_an_alarm(world,
     os.close(folder)
 
 
-def test_restored_drop_folders_repeat_nothing_unasked(world, tmp_path):
+@pytest.mark.parametrize('node_file', ['drop.yaml', 'drop-two.yaml'])
+def test_restored_drop_folders_repeat_nothing_unasked(world, tmp_path, node_file):
     mta, file = world.single(), tmp_path / 'site.tar'
     drop = drop_beside(mta, mta.place.user('bob'))
+    (mta.directory / 'drop.yaml').rename(mta.directory / node_file)
 
     def invoice():
         mta.send(mta.place.user('bob'), [mta.place.user('ann')], 'invoice', 'pay\r\n')
@@ -201,6 +193,87 @@ def test_restored_drop_folders_repeat_nothing_unasked(world, tmp_path):
         drop.once()
         assert f'there are files in {folder}' in str(Api(mta).get('/v1/attention'))
         shutil.rmtree(drop.folders / folder)
+
+
+def test_what_was_queued_at_the_backup_is_not_collected_twice(world, tmp_path):
+    mta, file = world.single(), tmp_path / 'site.tar'
+    drop = drop_beside(mta, mta.place.user('bob'))
+    mta.send(mta.place.user('bob'), [mta.place.user('ann')], 'invoice', 'pay\r\n', '--deferred', '+1h')
+    second = int(time.time())
+    backup(mta, 'save', file)
+    mta.stop()
+    wait_for(lambda: int(time.time()) > second, 'the next second')
+    assert 'will go to restored-in' in backup(mta, 'restore', file, 'all')
+    calendar = Calendar(tmp_path / 'calendar')
+    calendar.advance(3700)
+    mta.prefix = calendar.prefix
+    mta.start().wait_messages('ann', 1)
+    assert not drop.once().names('bob/in') and len(drop.names('bob/restored-in')) == 2
+
+
+def test_a_gateway_with_a_channel_of_files_on_a_machine_of_its_own(circuit, tmp_path):
+    x, file = circuit('files'), tmp_path / 'gateway.tar'
+    x.centre.send(Message('SAVED'))
+    x.tester.messages()
+    said = backup(x.mta, 'save', tmp_path / 'site.tar')
+    assert 'the gateway G1 ' in said and f'run "x400-backup save" on {x.gate.address}\n' in said
+    x.gateway.stop()
+
+    there = types.SimpleNamespace(directory=tmp_path / 'etc', config=tmp_path / 'etc/node.yaml')
+    there.directory.mkdir()
+    assert 'no other program' in backup(there, 'save', file, status=1)
+    folders = {key: tmp_path / 'spool' / key for key in ('files-in', 'files-out')}
+    for key, folder in folders.items():
+        folder.mkdir(parents=True)
+        folder.chmod(0o2770)
+        (folder / '1.aftn').write_text(key)
+    x.gateway.config = there.directory / 'aftn.yaml'
+    x.gateway.configure({key: str(folder) for key, folder in folders.items()})
+    assert 'has only: x400aftn' in backup(there, 'save', '--if-active', file)
+    assert 'set aside' not in backup(there, 'restore', file, 'all')
+    assert all(os.listdir(folder) == ['1.aftn'] for folder in folders.values())
+
+    for folder in there.directory, x.gateway.state, tmp_path / 'spool':
+        shutil.rmtree(folder)
+    named = re.findall('(.*): set aside', backup(there, 'restore', file))
+    assert [pathlib.Path(path).read_text() for path in named] == list(folders)
+    assert [(os.listdir(f), f.stat().st_mode & 0o7777) for f in folders.values()] == [([], 0o2770)] * 2
+    x.gateway.start()
+    assert len(x.journal('text:SAVED')) == 1
+
+
+@pytest.mark.needs('root')
+def test_root_writes_a_state_only_where_its_owner_cannot_interfere(crossing, tmp_path):
+    """The script calls sync after it has looked for links, and tar for each step of writing."""
+    def shell(script):
+        return subprocess.check_output(['sh', '-ec', script], cwd=top, text=True)
+
+    def restore_with(tool, script, **expected):
+        (tmp_path / tool).write_text(f'#!/bin/sh\n(cd {top}; {script})\nexec {shutil.which(tool)} "$@"\n')
+        (tmp_path / tool).chmod(0o755)
+        backup(x.mta, 'restore', file, 'x400gw', path=f'{tmp_path}:{top}:{PATH}', **expected)
+        (tmp_path / tool).unlink()
+
+    x, file = crossing(), tmp_path / 'site.tar'
+    x.gateway.stop()
+    with tempfile.TemporaryDirectory(dir='/tmp') as top:
+        shell(f'chmod 755 .; mkdir -m 755 home roots; touch roots/own; cp {x.gateway.program} .;'
+              f'mv {x.gateway.state} home; touch home/state/note; chown -R nobody: home/state;'
+              'chgrp daemon home/state/note')
+        x.gateway.configure({'state': f'{top}/home/state'})
+        os.chmod(shutil.copy(x.gateway.config, x.mta.directory / 'gateway.yaml'), 0o644)
+        backup(x.mta, 'save', file)
+        owners = 'cd home/state; stat -c %U . state.db backups.txt note; stat -c %G note'
+        restore_with('tar', 'case $2 in */home/state) stat -c %U:%a "$2" >>seen; esac')
+        assert set(shell('cat seen').split()) == {'root:700'}
+        assert shell(owners).split() == ['nobody'] * 4 + ['daemon']
+
+        shell('chown nobody home')
+        restore_with('sync', ':')
+        assert shell(owners).split()[:4] == ['nobody'] * 4
+        restore_with('sync', '[ -L home/state ] || { mv home/state old; ln -s ../roots home/state; }',
+                     status=1)
+        assert shell('ls -A roots; stat -c %U:%a roots').split() == ['own', 'root:755']
 
 
 @pytest.mark.needs('root')

@@ -163,17 +163,16 @@ function OfDatabase() {
   return (
     <div class="stack backup-text">
       <Notice tone="off">
-        The store is a PostgreSQL database, so it is saved with the tools of PostgreSQL.
+        The store is a PostgreSQL database, so it is saved on a node, as root.
       </Notice>
       <Section title="To save it">
-        <Commands lines={['(umask 077; runuser -u postgres -- pg_dump -Fc x400d > x400d.dump)']} />
+        <Commands lines={['x400-backup save site.tar']} />
       </Section>
       <Section title="To restore it">
         <Commands
           lines={[
             'systemctl stop x400d                    # on all nodes',
-            'runuser -u postgres -- pg_restore --clean --if-exists --create -d postgres < x400d.dump',
-            'x400d -c /etc/x400d/node.yaml --check   # on one',
+            'x400-backup restore site.tar x400d      # on one',
             'systemctl start x400d                   # on all nodes',
           ]}
         />

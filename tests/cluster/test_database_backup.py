@@ -1,0 +1,64 @@
+# SPDX-License-Identifier: Apache-2.0
+"""x400-backup with a store in PostgreSQL."""
+import re
+import shutil
+import time
+
+from harness import postgresql
+from harness.api import Api
+from harness.backup import PATH, backup, holding
+from harness.mta import wait_for
+from harness.site import Place, site
+from test_restored import ask
+
+FORGETFUL = 20601
+
+
+def test_the_database_is_saved_and_set_back_only_if_named_or_lost(database, world, tmp_path):
+    """The role owns only its schema, and has its password in the address."""
+    def send():
+        ask(node, 'send', '--from', 'ann', '--to', 'bob', '--text', 'hello')
+
+    def with_tool(name, script):
+        (tmp_path / name).mkdir(exist_ok=True)
+        (tmp_path / name / name).write_text(f'#!/bin/sh\n{shutil.which(name)} "$@" {script}\n')
+        (tmp_path / name / name).chmod(0o755)
+        return f'{tmp_path / name}:{PATH}'
+
+    (database.data / 'pg_hba.conf').write_text(postgresql.ACCESS + 'local all guest scram-sha-256\n')
+    database.sql('SELECT pg_reload_conf()', "CREATE USER guest PASSWORD 'p@ss'",
+                 'CREATE SCHEMA mail AUTHORIZATION guest')
+    london, file = Place('london'), tmp_path / 'site.tar'
+    store = f'postgresql://guest:p%40ss@/x400d?schema=mail&host={database.data}'
+    node, other = (world.mta(london, site(london, []), name, store=store) for name in ('node', 'other'))
+    node.start()
+    send()
+    database.sql("INSERT INTO mail.notes VALUES ('backup', 'due-since', 1e18,"
+                 f""" '{{"time-ms": {int(time.time() - 8 * 86400) * 1000}}}')"""
+                 ' ON CONFLICT (topic, name) DO UPDATE SET json = excluded.json')
+    node.restart()
+    wait_for(lambda: holding(node, 'backup'), 'the warning')
+    said = backup(node, 'save', file, status=1, path=with_tool('pg_dump', '; echo "$@" >&2; false'))
+    assert 'x400d could not be saved' in said and '//guest@/' in said and holding(node, 'backup')
+    assert backup(node, 'save', file) == '' and not holding(node, 'backup')
+    send()
+    node.stop()
+
+    other.start()
+    assert 'x400d: kept' in backup(node, 'restore', file)
+    assert 'stop x400d on other first' in backup(node, 'restore', file, 'x400d', status=1)
+    assert Api(other).get('/v1/backup/state')['last'] and not holding(other, 'backup')
+    other.stop()
+    assert 'as it was' in backup(node, 'restore', file, 'x400d', status=1,
+                                 path=with_tool('pg_restore', '; false'))
+    entries = "SELECT COUNT(*) FROM mail.deliveries WHERE mailbox LIKE '%bob'"
+    assert database.sql(entries) == '2'
+    former = re.search('former store is in (.*)', backup(node, 'restore', file, 'x400d'))[1]
+    assert database.sql(entries) == '1' and 'deliveries' in postgresql.run('pg_restore', '-l', former)
+
+    database.sql('DROP SCHEMA mail CASCADE', 'GRANT CREATE ON DATABASE x400d TO guest')
+    node.config.unlink()
+    assert 'x400d: restored' in backup(node, 'restore', file)
+    assert len(ask(node.start(), 'mailbox', 'list', 'bob')) == 1
+    wait_for(lambda: 'lost-span' in Api(node).get('/v1/status'), 'the side programs are told')
+    wait_for(lambda: node.events(FORGETFUL) and node.run('health')[0] == 2, 'the alarm', every=0.2)
