@@ -75,8 +75,9 @@ def follow(machine, examples):
 
     saved = shell('x400ctl export')
     shell(backup)
-    assert 'pg_dump' in shell('x400-backup save site.tar 2>&1')
-    shell('rm /etc/x400d/pgpass; x400-backup restore site.tar')
+    shell('systemctl start x400-backup')
+    assert 'x400d: kept' in shell('rm /etc/x400d/pgpass; x400-backup restore /var/backups/x400d/site-*')
+    wait_ready()
     assert shell("x400ctl set 'to Peer' open-interval=31 >&2; x400ctl export") != saved
     shell(restore)
     assert shell('x400ctl export') == saved
