@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: Apache-2.0
-"""x400d --copy-from. tests/system/test_upgrade.py shows that an MTA goes on with all that was copied."""
+"""x400d --copy-from. tests/system/releases/test_upgrade.py shows that an MTA goes on with the whole copy."""
 import contextlib
 import json
 import pathlib

@@ -1,2 +1,3 @@
 # For test_drop_crash.py.
-shared_module('faulty-steps', 'faulty_steps.c', name_prefix: '', override_options: ['b_sanitize=none'])
+shared_module('faulty-steps', 'harness/faulty_steps.c', name_prefix: '',
+  override_options: ['b_sanitize=none'])

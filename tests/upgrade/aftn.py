@@ -19,7 +19,7 @@ from harness.circuit import Circuit
 from harness.console import trust
 from harness.mta import wait_for
 from harness.site import Place
-from test_aftn_link import ignore
+from aftn.test_aftn_link import ignore
 from upgrade import clock, recording
 from upgrade.recording import NOWHERE
 from upgrade.store import OPERATOR

@@ -11,7 +11,7 @@ from harness.gateway import X400GW, gateway_objects
 from harness.mta import HANGS, X400CTL, X400D, X400DUMP, X400LOAD, wait_for
 from harness.p1server import P1Server
 from harness.site import Place, connector
-from test_x400ua import X400UA
+from agents.test_x400ua import X400UA
 from upgrade import recording
 from upgrade.compare import fields
 

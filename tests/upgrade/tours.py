@@ -8,7 +8,7 @@ from harness.amhs import address
 from harness.mta import wait_for
 from harness.office import PASSWORD, Terminals
 from harness.site import Place, free_port, site
-from test_x400ua import Person
+from agents.test_x400ua import Person
 from upgrade.aftn import OUTWARD
 from upgrade.commands import CARL, Tour
 from upgrade.settings import make_certificate

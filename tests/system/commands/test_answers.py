@@ -1,0 +1,150 @@
+# SPDX-License-Identifier: Apache-2.0
+"""x400ctl answers people in sentences, and gives scripts its listings."""
+import os
+import re
+import subprocess
+
+import pytest
+
+from harness.mta import HANGS, X400CTL, wait_for
+from commands.test_queue import on_terminal
+
+ANN, BOB = 'S=ann; O=Test; P=LONDON; A= ; C=GB', 'S=bob; O=Test; P=PARIS; A= ; C=FR'
+
+
+def brief(mta, *command):
+    """The lines that a person gets, each with single blanks."""
+    text = mta.run('--brief', *command)[1]
+    assert '/C=' not in re.sub(r'\[.*?\]', '', text) and '/cn=' not in text.split('What to do')[0], text
+    return [' '.join(line.split()) for line in text.splitlines()]
+
+
+def paste(mta, lines):
+    """Runs the first suggested command as a shell reads it."""
+    command = next(line for line in lines[lines.index('What to do:'):] if line.startswith('x400ctl '))
+    assert str(mta.socket) in command
+    return subprocess.run(['sh', '-c', str(X400CTL) + command.removeprefix('x400ctl')], capture_output=True,
+                          text=True, timeout=HANGS, check=False).stdout
+
+
+def test_the_way_of_a_message_and_of_its_report(world):
+    london, paris = world.pair()
+    good = london.send(ANN, [BOB], 'Grüße', 'x', '--report', 'delivery')
+    london.wait_reports('ann', 1)
+    london.wait_idle()
+    told = on_terminal(london, 100, 'track', good)
+    assert told[:4] == ['Delivered to bob', '', f'  From        {ANN}', f'  To          {BOB}']
+    steps = [line[14:] for line in told[5:]]
+    assert re.fullmatch(r'Submitted by [^,]+, \d+ B, asking for a delivery report', steps[0])
+    assert {'Report: delivered to bob', 'Report put into mailbox “ann”'} < set(steps)
+
+    _, listing, verdict = london.run('track', good)
+    assert listing.startswith('TIME ') and 'report-requests=all' in listing
+    assert verdict == 'Delivered to bob\n'
+    assert len(listing.splitlines()) == 1 + len(london.ctl('track', good))
+    assert 'ACTION' in london.run('--brief', 'track', good, '--all')[1]
+
+    report = paris.ctl('track', good)[-1]['detail']['report']
+    assert report == london.reports('ann')[0]['mts-id']
+    wait_for(lambda: brief(paris, 'track', good)[-1].endswith('Report sent over “to london”'), 'its record')
+    for mta, outcome in ((paris, 'sent'), (london, 'delivered')):
+        [row] = mta.ctl('track', '--filter', 'kind:report to:ann')['messages']
+        assert (row['mts-id'], row['subject-mts-id']) == (report, good)
+        assert [(r['address'], r['outcome']) for r in row['recipients']] == \
+            [(london.place.user('ann'), outcome)]
+        assert [m['mts-id'] for m in mta.ctl('track', '--filter', 'to:ann,bob')['messages']] == [good]
+
+    [entry] = brief(paris, 'mailbox', 'list', 'bob')[1:]
+    number = entry.split()[0]
+    assert re.fullmatch(r'\d{6} new \S+ ann Grüße', entry)
+    assert str(paris.ctl('mailbox', 'read', 'bob', number)['entry']).endswith(number)
+    assert paris.run('mailbox', 'delete', 'bob', f'{(int(number) + 1) % 10 ** 6:06}')[0] == 1
+    assert paris.run('mailbox', 'list', 'bob')[1].split()[:3] == ['ENTRY', 'KIND', 'READ']
+
+
+def test_a_failure_says_why_and_what_to_do(world):
+    mta = world.single()
+    bad = mta.send(ANN, [mta.place.user("o'neil")])
+    both = mta.send(ANN, [mta.place.user('bob'), 'DDA:RFC-822=carol@example.org; O=y; A= ; C=DE'])
+    mta.wait_reports('ann', 2)
+    told = brief(mta, 'track', bad)
+    assert told[0] == "Not delivered to o'neil. The address is unknown"
+    assert 'goes to      nowhere' in paste(mta, told)
+    assert brief(mta, 'track', both)[0] == '2 recipients: 1 not delivered, 1 delivered'
+    assert brief(mta, 'track')[0] == '2 messages: 2 not delivered'
+    for search in (['--to', 'carol@example.org'], ['--filter', 'to:carol@example.org']):
+        assert [m['mts-id'] for m in mta.ctl('track', *search)['messages']] == [both]
+    assert brief(mta, 'mailbox', 'list', 'ann')[1].endswith(f'(report) {told[0]}')
+    assert 'Why: The address is unknown' in brief(mta, 'mailbox', 'read', 'ann', 'first')
+    logged = bad.split(';')[1][:-1] + ": no route to o'neil"
+    wait_for(lambda: any(logged in line for line in brief(mta, 'events')), 'the event is stored')
+    probe = mta.ctl('probe', '--from', ANN, '--to', mta.place.user('bob'))['mts-id']
+    mta.wait_reports('ann', 3)
+    assert brief(mta, 'track', probe)[0] == 'A message could be delivered to bob'
+    assert brief(mta, 'track', 'nothing')[0] == 'Nothing is known about this message'
+    assert brief(mta, 'track', '--from', 'nobody')[0] == 'No such message was found'
+    assert mta.run('track', 'nothing')[:2] == (1, 'nothing is known about this message\n')
+
+
+def test_a_peer_that_is_down(world):
+    london, paris = world.pair()
+    assert brief(london, 'status')[0] == 'Mail flows'
+    assert brief(london, 'ping', 'paris')[0] == 'The test passed: paris accepts us'
+    assert 'testing the connector “to paris”' in london.run('ping', 'PARIS')[2]
+
+    with subprocess.Popen([X400CTL, '--socket', paris.socket, 'events', '--follow', '--limit', '1'],
+                          stdout=subprocess.PIPE, stderr=subprocess.PIPE, text=True) as follower:
+        follower.stdout.readline()
+        paris.ctl('connector', 'pause', 'to-london')
+        assert any('paused' in line for line in follower.stdout)  # so it follows by now
+        paris.stop()
+        waiting = london.send(ANN, [BOB])
+        wait_for(lambda: brief(london, 'status')[0] == 'Mail to paris is stopped', 'the verdict')
+        assert re.search('x400d has stopped|MTA is stopping', follower.communicate(timeout=HANGS)[1])
+
+    assert paste(london, brief(london, 'status')).startswith('verdict        paris cannot be reached\n')
+    told = brief(london, 'connector', 'show', 'to-paris')
+    assert told[0] == '“to paris” is stopped: paris cannot be reached'
+    assert 'Check here remote-hosts, remote-port, local-address' in told
+    assert brief(london, 'track', waiting)[0] == 'Waits here on its way to bob'
+    assert waiting in paste(london, brief(london, 'track', waiting))
+
+    item = london.queue()[0]['item']
+    for command in (['status'], ['connector', 'show', 'to-paris'], ['queue', 'show', item]):
+        verdict, *listing = london.run(*command)[1].splitlines()
+        names = {line.split()[0].rstrip(':') for line in listing if not line.startswith(' ')}
+        known = {name.removesuffix('-ms') for name in london.ctl(*command)}
+        assert verdict.split()[0] == 'verdict' and 'paris' in verdict
+        assert names <= known - {'verdict', 'condition'}
+
+    london.ctl('queue', 'hold', item)
+    told = brief(london, 'queue', 'show', item)
+    assert told[0] == 'The message is held until it is released' and f'To {BOB}' in told
+    assert paste(london, told) == f'{item} released\n'
+
+    paris.start()
+    london.ctl('ping', 'to-paris')
+    london.wait_idle()
+    told = brief(london, 'status')
+    assert re.search(r'over now: connection .* could not be opened.*at [-\d :]+\)', ' '.join(told))
+    assert not london.events(1294) and 'events ack' in ' '.join(told) and '/cn=' not in ' '.join(told)
+    paste(london, [line for line in told if 'events --filter' not in line])
+    wait_for(lambda: 'over now' not in ' '.join(brief(london, 'status')), 'it is acknowledged')
+
+
+@pytest.mark.parametrize('typed, hint', [('stauts', 'did you mean status?'), ('hold', 'mean queue hold?'),
+                                         ('queue hodl', 'mean queue hold?'), ('help trak', 'mean track?'),
+                                         ('probe --from S=a;C=GB', 'at least one --to is needed')])
+def test_a_mistake_gets_a_hint(typed, hint):
+    done = subprocess.run([X400CTL, *typed.split()], capture_output=True, text=True, timeout=HANGS,
+                          env={**os.environ, 'X400_SOCKET': os.devnull}, check=False)
+    assert done.returncode == 2 and hint in done.stderr
+
+
+def test_the_short_help_names_every_command():
+    whole, short = (subprocess.check_output([X400CTL, *options], text=True, timeout=HANGS)
+                    for options in (['--help'], ['--brief', '--help']))
+    commands = re.findall(r'(?m)^  ([a-z]+)(?: ([a-z]+))?', whole)
+    assert len(commands) > 50 and short.splitlines()[3].split()[0] == 'status'
+    for first, second in commands:
+        assert re.search(rf'(?m)^  {first} .*\b{second}\b', short), (first, second)
