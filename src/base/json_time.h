@@ -7,14 +7,24 @@
 
 #include <time.h>
 
+/* The text is empty beyond the year 9999. */
+struct utc_text {
+    char text[sizeof("2030-12-24T18:00:00Z")];
+};
+
+static inline struct utc_text utc_text(int64_t ms)
+{
+    const time_t seconds = ms / SECOND_MS;
+    struct utc_text utc;
+    struct tm tm;
+
+    if (!gmtime_r(&seconds, &tm) || !strftime(utc.text, sizeof(utc.text), "%FT%TZ", &tm))
+        *utc.text = '\0';
+    return utc;
+}
+
 /* NULL for 0. */
 static inline json_t *time_json(int64_t ms)
 {
-    const time_t seconds = ms / SECOND_MS;
-    char text[sizeof("2030-12-24T18:00:00Z")];
-    struct tm tm;
-
-    return ms && gmtime_r(&seconds, &tm) && strftime(text, sizeof(text), "%FT%TZ", &tm)
-               ? json_string(text)
-               : NULL;
+    return ms && *utc_text(ms).text ? json_string(utc_text(ms).text) : NULL;
 }

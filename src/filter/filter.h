@@ -59,10 +59,6 @@ struct filter_term;
 int filter_parse(const struct filter_source *source, struct arena *arena, const struct filter **out,
                  struct filter_error *error);
 
-/* Reads "2026-12-01", "2026-12-01T08:00" or "2026-12-01 08:00:30" as milliseconds since 1970. The
- * time is UTC, unless is_local is set and the text does not end with "Z". */
-bool filter_read_date(const char *text, bool is_local, int64_t *out);
-
 /* Appends the term field:"value", behind a blank unless it is the first. */
 void filter_put_term(const char *field, struct slice value, struct buf *out);
 

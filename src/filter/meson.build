@@ -1,4 +1,4 @@
-lib_filter = static_library('filter', ['match.c', 'parse.c', 'quantity.c'],
+lib_filter = static_library('filter', ['match.c', 'parse.c'],
   include_directories: src_inc, dependencies: dep_lib_text)
 dep_lib_filter = declare_dependency(link_with: lib_filter, include_directories: src_inc,
   dependencies: dep_lib_text)

@@ -4,6 +4,7 @@
  * quoted term, for programs that build filters. */
 #include "base/ascii.h"
 #include "base/error.h"
+#include "base/quantity.h"
 #include "base/words.h"
 #include "filter/term.h"
 #include "text/caseless.h"
@@ -164,6 +165,20 @@ static bool read_text(struct parser *p, char *to)
     return !quoted;
 }
 
+/* A duration needs its unit: nobody knows whether 10 means seconds or minutes. */
+static bool read_quantity(enum filter_type type, const char *text, int64_t now_ms, int64_t *out)
+{
+    struct instant at;
+
+    if (type == FILTER_NUMBER || type == FILTER_SIZE)
+        return *text != '-' && quantity_read(text, type == FILTER_SIZE ? "B" : "", out);
+    if (type == FILTER_DURATION)
+        return duration_read(text, out);
+    at = instant_read(text, now_ms, 0);
+    *out = at.ms;
+    return at.is_valid;
+}
+
 static int read_value(struct parser *p, struct filter_term *term)
 {
     const struct filter_field *field =
@@ -184,7 +199,7 @@ static int read_value(struct parser *p, struct filter_term *term)
         return refuse_word(p, arena_printf(p->arena, "%s must be", field->name), field->words,
                            slice_str(text));
     if (field->type > FILTER_WORD &&
-        !filter_read_quantity(field->type, text, p->source->now_ms, &value->number))
+        !read_quantity(field->type, text, p->source->now_ms, &value->number))
         return refuse_term(p, "%s must be %s", field->name, types[field->type].expected);
     value->text = arena_dup(p->arena, slice_str(text));
     value->caseless = caseless_copy(slice_str(text), p->arena);

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* The parsed form of a filter, for code that has to look into its terms, with functions that
- * compare a term's values and read quantities such as sizes and times. Those who only test rows
+ * compare a term's values. Those who only test rows
  * need no more than filter.h. */
 #pragma once
 
@@ -38,6 +38,3 @@ struct filter {
 bool filter_cut_text(const struct filter_term *term, struct slice beginning);
 /* Is the value equal to this text, ignoring case? A * is no wildcard here. */
 bool filter_value_is(const struct filter_value *value, struct slice text);
-
-/* Reads the value of a field that is neither text nor word. */
-bool filter_read_quantity(enum filter_type type, const char *text, int64_t now_ms, int64_t *out);

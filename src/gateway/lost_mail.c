@@ -3,13 +3,13 @@
 #include "gateway/lost_mail.h"
 
 #include "base/json.h"
+#include "base/quantity.h"
 #include "file/durable.h"
 #include "gateway/core/connection.h"
 #include "gateway/settings/in_force.h"
 #include "gateway/state/state.h"
 
 #include <limits.h>
-#include <time.h>
 #include <unistd.h>
 
 /* Events may expire after a day, so the alarm's event is repeated before that. */
@@ -22,11 +22,7 @@ static const struct state_table lines_table = {"lost-lines", STATE_FOREVER};
 
 static int64_t time_of(const json_t *span, const char *name)
 {
-    struct tm tm = {0};
-
-    return strptime(x4_json_text_or(span, name, ""), "%Y-%m-%dT%H:%M:%SZ", &tm)
-               ? (int64_t)timegm(&tm) * SECOND_MS
-               : 0;
+    return instant_read(x4_json_text_or(span, name, ""), 0, 0).ms;
 }
 
 static int append(const struct gateway *g, const char *path, const struct buf *lines,

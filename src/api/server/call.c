@@ -6,6 +6,7 @@
 #include "api/server/admin_internal.h"
 #include "base/error.h"
 #include "base/limits.h"
+#include "base/quantity.h"
 #include "base/words.h"
 
 _Static_assert((int)ROUTE_DN_MAX == (int)CONF_DN_MAX, "a path holds every name");
@@ -35,7 +36,12 @@ static json_t *read_param(struct request *request, const struct api_param *param
     } else if (text ? param->need != API_OPTIONAL && !*text : param->need == API_REQUIRED) {
         admin_reply_error(&request->reply, X4_EMISSING, "%s: missing", name);
     } else if (text && strcmp(param->type, "integer") == 0) {
-        if (request_int(request, name, &number, param->min, param->max ? param->max : INT64_MAX))
+        const struct instant at = instant_read(text, admin_wall_ms(request->reply.admin), 0);
+
+        if (param->is_time && at.is_valid && at.ms >= param->min)
+            value = json_integer(at.ms);
+        else if (request_int(request, name, &number, param->min,
+                             param->max ? param->max : INT64_MAX))
             value = json_integer(number);
     } else if (text && param->words && words_index(param->words, text) < 0) {
         refuse_word(request, param, text);

@@ -66,7 +66,7 @@ static void set_time(json_t *envelope, const struct args *args, const char *opti
                      const char *name)
 {
     if (args_option(args, option))
-        json_object_set_new(envelope, name, json_integer(args_time(args, option)));
+        json_object_set_new(envelope, name, json_integer(args_int(args, option, 0)));
 }
 
 static void set_options(json_t *envelope, const struct args *args)

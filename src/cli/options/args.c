@@ -5,6 +5,7 @@
 #include "base/limits.h"
 #include "base/words.h"
 
+#include <assert.h>
 #include <stdlib.h>
 #include <string.h>
 
@@ -221,6 +222,8 @@ bool args_parse(struct args *args, const struct program *program, int argc, char
     if (!command)
         return help_refuse_command(args);
     args->command = command;
+    if (!args_option(args, "json"))
+        value_tell_zones(args);
     return check_words(args, command, used) && join_filter(args);
 }
 
@@ -257,9 +260,17 @@ const char *args_each(const struct args *args, const char *name, size_t n)
 
 int64_t args_int(const struct args *args, const char *name, int64_t otherwise)
 {
-    const char *text = args_option(args, name);
+    const struct given_option *given = last_given(args, name);
+    struct instant at;
+    int64_t number;
 
-    return text ? strtoll(text, NULL, 10) : otherwise; /* judged already */
+    if (!given)
+        return otherwise;
+    at = value_time(given->spec->argument, given->value);
+    if (!at.is_valid && quantity_read(given->value, "s", &number))
+        return number;
+    assert(at.is_valid); /* The value has been checked. */
+    return at.ms;
 }
 
 int args_word(const struct args *args, const char *name, int otherwise)
@@ -267,14 +278,4 @@ int args_word(const struct args *args, const char *name, int otherwise)
     const struct given_option *given = last_given(args, name);
 
     return given ? words_index(given->spec->words, given->value) : otherwise;
-}
-
-int64_t args_time(const struct args *args, const char *name)
-{
-    const char *text = args_option(args, name);
-    int64_t ms = 0;
-
-    if (text)
-        value_time(text, &ms); /* judged already */
-    return ms;
 }

@@ -4,6 +4,7 @@
  * runs (values.c), so a command can read its options without looking for errors. */
 #pragma once
 
+#include "base/quantity.h"
 #include "cli/output/output.h"
 #include "filter/filter.h"
 
@@ -60,12 +61,11 @@ const char *args_option(const struct args *args, const char *name);
 const char *args_parameter(const struct args *args, const char *name);
 /* Calls with n = 0, 1, ... give all values of an option that may be repeated, then NULL. */
 const char *args_each(const struct args *args, const char *name, size_t n);
-/* An option "N"; otherwise when it was not given. */
+/* An option "N", a "DURATION" in seconds, or a time in milliseconds since 1970; otherwise when it
+ * was not given. */
 int64_t args_int(const struct args *args, const char *name, int64_t otherwise);
 /* Which of its words an option is, 0 the first; otherwise when it was not given. */
 int args_word(const struct args *args, const char *name, int otherwise);
-/* An option "TIME", milliseconds since 1970; 0: not given. */
-int64_t args_time(const struct args *args, const char *name);
 
 /* ---- values (values.c) ----------------------------------------------------------------------- */
 
@@ -78,5 +78,8 @@ bool value_check_numbers(const char *what, const struct args *args);
 bool value_is_id(const char *text);
 /* The same for an option; one of its words gets the case of the table. */
 bool value_check_option(const struct option_spec *spec, char *value);
-/* "+90s", "+30m", "+2h", "+1d", "2026-11-22T19:30" (local time) or "...Z"; false: none of them. */
-bool value_time(const char *text, int64_t *ms);
+/* Reads a "TIME" (local, to come), a "WHEN" (local, past) or a "DATE" (UTC, to come). With any
+ * other placeholder the result is not valid. */
+struct instant value_time(const char *placeholder, const char *text);
+/* Says on standard error in which zone each time of the command line is taken that names none. */
+void value_tell_zones(const struct args *args);

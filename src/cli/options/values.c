@@ -7,12 +7,12 @@
 #include "base/error.h"
 #include "base/limits.h"
 #include "base/words.h"
+#include "clock/clock.h"
 #include "conf/directory/typed_address.h"
 #include "oraddr/oraddr.h"
 
 #include <stdlib.h>
 #include <string.h>
-#include <time.h>
 
 static bool check_words(const char *what, const char *words, const char *value)
 {
@@ -123,39 +123,59 @@ static bool check_content_type(const char *what, const char *value)
     return false;
 }
 
-static bool parse_relative(const char *text, int64_t *ms)
+static bool check_duration(const char *what, const char *value)
 {
-    static const struct {
-        char unit;
-        int64_t ms;
-    } units[] = {{'s', 1000}, {'m', 60000}, {'h', 3600000}, {'d', 86400000}};
-    enum { MOST = 1000000 };
-    char *end;
-    long long n = strtoll(text, &end, 10);
+    int64_t seconds;
 
-    for (size_t i = 0; i < sizeof(units) / sizeof(units[0]); i++) {
-        if (end == text || *end != units[i].unit || end[1] || n < 0 || n > MOST)
+    return (quantity_read(value, "s", &seconds) && seconds >= 0) ||
+           complain(false, "%s: '%s' is not a duration in whole seconds: 90, 10min or 2h", what,
+                    value);
+}
+
+struct instant value_time(const char *placeholder, const char *text)
+{
+    static const unsigned assumed[] = {INSTANT_LOCAL | INSTANT_AHEAD, INSTANT_LOCAL, INSTANT_AHEAD};
+    const int kind = words_index("TIME|WHEN|DATE", placeholder);
+
+    return kind < 0 ? (struct instant){0} : instant_read(text, clock_wall_ms(), assumed[kind]);
+}
+
+/* Only the MTA knows the fields of a filter, so this looks at whatever may be a term with a time.
+ */
+static void tell_zones_of_filter(const char *filter)
+{
+    enum { FIELD = sizeof("since") - 1 };
+
+    for (const char *sign = filter; (sign = strpbrk(sign, ":=")) != NULL; sign++) {
+        const bool is_quoted = sign[1] == '"';
+        const char *value = sign + 1 + is_quoted;
+        char text[64];
+
+        if (sign - filter < FIELD || words_find("since|until", slice_make(sign - FIELD, FIELD)) < 0)
             continue;
-        *ms = (int64_t)time(NULL) * 1000 + n * units[i].ms;
-        return true;
+        snprintf(text, sizeof(text), "%.*s", (int)strcspn(value, is_quoted ? "\"" : ", "), value);
+        if (value_time("DATE", text).lacks_zone)
+            complain(0, "%.*s:%s is taken as UTC", FIELD, sign - FIELD, text);
     }
-    return false;
 }
 
-bool value_time(const char *text, int64_t *ms)
+/* A script is told only of a search, whose answer may be empty because of the zone. */
+void value_tell_zones(const struct args *args)
 {
-    return *text == '+' ? parse_relative(text + 1, ms) : filter_read_date(text, true, ms);
-}
+    for (const struct given_option *o = args->option; o < args->option + args->option_count; o++) {
+        const char *placeholder = o->spec->argument ? o->spec->argument : "";
+        const struct instant at = value_time(placeholder, o->value);
+        char zone[ZONE_MAX];
 
-static bool check_time(const char *what, const char *value)
-{
-    int64_t ms;
-
-    if (value_time(value, &ms))
-        return true;
-    complain(0, "%s: '%s' is not a time: 2026-11-22T19:30, 2026-11-22T19:30:00Z or +2h", what,
-             value);
-    return false;
+        time_zone(at.ms, zone);
+        if (strcmp(o->spec->name, "filter") == 0)
+            tell_zones_of_filter(o->value);
+        else if (at.lacks_zone && (output_is_for_people() || strcmp(placeholder, "WHEN") == 0))
+            complain(0, "--%s %s is taken as %s", o->spec->name, o->value,
+                     strcmp(placeholder, "DATE") == 0 ? "UTC" : zone);
+    }
+    for (size_t i = 0; strcmp(args->command->words, "[WORD...]") == 0 && i < args->word_count; i++)
+        tell_zones_of_filter(args->word[i]);
 }
 
 bool value_check(const char *what, const char *placeholder, const char *value)
@@ -163,10 +183,13 @@ bool value_check(const char *what, const char *placeholder, const char *value)
     static const struct {
         const char *placeholder;
         bool (*check)(const char *what, const char *value);
-    } checks[] = {{"ADDRESS", check_address}, {"SHOWN ADDRESS", check_shown_address},
-                  {"N", check_number},        {"PART", check_part},
-                  {"TIME", check_time},       {"TYPE", check_content_type}};
+    } checks[] = {{"ADDRESS", check_address},   {"SHOWN ADDRESS", check_shown_address},
+                  {"N", check_number},          {"PART", check_part},
+                  {"DURATION", check_duration}, {"TYPE", check_content_type}};
 
+    /* The MTA has the last word on a DATE. */
+    if (words_index("TIME|WHEN", placeholder) >= 0 && !value_time(placeholder, value).is_valid)
+        return complain(false, "%s: '%s' is not a time: " INSTANT_EXAMPLES, what, value);
     for (size_t i = 0; i < sizeof(checks) / sizeof(checks[0]); i++) {
         if (strcmp(checks[i].placeholder, placeholder) == 0)
             return checks[i].check(what, value);

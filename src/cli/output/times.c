@@ -3,6 +3,8 @@
  * scripts that read the output rely on its form. */
 #include "cli/output/output.h"
 
+#include "base/quantity.h"
+
 #include <string.h>
 #include <time.h>
 
@@ -64,10 +66,10 @@ void zoned_time_text(int64_t ms, char text[32])
 
 void event_time_text(const char *utc, char text[32])
 {
-    struct tm tm = {.tm_isdst = 0};
+    const struct instant at = instant_read(utc ? utc : "", 0, 0);
 
-    if (output_is_for_people() && utc && strptime(utc, "%Y-%m-%dT%H:%M:%S", &tm))
-        zoned_time_text((int64_t)timegm(&tm) * 1000, text);
+    if (output_is_for_people() && at.is_valid)
+        zoned_time_text(at.ms, text);
     else
         snprintf(text, 32, "%s", utc ? utc : "-");
 }

@@ -3,8 +3,6 @@
  * administrators out. */
 #include "conf/directory/conf_internal.h"
 
-#include <time.h>
-
 static void refuse(const struct slot *slot, const char *name, const char *why,
                    struct conf_errors *errors)
 {
@@ -12,15 +10,6 @@ static void refuse(const struct slot *slot, const char *name, const char *why,
                                    slot->object.dn, name};
 
     conf_error_add(&spot, "%s", why);
-}
-
-static bool is_day(const char *text)
-{
-    struct tm tm = {.tm_mday = 1};
-    char normal[32];
-
-    return strptime(text, "%F", &tm) && timegm(&tm) >= 0 &&
-           strftime(normal, sizeof(normal), "%F", &tm) && strcmp(normal, text) == 0;
 }
 
 static bool has_role(const struct conf_object *account, const char *role)
@@ -39,11 +28,8 @@ void conf_check_password_hash(const struct slot *slot, struct conf_errors *error
 void conf_check_account(const struct slot *slot, struct conf_errors *errors)
 {
     const struct conf_object *account = &slot->object;
-    const char *expires = conf_str(account, "expires");
     const char *key = conf_str(account, "totp-secret");
 
-    if (expires && !is_day(expires))
-        refuse(slot, "expires", "must be a day such as 2030-12-31", errors);
     conf_check_password_hash(slot, errors);
     if (key && key[strspn(key, "ABCDEFGHIJKLMNOPQRSTUVWXYZ234567")])
         refuse(slot, "totp-secret", "must be base 32: A to Z and 2 to 7, without padding", errors);

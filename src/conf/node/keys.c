@@ -3,6 +3,7 @@
  * table of keys, and parses the addresses on which a program listens. */
 #include "conf/node/keys.h"
 
+#include "base/quantity.h"
 #include "conf/schema/normal_form.h"
 #include "conf/schema/values.h"
 
@@ -42,7 +43,7 @@ bool conf_parse_listener(const char *text, struct conf_listener *out)
     if (*text == '/')
         return (size_t)snprintf(out->address, sizeof(out->address), "%s", text) <
                sizeof(out->address);
-    if (!colon || !conf_parse_int(colon + 1, "", &port) || port < 0 || port > UINT16_MAX)
+    if (!colon || !quantity_read(colon + 1, "", &port) || port < 0 || port > UINT16_MAX)
         return false;
     if (*text == '[' && colon[-1] == ']')
         host = slice_sub(host, 1, host.len - 2);

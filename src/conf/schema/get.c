@@ -1,5 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Typed getters: own value, else the site's default, else the schema's. */
+#include "base/quantity.h"
+#include "base/units.h"
 #include "conf/schema/schema.h"
 #include "conf/schema/values.h"
 
@@ -82,9 +84,12 @@ const char *conf_str(const struct conf_object *object, const char *name)
 bool conf_time(const struct conf_object *object, const char *name, bool end, int64_t *ms)
 {
     const char *text = conf_str(object, name);
+    const struct instant at = text ? instant_read(text, 0, 0) : (struct instant){0};
 
     assert(known(object, name)->type == CONF_TIME);
-    return text && conf_parse_time(text, end, ms);
+    if (at.is_valid)
+        *ms = at.ms + (end && at.is_day ? DAY_MS : 0);
+    return at.is_valid;
 }
 
 static int index_of(const struct conf_attribute *attribute, const char *text)

@@ -459,7 +459,7 @@ static const struct conf_attribute account_attributes[] = {
     A("totp-secret", IA5, 26, 128, NULL, "", LIVE, CONF_SECRET,
       "Key of the one-time codes (RFC 6238) that must accompany the password, in base 32"),
     A("enabled", BOOL, 0, 0, "true", "", LIVE, 0, "May sign in"),
-    A("expires", IA5, 1, 32, NULL, "", LIVE, 0, "Last day (UTC) on which it may sign in",
+    A("expires", IA5, 1, 32, NULL, "", LIVE, CONF_DAY, "Last day (UTC) on which it may sign in",
       .example = "2030-12-31"),
     A("certificates", TEXT, 1, 4000, NULL, "", LIVE, 0,
       "Client certificates that sign in, separated by semicolons: SHA-256 fingerprints, or "

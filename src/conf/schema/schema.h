@@ -90,6 +90,7 @@ enum conf_flag {
     CONF_PARTNERS = 16, /* it shapes the partner's sheet, or is the address of a gateway */
     CONF_USERS = 32,    /* user agents call or bind with it */
     CONF_CALLERS = CONF_PARTNERS | CONF_USERS,
+    CONF_DAY = 64, /* IA5: any time is taken, and its day is stored */
 };
 
 struct conf_attribute {

@@ -3,6 +3,7 @@
  * strings, the API JSON types. Error messages say what is allowed. */
 #include "base/ascii.h"
 #include "base/limits.h"
+#include "base/quantity.h"
 #include "conf/document/document.h"
 #include "conf/schema/normal_form.h"
 #include "conf/schema/values.h"
@@ -96,7 +97,7 @@ static json_t *normal_int(const struct task *task, const json_t *value)
     char buffer[128];
 
     if (!json_is_integer(value) &&
-        !(json_is_string(value) && conf_parse_int(json_string_value(value), a->unit, &number)))
+        !(json_is_string(value) && quantity_read(json_string_value(value), a->unit, &number)))
         return REFUSE(task, "%s is not an integer: must be %" PRId64 "..%" PRId64 "%s%s",
                       shown(task, value, buffer), a->min, a->max, unit, a->unit);
     if (number < a->min || number > a->max)
@@ -147,9 +148,26 @@ static json_t *normal_text(const struct task *task, const json_t *value)
     return normal_string(task, value, false);
 }
 
+static json_t *normal_time(const struct task *task, const json_t *value)
+{
+    const char *text = json_string_value(value);
+    const bool as_day = task->attribute->flags & CONF_DAY;
+    json_t *stored =
+        text && count_characters(text, true) >= 0 ? conf_stored_time(text, as_day) : NULL;
+    char buffer[128];
+
+    if (stored)
+        return stored;
+    if (as_day)
+        return REFUSE(task, "must be a day such as 2030-12-31");
+    return REFUSE(task, "%s is not a time such as 2030-12-24 or 2030-12-24 18:00 +01:00",
+                  shown(task, value, buffer));
+}
+
 static json_t *normal_ia5(const struct task *task, const json_t *value)
 {
-    return normal_string(task, value, true);
+    return task->attribute->flags & CONF_DAY ? normal_time(task, value)
+                                             : normal_string(task, value, true);
 }
 
 /* "a, b or c" */
@@ -223,18 +241,6 @@ static json_t *normal_schedule(const struct task *task, const json_t *value)
     if (choice < 0 && !conf_week_parse(text, &week, why))
         return REFUSE(task, "%s; also allowed: %s", why, choices(values, allowed));
     return json_string(choice < 0 ? text : values[choice]);
-}
-
-static json_t *normal_time(const struct task *task, const json_t *value)
-{
-    const char *text = json_string_value(value);
-    char buffer[128];
-    int64_t ms;
-
-    if (!text || count_characters(text, true) < 0 || !conf_parse_time(text, false, &ms))
-        return REFUSE(task, "%s is not a time such as 2030-12-24 or 2030-12-24 18:00 +01:00",
-                      shown(task, value, buffer));
-    return json_string(text);
 }
 
 static json_t *normal_dn(const struct task *task, const json_t *value)

@@ -2,15 +2,16 @@
 #include "conf/schema/values.h"
 
 #include "base/ascii.h"
+#include "base/json_time.h"
 #include "base/limits.h"
+#include "base/quantity.h"
+#include "clock/clock.h"
 #include "oraddr/charset.h"
 #include "oraddr/oraddr.h"
 
 #include <arpa/inet.h>
-#include <errno.h>
 #include <stdio.h>
 #include <stdlib.h>
-#include <time.h>
 
 enum {
     ADDRESS_ARENA = 256 * 1024,
@@ -65,53 +66,9 @@ bool conf_parse_bool(const char *text, bool *out)
 
 /* ---- numbers --------------------------------------------------------------------------------- */
 
-static const struct unit {
-    const char *name;
-    enum { TIME, SIZE } kind;
-    int64_t factor;
-} units[] = {
-    {"s", TIME, 1},         {"sec", TIME, 1},      {"m", TIME, 60},        {"min", TIME, 60},
-    {"h", TIME, 3600},      {"d", TIME, 86400},    {"w", TIME, 604800},    {"octets", SIZE, 1},
-    {"bytes", SIZE, 1},     {"B", SIZE, 1},        {"K", SIZE, 1 << 10},   {"KB", SIZE, 1 << 10},
-    {"KiB", SIZE, 1 << 10}, {"M", SIZE, 1 << 20},  {"MB", SIZE, 1 << 20},  {"MiB", SIZE, 1 << 20},
-    {"G", SIZE, 1 << 30},   {"GB", SIZE, 1 << 30}, {"GiB", SIZE, 1 << 30},
-};
-
-/* like: a unit of the same kind; NULL: any kind. */
-static const struct unit *find_unit(const char *name, const struct unit *like)
-{
-    for (size_t i = 0; i < sizeof(units) / sizeof(units[0]); i++)
-        if ((!like || units[i].kind == like->kind) &&
-            slice_eq_nocase(slice_str(name), slice_str(units[i].name)))
-            return &units[i];
-    return NULL;
-}
-
-bool conf_parse_int(const char *text, const char *unit, int64_t *out)
-{
-    const struct unit *own = find_unit(unit, NULL), *given;
-    char *end;
-
-    if (!ascii_is_digit((uint8_t)text[*text == '-']))
-        return false;
-    errno = 0;
-    *out = strtoll(text, &end, 10);
-    while (*end == ' ')
-        end++;
-    if (errno || !*end || slice_eq_nocase(slice_str(end), slice_str(unit)))
-        return errno == 0;
-    given = own ? find_unit(end, own) : NULL;
-    if (!given || *out > INT64_MAX / given->factor || *out < 0 ||
-        *out * given->factor % own->factor != 0)
-        return false;
-    *out = *out * given->factor / own->factor;
-    return true;
-}
-
 void conf_print_int(const struct conf_attribute *a, int64_t number, struct buf *out)
 {
-    static const char *const larger[] = {"d", "h", "min", "GiB", "MiB", "KiB", NULL};
-    const struct unit *own = find_unit(a->unit, NULL);
+    static const char *const larger[] = {"1 d", "1 h", "1 min", "1 GiB", "1 MiB", "1 KiB", NULL};
     const int len = (int)strcspn(a->unit, "/");
     const bool drops_s = number == 1 && len > 2 && a->unit[len - 1] == 's';
 
@@ -120,12 +77,11 @@ void conf_print_int(const struct conf_attribute *a, int64_t number, struct buf *
     else
         buf_printf(out, "%lld%s%.*s%s", (long long)number, len ? " " : "", len - drops_s, a->unit,
                    a->unit + len);
-    for (size_t i = 0; own && number && larger[i]; i++) {
-        const struct unit *unit = find_unit(larger[i], own);
-        const int64_t ratio = unit ? unit->factor / own->factor : 0;
+    for (size_t i = 0; quantity_is_unit(a->unit) && number && larger[i]; i++) {
+        int64_t ratio;
 
-        if (ratio > 1 && number % ratio == 0) {
-            buf_printf(out, " = %lld %s", (long long)(number / ratio), unit->name);
+        if (quantity_read(larger[i], a->unit, &ratio) && ratio > 1 && number % ratio == 0) {
+            buf_printf(out, " = %lld%s", (long long)(number / ratio), strchr(larger[i], ' '));
             return;
         }
     }
@@ -139,7 +95,7 @@ bool conf_is_plausible(const struct conf_attribute *a, int64_t number)
 
     if (number && a->usual[1])
         return number >= a->usual[0] && number <= a->usual[1];
-    if (!number || !preset || !find_unit(a->unit, NULL) || strcmp(a->unit, "d") == 0)
+    if (!number || !preset || !quantity_is_unit(a->unit) || strcmp(a->unit, "d") == 0)
         return true;
     return number * UNIT_STEP > preset && number < preset * UNIT_STEP;
 }
@@ -203,22 +159,16 @@ json_t *conf_list_items(enum conf_type type, const json_t *value)
 
 /* ---- times ----------------------------------------------------------------------------------- */
 
-bool conf_parse_time(const char *text, bool end, int64_t *ms)
+json_t *conf_stored_time(const char *text, bool as_day)
 {
-    static const char *const forms[] = {"%F",    "%F %R", "%F %T",   "%F %R %z", "%F %T %z",
-                                        "%FT%R", "%FT%T", "%FT%R%z", "%FT%T%z"};
+    const struct instant at = instant_read(text, clock_wall_ms(), INSTANT_AHEAD);
+    const struct utc_text utc = utc_text(at.ms);
 
-    for (size_t i = 0; i < sizeof(forms) / sizeof(forms[0]); i++) {
-        struct tm tm = {.tm_mday = 1};
-        const char *rest = strptime(text, forms[i], &tm);
-        const struct tm written = tm;
-
-        if (!rest || *rest)
-            continue;
-        *ms = ((int64_t)timegm(&tm) - written.tm_gmtoff + (end && i == 0 ? 24 * 3600 : 0)) * 1000;
-        return *ms >= 0 && tm.tm_mday == written.tm_mday; /* not 30 February */
-    }
-    return false;
+    if (!at.is_valid || at.ms < 0 || !*utc.text)
+        return NULL;
+    if (at.is_storable && !as_day)
+        return json_string(text);
+    return json_stringn(utc.text, strcspn(utc.text, as_day || at.is_day ? "T" : ""));
 }
 
 /* ---- addresses and names --------------------------------------------------------------------- */

@@ -10,16 +10,14 @@ extern const char *const conf_levels[];
 
 /* true, yes, on, false, no, off in any case; false: none of them. */
 bool conf_parse_bool(const char *text, bool *out);
-/* A number of an attribute's unit ("s", "KiB"), alone or with that or another unit of its kind:
- * 600, 600 s and 10m are the same. false: not that, or no whole number of the unit. */
-bool conf_parse_int(const char *text, const char *unit, int64_t *out);
 /* Appends a number as people read it: "7 messages", "10240 KiB = 10 MiB". */
 void conf_print_int(const struct conf_attribute *attribute, int64_t number, struct buf *out);
 /* False if the number was probably meant in another unit. Unless the attribute names its usual
  * range, that is a time or size which is 60 times its default, or a sixtieth of it. */
 bool conf_is_plausible(const struct conf_attribute *attribute, int64_t number);
-/* See conf_time(). */
-bool conf_parse_time(const char *text, bool end, int64_t *ms);
+/* Returns a time as an attribute stores it, in which "tomorrow" has become a date, or NULL if it is
+ * none. With as_day only its day in UTC is kept. */
+json_t *conf_stored_time(const char *text, bool as_day);
 /* The items of a list: those of an array, or of the text that shows one, "a, b". A new reference.
  */
 json_t *conf_list_items(enum conf_type type, const json_t *value);

@@ -4,6 +4,7 @@
 #include "amhs/address/rows.h"
 #include "api/spec/rights.h"
 #include "base/limits.h"
+#include "base/quantity.h"
 #include "conf/directory/aftn.h"
 #include "conf/directory/typed_address.h"
 #include "conf/schema/values.h"
@@ -55,7 +56,8 @@ void control_aftn_map(void *ctx, const struct admin_query *query, struct admin_r
     const struct directory *directory = mta_directory(control_mta(ctx));
     const char *text = admin_query_text(query, "address"), *at = admin_query_text(query, "at");
     const bool is_letters = amhs_is_letters(slice_str(text));
-    int64_t at_ms = mta_wall(control_mta(ctx));
+    const struct instant when =
+        instant_read(at ? at : "now", mta_wall(control_mta(ctx)), INSTANT_AHEAD);
     struct or_name name;
     struct arena arena;
     struct buf why;
@@ -65,7 +67,7 @@ void control_aftn_map(void *ctx, const struct admin_query *query, struct admin_r
         admin_reply_error(reply, X4_EDENIED, "permission denied: x400drop may not look up names");
         return;
     }
-    if (at && !conf_parse_time(at, false, &at_ms)) {
+    if (!when.is_valid || when.ms < 0) {
         admin_reply_error(reply, X4_ESYNTAX, "at: must be like 2030-01-17 or 2030-01-17 11:00");
         return;
     }
@@ -77,7 +79,7 @@ void control_aftn_map(void *ctx, const struct admin_query *query, struct admin_r
     if (error)
         admin_reply_error(reply, error, "%.*s", SLICE_ARG(buf_view(&why)));
     else
-        admin_reply_json(reply, round_trip(conf_aftn_edition(directory, at_ms), text,
+        admin_reply_json(reply, round_trip(conf_aftn_edition(directory, when.ms), text,
                                            is_letters ? NULL : &name.address, &arena));
     buf_free(&why);
     arena_free(&arena);

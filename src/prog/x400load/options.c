@@ -2,6 +2,7 @@
 /* The command line. */
 #include "prog/x400load/load.h"
 
+#include "base/quantity.h"
 #include "ber/constraint.h"
 #include "p1/p1_bind.h"
 #include "terminal/terminal.h"
@@ -140,6 +141,16 @@ static bool set_unsigned(const char *text, unsigned min, unsigned max, unsigned 
     return fine;
 }
 
+static bool set_duration(const char *text, const char *unit, unsigned min, unsigned max,
+                         unsigned *out)
+{
+    int64_t value;
+    const bool fine = quantity_read(text, unit, &value) && value >= min && value <= max;
+
+    *out = (unsigned)value;
+    return fine;
+}
+
 static bool set_size(const char *text, uint64_t *out)
 {
     static const char units[] = "KMG";
@@ -256,9 +267,9 @@ static bool set_load(struct load_settings *s, int option, const char *value)
     case OPTION_RATE: return set_rate(value, &s->rate);
     case OPTION_PRIORITY: return set_priority(value, &s->priority);
     case OPTION_REPORTS: return set_reports(value, &s->reports);
-    case OPTION_WAIT: return set_unsigned(value, 1, SECONDS_MAX, &s->wait_s);
-    case OPTION_POLL: return set_unsigned(value, 1, SECONDS_MAX * 1000, &s->poll_ms);
-    case OPTION_HOLD: return set_unsigned(value, 0, SECONDS_MAX, &s->hold_s);
+    case OPTION_WAIT: return set_duration(value, "s", 1, SECONDS_MAX, &s->wait_s);
+    case OPTION_POLL: return set_duration(value, "ms", 1, SECONDS_MAX * 1000, &s->poll_ms);
+    case OPTION_HOLD: return set_duration(value, "s", 0, SECONDS_MAX, &s->hold_s);
     default: return false;
     }
 }

@@ -181,11 +181,14 @@ static bool read_selector(struct profile *p, const char *name, int max, struct s
 
 static int derive(struct profile *p)
 {
+    int64_t seconds;
+
     p->server = x4_json_text(p->settings, "server");
     p->address = x4_json_text(p->settings, "user");
     p->protocol = x4_json_text_is(p->settings, "protocol", "p3") ? AGENT_P3 : AGENT_P7;
-    p->timeout_ms = 1000 * (uint32_t)number_up_to(x4_json_text_or(p->settings, "timeout", "120"),
-                                                  TIMEOUT_MAX_S);
+    if (quantity_read(x4_json_text_or(p->settings, "timeout", "120"), "s", &seconds) &&
+        seconds <= TIMEOUT_MAX_S)
+        p->timeout_ms = 1000 * (uint32_t)seconds;
     if (!p->server || !p->address)
         return complain(EXIT_CONFIG,
                         "no %s is given, here or in %s; begin with x400ua setup --server HOST:PORT "

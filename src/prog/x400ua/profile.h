@@ -20,7 +20,7 @@
     {"pinned-certificates", "FILE", "accept only these certificates"}, \
     {"certificate-name", "TEXT", "the name that the certificate must have (HOST)"}, \
     {"aftn-tables", "FILE", "folder with the AMC's tables, by which eight letters are mapped"}, \
-    {"timeout", "N", "seconds to wait for a server that makes no progress (120)"}
+    {"timeout", "DURATION", "to wait for a server that makes no progress (120 s)"}
 /* clang-format on */
 
 struct profile {

@@ -367,9 +367,9 @@ static void wrong_command_lines_are_explained(void **state)
         {{"send", "--content", "x"}, "x400ctl: --content needs --content-type\n"},
         {{"send", "--content=x", "--content-type=p2", "--text=y"},
          "x400ctl: --text cannot be used with --content, which is the whole message\n"},
-        {{"send", "--deferred", "tomorrow"},
-         "x400ctl: --deferred: 'tomorrow' is not a time: 2026-11-22T19:30, 2026-11-22T19:30:00Z or "
-         "+2h\n"},
+        {{"send", "--deferred", "lunchtime"},
+         "x400ctl: --deferred: 'lunchtime' is not a time: yesterday, -2h, +2h, 2026-11-22 or "
+         "2026-11-22T19:30+01:00\n"},
         {{"mailbox", "read", "ann", "newest"},
          "x400ctl: 'newest' is not an entry: must be a number, first or last\n"},
         {{"apply", "/nonexistent.yaml"}, "x400ctl: /nonexistent.yaml: No such file or directory\n"},
@@ -576,7 +576,7 @@ static void messages_are_composed_and_sent(void **state)
     assert_int_equal(RUN(s, "send", "--from", from, "--to", to, "--content", file), 2);
     assert_int_equal(RUN(s, "send", "--from", from, "--to", to, "--attach", "/nonexistent"), 2);
     assert_int_equal(RUN(s, "send", "--from", from, "--to", to, "--importance", "huge"), 2);
-    assert_int_equal(RUN(s, "send", "--from", from, "--to", to, "--deferred", "tomorrow"), 2);
+    assert_int_equal(RUN(s, "send", "--from", from, "--to", to, "--deferred", "lunchtime"), 2);
     assert_int_equal(RUN(s, "send", "--from", "nonsense", "--to", to, "--text", "x"), 2);
     assert_int_equal(RUN(s, "send", "--from", from, "--to", from, "--bcc", to, "--text", "x"), 0);
     assert_string_equal(out_of(s), "[/PRMD=ACME/ADMD= /C=GB/;EX1-2]\n"); /* one, for scripts */

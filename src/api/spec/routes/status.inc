@@ -31,8 +31,9 @@ CALL(GET, "/v1/series", VIEW, NONE, JSON, series, AT(SERIES_HOME, first, STORE),
      "Traffic and queue lengths over time",
      PARAMS({"of", "string", "names of the series, separated by commas; all unless given"},
             {"connector", "string", "of the connector with this DN, not of the whole MTA"},
-            {"from", "integer", "milliseconds since 1970; 6 hours before the end unless given"},
-            {"to", "integer", "milliseconds since 1970; now unless given"},
+            {"from", "integer", "milliseconds since 1970; 6 hours before the end unless given",
+             .is_time = true},
+            {"to", "integer", "milliseconds since 1970; now unless given", .is_time = true},
             {"points", "integer", "at most so many steps (300)", 2, 1000}))
 ROUTE(GET, "/v1/openapi.json", VIEW, NONE, JSON, admin_get_openapi, HERE(ALWAYS),
       "This description")

@@ -64,8 +64,7 @@ static int make_document(struct import *im)
     json_t *base = NULL, *edition;
     size_t i;
 
-    if (!im->at)
-        im->at_ms = now_ms;
+    im->at_ms = im->at ? instant_read(im->at, 0, 0).ms : now_ms;
     json_array_foreach(editions, i, edition)
     {
         const char *dn = x4_json_text_or(edition, "object", "");
@@ -172,12 +171,14 @@ static int check_sizes(json_t *tables)
 
 int cmd_aftn_import(struct ctl *ctl)
 {
-    struct import im = {ctl, args_option(&ctl->args, "at")};
+    const char *typed = args_option(&ctl->args, "at");
+    json_t *at = typed ? conf_stored_time(typed, false) : NULL;
+    struct import im = {ctl, json_string_value(at)};
     int status = EXIT_DONE;
 
-    if (im.at && !conf_parse_time(im.at, false, &im.at_ms))
+    if (typed && !at)
         return complain(EXIT_USAGE, "--at: '%s' is not like 2030-01-17 or '2030-01-17 11:00' (UTC)",
-                        im.at);
+                        typed);
     im.tables = json_object();
     im.objects = json_object();
     for (size_t i = 0; i < ctl->args.word_count; i++) {
@@ -190,6 +191,7 @@ int cmd_aftn_import(struct ctl *ctl)
     status = status == EXIT_DONE ? make_document(&im) : complain(status, "nothing was changed");
     if (status == EXIT_DONE)
         status = send_document(&im);
+    json_decref(at);
     json_decref(im.tables);
     json_decref(im.base);
     json_decref(im.objects);

@@ -210,7 +210,7 @@ int cmd_archive_prune(struct ctl *ctl)
 
     if (!args_option(&ctl->args, "before"))
         r.status = complain(EXIT_USAGE, "give --before TIME");
-    request_add_int(&r, "before", args_time(&ctl->args, "before"));
+    request_add_int(&r, "before", args_int(&ctl->args, "before", 0));
     request_add_option(&r, "dry-run");
     while (request_next_page(&r, "cursor"))
         removed += x4_json_int(r.json, "removed");

@@ -95,7 +95,7 @@ int cmd_connector_pause(struct ctl *ctl)
     json_t *body = json_pack("{s:b}", "urgent-passes", !args_option(&ctl->args, "urgent-too"));
 
     if (args_option(&ctl->args, "until"))
-        json_object_set_new(body, "until-ms", json_integer(args_time(&ctl->args, "until")));
+        json_object_set_new(body, "until-ms", json_integer(args_int(&ctl->args, "until", 0)));
     return give_order(ctl, body);
 }
 

@@ -3,6 +3,7 @@
  * a filter. The answer about one message is in track_message.c. */
 #include "prog/x400ctl/operate/operate.h"
 
+#include "base/json_time.h"
 #include "base/units.h"
 #include "base/words.h"
 #include "cli/mail/mail.h"
@@ -12,47 +13,8 @@
 #include "prog/x400ctl/request/paging.h"
 
 #include <string.h>
-#include <time.h>
 
 enum { LIMIT = 100 };
-
-/* Midnight, so many days ago. */
-static int64_t midnight(int days_ago)
-{
-    const time_t now = time(NULL);
-    struct tm tm;
-
-    localtime_r(&now, &tm);
-    tm.tm_mday -= days_ago;
-    tm.tm_hour = tm.tm_min = tm.tm_sec = 0;
-    tm.tm_isdst = -1;
-    return (int64_t)mktime(&tm) * 1000;
-}
-
-/* Reads a time in the past: "today", "yesterday", "-2h", or what value_time() accepts. Returns
- * false after printing an error. */
-static bool past_time(const char *option, const char *text, int64_t *ms)
-{
-    const int64_t now = clock_wall_ms();
-    char day[32];
-
-    if (strcmp(text, "today") == 0 || strcmp(text, "yesterday") == 0) {
-        *ms = midnight(*text == 'y');
-        return true;
-    }
-    if (*text == '-' && strlen(text) < sizeof(day)) {
-        snprintf(day, sizeof(day), "+%s", text + 1);
-        if (value_time(day, ms)) {
-            *ms = now - (*ms - now);
-            return true;
-        }
-    }
-    if (value_time(text, ms))
-        return true;
-    complain(0, "--%s: '%s' is not a time: yesterday, -2h, 2026-11-22 or 2026-11-22T19:30", option,
-             text);
-    return false;
-}
 
 static void show_messages(const json_t *json)
 {
@@ -197,62 +159,44 @@ static int list_messages(struct ctl *ctl, struct search search)
 static int track_people(struct ctl *ctl)
 {
     const struct args *args = &ctl->args;
-    const char *since = args_option(args, "since"), *until = args_option(args, "until");
-    int64_t since_ms = until ? 0 : ((int64_t)time(NULL) - DAY_S) * 1000, until_ms = 0;
-    struct request r;
+    const char *until = args_option(args, "until");
+    struct request r = request_begin(ctl, "GET", "/v1/track");
 
-    if ((since && !past_time("since", since, &since_ms)) ||
-        (until && !past_time("until", until, &until_ms)))
-        return EXIT_USAGE;
-    r = request_begin(ctl, "GET", "/v1/track");
     r.too_long = "the address is too long";
     request_add(&r, "originator", args_option(args, "from"));
     request_add(&r, "recipient", args_option(args, "to"));
-    request_add_int(&r, "since-ms", since_ms);
+    request_add_int(&r, "since-ms", args_int(args, "since", until ? 0 : clock_wall_ms() - DAY_MS));
     if (until)
-        request_add_int(&r, "until-ms", until_ms);
+        request_add_int(&r, "until-ms", args_int(args, "until", 0));
     if (request_target(&r))
         r.status = list_messages(ctl, (struct search){request_target(&r), .rows_name = "messages",
                                                       .cursor_name = "before"});
     return request_end(&r);
 }
 
-/* Writes the filter for the search: the text of --filter, and a further term for each of --from,
- * --to, --since and --until. Returns false after printing an error. */
-static bool put_terms(const struct args *args, struct buf *filter)
-{
-    static const char *const people[] = {"from", "to"}, *const times[] = {"since", "until"};
-
-    buf_text(filter, args_option(args, "filter"));
-    for (size_t i = 0; i < 2; i++) {
-        const char *who = args_option(args, people[i]), *when = args_option(args, times[i]);
-        char text[32];
-        struct tm tm;
-        int64_t ms;
-
-        if (who && *who)
-            filter_put_term(people[i], slice_str(who), filter);
-        if (!when)
-            continue;
-        if (!past_time(times[i], when, &ms))
-            return false;
-        strftime(text, sizeof(text), "%Y-%m-%dT%H:%M:%S", gmtime_r(&(time_t){ms / SECOND_MS}, &tm));
-        filter_put_term(times[i], slice_str(text), filter);
-    }
-    return buf_cstr(filter) || complain(0, "the filter is too long");
-}
-
+/* Searches by the text of --filter, and a further term for each of --from, --to, --since and
+ * --until. */
 static int track_filtered(struct ctl *ctl)
 {
+    static const char *const people[] = {"from", "to"}, *const times[] = {"since", "until"};
+    const struct args *args = &ctl->args;
+    struct search search = {"/v1/track/search"};
     struct buf filter;
-    int status;
 
     buf_init(&filter, PATH_MAX_LEN);
-    status = put_terms(&ctl->args, &filter)
-                 ? list_messages(ctl, (struct search){"/v1/track/search", buf_cstr(&filter)})
-                 : EXIT_USAGE;
-    buf_free(&filter);
-    return status;
+    buf_text(&filter, args_option(args, "filter"));
+    for (size_t i = 0; i < 2; i++) {
+        const char *who = args_option(args, people[i]);
+
+        if (who && *who)
+            filter_put_term(people[i], slice_str(who), &filter);
+        if (args_option(args, times[i]))
+            filter_put_term(times[i], slice_str(utc_text(args_int(args, times[i], 0)).text),
+                            &filter);
+    }
+    search.filter = arena_keep_str(&ctl->names, &filter);
+    return search.filter ? list_messages(ctl, search)
+                         : complain(EXIT_USAGE, "the filter is too long");
 }
 
 int cmd_track(struct ctl *ctl)

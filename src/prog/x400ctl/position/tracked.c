@@ -4,10 +4,9 @@
  * its first page only messages that still wait are sought, back to the oldest of them. */
 #include "prog/x400ctl/position/position.h"
 
+#include "base/json_time.h"
 #include "base/units.h"
 #include "prog/x400ctl/request/paging.h"
-
-#include <time.h>
 
 /* What waits for the AFTN channels. */
 struct backlog {
@@ -62,16 +61,14 @@ static int keep_if_new(struct ctl *ctl, json_t *message, void *found)
 /* The period begins a minute early, because the clocks of nodes differ. */
 static int add_waiting(struct ctl *ctl, json_t *found, int64_t oldest_ms)
 {
-    const time_t since = (oldest_ms - MINUTE_MS) / SECOND_MS;
     struct search search = {"/v1/track/search",
                             .limit = (size_t)args_int(&ctl->args, "limit", POSITION_ROWS)};
     json_t *waiting = json_array();
-    char date[32];
     int status;
 
-    strftime(date, sizeof(date), "%Y-%m-%dT%H:%M:%SZ", gmtime_r(&since, &(struct tm){0}));
-    search.filter = arena_printf(&ctl->names, "outcome:on-its-way,held since:%s %s", date,
-                                 x4_json_text(found, "tracking"));
+    search.filter =
+        arena_printf(&ctl->names, "outcome:on-its-way,held since:%s %s",
+                     utc_text(oldest_ms - MINUTE_MS).text, x4_json_text(found, "tracking"));
     status = search.filter ? search_each(ctl, &search, search_collect, waiting)
                            : complain(EXIT_TEMPORARY, "out of memory");
     for (size_t i = 0; !status && i < json_array_size(waiting); i++)
