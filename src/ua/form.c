@@ -1,14 +1,18 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Checks the JSON that the web interface sends when somebody writes a message or probe, and turns
- * it into submissions for the MTA's API. An error names the field of the form, so that the page can
- * mark it. */
+/* Turns a form into submissions for the MTA's API, and checks one that the web interface has sent.
+ * An error names the field of the form, so that the page can mark it. */
 #include "ua/form.h"
 
 #include "base/error.h"
 #include "base/json.h"
 #include "base/limits.h"
+#include "base/words.h"
+#include "ipm/open/open.h"
+#include "ipm/write/write.h"
 #include "text/transfer.h"
 #include "ua/json_text.h"
+
+#include <assert.h>
 
 enum { FORM_LINE_MAX = 256 * 1024 };
 #define DEFERRAL_MAX_MS (INT64_C(3650) * 24 * 3600 * 1000)
@@ -53,6 +57,88 @@ static bool is_probe(const struct ua_form *f)
     return x4_json_flag(f->json, "probe");
 }
 
+/* ---- the message ----------------------------------------------------------------------------- */
+
+unsigned ua_form_requests(const struct ua_form *f)
+{
+    if (x4_json_flag(f->json, "receipt") || ats_is_distress(&f->ats))
+        return IPM_REQUEST_RN | IPM_REQUEST_NRN;
+    return x4_json_flag(f->json, "non-receipt") ? IPM_REQUEST_NRN : 0;
+}
+
+static const char *address_of(const json_t *recipient)
+{
+    return x4_json_text_or(recipient, "address", json_string_value(recipient));
+}
+
+static bool take_people(struct ua_form *f, const char *field, struct ipm_people *out)
+{
+    const json_t *list = json_object_get(f->json, field);
+    struct ipm_person *items = arena_array(f->arena, json_array_size(list), sizeof(*items));
+
+    *out = (struct ipm_people){items, json_array_size(list)};
+    for (size_t i = 0; items && i < out->count; i++)
+        items[i] = (struct ipm_person){.address = address_of(json_array_get(list, i)),
+                                       .requests = ua_form_requests(f),
+                                       .reply_requested = x4_json_flag(f->json, "reply-requested")};
+    return items || refuse(f, field, "out of memory");
+}
+
+static struct ipm_id id_of(const json_t *id)
+{
+    return (struct ipm_id){.address = x4_json_text(id, "address"),
+                           .local = x4_json_text(id, "local")};
+}
+
+static bool take_ids(struct ua_form *f, const char *field, struct ipm_ids *out)
+{
+    const json_t *list = json_object_get(f->json, field);
+    struct ipm_id *items = arena_array(f->arena, json_array_size(list), sizeof(*items));
+
+    *out = (struct ipm_ids){items, json_array_size(list)};
+    for (size_t i = 0; items && i < out->count; i++)
+        items[i] = id_of(json_array_get(list, i));
+    return items || refuse(f, field, "out of memory");
+}
+
+static bool take_ats(struct ua_form *f)
+{
+    const struct ua_ats_request request = {.priority = x4_json_text(f->json, "ats"),
+                                           .filing_time = x4_json_text(f->json, "filing-time"),
+                                           .optional_data = x4_json_text(f->json, "optional-data"),
+                                           .is_extended = x4_json_flag(f->json, "extended"),
+                                           .transfer_priority = x4_json_text(f->json, "priority"),
+                                           .answered = f->answered,
+                                           .now_ms = f->now_ms};
+    const struct ua_ats_fault fault = ua_make_ats(&request, &f->message, &f->ats);
+
+    return !fault.field || refuse(f, fault.field, "%s", fault.why);
+}
+
+bool ua_form_prepare(struct ua_form *f)
+{
+    const int importance =
+        words_index("low|normal|high", x4_json_text_or(f->json, "importance", "normal"));
+    const int sensitivity =
+        words_index("|personal|private|confidential", x4_json_text(f->json, "sensitivity"));
+    struct ipm_message *m = &f->message;
+
+    assert(importance >= 0 && sensitivity >= 0 && m->part_count <= UA_PARTS_MAX);
+    f->from.address = f->originator;
+    m->originator = &f->from;
+    m->this_ipm = (struct ipm_id){.address = f->originator, .local = f->identifier};
+    m->in_reply_to = id_of(json_object_get(f->json, "in-reply-to"));
+    m->subject = x4_json_text(f->json, "subject");
+    m->importance = (enum ipm_importance)importance;
+    m->sensitivity = (enum ipm_sensitivity)sensitivity;
+    m->parts = f->parts;
+    return take_ats(f) && take_people(f, "to", &m->to) && take_people(f, "cc", &m->cc) &&
+           take_people(f, "bcc", &m->bcc) && take_ids(f, "obsoletes", &m->obsoletes) &&
+           take_ids(f, "related", &m->related);
+}
+
+/* ---- what the web interface sends ------------------------------------------------------------ */
+
 /* Unknown members are errors, because otherwise the recipients in a misspelt "bcc" would silently
  * get no copy. */
 static bool check_member(struct ua_form *f, const char *name, const json_t *value)
@@ -90,20 +176,16 @@ static bool check_address(struct ua_form *f, const char *field, const char *addr
     return !error;
 }
 
-static bool read_people(struct ua_form *f, const char *field, struct ipm_person *items,
-                        struct ipm_people *out)
+static bool check_people(struct ua_form *f, const char *field)
 {
-    const json_t *list = json_object_get(f->json, field);
+    const json_t *list = json_object_get(f->json, field), *item;
 
-    *out = (struct ipm_people){items, json_array_size(list)};
-    if (out->count > UA_RECIPIENTS_MAX)
+    if (json_array_size(list) > UA_RECIPIENTS_MAX)
         return refuse(f, field, "at most %d recipients", UA_RECIPIENTS_MAX);
-    for (size_t i = 0; i < out->count; i++) {
-        items[i].address = json_string_value(json_array_get(list, i));
-        items[i].requests = x4_json_flag(f->json, "receipt") ? IPM_REQUEST_RN | IPM_REQUEST_NRN : 0;
-        if (!items[i].address)
+    for (size_t i = 0; (item = json_array_get(list, i)) != NULL; i++) {
+        if (!json_is_string(item))
             return refuse(f, field, "an address must be text");
-        if (!check_address(f, field, items[i].address))
+        if (!check_address(f, field, json_string_value(item)))
             return false;
     }
     return true;
@@ -122,27 +204,15 @@ static struct slice quoted_subject(struct ua_form *f, const json_t *replied)
 static bool read_heading(struct ua_form *f)
 {
     const json_t *replied = json_object_get(f->json, "in-reply-to");
-    struct ipm_message *m = &f->message;
 
-    f->from.address = f->originator;
-    *m = (struct ipm_message){
-        .this_ipm = {.address = f->originator, .local = f->identifier},
-        .originator = &f->from,
-        .in_reply_to = {.address = x4_json_text(replied, "address"),
-                        .local = x4_json_text(replied, "local")},
-        .subject = x4_json_text(f->json, "subject"),
-        .quoted_subject = quoted_subject(f, replied),
-        .importance = IPM_IMPORTANCE_NORMAL,
-        .parts = f->parts,
-    };
-    if (!read_people(f, "to", f->to, &m->to) || !read_people(f, "cc", f->cc, &m->cc) ||
-        !read_people(f, "bcc", f->bcc, &m->bcc))
+    f->message.quoted_subject = quoted_subject(f, replied);
+    if (!check_people(f, "to") || !check_people(f, "cc") || !check_people(f, "bcc"))
         return false;
     if (ua_form_copies(f) == 0)
         return refuse(f, "to", "at least one recipient is needed");
-    if (!ua_subject_fits(m->subject))
+    if (!ua_subject_fits(x4_json_text(f->json, "subject")))
         return refuse(f, "subject", "at most %d characters", UA_SUBJECT_MAX);
-    if (replied && (!m->in_reply_to.local || !ua_is_identifier(m->in_reply_to.local)))
+    if (replied && (!id_of(replied).local || !ua_is_identifier(id_of(replied).local)))
         return refuse(f, "in-reply-to", "not an IPM identifier");
     return true;
 }
@@ -182,22 +252,6 @@ static bool read_body(struct ua_form *f)
     return true;
 }
 
-static bool read_ats(struct ua_form *f)
-{
-    const struct ua_ats_request request = {.priority = x4_json_text(f->json, "ats"),
-                                           .filing_time = x4_json_text(f->json, "filing-time"),
-                                           .optional_data = x4_json_text(f->json, "optional-data"),
-                                           .is_extended = x4_json_flag(f->json, "extended"),
-                                           .transfer_priority = x4_json_text(f->json, "priority"),
-                                           .now_ms = f->now_ms};
-    const struct ua_ats_fault fault = ua_make_ats(&request, &f->message, &f->ats);
-
-    for (size_t i = 0; ats_is_distress(&f->ats) && i < UA_RECIPIENTS_MAX; i++)
-        f->to[i].requests = f->cc[i].requests = f->bcc[i].requests =
-            IPM_REQUEST_RN | IPM_REQUEST_NRN;
-    return !fault.field || refuse(f, fault.field, "%s", fault.why);
-}
-
 static bool check_deferral(struct ua_form *f)
 {
     static const char field[] = "deferred-until-ms";
@@ -233,61 +287,113 @@ bool ua_form_read(struct ua_form *f)
         if (!check_member(f, name, value))
             return false;
     }
-    return read_heading(f) && read_body(f) && read_ats(f) && check_deferral(f);
+    return read_heading(f) && read_body(f) && ua_form_prepare(f) && check_deferral(f);
 }
 
 /* ---- submissions ----------------------------------------------------------------------------- */
 
+static json_t *recipient_at(const struct ua_form *f, const char *field, size_t i)
+{
+    return json_array_get(json_object_get(f->json, field), i);
+}
+
 static size_t open_copies(const struct ua_form *f)
 {
-    return f->message.to.count + f->message.cc.count > 0 ? 1 : 0;
+    return recipient_at(f, "to", 0) || recipient_at(f, "cc", 0) ? 1 : 0;
 }
 
 size_t ua_form_copies(const struct ua_form *f)
 {
-    return open_copies(f) + f->message.bcc.count;
+    return open_copies(f) + json_array_size(json_object_get(f->json, "bcc"));
 }
 
-const struct ipm_person *ua_form_blind(const struct ua_form *f, size_t copy)
+const char *ua_form_blind(const struct ua_form *f, size_t copy)
 {
-    return copy < open_copies(f) ? NULL : &f->bcc[copy - open_copies(f)];
+    return copy < open_copies(f) ? NULL : address_of(recipient_at(f, "bcc", copy - open_copies(f)));
 }
 
-static json_t *envelope_of(const struct ua_form *f, const struct ipm_person *blind)
+/* A probe is sent for its answer, so its default report is another one. x400d recognises a repeated
+ * submission by its octets, so the members keep their order from release to release. */
+json_t *ua_form_envelope(const struct ua_form *f, size_t copy)
 {
-    const char *report = x4_json_text(f->json, "report");
-    json_t *recipients = json_array();
+    const char *report =
+        x4_json_text_or(f->json, "report", is_probe(f) ? "delivery" : "non-delivery");
+    json_t *list = json_array(), *envelope, *r;
 
-    if (!report)
-        report = is_probe(f) ? "delivery" : "non-delivery";
-    if (blind)
-        json_array_append_new(recipients, ua_recipient(blind->address, report));
-    for (size_t i = 0; !blind && i < f->message.to.count; i++)
-        json_array_append_new(recipients, ua_recipient(f->to[i].address, report));
-    for (size_t i = 0; !blind && i < f->message.cc.count; i++)
-        json_array_append_new(recipients, ua_recipient(f->cc[i].address, report));
-    return json_pack("{s:s, s:o, s:s*, s:O*, s:s*}", "originator", f->originator, "recipients",
-                     recipients, "priority", x4_json_text(f->json, "priority"), "deferred-until-ms",
-                     json_object_get(f->json, "deferred-until-ms"), "security-label-field",
-                     x4_json_text(f->json, "security-label-field"));
+    if (copy < open_copies(f)) {
+        json_array_extend(list, json_object_get(f->json, "to"));
+        json_array_extend(list, json_object_get(f->json, "cc"));
+    } else {
+        json_array_append(list, recipient_at(f, "bcc", copy - open_copies(f)));
+    }
+    for (size_t i = 0; (r = json_array_get(list, i)) != NULL; i++)
+        json_array_set_new(list, i,
+                           json_pack("{s:s, s:s, s:s*}", "address", address_of(r), "report", report,
+                                     "alternate", x4_json_text(r, "alternate")));
+    envelope = json_pack("{s:s, s:o, s:s*, s:O*, s:s*}", "originator", f->originator, "recipients",
+                         list, "priority", x4_json_text(f->json, "priority"), "deferred-until-ms",
+                         json_object_get(f->json, "deferred-until-ms"), "security-label-field",
+                         x4_json_text(f->json, "security-label-field"));
+    json_object_update(envelope, json_object_get(f->json, "envelope"));
+    return envelope;
+}
+
+/* MTAs on the way learn from the envelope whether the recipient can read the content. */
+static json_t *information_types(const struct ipm_source *content)
+{
+    struct ipm_information_types types = {.count = 0};
+    json_t *list = json_array();
+    struct arena arena;
+
+    arena_init(&arena, UA_ARENA_MAX);
+    if (ipm_information_types(content, &arena, &types) != X4_OK)
+        types.count = 0;
+    for (size_t i = 0; i < types.count; i++)
+        json_array_append_new(list, json_string(types.names[i]));
+    arena_free(&arena);
+    return list;
+}
+
+int ua_form_content(const struct ua_form *f, size_t copy, json_t *envelope, struct arena *arena,
+                    struct ipm_source *content)
+{
+    static const char *const priorities[] = {
+        [MTS_NORMAL] = "normal", [MTS_NON_URGENT] = "non-urgent", [MTS_URGENT] = "urgent"};
+    struct ipm_message m = f->message;
+    struct ipm_written written;
+    json_t *types;
+    int error;
+
+    assert(m.originator && copy < ua_form_copies(f));
+    m.bcc = copy < open_copies(f) ? (struct ipm_people){NULL, 0}
+                                  : (struct ipm_people){&m.bcc.items[copy - open_copies(f)], 1};
+    error = ipm_write(&m, arena, &written);
+    if (error)
+        return error;
+    *content = written.content;
+    types = json_pack("{s:s, s:s*, s:b, s:o}", "content-type",
+                      ipm_content_type(&m) == IPM_CONTENT_P22 ? "p22" : "p2", "priority",
+                      m.ats ? priorities[ats_priorities[m.ats->priority].transfer] : NULL,
+                      "composed", true, "encoded-information-types", information_types(content));
+    return json_object_update_missing_new(envelope, types) ? X4_ENOMEM : X4_OK;
 }
 
 /* The content is composed for a probe too, because a probe states the length and the types of the
  * message that it stands for. */
 int ua_form_write(const struct ua_form *f, size_t copy, struct buf *out)
 {
-    const struct ipm_person *blind = ua_form_blind(f, copy);
-    json_t *envelope = envelope_of(f, blind);
-    struct buf content;
+    json_t *envelope = ua_form_envelope(f, copy);
+    struct ipm_source content;
+    struct arena arena;
     int error;
 
-    buf_init(&content, out->max);
-    error = ua_compose(&f->message, blind, envelope, &content);
+    arena_init(&arena, UA_ARENA_MAX);
+    error = ua_form_content(f, copy, envelope, &arena, &content);
     if (!error)
         error = ua_envelope_line(envelope, (int64_t)content.len, out);
     if (!error && !is_probe(f))
-        buf_slice(out, buf_view(&content));
-    buf_free(&content);
+        error = ipm_source_append(&content, out);
+    arena_free(&arena);
     json_decref(envelope);
-    return error ? error : out->error;
+    return error;
 }

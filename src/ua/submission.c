@@ -1,19 +1,16 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* What x400ctl and the web interface both do to submit a message: make its identifier, choose the
- * body part for a text, write the content, and declare its types in the envelope. */
+/* Makes identifiers, checks subjects, and chooses body parts. */
 #include "ua/submission.h"
 
 #include "base/error.h"
 #include "base/json.h"
 #include "ipm/open/interchange.h"
 #include "ipm/open/open.h"
-#include "ipm/types/ats.h"
 #include "ipm/write/write.h"
 #include "oraddr/charset.h"
 #include "text/ascii_text.h"
 #include "text/iso2022.h"
 #include "text/utf8.h"
-#include "ua/json_text.h"
 
 #include <sys/random.h>
 #include <time.h>
@@ -92,66 +89,6 @@ int ua_set_forwarded_kind(struct ipm_new_part *part)
     arena_init(&arena, UA_ARENA_MAX);
     error = ipm_open_slice(part->data, &arena, &content);
     part->kind = content.ipn ? IPM_PART_NOTIFICATION : IPM_PART_MESSAGE;
-    arena_free(&arena);
-    return error;
-}
-
-json_t *ua_recipient(const char *address, const char *report)
-{
-    return json_pack("{s:s, s:s}", "address", address, "report", report);
-}
-
-/* MTAs on the way learn from the envelope whether the recipient can read the content. */
-static void set_information_types(json_t *envelope, const struct ipm_source *content)
-{
-    struct ipm_information_types types = {.count = 0};
-    json_t *list = json_array();
-    struct arena arena;
-
-    arena_init(&arena, UA_ARENA_MAX);
-    if (ipm_information_types(content, &arena, &types) != X4_OK)
-        types.count = 0;
-    for (size_t i = 0; i < types.count; i++)
-        json_array_append_new(list, json_string(types.names[i]));
-    json_object_set_new(envelope, "encoded-information-types", list);
-    arena_free(&arena);
-}
-
-int ua_write(const struct ipm_message *message, const struct ipm_person *blind, json_t *envelope,
-             struct arena *arena, struct ipm_source *content)
-{
-    static const char *const priorities[] = {
-        [MTS_NORMAL] = "normal", [MTS_NON_URGENT] = "non-urgent", [MTS_URGENT] = "urgent"};
-    struct ipm_message copy = *message;
-    struct ipm_written written;
-    int error;
-
-    copy.bcc = (struct ipm_people){.items = blind, .count = blind ? 1 : 0};
-    error = ipm_write(&copy, arena, &written);
-    if (error)
-        return error;
-    *content = written.content;
-    json_object_set_new(envelope, "content-type",
-                        json_string(ipm_content_type(&copy) == IPM_CONTENT_P22 ? "p22" : "p2"));
-    if (copy.ats)
-        json_object_set_new(envelope, "priority",
-                            json_string(priorities[ats_priorities[copy.ats->priority].transfer]));
-    json_object_set_new(envelope, "composed", json_true());
-    set_information_types(envelope, content);
-    return X4_OK;
-}
-
-int ua_compose(const struct ipm_message *message, const struct ipm_person *blind, json_t *envelope,
-               struct buf *content)
-{
-    struct ipm_source source;
-    struct arena arena;
-    int error;
-
-    arena_init(&arena, UA_ARENA_MAX);
-    error = ua_write(message, blind, envelope, &arena, &source);
-    if (!error)
-        error = ipm_source_append(&source, content);
     arena_free(&arena);
     return error;
 }

@@ -1,7 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Turns an interpersonal message into the content and envelope that POST /v1/messages takes. Both
- * x400ctl and x400-admin submit messages with it. It also makes the message's identifier, checks
- * its subject, and chooses the body part for a text. */
+/* What goes into a form (form.h) and around it: the message's identifier, the checks of its
+ * subject, the body part for a text, and the first line of POST /v1/messages. */
 #pragma once
 
 #include "ipm/ipm.h"
@@ -36,16 +35,6 @@ struct ipm_new_part ua_text_part(struct slice utf8, enum ua_text_origin origin);
  * errors are those of ipm_open(). */
 int ua_set_forwarded_kind(struct ipm_new_part *part);
 
-/* Makes an element of the array "recipients" of a submission's envelope. */
-json_t *ua_recipient(const char *address, const char *report);
-/* Writes the content into an empty buffer, and its types into the envelope. blind is the recipient
- * of a blind copy, or NULL. Each blind copy is a submission of its own, so that no heading,
- * envelope or report reveals it to the others. Errors: those of ipm_compose(). */
-int ua_compose(const struct ipm_message *message, const struct ipm_person *blind, json_t *envelope,
-               struct buf *content);
-/* The same for a content of any size, which is valid as long as the arena and the parts' data. */
-int ua_write(const struct ipm_message *message, const struct ipm_person *blind, json_t *envelope,
-             struct arena *arena, struct ipm_source *content);
 /* Appends the envelope as the line of JSON that precedes the content in a submission, with length
  * as its content-length. */
 int ua_envelope_line(json_t *envelope, int64_t length, struct buf *out);

@@ -17,7 +17,7 @@ struct submitter {
     const struct args *args;
     struct slice quoted_subject; /* of a reply: see struct ipm_message */
     const struct ats *answered;  /* of a reply: see struct ua_ats_request */
-    /* Makes one submission, whose answer has "mts-id". content is NULL with --content. */
+    /* Makes one submission, whose answer has "mts-id". */
     int (*submit)(struct ctl *ctl, json_t *envelope, const struct ipm_source *content,
                   json_t **answer);
     /* Gets the content that --forward-entry names, if the program has that option. */

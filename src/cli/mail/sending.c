@@ -1,208 +1,167 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Makes the envelopes that the options of "send" and "probe" describe, and has a message submitted
- * once for its open recipients and once for each blind copy. */
+/* Fills in the composer's form from the options of "send" and "probe", and has each copy of a
+ * message submitted. */
 #include "cli/mail/draft.h"
 
 #include "base/words.h"
+#include "clock/clock.h"
 #include "ipm/source/elements.h"
-#include "ua/submission.h"
 
+#include <errno.h>
 #include <string.h>
 
-static bool is_probe(const struct args *args)
+/* These describe a content that is composed here. */
+#define HEADING_OPTIONS                                                                            \
+    "subject|ats|filing-time|optional-data|extended|receipt|non-receipt|reply-requested|"          \
+    "importance|sensitivity"
+#define ID_OPTIONS   "in-reply-to|obsoletes|related"
+#define BODY_OPTIONS "text|text-file|attach|bilateral|forward|forward-entry|bulletin"
+
+static const char envelope_options[] =
+    "allow-default=alternate-recipient-allowed|no-redirection=redirection-prohibited|"
+    "no-lists=expansion-prohibited|disclose=disclose-recipients|return-content|content-type|"
+    "no-conversion=conversion-prohibited|no-loss=conversion-with-loss-prohibited|"
+    "deferred=deferred-until-ms|latest=latest-delivery-ms|content-id=content-identifier|"
+    "length=content-length|[]information-type=encoded-information-types";
+
+/* Reads "LOCAL" or "LOCAL of ADDRESS"; NULL after a message. LOCAL may have an " of " of its own
+ * ("page 1 of 3"), and so may the address (O=Bank of Scotland). */
+static json_t *read_id(const char *option, const char *text)
 {
-    return strcmp(args->command->name, "probe") == 0;
+    const char *of = strstr(text, " of ");
+    char local[4 * UA_IDENTIFIER_MAX];
+
+    while (of && !value_is_address(of + 4))
+        of = strstr(of + 1, " of ");
+    snprintf(local, sizeof(local), "%.*s", of ? (int)(of - text) : (int)strlen(text), text);
+    if (*local && ua_is_identifier(local))
+        return json_pack("{s:s, s:o*}", "local", local, "address",
+                         json_string_nocheck(of ? of + 4 : NULL));
+    complain(0,
+             "--%s: '%s' is not an identifier: 1 to %d letters, digits, blanks and '()+,-./:=?, as "
+             "mailbox read shows it",
+             option, local, UA_IDENTIFIER_MAX);
+    return NULL;
 }
 
-static bool is_option(const struct args *args, size_t i, const char *name)
+/* Puts the recipients and identifiers into the form. False after a message. */
+static bool put_lists(const struct args *args, json_t *form)
 {
-    return i < args->option_count && strcmp(args->option[i].spec->name, name) == 0;
-}
+    json_t *recipient = NULL; /* of the option before */
 
-/* False after a message. */
-static bool alternates_follow_recipients(const struct args *args)
-{
-    for (size_t i = 0; i < args->option_count; i++) {
-        if (!is_option(args, i, "alternate") ||
-            (i > 0 && (is_option(args, i - 1, "to") || is_option(args, i - 1, "cc") ||
-                       is_option(args, i - 1, "bcc"))))
-            continue;
-        complain(0, "--alternate must directly follow the %s that it stands in for",
-                 is_probe(args) ? "--to" : "--to, --cc or --bcc");
-        return false;
+    for (const struct given_option *o = args->option; o < args->option + args->option_count; o++) {
+        const char *name = o->spec->name;
+        json_t *list = json_object_get(form, name);
+
+        if (strcmp(name, "alternate") == 0 &&
+            json_object_set_new(recipient, name, json_string(o->value)))
+            return complain(false, "--alternate must directly follow the %s that it stands in for",
+                            x4_json_flag(form, "probe") ? "--to" : "--to, --cc or --bcc");
+        recipient = NULL;
+        if (words_index("to|cc|bcc", name) >= 0) {
+            recipient = json_pack("{s:s}", "address", o->value);
+            if (json_array_append_new(list, recipient))
+                return complain(false, "--%s: not valid UTF-8", name);
+        } else if (words_index(ID_OPTIONS, name) >= 0) {
+            json_t *id = read_id(name, o->value);
+
+            if (json_is_array(list) ? json_array_append_new(list, id)
+                                    : json_object_set_new(form, name, id))
+                return false;
+        }
     }
     return true;
 }
 
-/* address: the very value of an option. */
-static json_t *make_recipient(const struct args *args, const char *address,
-                              const char *default_report)
+/* Fills in all but the body. False after a message. */
+static bool fill_form(const struct args *args, bool is_probe, struct ua_form *form)
 {
-    const char *report = args_option(args, "report");
-    json_t *recipient = ua_recipient(address, report ? report : default_report);
+    const bool is_bulletin = args_option(args, "bulletin") != NULL;
 
-    for (size_t i = 0; i < args->option_count; i++)
-        if (args->option[i].value == address && is_option(args, i + 1, "alternate"))
-            json_object_set_new(recipient, "alternate", json_string(args->option[i + 1].value));
-    return recipient;
+    form->originator = args_option(args, "from");
+    form->json = json_pack("{s:[], s:[], s:[], s:[], s:[], s:{}, s:b, s:s*, s:b}", "to", "cc",
+                           "bcc", "obsoletes", "related", "envelope", "probe", is_probe, "ats",
+                           is_bulletin ? "GG" : NULL, "extended", is_bulletin);
+    if (!put_lists(args, form->json) ||
+        !args_put(args, "priority|report|" HEADING_OPTIONS, form->json) ||
+        !args_put(args, envelope_options, json_object_get(form->json, "envelope")))
+        return false;
+    if (!form->originator)
+        return complain(false, "--from is needed%s",
+                        ua_form_copies(form) ? "" : ", and at least one --to");
+    return ua_form_copies(form) ||
+           complain(false, "at least one --to%s is needed", is_probe ? "" : ", --cc or --bcc");
 }
 
-static void add_recipients(json_t *list, const struct args *args, const char *option,
-                           const char *default_report)
+static int compose(const struct submitter *submitter, struct draft *draft)
 {
-    const char *address;
+    const struct ipm_message *m = &draft->form.message;
+    const int status = draft_read_body(submitter, draft);
 
-    for (size_t n = 0; (address = args_each(args, option, n)); n++)
-        json_array_append_new(list, make_recipient(args, address, default_report));
+    if (status != EXIT_DONE)
+        return status;
+    if (args_option(submitter->args, "bulletin") && m->part_count > 1)
+        return complain(EXIT_USAGE, "--bulletin: the file must be the message's only body part");
+    draft->form.now_ms = clock_wall_ms();
+    if (!ua_form_prepare(&draft->form))
+        return complain(EXIT_USAGE, "--%s: %s", draft->form.field, draft->form.why);
+    if (!ua_subject_fits(m->subject))
+        complain(0, "--subject: only its first %d characters are sent", UA_SUBJECT_MAX);
+    if (!slice_present(m->quoted_subject) && !ua_subject_is_teletex(m->subject))
+        complain(0, "--subject: older user agents will show substitutes such as '?' for its "
+                    "characters beyond T.61");
+    return EXIT_DONE;
 }
 
-static void set_text(json_t *envelope, const char *name, const char *value)
+/* Submits one copy, and adds its answer to *sent. */
+static int send_copy(const struct submitter *submitter, const struct draft *draft, size_t copy,
+                     json_t **sent)
 {
-    if (value)
-        json_object_set_new(envelope, name, json_string(value));
-}
+    const char *blind = ua_form_blind(&draft->form, copy);
+    json_t *envelope = ua_form_envelope(&draft->form, copy), *answer = NULL;
+    struct ipm_source content = draft->source[0];
+    struct arena arena;
+    int error = X4_OK, status;
 
-static void set_time(json_t *envelope, const struct args *args, const char *option,
-                     const char *name)
-{
-    if (args_option(args, option))
-        json_object_set_new(envelope, name, json_integer(args_int(args, option, 0)));
-}
-
-static void set_options(json_t *envelope, const struct args *args)
-{
-    static const struct {
-        const char *option, *name;
-    } flags[] = {{"allow-default", "alternate-recipient-allowed"},
-                 {"no-redirection", "redirection-prohibited"},
-                 {"no-lists", "expansion-prohibited"},
-                 {"disclose", "disclose-recipients"},
-                 {"no-conversion", "conversion-prohibited"},
-                 {"no-loss", "conversion-with-loss-prohibited"},
-                 {"return-content", "return-content"}};
-
-    for (size_t i = 0; i < sizeof(flags) / sizeof(flags[0]); i++)
-        if (args_option(args, flags[i].option))
-            json_object_set_new(envelope, flags[i].name, json_true());
-    set_time(envelope, args, "deferred", "deferred-until-ms");
-    set_time(envelope, args, "latest", "latest-delivery-ms");
-}
-
-/* What message and probe share, without blind copy recipients, who get envelopes of their own; NULL
- * after a message. A probe is sent for its answer, so its default report is another one. */
-static json_t *make_envelope(const struct args *args, const char *default_report)
-{
-    const char *from = args_option(args, "from");
-    json_t *envelope, *recipients;
-    bool someone;
-
-    if (!alternates_follow_recipients(args))
-        return NULL;
-    recipients = json_array();
-    add_recipients(recipients, args, "to", default_report);
-    add_recipients(recipients, args, "cc", default_report);
-    someone = json_array_size(recipients) > 0 || args_option(args, "bcc");
-    if (!from || !someone) {
-        complain(0, "%s is needed%s",
-                 !from            ? "--from"
-                 : is_probe(args) ? "at least one --to"
-                                  : "at least one --to, --cc or --bcc",
-                 from || someone ? "" : ", and at least one --to");
-        json_decref(recipients);
-        return NULL;
+    arena_init(&arena, UA_ARENA_MAX);
+    if (!args_option(submitter->args, "content"))
+        error = ua_form_content(&draft->form, copy, envelope, &arena, &content);
+    if (error)
+        status = complain(
+            EXIT_USAGE, "the message cannot be composed: %s%s", x4_strerror(error),
+            error == X4_EINVAL ? " (identifiers are PrintableString, at most 64 characters)" : "");
+    else
+        status = submitter->submit(submitter->ctl, envelope, &content, &answer);
+    if (!*sent) {
+        *sent = status == EXIT_DONE ? json_incref(answer) : NULL;
+    } else if (status == EXIT_DONE) {
+        json_object_update_missing_new(*sent, json_pack("{s:[]}", "blind-copies"));
+        json_array_append_new(
+            json_object_get(*sent, "blind-copies"),
+            json_pack("{s:s, s:s*}", "address", blind, "mts-id", x4_json_text(answer, "mts-id")));
+    } else {
+        complain(0, "sent to the previous recipients, but not to %s", blind);
     }
-    envelope = json_pack("{s:s, s:o}", "originator", from, "recipients", recipients);
-    set_options(envelope, args);
-    set_text(envelope, "priority", args_option(args, "priority"));
-    set_text(envelope, "content-type", args_option(args, "content-type"));
-    set_text(envelope, "content-identifier", args_option(args, "content-id"));
-    return envelope;
-}
-
-/* A message on its way to several submissions. */
-struct sending {
-    const struct submitter *submitter;
-    json_t *envelope;
-    struct draft *draft; /* NULL: --content is sent as it is */
-    json_t *sent;        /* the first answer, with the blind copies; NULL: none so far */
-};
-
-static void note_sent(struct sending *s, const json_t *answer, const char *blind)
-{
-    json_t *copies;
-
-    if (!s->sent) {
-        s->sent = json_deep_copy(answer);
-        return;
-    }
-    copies = json_object_get(s->sent, "blind-copies");
-    if (!copies) {
-        copies = json_array();
-        json_object_set_new(s->sent, "blind-copies", copies);
-    }
-    json_array_append_new(copies, json_pack("{s:s, s:s*}", "address", blind, "mts-id",
-                                            x4_json_text(answer, "mts-id")));
-}
-
-/* One submission: for the recipients of the envelope, or for a blind copy recipient. */
-static int send_one(struct sending *s, const char *blind)
-{
-    struct ipm_source content;
-    json_t *answer = NULL;
-    int status = s->draft ? draft_write(s->draft, blind, s->envelope, &content) : EXIT_DONE;
-
-    if (status == EXIT_DONE)
-        status = s->submitter->submit(s->submitter->ctl, s->envelope, s->draft ? &content : NULL,
-                                      &answer);
-    if (status == EXIT_DONE)
-        note_sent(s, answer, blind);
+    arena_free(&arena);
+    json_decref(envelope);
     json_decref(answer);
-    return status;
-}
-
-/* One submission for the open recipients, and one for each blind copy. */
-static int send_all(struct sending *s)
-{
-    const struct args *args = s->submitter->args;
-    const json_t *open = json_object_get(s->envelope, "recipients");
-    int status = json_array_size(open) ? send_one(s, NULL) : EXIT_DONE;
-    const char *blind;
-
-    for (size_t n = 0; status == EXIT_DONE && (blind = args_each(args, "bcc", n)); n++) {
-        json_object_set_new(s->envelope, "recipients",
-                            json_pack("[o]", make_recipient(args, blind, "non-delivery")));
-        status = send_one(s, blind);
-        if (status != EXIT_DONE && s->sent)
-            complain(0, "sent to the previous recipients, but not to %s", blind);
-    }
     return status;
 }
 
 /* A content as it is has a type, and nothing is composed; else it is the other way round. */
 static bool is_consistent(const struct args *args)
 {
-    static const char *const composing[] = {
-        "subject", "text",          "text-file",       "attach",     "bilateral",
-        "forward", "forward-entry", "in-reply-to",     "obsoletes",  "related",
-        "ats",     "filing-time",   "optional-data",   "extended",   "bulletin",
-        "receipt", "non-receipt",   "reply-requested", "importance", "sensitivity"};
+    const char *composing = args_any(args, HEADING_OPTIONS "|" ID_OPTIONS "|" BODY_OPTIONS);
 
-    if (!args_option(args, "content")) {
-        if (args_option(args, "content-type"))
-            complain(0, "--content-type needs --content; a composed message has its own type");
-        return !args_option(args, "content-type");
-    }
-    if (!args_option(args, "content-type")) {
-        complain(0, "--content needs --content-type");
-        return false;
-    }
-    for (size_t i = 0; i < sizeof(composing) / sizeof(composing[0]); i++) {
-        if (!args_option(args, composing[i]))
-            continue;
-        complain(0, "--%s cannot be used with --content, which is the whole message", composing[i]);
-        return false;
-    }
-    return true;
+    if (!args_option(args, "content"))
+        return !args_option(args, "content-type") ||
+               complain(false,
+                        "--content-type needs --content; a composed message has its own type");
+    if (!args_option(args, "content-type"))
+        return complain(false, "--content needs --content-type");
+    return !composing ||
+           complain(false, "--%s cannot be used with --content, which is the whole message",
+                    composing);
 }
 
 /* An MTS-APDU (X.411 12.2) begins like an IPM, but its SET is followed by a string or by a SET. */
@@ -215,54 +174,55 @@ static bool is_apdu(struct ipm_elements *e, const struct ipm_element *whole)
            (part.tag == BER_T_OCTET_STRING || part.tag == BER_T_SET);
 }
 
-/* MTAs pass any content, so only the recipient would find that it is not of its type. A damaged
- * one may be meant, as for a test. A file that cannot be opened is left to the submitter. */
-static int check_content(const char *path, const char *type)
+/* Makes the file of --content the draft's only source. MTAs pass any content, so only the recipient
+ * would find that it is not of its type. A damaged one may be meant, as for a test. */
+static int open_content(const struct args *args, struct draft *draft)
 {
-    FILE *file = words_index("p2|p22|edi|2|22|35", type) >= 0 ? fopen(path, "rbe") : NULL;
-    struct ipm_source content;
-    struct ipm_elements e = {.source = &content, .patient = true};
+    const char *path = args_option(args, "content"), *type = args_option(args, "content-type");
+    struct ipm_elements e = {.source = draft->source, .patient = true};
     struct ipm_element whole;
-    int status = EXIT_DONE;
 
-    if (!file)
+    draft->file[0] = fopen(path, "rbe");
+    if (!draft->file[0])
+        return complain(EXIT_USAGE, "%s: %s", path, strerror(errno));
+    if (!file_source(draft->file[0], draft->source))
+        return complain(EXIT_USAGE, "%s: not a file of known length", path);
+    if (words_index("p2|p22|edi|2|22|35", type) < 0)
         return EXIT_DONE;
-    if (!file_source(file, &content))
-        status = complain(EXIT_USAGE, "%s: not a file of known length", path);
-    else if (ipm_element_only(&e, &whole) ||
-             (whole.tag != BER_CONTEXT(0) && whole.tag != BER_CONTEXT(1)))
+    if (ipm_element_only(&e, &whole) ||
+        (whole.tag != BER_CONTEXT(0) && whole.tag != BER_CONTEXT(1)))
         complain(0, "warning: %s is no content of type %s, and is sent as it is", path, type);
     else if (is_apdu(&e, &whole))
-        status = complain(EXIT_USAGE,
-                          "%s has an envelope, as from archive export; --content "
-                          "takes a content alone, as from mailbox export",
-                          path);
-    fclose(file);
-    return status;
+        return complain(EXIT_USAGE,
+                        "%s has an envelope, as from archive export; --content "
+                        "takes a content alone, as from mailbox export",
+                        path);
+    return EXIT_DONE;
 }
 
 int send_message(const struct submitter *submitter, json_t **sent)
 {
-    const char *content = args_option(submitter->args, "content");
-    struct sending s = {.submitter = submitter};
-    int status = EXIT_DONE;
+    const struct args *args = submitter->args;
+    char identifier[UA_IDENTIFIER_MAX + 1];
+    struct arena arena;
+    struct draft draft = {.form = {.identifier = identifier,
+                                   .arena = &arena,
+                                   .answered = submitter->answered,
+                                   .message.quoted_subject = submitter->quoted_subject}};
+    int status = EXIT_USAGE;
 
     *sent = NULL;
-    if (is_consistent(submitter->args))
-        s.envelope = make_envelope(submitter->args, "non-delivery");
-    if (!s.envelope)
-        return EXIT_USAGE;
-    if (content)
-        status = check_content(content, args_option(submitter->args, "content-type"));
-    else
-        s.draft = draft_new(submitter, &status);
-    if (status == EXIT_DONE)
-        status = send_all(&s);
-    if (s.sent && s.draft)
-        set_text(s.sent, "ipm", draft_notified_as(s.draft));
-    *sent = s.sent;
-    draft_free(s.draft);
-    json_decref(s.envelope);
+    arena_init(&arena, UA_ARENA_MAX);
+    ua_new_identifier(identifier);
+    if (is_consistent(args) && fill_form(args, false, &draft.form))
+        status =
+            args_option(args, "content") ? open_content(args, &draft) : compose(submitter, &draft);
+    for (size_t copy = 0; status == EXIT_DONE && copy < ua_form_copies(&draft.form); copy++)
+        status = send_copy(submitter, &draft, copy, sent);
+    if (ua_form_requests(&draft.form)) /* Notifications will name the message so. */
+        json_object_set_new(*sent, "ipm", json_string(identifier));
+    draft_free(&draft);
+    arena_free(&arena);
     return status;
 }
 
@@ -278,29 +238,14 @@ void show_sent_besides(const json_t *sent)
                    x4_json_text_or(copy, "mts-id", ""));
 }
 
-/* The probe stands for a message that would be composed here. */
-static void set_information_types(json_t *envelope, const struct args *args)
-{
-    json_t *list = args_option(args, "information-type") ? json_array() : NULL;
-    const char *type;
-
-    if (!list)
-        return;
-    for (size_t n = 0; (type = args_each(args, "information-type", n)); n++)
-        json_array_append_new(list, json_string(type));
-    json_object_set_new(envelope, "encoded-information-types", list);
-    json_object_set_new(envelope, "composed", json_true());
-}
-
 json_t *probe_envelope(const struct args *args)
 {
-    json_t *envelope = make_envelope(args, "delivery");
-    const int64_t length = args_int(args, "length", -1);
+    struct ua_form form = {NULL};
+    json_t *envelope = fill_form(args, true, &form) ? ua_form_envelope(&form, 0) : NULL;
 
-    if (!envelope)
-        return NULL;
-    if (length >= 0)
-        json_object_set_new(envelope, "content-length", json_integer(length));
-    set_information_types(envelope, args);
+    /* With types, the probe stands for a message that would be composed here. */
+    if (args_option(args, "information-type"))
+        json_object_set_new(envelope, "composed", json_true());
+    json_decref(form.json);
     return envelope;
 }

@@ -3,6 +3,7 @@
 #include "cli/options/help.h"
 
 #include "base/limits.h"
+#include "base/scan.h"
 #include "base/words.h"
 
 #include <assert.h>
@@ -278,4 +279,43 @@ int args_word(const struct args *args, const char *name, int otherwise)
     const struct given_option *given = last_given(args, name);
 
     return given ? words_index(given->spec->words, given->value) : otherwise;
+}
+
+const char *args_any(const struct args *args, const char *names)
+{
+    for (size_t i = 0; i < args->option_count; i++)
+        if (words_index(names, args->option[i].spec->name) >= 0)
+            return args->option[i].spec->name;
+    return NULL;
+}
+
+static bool put_option(const struct args *args, const struct given_option *o, struct slice member,
+                       bool is_list, json_t *object)
+{
+    const char *kind = o->spec->argument, *key = (const char *)member.p;
+    json_t *value = !kind ? json_true()
+                    : words_index("N|DURATION|TIME|WHEN", kind) >= 0
+                        ? json_integer(args_int(args, o->spec->name, 0))
+                        : json_string(o->value);
+
+    if (is_list && o->value != args_each(args, o->spec->name, 0))
+        return json_array_append_new(json_object_getn(object, key, member.len), value) == 0;
+    return !json_object_setn_new(object, key, member.len,
+                                 is_list ? json_pack("[o]", value) : value);
+}
+
+bool args_put(const struct args *args, const char *names, json_t *object)
+{
+    for (struct slice rest = slice_str(names); rest.len;) {
+        struct slice member = slice_take_until(&rest, '|');
+        const bool is_list = scan_skip(&member, "[]");
+        const struct slice name = slice_take_until(&member, '=');
+
+        for (size_t i = 0; i < args->option_count; i++) {
+            if (scan_is(name, args->option[i].spec->name) &&
+                !put_option(args, &args->option[i], member.len ? member : name, is_list, object))
+                return complain(false, "--%.*s: not valid UTF-8", SLICE_ARG(name));
+        }
+    }
+    return true;
 }

@@ -64,6 +64,12 @@ const char *args_each(const struct args *args, const char *name, size_t n);
 /* An option "N", a "DURATION" in seconds, or a time in milliseconds since 1970; otherwise when it
  * was not given. */
 int64_t args_int(const struct args *args, const char *name, int64_t otherwise);
+/* The name of the first given option that is among these, "from|to", or NULL. */
+const char *args_any(const struct args *args, const char *names);
+/* Copies those of these options that were given into an object: "comment|from=originator" names
+ * two, and another member for the second. A switch becomes true, and what args_int() reads a
+ * number. Behind "[]", as in "[]host=hosts", all values become an array. False after a message. */
+bool args_put(const struct args *args, const char *names, json_t *object);
 /* Which of its words an option is, 0 the first; otherwise when it was not given. */
 int args_word(const struct args *args, const char *name, int otherwise);
 
@@ -76,6 +82,7 @@ bool value_check(const char *what, const char *placeholder, const char *value);
 bool value_check_numbers(const char *what, const struct args *args);
 /* Can it be the number of an item or entry, which has 63 bits? text may be NULL. */
 bool value_is_id(const char *text);
+bool value_is_address(const char *text);
 /* The same for an option; one of its words gets the case of the table. */
 bool value_check_option(const struct option_spec *spec, char *value);
 /* Reads a "TIME" (local, to come), a "WHEN" (local, past) or a "DATE" (UTC, to come). With any

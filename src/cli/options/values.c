@@ -27,10 +27,8 @@ static bool check_words(const char *what, const char *words, const char *value)
     return false;
 }
 
-typedef int read_address(struct slice text, struct arena *arena, struct or_address *out,
-                         struct buf *why);
-
-static bool check_by(read_address *read, const char *what, const char *value)
+/* Names and Internet addresses are left to the program, which may have to ask the MTA. */
+static bool check_address(const char *what, const char *value)
 {
     struct or_address address;
     struct arena arena;
@@ -39,7 +37,8 @@ static bool check_by(read_address *read, const char *what, const char *value)
 
     arena_init(&arena, LIMIT_ENVELOPE_ARENA);
     buf_init(&why, LIMIT_EVENT_TEXT);
-    good = read(slice_str(value), &arena, &address, &why) == X4_OK;
+    good = conf_typed_kind(value) != CONF_TYPED_OR_ADDRESS ||
+           or_address_check(slice_str(value), &arena, &address, &why) == X4_OK;
     if (!good) {
         complain(0, "%s: '%s' is not an O/R address: %s", what, value,
                  buf_cstr(&why) ? buf_cstr(&why) : "malformed");
@@ -52,17 +51,16 @@ static bool check_by(read_address *read, const char *what, const char *value)
     return good;
 }
 
-/* Names and Internet addresses are left to the program, which may have to ask the MTA. */
-static bool check_address(const char *what, const char *value)
+bool value_is_address(const char *text)
 {
-    return conf_typed_kind(value) != CONF_TYPED_OR_ADDRESS ||
-           check_by(or_address_check, what, value);
-}
+    struct or_name name;
+    struct arena arena;
+    bool is_one;
 
-/* One that was received, and may be anything. */
-static bool check_shown_address(const char *what, const char *value)
-{
-    return check_by(or_address_parse, what, value);
+    arena_init(&arena, LIMIT_ENVELOPE_ARENA);
+    is_one = or_name_parse(slice_str(text), &arena, &name, NULL) == X4_OK;
+    arena_free(&arena);
+    return is_one;
 }
 
 bool value_is_id(const char *text)
@@ -183,9 +181,11 @@ bool value_check(const char *what, const char *placeholder, const char *value)
     static const struct {
         const char *placeholder;
         bool (*check)(const char *what, const char *value);
-    } checks[] = {{"ADDRESS", check_address},   {"SHOWN ADDRESS", check_shown_address},
-                  {"N", check_number},          {"PART", check_part},
-                  {"DURATION", check_duration}, {"TYPE", check_content_type}};
+    } checks[] = {{"ADDRESS", check_address},
+                  {"N", check_number},
+                  {"PART", check_part},
+                  {"DURATION", check_duration},
+                  {"TYPE", check_content_type}};
 
     /* The MTA has the last word on a DATE. */
     if (words_index("TIME|WHEN", placeholder) >= 0 && !value_time(placeholder, value).is_valid)

@@ -1,36 +1,11 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Writes the body part, heading and envelope for a file. */
+/* Fills in the composer's form for a file. */
 #include "prog/x400drop/compose.h"
 
 #include "base/limits.h"
 #include "ipm/open/interchange.h"
 #include "ipm/write/verbatim_text.h"
-#include "ua/submission.h"
-
-struct submission {
-    json_t *envelope;
-    struct ipm_source content;
-};
-
-static int write_message(const json_t *shipment, const struct ipm_new_part *part,
-                         struct arena *arena, struct submission *out)
-{
-    const bool wants_receipt = x4_json_flag(json_object_get(shipment, "own"), "receipt");
-    const struct ipm_person from = {.address = x4_json_text(shipment, "from")};
-    const struct ipm_person to = {.address = x4_json_text(shipment, "to"),
-                                  .requests = wants_receipt ? IPM_REQUEST_RN | IPM_REQUEST_NRN : 0};
-    const struct ipm_message message = {
-        .this_ipm = {.address = from.address, .local = x4_json_text(shipment, "id")},
-        .originator = &from,
-        .to = {&to, 1},
-        .subject = x4_json_text(shipment, "subject"),
-        .importance = IPM_IMPORTANCE_NORMAL,
-        .parts = part,
-        .part_count = 1,
-    };
-
-    return ua_write(&message, NULL, out->envelope, arena, &out->content);
-}
+#include "ua/form.h"
 
 /* A reader removes escape sequences and shifts from a text. X4_EUNSUPP: it would take some of the
  * file's own octets for such. Only an interchange that declares them (UNOX) may have its own. */
@@ -53,66 +28,70 @@ static int check_reading(const struct ipm_source *content, uint64_t length, stru
     return !error && read.octets.len != length ? X4_EUNSUPP : error;
 }
 
-static int write_content(const json_t *shipment, const struct ipm_source *file, struct arena *arena,
-                         struct submission *out)
+/* text is the memory for a body part that is made here. */
+static int put_body(struct ua_form *form, const json_t *shipment, const struct ipm_source *file,
+                    struct ipm_source *text)
 {
-    struct ipm_new_part part = {.kind = IPM_PART_OTHER, .source = file};
+    const bool is_file = x4_json_text_is(shipment, "send-as", "file");
     enum charset set = CHARSET_ASCII;
-    struct ipm_source text;
-    int error = X4_OK;
+    const int error =
+        x4_json_text_is(shipment, "send-as", "text") ? ipm_verbatim_set(file, &set) : X4_OK;
 
-    if (x4_json_text_is(shipment, "send-as", "binary")) {
-        part.kind = IPM_PART_BILATERAL;
-        return write_message(shipment, &part, arena, out);
+    form->message.part_count = 1;
+    if (is_file || x4_json_text_is(shipment, "send-as", "binary")) {
+        *form->parts =
+            (struct ipm_new_part){is_file ? IPM_PART_FILE : IPM_PART_BILATERAL,
+                                  .name = x4_json_text(shipment, "file"), .source = file};
+        return X4_OK;
     }
-    if (x4_json_text_is(shipment, "send-as", "file")) {
-        part.kind = IPM_PART_FILE;
-        part.name = x4_json_text(shipment, "file");
-        return write_message(shipment, &part, arena, out);
-    }
-    if (x4_json_text_is(shipment, "send-as", "text"))
-        error = ipm_verbatim_set(file, &set);
-    if (!error)
-        error = ipm_verbatim_text(file, set, arena, &text);
-    part.source = &text;
-    if (!error)
-        error = write_message(shipment, &part, arena, out);
+    *form->parts = (struct ipm_new_part){IPM_PART_OTHER, .source = text};
     if (set != CHARSET_ASCII)
-        json_object_set_new(out->envelope, "content-type", json_string("p22"));
-    return error ? error : check_reading(&out->content, file->len, arena);
+        json_object_set_new(json_object_get(form->json, "envelope"), "content-type",
+                            json_string("p22"));
+    return error ? error : ipm_verbatim_text(file, set, form->arena, text);
 }
 
 /* Conversion is prohibited, because a report is better than a file that has changed on its way. */
-static json_t *envelope_of(const json_t *shipment)
+static json_t *form_of(const json_t *shipment)
 {
     const json_t *own = json_object_get(shipment, "own");
 
-    return json_pack("{s:s, s:[o], s:s, s:s, s:b}", "originator", x4_json_text(shipment, "from"),
-                     "recipients",
-                     ua_recipient(x4_json_text(shipment, "to"), x4_json_text(own, "report")),
-                     "priority", x4_json_text(own, "priority"), "content-identifier",
-                     x4_json_text(shipment, "id"), "conversion-prohibited", true);
+    return json_pack(
+        "{s:[s], s:s*, s:s, s:s, s:b, s:{s:s, s:b}}", "to", x4_json_text(shipment, "to"), "subject",
+        x4_json_text(shipment, "subject"), "report", x4_json_text(own, "report"), "priority",
+        x4_json_text(own, "priority"), "receipt", x4_json_flag(own, "receipt"), "envelope",
+        "content-identifier", x4_json_text(shipment, "id"), "conversion-prohibited", true);
 }
 
 int compose_submission(struct drop *d, const json_t *shipment, const struct ipm_source *file,
                        struct ipm_source *body)
 {
-    struct submission written = {.envelope = envelope_of(shipment)};
+    struct ua_form form = {form_of(shipment), .originator = x4_json_text(shipment, "from"),
+                           .identifier = x4_json_text(shipment, "id"), .arena = &d->scratch};
+    struct ipm_source text, content;
     struct ipm_pieces pieces;
     struct buf line;
-    int error = write_content(shipment, file, &d->scratch, &written);
+    int error = put_body(&form, shipment, file, &text);
+    json_t *envelope = ua_form_envelope(&form, 0);
 
     buf_init(&line, LIMIT_ENVELOPE);
     if (!error)
-        error = ua_envelope_line(written.envelope, (int64_t)written.content.len, &line);
+        error = form.json && ua_form_prepare(&form)
+                    ? ua_form_content(&form, 0, envelope, &d->scratch, &content)
+                    : X4_ENOMEM;
+    if (!error && form.parts->kind == IPM_PART_OTHER)
+        error = check_reading(&content, file->len, &d->scratch);
+    if (!error)
+        error = ua_envelope_line(envelope, (int64_t)content.len, &line);
     if (!error) {
-        ipm_pieces_init(&pieces, &written.content, &d->scratch);
+        ipm_pieces_init(&pieces, &content, &d->scratch);
         ipm_pieces_put(&pieces, buf_view(&line));
-        ipm_pieces_run(&pieces, 0, written.content.len);
+        ipm_pieces_run(&pieces, 0, content.len);
         error = ipm_pieces_source(&pieces, body);
     }
     buf_free(&line);
-    json_decref(written.envelope);
+    json_decref(envelope);
+    json_decref(form.json);
     if (error == X4_EUNSUPP)
         return drop_fail(
             d, X4_EINVAL,

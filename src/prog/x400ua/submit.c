@@ -9,8 +9,6 @@
 #include "ua/envelope_json.h"
 #include "ua/envelope_reader.h"
 
-#include <errno.h>
-
 /* ---- addresses ------------------------------------------------------------------------------- */
 
 static struct mts_gdi domain_of(const struct or_name *user)
@@ -142,29 +140,9 @@ static int submit_content(struct ctl *ctl, json_t *envelope, const struct ipm_so
                                : status;
 }
 
-static int submit(struct ctl *ctl, json_t *envelope, const struct ipm_source *composed,
-                  json_t **submitted)
-{
-    const char *path = args_option(&ctl->args, "content");
-    struct ipm_source content;
-    FILE *file;
-    int status;
-
-    if (composed)
-        return submit_content(ctl, envelope, composed, submitted);
-    file = fopen(path, "rbe");
-    if (!file)
-        return complain(EXIT_USAGE, "%s: %s", path, strerror(errno));
-    status = file_source(file, &content)
-                 ? submit_content(ctl, envelope, &content, submitted)
-                 : complain(EXIT_USAGE, "%s: not a file of known length", path);
-    fclose(file);
-    return status;
-}
-
 int cmd_send(struct ctl *ctl)
 {
-    const struct submitter submitter = {.ctl = ctl, .args = &ctl->args, .submit = submit};
+    const struct submitter submitter = {.ctl = ctl, .args = &ctl->args, .submit = submit_content};
     int status = complete_addresses(ctl);
     json_t *sent = NULL;
 

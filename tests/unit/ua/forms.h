@@ -57,7 +57,7 @@ static inline struct ua_form *form_of(const char *members, struct slice octets)
     struct ua_form *form = arena_alloc(&arena, sizeof(*form));
 
     *form = (struct ua_form){
-        json_of(arena_printf(&arena, "{%s}", members)), octets, ANN, "id1", NOW_MS, NOW_MS};
+        json_of(arena_printf(&arena, "{%s}", members)), octets, ANN, "id1", NOW_MS, NOW_MS, &arena};
     return form;
 }
 

@@ -110,10 +110,10 @@ static void send_copies(int fd, const struct ua_form *form)
 
     buf_init(&out, OUTPUT_MAX);
     for (size_t i = 0; i < count; i++) {
-        const struct ipm_person *blind = ua_form_blind(form, i);
+        const char *blind = ua_form_blind(form, i);
         const struct job_result result = {.error = ua_form_write(form, i, &out),
                                           .more = i + 1 < count};
-        const char *recipient = blind ? blind->address : "";
+        const char *recipient = blind ? blind : "";
 
         if (!send_result(fd, result, result.error ? x4_strerror(result.error) : recipient,
                          buf_view(&out)))
@@ -125,12 +125,15 @@ static void send_copies(int fd, const struct ua_form *form)
 
 static void compose(int fd, const struct job *job, struct slice in)
 {
-    struct ua_form form = {.originator = job->argument,
+    struct arena arena;
+    struct ua_form form = {.arena = &arena,
+                           .originator = job->argument,
                            .identifier = job->identifier,
                            .now_ms = job->now_ms,
                            .delivered_ms = job->delivered_ms};
     struct job_result refusal = {.error = X4_EINVAL};
 
+    arena_init(&arena, ARENA_MAX);
     form.json = ua_form_split(in, &form.octets);
     if (ua_form_read(&form)) {
         send_copies(fd, &form);
@@ -139,6 +142,7 @@ static void compose(int fd, const struct job *job, struct slice in)
         send_result(fd, refusal, form.why, SLICE_NONE);
     }
     json_decref(form.json);
+    arena_free(&arena);
 }
 
 void job_serve(int fd)

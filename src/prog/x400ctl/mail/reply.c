@@ -49,7 +49,7 @@ static void add_option(struct reply *r, const char *name, const char *value)
     r->overflow |= !spec || !value || r->args->option_count == ARGS_MAX;
     if (r->overflow)
         return;
-    spec->name = name;
+    *spec = (struct option_spec){name, "TEXT"};
     r->args->option[r->args->option_count].spec = spec;
     r->args->option[r->args->option_count++].value = value;
 }

@@ -2,17 +2,12 @@
 /* "x400ctl send" and "probe": submits over the API what cli/mail has made of the options. */
 #include "prog/x400ctl/mail/mail.h"
 
-#include "base/error.h"
 #include "cli/mail/mail.h"
 #include "mts/identifier_text.h"
 #include "ua/submission.h"
 
-#include <errno.h>
 #include <stdlib.h>
 #include <string.h>
-#include <sys/stat.h>
-
-enum { CONTENT_MAX = 2040 * 1024 * 1024 };
 
 /* A script gets the identifier alone on standard output; those of blind copies are told
  * beside it. */
@@ -29,64 +24,16 @@ static void show_submitted(const json_t *json)
 }
 
 /* The envelope as the first line, then the content. */
-static void submit(struct request *r, json_t *envelope)
-{
-    const int64_t length = r->upload.file ? r->upload.file_len : (int64_t)r->upload.body.len;
-    struct buf line;
-    int error;
-
-    buf_init(&line, CONTENT_MAX);
-    error = ua_envelope_line(envelope, length, &line);
-    r->upload.content_type = UA_SUBMISSION_TYPE;
-    r->upload.head = buf_view(&line);
-    if (error)
-        r->status = complain(EXIT_TEMPORARY, "%s", x4_strerror(error));
-    request_send(r);
-    buf_free(&line);
-}
-
-static void submit_file(struct request *r, json_t *envelope, const char *path)
-{
-    FILE *file = fopen(path, "rbe");
-    struct stat st;
-
-    if (!file || fstat(fileno(file), &st) != 0 || !S_ISREG(st.st_mode)) {
-        r->status = complain(EXIT_USAGE, "%s: %s", path,
-                             file ? "not a file of known length" : strerror(errno));
-    } else {
-        r->upload = (struct upload){.file = file, .file_len = st.st_size};
-        submit(r, envelope);
-    }
-    if (file)
-        fclose(file);
-}
-
-static void submit_composed(struct request *r, json_t *envelope, const struct ipm_source *source)
-{
-    struct buf content;
-    int error;
-
-    buf_init(&content, CONTENT_MAX);
-    error = ipm_source_append(source, &content);
-    r->upload.body = buf_view(&content);
-    if (error)
-        r->status = complain(EXIT_USAGE, "the message cannot be composed: %s", x4_strerror(error));
-    else
-        submit(r, envelope);
-    buf_free(&content);
-}
-
 static int post_message(struct ctl *ctl, json_t *envelope, const struct ipm_source *content,
                         json_t **answer)
 {
     struct request r = request_begin(ctl, "POST", "/v1/messages");
 
-    if (ctl->label && json_object_set(envelope, "security-label-field", ctl->label))
+    if ((ctl->label && json_object_set(envelope, "security-label-field", ctl->label)) ||
+        ua_envelope_line(envelope, (int64_t)content->len, &r.json_body))
         r.status = complain(EXIT_TEMPORARY, "out of memory");
-    else if (content)
-        submit_composed(&r, envelope, content);
-    else
-        submit_file(&r, envelope, args_option(&ctl->args, "content"));
+    r.upload = (struct upload){UA_SUBMISSION_TYPE, buf_view(&r.json_body), *content};
+    request_send(&r);
     *answer = json_incref(r.json);
     return request_end(&r);
 }

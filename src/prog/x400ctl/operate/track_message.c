@@ -3,13 +3,10 @@
  * has not arrived. The sentences for the steps and for a failure are the daemon's. */
 #include "prog/x400ctl/operate/track_message.h"
 
-#include "base/error.h"
-#include "base/limits.h"
 #include "conf/directory/directory.h"
 #include "conf/directory/typed_address.h"
 #include "ipm/types/ats.h"
 #include "mts/identifier_text.h"
-#include "oraddr/oraddr.h"
 #include "prog/x400ctl/request/paging.h"
 
 #include <string.h>
@@ -419,18 +416,6 @@ static json_t *story_of(struct ctl *ctl, json_t *records)
     return story;
 }
 
-static bool is_address(const char *text)
-{
-    struct or_address address;
-    struct arena arena;
-    bool is;
-
-    arena_init(&arena, LIMIT_ENVELOPE_ARENA);
-    is = or_address_parse(slice_str(text), &arena, &address, NULL) == X4_OK;
-    arena_free(&arena);
-    return is;
-}
-
 /* Is it eight letters, a filing time, or both as in "181030 AAAAMHAA"? */
 static bool is_ats_origin(const char *text)
 {
@@ -468,9 +453,9 @@ int track_one_message(struct ctl *ctl)
     json_decref(story);
     if (json_array_size(r.json) == 0) {
         r.status = EXIT_REFUSED;
-        if (is_address(ctl->args.word[0]) || strchr(ctl->args.word[0], '@'))
+        if (value_is_address(ctl->args.word[0]) || strchr(ctl->args.word[0], '@'))
             complain(0, "that is an %saddress: --from and --to find its messages",
-                     is_address(ctl->args.word[0]) ? "O/R " : "");
+                     value_is_address(ctl->args.word[0]) ? "O/R " : "");
         else if (is_ats_origin(ctl->args.word[0]))
             complain(0, "AFTN addresses and filing times are found by x400ctl track --filter '%s'",
                      ctl->args.word[0]);

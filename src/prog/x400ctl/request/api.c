@@ -143,7 +143,7 @@ static int unreadable(void)
 
 static int64_t upload_length(const struct upload *upload)
 {
-    return (int64_t)(upload->head.len + upload->body.len) + upload->file_len;
+    return (int64_t)(upload->body.len + upload->rest.len);
 }
 
 /* NULL: the request has failed. */
@@ -168,7 +168,7 @@ static void send_upload(struct api_call *call, const struct upload *upload)
 {
     const int64_t total = upload_length(upload);
     const bool shows_progress = total >= PROGRESS_FROM && isatty(STDERR_FILENO);
-    struct slice body = upload->body, piece = upload->head;
+    struct slice body = upload->body, piece = SLICE_NONE;
     int64_t sent = 0, shown = -1;
     uint8_t block[BLOCK];
 
@@ -181,8 +181,11 @@ static void send_upload(struct api_call *call, const struct upload *upload)
         }
         piece = slice_sub(body, 0, BLOCK);
         body = slice_from(body, piece.len);
-        if (piece.len == 0 && upload->file && sent < total)
-            piece = slice_make(block, fread(block, 1, BLOCK, upload->file));
+        if (piece.len == 0 && sent < total) {
+            piece = slice_make(block, total - sent < BLOCK ? (size_t)(total - sent) : BLOCK);
+            if (ipm_source_read(&upload->rest, (uint64_t)sent - upload->body.len, block, piece.len))
+                break;
+        }
         if (piece.len == 0)
             break;
     }

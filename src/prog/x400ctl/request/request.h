@@ -11,17 +11,16 @@
  * steps then do nothing, so a command need not check each of them. */
 #pragma once
 
+#include "ipm/source/source.h"
 #include "prog/x400ctl/options/options.h"
 
 enum { PATH_MAX_LEN = 8000 }; /* octets of a request's target */
 
-/* The body of a request. It consists of head, followed by either body or the rest of file. */
+/* The body of a request.  */
 struct upload {
     const char *content_type; /* NULL: the request has no body */
-    struct slice head;
     struct slice body;
-    FILE *file;
-    int64_t file_len;
+    struct ipm_source rest; /* follows body, and is read only while it is sent */
 };
 
 struct request {
@@ -33,7 +32,7 @@ struct request {
     int patience_s;       /* how long x400d may be silent; 0: for ever */
     bool may_be_unknown;  /* An older daemon lacks the route, which counts as an empty answer. */
     struct upload upload;
-    struct buf json_body; /* the memory of upload.body after request_set_json() */
+    struct buf json_body; /* the memory of upload.body if that is JSON */
 
     /* The last answer. */
     bool is_sent;
