@@ -83,7 +83,8 @@ static void complain_of_option(const struct args *args, const char *option)
 /* One "--name", "--name=value" or "--name value" at argv[*i]; false after a message. */
 static bool take_option(struct args *args, int argc, char **argv, int *i)
 {
-    char *name = argv[*i] + 2;
+    static char help[] = "help";
+    char *name = strcmp(argv[*i], "-h") == 0 ? help : argv[*i] + 2;
     size_t len = strcspn(name, "=");
     const struct option_spec *spec = any_option(args, name, len);
     char *value = name[len] == '=' ? name + len + 1 : NULL;
@@ -119,16 +120,10 @@ static bool take_all(struct args *args, int argc, char **argv)
     bool options = true;
 
     for (int i = 1; i < argc; i++) {
-        const char *text = strcmp(argv[i], "-h") == 0 ? "--help" : argv[i];
-
-        if (options && strcmp(text, "--") == 0) {
+        if (options && strcmp(argv[i], "--") == 0) {
             options = false;
-        } else if (options && strncmp(text, "--", 2) == 0) {
-            char *one[] = {argv[0], (char[]){"--help"}, NULL};
-            int at = 1;
-
-            if (text != argv[i] ? !take_option(args, 2, one, &at)
-                                : !take_option(args, argc, argv, &i))
+        } else if (options && (strncmp(argv[i], "--", 2) == 0 || strcmp(argv[i], "-h") == 0)) {
+            if (!take_option(args, argc, argv, &i))
                 return false;
         } else if (args->word_count == ARGS_MAX) {
             complain(0, "too many arguments");
@@ -226,6 +221,14 @@ bool args_parse(struct args *args, const struct program *program, int argc, char
     if (!args_option(args, "json"))
         value_tell_zones(args);
     return check_words(args, command, used) && join_filter(args);
+}
+
+const char *args_verb(const struct args *args)
+{
+    const char *blank = strchr(args->command->name, ' ');
+
+    assert(blank);
+    return blank + 1;
 }
 
 /* The last time that an option was given; NULL: it was not. */

@@ -55,6 +55,8 @@ struct command {
  * options. Global options are taken everywhere. There is no command after help or the version has
  * been printed. */
 bool args_parse(struct args *args, const struct program *program, int argc, char **argv);
+/* The second word of the command's name, by which commands that share a function differ. */
+const char *args_verb(const struct args *args);
 /* The last value given, NULL: not given. */
 const char *args_option(const struct args *args, const char *name);
 /* The same as the value of a parameter of the API, where a switch is "1". */

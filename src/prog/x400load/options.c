@@ -153,20 +153,11 @@ static bool set_duration(const char *text, const char *unit, unsigned min, unsig
 
 static bool set_size(const char *text, uint64_t *out)
 {
-    static const char units[] = "KMG";
-    const char *unit;
-    char *end;
+    int64_t octets;
+    const bool fine = quantity_read(text, "B", &octets);
 
-    if (!read_number(text, 1, SIZE_MAX_OCTETS, &end))
-        return false;
-    *out = strtoull(text, NULL, 10);
-    if (*end == '\0')
-        return true;
-    unit = strchr(units, *end);
-    if (!unit || end[1] != '\0')
-        return false;
-    *out <<= 10 * (unit - units + 1);
-    return *out <= SIZE_MAX_OCTETS;
+    *out = (uint64_t)octets;
+    return fine && *out >= 1 && *out <= SIZE_MAX_OCTETS;
 }
 
 static bool set_rate(const char *text, double *out)

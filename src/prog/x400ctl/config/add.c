@@ -4,6 +4,7 @@
  * into attributes, and say what has been made and what to do next. */
 #include "prog/x400ctl/config/config.h"
 
+#include "base/words.h"
 #include "cli/output/answer.h"
 #include "conf/schema/dn.h"
 #include "text/ascii_text.h"
@@ -12,34 +13,9 @@
 #include <unistd.h>
 
 /* The options that stand for attributes. A name means the same for all classes that have it. */
-static const struct {
-    const char *option, *attribute;
-    bool is_list;
-} shorthands[] = {
-    {"address", "addresses", true},
-    {"member", "members", true},
-    {"owner", "owner", false},
-    {"deputy", "deputy", false},
-    {"host", "remote-hosts", true},
-    {"port", "remote-port", false},
-    {"mta-name", "remote-mta-name", false},
-    {"space", "address-spaces", true},
-};
-
-static void take_options(const struct args *args, json_t *attributes)
-{
-    for (size_t i = 0; i < sizeof(shorthands) / sizeof(shorthands[0]); i++) {
-        const char *last = args_option(args, shorthands[i].option), *value;
-        json_t *list;
-
-        if (!last)
-            continue;
-        list = shorthands[i].is_list ? json_array() : NULL;
-        for (size_t n = 0; list && (value = args_each(args, shorthands[i].option, n)); n++)
-            json_array_append_new(list, json_string(value));
-        json_object_set_new(attributes, shorthands[i].attribute, list ? list : json_string(last));
-    }
-}
+static const char shorthands[] = "[]address=addresses|[]member=members|owner|deputy|"
+                                 "[]host=remote-hosts|port=remote-port|mta-name=remote-mta-name|"
+                                 "[]space=address-spaces";
 
 /* ---- the answer ------------------------------------------------------------------------------ */
 
@@ -156,45 +132,29 @@ static int add(struct ctl *ctl, json_t *attributes, json_t *sheet)
 {
     const struct args *args = &ctl->args;
     struct request r = request_begin(ctl, "POST", "/v1/objects");
-    json_t *order;
-
-    take_options(args, attributes);
-    order = json_pack("{s:s, s:s, s:s*, s:o, s:o*}", "class", strchr(args->command->name, ' ') + 1,
-                      "name", args->word[0], "site", args_option(args, "site"), "attributes",
-                      attributes, "sheet", sheet);
+    json_t *order =
+        json_pack("{s:s, s:s, s:s*, s:o, s:o*}", "class", args_verb(args), "name", args->word[0],
+                  "site", args_option(args, "site"), "attributes", attributes, "sheet", sheet);
     if (!order)
         r.status = complain(EXIT_USAGE, "the name is not in UTF-8");
+    else if (!args_put(args, shorthands, attributes))
+        r.status = EXIT_USAGE;
     request_set_json(&r, order);
     request_change(&r, show_added);
     return request_end(&r);
 }
 
+/* The second word of a contact or an alias says what it stands for. */
 int cmd_add(struct ctl *ctl)
 {
+    const int kind = words_index("contact|alias", args_verb(&ctl->args));
     int status;
-    json_t *attributes = read_assignments(ctl, 1, &status);
+    json_t *attributes = read_assignments(ctl, kind < 0 ? 1 : 2, &status);
 
+    if (kind >= 0)
+        json_object_set_new(attributes, kind ? "or-address" : "target",
+                            json_string(ctl->args.word[1]));
     return attributes ? add(ctl, attributes, NULL) : status;
-}
-
-/* The second word of the command is the value of this attribute. */
-static int add_with(struct ctl *ctl, const char *attribute)
-{
-    int status;
-    json_t *attributes = read_assignments(ctl, 2, &status);
-
-    json_object_set_new(attributes, attribute, json_string(ctl->args.word[1]));
-    return attributes ? add(ctl, attributes, NULL) : status;
-}
-
-int cmd_add_contact(struct ctl *ctl)
-{
-    return add_with(ctl, "target");
-}
-
-int cmd_add_alias(struct ctl *ctl)
-{
-    return add_with(ctl, "or-address");
 }
 
 /* Returns the text of a file, or only its first line. NULL after a message. */

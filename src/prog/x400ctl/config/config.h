@@ -14,8 +14,7 @@ command_fn cmd_gateway_map, cmd_gateway_import;
 command_fn cmd_revisions, cmd_revision_show, cmd_revision_compare, cmd_revision_revert;
 command_fn cmd_set;
 command_fn cmd_import;
-command_fn cmd_init, cmd_add, cmd_add_contact, cmd_add_alias, cmd_add_connector, cmd_add_gateway,
-    cmd_rename, cmd_partner;
+command_fn cmd_init, cmd_add, cmd_add_connector, cmd_add_gateway, cmd_rename, cmd_partner;
 command_fn cmd_people, cmd_leave;
 command_fn cmd_user_listen, cmd_user_password, cmd_user_list;
 command_fn cmd_aftn_setup, cmd_aftn_import, cmd_aftn_map, cmd_aftn_tables, cmd_aftn_route,
@@ -30,7 +29,7 @@ const char *access_in_words(const char *access);
 
 /* Prints a Person of the API in sentences. */
 void show_person(const json_t *person);
-command_fn cmd_member_add, cmd_member_remove;
+command_fn cmd_member;
 
 /* Begins a request about the object that the command's first word names. */
 struct request object_request(struct ctl *ctl, const char *method);

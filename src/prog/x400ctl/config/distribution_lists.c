@@ -75,8 +75,7 @@ int cmd_list(struct ctl *ctl)
     struct request r;
 
     if (ctl->args.word_count == 0) {
-        if (args_option(&ctl->args, "from") || args_option(&ctl->args, "size") ||
-            args_option(&ctl->args, "failing"))
+        if (args_any(&ctl->args, "from|size|failing"))
             return complain(EXIT_USAGE, "list: its options need the name or address of a list");
         return get_and_show(ctl, "/v1/lists", show_lists);
     }

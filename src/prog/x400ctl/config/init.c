@@ -81,29 +81,21 @@ static void name_from(const json_t *domain, const char *first, char name[NAME_SI
         *c = '-';
 }
 
-static json_t *all_of(const struct args *args, const char *option)
-{
-    json_t *list = args_option(args, option) ? json_array() : NULL;
-    const char *value;
-
-    for (size_t n = 0; (value = args_each(args, option, n)); n++)
-        json_array_append_new(list, json_string(value));
-    return list;
-}
-
 /* An address that is given may be the virtual one of a cluster, which a node does not always have.
  */
 static json_t *stack_attributes(const struct plan *p)
 {
-    json_t *addresses = all_of(p->args, "listen");
-    const int64_t port =
-        args_int(p->args, "port", place_is_private(&p->place) ? UNPRIVILEGED_PORT : 102);
+    const bool is_private = place_is_private(&p->place);
+    json_t *stack = json_pack(
+        "{s:o*, s:i, s:o*}", "local-addresses",
+        is_private && !args_option(p->args, "host") ? json_pack("[s]", "127.0.0.1") : NULL, "port",
+        is_private ? UNPRIVILEGED_PORT : 102, "freebind",
+        args_option(p->args, "listen") ? json_true() : NULL);
 
-    if (!addresses && place_is_private(&p->place) && !args_option(p->args, "host"))
-        addresses = json_pack("[s]", "127.0.0.1");
-    return json_pack("{s:o*, s:o*, s:I, s:o*}", "local-addresses", addresses, "public-hosts",
-                     all_of(p->args, "host"), "port", (json_int_t)port, "freebind",
-                     args_option(p->args, "listen") ? json_true() : NULL);
+    if (args_put(p->args, "[]listen=local-addresses|[]host=public-hosts|port", stack))
+        return stack;
+    json_decref(stack);
+    return NULL;
 }
 
 /* Each step takes over its reference, and does nothing after an error. */

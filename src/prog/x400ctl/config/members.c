@@ -21,8 +21,9 @@ static void show_members_changed(const json_t *json)
     show_consequences(json);
 }
 
-static int edit_members(struct ctl *ctl, const char *edit)
+int cmd_member(struct ctl *ctl)
 {
+    const char *edit = strcmp(args_verb(&ctl->args), "add") == 0 ? "members+" : "members-";
     struct request r = request_begin(ctl, "PATCH", "/v1/objects");
     json_t *people = json_array();
 
@@ -34,14 +35,4 @@ static int edit_members(struct ctl *ctl, const char *edit)
     request_set_json(&r, json_pack("{s:o}", edit, people));
     request_change(&r, show_members_changed);
     return request_end(&r);
-}
-
-int cmd_member_add(struct ctl *ctl)
-{
-    return edit_members(ctl, "members+");
-}
-
-int cmd_member_remove(struct ctl *ctl)
-{
-    return edit_members(ctl, "members-");
 }

@@ -247,8 +247,7 @@ static int make_filter(struct ctl *ctl, struct buf *filter)
         buf_text(filter, " away:now,later");
     if (words) {
         buf_text(filter, " \"");
-        for (const char *c = words; *c; c++)
-            buf_printf(filter, "%s%c", *c == '"' || *c == '\\' ? "\\" : "", *c);
+        buf_escaped(filter, slice_str(words), "\"\\");
         buf_text(filter, "\"");
     }
     if (args_option(&ctl->args, "filter"))
@@ -286,17 +285,14 @@ static int list_people(struct ctl *ctl)
 
 int cmd_people(struct ctl *ctl)
 {
-    static const char *const of_lists[] = {"kind",   "away",   "member-of",
-                                           "search", "filter", "limit"};
+    const char *of_list = args_any(&ctl->args, "kind|away|member-of|search|filter|limit");
     struct request r;
 
     if (ctl->args.word_count == 0)
         return list_people(ctl);
-    for (size_t i = 0; i < sizeof(of_lists) / sizeof(of_lists[0]); i++) {
-        if (args_option(&ctl->args, of_lists[i]))
-            return complain(EXIT_USAGE, "--%s is for the list of people, so leave out the name",
-                            of_lists[i]);
-    }
+    if (of_list)
+        return complain(EXIT_USAGE, "--%s is for the list of people, so leave out the name",
+                        of_list);
     r = request_begin(ctl, "GET", "/v1/people");
     request_append_dn(&r, NULL, resolve_person(ctl, ctl->args.word[0], &r.status));
     return request_show(&r, show_person);

@@ -121,7 +121,7 @@ static int find_matching(struct ctl *ctl, const char *path, json_t *rows)
 
 static bool searches(const struct args *args)
 {
-    return args_option(args, "filter") || args_option(args, "sort") || args_option(args, "limit");
+    return args_any(args, "filter|sort|limit");
 }
 
 /* mailbox is the path of the mailbox whose entries the rows are, or NULL if they are mailboxes. */

@@ -186,8 +186,7 @@ int cmd_mailbox_reply(struct ctl *ctl)
     const struct args *args = &ctl->args;
     struct request entry, content;
 
-    if (!args_option(args, "text") && !args_option(args, "text-file") &&
-        !args_option(args, "attach"))
+    if (!args_any(args, "text|text-file|attach"))
         return complain(EXIT_USAGE, "--text, --text-file or --attach is needed");
     entry = mailbox_request(ctl, "GET", args->word[0], args->word[1]);
     request_send(&entry);

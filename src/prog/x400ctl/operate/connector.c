@@ -49,7 +49,7 @@ static void tell_done(const struct ctl *ctl, const json_t *json, const char *dn)
                   {"disable", "is disabled", "enable"},
                   {"pause", "is paused", "resume"},
                   {"resume", "is no longer paused", NULL}};
-    const char *command = ctl->args.command->name + strlen("connector ");
+    const char *command = args_verb(&ctl->args);
     struct verdict v;
     json_t *warning;
     size_t n = 0, i;
@@ -65,17 +65,20 @@ static void tell_done(const struct ctl *ctl, const json_t *json, const char *dn)
                         NULL);
 }
 
-/* The second word of the command, such as "open", is the last step of the path. Takes the reference
- * to the body, which may be NULL. */
-static int give_order(struct ctl *ctl, json_t *body)
+/* The second word of the command, such as "open", is the last step of the path. */
+int cmd_connector_action(struct ctl *ctl)
 {
     struct request r = request_begin(ctl, "POST", "/v1/connectors");
     const char *dn = resolve(ctl, "connector", ctl->args.word[0], &r.status);
 
     request_append_dn(&r, NULL, dn);
-    buf_printf(&r.target, "/%s", ctl->args.command->name + strlen("connector "));
-    if (body)
+    buf_printf(&r.target, "/%s", args_verb(&ctl->args));
+    if (strcmp(args_verb(&ctl->args), "pause") == 0) {
+        json_t *body = json_pack("{s:b}", "urgent-passes", !args_option(&ctl->args, "urgent-too"));
+
+        args_put(&ctl->args, "until=until-ms", body);
         request_set_json(&r, body);
+    }
     if (ctl->json || !output_is_for_people())
         return request_show(&r, show_done);
     if (request_send(&r))
@@ -83,20 +86,6 @@ static int give_order(struct ctl *ctl, json_t *body)
     if (r.is_incomplete)
         complain_of_missing_nodes();
     return request_end(&r);
-}
-
-int cmd_connector_action(struct ctl *ctl)
-{
-    return give_order(ctl, NULL);
-}
-
-int cmd_connector_pause(struct ctl *ctl)
-{
-    json_t *body = json_pack("{s:b}", "urgent-passes", !args_option(&ctl->args, "urgent-too"));
-
-    if (args_option(&ctl->args, "until"))
-        json_object_set_new(body, "until-ms", json_integer(args_int(&ctl->args, "until", 0)));
-    return give_order(ctl, body);
 }
 
 static void add_tls(struct table *table, const json_t *object, const char *name)

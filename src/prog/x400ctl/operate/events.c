@@ -248,19 +248,15 @@ int cmd_events(struct ctl *ctl)
 
 static int acknowledge_some(struct ctl *ctl, const json_t *groups, size_t from)
 {
-    const char *comment = args_option(&ctl->args, "comment");
-    json_t *body = json_pack("{s:[], s:s}", "events", "comment", comment ? comment : "");
-    struct request r;
+    json_t *body = json_pack("{s:[], s:s}", "events", "comment", "");
+    struct request r = request_begin(ctl, "POST", "/v1/events/ack");
 
-    if (!body)
-        return complain(EXIT_USAGE, "--comment: not UTF-8");
+    if (!args_put(&ctl->args, "comment|quiet=quiet-s", body))
+        r.status = EXIT_USAGE;
     for (size_t i = from; i < json_array_size(groups) && i < from + ACKNOWLEDGED_AT_ONCE; i++)
         json_array_append(
             json_object_get(body, "events"),
             json_object_get(json_object_get(json_array_get(groups, i), "last"), "seq"));
-    if (args_option(&ctl->args, "quiet"))
-        json_object_set_new(body, "quiet-s", json_integer(args_int(&ctl->args, "quiet", 0)));
-    r = request_begin(ctl, "POST", "/v1/events/ack");
     request_set_json(&r, body);
     request_send(&r);
     return request_end(&r);

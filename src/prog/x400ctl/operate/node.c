@@ -90,23 +90,14 @@ static struct request node_request(struct ctl *ctl, const char *method, const ch
     return r;
 }
 
-static int expect_ready(struct ctl *ctl, const char *method, const char *behind)
+int cmd_node_ready(struct ctl *ctl)
 {
-    struct request r = node_request(ctl, method, behind);
+    const bool resumes = strcmp(args_verb(&ctl->args), "resume") == 0;
+    struct request r = node_request(ctl, resumes ? "POST" : "GET", resumes ? "/resume" : "");
 
     if (request_print(&r, show_state) && !x4_json_text_is(r.json, "state", "ready"))
         r.status = EXIT_PROBLEMS;
     return request_end(&r);
-}
-
-int cmd_node_ready(struct ctl *ctl)
-{
-    return expect_ready(ctl, "GET", "");
-}
-
-int cmd_node_resume(struct ctl *ctl)
-{
-    return expect_ready(ctl, "POST", "/resume");
 }
 
 int cmd_node_forget(struct ctl *ctl)

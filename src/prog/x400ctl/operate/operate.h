@@ -6,14 +6,13 @@
 
 #include "prog/x400ctl/request/answer.h"
 
-command_fn cmd_connector_list, cmd_connector_show, cmd_connector_action, cmd_connector_pause,
-    cmd_associations, cmd_route, cmd_ping;
+command_fn cmd_connector_list, cmd_connector_show, cmd_connector_action, cmd_associations,
+    cmd_route, cmd_ping;
 command_fn cmd_gateway_list, cmd_gateway_show;
 command_fn cmd_events, cmd_events_ack, cmd_events_explain;
 command_fn cmd_health, cmd_dismiss, cmd_notify_test;
-command_fn cmd_node_list, cmd_node_ready, cmd_node_resume, cmd_node_forget, cmd_node_drain;
-command_fn cmd_queue_list, cmd_queue_show, cmd_queue_hold, cmd_queue_release, cmd_queue_delete,
-    cmd_queue_reroute, cmd_queue_priority, cmd_queue_return;
+command_fn cmd_node_list, cmd_node_ready, cmd_node_forget, cmd_node_drain;
+command_fn cmd_queue_list, cmd_queue_show, cmd_queue_action;
 command_fn cmd_certificates, cmd_status, cmd_top;
 command_fn cmd_track;
 

@@ -5,6 +5,7 @@
 #include "api/spec/columns.h"
 #include "cli/mail/mail.h"
 
+#include <assert.h>
 #include <stdlib.h>
 #include <string.h>
 
@@ -95,12 +96,24 @@ bool check_item_number(const char *text)
     return false;
 }
 
+static const struct action {
+    const char *verb, *done;
+    const char *method, *behind; /* NULL: there is no other way than a job */
+} actions[] = {
+    {"hold", "held", "POST", "/hold"},
+    {"release", "released", "POST", "/release"},
+    {"delete", "deleted", "DELETE", ""},
+    {"return", "returned", "POST", "/return"},
+    {"reroute", "rerouted"},
+    {"priority", "moved"},
+};
+
 /* Begins the request for an order about one item, or without an id about those that parameters will
  * select. The options of release and return go with it; other commands do not have them. */
-static struct request action_request(struct ctl *ctl, const char *method, const char *id,
-                                     const char *behind)
+static struct request action_request(struct ctl *ctl, const struct action *a, const char *id)
 {
-    struct request r = request_begin(ctl, method, "/v1/queue%s%s%s", *id ? "/" : "", id, behind);
+    struct request r =
+        request_begin(ctl, a->method, "/v1/queue%s%s%s", *id ? "/" : "", id, a->behind);
 
     request_add_option(&r, "now");
     request_add_option(&r, "reason");
@@ -109,7 +122,7 @@ static struct request action_request(struct ctl *ctl, const char *method, const 
 }
 
 /* Does it to every item; goes on after a refusal and gives back the worst status. */
-static int each_item(struct ctl *ctl, const char *method, const char *behind, const char *done)
+static int each_item(struct ctl *ctl, const struct action *a)
 {
     json_t *results = json_array();
     int worst = EXIT_DONE;
@@ -118,12 +131,12 @@ static int each_item(struct ctl *ctl, const char *method, const char *behind, co
         if (!check_item_number(ctl->args.word[i]))
             worst = EXIT_USAGE;
     for (size_t i = 0; worst != EXIT_USAGE && i < ctl->args.word_count; i++) {
-        struct request r = action_request(ctl, method, ctl->args.word[i], behind);
+        struct request r = action_request(ctl, a, ctl->args.word[i]);
 
         if (request_send(&r) && ctl->json)
             json_array_append(results, r.json);
         else if (r.status == EXIT_DONE)
-            printf("%s %s\n", ctl->args.word[i], done);
+            printf("%s %s\n", ctl->args.word[i], a->done);
         worst = r.status > worst ? r.status : worst;
         request_end(&r);
     }
@@ -134,62 +147,34 @@ static int each_item(struct ctl *ctl, const char *method, const char *behind, co
 }
 
 /* All items that the options name, in one order. */
-static int some_items(struct ctl *ctl, const char *method, const char *behind, const char *done)
+static int some_items(struct ctl *ctl, const struct action *a)
 {
-    struct request r = action_request(ctl, method, "", behind);
+    struct request r = action_request(ctl, a, "");
 
     request_add_option(&r, "all");
     put_filters(&r);
     if (request_print(&r, NULL) && !ctl->json)
-        printf("%lld %s, %lld refused\n", x4_json_int(r.json, "done"), done,
+        printf("%lld %s, %lld refused\n", x4_json_int(r.json, "done"), a->done,
                x4_json_int(r.json, "refused"));
     if (r.status == EXIT_DONE && x4_json_int(r.json, "refused"))
         r.status = EXIT_REFUSED;
     return request_end(&r);
 }
 
-/* method NULL: there is no other way than a job. */
-static int order(struct ctl *ctl, const char *method, const char *behind, const char *done)
+int cmd_queue_action(struct ctl *ctl)
 {
+    const struct action *a = actions;
     bool some = args_option(&ctl->args, "all");
 
+    for (; strcmp(a->verb, args_verb(&ctl->args)) != 0; a++)
+        assert(a + 1 < actions + sizeof(actions) / sizeof(actions[0]));
+    if (strcmp(a->verb, "priority") == 0 && !args_option(&ctl->args, "priority"))
+        return complain(EXIT_USAGE, "--priority is missing");
     for (size_t i = 0; i < QUEUE_FILTER_COUNT; i++)
         some |= args_option(&ctl->args, filters[i].name) != NULL;
     if (some == (ctl->args.word_count > 0))
         return complain(EXIT_USAGE, "give either items, or options that select some");
-    if (!method || args_option(&ctl->args, "dry-run") || args_option(&ctl->args, "comment"))
-        return run_as_job(ctl, done);
-    return some ? some_items(ctl, method, behind, done) : each_item(ctl, method, behind, done);
-}
-
-int cmd_queue_hold(struct ctl *ctl)
-{
-    return order(ctl, "POST", "/hold", "held");
-}
-
-int cmd_queue_release(struct ctl *ctl)
-{
-    return order(ctl, "POST", "/release", "released");
-}
-
-int cmd_queue_delete(struct ctl *ctl)
-{
-    return order(ctl, "DELETE", "", "deleted");
-}
-
-int cmd_queue_reroute(struct ctl *ctl)
-{
-    return order(ctl, NULL, NULL, "rerouted");
-}
-
-int cmd_queue_priority(struct ctl *ctl)
-{
-    if (!args_option(&ctl->args, "priority"))
-        return complain(EXIT_USAGE, "--priority is missing");
-    return order(ctl, NULL, NULL, "moved");
-}
-
-int cmd_queue_return(struct ctl *ctl)
-{
-    return order(ctl, "POST", "/return", "returned");
+    if (!a->method || args_any(&ctl->args, "dry-run|comment"))
+        return run_as_job(ctl, a->done);
+    return some ? some_items(ctl, a) : each_item(ctl, a);
 }

@@ -12,38 +12,12 @@
 
 enum { POLL_US = 50 * 1000 };
 
-static void put_text(struct ctl *ctl, json_t *body, const char *name)
-{
-    const char *value = args_option(&ctl->args, name);
-    json_t *text = value ? json_string(value) : NULL;
-
-    if (value) /* a value that is not UTF-8 becomes null, which the MTA refuses */
-        json_object_set_new(body, name, text ? text : json_null());
-}
-
 static void put_connector(struct ctl *ctl, json_t *body, const char *name, int *status)
 {
     const char *dn = resolve(ctl, "connector", args_option(&ctl->args, name), status);
 
     if (dn && json_object_set_new(body, name, json_string(dn)))
         *status = complain(EXIT_USAGE, "--%s: not UTF-8", name);
-}
-
-/* Copies the options that say how to treat the items into members of the same names. */
-static void put_action_options(struct ctl *ctl, json_t *body)
-{
-    static const char *const numbers[] = {"reason", "diagnostic"}, *const switches[] = {"now",
-                                                                                        "in-doubt"};
-
-    put_text(ctl, body, "comment");
-    put_text(ctl, body, "priority");
-    for (size_t i = 0; i < 2; i++) {
-        if (args_option(&ctl->args, numbers[i]))
-            json_object_set_new(body, numbers[i],
-                                json_integer(args_int(&ctl->args, numbers[i], 0)));
-        if (args_option(&ctl->args, switches[i]))
-            json_object_set_new(body, switches[i], json_true());
-    }
 }
 
 static void put_selection(struct ctl *ctl, json_t *body, int *status)
@@ -58,8 +32,8 @@ static void put_selection(struct ctl *ctl, json_t *body, int *status)
         json_object_set_new(body, "filter", json_string(""));
     for (size_t i = 0; i < ctl->args.word_count; i++)
         json_array_append_new(json_object_get(body, "ids"), json_string(ctl->args.word[i]));
-    put_text(ctl, body, "filter");
-    put_text(ctl, body, "state");
+    if (!args_put(&ctl->args, "filter|state", body))
+        *status = EXIT_REFUSED;
     put_connector(ctl, body, "connector", status);
 }
 
@@ -124,11 +98,12 @@ static int run_job(struct ctl *ctl, json_t *body, const json_t *preview, const c
 
 int run_as_job(struct ctl *ctl, const char *done)
 {
-    json_t *body = json_pack("{s:s}", "action", ctl->args.command->name + strlen("queue "));
+    json_t *body = json_pack("{s:s}", "action", args_verb(&ctl->args));
     struct request preview = request_begin(ctl, "POST", "/v1/queue/orders?dry-run");
     json_t *selecting = json_object();
 
-    put_action_options(ctl, body);
+    if (!args_put(&ctl->args, "comment|priority|reason|diagnostic|now|in-doubt", body))
+        preview.status = EXIT_REFUSED;
     put_connector(ctl, body, "to", &preview.status);
     if (preview.status == EXIT_DONE)
         put_selection(ctl, selecting, &preview.status);

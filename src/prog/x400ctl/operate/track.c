@@ -201,15 +201,12 @@ static int track_filtered(struct ctl *ctl)
 
 int cmd_track(struct ctl *ctl)
 {
-    static const char *const searching[] = {"from",  "to",      "since",      "until",
-                                            "limit", "subject", "message-id", "filter"};
     const struct args *args = &ctl->args;
+    const char *searching = args_any(args, "from|to|since|until|limit|subject|message-id|filter");
 
     if (args->word_count == 0)
         return args_option(args, "filter") ? track_filtered(ctl) : track_people(ctl);
-    for (size_t i = 0; i < sizeof(searching) / sizeof(searching[0]); i++) {
-        if (args_option(args, searching[i]))
-            return complain(EXIT_USAGE, "--%s cannot be used with an identifier", searching[i]);
-    }
+    if (searching)
+        return complain(EXIT_USAGE, "--%s cannot be used with an identifier", searching);
     return track_one_message(ctl);
 }

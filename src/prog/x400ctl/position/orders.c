@@ -4,6 +4,7 @@
 #include "prog/x400ctl/position/position.h"
 
 #include "base/units.h"
+#include "base/words.h"
 #include "ua/submission.h"
 
 enum { TEXT_MAX = 64 * KIB };
@@ -18,15 +19,13 @@ static void put_text(struct request *r, json_t *object, const char *name, const 
 /* Returns an AftnDraft with what the options say. */
 static json_t *draft_of(struct request *r)
 {
-    static const char *const names[] = {"into", "priority", "filing-time", "optional-data", "text"};
     const struct args *args = &r->ctl->args;
     const char *file = args_option(args, "text-file"), *to;
     json_t *draft = json_object();
     struct buf text;
 
-    for (size_t i = 0; i < sizeof(names) / sizeof(*names); i++)
-        put_text(r, draft, names[i], args_option(args, names[i]));
-    put_text(r, draft, "originator", args_option(args, "from"));
+    if (!args_put(args, "into|priority|filing-time|optional-data|text|from=originator", draft))
+        r->status = EXIT_USAGE;
     buf_init(&text, TEXT_MAX);
     for (size_t i = 0; (to = args_each(args, "to", i)) != NULL; i++)
         buf_printf(&text, "%s ", to);
@@ -62,7 +61,6 @@ static void show_done(const json_t *answer)
 /* about is "case" or "entry" if the command's first word is the number of one, and else NULL. */
 static int order(struct ctl *ctl, const char *action, const char *about)
 {
-    static const char *const numbers[] = {"next-in", "next-out"};
     struct request r = request_begin(ctl, "POST", "/v1/aftn/orders");
     json_t *body = json_pack("{s:o}", "draft", draft_of(&r));
     char key[UA_IDENTIFIER_MAX + 1];
@@ -72,14 +70,10 @@ static int order(struct ctl *ctl, const char *action, const char *about)
     else if (about)
         put_text(&r, body, about, ctl->args.word[0]);
     put_text(&r, body, "action", action);
-    put_text(&r, body, "comment", args_option(&ctl->args, "comment"));
+    if (!args_put(&ctl->args, "comment|next-in|next-out", body))
+        r.status = EXIT_USAGE;
     ua_new_identifier(key);
     put_text(&r, body, "key", args_option(&ctl->args, "force") ? key : NULL);
-    for (size_t i = 0; i < sizeof(numbers) / sizeof(*numbers); i++) {
-        if (args_option(&ctl->args, numbers[i]))
-            json_object_set_new(body, numbers[i],
-                                json_integer(args_int(&ctl->args, numbers[i], 0)));
-    }
     request_add_option(&r, "gateway");
     request_set_json(&r, json_incref(body));
     if (request_print(&r, show_done) && !ctl->json && x4_json_int(r.json, "already-ms") &&
@@ -123,32 +117,12 @@ int cmd_aftn_act(struct ctl *ctl)
     return status ? status : order(ctl, action, "case");
 }
 
-int cmd_aftn_again(struct ctl *ctl)
+int cmd_aftn_order(struct ctl *ctl)
 {
-    return order(ctl, "again", "entry");
-}
+    const char *verb = args_verb(&ctl->args);
+    const int of_channel = words_index("open|close", verb);
 
-int cmd_aftn_correct(struct ctl *ctl)
-{
-    return order(ctl, "correct", "entry");
-}
-
-int cmd_aftn_write(struct ctl *ctl)
-{
-    return order(ctl, "write", NULL);
-}
-
-int cmd_aftn_numbers(struct ctl *ctl)
-{
-    return order(ctl, "numbers", NULL);
-}
-
-int cmd_aftn_open(struct ctl *ctl)
-{
-    return order(ctl, "open-channel", NULL);
-}
-
-int cmd_aftn_close(struct ctl *ctl)
-{
-    return order(ctl, "close-channel", NULL);
+    if (of_channel >= 0)
+        return order(ctl, of_channel ? "close-channel" : "open-channel", NULL);
+    return order(ctl, verb, ctl->args.word_count ? "entry" : NULL);
 }

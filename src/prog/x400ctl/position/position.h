@@ -8,8 +8,7 @@
 
 command_fn cmd_aftn_status, cmd_aftn_cases, cmd_aftn_case;
 command_fn cmd_aftn_find, cmd_aftn_show, cmd_aftn_export;
-command_fn cmd_aftn_act, cmd_aftn_again, cmd_aftn_correct, cmd_aftn_write;
-command_fn cmd_aftn_numbers, cmd_aftn_open, cmd_aftn_close;
+command_fn cmd_aftn_act, cmd_aftn_order;
 
 /* ---- shared by these files ------------------------------------------------------------------- */
 
