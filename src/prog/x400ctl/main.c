@@ -66,13 +66,15 @@ int main(int argc, char **argv)
     if (problem)
         return complain(EXIT_TEMPORARY, "%s", problem);
     ctl.connection = api_connection_new();
-    if (!ctl.connection)
+    ctl.kept = json_array();
+    if (!ctl.connection || !ctl.kept)
         return complain(EXIT_TEMPORARY, "out of memory");
     arena_init(&ctl.names, NAMES_MAX);
     status = resolve_address_options(&ctl);
     if (status == EXIT_DONE)
         status = ctl.args.command->run(&ctl);
     arena_free(&ctl.names);
+    json_decref(ctl.kept);
     api_connection_free(&ctl.connection);
     api_client_stop();
     if (fflush(stdout) != 0 && status == EXIT_DONE)

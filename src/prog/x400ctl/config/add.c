@@ -127,13 +127,13 @@ static void show_added(const json_t *json)
 
 /* ---- adding ---------------------------------------------------------------------------------- */
 
-/* Takes the reference to the attributes, and that to the sheet, which may be NULL. */
+/* The sheet may be NULL. */
 static int add(struct ctl *ctl, json_t *attributes, json_t *sheet)
 {
     const struct args *args = &ctl->args;
     struct request r = request_begin(ctl, "POST", "/v1/objects");
     json_t *order =
-        json_pack("{s:s, s:s, s:s*, s:o, s:o*}", "class", args_verb(args), "name", args->word[0],
+        json_pack("{s:s, s:s, s:s*, s:O, s:O*}", "class", args_verb(args), "name", args->word[0],
                   "site", args_option(args, "site"), "attributes", attributes, "sheet", sheet);
     if (!order)
         r.status = complain(EXIT_USAGE, "the name is not in UTF-8");
@@ -208,10 +208,9 @@ int cmd_add_connector(struct ctl *ctl)
     if (!from && !args_option(&ctl->args, "host") && !json_object_size(attributes))
         complain(0, "say who the partner is, with --from SHEET or with --host, --mta-name and "
                     "--space; see x400ctl add connector --help");
-    else if ((!from || (sheet = read_text(from, false))) && get_password(ctl, attributes))
+    else if ((!from || (sheet = keep(ctl, read_text(from, false)))) &&
+             get_password(ctl, attributes))
         return add(ctl, attributes, sheet);
-    json_decref(attributes);
-    json_decref(sheet);
     return EXIT_USAGE;
 }
 

@@ -53,13 +53,10 @@ int cmd_add_gateway(struct ctl *ctl)
         status = complain(EXIT_USAGE, "an argument is not in UTF-8");
     if (status == EXIT_DONE)
         status = gateway_plan_begin(&p);
-    if (status == EXIT_DONE) {
-        json_object_set_new(p.connector, "open-interval", json_integer(OPEN_INTERVAL_S));
-        if (place_is_private(&p.place))
-            json_object_set_new(p.node, "lmtp", json_sprintf("%s/lmtp", p.place.directory));
-        status = gateway_plan_carry_out(&p, attributes);
-    }
-    json_decref(attributes);
-    gateway_plan_free(&p);
-    return status;
+    if (status != EXIT_DONE)
+        return status;
+    json_object_set_new(p.connector, "open-interval", json_integer(OPEN_INTERVAL_S));
+    if (place_is_private(&p.place))
+        json_object_set_new(p.node, "lmtp", json_sprintf("%s/lmtp", p.place.directory));
+    return gateway_plan_carry_out(&p, attributes);
 }

@@ -111,8 +111,8 @@ int cmd_aftn_tables(struct ctl *ctl)
 
 void offer_aftn_routes(struct ctl *ctl, const char *connector)
 {
-    struct request r = request_begin(ctl, "GET", "/v1/aftn/tables");
-    json_t *domains = request_send(&r) ? json_object_get(r.json, "domains") : NULL, *domain;
+    json_t *domains = json_object_get(fetch(ctl, "/v1/aftn/tables", NULL, NULL), "domains"),
+           *domain;
     char why[64];
     size_t i, count = 0;
 
@@ -124,7 +124,6 @@ void offer_aftn_routes(struct ctl *ctl, const char *connector)
         suggest_command(why, "aftn", "tables", NULL);
         suggest_command("or --rest for all of them", "aftn", "route", connector, "DOMAIN", NULL);
     }
-    request_end(&r);
 }
 
 static bool is_called(const json_t *domain, const char *word)
@@ -156,11 +155,14 @@ static bool add_spaces(const json_t *domains, const char *word, json_t *spaces)
     return json_array_size(spaces) > before;
 }
 
-static int choose_spaces(struct ctl *ctl, json_t *spaces)
+int cmd_aftn_route(struct ctl *ctl)
 {
-    struct request r = request_begin(ctl, "GET", "/v1/aftn/tables");
-    const json_t *domains = request_send(&r) ? json_object_get(r.json, "domains") : NULL;
+    struct request r = request_begin(ctl, "PATCH", "/v1/objects");
+    json_t *spaces = json_array(), *domains;
 
+    if (ctl->args.word_count < 2 && !args_option(&ctl->args, "rest"))
+        r.status = complain(EXIT_USAGE, "name domains of x400ctl aftn tables, or give --rest");
+    domains = json_object_get(fetch(ctl, "/v1/aftn/tables", NULL, &r.status), "domains");
     for (size_t i = 1; r.status == EXIT_DONE && i < ctl->args.word_count; i++) {
         if (!add_spaces(domains, ctl->args.word[i], spaces))
             r.status = complain(EXIT_REFUSED, "there is no domain '%s'; see x400ctl aftn tables",
@@ -172,19 +174,6 @@ static int choose_spaces(struct ctl *ctl, json_t *spaces)
         json_array_set_new(spaces, i,
                            json_pack("{s:O, s:s}", "space", json_array_get(spaces, i), "cost",
                                      args_option(&ctl->args, "cost")));
-    return request_end(&r);
-}
-
-int cmd_aftn_route(struct ctl *ctl)
-{
-    struct request r;
-    json_t *spaces;
-
-    if (ctl->args.word_count < 2 && !args_option(&ctl->args, "rest"))
-        return complain(EXIT_USAGE, "name domains of x400ctl aftn tables, or give --rest");
-    spaces = json_array();
-    r = request_begin(ctl, "PATCH", "/v1/objects");
-    r.status = choose_spaces(ctl, spaces);
     request_append_dn(&r, "connector", ctl->args.word[0]);
     request_set_json(&r, json_pack("{s:o}", "address-spaces+", spaces));
     return send_change(&r);

@@ -30,16 +30,6 @@ static bool has_ended_by(const json_t *edition, int64_t ms)
     return json_object_get(edition, "until") && x4_json_int(edition, "until") <= ms;
 }
 
-static int fetch_base(struct import *im, const char *dn)
-{
-    struct request r = request_begin(im->ctl, "GET", "/v1/objects");
-
-    request_append_dn(&r, NULL, dn);
-    im->base = request_send(&r) ? json_incref(json_object_get(r.json, "object")) : NULL;
-    json_object_del(im->base, "defaults");
-    return request_end(&r);
-}
-
 static int put_edition(struct import *im, const char *site, const json_t *base)
 {
     const bool replaces = base && (!im->at || x4_json_int(base, "from") == im->at_ms);
@@ -83,8 +73,10 @@ static int make_document(struct import *im)
     }
     if (r.status == EXIT_DONE && im->at_ms < now_ms)
         complain(0, "%s is in the past, so these tables hold at once", im->at);
-    if (r.status == EXIT_DONE && base)
-        r.status = fetch_base(im, x4_json_text(base, "object"));
+    if (base)
+        im->base = json_object_get(
+            fetch(im->ctl, "/v1/objects", x4_json_text(base, "object"), &r.status), "object");
+    json_object_del(im->base, "defaults");
     if (r.status == EXIT_DONE)
         r.status = put_edition(im, x4_json_text_or(r.json, "site", ""), base);
     return request_end(&r);
@@ -172,15 +164,15 @@ static int check_sizes(json_t *tables)
 int cmd_aftn_import(struct ctl *ctl)
 {
     const char *typed = args_option(&ctl->args, "at");
-    json_t *at = typed ? conf_stored_time(typed, false) : NULL;
+    json_t *at = typed ? keep(ctl, conf_stored_time(typed, false)) : NULL;
     struct import im = {ctl, json_string_value(at)};
     int status = EXIT_DONE;
 
     if (typed && !at)
         return complain(EXIT_USAGE, "--at: '%s' is not like 2030-01-17 or '2030-01-17 11:00' (UTC)",
                         typed);
-    im.tables = json_object();
-    im.objects = json_object();
+    im.tables = keep(ctl, json_object());
+    im.objects = keep(ctl, json_object());
     for (size_t i = 0; i < ctl->args.word_count; i++) {
         const int result = amc_files_read(ctl->args.word[i], im.tables);
 
@@ -189,11 +181,5 @@ int cmd_aftn_import(struct ctl *ctl)
     if (status == EXIT_DONE)
         status = check_sizes(im.tables);
     status = status == EXIT_DONE ? make_document(&im) : complain(status, "nothing was changed");
-    if (status == EXIT_DONE)
-        status = send_document(&im);
-    json_decref(at);
-    json_decref(im.tables);
-    json_decref(im.base);
-    json_decref(im.objects);
-    return status;
+    return status == EXIT_DONE ? send_document(&im) : status;
 }

@@ -126,7 +126,7 @@ int cmd_aftn_setup(struct ctl *ctl)
                              .show = show_gateway,
                              .prepare = aftn_channel_make_folders,
                              .tell_next_steps = tell_next_steps};
-    json_t *attributes = json_object();
+    json_t *attributes = keep(ctl, json_object());
     int status = choose_names(&p);
 
     if (status == EXIT_DONE)
@@ -137,9 +137,5 @@ int cmd_aftn_setup(struct ctl *ctl)
         status = check_node(p.node);
     if (status == EXIT_DONE)
         status = aftn_channel_check_free(&p);
-    if (status == EXIT_DONE)
-        status = gateway_plan_carry_out(&p, attributes);
-    json_decref(attributes);
-    gateway_plan_free(&p);
-    return status;
+    return status == EXIT_DONE ? gateway_plan_carry_out(&p, attributes) : status;
 }

@@ -106,19 +106,15 @@ static bool send_and_ask(struct request *r)
     while (request_send(r) && x4_json_flag(r->json, "withheld")) {
         if (withheld)
             printf("Somebody has changed the configuration meanwhile. Your change would now be:\n");
-        json_decref(withheld);
-        withheld = json_incref(r->json);
+        withheld = keep(r->ctl, json_incref(r->json));
         if (!is_wanted(withheld))
             r->status = complain(EXIT_REFUSED, "nothing was changed");
         r->target.len = len;
         request_add_int(r, "if-revision", x4_json_int(withheld, "revision"));
     }
-    if (!withheld)
-        return false;
-    if (r->status == EXIT_DONE)
+    if (withheld && r->status == EXIT_DONE)
         drop_accepted(r->json, withheld);
-    json_decref(withheld);
-    return true;
+    return withheld != NULL;
 }
 
 /* After a question the difference is still on the screen. */

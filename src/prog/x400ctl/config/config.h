@@ -33,7 +33,7 @@ command_fn cmd_member;
 
 /* Begins a request about the object that the command's first word names. */
 struct request object_request(struct ctl *ctl, const char *method);
-/* Returns the command's words from this one on, each ATTRIBUTE=VALUE, as a JSON object. After a
+/* Returns the command's words from this one on, each ATTRIBUTE=VALUE, as a kept object. After a
  * message the result is NULL, and *status is the exit status. */
 json_t *read_assignments(struct ctl *ctl, size_t first, int *status);
 /* Sends a request that changes the configuration, and prints the answer with show(), which should

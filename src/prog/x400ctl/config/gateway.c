@@ -9,6 +9,7 @@
 #include "conf/directory/gateway.h"
 #include "mixer/address/map.h"
 #include "oraddr/charset.h"
+#include "prog/x400ctl/config/new_file.h"
 
 #include <stdlib.h>
 
@@ -138,23 +139,20 @@ static int map_by_file(struct ctl *ctl, const char *file)
  * printing an error. */
 static const char *find_gateway(struct ctl *ctl, int *status)
 {
-    const char *name = args_option(&ctl->args, "gateway"), *dn = NULL;
-    struct request r;
+    const char *name = args_option(&ctl->args, "gateway");
     json_t *all;
 
     if (name)
         return resolve(ctl, "gateway", name, status);
-    r = request_begin(ctl, "GET", "/v1/objects?class=gateway");
-    all = request_send(&r) ? json_object_get(r.json, "objects") : NULL;
+    all = json_object_get(fetch(ctl, "/v1/objects?class=gateway", NULL, status), "objects");
     if (json_object_size(all) == 1)
-        dn = arena_str(&ctl->names, slice_str(json_object_iter_key(json_object_iter(all))));
-    else if (json_object_size(all))
-        r.status = complain(EXIT_REFUSED, "there are several gateways; name one with --gateway");
-    else if (r.status == EXIT_DONE)
-        r.status =
+        return json_object_iter_key(json_object_iter(all));
+    if (json_object_size(all))
+        *status = complain(EXIT_REFUSED, "there are several gateways; name one with --gateway");
+    else if (*status == EXIT_DONE)
+        *status =
             complain(EXIT_REFUSED, "the directory has no gateway; x400ctl add gateway makes one");
-    *status = request_end(&r);
-    return dn;
+    return NULL;
 }
 
 int cmd_gateway_map(struct ctl *ctl)
@@ -248,26 +246,16 @@ static int read_tables(struct ctl *ctl, json_t *objects)
     return error ? EXIT_CONFIG : EXIT_DONE;
 }
 
-static int apply_below(struct ctl *ctl, const char *base, json_t *objects)
-{
-    json_t *document = json_pack("{s:s, s:O}", "base", base, "objects", objects);
-    char *text = document ? conf_yaml_print(document) : NULL;
-    const int status = text ? apply_document(ctl, ctl->args.word[0], slice_str(text))
-                            : complain(EXIT_TEMPORARY, "out of memory");
-
-    free(text);
-    json_decref(document);
-    return status;
-}
-
 int cmd_gateway_import(struct ctl *ctl)
 {
-    json_t *objects = json_object();
+    json_t *objects = keep(ctl, json_object());
     int status = read_tables(ctl, objects);
-    const char *dn = status == EXIT_DONE ? find_gateway(ctl, &status) : NULL;
+    char *text = yaml_of_new(
+        json_pack("{s:s, s:O}", "base", find_gateway(ctl, &status), "objects", objects));
 
     if (status == EXIT_DONE)
-        status = apply_below(ctl, dn, objects);
-    json_decref(objects);
+        status = text ? apply_document(ctl, ctl->args.word[0], slice_str(text))
+                      : complain(EXIT_TEMPORARY, "out of memory");
+    free(text);
     return status;
 }

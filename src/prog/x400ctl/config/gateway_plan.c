@@ -66,24 +66,15 @@ static void take_listener(struct gateway_plan *p, const char *local)
         snprintf(p->mta_host, PLAN_HOST_SIZE, "%s", own_host(p));
 }
 
-/* Adds the ports that the objects of a class have in this attribute. */
-static int add_ports(struct ctl *ctl, const char *class_name, const char *attribute, json_t *ports)
+/* Has one of the objects in this answer the port in this attribute? */
+static bool has_port(const json_t *answer, const char *attribute, int port)
 {
-    struct request r = request_begin(ctl, "GET", "/v1/objects");
-    json_t *objects, *object;
     const char *dn;
+    json_t *object;
 
-    request_add(&r, "class", class_name);
-    objects = request_send(&r) ? json_object_get(r.json, "objects") : NULL;
-    json_object_foreach(objects, dn, object)
-        json_array_append(ports, json_object_get(object, attribute));
-    return request_end(&r);
-}
-
-static bool has_port(const json_t *ports, int port)
-{
-    for (size_t i = 0; i < json_array_size(ports); i++) {
-        if (json_integer_value(json_array_get(ports, i)) == port)
+    json_object_foreach(json_object_get(answer, "objects"), dn, object)
+    {
+        if (x4_json_int(object, attribute) == port)
             return true;
     }
     return false;
@@ -92,27 +83,26 @@ static bool has_port(const json_t *ports, int port)
 /* A port that the configuration names belongs to somebody, even if nothing listens there now. */
 static int choose_port(struct gateway_plan *p)
 {
-    json_t *named = json_pack("[i]", p->mta_port);
-    int status = add_ports(p->ctl, "stack", "port", named), port = FIRST_PORT;
+    int status = EXIT_DONE, port = FIRST_PORT;
+    const json_t *stacks = fetch(p->ctl, "/v1/objects?class=stack", NULL, &status);
+    const json_t *connectors = fetch(p->ctl, "/v1/objects?class=connector", NULL, &status);
 
-    if (status == EXIT_DONE)
-        status = add_ports(p->ctl, "connector", "remote-port", named);
-    while (has_port(named, port))
+    while (port == p->mta_port || has_port(stacks, "port", port) ||
+           has_port(connectors, "remote-port", port))
         port++;
     p->port = (int)args_int(&p->ctl->args, "port", port);
-    json_decref(named);
     return status;
 }
 
 static int find_mta(struct gateway_plan *p)
 {
-    struct request r = request_begin(p->ctl, "GET", "/v1/status");
+    int status = EXIT_DONE;
     const json_t *listener;
     size_t i = 0;
 
-    p->status = request_send(&r) ? json_incref(r.json) : NULL;
-    if (request_end(&r) != EXIT_DONE)
-        return r.status;
+    p->status = fetch(p->ctl, "/v1/status", NULL, &status);
+    if (status != EXIT_DONE)
+        return status;
     do
         listener = json_array_get(json_object_get(p->status, "listeners"), i++);
     while (x4_json_text_is(listener, "serves", "users"));
@@ -121,16 +111,8 @@ static int find_mta(struct gateway_plan *p)
         return complain(EXIT_REFUSED, "this MTA listens nowhere, so a gateway could not call it; "
                                       "see x400ctl status");
     take_listener(p, x4_json_text_or(listener, "local", ""));
-    r = request_begin(p->ctl, "GET", "/v1/objects");
-    request_append_dn(&r, NULL, p->stack_dn);
-    p->stack = request_send(&r) ? json_incref(json_object_get(r.json, "object")) : NULL;
-    return request_end(&r);
-}
-
-static json_t *connector_attributes(const struct gateway_plan *p)
-{
-    return json_pack("{s:s, s:s, s:O, s:O}", "stack", p->stack_dn, "remote-mta-name", p->mta_name,
-                     "remote-mta-password", p->password, "local-mta-password", p->mta_password);
+    p->stack = json_object_get(fetch(p->ctl, "/v1/objects", p->stack_dn, &status), "object");
+    return status;
 }
 
 /* remote-hosts must also have the address from which the gateway calls. That is the one of
@@ -158,25 +140,27 @@ static int aim_connector(const struct gateway_plan *p)
     return EXIT_DONE;
 }
 
-/* What is left out has a default that fits the places of the system. */
-static json_t *node_attributes(const struct gateway_plan *p)
+/* What is left out of the node file has a default that fits the places of the system. */
+static int describe_ends(struct gateway_plan *p)
 {
-    const char *directory = p->place.directory;
-    char *socket = realpath(p->ctl->socket, NULL);
-    json_t *node = json_pack(
-        "{s:o, s:s*, s:s, s:O, s:o, s:O, s:s}", "mta", socket_text(p->mta_host, p->mta_port),
-        "mta-t-selector", x4_json_text(p->stack, "t-selector"), "remote-mta-name",
-        x4_json_text(p->status, "mta-name"), "remote-password", p->mta_password, "p1-listen",
-        socket_text(own_host(p), p->port), "password", p->password, "control", socket);
+    char socket[PATH_MAX];
+    json_t *node = json_pack("{s:o, s:s*, s:s, s:O, s:o, s:O, s:s}", "mta",
+                             socket_text(p->mta_host, p->mta_port), "mta-t-selector",
+                             x4_json_text(p->stack, "t-selector"), "remote-mta-name",
+                             x4_json_text(p->status, "mta-name"), "remote-password",
+                             p->mta_password, "p1-listen", socket_text(own_host(p), p->port),
+                             "password", p->password, "control", realpath(p->ctl->socket, socket));
     json_t *rest = place_is_private(&p->place)
-                       ? json_pack("{s:s++}", "state", directory, "/", p->stem)
+                       ? json_pack("{s:s++}", "state", p->place.directory, "/", p->stem)
                        : json_pack("{s:[{s:s, s:s}]}", "log", "to", "system", "level", "info");
 
-    free(socket);
-    if (json_object_update_new(node, rest) == 0)
-        return node;
-    json_decref(node);
-    return NULL;
+    p->node = keep(p->ctl, node);
+    p->connector = keep(p->ctl, json_pack("{s:s, s:s, s:O, s:O}", "stack", p->stack_dn,
+                                          "remote-mta-name", p->mta_name, "remote-mta-password",
+                                          p->password, "local-mta-password", p->mta_password));
+    if (json_object_update_new(p->node, rest))
+        return complain(EXIT_REFUSED, "--directory or --socket is not in UTF-8");
+    return EXIT_DONE;
 }
 
 static int write_node_file(const struct gateway_plan *p)
@@ -233,8 +217,8 @@ int gateway_plan_begin(struct gateway_plan *p)
 {
     int status;
 
-    p->mta_password = new_password();
-    p->password = new_password();
+    p->mta_password = keep(p->ctl, new_password());
+    p->password = keep(p->ctl, new_password());
     if (!p->mta_password || !p->password)
         return complain(EXIT_TEMPORARY, "no password could be made");
     if (!conf_is_address(own_host(p)) || is_every_address(own_host(p)))
@@ -249,11 +233,7 @@ int gateway_plan_begin(struct gateway_plan *p)
         status = find_mta(p);
     if (status == EXIT_DONE)
         status = choose_port(p);
-    if (status != EXIT_DONE)
-        return status;
-    p->connector = connector_attributes(p);
-    p->node = node_attributes(p);
-    return p->node ? EXIT_DONE : complain(EXIT_REFUSED, "--directory or --socket is not in UTF-8");
+    return status == EXIT_DONE ? describe_ends(p) : status;
 }
 
 int gateway_plan_carry_out(const struct gateway_plan *p, json_t *attributes)
@@ -280,14 +260,4 @@ int gateway_plan_carry_out(const struct gateway_plan *p, json_t *attributes)
     else if (has_file && !p->ctl->json)
         p->tell_next_steps(p, r.json);
     return request_end(&r);
-}
-
-void gateway_plan_free(struct gateway_plan *p)
-{
-    json_decref(p->connector);
-    json_decref(p->node);
-    json_decref(p->status);
-    json_decref(p->stack);
-    json_decref(p->mta_password);
-    json_decref(p->password);
 }

@@ -39,10 +39,9 @@ static inline bool is_every_address(const char *host)
     return !host[strspn(host, "0.:")];
 }
 
-/* The first two return the exit status. A plan is freed in any case. */
+/* These return the exit status. */
 int gateway_plan_begin(struct gateway_plan *p);
 int gateway_plan_carry_out(const struct gateway_plan *p, json_t *attributes);
-void gateway_plan_free(struct gateway_plan *p);
 
 /* The change of an answer that concerns this class, and the text that an attribute has got in it.
  */

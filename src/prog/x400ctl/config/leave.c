@@ -114,18 +114,14 @@ static int send_leave(struct ctl *ctl, const json_t *person)
 int cmd_leave(struct ctl *ctl)
 {
     const int fates = count_fates(&ctl->args);
-    struct request r;
+    int status = EXIT_DONE;
+    const json_t *person;
 
     if (fates > 1)
         return complain(EXIT_USAGE,
                         "--give-mail-to, --keep-mail and --delete-mail exclude each other");
-    r = request_begin(ctl, "GET", "/v1/people");
-    request_append_dn(&r, NULL, resolve_person(ctl, ctl->args.word[0], &r.status));
-    if (!request_send(&r))
-        return request_end(&r);
-    if (fates == 0 && x4_json_int(r.json, "entries") && !args_option(&ctl->args, "dry-run"))
-        r.status = ask_for_fate(ctl, r.json);
-    else
-        r.status = send_leave(ctl, r.json);
-    return request_end(&r);
+    person = fetch(ctl, "/v1/people", resolve_person(ctl, ctl->args.word[0], &status), &status);
+    if (fates == 0 && x4_json_int(person, "entries") && !args_option(&ctl->args, "dry-run"))
+        return ask_for_fate(ctl, person);
+    return status == EXIT_DONE ? send_leave(ctl, person) : status;
 }

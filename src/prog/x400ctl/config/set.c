@@ -90,11 +90,9 @@ static json_t *read_secret(const struct conf_attribute *a)
     return value;
 }
 
-/* Returns all assignments as one JSON object, or NULL after printing an error. */
-static json_t *parse_assignments(const struct args *args, size_t first)
+/* Puts all assignments into changes. Returns that, or NULL after printing an error. */
+static json_t *parse_assignments(const struct args *args, size_t first, json_t *changes)
 {
-    json_t *changes = json_object();
-
     for (size_t i = first; i < args->word_count; i++) {
         char *word = args->word[i];
         char *equals = strchr(word, '=');
@@ -120,10 +118,8 @@ static json_t *parse_assignments(const struct args *args, size_t first)
             if (a && a->flags & CONF_SECRET)
                 memset(equals + 1, '*', strlen(equals + 1));
         }
-        if (!value || !put_assignment(changes, a, name, value)) {
-            json_decref(changes);
+        if (!value || !put_assignment(changes, a, name, value))
             return NULL;
-        }
     }
     return changes;
 }
@@ -182,11 +178,9 @@ static int list_attributes(struct ctl *ctl)
     struct request r = object_request(ctl, "GET");
     const json_t *object = request_send(&r) ? json_object_get(r.json, "object") : NULL;
     const struct conf_class *class_ = conf_class_find(x4_json_text_or(object, "class", ""));
-    json_t *allowed = class_ ? allowed_in(class_) : NULL;
 
-    if (allowed)
-        print_result(ctl, allowed, show_allowed);
-    json_decref(allowed);
+    if (class_)
+        print_result(ctl, keep(ctl, allowed_in(class_)), show_allowed);
     return request_end(&r);
 }
 
@@ -211,13 +205,10 @@ static int resolve_references(struct ctl *ctl, json_t *changes)
 
 json_t *read_assignments(struct ctl *ctl, size_t first, int *status)
 {
-    json_t *changes = parse_assignments(&ctl->args, first);
+    json_t *changes = parse_assignments(&ctl->args, first, keep(ctl, json_object()));
 
     *status = changes ? resolve_references(ctl, changes) : EXIT_USAGE;
-    if (*status == EXIT_DONE)
-        return changes;
-    json_decref(changes);
-    return NULL;
+    return *status == EXIT_DONE ? changes : NULL;
 }
 
 int cmd_set(struct ctl *ctl)
@@ -232,6 +223,6 @@ int cmd_set(struct ctl *ctl)
     if (!changes)
         return status;
     r = object_request(ctl, "PATCH");
-    request_set_json(&r, changes);
+    request_set_json(&r, json_incref(changes));
     return send_change(&r);
 }

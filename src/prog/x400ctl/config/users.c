@@ -87,18 +87,18 @@ static const char *listening_stack(const json_t *status, const char *name)
 int cmd_user_listen(struct ctl *ctl)
 {
     const char *name = args_option(&ctl->args, "name"), *existing = NULL;
-    struct request status = request_begin(ctl, "GET", "/v1/status"), r;
-    json_t *attributes = read_assignments(ctl, 0, &status.status);
+    int status;
+    json_t *attributes = read_assignments(ctl, 0, &status);
+    const json_t *mta = fetch(ctl, "/v1/status", NULL, &status);
+    struct request r;
     const bool has_port = args_option(&ctl->args, "port") || json_object_get(attributes, "port");
 
-    if (!request_send(&status)) {
-        json_decref(attributes);
-        return request_end(&status);
-    }
+    if (status != EXIT_DONE)
+        return status;
     add_defaults(&ctl->args, attributes);
     name = name ? name : "Users";
     if (args_option(&ctl->args, "certificate"))
-        existing = listening_stack(status.json, name);
+        existing = listening_stack(mta, name);
     r = request_begin(ctl, existing ? "PATCH" : "POST", "/v1/objects");
     if (!json_object_get(attributes, "serves"))
         r.status = complain(EXIT_USAGE, "the name of a file is not UTF-8 text");
@@ -106,14 +106,13 @@ int cmd_user_listen(struct ctl *ctl)
         if (!has_port)
             json_object_del(attributes, "port");
         request_append_dn(&r, NULL, existing);
-        request_set_json(&r, attributes);
+        request_set_json(&r, json_incref(attributes));
     } else {
-        request_set_json(&r, json_pack("{s:s, s:s++, s:o}", "class", "stack", "name",
-                                       x4_json_text_or(status.json, "server", ""), "/cn=", name,
+        request_set_json(&r, json_pack("{s:s, s:s++, s:O}", "class", "stack", "name",
+                                       x4_json_text_or(mta, "server", ""), "/cn=", name,
                                        "attributes", attributes));
     }
     request_change(&r, existing ? show_stack_secured : show_stack);
-    request_end(&status);
     return request_end(&r);
 }
 
@@ -154,15 +153,13 @@ static json_t *read_password(void)
 /* Prints where to call a stack. Without a public name, that of this machine has to serve. */
 static void tell_where_to_call(struct ctl *ctl, const json_t *listener, size_t *count)
 {
-    const char *port = strrchr(x4_json_text_or(listener, "local", ""), ':'), *tls = "off";
+    const char *port = strrchr(x4_json_text_or(listener, "local", ""), ':');
     const json_t *hosts = json_object_get(listener, "hosts");
-    struct request r = request_begin(ctl, "GET", "/v1/objects");
+    const json_t *stack = fetch(ctl, "/v1/objects", x4_json_text(listener, "stack"), NULL);
+    const char *tls = x4_json_text_or(json_object_get(stack, "object"), "tls", "off");
     char machine[HOST_NAME_MAX + 1] = "";
 
     gethostname(machine, sizeof(machine) - 1);
-    request_append_dn(&r, NULL, x4_json_text(listener, "stack"));
-    if (request_send(&r))
-        tls = x4_json_text_or(json_object_get(r.json, "object"), "tls", tls);
     for (size_t i = 0; port && (i == 0 || i < json_array_size(hosts)); i++) {
         const char *host = json_string_value(json_array_get(hosts, i));
         const bool is_v6 = host && strchr(host, ':');
@@ -172,34 +169,30 @@ static void tell_where_to_call(struct ctl *ctl, const json_t *listener, size_t *
                        host ? host : machine, is_v6 ? "]" : "", port, tls,
                        host ? "" : " (this machine; public-hosts sets another name)");
     }
-    request_end(&r);
 }
 
 /* Prints what has to be entered in the user agent. */
 static void tell_how_to_bind(struct ctl *ctl, const char *mailbox)
 {
-    struct request r = request_begin(ctl, "GET", "/v1/people");
+    const json_t *person = fetch(ctl, "/v1/people", mailbox, NULL);
+    const json_t *mta = fetch(ctl, "/v1/status", NULL, NULL);
     size_t i, count = 0;
     const char *last = "";
     json_t *listener;
 
-    request_append_dn(&r, NULL, mailbox);
-    if (request_send(&r)) {
-        print_member_fact("Binds as", r.json, "address");
-        print_fact("Access", "%s%s", access_in_words(x4_json_text_or(r.json, "access", "none")),
-                   x4_json_flag(r.json, "enabled") ? "" : ", but the mailbox is disabled");
+    if (person) {
+        print_member_fact("Binds as", person, "address");
+        print_fact("Access", "%s%s", access_in_words(x4_json_text_or(person, "access", "none")),
+                   x4_json_flag(person, "enabled") ? "" : ", but the mailbox is disabled");
     }
-    request_end(&r);
-    r = request_begin(ctl, "GET", "/v1/status");
-    request_send(&r);
-    json_array_foreach(json_object_get(r.json, "listeners"), i, listener)
+    json_array_foreach(json_object_get(mta, "listeners"), i, listener)
     {
         if (x4_json_text_is(listener, "serves", "users") &&
             !x4_json_text_is(listener, "stack", last))
             tell_where_to_call(ctl, listener, &count);
         last = x4_json_text_or(listener, "stack", "");
     }
-    if (request_end(&r) == EXIT_DONE && count == 0)
+    if (mta && count == 0)
         suggest_command("no stack listens for users yet", "user", "listen", NULL);
 }
 

@@ -109,16 +109,6 @@ struct request numbered_request(struct ctl *ctl, const char *method, const char 
     return r;
 }
 
-/* Adds the rows that the options select to rows, and returns the exit status. */
-static int find_matching(struct ctl *ctl, const char *path, json_t *rows)
-{
-    struct search search = {path, args_option(&ctl->args, "filter"),
-                            args_option(&ctl->args, "sort"),
-                            (size_t)args_int(&ctl->args, "limit", INT64_MAX)};
-
-    return search_each(ctl, &search, search_collect, rows);
-}
-
 static bool searches(const struct args *args)
 {
     return args_any(args, "filter|sort|limit");
@@ -137,12 +127,14 @@ static void print_rows(struct ctl *ctl, const char *mailbox, const json_t *rows)
 
 static int list_matching(struct ctl *ctl, const char *path, const char *mailbox)
 {
-    json_t *rows = json_array();
-    const int status = find_matching(ctl, path, rows);
+    struct search search = {path, args_option(&ctl->args, "filter"),
+                            args_option(&ctl->args, "sort"),
+                            (size_t)args_int(&ctl->args, "limit", INT64_MAX)};
+    json_t *rows = keep(ctl, json_array());
+    const int status = search_each(ctl, &search, search_collect, rows);
 
     if (status == EXIT_DONE)
         print_rows(ctl, mailbox, rows);
-    json_decref(rows);
     return status;
 }
 

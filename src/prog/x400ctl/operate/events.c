@@ -187,7 +187,7 @@ static int search_events(struct ctl *ctl)
     struct search search = {.filter = args_option(args, "filter"),
                             .limit = SEARCH_ALL,
                             .after = args_int(args, "after", 0)};
-    json_t *groups;
+    json_t *groups = keep(ctl, json_array());
     int status;
 
     if (args_option(args, "severity"))
@@ -200,11 +200,9 @@ static int search_events(struct ctl *ctl)
     if (args_option(args, "follow") || args_option(args, "limit"))
         return complain(EXIT_USAGE, "--groups cannot be used with --follow or --limit");
     search.path = "/v1/events/groups";
-    groups = json_array();
     status = find_groups(ctl, &search, groups);
     if (status == EXIT_DONE)
         print_result(ctl, groups, show_groups);
-    json_decref(groups);
     return status;
 }
 
@@ -266,7 +264,7 @@ static int acknowledge(struct ctl *ctl, const char *filter)
 {
     struct search search = {.path = "/v1/events/groups", .filter = filter, .limit = SEARCH_ALL};
     const int64_t up_to = args_int(&ctl->args, "up-to", INT64_MAX);
-    json_t *groups = json_array();
+    json_t *groups = keep(ctl, json_array());
     int status;
 
     search.cursor = up_to < INT64_MAX ? up_to + 1 : 0;
@@ -278,7 +276,6 @@ static int acknowledge(struct ctl *ctl, const char *filter)
         status = complain(EXIT_REFUSED, "no unacknowledged warning or error matches");
     if (status == EXIT_DONE)
         print_result(ctl, groups, show_groups);
-    json_decref(groups);
     return status;
 }
 
@@ -306,35 +303,22 @@ int cmd_events_ack(struct ctl *ctl)
 
 /* ---- explain --------------------------------------------------------------------------------- */
 
-static int explain(struct ctl *ctl, const json_t *entry)
-{
-    char filter[32];
-    struct search cases = {.path = "/v1/events/search", .filter = filter, .limit = CASES};
-
-    print_result(ctl, entry, show_members);
-    if (ctl->json)
-        return EXIT_DONE;
-    printf("\n");
-    snprintf(filter, sizeof(filter), "number:%lld", x4_json_int(entry, "number"));
-    return show_matching(ctl, &cases);
-}
-
 int cmd_events_explain(struct ctl *ctl)
 {
     const char *number = ctl->args.word[0];
-    struct request r = request_begin(ctl, "GET", "/v1/events/catalogue");
-    const json_t *entry, *found = NULL;
-    size_t i;
+    int status = value_check_numbers("NUMBER", &ctl->args) ? EXIT_DONE : EXIT_USAGE;
+    const json_t *catalogue = fetch(ctl, "/v1/events/catalogue", NULL, &status), *entry;
+    struct search cases = {"/v1/events/search", arena_printf(&ctl->names, "number:%s", number),
+                           .limit = CASES};
 
-    r.status = value_check_numbers("NUMBER", &ctl->args) ? EXIT_DONE : EXIT_USAGE;
-    if (!request_send(&r))
-        return request_end(&r);
-    json_array_foreach(r.json, i, entry)
-    {
-        if (x4_json_int(entry, "number") == strtoll(number, NULL, 10))
-            found = entry;
+    for (size_t i = 0; (entry = json_array_get(catalogue, i)) != NULL; i++) {
+        if (x4_json_int(entry, "number") != strtoll(number, NULL, 10))
+            continue;
+        print_result(ctl, entry, show_members);
+        if (ctl->json)
+            return EXIT_DONE;
+        printf("\n");
+        return show_matching(ctl, &cases);
     }
-    r.status =
-        found ? explain(ctl, found) : complain(EXIT_REFUSED, "no event has the number %s", number);
-    return request_end(&r);
+    return status ? status : complain(EXIT_REFUSED, "no event has the number %s", number);
 }

@@ -64,12 +64,9 @@ static void print_report(int state, const json_t *status, const json_t *matters)
 static json_t *get_answer(struct ctl *ctl, const char *path, int *failure)
 {
     struct request r = request_begin(ctl, "GET", "%s", path);
-    json_t *answer;
 
     r.patience_s = PATIENCE_S;
-    answer = request_send(&r) ? json_incref(r.json) : NULL;
-    *failure = request_end(&r);
-    return answer;
+    return request_fetch(&r, failure);
 }
 
 static int say_unknown(const struct ctl *ctl, int failure)
@@ -89,24 +86,18 @@ static int say_unknown(const struct ctl *ctl, int failure)
 
 int cmd_health(struct ctl *ctl)
 {
-    int failure;
-    json_t *status = get_answer(ctl, "/v1/status", &failure), *matters, *both;
+    int failure = EXIT_DONE;
+    json_t *status = get_answer(ctl, "/v1/status", &failure), *matters;
     json_t *verdict = json_object_get(status, "verdict");
     const int state = words_index("ok|warning|critical", x4_json_text_or(verdict, "level", ""));
 
-    if (state < PLUGIN_OK || state > PLUGIN_CRITICAL) {
-        json_decref(status);
+    if (state < PLUGIN_OK || state > PLUGIN_CRITICAL)
         return say_unknown(ctl, failure);
-    }
     matters = get_answer(ctl, "/v1/attention", &failure); /* The verdict holds without them. */
-    both = json_pack("{s:O, s:O*}", "verdict", verdict, "matters", matters);
     if (ctl->json)
-        print_json(both);
+        print_json(keep(ctl, json_pack("{s:O, s:O*}", "verdict", verdict, "matters", matters)));
     else
         print_report(state, status, matters);
-    json_decref(both);
-    json_decref(matters);
-    json_decref(status);
     return state;
 }
 
@@ -130,7 +121,7 @@ static void show_dismissal(const json_t *answer)
 int cmd_dismiss(struct ctl *ctl)
 {
     const char *words = ctl->args.word[0], *id = NULL;
-    int status;
+    int status = EXIT_DONE;
     json_t *all = get_answer(ctl, "/v1/attention", &status), *entry;
     size_t i, count = 0;
     struct request r;
@@ -153,7 +144,6 @@ int cmd_dismiss(struct ctl *ctl)
             complain(EXIT_REFUSED, "%s the words '%s'; see x400ctl health",
                      count ? "several alarms have" : "no alarm that can be dismissed has", words);
     }
-    json_decref(all);
     return status;
 }
 

@@ -193,32 +193,22 @@ static json_t *ping_target(struct ctl *ctl, int *status)
 {
     const char *name = ctl->args.word[0], *dn = *name == '/' ? name : NULL;
     const bool is_host = strpbrk(name, ".:") || args_option(&ctl->args, "port");
-    struct request r = request_begin(ctl, "GET", "/v1/objects?class=connector");
-    json_t *target;
+    json_t *answer = dn ? NULL : fetch(ctl, "/v1/objects?class=connector", NULL, status);
 
-    if (!dn && request_send(&r)) {
-        dn = only_one_named(json_object_get(r.json, "objects"), name);
-        if (!dn && !is_host)
-            dn = find_by_word(json_object_get(r.json, "objects"), name, &r.status);
-    }
-    target = json_pack("{s:s}", dn ? "connector" : "host", dn ? dn : name);
-    *status = request_end(&r);
-    return target;
+    if (answer)
+        dn = only_one_named(json_object_get(answer, "objects"), name);
+    if (answer && !dn && !is_host)
+        dn = find_by_word(json_object_get(answer, "objects"), name, status);
+    return keep(ctl, json_pack("{s:s}", dn ? "connector" : "host", dn ? dn : name));
 }
 
 /* What to do after a refusal depends on whether a gateway is behind the connector. */
 static void add_subjects(struct ctl *ctl, json_t *ping, const char *dn)
 {
-    struct request r;
-
     json_object_set_new(ping, "connector", json_string(dn));
-    if (!dn || !output_is_for_people() || !json_object_get(ping, "refused"))
-        return;
-    r = request_begin(ctl, "GET", "/v1/connectors");
-    request_append_dn(&r, NULL, dn);
-    if (request_send(&r))
-        json_object_set(ping, "gateway", json_object_get(r.json, "gateway"));
-    request_end(&r);
+    if (dn && output_is_for_people() && json_object_get(ping, "refused"))
+        json_object_set(ping, "gateway",
+                        json_object_get(fetch(ctl, "/v1/connectors", dn, NULL), "gateway"));
 }
 
 int cmd_ping(struct ctl *ctl)
@@ -244,6 +234,5 @@ int cmd_ping(struct ctl *ctl)
         print_answer(ctl, r.json, &form);
         r.status = x4_json_flag(r.json, "ok") ? EXIT_DONE : EXIT_REFUSED;
     }
-    json_decref(target);
     return request_end(&r);
 }

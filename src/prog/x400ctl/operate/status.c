@@ -331,15 +331,6 @@ static void tell(const json_t *status)
     advise(json_object_get(status, "matters"));
 }
 
-static void add_matters(struct ctl *ctl, json_t *status)
-{
-    struct request r = request_begin(ctl, "GET", "/v1/attention");
-
-    if (request_send(&r))
-        json_object_set(status, "matters", r.json);
-    request_end(&r);
-}
-
 int cmd_status(struct ctl *ctl)
 {
     static const struct answer_form form = {judge, tell, list, list_troubles, VALUE_COLUMN};
@@ -351,7 +342,7 @@ int cmd_status(struct ctl *ctl)
             r.status = EXIT_PROBLEMS;
     } else if (request_send(&r)) {
         if (!ctl->json && output_is_for_people())
-            add_matters(ctl, r.json);
+            json_object_set(r.json, "matters", fetch(ctl, "/v1/attention", NULL, NULL));
         print_answer(ctl, r.json, &form);
     }
     return request_end(&r);

@@ -12,7 +12,7 @@ enum { CELL = 32, HEAD_LINES = 4, OTHER_COLUMNS = 60, NAME_MIN = 9 };
 
 /* Fetches all that one redraw of the screen needs. *view becomes {status, attention,
  * connectors}. */
-static int fetch(struct ctl *ctl, json_t **view)
+static int fetch_view(struct ctl *ctl, json_t **view)
 {
     static const char *const parts[] = {"status", "attention", "connectors"};
     int status = EXIT_DONE;
@@ -29,7 +29,7 @@ static int fetch(struct ctl *ctl, json_t **view)
 }
 
 struct top {
-    json_t *view, *before; /* the last two results of fetch(); before is NULL at first */
+    json_t *view, *before; /* the last two results of fetch_view(); before is NULL at first */
     bool lost;             /* x400d does not answer, so view is out of date */
 };
 
@@ -205,7 +205,7 @@ static void follow(struct ctl *ctl, struct top *t)
         key = screen_key(SECOND_MS);
         if (key == 'q' || key == EOF)
             return;
-        t->lost = fetch(ctl, &view) != EXIT_DONE;
+        t->lost = fetch_view(ctl, &view) != EXIT_DONE;
         json_decref(t->lost ? view : t->before);
         if (!t->lost)
             *t = (struct top){.view = view, .before = t->view};
@@ -215,7 +215,7 @@ static void follow(struct ctl *ctl, struct top *t)
 int cmd_top(struct ctl *ctl)
 {
     struct top t = {.view = NULL};
-    const int status = fetch(ctl, &t.view);
+    const int status = fetch_view(ctl, &t.view);
 
     if (status == EXIT_DONE && ctl->json)
         print_json(t.view);

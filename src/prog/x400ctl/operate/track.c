@@ -144,16 +144,13 @@ static int list_messages(struct ctl *ctl, struct search search)
     search.limit = (size_t)args_int(&ctl->args, "limit", LIMIT) + 1;
     status = search_all(ctl, &search, &messages);
     more = json_array_size(messages) == search.limit && json_array_remove(messages, 0) == 0;
-    found = json_pack("{s:O, s:b}", "messages", messages, "more", more);
-    if (status == EXIT_DONE) {
-        print_answer(ctl, found, &form);
-        if (more && !ctl->json)
-            suggest_more(found);
-        status = json_array_size(messages) ? EXIT_DONE : EXIT_REFUSED;
-    }
-    json_decref(messages);
-    json_decref(found);
-    return status;
+    found = keep(ctl, json_pack("{s:o, s:b}", "messages", messages, "more", more));
+    if (status != EXIT_DONE || !found)
+        return status ? status : EXIT_TEMPORARY;
+    print_answer(ctl, found, &form);
+    if (more && !ctl->json)
+        suggest_more(found);
+    return json_array_size(messages) ? EXIT_DONE : EXIT_REFUSED;
 }
 
 static int track_people(struct ctl *ctl)

@@ -337,17 +337,22 @@ static void tell(const json_t *story)
 
 /* ---- asking ---------------------------------------------------------------------------------- */
 
+static json_t *records_of(struct ctl *ctl, const char *mts_id, int *status)
+{
+    struct request r = request_begin(ctl, "GET", "/v1/track");
+
+    request_add(&r, "mts-id", mts_id);
+    return request_fetch(&r, status);
+}
+
 /* Adds what has happened to a report, in the order of time. The message's own records already say
  * that it has come or was made. */
 static void add_steps_of_report(struct ctl *ctl, const char *mts_id, json_t *steps)
 {
-    struct request r = request_begin(ctl, "GET", "/v1/track");
-    json_t *step;
+    json_t *records = records_of(ctl, mts_id, NULL), *step;
     size_t i;
 
-    request_add(&r, "mts-id", mts_id);
-    request_send(&r);
-    json_array_foreach(r.json, i, step)
+    json_array_foreach(records, i, step)
     {
         size_t at = json_array_size(steps);
 
@@ -358,7 +363,6 @@ static void add_steps_of_report(struct ctl *ctl, const char *mts_id, json_t *ste
             !x4_json_text_is(step, "action", "report-made"))
             json_array_insert(steps, at, step);
     }
-    request_end(&r);
 }
 
 static json_t *steps_of(struct ctl *ctl, const json_t *records, const char *mts_id)
@@ -398,7 +402,7 @@ static json_t *story_of(struct ctl *ctl, json_t *records)
     const bool is_report = x4_json_text_is(first, "action", "report-made") ||
                            x4_json_text_is(json_object_get(first, "detail"), "kind", "report");
     struct request r = request_begin(ctl, "GET", "/v1/track/search");
-    json_t *story = json_pack("{s:O}", "records", records), *record;
+    json_t *story = keep(ctl, json_pack("{s:O}", "records", records)), *record;
     size_t i, others = 0;
 
     request_add(&r, "mts-id", mts_id);
@@ -424,41 +428,32 @@ static bool is_ats_origin(const char *text)
 
 void track_tell(struct ctl *ctl, const char *mts_id)
 {
-    struct request r = request_begin(ctl, "GET", "/v1/track");
+    json_t *records = records_of(ctl, mts_id, NULL);
+    const json_t *story = records ? story_of(ctl, records) : NULL;
     struct verdict v;
 
-    request_add(&r, "mts-id", mts_id);
-    if (request_send(&r)) {
-        json_t *story = story_of(ctl, r.json);
-
-        judge(story, &v);
-        print_verdict(&v);
-        tell(story);
-        json_decref(story);
-    }
-    request_end(&r);
+    if (!story)
+        return;
+    judge(story, &v);
+    print_verdict(&v);
+    tell(story);
 }
 
 int track_one_message(struct ctl *ctl)
 {
     static const struct answer_form form = {judge, tell, list};
-    struct request r = request_begin(ctl, "GET", "/v1/track");
-    json_t *story;
+    const char *id = ctl->args.word[0];
+    int status = EXIT_DONE;
+    json_t *records = records_of(ctl, id, &status);
 
-    request_add(&r, "mts-id", ctl->args.word[0]);
-    if (!request_send(&r))
-        return request_end(&r);
-    story = ctl->json ? json_incref(r.json) : story_of(ctl, r.json);
-    print_answer(ctl, story, &form);
-    json_decref(story);
-    if (json_array_size(r.json) == 0) {
-        r.status = EXIT_REFUSED;
-        if (value_is_address(ctl->args.word[0]) || strchr(ctl->args.word[0], '@'))
-            complain(0, "that is an %saddress: --from and --to find its messages",
-                     value_is_address(ctl->args.word[0]) ? "O/R " : "");
-        else if (is_ats_origin(ctl->args.word[0]))
-            complain(0, "AFTN addresses and filing times are found by x400ctl track --filter '%s'",
-                     ctl->args.word[0]);
-    }
-    return request_end(&r);
+    if (status == EXIT_DONE)
+        print_answer(ctl, ctl->json ? records : story_of(ctl, records), &form);
+    if (status != EXIT_DONE || json_array_size(records))
+        return status;
+    if (value_is_address(id) || strchr(id, '@'))
+        complain(0, "that is an %saddress: --from and --to find its messages",
+                 value_is_address(id) ? "O/R " : "");
+    else if (is_ats_origin(id))
+        complain(0, "AFTN addresses and filing times are found by x400ctl track --filter '%s'", id);
+    return EXIT_REFUSED;
 }

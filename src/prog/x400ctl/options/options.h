@@ -12,6 +12,7 @@ struct ctl {
     bool follows_events; /* has shown some, so a daemon that does not answer has stopped */
     struct api_connection *connection;
     struct args args;
+    json_t *kept;                /* see keep() */
     struct arena names;          /* the DNs that short names have turned out to mean */
     struct slice quoted_subject; /* of a reply: see struct ipm_message */
     const struct ats *answered;  /* of a reply: see struct ua_ats_request */

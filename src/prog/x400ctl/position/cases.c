@@ -60,7 +60,6 @@ int cmd_aftn_cases(struct ctl *ctl)
 
     if (!status || json_array_size(json_object_get(found, "items")))
         print_result(ctl, json_object_get(found, "items"), list_cases);
-    json_decref(found);
     return status;
 }
 

@@ -83,7 +83,7 @@ json_t *position_gather(struct ctl *ctl, const char *path, const char *filter, i
     const char *named = args_option(&ctl->args, "gateway");
     struct request all = request_begin(ctl, "GET", "/v1/aftn/channels");
     const bool are_several = !named && request_send(&all) && json_array_size(all.json) > 1;
-    json_t *found = json_pack("{s:[]}", "items");
+    json_t *found = keep(ctl, json_pack("{s:[]}", "items"));
 
     *status = all.status;
     for (size_t i = 0; !all.status && i < (are_several ? json_array_size(all.json) : 1); i++) {

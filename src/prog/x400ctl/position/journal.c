@@ -175,7 +175,6 @@ int cmd_aftn_find(struct ctl *ctl)
                             x4_json_text_or(first, "gateway", args_option(&ctl->args, "gateway")));
     else if (!status || count)
         print_result(ctl, found, list_found);
-    json_decref(found);
     return status || count ? status : EXIT_REFUSED;
 }
 
@@ -228,7 +227,6 @@ int cmd_aftn_export(struct ctl *ctl)
     struct day_files d = {.directory = args_option(&ctl->args, "directory")};
     struct request r = request_begin(ctl, "GET", "/v1/aftn/export");
     const char *filter = filter_of(ctl);
-    json_t *result;
 
     request_add_option(&r, "gateway");
     if (!filter)
@@ -241,16 +239,14 @@ int cmd_aftn_export(struct ctl *ctl)
                         write_entry, &d);
     if (end_file(&d))
         r.status = EXIT_REFUSED;
-    result = json_pack("{s:I}", "entries", (json_int_t)d.entries);
     if (r.status && d.entries)
         complain(0, "the export is NOT complete");
     else if (!r.status && !d.entries)
         r.status = complain(EXIT_REFUSED, "nothing in the journal matches");
     else if (!r.status && ctl->json)
-        print_result(ctl, result, NULL);
+        print_json(keep(ctl, json_pack("{s:I}", "entries", (json_int_t)d.entries)));
     else if (!r.status && d.directory)
         print_line(stdout, "Wrote %zu %s to %s, in a file for each day (UTC).", d.entries,
                    d.entries == 1 ? "entry" : "entries", d.directory);
-    json_decref(result);
     return request_end(&r);
 }

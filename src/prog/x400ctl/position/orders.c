@@ -62,7 +62,7 @@ static void show_done(const json_t *answer)
 static int order(struct ctl *ctl, const char *action, const char *about)
 {
     struct request r = request_begin(ctl, "POST", "/v1/aftn/orders");
-    json_t *body = json_pack("{s:o}", "draft", draft_of(&r));
+    json_t *body = keep(ctl, json_pack("{s:o}", "draft", draft_of(&r)));
     char key[UA_IDENTIFIER_MAX + 1];
 
     if (about && !value_check(about, "N", ctl->args.word[0]))
@@ -79,7 +79,6 @@ static int order(struct ctl *ctl, const char *action, const char *about)
     if (request_print(&r, show_done) && !ctl->json && x4_json_int(r.json, "already-ms") &&
         !x4_json_text(body, "case"))
         print_advice("Add --force if it must go once more.");
-    json_decref(body);
     return request_end(&r);
 }
 

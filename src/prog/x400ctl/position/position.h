@@ -18,7 +18,7 @@ enum { POSITION_ROWS = 100 }; /* without --limit */
 struct request position_get(struct ctl *ctl, const char *list, const char *id, const char *gateway);
 /* Gets a list from the gateway of --gateway, or from each, as {items, tracking}. If there are
  * several, each item has the member "gateway", and they form one list: open cases about distress,
- * other alarms, and the rest, each with the newest first. The caller owns the result. */
+ * other alarms, and the rest, each with the newest first. The result is kept. */
 json_t *position_gather(struct ctl *ctl, const char *path, const char *filter, int *status);
 /* Appends to the member "tracked" of such a list of entries what only the MTA knows, and says what
  * was not searched. Returns an exit status. */

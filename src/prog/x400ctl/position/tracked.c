@@ -17,16 +17,15 @@ struct backlog {
 /* In a cluster only the list of connectors covers the queues of all nodes. */
 static int ask_backlog(struct ctl *ctl, struct backlog *out)
 {
-    struct request gateways = request_begin(ctl, "GET", "/v1/aftn/channels");
-    struct request connectors = request_begin(ctl, "GET", "/v1/connectors");
+    int status = EXIT_DONE;
+    const json_t *gateways = fetch(ctl, "/v1/aftn/channels", NULL, &status);
+    const json_t *connectors = fetch(ctl, "/v1/connectors", NULL, &status);
     const json_t *g, *c;
 
     *out = (struct backlog){0};
-    if (request_send(&gateways) && !request_send(&connectors))
-        gateways.status = connectors.status;
-    for (size_t i = 0; (g = json_array_get(gateways.json, i)) != NULL; i++) {
+    for (size_t i = 0; (g = json_array_get(gateways, i)) != NULL; i++) {
         out->in_gateways += x4_json_int(json_object_get(g, "channel"), "own-waiting");
-        for (size_t k = 0; (c = json_array_get(connectors.json, k)) != NULL; k++) {
+        for (size_t k = 0; (c = json_array_get(connectors, k)) != NULL; k++) {
             const int64_t ms = x4_json_int(c, "oldest-ms");
 
             if (json_equal(json_object_get(c, "connector"), json_object_get(g, "connector")) &&
@@ -34,8 +33,7 @@ static int ask_backlog(struct ctl *ctl, struct backlog *out)
                 out->oldest_ms = ms;
         }
     }
-    request_end(&connectors);
-    return request_end(&gateways);
+    return status;
 }
 
 static bool has_message(const json_t *rows, const json_t *message)

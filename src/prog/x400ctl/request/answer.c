@@ -1,8 +1,34 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Chooses between an answer in sentences, a listing for scripts, and JSON. */
+/* Keeps answers for a command, and chooses between one in sentences, a listing for scripts, and
+ * JSON. */
 #include "prog/x400ctl/request/answer.h"
 
 #include "terminal/terminal.h"
+
+json_t *keep(struct ctl *ctl, json_t *value)
+{
+    return json_array_append_new(ctl->kept, value) ? NULL : value;
+}
+
+json_t *request_fetch(struct request *r, int *status)
+{
+    json_t *answer;
+
+    if (status && *status != EXIT_DONE)
+        r->status = *status;
+    answer = request_send(r) ? keep(r->ctl, json_incref(r->json)) : NULL;
+    if (request_end(r) != EXIT_DONE && status)
+        *status = r->status;
+    return answer;
+}
+
+json_t *fetch(struct ctl *ctl, const char *path, const char *dn, int *status)
+{
+    struct request r = request_begin(ctl, "GET", "%s", path);
+
+    request_append_dn(&r, NULL, dn);
+    return request_fetch(&r, status);
+}
 
 void print_answer(const struct ctl *ctl, const json_t *answer, const struct answer_form *form)
 {

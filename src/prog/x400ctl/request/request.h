@@ -80,6 +80,16 @@ int request_download(struct request *r, FILE *to);
 int request_follow(struct request *r, bool (*each)(void *ctx, int64_t seq, const json_t *event),
                    void *ctx);
 
+/* Takes the reference to a value, which then lasts until the command ends, and returns the value.
+ * It is not for loops that have no end, or may run for millions of rows. */
+json_t *keep(struct ctl *ctl, json_t *value);
+/* Sends the request, ends it, and returns its answer, which is kept. NULL: it has failed. As with
+ * resolve(), nothing is asked unless *status is EXIT_DONE. status is NULL if the command can do
+ * without the answer. */
+json_t *request_fetch(struct request *r, int *status);
+/* The same for getting a path, which a DN may follow. */
+json_t *fetch(struct ctl *ctl, const char *path, const char *dn, int *status);
+
 /* Tells the user what is_incomplete means. request_show() does that itself. */
 void complain_of_missing_nodes(void);
 
