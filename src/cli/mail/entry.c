@@ -22,10 +22,11 @@ void table_add_marked(struct table *table, const json_t *entry, const char *subj
 {
     const char *words = x4_json_text_or(entry, "security-label", "");
     const struct slice highest = slice_trim(slice_make(words, strcspn(words, "(;")), " ");
-    char title[LINE_MAX_LEN];
 
-    snprintf(title, sizeof(title), "[%.*s] %s", SLICE_ARG(highest), subject ? subject : "");
-    table_add(table, *words ? title : subject);
+    if (*words)
+        table_add_format(table, "[%.*s] %s", SLICE_ARG(highest), subject ? subject : "");
+    else
+        table_add(table, subject);
 }
 
 /* Prints what a report says of one recipient: "Not delivered to X: why". */
@@ -33,7 +34,6 @@ static void show_result(const json_t *result)
 {
     static const char *const why[] = {"reason-text", "diagnostic-text", "supplementary"};
     const char *behind = ": ";
-    char when[32];
     struct buf line;
 
     buf_init(&line, LINE_MAX_LEN);
@@ -41,10 +41,8 @@ static void show_result(const json_t *result)
     buf_text(&line, x4_json_text_or(result, "address", "?"));
     if (x4_json_text(result, "intended")) /* the address that the sender wrote */
         buf_printf(&line, " in the place of %s", x4_json_text(result, "intended"));
-    if (x4_json_int(result, "delivery-ms")) {
-        zoned_time_text(x4_json_int(result, "delivery-ms"), when);
-        buf_printf(&line, ", %s", when);
-    }
+    if (x4_json_int(result, "delivery-ms"))
+        buf_printf(&line, ", %s", zoned_time_text(x4_json_int(result, "delivery-ms")).text);
     for (size_t i = 0; i < sizeof(why) / sizeof(why[0]); i++) {
         const char *text = x4_json_text(result, why[i]);
 
@@ -72,16 +70,13 @@ static void show_line(const char *label, const char *text)
 static void tell_result(const json_t *result)
 {
     const json_t *cause = json_object_get(result, "cause");
-    char when[32], party[PERSON_MAX];
+    const int64_t ms = x4_json_int(result, "delivery-ms");
+    char party[PERSON_MAX];
     const char *address = party_text(x4_json_text_or(result, "address", "?"), party);
-    struct verdict v;
 
-    zoned_time_text(x4_json_int(result, "delivery-ms"), when);
-    verdict_set(&v, cause ? "bad" : "ok", "%s to %s", cause ? "Not delivered" : "Delivered",
-                address);
-    print_verdict(&v);
+    print_verdict(cause ? "bad" : "ok", "%s to %s", cause ? "Not delivered" : "Delivered", address);
     show_line("Instead of:", x4_json_text(result, "intended"));
-    show_line("At:", x4_json_int(result, "delivery-ms") ? when : NULL);
+    show_line("At:", ms ? zoned_time_text(ms).text : NULL);
     show_line("Why:", x4_json_text(cause, "text"));
     show_line("Detail:", x4_json_text(result, "supplementary"));
     show_line("What to do:", x4_json_text(cause, "advice"));
@@ -89,7 +84,7 @@ static void tell_result(const json_t *result)
 
 static void show_redirections(const json_t *recipient)
 {
-    char text[LINE_MAX_LEN], when[32];
+    char text[LINE_MAX_LEN];
     json_t *step;
     size_t i;
 
@@ -97,9 +92,8 @@ static void show_redirections(const json_t *recipient)
     {
         if (!x4_json_text(step, "intended") || !x4_json_text(step, "reason"))
             continue;
-        zoned_time_text(x4_json_int(step, "time-ms"), when);
         snprintf(text, sizeof(text), "from %s (%s), %s", x4_json_text(step, "intended"),
-                 x4_json_text(step, "reason"), when);
+                 x4_json_text(step, "reason"), zoned_time_text(x4_json_int(step, "time-ms")).text);
         show_line("Redirected:", text);
     }
 }
@@ -112,14 +106,13 @@ static bool show_mail_date(const json_t *entry, struct slice content)
     struct slice date = SLICE_NONE;
     struct ipm_opened read;
     struct arena arena;
-    char when[32];
 
     arena_init(&arena, ARENA_MAX);
     if (!entry_is_report(entry) && ipm_open_beginning(content, &arena, &read) == X4_OK)
         date = slice_sub(slice_str(ipm_mail_field(&read, "Date")), 0, DATE_MAX);
-    zoned_time_text(x4_json_int(entry, "delivered-ms"), when);
     if (date.len)
-        show_line("Date:", arena_printf(&arena, "%.*s, delivered %s", SLICE_ARG(date), when));
+        show_line("Date:", arena_printf(&arena, "%.*s, delivered %s", SLICE_ARG(date),
+                                        zoned_time_text(x4_json_int(entry, "delivered-ms")).text));
     arena_free(&arena);
     return date.len > 0;
 }
@@ -132,17 +125,15 @@ static void show_date(const json_t *entry)
     const int64_t stated =
         first ? x4_json_int(first, "arrival-ms") : x4_json_int(entry, "submitted-ms");
     const int64_t sent = first || stated ? stated : delivered;
-    char text[96], when[32];
 
     if (!sent && !delivered) /* A user agent is told no time with a report. */
         return;
-    zoned_time_text(sent, when);
-    snprintf(text, sizeof(text), "%s", when);
-    if (delivered - sent > SLOW_MS) {
-        zoned_time_text(delivered, when);
-        snprintf(text + strlen(text), sizeof(text) - strlen(text), ", delivered %s", when);
-    }
-    show_line("Date:", text);
+    if (delivered - sent > SLOW_MS)
+        show_line("Date:", phrase_of("%s, delivered %s", zoned_time_text(sent).text,
+                                     zoned_time_text(delivered).text)
+                               .text);
+    else
+        show_line("Date:", zoned_time_text(sent).text);
 }
 
 /* A heading can claim any originator, so the one in the envelope is shown too if it differs.
@@ -172,13 +163,13 @@ static const char *sender_label(struct slice content, const char *sender)
 static void show_receipt(const json_t *receipt)
 {
     const bool automatic = x4_json_flag(receipt, "automatic");
-    char text[96], when[32];
 
     if (x4_json_int(receipt, "sent-ms")) {
-        zoned_time_text(x4_json_int(receipt, "sent-ms"), when);
-        snprintf(text, sizeof(text), "sent %s%s", when,
-                 automatic ? ", by a rule of the mailbox" : "");
-        show_line("Receipt:", text);
+        const struct phrase sent =
+            phrase_of("sent %s%s", zoned_time_text(x4_json_int(receipt, "sent-ms")).text,
+                      automatic ? ", by a rule of the mailbox" : "");
+
+        show_line("Receipt:", sent.text);
     } else if (receipt) {
         show_line("Receipt:", automatic ? "requested; the mailbox sends it when this is read"
                                         : "requested; x400ctl mailbox confirm sends it");
@@ -229,30 +220,16 @@ static void show_for_reader(const json_t *entry, struct slice content)
     show_line("Converted to:", x4_json_text(entry, "converted"));
 }
 
-/* The cause of a result is told below the envelope. */
-static void show_envelope(const json_t *entry)
-{
-    json_t *rest = json_deep_copy(entry), *result;
-    size_t i;
-
-    json_array_foreach(json_object_get(rest, "results"), i, result)
-        json_object_del(result, "cause");
-    print_object(rest, 0);
-    json_decref(rest);
-}
-
 void show_entry(const json_t *entry, struct slice beginning, bool envelope)
 {
     const char *text = x4_json_text(entry, "text");
-    json_t *rest = json_copy((json_t *)(uintptr_t)entry);
     size_t i;
     json_t *result;
 
     show_line("Label:", x4_json_text(entry, "security-label"));
     show_line("Label within:", x4_json_text(entry, "content-security-label"));
-    json_object_del(rest, "text");
     if (envelope)
-        show_envelope(rest);
+        show_members_except(entry, "text");
     else
         show_for_reader(entry, beginning);
     if (entry_is_report(entry))
@@ -273,7 +250,6 @@ void show_entry(const json_t *entry, struct slice beginning, bool envelope)
                : envelope             ? "\n"
                                       : "",
                text);
-    json_decref(rest);
 }
 
 bool has_security_labels(const json_t *rows)

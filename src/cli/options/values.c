@@ -163,14 +163,12 @@ void value_tell_zones(const struct args *args)
     for (const struct given_option *o = args->option; o < args->option + args->option_count; o++) {
         const char *placeholder = o->spec->argument ? o->spec->argument : "";
         const struct instant at = value_time(placeholder, o->value);
-        char zone[ZONE_MAX];
 
-        time_zone(at.ms, zone);
         if (strcmp(o->spec->name, "filter") == 0)
             tell_zones_of_filter(o->value);
         else if (at.lacks_zone && (output_is_for_people() || strcmp(placeholder, "WHEN") == 0))
             complain(0, "--%s %s is taken as %s", o->spec->name, o->value,
-                     strcmp(placeholder, "DATE") == 0 ? "UTC" : zone);
+                     strcmp(placeholder, "DATE") == 0 ? "UTC" : time_zone(at.ms).text);
     }
     for (size_t i = 0; strcmp(args->command->words, "[WORD...]") == 0 && i < args->word_count; i++)
         tell_zones_of_filter(args->word[i]);

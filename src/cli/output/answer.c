@@ -29,16 +29,18 @@ static bool shows_colours(void)
     return isatty(STDOUT_FILENO) && term && strcmp(term, "dumb") != 0 && !(no_colour && *no_colour);
 }
 
-void print_verdict(const struct verdict *v)
+void print_verdict(const char *tone, const char *format, ...)
 {
-    const char *style = strcmp(v->tone, "ok") == 0     ? "\033[1;32m"
-                        : strcmp(v->tone, "warn") == 0 ? "\033[1;33m"
-                        : strcmp(v->tone, "bad") == 0  ? "\033[1;31m"
-                                                       : "\033[1m";
+    const char *style = strcmp(tone, "ok") == 0     ? "\033[1;32m"
+                        : strcmp(tone, "warn") == 0 ? "\033[1;33m"
+                        : strcmp(tone, "bad") == 0  ? "\033[1;31m"
+                                                    : "\033[1m";
+    struct verdict v;
 
+    FORMAT_ARGUMENTS(v.text, sizeof(v.text), format);
     if (shows_colours())
         terminal_command(stdout, style);
-    print_wrapped(v->text, 0);
+    print_wrapped(v.text, 0);
     if (shows_colours())
         terminal_command(stdout, "\033[m");
     needs_blank_line = true;
@@ -81,15 +83,14 @@ void print_member_fact(const char *label, const json_t *object, const char *name
 void print_time_fact(const char *label, int64_t ms)
 {
     const int64_t ahead = ms - clock_wall_ms();
-    char when[32], span[DURATION_TEXT];
+    char span[DURATION_TEXT];
 
     if (!ms)
         return;
-    short_time_text(ms, when);
     if (llabs(ahead) < SECOND_MS)
-        print_fact(label, "%s, now", when);
+        print_fact(label, "%s, now", short_time_text(ms).text);
     else
-        print_fact(label, ahead > 0 ? "%s, in %s" : "%s, %s ago", when,
+        print_fact(label, ahead > 0 ? "%s, in %s" : "%s, %s ago", short_time_text(ms).text,
                    duration_text(llabs(ahead), span));
 }
 

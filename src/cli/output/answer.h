@@ -12,7 +12,7 @@ struct verdict {
 void verdict_set(struct verdict *v, const char *tone, const char *format, ...)
     __attribute__((format(printf, 3, 4)));
 /* Prints the sentence; on a terminal in the colour of its tone, unless NO_COLOR is set. */
-void print_verdict(const struct verdict *v);
+void print_verdict(const char *tone, const char *format, ...) __attribute__((format(printf, 2, 3)));
 
 /* Prints an indented label and a text, which is wrapped within its column. An empty text prints
  * nothing, and an empty label continues the fact above. */

@@ -127,23 +127,26 @@ static bool ends_with(const char *text, const char *end)
     return len >= tail && strcmp(text + len - tail, end) == 0;
 }
 
-/* A member's name and value; times as people read them, blanks made visible. */
-static void describe_member(const char *key, const json_t *value, struct buf *name,
-                            struct buf *text)
+/* The name of a time is shown without its "-ms". */
+static int name_length(const char *key, const json_t *value)
+{
+    const bool is_time =
+        ends_with(key, "-ms") && json_is_integer(value) && !ends_with(key, "idle-ms");
+
+    return (int)strlen(key) - (is_time ? 3 : 0);
+}
+
+/* A member's value; times as people read them, blanks made visible. */
+static void describe_member(const char *key, const json_t *value, struct buf *text)
 {
     const char *string = json_string_value(value);
-    char when[32];
 
-    buf_text(name, key);
-    if (ends_with(key, "-ms") && json_is_integer(value) && !ends_with(key, "idle-ms")) {
-        name->len -= 3;
-        zoned_time_text(json_integer_value(value), when);
-        buf_text(text, when);
-    } else if (string && *string == ' ') {
+    if (key[name_length(key, value)])
+        buf_text(text, zoned_time_text(json_integer_value(value)).text);
+    else if (string && *string == ' ')
         buf_printf(text, "\"%s\"", string);
-    } else {
+    else
         value_text(value, text);
-    }
 }
 
 /* All members in one line: "address X, number 1", nested objects in brackets. */
@@ -162,16 +165,8 @@ static void inline_text(const json_t *object, struct buf *out)
             inline_text(value, out);
             buf_u8(out, ')');
         } else {
-            struct buf name, text;
-
-            buf_init(&name, CELL_MAX);
-            buf_init(&text, CELL_MAX);
-            describe_member(key, value, &name, &text);
-            buf_slice(out, buf_view(&name));
-            buf_u8(out, ' ');
-            buf_slice(out, buf_view(&text));
-            buf_free(&name);
-            buf_free(&text);
+            buf_printf(out, "%.*s ", name_length(key, value), key);
+            describe_member(key, value, out);
         }
     }
 }
@@ -196,15 +191,13 @@ static void print_list(const char *key, const json_t *list, unsigned indent)
 
 static void print_member(const char *key, const json_t *value, unsigned indent)
 {
-    struct buf name, text;
+    struct buf text;
 
-    buf_init(&name, CELL_MAX);
     buf_init(&text, CELL_MAX);
-    describe_member(key, value, &name, &text);
-    printf("%*s%-*s ", (int)indent, "", LABEL_WIDTH, buf_cstr(&name) ? buf_cstr(&name) : key);
+    describe_member(key, value, &text);
+    printf("%*s%-*.*s ", (int)indent, "", LABEL_WIDTH, name_length(key, value), key);
     print_wrapped(text.len > 0 && buf_cstr(&text) ? buf_cstr(&text) : "-",
                   (int)indent + LABEL_WIDTH + 1);
-    buf_free(&name);
     buf_free(&text);
 }
 
@@ -229,6 +222,34 @@ void print_object(const json_t *object, unsigned indent)
 void show_members(const json_t *object)
 {
     print_object(object, 0);
+}
+
+void show_members_except(const json_t *object, const char *names)
+{
+    json_t *shown = json_deep_copy(object);
+    const json_t *results = json_object_get(shown, "results");
+
+    for (struct slice rest = slice_str(names); rest.len;) {
+        const struct slice name = slice_take_until(&rest, '|');
+
+        json_object_deln(shown, (const char *)name.p, name.len);
+    }
+    for (size_t i = 0; i < json_array_size(results); i++)
+        json_object_del(json_array_get(results, i), "cause");
+    show_members(shown);
+    json_decref(shown);
+}
+
+json_t *find_item(const json_t *array, const char *member, const char *text)
+{
+    json_t *item;
+
+    for (size_t i = 0; text && (item = json_array_get(array, i)) != NULL; i++) {
+        if (slice_eq(slice_str(member ? x4_json_text(item, member) : json_string_value(item)),
+                     slice_str(text)))
+            return item;
+    }
+    return NULL;
 }
 
 void print_json(const json_t *json)

@@ -42,11 +42,16 @@ const char *text_for_reader(const char *text, struct buf *space);
 const char *text_with_names(const char *text, struct buf *space);
 /* How many octets of a DN name its site, as "/o=ACME/ou=London" does. */
 size_t site_length(const char *dn);
-/* "Ann Smith", where only the person matters. address may be NULL. Returns text. */
-enum { PERSON_MAX = 512 };
-const char *person_text(const char *address, char text[PERSON_MAX]);
+/* A short text as a value, for use within a statement: person_text(address).text. */
+struct phrase {
+    char text[512];
+};
+struct phrase phrase_of(const char *format, ...) __attribute__((format(printf, 1, 2)));
+/* "Ann Smith", where only the person matters. address may be NULL. */
+struct phrase person_text(const char *address);
 /* For people, returns the Internet address that an O/R address carries, in text. Anything else is
  * returned as it is. */
+enum { PERSON_MAX = 512 };
 const char *party_text(const char *address, char text[PERSON_MAX]);
 
 enum { TABLE_COLUMNS = 16 };
@@ -70,6 +75,8 @@ struct table {
 void table_begin(struct table *table, const char *titles);
 /* Adds the next cell. Control characters are shown as '?', and NULL and "" as "-". */
 void table_add(struct table *table, const char *text);
+void table_add_format(struct table *table, const char *format, ...)
+    __attribute__((format(printf, 2, 3)));
 /* Adds a cell with the member of an object as text, whatever its type. */
 void table_add_member(struct table *table, const json_t *object, const char *name);
 /* Adds a cell with a time. On a terminal it is short: "19:30:05" for today, else "11-21 19:30",
@@ -86,7 +93,7 @@ void table_add_name(struct table *table, const json_t *object, const char *name)
 void table_add_person(struct table *table, const json_t *object, const char *name);
 /* A column of show_list(), which prints a table with one row for each object of a list. */
 struct column {
-    const char *name;  /* of the member; NULL ends the columns */
+    const char *name;  /* of the member, or "last.seq" for one within; NULL ends the columns */
     const char *title; /* see table_begin(); NULL: hidden; '?' first: if row 1 has the member */
     void (*cell)(struct table *table, const json_t *object, const char *name);
 };
@@ -102,22 +109,25 @@ void print_wrapped(const char *text, int indent);
 enum { VALUE_COLUMN = 23 }; /* where the values begin */
 void print_object(const json_t *object, unsigned indent);
 void show_members(const json_t *object); /* the same without an indent */
+/* The same without these members, "a|b", and without the causes of a report's results, which are
+ * told in sentences. */
+void show_members_except(const json_t *object, const char *names);
+/* The first object of an array whose member has this text, or NULL. Without a member, the first
+ * such string. */
+json_t *find_item(const json_t *array, const char *member, const char *text);
 /* Appends a JSON value as one line of text for people. */
 void value_text(const json_t *value, struct buf *out);
 /* "2026-11-22 19:30:05", local time; "-" for 0 */
-void time_text(int64_t ms, char text[32]);
+struct phrase time_text(int64_t ms);
 /* Like time_text(), but on a terminal with the zone: "2026-11-22 19:30:05 CET". */
-void zoned_time_text(int64_t ms, char text[32]);
-/* Copies an event's time, "2026-11-22T18:30:05.123Z". On a terminal it is converted as by
- * zoned_time_text(). */
-void event_time_text(const char *utc, char text[32]);
+struct phrase zoned_time_text(int64_t ms);
 /* The name of the local zone at that time, such as "CET". */
-enum { ZONE_MAX = 12 };
-void time_zone(int64_t ms, char zone[ZONE_MAX]);
+struct phrase time_zone(int64_t ms);
 /* "19:30", with the date unless that is today. */
-void short_time_text(int64_t ms, char text[32]);
-/* For a column of steps: "19:30:05" today, and else "11-21 19:30". */
-void step_time_text(int64_t ms, char text[32]);
+struct phrase short_time_text(int64_t ms);
+/* For a column: "19:30:05" today, and else "11-21 19:30". may_have_year adds a year that is not the
+ * present one. */
+struct phrase column_time_text(int64_t ms, bool may_have_year);
 void print_json(const json_t *json);
 /* Prints a text that must stay within its line. Line feeds and tabs become '?', as other control
  * characters do in all output (terminal/terminal.h). */

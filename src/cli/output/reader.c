@@ -90,15 +90,24 @@ const char *text_with_names(const char *text, struct buf *space)
     return buf_cstr(space) ? buf_cstr(space) : text;
 }
 
-const char *person_text(const char *address, char text[PERSON_MAX])
+struct phrase phrase_of(const char *format, ...)
 {
+    struct phrase phrase;
+
+    FORMAT_ARGUMENTS(phrase.text, sizeof(phrase.text), format);
+    return phrase;
+}
+
+struct phrase person_text(const char *address)
+{
+    struct phrase person;
     struct buf name;
 
     buf_init(&name, MIB);
     or_text_person(slice_str(address), &name);
-    snprintf(text, PERSON_MAX, "%.*s", SLICE_ARG(buf_view(&name)));
+    person = phrase_of("%.*s", SLICE_ARG(buf_view(&name)));
     buf_free(&name);
-    return text;
+    return person;
 }
 
 const char *party_text(const char *address, char text[PERSON_MAX])

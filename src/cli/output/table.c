@@ -14,7 +14,6 @@
 #include <time.h>
 
 enum { CELL_MAX = 64 * 1024 };
-enum { DATE = 11, YEAR = 5, SECONDS = 3 };               /* of "2026-11-22 19:30:05" */
 enum { GAP = 2, NARROW = 8, CUT_WIDTH = 3, INDENT = 4 }; /* columns on the screen */
 
 static char *cell_copy(const char *text)
@@ -45,6 +44,14 @@ void table_add(struct table *table, const char *text)
     table->cell[table->count++] = cell_copy(text);
 }
 
+void table_add_format(struct table *table, const char *format, ...)
+{
+    char text[CELL_MAX];
+
+    FORMAT_ARGUMENTS(text, sizeof(text), format);
+    table_add(table, text);
+}
+
 static void add_column(struct table *table, const char *title)
 {
     const bool marked = strspn(title, ">=~+") > 0;
@@ -62,22 +69,23 @@ static void add_column(struct table *table, const char *title)
 void table_begin(struct table *table, const char *titles)
 {
     *table = (struct table){.columns = 0};
-    while (*titles) {
-        const size_t len = strcspn(titles, "|");
-        char title[32];
+    for (struct slice rest = slice_str(titles); rest.len;) {
+        const struct slice title = slice_take_until(&rest, '|');
 
-        snprintf(title, sizeof(title), "%.*s", (int)len, titles);
-        add_column(table, title);
-        titles += len;
-        titles += *titles == '|';
+        add_column(table, phrase_of("%.*s", SLICE_ARG(title)).text);
     }
+}
+
+static const json_t *outer_member(const json_t *item, const struct column *c)
+{
+    return json_object_getn(item, c->name, strcspn(c->name, "."));
 }
 
 static const char *title_of(const struct column *c, const json_t *list)
 {
     if (!c->title || *c->title != '?')
         return c->title;
-    return json_object_get(json_array_get(list, 0), c->name) ? c->title + 1 : NULL;
+    return outer_member(json_array_get(list, 0), c) ? c->title + 1 : NULL;
 }
 
 void show_list(const json_t *list, const struct column *columns, const char *empty)
@@ -94,8 +102,10 @@ void show_list(const json_t *list, const struct column *columns, const char *emp
     json_array_foreach(list, i, item)
     {
         for (c = columns; c->name; c++) {
+            const char *dot = strchr(c->name, '.');
+
             if (title_of(c, list))
-                c->cell(&table, item, c->name);
+                c->cell(&table, dot ? outer_member(item, c) : item, dot ? dot + 1 : c->name);
         }
     }
     table_end(&table, empty);
@@ -113,48 +123,31 @@ void table_add_member(struct table *table, const json_t *object, const char *nam
 
 /* Adds the present time zone to the title of the column, as in "TIME (CET)". A time in another
  * zone, such as one from last summer, gets its own zone appended. */
-static void show_zone(struct table *table, int64_t ms, char text[32])
-{
-    char **title = &table->cell[table->count % table->columns];
-    char now[ZONE_MAX], then[ZONE_MAX], told[64];
-
-    time_zone(clock_wall_ms(), now);
-    time_zone(ms, then);
-    if (strcmp(now, then) != 0)
-        snprintf(text + strlen(text), 32 - strlen(text), " %s", then);
-    if (!*title || strchr(*title, '('))
-        return;
-    snprintf(told, sizeof(told), "%s (%s)", *title, now);
-    free(*title);
-    *title = cell_copy(told);
-}
-
 void table_add_time(struct table *table, const json_t *object, const char *name)
 {
-    char text[32], now[32], *from = text;
+    const int64_t ms = x4_json_int(object, name);
+    const struct phrase now = time_zone(clock_wall_ms()), then = time_zone(ms);
+    const bool is_other = strcmp(now.text, then.text) != 0;
+    char **title = &table->cell[table->count % table->columns], *plain = *title;
 
-    time_text(x4_json_int(object, name), text);
-    time_text(clock_wall_ms(), now);
-    if (output_is_for_people() && strlen(text) > DATE) {
-        if (strncmp(text, now, DATE) == 0)
-            from += DATE;
-        else
-            text[strlen(text) - SECONDS] = '\0';
-        if (from == text && strncmp(text, now, YEAR) == 0)
-            from += YEAR;
-        show_zone(table, x4_json_int(object, name), text);
+    if (!ms || !output_is_for_people()) {
+        table_add(table, time_text(ms).text);
+        return;
     }
-    table_add(table, from);
+    if (plain && !strchr(plain, '(')) {
+        *title = cell_copy(phrase_of("%s (%s)", plain, now.text).text);
+        free(plain);
+    }
+    table_add_format(table, "%s%s%s", column_time_text(ms, true).text, is_other ? " " : "",
+                     is_other ? then.text : "");
 }
 
 void table_add_mts_id(struct table *table, const json_t *object, const char *name)
 {
     const struct slice id = slice_str(x4_json_text_or(object, name, ""));
     const struct slice shown = output_is_for_people() ? mts_identifier_local_text(id) : id;
-    char text[256];
 
-    snprintf(text, sizeof(text), "%.*s", SLICE_ARG(shown));
-    table_add(table, text);
+    table_add_format(table, "%.*s", SLICE_ARG(shown));
 }
 
 void table_add_leaf(struct table *table, const json_t *object, const char *name)
@@ -172,9 +165,8 @@ void table_add_name(struct table *table, const json_t *object, const char *name)
 void table_add_person(struct table *table, const json_t *object, const char *name)
 {
     const char *address = x4_json_text(object, name);
-    char person[PERSON_MAX];
 
-    table_add(table, address && output_is_for_people() ? person_text(address, person) : address);
+    table_add(table, address && output_is_for_people() ? person_text(address).text : address);
 }
 
 /* Returns the width on the screen of the first len octets. It counts code points, which is right

@@ -3,73 +3,54 @@
  * scripts that read the output rely on its form. */
 #include "cli/output/output.h"
 
-#include "base/quantity.h"
+#include "clock/clock.h"
 
 #include <string.h>
 #include <time.h>
 
-void time_text(int64_t ms, char text[32])
+/* Where the parts of "2026-11-22 19:30:05" begin. */
+enum { MONTH = 5, HOUR = 11, SECOND = 16 };
+
+struct phrase time_text(int64_t ms)
 {
-    time_t seconds = (time_t)(ms / 1000);
+    struct phrase out = {"-"};
     struct tm tm;
 
-    if (ms == 0 || !localtime_r(&seconds, &tm))
-        snprintf(text, 32, "-");
-    else
-        strftime(text, 32, "%Y-%m-%d %H:%M:%S", &tm);
+    if (ms && localtime_r(&(time_t){ms / 1000}, &tm))
+        strftime(out.text, sizeof(out.text), "%F %T", &tm);
+    return out;
 }
 
-static void put_by_day(int64_t ms, bool is_step, char text[32])
+struct phrase time_zone(int64_t ms)
 {
-    const time_t now = time(NULL), then = (time_t)(ms / 1000);
-    struct tm today, tm;
-
-    if (!localtime_r(&now, &today) || !localtime_r(&then, &tm))
-        snprintf(text, 32, "-");
-    else if (today.tm_yday == tm.tm_yday && today.tm_year == tm.tm_year)
-        strftime(text, 32, is_step ? "%H:%M:%S" : "%H:%M", &tm);
-    else
-        strftime(text, 32, is_step ? "%m-%d %H:%M" : "%Y-%m-%d %H:%M", &tm);
-}
-
-void short_time_text(int64_t ms, char text[32])
-{
-    put_by_day(ms, false, text);
-}
-
-void step_time_text(int64_t ms, char text[32])
-{
-    put_by_day(ms, true, text);
-}
-
-void time_zone(int64_t ms, char zone[ZONE_MAX])
-{
-    const time_t seconds = (time_t)(ms / 1000);
     struct tm tm;
 
-    if (!localtime_r(&seconds, &tm) || strftime(zone, ZONE_MAX, "%Z", &tm) == 0)
-        *zone = '\0';
+    return phrase_of("%s", localtime_r(&(time_t){ms / 1000}, &tm) ? tm.tm_zone : "");
 }
 
-void zoned_time_text(int64_t ms, char text[32])
+struct phrase zoned_time_text(int64_t ms)
 {
-    char zone[ZONE_MAX];
-    size_t len;
-
-    time_text(ms, text);
-    if (ms == 0 || !output_is_for_people())
-        return;
-    time_zone(ms, zone);
-    len = strlen(text);
-    snprintf(text + len, 32 - len, " %s", zone);
+    return ms && output_is_for_people() ? phrase_of("%s %s", time_text(ms).text, time_zone(ms).text)
+                                        : time_text(ms);
 }
 
-void event_time_text(const char *utc, char text[32])
+/* Does the time agree with the present up to this part? */
+static bool is_present(int64_t ms, size_t part)
 {
-    const struct instant at = instant_read(utc ? utc : "", 0, 0);
+    return strncmp(time_text(ms).text, time_text(clock_wall_ms()).text, part) == 0;
+}
 
-    if (output_is_for_people() && at.is_valid)
-        zoned_time_text(at.ms, text);
-    else
-        snprintf(text, 32, "%s", utc ? utc : "-");
+struct phrase short_time_text(int64_t ms)
+{
+    const int from = is_present(ms, HOUR) ? HOUR : 0;
+
+    return phrase_of("%.*s", SECOND - from, time_text(ms).text + from);
+}
+
+struct phrase column_time_text(int64_t ms, bool may_have_year)
+{
+    const int from = may_have_year && !is_present(ms, MONTH) ? 0 : MONTH;
+
+    return phrase_of("%s", is_present(ms, HOUR) ? time_text(ms).text + HOUR
+                                                : short_time_text(ms).text + from);
 }

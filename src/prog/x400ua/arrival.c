@@ -157,13 +157,12 @@ static void tell_kept(const json_t *entry, const char *kind)
                *subject = x4_json_text(entry, "subject");
     const char *verb = x4_json_flag(entry, "repeated") ? "was already saved" : "is saved";
     const json_t *result, *ats = json_object_get(entry, "ats");
-    char person[PERSON_MAX];
+    const struct phrase person = person_text(x4_json_text(entry, "originator"));
     bool has_failure = false;
     size_t i;
 
     json_array_foreach(json_object_get(entry, "results"), i, result) has_failure |=
         !x4_json_flag(result, "delivered");
-    person_text(x4_json_text(entry, "originator"), person);
     if (x4_json_text(entry, "security-label"))
         printf("[%s] ", x4_json_text(entry, "security-label"));
     if (x4_json_text(entry, "content-security-label"))
@@ -174,11 +173,11 @@ static void tell_kept(const json_t *entry, const char *kind)
         print_line(stdout, "%s%s %s from %s %s in %s",
                    x4_json_flag(ats, "distress") ? "DISTRESS: " : "",
                    x4_json_text_or(ats, "priority", ""), x4_json_text_or(ats, "filing-time", ""),
-                   person, verb, folder);
+                   person.text, verb, folder);
     else if (subject)
-        print_line(stdout, "\"%s\" from %s %s in %s", subject, person, verb, folder);
+        print_line(stdout, "\"%s\" from %s %s in %s", subject, person.text, verb, folder);
     else
-        print_line(stdout, "A %s from %s %s in %s", kind, person, verb, folder);
+        print_line(stdout, "A %s from %s %s in %s", kind, person.text, verb, folder);
 }
 
 /* ---- keeping --------------------------------------------------------------------------------- */

@@ -121,15 +121,13 @@ static void warn_of_journals(struct ctl *ctl)
 static int back_up(struct ctl *ctl)
 {
     const int status = make_backup(ctl, ctl->args.word[0]);
-    struct verdict v;
 
     if (status == EXIT_DONE && output_is_for_people() && !ctl->json &&
         strcmp(ctl->args.word[0], "-") != 0) {
-        verdict_set(&v, "ok",
-                    "The backup is in %s; it has the store, with its mail and passwords. "
-                    "x400-backup saves keys, the console and gateways too",
-                    ctl->args.word[0]);
-        print_verdict(&v);
+        print_verdict("ok",
+                      "The backup is in %s; it has the store, with its mail and passwords. "
+                      "x400-backup saves keys, the console and gateways too",
+                      ctl->args.word[0]);
     }
     if (status == EXIT_DONE && !args_option(&ctl->args, "store-only"))
         warn_of_journals(ctl);

@@ -11,19 +11,6 @@ enum { REVIEWED_OBJECTS = 20 }; /* More would push the question's subject off th
 
 /* ---- what a removal leaves behind ------------------------------------------------------------ */
 
-static bool removes(const json_t *changes)
-{
-    size_t i;
-    json_t *item;
-
-    json_array_foreach(changes, i, item)
-    {
-        if (x4_json_text_is(item, "change", "removed"))
-            return true;
-    }
-    return false;
-}
-
 /* Refuses a change that would leave messages or entries behind, which a dry run tells. Harms do not
  * count here, although they are among the warnings: they never stop a script. */
 static void refuse_if_mail_is_left(struct request *r)
@@ -33,7 +20,7 @@ static void refuse_if_mail_is_left(struct request *r)
     size_t i;
 
     request_add(r, "dry-run", "1");
-    if (request_send(r) && removes(json_object_get(r->json, "changes")) &&
+    if (request_send(r) && find_item(json_object_get(r->json, "changes"), "change", "removed") &&
         json_array_size(json_object_get(r->json, "warnings")) >
             json_array_size(json_object_get(r->json, "harms"))) {
         json_array_foreach(json_object_get(r->json, "warnings"), i, warning)

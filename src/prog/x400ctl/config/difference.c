@@ -8,7 +8,6 @@
 #include "conf/directory/directory.h"
 #include "conf/schema/values.h"
 
-#include <stdarg.h>
 #include <string.h>
 
 enum { SHORT_LIST = 3, VALUES_SHOWN = 20, READABLE_OBJECTS = 200 };
@@ -256,24 +255,16 @@ void print_change_verdict(const json_t *json, const char *done, const char *verb
                           const char *format, ...)
 {
     const bool is_planned = x4_json_flag(json, "dry-run");
-    struct verdict v;
-    char subject[sizeof(v.text)];
-    va_list args;
+    char subject[PATH_MAX_LEN];
 
-    va_start(args, format);
-    vsnprintf(subject, sizeof(subject), format, args);
-    va_end(args);
-    verdict_set(&v, is_planned ? "idle" : "ok", "%s%s %s", is_planned ? "This would " : "",
-                is_planned ? verb : done, subject);
-    print_verdict(&v);
+    FORMAT_ARGUMENTS(subject, sizeof(subject), format);
+    print_verdict(is_planned ? "idle" : "ok", "%s%s %s", is_planned ? "This would " : "",
+                  is_planned ? verb : done, subject);
 }
 
 void print_no_change(const char *why)
 {
-    struct verdict v;
-
-    verdict_set(&v, "idle", "Nothing to change%s%s", *why ? ": " : "", why);
-    print_verdict(&v);
+    print_verdict("idle", "Nothing to change%s%s", *why ? ": " : "", why);
 }
 
 void suggest_revert(const json_t *json)

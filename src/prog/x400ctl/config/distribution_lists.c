@@ -49,11 +49,9 @@ static void judge(const json_t *expansion, struct verdict *v)
 static void add_outcome(struct table *table, const json_t *row, const char *name)
 {
     const char *to = x4_json_text(row, "to"), *why = x4_json_text(row, "why");
-    json_t *text = json_sprintf("%s%s%s%s%s", x4_json_text_or(row, name, ""), to ? " " : "",
-                                to ? conf_dn_leaf(to) : "", why ? ": " : "", why ? why : "");
 
-    table_add(table, json_string_value(text));
-    json_decref(text);
+    table_add_format(table, "%s%s%s%s%s", x4_json_text_or(row, name, ""), to ? " " : "",
+                     to ? conf_dn_leaf(to) : "", why ? ": " : "", why ? why : "");
 }
 
 static void tell(const json_t *expansion)

@@ -46,18 +46,16 @@ static const json_t *tell_verdict(const json_t *roles, bool to_x400)
     const json_t *sender = json_object_get(json_array_get(roles, 0), "there");
     const json_t *last = json_array_get(roles, json_array_size(roles) - 1);
     const json_t *recipient = json_object_get(last, "there");
-    struct verdict v;
 
     if (x4_json_text(recipient, "address"))
-        verdict_set(&v, "ok", "%s it is %s", to_x400 ? "In X.400" : "On the Internet",
-                    x4_json_text(recipient, "address"));
+        print_verdict("ok", "%s it is %s", to_x400 ? "In X.400" : "On the Internet",
+                      x4_json_text(recipient, "address"));
     else if (!x4_json_text(sender, "address"))
-        verdict_set(&v, "warn", "It is not mapped: %s", x4_json_text_or(recipient, "why", ""));
+        print_verdict("warn", "It is not mapped: %s", x4_json_text_or(recipient, "why", ""));
     else if (to_x400)
-        verdict_set(&v, "idle", "It can write to X.400, but is no recipient there");
+        print_verdict("idle", "It can write to X.400, but is no recipient there");
     else
-        verdict_set(&v, "ok", "On the Internet it is %s", x4_json_text(sender, "address"));
-    print_verdict(&v);
+        print_verdict("ok", "On the Internet it is %s", x4_json_text(sender, "address"));
     return !to_x400 && x4_json_text(sender, "address") &&
                    x4_json_text_is(recipient, "refused", "5.1.1")
                ? last

@@ -180,15 +180,7 @@ static int write_node_file(const struct gateway_plan *p)
 
 const json_t *added_of(const json_t *json, const char *class_name)
 {
-    json_t *change;
-    size_t i;
-
-    json_array_foreach(json_object_get(json, "changes"), i, change)
-    {
-        if (x4_json_text_is(change, "class", class_name))
-            return change;
-    }
-    return NULL;
+    return find_item(json_object_get(json, "changes"), "class", class_name);
 }
 
 const char *added_text(const json_t *json, const char *class_name, const char *attribute)

@@ -240,10 +240,8 @@ static int write_files(const struct plan *p)
 static void tell(const struct plan *p, const char *postmaster)
 {
     const struct conf_object *stack = directory_next(p->objects, CONF_STACK, NULL);
-    struct verdict verdict;
 
-    verdict_set(&verdict, "ok", "The MTA %s is set up, and can be started", p->mta_name);
-    print_verdict(&verdict);
+    print_verdict("ok", "The MTA %s is set up, and can be started", p->mta_name);
     print_fact("Files", "%s and site.yaml", p->node_file);
     print_fact("Listens on", "%s, port %d",
                conf_count(stack, "local-addresses") ? conf_item(stack, "local-addresses", 0)

@@ -117,7 +117,6 @@ static void say_what(const json_t *person, struct buf *s)
 {
     const char *name = x4_json_text_or(person, "name", "");
     const char *display_name = x4_json_text_or(person, "display-name", "");
-    struct verdict v;
 
     buf_text(s, name);
     if (*display_name && strcmp(display_name, name) != 0)
@@ -133,8 +132,7 @@ static void say_what(const json_t *person, struct buf *s)
         if (x4_json_int(person, "unread"))
             buf_printf(s, ", %lld unread", x4_json_int(person, "unread"));
     }
-    verdict_set(&v, "idle", "%.*s", SLICE_ARG(buf_view(s)));
-    print_verdict(&v);
+    print_verdict("idle", "%.*s", SLICE_ARG(buf_view(s)));
     buf_reset(s);
 }
 

@@ -77,10 +77,10 @@ static struct request revision_request(struct ctl *ctl, const char *method, cons
 
 static void show_revision(const json_t *json)
 {
-    char time[32], user[USER_TEXT];
+    char user[USER_TEXT];
 
-    zoned_time_text(x4_json_int(json, "time-ms"), time);
-    printf("revision %lld, %s", x4_json_int(json, "revision"), time);
+    printf("revision %lld, %s", x4_json_int(json, "revision"),
+           zoned_time_text(x4_json_int(json, "time-ms")).text);
     if (named_user(json, user))
         printf(", by %s", user);
     else

@@ -14,15 +14,13 @@ void show_sheet_report(const json_t *json)
 {
     const json_t *sheet = json_object_get(json, "sheet");
     const long long rows = x4_json_int(sheet, "rows");
-    struct verdict v;
     json_t *sentence;
     size_t i;
 
     if (!sheet)
         return;
-    verdict_set(&v, "idle", "%lld row%s: %s%s", rows, plural_s(rows),
-                x4_json_text_or(sheet, "summary", ""), output_is_for_people() ? "" : ".");
-    print_verdict(&v);
+    print_verdict("idle", "%lld row%s: %s%s", rows, plural_s(rows),
+                  x4_json_text_or(sheet, "summary", ""), output_is_for_people() ? "" : ".");
     if (x4_json_text(sheet, "assumed"))
         print_wrapped(x4_json_text(sheet, "assumed"), 0);
     json_array_foreach(json_object_get(sheet, "not-taken"), i, sentence)

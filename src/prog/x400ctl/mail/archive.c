@@ -33,11 +33,11 @@ static void add_correspondent(struct table *table, const json_t *entry, const ch
     const char *to =
         party_text(json_string_value(json_array_get(json_object_get(entry, name), 0)), party);
     const long long others = x4_json_int(entry, "recipients") - 1;
-    char text[PATH_MAX_LEN];
 
-    snprintf(text, sizeof(text), "%s and %lld more", to ? to : "?", others);
-    if (x4_json_text_is(entry, "direction", "sent"))
-        table_add(table, others > 0 ? text : to ? to : "-");
+    if (x4_json_text_is(entry, "direction", "sent") && others > 0)
+        table_add_format(table, "%s and %lld more", to ? to : "?", others);
+    else if (x4_json_text_is(entry, "direction", "sent"))
+        table_add(table, to);
     else
         table_add(table, party_text(x4_json_text(entry, "originator"), party));
 }
@@ -47,32 +47,25 @@ static void add_subject(struct table *table, const json_t *entry, const char *na
     const char *kind = x4_json_text(entry, "kind"), *report = x4_json_text(entry, "subject-mts-id");
     const char *about = report ? report : x4_json_text(entry, "ipm");
     const char *type = x4_json_text(entry, "content-type-text");
-    char text[PATH_MAX_LEN];
 
-    if (x4_json_flag(entry, "damaged")) {
+    if (x4_json_flag(entry, "damaged"))
         table_add(table, "(damaged in the store)");
-    } else if (kind && about && strcmp(kind, "message") != 0) {
-        snprintf(text, sizeof(text), "(%s on %s)", kind, about);
-        table_add_marked(table, entry, text);
-    } else if (type && !x4_json_text(entry, name)) {
-        snprintf(text, sizeof(text), "(%s)", type);
-        table_add_marked(table, entry, text);
-    } else {
+    else if (kind && about && strcmp(kind, "message") != 0)
+        table_add_marked(table, entry, phrase_of("(%s on %s)", kind, about).text);
+    else if (type && !x4_json_text(entry, name))
+        table_add_marked(table, entry, phrase_of("(%s)", type).text);
+    else
         table_add_marked(table, entry, x4_json_text(entry, name));
-    }
 }
 
 static void add_mailbox(struct table *table, const json_t *entry, const char *name)
 {
     const char *dn = x4_json_text(entry, name);
-    char text[PATH_MAX_LEN];
 
-    if (!dn || !x4_json_int(entry, "mailbox-removed")) {
+    if (dn && x4_json_int(entry, "mailbox-removed"))
+        table_add_format(table, "%s (removed)", conf_dn_leaf(dn));
+    else
         table_add_leaf(table, entry, name);
-        return;
-    }
-    snprintf(text, sizeof(text), "%s (removed)", conf_dn_leaf(dn));
-    table_add(table, text);
 }
 
 static void show_entries(const json_t *entries)

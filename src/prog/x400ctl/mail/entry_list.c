@@ -21,11 +21,11 @@ enum { SHORT_DIGITS = 6, SHORT_MODULUS = 1000000 };
 
 /* The number of an entry has 18 digits, of which the last ones count up. These are enough to tell
  * the entries of a mailbox apart, and unlike a position they stay when others are deleted. */
-static void short_number(const json_t *entry, char text[32])
+static struct phrase short_number(const json_t *entry)
 {
     const long long number = x4_json_int(entry, "entry");
 
-    snprintf(text, 32, "%0*lld", number < SHORT_MODULUS ? 1 : SHORT_DIGITS, number % SHORT_MODULUS);
+    return phrase_of("%0*lld", number < SHORT_MODULUS ? 1 : SHORT_DIGITS, number % SHORT_MODULUS);
 }
 
 bool is_short_entry_number(const char *text)
@@ -43,10 +43,7 @@ void append_entry_by_short_number(struct request *r, const char *mailbox, const 
     request_send(&list);
     json_array_foreach(list.json, i, entry)
     {
-        char text[32];
-
-        short_number(entry, text);
-        if (strcmp(text, number) != 0 || list.status != EXIT_DONE)
+        if (strcmp(short_number(entry).text, number) != 0 || list.status != EXIT_DONE)
             continue;
         if (found)
             list.status = complain(EXIT_REFUSED, "%s may be entry %lld or %lld", number, found,
@@ -119,7 +116,6 @@ static void put_report(const json_t *entry, struct buf *out)
 {
     const json_t *results = json_object_get(entry, "results"), *shown = NULL, *result;
     const char *cause;
-    char person[PERSON_MAX];
     size_t i;
 
     json_array_foreach(results, i, result)
@@ -131,7 +127,7 @@ static void put_report(const json_t *entry, struct buf *out)
         return;
     cause = x4_json_text(json_object_get(shown, "cause"), "text");
     buf_printf(out, "%s to %s", x4_json_flag(shown, "delivered") ? "Delivered" : "Not delivered",
-               person_text(x4_json_text(shown, "address"), person));
+               person_text(x4_json_text(shown, "address")).text);
     if (cause)
         buf_printf(out, ". %s", cause);
     if (json_array_size(results) > 1)
@@ -141,14 +137,13 @@ static void put_report(const json_t *entry, struct buf *out)
 static void add_row(struct table *table, const json_t *entry, const json_t *uses)
 {
     const bool is_report = x4_json_text_is(entry, "kind", "report");
-    char text[PERSON_MAX];
+    const struct phrase number = short_number(entry);
     struct buf subject;
 
-    short_number(entry, text);
-    table_add(table, x4_json_int(uses, text) > 1 ? x4_json_text(entry, "id") : text);
+    table_add(table, x4_json_int(uses, number.text) > 1 ? x4_json_text(entry, "id") : number.text);
     table_add(table, x4_json_flag(entry, "read") ? " " : "new");
     table_add_time(table, entry, "delivered-ms");
-    table_add(table, is_report ? "(report)" : person_text(x4_json_text(entry, "originator"), text));
+    table_add(table, is_report ? "(report)" : person_text(x4_json_text(entry, "originator")).text);
     buf_init(&subject, HEAD_MAX);
     if (is_report)
         put_report(entry, &subject);
@@ -170,10 +165,9 @@ void tell_mailbox_entries(struct ctl *ctl, const char *mailbox, const json_t *en
         i += HEADS_AT_ONCE;
     json_array_foreach(entries, i, entry)
     {
-        char text[32];
+        const struct phrase number = short_number(entry);
 
-        short_number(entry, text);
-        json_object_set_new(uses, text, json_integer(x4_json_int(uses, text) + 1));
+        json_object_set_new(uses, number.text, json_integer(x4_json_int(uses, number.text) + 1));
     }
     table_begin(&table, ">ENTRY|=|=DELIVERED|FROM|SUBJECT");
     json_array_foreach(entries, i, entry) add_row(&table, entry, uses);

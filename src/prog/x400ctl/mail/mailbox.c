@@ -27,31 +27,26 @@ static void show_mailboxes(const json_t *json)
     show_list(json, columns, "no mailboxes");
 }
 
-#define ENTRY_COLUMNS ">ENTRY|=KIND|=READ|=DELIVERED|>OCTETS|FROM|+MTS-ID"
+/* A report is listed under the identifier of its subject. */
+static void add_identifier(struct table *table, const json_t *entry, const char *name)
+{
+    table_add_mts_id(table, entry, x4_json_text(entry, name) ? name : "mts-id");
+}
 
 void show_mailbox_entries(const json_t *json)
 {
-    const bool with_labels = has_security_labels(json);
-    struct table table;
-    size_t i;
-    json_t *e;
+    const struct column columns[] = {
+        {"entry", ">ENTRY", table_add_member},
+        {"kind", "=KIND", table_add_member},
+        {"read", "=READ", table_add_member},
+        {"delivered-ms", "=DELIVERED", table_add_time},
+        {"content-length", ">OCTETS", table_add_member},
+        {"originator", "FROM", table_add_member},
+        {"subject-mts-id", "+MTS-ID", add_identifier},
+        {"security-label", has_security_labels(json) ? "+LABEL" : NULL, table_add_member},
+        {NULL}};
 
-    table_begin(&table, with_labels ? ENTRY_COLUMNS "|+LABEL" : ENTRY_COLUMNS);
-    json_array_foreach(json, i, e)
-    {
-        const char *about = x4_json_text(e, "subject-mts-id");
-
-        table_add_member(&table, e, "entry");
-        table_add_member(&table, e, "kind");
-        table_add_member(&table, e, "read");
-        table_add_time(&table, e, "delivered-ms");
-        table_add_member(&table, e, "content-length");
-        table_add_member(&table, e, "originator");
-        table_add_mts_id(&table, e, about ? "subject-mts-id" : "mts-id");
-        if (with_labels)
-            table_add_member(&table, e, "security-label");
-    }
-    table_end(&table, "the mailbox is empty");
+    show_list(json, columns, "the mailbox is empty");
 }
 
 /* Appends the number of the first or last entry to the path of a mailbox. */

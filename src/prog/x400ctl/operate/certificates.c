@@ -32,13 +32,10 @@ static void print_users(const json_t *file)
 
 static void print_content(const json_t *content)
 {
-    char text[32];
-
     print_member_fact("Subject", content, "subject");
     print_member_fact("Names", content, "names");
     print_member_fact("Issuer", content, "issuer");
-    zoned_time_text(x4_json_int(content, "ends-ms"), text);
-    print_fact("Ends", "%s", text);
+    print_fact("Ends", "%s", zoned_time_text(x4_json_int(content, "ends-ms")).text);
 }
 
 /* In the file of our own certificate only the first matters; those after it are its issuers. */
@@ -71,17 +68,17 @@ static void print_file(const json_t *file)
         print_fact("More", "%lld in this file; see --json", more);
 }
 
-static void judge(const json_t *files, size_t due, struct verdict *v)
+static void judge(const json_t *files, size_t due)
 {
     const size_t count = json_array_size(files);
 
     if (!count)
-        verdict_set(v, "off", "No certificate is configured, so nothing uses TLS");
+        print_verdict("off", "No certificate is configured, so nothing uses TLS");
     else if (!due)
-        verdict_set(v, "ok", "All certificates are in order");
+        print_verdict("ok", "All certificates are in order");
     else
-        verdict_set(v, "warn", "%zu of %zu certificate file%s need%s you", due, count,
-                    plural_s((long long)count), due == 1 ? "s" : "");
+        print_verdict("warn", "%zu of %zu certificate file%s need%s you", due, count,
+                      plural_s((long long)count), due == 1 ? "s" : "");
 }
 
 static void print_files(const json_t *files, bool fine)
@@ -94,13 +91,11 @@ static void print_files(const json_t *files, bool fine)
 
 static void show_certificates(const json_t *files)
 {
-    struct verdict verdict;
     size_t due = 0;
 
     for (size_t i = 0; i < json_array_size(files); i++)
         due += !is_fine(json_array_get(files, i));
-    judge(files, due, &verdict);
-    print_verdict(&verdict);
+    judge(files, due);
     print_files(files, false);
     print_files(files, true);
     if (due) {

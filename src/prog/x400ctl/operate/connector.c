@@ -50,14 +50,12 @@ static void tell_done(const struct ctl *ctl, const json_t *json, const char *dn)
                   {"pause", "is paused", "resume"},
                   {"resume", "is no longer paused", NULL}};
     const char *command = args_verb(&ctl->args);
-    struct verdict v;
     json_t *warning;
     size_t n = 0, i;
 
     while (n + 1 < sizeof(orders) / sizeof(orders[0]) && strcmp(orders[n].command, command) != 0)
         n++;
-    verdict_set(&v, "ok", "“%s” %s", conf_dn_leaf(dn), orders[n].state);
-    print_verdict(&v);
+    print_verdict("ok", "“%s” %s", conf_dn_leaf(dn), orders[n].state);
     json_array_foreach(json_object_get(json, "warnings"), i, warning)
         print_fact("Warning", "%s", json_string_value(warning));
     if (orders[n].undo)
@@ -88,11 +86,6 @@ int cmd_connector_action(struct ctl *ctl)
     return request_end(&r);
 }
 
-static void add_tls(struct table *table, const json_t *object, const char *name)
-{
-    table_add_member(table, json_object_get(object, name), "version");
-}
-
 static void show_associations(const json_t *json)
 {
     static const struct column columns[] = {{"node", "?=NODE", table_add_member},
@@ -103,7 +96,7 @@ static void show_associations(const json_t *json)
                                             {"local", "+LOCAL", table_add_member},
                                             {"mode", "+MODE", table_add_member},
                                             {"dialogue", "+DIALOGUE", table_add_member},
-                                            {"tls", "TLS", add_tls},
+                                            {"tls.version", "TLS", table_add_member},
                                             {"state", "=STATE", table_add_member},
                                             {"sent", ">SENT", table_add_member},
                                             {"received", ">RECEIVED", table_add_member},

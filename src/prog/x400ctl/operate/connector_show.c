@@ -98,11 +98,7 @@ static void tell(const json_t *c)
 
 static void list(const json_t *c)
 {
-    json_t *rest = json_copy((json_t *)(uintptr_t)c);
-
-    json_object_del(rest, "condition");
-    show_members(rest);
-    json_decref(rest);
+    show_members_except(c, "condition");
 }
 
 int cmd_connector_show(struct ctl *ctl)

@@ -57,11 +57,13 @@ static bool show_event(void *ctx, int64_t seq, const json_t *event)
         json_dumpf(event, stdout, JSON_COMPACT);
         printf("\n");
     } else {
-        char when[32];
-        int before;
+        const char *utc = x4_json_text_or(event, "time", "-");
+        const struct instant at = instant_read(utc, 0, 0);
+        int before =
+            printf("%s %-7s %5lld ",
+                   output_is_for_people() && at.is_valid ? zoned_time_text(at.ms).text : utc,
+                   severity, x4_json_int(event, "number"));
 
-        event_time_text(x4_json_text(event, "time"), when);
-        before = printf("%s %-7s %5lld ", when, severity, x4_json_int(event, "number"));
         if (x4_json_text(event, "node")) {
             print_safe(stdout, x4_json_text(event, "node"));
             before += (int)strlen(x4_json_text(event, "node")) + printf(" ");
@@ -156,28 +158,29 @@ static int find_groups(struct ctl *ctl, struct search *search, json_t *groups)
     return status;
 }
 
+static void add_text(struct table *table, const json_t *event, const char *name)
+{
+    table_add_member(table, event,
+                     output_is_for_people() && x4_json_text(event, name) ? name : "text");
+}
+
+static void add_connector(struct table *table, const json_t *event, const char *name)
+{
+    table_add_leaf(table, json_object_get(event, name), "connector");
+}
+
 static void show_groups(const json_t *groups)
 {
-    struct table table;
-    json_t *group;
-    size_t i;
+    static const struct column columns[] = {{"last.time-ms", "=LAST", table_add_time},
+                                            {"last.seq", ">SEQ", table_add_member},
+                                            {"last.severity", "=SEVERITY", table_add_member},
+                                            {"last.number", ">NUMBER", table_add_member},
+                                            {"count", ">COUNT", table_add_member},
+                                            {"last.fields", "CONNECTOR", add_connector},
+                                            {"last.summary", "+TEXT", add_text},
+                                            {NULL}};
 
-    table_begin(&table, "=LAST|>SEQ|=SEVERITY|>NUMBER|>COUNT|CONNECTOR|+TEXT");
-    json_array_foreach(groups, i, group)
-    {
-        const json_t *last = json_object_get(group, "last");
-
-        table_add_time(&table, last, "time-ms");
-        table_add_member(&table, last, "seq");
-        table_add_member(&table, last, "severity");
-        table_add_member(&table, last, "number");
-        table_add_member(&table, group, "count");
-        table_add_leaf(&table, json_object_get(last, "fields"), "connector");
-        table_add_member(&table, last,
-                         output_is_for_people() && x4_json_text(last, "summary") ? "summary"
-                                                                                 : "text");
-    }
-    table_end(&table, "no event matches");
+    show_list(groups, columns, "no event matches");
 }
 
 static int search_events(struct ctl *ctl)

@@ -98,10 +98,9 @@ static void tell_refusals(const json_t *events)
     begin_paragraph();
     for (size_t i = 0; i < json_array_size(events); i++) {
         const json_t *event = json_array_get(events, i), *fields = json_object_get(event, "fields");
-        char when[32];
 
-        short_time_text(x4_json_int(event, "time-ms"), when);
-        print_fact(i ? "" : "Refused", "%s  <%s> to %s", when,
+        print_fact(i ? "" : "Refused", "%s  <%s> to %s",
+                   short_time_text(x4_json_int(event, "time-ms")).text,
                    x4_json_text_or(fields, "sender", ""),
                    x4_json_text_or(fields, "recipient", "?"));
         print_fact("", "  %s", x4_json_text_or(fields, "reply", ""));
@@ -163,12 +162,7 @@ static void add_refusals(struct ctl *ctl, json_t *gateway)
 
 static void list_one(const json_t *gateway)
 {
-    json_t *rest = json_copy((json_t *)(uintptr_t)gateway);
-
-    json_object_del(rest, "summary");
-    json_object_del(rest, "refusals");
-    show_members(rest);
-    json_decref(rest);
+    show_members_except(gateway, "summary|refusals");
 }
 
 /* Returns the gateway with this DN, or with NULL the only one. NULL after printing an error. */

@@ -101,17 +101,6 @@ int cmd_health(struct ctl *ctl)
     return state;
 }
 
-static bool may_be_dismissed(const json_t *entry)
-{
-    const json_t *offers = json_object_get(entry, "offers");
-
-    for (size_t i = 0; i < json_array_size(offers); i++) {
-        if (x4_json_text_is(json_array_get(offers, i), "action", "dismiss"))
-            return true;
-    }
-    return false;
-}
-
 static void show_dismissal(const json_t *answer)
 {
     (void)answer;
@@ -128,8 +117,9 @@ int cmd_dismiss(struct ctl *ctl)
 
     json_array_foreach(all, i, entry)
     {
-        if (may_be_dismissed(entry) && (x4_json_text_is(entry, "id", words) ||
-                                        strcasestr(x4_json_text_or(entry, "summary", ""), words))) {
+        if (find_item(json_object_get(entry, "offers"), "action", "dismiss") &&
+            (x4_json_text_is(entry, "id", words) ||
+             strcasestr(x4_json_text_or(entry, "summary", ""), words))) {
             id = x4_json_text(entry, "id");
             count++;
         }

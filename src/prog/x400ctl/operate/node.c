@@ -17,11 +17,6 @@ static void add_mark(struct table *table, const json_t *node, const char *name)
     table_add(table, x4_json_flag(node, name) ? "*" : " ");
 }
 
-static void add_count(struct table *table, const json_t *node, const char *name)
-{
-    table_add_member(table, json_object_get(node, "counts"), name);
-}
-
 static void add_queues(struct table *table, const json_t *node, const char *name)
 {
     const json_t *queues = json_object_get(node, name);
@@ -46,8 +41,8 @@ static void show_nodes(const json_t *json)
         {"version", "VERSION", table_add_member},
         {"revision", ">REVISION", table_add_member},
         {"started-ms", "=STARTED", table_add_time},
-        {"associations", ">ASSOC", add_count},
-        {"queued", ">QUEUED", add_count},
+        {"counts.associations", ">ASSOC", table_add_member},
+        {"counts.queued", ">QUEUED", table_add_member},
         {"queues", "+HOME OF", add_queues},
         {NULL},
     };

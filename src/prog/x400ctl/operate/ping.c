@@ -104,23 +104,11 @@ static void tell_step(const json_t *step, const json_t *refusal)
         print_fact(layer, "%s", result);
 }
 
-static bool has_field(const json_t *refusal, const char *name)
-{
-    json_t *field;
-    size_t i;
-
-    json_array_foreach(json_object_get(refusal, "peer-fields"), i, field)
-    {
-        if (slice_eq(slice_str(json_string_value(field)), slice_str(name)))
-            return true;
-    }
-    return false;
-}
-
 /* The members "connector" and "gateway" are not the daemon's; add_subjects() adds them. */
 static void tell(const json_t *ping)
 {
     const json_t *refusal = json_object_get(ping, "refused");
+    const json_t *to_check = json_object_get(refusal, "peer-fields");
     const char *dn = x4_json_text(ping, "connector"), *gateway = x4_json_text(ping, "gateway");
     json_t *step;
     size_t i;
@@ -129,7 +117,7 @@ static void tell(const json_t *ping)
     if (!refusal)
         return;
     begin_paragraph();
-    if (gateway && has_field(refusal, "max-associations")) {
+    if (gateway && find_item(to_check, NULL, "max-associations")) {
         print_fact(
             "Why",
             "a gateway says that it is busy while it cannot reach its mail server or AFTN centre");
@@ -137,7 +125,8 @@ static void tell(const json_t *ping)
         return;
     }
     tell_refusal(refusal);
-    if (x4_json_text_is(refusal, "side", "there") && has_field(refusal, "remote-mta-password"))
+    if (x4_json_text_is(refusal, "side", "there") &&
+        find_item(to_check, NULL, "remote-mta-password"))
         print_advice("A peer says the same if it has no connector to us yet, or expects our calls "
                      "from another address. Its own log tells which it is.");
     if (dn)

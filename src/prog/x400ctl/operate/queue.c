@@ -15,15 +15,13 @@ static void table_add_waiting(struct table *table, const json_t *item, const cha
     const char *reason = x4_json_text(item, "reason");
     const char *connector = x4_json_text(item, "connector"); /* "deferred" is none */
     const int64_t until = x4_json_int(item, "until-ms");
-    char when[32];
     struct buf text;
 
     buf_init(&text, PATH_MAX_LEN);
     buf_text(&text, x4_json_text_or(item, name, ""));
-    if (until) {
-        short_time_text(until, when);
-        buf_printf(&text, "%s %s", connector && *connector == '/' ? ", next try" : ",", when);
-    }
+    if (until)
+        buf_printf(&text, "%s %s", connector && *connector == '/' ? ", next try" : ",",
+                   short_time_text(until).text);
     if (reason && *reason)
         buf_printf(&text, "%s%s", text.len ? ": " : "", reason);
     table_add(table, buf_cstr(&text));

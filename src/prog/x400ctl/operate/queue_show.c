@@ -104,13 +104,9 @@ static void tell(const json_t *item)
 static void list(const json_t *item)
 {
     json_t *shown = json_pack("{s:s*}", "security-label", x4_json_text(item, "security-label"));
-    json_t *rest = json_deep_copy(item), *result;
-    size_t i;
 
-    json_array_foreach(json_object_get(rest, "results"), i, result)
-        json_object_del(result, "cause");
-    json_object_update_new(shown, rest);
-    show_members(shown);
+    json_object_update_new(shown, json_deep_copy(item));
+    show_members_except(shown, "");
     json_decref(shown);
 }
 

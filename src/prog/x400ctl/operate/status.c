@@ -74,18 +74,15 @@ static void list_troubles(const json_t *status)
 
 static void list(const json_t *status)
 {
-    static const char *const told_otherwise[] = {"problems", "warnings", "verdict", "matters"};
     json_t *rest = json_copy((json_t *)(uintptr_t)status);
     json_t *used = json_object_get(json_object_get(status, "disk"), "used");
 
-    for (size_t i = 0; i < sizeof(told_otherwise) / sizeof(told_otherwise[0]); i++)
-        json_object_del(rest, told_otherwise[i]);
     if (free_mib(status) == -1) {
         json_object_set_new(rest, "disk", json_string("no database-limit is set"));
         if (used)
             json_object_set(rest, "used", used);
     }
-    print_object(rest, 0);
+    show_members_except(rest, "problems|warnings|verdict|matters");
     json_decref(rest);
 }
 
@@ -209,15 +206,15 @@ static void judge(const json_t *status, struct verdict *v)
 static void tell_matter(const json_t *m)
 {
     const char *owner = x4_json_text_or(m, "owner", "");
-    char since[32], when[96] = "";
+    const struct phrase since = short_time_text(x4_json_int(m, "since-ms"));
+    struct phrase when = {""};
 
-    short_time_text(x4_json_int(m, "since-ms"), since);
     if (json_object_get(m, "event") && x4_json_int(m, "count") > 1)
-        snprintf(when, sizeof(when), " (%lld times, first at %s)", x4_json_int(m, "count"), since);
+        when = phrase_of(" (%lld times, first at %s)", x4_json_int(m, "count"), since.text);
     else if (json_object_get(m, "event"))
-        snprintf(when, sizeof(when), " (at %s)", since);
+        when = phrase_of(" (at %s)", since.text);
     print_fact(x4_json_text_or(m, "level", ""), "%s%s%s%s",
-               x4_json_text_or(m, "summary", x4_json_text_or(m, "text", "")), when,
+               x4_json_text_or(m, "summary", x4_json_text_or(m, "text", "")), when.text,
                *owner ? "; taken by " : "", owner);
 }
 

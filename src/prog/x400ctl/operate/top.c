@@ -72,14 +72,13 @@ static const char *rate(const struct top *t, size_t at, const char *counter, cha
 static void draw_head(const struct top *t)
 {
     const json_t *status = json_object_get(t->view, "status");
-    char now[CELL], up[CELL], free_space[CELL] = "";
+    char up[CELL], free_space[CELL] = "";
 
     if (free_mib(status) != -1)
         snprintf(free_space, sizeof(free_space), "; %lld MiB free", (long long)free_mib(status));
-    zoned_time_text(status_int(t->view, "now-ms"), now);
     screen_line(SCREEN_PLAIN, "%s on %s, up %s, %s", x4_json_text_or(status, "mta-name", ""),
                 x4_json_text_or(status, "node", ""), span(t, status_int(t->view, "started-ms"), up),
-                now);
+                zoned_time_text(status_int(t->view, "now-ms")).text);
     screen_line(SCREEN_BOLD, "%s",
                 t->lost ? "x400d does not answer. This is its last state; trying again"
                         : x4_json_text_or(json_object_get(status, "verdict"), "text", ""));

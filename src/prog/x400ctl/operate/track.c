@@ -68,16 +68,13 @@ static void add_row(struct table *table, const json_t *m, bool has_subjects)
     const json_t *worst = worst_recipient(m);
     const long long others = (long long)json_array_size(json_object_get(m, "recipients")) - 1 +
                              x4_json_int(m, "more-recipients");
-    char person[PERSON_MAX], to[PERSON_MAX + 32];
 
     table_add_time(table, m, "time-ms");
     table_add(table, x4_json_text_is(m, "kind", "report")
                          ? "(report)"
-                         : person_text(x4_json_text(m, "originator"), person));
-    snprintf(to, sizeof(to), "%s", person_text(x4_json_text(worst, "address"), person));
-    if (others > 0)
-        snprintf(to + strlen(to), sizeof(to) - strlen(to), " +%lld", others);
-    table_add(table, to);
+                         : person_text(x4_json_text(m, "originator")).text);
+    table_add_format(table, "%s%s", person_text(x4_json_text(worst, "address")).text,
+                     others > 0 ? phrase_of(" +%lld", others).text : "");
     table_add(table, outcome_of(worst)->word);
     if (has_subjects)
         table_add_marked(table, m, x4_json_text(m, "subject"));
@@ -127,10 +124,9 @@ static void tell(const json_t *found)
 static void suggest_more(const json_t *found)
 {
     const json_t *oldest = json_array_get(json_object_get(found, "messages"), 0);
-    char text[32];
 
-    time_text(x4_json_int(oldest, "time-ms") + SECOND_MS, text);
-    complain(0, "there are older messages: continue with --until '%s', or raise --limit", text);
+    complain(0, "there are older messages: continue with --until '%s', or raise --limit",
+             time_text(x4_json_int(oldest, "time-ms") + SECOND_MS).text);
 }
 
 /* One more than the limit is asked for, to know whether there are more. */

@@ -196,17 +196,16 @@ static void judge_one(const json_t *message, const json_t *recipient, struct ver
     const struct outcome *o = outcome_of(recipient);
     const char *cause = x4_json_text(json_object_get(recipient, "cause"), "text");
     const char *address = x4_json_text_or(recipient, "address", "");
-    char person[PERSON_MAX];
 
     if (x4_json_text_is(message, "kind", "probe") &&
         x4_json_text_is(recipient, "outcome", "delivered"))
-        verdict_set(v, "ok", "A message could be delivered to %s", person_text(address, person));
+        verdict_set(v, "ok", "A message could be delivered to %s", person_text(address).text);
     else if (x4_json_text_is(recipient, "outcome", "dead-letter"))
         verdict_set(v, "bad", "%s “%s”", o->sentence,
                     conf_dn_leaf(x4_json_text_or(recipient, "detail", address)));
     else
         verdict_set(v, o->tone ? o->tone : "idle", "%s %s%s%s", o->sentence,
-                    person_text(address, person), cause ? ". " : "", cause ? cause : "");
+                    person_text(address).text, cause ? ". " : "", cause ? cause : "");
 }
 
 static void judge(const json_t *story, struct verdict *v)
@@ -268,12 +267,9 @@ static void tell_steps(const json_t *steps)
     const size_t count = json_array_size(steps);
 
     begin_paragraph();
-    for (size_t i = 0; i < count && i < STEPS_SHOWN; i++) {
-        char when[32];
-
-        step_time_text(x4_json_int(json_array_get(steps, i), "time-ms"), when);
-        print_fact(when, "%s", step_text(json_array_get(steps, i)));
-    }
+    for (size_t i = 0; i < count && i < STEPS_SHOWN; i++)
+        print_fact(column_time_text(x4_json_int(json_array_get(steps, i), "time-ms"), false).text,
+                   "%s", step_text(json_array_get(steps, i)));
     if (count > STEPS_SHOWN)
         print_fact("", "and %zu more steps, which --all lists", count - STEPS_SHOWN);
 }
@@ -435,7 +431,7 @@ void track_tell(struct ctl *ctl, const char *mts_id)
     if (!story)
         return;
     judge(story, &v);
-    print_verdict(&v);
+    print_verdict(v.tone, "%s", v.text);
     tell(story);
 }
 

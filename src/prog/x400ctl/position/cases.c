@@ -13,18 +13,11 @@ static void add_of_message(struct table *table, const json_t *c, const char *nam
     table_add_member(table, message, is_answer ? "subject-origin" : name);
 }
 
-static void add_closer(struct table *table, const json_t *c, const char *name)
-{
-    table_add_member(table, json_object_get(c, name), "by");
-}
-
 static void add_title(struct table *table, const json_t *c, const char *name)
 {
     const bool rings = x4_json_flag(c, "alarm") && !json_object_get(c, "closed");
-    json_t *text = json_sprintf("%s%s", rings ? "ALARM: " : "", x4_json_text_or(c, name, ""));
 
-    table_add(table, json_string_value(text));
-    json_decref(text);
+    table_add_format(table, "%s%s", rings ? "ALARM: " : "", x4_json_text_or(c, name, ""));
 }
 
 static void list_cases(const json_t *items)
@@ -34,7 +27,7 @@ static void list_cases(const json_t *items)
                                             {"time-ms", "=TIME", table_add_time},
                                             {"number", "=NUMBER", add_of_message},
                                             {"origin", "=ORIGIN", add_of_message},
-                                            {"closed", "?CLOSED BY", add_closer},
+                                            {"closed.by", "?CLOSED BY", table_add_member},
                                             {"title", "~WHAT", add_title},
                                             {NULL}};
     const json_t *first = json_array_get(items, 0);
@@ -94,11 +87,9 @@ static void tell_case(const json_t *c, const char *gateway)
     const char *id = x4_json_text_or(c, "case", ""), *address = x4_json_text(c, "address");
     const bool rings = x4_json_flag(c, "alarm") && !closed;
     const char *tone = rings ? "bad" : "warn";
-    struct verdict v;
 
-    verdict_set(&v, closed ? "idle" : tone, "%s %s: %s", rings ? "ALARM, case" : "Case", id,
-                x4_json_text_or(c, "title", ""));
-    print_verdict(&v);
+    print_verdict(closed ? "idle" : tone, "%s %s: %s", rings ? "ALARM, case" : "Case", id,
+                  x4_json_text_or(c, "title", ""));
     print_member_fact("What", c, "text");
     print_time_fact("Opened", x4_json_int(c, "time-ms"));
     print_time_fact("Closed", x4_json_int(closed, "time-ms"));

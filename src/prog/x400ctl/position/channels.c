@@ -21,11 +21,9 @@ struct request position_get(struct ctl *ctl, const char *list, const char *id, c
 
 static void tell_progress(const json_t *page)
 {
-    char when[32];
-
-    zoned_time_text(x4_json_int(page, "reached-ms"), when);
     if (x4_json_int(page, "reached-ms") && x4_json_text(page, "next"))
-        complain(0, "still searching, now at %s; since: or an address makes it faster", when);
+        complain(0, "still searching, now at %s; since: or an address makes it faster",
+                 zoned_time_text(x4_json_int(page, "reached-ms")).text);
 }
 
 static int urgency_of(const json_t *item)
@@ -124,7 +122,7 @@ static bool is_cut_off(const json_t *gateway)
            !json_object_get(json_object_get(gateway, "other-side"), "problem");
 }
 
-static void judge(const json_t *gateway, struct verdict *v)
+static void judge(const json_t *gateway)
 {
     const json_t *channel = json_object_get(gateway, "channel");
     const char *problem = x4_json_text(channel, "problem");
@@ -133,12 +131,12 @@ static void judge(const json_t *gateway, struct verdict *v)
     const bool is_well = x4_json_text_is(channel, "state", "up") && !problem && !alarms;
 
     if (!is_heard(gateway) || is_cut_off(gateway))
-        verdict_set(v, "bad", "%s%s", x4_json_text_or(gateway, "summary", ""), ringing);
+        print_verdict("bad", "%s%s", x4_json_text_or(gateway, "summary", ""), ringing);
     else
-        verdict_set(v, is_well ? "ok" : "bad", "The channel of %s to %s is %s%s%s%s",
-                    x4_json_text_or(gateway, "name", ""), x4_json_text_or(channel, "centre", ""),
-                    x4_json_text_or(channel, "state", ""), problem ? ": " : "",
-                    problem ? problem : "", ringing);
+        print_verdict(is_well ? "ok" : "bad", "The channel of %s to %s is %s%s%s%s",
+                      x4_json_text_or(gateway, "name", ""), x4_json_text_or(channel, "centre", ""),
+                      x4_json_text_or(channel, "state", ""), problem ? ": " : "",
+                      problem ? problem : "", ringing);
 }
 
 static void tell_circuit(const char *label, const json_t *circuit)
@@ -156,11 +154,8 @@ static void tell_channel(const json_t *gateway)
     const json_t *alarm = json_object_get(channel, "alarm");
     const long long queued = x4_json_int(gateway, "queued");
     const long long own = x4_json_int(channel, "own-waiting");
-    struct verdict v;
-    char when[32];
 
-    judge(gateway, &v);
-    print_verdict(&v);
+    judge(gateway);
     print_member_fact("Warning", gateway, "warning");
     if (!is_heard(gateway))
         print_member_fact("Advice", gateway, "advice");
@@ -174,9 +169,9 @@ static void tell_channel(const json_t *gateway)
                    queued + own, plural_s(queued + own), queued, own);
     else
         print_fact("Waiting", "%lld message%s for the AFTN", queued, plural_s(queued));
-    short_time_text(x4_json_int(oldest, "time-ms"), when);
     if (oldest)
-        print_fact("Oldest open", "entry %s, of %s", x4_json_text_or(oldest, "entry", ""), when);
+        print_fact("Oldest open", "entry %s, of %s", x4_json_text_or(oldest, "entry", ""),
+                   short_time_text(x4_json_int(oldest, "time-ms")).text);
     if (channel) {
         print_fact("Tables", "%s", x4_json_text_or(channel, "tables", "none hold now"));
         print_fact("Cases", "%lld open", x4_json_int(channel, "cases"));

@@ -17,14 +17,13 @@ enum { ADDRESSEE_SHOWN = 16 };
 void position_tell_entry(const json_t *e)
 {
     struct slice rest = slice_str(x4_json_text(e, "octets"));
-    char when[32];
 
     if (!e)
         return;
     begin_paragraph();
-    zoned_time_text(x4_json_int(e, "time-ms"), when);
     print_fact("Entry", "%s, from the %s, %s", x4_json_text_or(e, "entry", ""),
-               x4_json_text_is(e, "direction", "from-aftn") ? "AFTN" : "AMHS or the gateway", when);
+               x4_json_text_is(e, "direction", "from-aftn") ? "AFTN" : "AMHS or the gateway",
+               zoned_time_text(x4_json_int(e, "time-ms")).text);
     print_member_fact("Number", e, "number");
     print_member_fact("Priority", e, "priority");
     print_member_fact("Origin", e, "origin");
@@ -48,13 +47,11 @@ static void add_first_addressee(struct table *table, const json_t *entry, const 
 {
     struct slice rest = slice_str(x4_json_text_or(entry, name, ""));
     const struct slice first = slice_sub(slice_take_until(&rest, ' '), 0, ADDRESSEE_SHOWN);
-    char cell[2 * ADDRESSEE_SHOWN];
     unsigned more = 0;
 
     for (; rest.len; more++)
         slice_take_until(&rest, ' ');
-    snprintf(cell, sizeof(cell), "%.*s%s%.0u", SLICE_ARG(first), more ? "+" : "", more);
-    table_add(table, first.len ? cell : NULL);
+    table_add_format(table, "%.*s%s%.0u", SLICE_ARG(first), more ? "+" : "", more);
 }
 
 static void list_entries(const json_t *items)

@@ -46,16 +46,12 @@ static json_t *draft_of(struct request *r)
 static void show_done(const json_t *answer)
 {
     const int64_t already_ms = x4_json_int(answer, "already-ms");
-    struct verdict v;
-    char when[32];
 
-    short_time_text(already_ms, when);
     if (already_ms)
-        verdict_set(&v, "warn", "Not done again: at %s you had already %s", when,
-                    x4_json_text_or(answer, "done", ""));
+        print_verdict("warn", "Not done again: at %s you had already %s",
+                      short_time_text(already_ms).text, x4_json_text_or(answer, "done", ""));
     else
-        verdict_set(&v, "ok", "You have %s", x4_json_text_or(answer, "done", ""));
-    print_verdict(&v);
+        print_verdict("ok", "You have %s", x4_json_text_or(answer, "done", ""));
 }
 
 /* about is "case" or "entry" if the command's first word is the number of one, and else NULL. */

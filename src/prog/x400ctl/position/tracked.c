@@ -36,22 +36,13 @@ static int ask_backlog(struct ctl *ctl, struct backlog *out)
     return status;
 }
 
-static bool has_message(const json_t *rows, const json_t *message)
-{
-    const json_t *row;
-
-    for (size_t i = 0; (row = json_array_get(rows, i)) != NULL; i++) {
-        if (json_equal(json_object_get(row, "mts-id"), json_object_get(message, "mts-id")))
-            return true;
-    }
-    return false;
-}
-
 static int keep_if_new(struct ctl *ctl, json_t *message, void *found)
 {
     json_t *tracked = json_object_get(found, "tracked");
+    const char *id = x4_json_text(message, "mts-id");
 
-    if (has_message(json_object_get(found, "items"), message) || has_message(tracked, message))
+    if (find_item(json_object_get(found, "items"), "mts-id", id) ||
+        find_item(tracked, "mts-id", id))
         return EXIT_DONE;
     return search_collect(ctl, message, tracked);
 }

@@ -41,7 +41,7 @@ void print_answer(const struct ctl *ctl, const json_t *answer, const struct answ
     }
     form->judge(answer, &v);
     if (for_people) {
-        print_verdict(&v);
+        print_verdict(v.tone, "%s", v.text);
         form->tell(answer);
         if (!args_option(&ctl->args, "all"))
             return;
