@@ -141,6 +141,14 @@ def test_a_mistake_gets_a_hint(typed, hint):
     assert done.returncode == 2 and hint in done.stderr
 
 
+def test_descriptions_below_one_heading_begin_in_one_column():
+    for subject, least in ('all', 100), ('add', 6), ('aftn', 15), ('send', 30):
+        text = subprocess.check_output([X400CTL, 'help', subject], text=True, timeout=HANGS)
+        usage = r'(?m)^  (?:--\S+(?: [A-Z:]+)? +|(?!x400ctl)[a-z].*? (?=[A-Z] ?[a-z]))'
+        widths = [[len(left) for left in re.findall(usage, part)] for part in text.split('\n\n')]
+        assert sum(map(len, widths)) > least and all(len(set(each)) <= 1 for each in widths), text
+
+
 def test_the_short_help_names_every_command():
     whole, short = (subprocess.check_output([X400CTL, *options], text=True, timeout=HANGS)
                     for options in (['--help'], ['--brief', '--help']))

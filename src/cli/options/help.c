@@ -8,17 +8,29 @@
 
 #include <string.h>
 
-enum { NAME_WIDTH = 32, SHORT_NAME_WIDTH = 13, WORDS_MAX = 4096 };
+enum { NAME_WIDTH = 32, SHORT_NAME_WIDTH = 13, OPTION_WIDTH = 24, WORDS_MAX = 4096 };
+
+/* A column grows to its longest entry, because completion looks for a description in the same line.
+ */
+static void widen(int *width, struct phrase entry)
+{
+    if ((int)strlen(entry.text) > *width)
+        *width = (int)strlen(entry.text);
+}
+
+static struct phrase option_usage(const struct option_spec *o)
+{
+    return phrase_of("--%s%s%s", o->name, o->argument ? " " : "", o->argument ? o->argument : "");
+}
 
 static void list_options(const struct option_spec *options, size_t most)
 {
-    for (size_t i = 0; i < most && options[i].name; i++) {
-        char left[64];
+    int width = OPTION_WIDTH;
 
-        snprintf(left, sizeof(left), "--%s%s%s", options[i].name, options[i].argument ? " " : "",
-                 options[i].argument ? options[i].argument : "");
-        print_wrapped(options[i].doc, printf("  %-24s ", left));
-    }
+    for (size_t i = 0; i < most && options[i].name; i++)
+        widen(&width, option_usage(&options[i]));
+    for (size_t i = 0; i < most && options[i].name; i++)
+        print_wrapped(options[i].doc, printf("  %-*s ", width, option_usage(&options[i]).text));
 }
 
 static void list_global_options(const struct args *args)
@@ -67,12 +79,17 @@ static unsigned group_of(const struct args *args, const struct command *c)
 
 /* ---- help ------------------------------------------------------------------------------------ */
 
-static void list_command(const struct command *c)
+/* Lists a command among those of its family, or without one among those of its group. */
+static void list_command(const struct args *args, const struct command *c, const char *family)
 {
-    char left[64];
+    int width = NAME_WIDTH;
 
-    snprintf(left, sizeof(left), "%s %s", c->name, c->words);
-    print_wrapped(c->doc, printf("  %-*s ", NAME_WIDTH, left));
+    for (const struct command *other = args->program->commands; other->name; other++) {
+        if (family ? second_word(other, slice_str(family)) != NULL
+                   : group_of(args, other) == group_of(args, c))
+            widen(&width, phrase_of("%s %s", other->name, other->words));
+    }
+    print_wrapped(c->doc, printf("  %-*s ", width, phrase_of("%s %s", c->name, c->words).text));
 }
 
 /* A family gets one line, at the first of its commands. */
@@ -107,7 +124,7 @@ static void help_overview(const struct args *args, bool is_short)
             if (group_of(args, c) == group && is_short)
                 list_in_short(args, c);
             else if (group_of(args, c) == group)
-                list_command(c);
+                list_command(args, c, NULL);
         }
     }
     if (!is_short)
@@ -123,7 +140,7 @@ static void help_family(const struct args *args, const char *family)
     printf("usage: %s [options] %s COMMAND ...\n\ncommands:\n", program_name, family);
     for (const struct command *c = args->program->commands; c->name; c++) {
         if (second_word(c, slice_str(family)))
-            list_command(c);
+            list_command(args, c, family);
     }
     list_global_options(args);
     printf("\nexamples:\n");
