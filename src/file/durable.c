@@ -94,3 +94,18 @@ bool durable_replace(const char *path, struct slice octets, mode_t mode)
     unlink(fresh);
     return durable_write(fresh, &source, mode) && durable_rename(fresh, path);
 }
+
+bool durable_flush(int fd)
+{
+    return fsync(fd) == 0;
+}
+
+bool durable_make_folder_at(int parent, const char *name, mode_t mode)
+{
+    return mkdirat(parent, name, mode) == 0 ? durable_flush(parent) : errno == EEXIST;
+}
+
+bool durable_rename_at(int from_folder, const char *from, int to_folder, const char *to)
+{
+    return renameat(from_folder, from, to_folder, to) == 0 && durable_flush(to_folder);
+}

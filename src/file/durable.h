@@ -18,3 +18,10 @@ bool durable_fill(int fd, const struct ipm_source *octets);
 bool durable_replace(const char *path, struct slice octets, mode_t mode);
 /* Gives a flushed file another name in its folder. */
 bool durable_rename(const char *from, const char *to);
+
+/* These are for a program that holds its files and folders open, because it must not follow paths.
+ */
+bool durable_flush(int fd);
+bool durable_make_folder_at(int parent, const char *name, mode_t mode);
+/* The old name may be back after a power failure, until its folder has been flushed too. */
+bool durable_rename_at(int from_folder, const char *from, int to_folder, const char *to);

@@ -22,11 +22,8 @@ enum { PLAIN_MAX = 128, ENDING_MAX = 16, JSON_MAX = 16 * MIB };
 struct path path_of(const char *format, ...)
 {
     struct path path;
-    va_list arguments;
 
-    va_start(arguments, format);
-    vsnprintf(path.text, sizeof(path.text), format, arguments);
-    va_end(arguments);
+    FORMAT_ARGUMENTS(path.text, sizeof(path.text), format);
     return path;
 }
 
@@ -153,8 +150,8 @@ static int rename_and_flush(struct drop *d, struct path from, struct path to, bo
     const int target = source < 0 ? source : open_parent(d, to);
     int error = target < 0 ? target : X4_OK;
 
-    if (!error && (renameat(source, last_step(&from), target, last_step(&to)) || fsync(target) ||
-                   (flushes_source && fsync(source))))
+    if (!error && (!durable_rename_at(source, last_step(&from), target, last_step(&to)) ||
+                   (flushes_source && !durable_flush(source))))
         error = fail_at(d, "move",
                         slice_has_prefix(slice_str(from.text), WORK)
                             ? path_of("a file to %s", to.text).text
@@ -254,9 +251,8 @@ int folder_make(struct drop *d, struct path path, mode_t mode)
 
     if (parent < 0)
         return parent;
-    if (mkdirat(parent, last_step(&path), mode) == 0)
-        return leave(d, parent, fsync(parent), "make", &path);
-    return leave(d, parent, errno == EEXIST ? 0 : -1, "make", &path);
+    return leave(d, parent, durable_make_folder_at(parent, last_step(&path), mode) ? 0 : -1, "make",
+                 &path);
 }
 
 int folder_each(struct drop *d, struct path path, folder_visit_fn *visit, void *ctx)

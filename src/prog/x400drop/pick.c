@@ -4,6 +4,9 @@
  * file, because its own times may have been copied, or come from another machine's clock. */
 #include "prog/x400drop/pick.h"
 
+#include "base/words.h"
+#include "file/durable.h"
+
 #include <errno.h>
 #include <fcntl.h>
 #include <linux/magic.h>
@@ -54,14 +57,7 @@ enum writers writers_of(int fd)
 
 static bool is_temporary(const char *name)
 {
-    static const char *const endings[] = {".tmp", ".part", ".filepart"};
-    const char *ending = strrchr(name, '.');
-
-    for (size_t i = 0; ending && i < sizeof(endings) / sizeof(*endings); i++) {
-        if (strcasecmp(ending, endings[i]) == 0)
-            return true;
-    }
-    return false;
+    return words_index(".tmp|.part|.filepart", strrchr(name, '.')) >= 0;
 }
 
 /* This changes whenever the file is written, replaced, linked or given other permissions. */
@@ -167,7 +163,7 @@ static int offer(struct drop *d, struct survey *s, const char *name, pick_fn *ta
     is_ready = is_complete(d, s, name, fd) && !gives_way(d, s, name, fd);
     /* Its writer may not have flushed it, and a repetition after a power failure needs all of it.
      */
-    if (is_ready && (fsync(fd) || fstat(fd, &about))) {
+    if (is_ready && (!durable_flush(fd) || fstat(fd, &about))) {
         complain(s, name, strerror(errno));
         is_ready = false;
     }

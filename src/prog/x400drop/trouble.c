@@ -8,11 +8,8 @@
 int drop_fail(struct drop *d, int error, const char *format, ...)
 {
     char text[DROP_WHY_SIZE]; /* One of the arguments may be drop.why. */
-    va_list arguments;
 
-    va_start(arguments, format);
-    vsnprintf(text, sizeof(text), format, arguments);
-    va_end(arguments);
+    FORMAT_ARGUMENTS(text, sizeof(text), format);
     /* The name of a file may have a line feed, which would end the status for systemd. */
     for (char *c = text; *c; c++) {
         if ((unsigned char)*c < ' ')

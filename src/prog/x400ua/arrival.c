@@ -214,7 +214,7 @@ static bool write_part(struct arrival *a, const struct ipm_opened_part *part, si
 static bool write_files(struct arrival *a, const struct ipm_opened *opened, struct arena *arena)
 {
     bool is_written =
-        write_octets(a, ARRIVAL_ENVELOPE, a->envelope) && fsync(fileno(a->content)) == 0;
+        write_octets(a, ARRIVAL_ENVELOPE, a->envelope) && durable_flush(fileno(a->content));
     struct buf text;
 
     json_object_set_new(a->entry, "files", json_array());
