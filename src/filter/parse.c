@@ -9,6 +9,7 @@
 #include "filter/term.h"
 #include "text/caseless.h"
 
+#include <assert.h>
 #include <stdio.h>
 
 #define BLANKS  " \t\r\n"
@@ -195,6 +196,7 @@ static int read_value(struct parser *p, struct filter_term *term)
         return refuse_term(p, "%s needs a value", field->name);
     if (++p->values > FILTER_VALUES_MAX)
         return refuse_term(p, "a filter has at most %d values", FILTER_VALUES_MAX);
+    assert(field->type != FILTER_WORD || field->words);
     if (field->type == FILTER_WORD && words_index(field->words, text) < 0)
         return refuse_word(p, arena_printf(p->arena, "%s must be", field->name), field->words,
                            slice_str(text));

@@ -9,6 +9,7 @@
 #include "text/text_file.h"
 #include "text/utf8.h"
 
+#include <assert.h>
 #include <string.h>
 #include <sys/stat.h>
 
@@ -156,6 +157,7 @@ static int add_entry(const struct submitter *submitter, struct draft *draft, con
     if (!part)
         return EXIT_USAGE;
     delivered = draft->delivered[draft->form.message.part_count - 1];
+    assert(submitter->get_entry);
     status = submitter->get_entry(submitter->ctl, value, data, delivered);
     *part = (struct ipm_new_part){.data = buf_view(data), .delivered = delivered};
     return status == EXIT_DONE ? check_forwarded(value, part) : status;

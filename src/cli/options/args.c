@@ -144,6 +144,7 @@ static bool check_words(struct args *args, const struct command *command, size_t
         most++;
         word += strcspn(word, " ");
     }
+    assert(used <= args->word_count);
     args->word_count -= used;
     memmove(args->word, args->word + used, args->word_count * sizeof(args->word[0]));
     if (args->word_count >= least && (args->word_count <= most || strstr(command->words, "...")))
@@ -281,6 +282,7 @@ int args_word(const struct args *args, const char *name, int otherwise)
 {
     const struct given_option *given = last_given(args, name);
 
+    assert(!given || given->spec->words);
     return given ? words_index(given->spec->words, given->value) : otherwise;
 }
 

@@ -371,6 +371,7 @@ static void print_rows(const struct table *table)
 
 void table_end(struct table *table, const char *empty)
 {
+    assert(table->columns > 0);
     if (table->count > table->columns)
         print_rows(table);
     else if (empty)

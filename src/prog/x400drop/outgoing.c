@@ -6,6 +6,7 @@
 #include "prog/x400drop/compose.h"
 #include "prog/x400drop/pick.h"
 
+#include <assert.h>
 #include <fcntl.h>
 #include <stdlib.h>
 #include <unistd.h>
@@ -111,6 +112,7 @@ static int attempt(struct drop *d, json_t *shipment, bool was_in_doubt)
     const int result = submit(d, shipment);
     int error;
 
+    assert(shipment_state(shipment) == SHIPMENT_WAITING);
     if (result == X4_OK)
         shipment_advance(shipment, SHIPMENT_SENT, NULL);
     else if (result == X4_EINVAL || result == X4_EEXIST)

@@ -7,6 +7,7 @@
 #include "base/words.h"
 #include "file/durable.h"
 
+#include <assert.h>
 #include <errno.h>
 #include <fcntl.h>
 #include <linux/magic.h>
@@ -193,6 +194,7 @@ int pick_files(struct drop *d, struct partner *partner, pick_fn *take)
     int64_t until_ms;
     int error;
 
+    assert(partner->address_count > 0);
     buf_init(&s.candidates, WATCHED_MAX * sizeof(*candidates));
     error = folder_each(d, path_of("%s/out", partner->name), watch, &s);
     json_decref(partner->watched);

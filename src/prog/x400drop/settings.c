@@ -5,6 +5,7 @@
 #include "conf/schema/values.h"
 #include "prog/x400drop/files.h"
 
+#include <assert.h>
 #include <stdio.h>
 
 #define UNKNOWN "unknown"
@@ -59,6 +60,7 @@ struct partner *partner_named(struct drop *d, const char *name)
 {
     size_t i = 0;
 
+    assert(d->partner_count > 0 && !d->partners[d->partner_count - 1].address_count);
     while (i < d->partner_count - 1 && (!name || strcmp(d->partners[i].name, name) != 0))
         i++;
     return &d->partners[i];
@@ -100,6 +102,7 @@ int partner_set_address(struct drop *d, struct partner *partner, size_t n, const
     json_t *item = json_array_get(json_object_get(partner->settings.json, "addresses"), n);
     struct or_address address;
 
+    assert(n < partner->address_count);
     if (strcmp(json_string_value(item), text) == 0)
         return X4_OK;
     if (or_address_parse(arena_dup(&d->lasting, slice_str(text)), &d->lasting, &address, NULL) ||

@@ -13,6 +13,7 @@
 #include "ua/envelope_json.h"
 #include "ua/json_text.h"
 
+#include <assert.h>
 #include <ctype.h>
 #include <dirent.h>
 #include <errno.h>
@@ -268,6 +269,7 @@ static bool give_name(struct arrival *a)
 {
     char stem[STEM_MAX];
 
+    assert(a->folder && a->hidden);
     make_stem(a->entry, stem);
     for (unsigned n = 1;; n++) {
         const char *path =

@@ -8,6 +8,7 @@
 #include "prog/x400ua/describe.h"
 #include "ua/ats.h"
 
+#include <assert.h>
 #include <stdlib.h>
 
 enum {
@@ -310,6 +311,7 @@ static int fetch_entry(struct ctl *ctl, const json_t *entry, void *ctx)
         return complain(EXIT_REFUSED, "writing to standard output failed");
     if (!args_option(&ctl->args, "delete"))
         return EXIT_DONE;
+    assert(f->arrival.folder && f->saved_count < DELETED_AT_ONCE);
     f->saved[f->saved_count++] = number;
     return f->saved_count == DELETED_AT_ONCE ? delete_saved(ctl, f) : EXIT_DONE;
 }

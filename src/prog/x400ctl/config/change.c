@@ -7,6 +7,8 @@
  * withholds it once more, and the question is asked about what it would do now. */
 #include "prog/x400ctl/config/config.h"
 
+#include <assert.h>
+
 enum { REVIEWED_OBJECTS = 20 }; /* More would push the question's subject off the screen. */
 
 /* ---- what a removal leaves behind ------------------------------------------------------------ */
@@ -120,6 +122,7 @@ bool request_change(struct request *r, show_fn *show)
 {
     const struct ctl *ctl = r->ctl;
 
+    assert(!r->upload.rest.len);
     r->too_long = "the name is too long";
     if (is_careless(&ctl->args, &r->upload))
         refuse_if_mail_is_left(r);

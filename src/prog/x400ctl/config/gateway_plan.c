@@ -6,6 +6,7 @@
 #include "conf/node/keys.h"
 #include "conf/schema/values.h"
 
+#include <assert.h>
 #include <errno.h>
 #include <netdb.h>
 #include <stdlib.h>
@@ -237,6 +238,7 @@ int gateway_plan_carry_out(const struct gateway_plan *p, json_t *attributes)
                   p->stack_dn, "attributes", attributes, "connector", p->connector);
     bool has_file;
 
+    assert(p->node && p->stack_dn);
     if (!order)
         r.status = complain(EXIT_USAGE, "an argument is not in UTF-8");
     else
