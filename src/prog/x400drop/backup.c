@@ -2,7 +2,7 @@
 /* Rests while the folders are saved, and finds the files that a restored x400d lacks (backup.h). */
 #include "prog/x400drop/backup.h"
 
-#include "prog/x400drop/shipment.h"
+#include "prog/x400drop/submission.h"
 
 #include <errno.h>
 #include <fcntl.h>
@@ -21,7 +21,7 @@ bool backup_allows_round(struct drop *d)
     fd = openat(d->work, "backup", O_RDONLY | O_NOFOLLOW | O_NONBLOCK | O_CLOEXEC);
     is_saving = fd >= 0 && flock(fd, LOCK_SH | LOCK_NB) && errno == EWOULDBLOCK;
     if (is_saving && !fstat(fd, &about) && about.st_mtime < (clock_wall_ms() - HOUR_MS) / SECOND_MS)
-        trouble_set(d, &d->unread, drop_fail(d, X4_EBUSY, "a backup has lasted for over an hour"));
+        fault_set(d, &d->unread, drop_fail(d, X4_EBUSY, "a backup has lasted for over an hour"));
     if (fd >= 0)
         close(fd);
     return !is_saving;
@@ -39,14 +39,14 @@ static int give_back_if_lost(struct drop *d, int folder, const char *id, void *s
     const char *sent = x4_json_text_or(json_object_get(record, "times"), "sent", "");
 
     (void)folder;
-    if (!error && shipment_state(record) == SHIPMENT_SENT &&
+    if (!error && submission_state(record) == SUBMISSION_SENT &&
         strcmp(sent, x4_json_text_or(span, "from", "")) >= 0 &&
         strcmp(sent, x4_json_text_or(span, "until", "")) <= 0) {
         json_object_del(record, "state"); /* Otherwise a state cannot go back. */
-        shipment_advance(record, SHIPMENT_UNCERTAIN,
-                         "x400d was restored from a backup that is older; ask the partner before "
-                         "you send it again");
-        error = shipment_settle(d, record);
+        submission_advance(record, SUBMISSION_UNCERTAIN,
+                           "x400d was restored from a backup that is older; ask the partner before "
+                           "you send it again");
+        error = submission_settle(d, record);
     }
     json_decref(record);
     return error;

@@ -58,15 +58,15 @@ static int observe_as(struct drop *d, const char *name, int64_t valid_s)
     struct buf body;
     int error;
 
-    if (!trouble_that_stops(d)) {
+    if (!fault_that_stops(d)) {
         flow_forgive(&d->in);
         flow_forgive(&d->out);
     }
     buf_init(&body, TEXT_MAX);
     x4_json_print_new(json_pack("{s:s, s:s*, s:I, s:o*, s:o*, s:b, s:{s:o, s:o}}", "drop-mailbox",
                                 name, "folders", d->folders_id, "valid-s", (json_int_t)valid_s,
-                                "stuck", ua_text(slice_str(trouble_that_stops(d))), "look",
-                                ua_text(slice_str(trouble_to_look_at(d))), "starting",
+                                "stuck", ua_text(slice_str(fault_that_stops(d))), "look",
+                                ua_text(slice_str(fault_to_look_at(d))), "starting",
                                 !d->knows_its_faults, "flows", "in", flow_json(&d->in), "out",
                                 flow_json(&d->out)),
                       &body);

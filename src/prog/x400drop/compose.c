@@ -29,19 +29,19 @@ static int check_reading(const struct ipm_source *content, uint64_t length, stru
 }
 
 /* text is the memory for a body part that is made here. */
-static int put_body(struct ua_form *form, const json_t *shipment, const struct ipm_source *file,
+static int put_body(struct ua_form *form, const json_t *submission, const struct ipm_source *file,
                     struct ipm_source *text)
 {
-    const bool is_file = x4_json_text_is(shipment, "send-as", "file");
+    const bool is_file = x4_json_text_is(submission, "send-as", "file");
     enum charset set = CHARSET_ASCII;
     const int error =
-        x4_json_text_is(shipment, "send-as", "text") ? ipm_verbatim_set(file, &set) : X4_OK;
+        x4_json_text_is(submission, "send-as", "text") ? ipm_verbatim_set(file, &set) : X4_OK;
 
     form->message.part_count = 1;
-    if (is_file || x4_json_text_is(shipment, "send-as", "binary")) {
+    if (is_file || x4_json_text_is(submission, "send-as", "binary")) {
         *form->parts =
             (struct ipm_new_part){is_file ? IPM_PART_FILE : IPM_PART_BILATERAL,
-                                  .name = x4_json_text(shipment, "file"), .source = file};
+                                  .name = x4_json_text(submission, "file"), .source = file};
         return X4_OK;
     }
     *form->parts = (struct ipm_new_part){IPM_PART_OTHER, .source = text};
@@ -52,26 +52,27 @@ static int put_body(struct ua_form *form, const json_t *shipment, const struct i
 }
 
 /* Conversion is prohibited, because a report is better than a file that has changed on its way. */
-static json_t *form_of(const json_t *shipment)
+static json_t *form_of(const json_t *submission)
 {
-    const json_t *own = json_object_get(shipment, "own");
+    const json_t *own = json_object_get(submission, "own");
 
-    return json_pack(
-        "{s:[s], s:s*, s:s, s:s, s:b, s:{s:s, s:b}}", "to", x4_json_text(shipment, "to"), "subject",
-        x4_json_text(shipment, "subject"), "report", x4_json_text(own, "report"), "priority",
-        x4_json_text(own, "priority"), "receipt", x4_json_flag(own, "receipt"), "envelope",
-        "content-identifier", x4_json_text(shipment, "id"), "conversion-prohibited", true);
+    return json_pack("{s:[s], s:s*, s:s, s:s, s:b, s:{s:s, s:b}}", "to",
+                     x4_json_text(submission, "to"), "subject", x4_json_text(submission, "subject"),
+                     "report", x4_json_text(own, "report"), "priority",
+                     x4_json_text(own, "priority"), "receipt", x4_json_flag(own, "receipt"),
+                     "envelope", "content-identifier", x4_json_text(submission, "id"),
+                     "conversion-prohibited", true);
 }
 
-int compose_submission(struct drop *d, const json_t *shipment, const struct ipm_source *file,
+int compose_submission(struct drop *d, const json_t *submission, const struct ipm_source *file,
                        struct ipm_source *body)
 {
-    struct ua_form form = {form_of(shipment), .originator = x4_json_text(shipment, "from"),
-                           .identifier = x4_json_text(shipment, "id"), .arena = &d->scratch};
+    struct ua_form form = {form_of(submission), .originator = x4_json_text(submission, "from"),
+                           .identifier = x4_json_text(submission, "id"), .arena = &d->scratch};
     struct ipm_source text, content;
     struct ipm_pieces pieces;
     struct buf line;
-    int error = put_body(&form, shipment, file, &text);
+    int error = put_body(&form, submission, file, &text);
     json_t *envelope = ua_form_envelope(&form, 0);
 
     buf_init(&line, LIMIT_ENVELOPE);

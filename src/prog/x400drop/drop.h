@@ -2,7 +2,7 @@
 /* x400drop joins one mailbox of x400d to folders, for programs that know only files.
  *
  * One thread works in rounds. incoming.c empties the mailbox: unpack.c turns a message into files,
- * and a report or receipt goes to the record of the file that it is about (shipment.h). Then, for
+ * and a report or receipt goes to the record of the file that it is about (submission.h). Then, for
  * each partner, pick.c finds the complete files in "out", compose.c wraps each in a message, and
  * outgoing.c submits it.
  *
@@ -29,7 +29,7 @@ enum {
 };
 
 /* Something that is wrong until further notice. The text is empty while all is well. */
-struct trouble {
+struct fault {
     char text[DROP_WHY_SIZE];
     char told[DROP_WHY_SIZE]; /* the same without the names of files, for all but the log */
 };
@@ -44,10 +44,10 @@ struct partner {
     json_t *watched;      /* pick.c: the files in "out", and since when they have not changed */
     int64_t retry_ms;
     int64_t aged_ms; /* when its folders were last searched for old files */
-    struct trouble uncollected;
-    struct trouble stuck;             /* Nothing can be sent. */
-    struct trouble left_in_out;       /* One file cannot be taken. */
-    struct trouble left_for_a_person; /* There are failed files, or some of unknown senders. */
+    struct fault uncollected;
+    struct fault stuck;             /* Nothing can be sent. */
+    struct fault left_in_out;       /* One file cannot be taken. */
+    struct fault left_for_a_person; /* There are failed files, or some of unknown senders. */
 };
 
 struct drop {
@@ -63,14 +63,14 @@ struct drop {
     const char *folders_id; /* by which x400d tells these folders from others */
 
     struct api_connection *connection;
-    json_t *mailbox;        /* its DN ("mailbox") and "address", as x400d has last given them */
-    bool is_admitted;       /* x400d answers, and lets us use the mailbox. */
-    struct trouble unheard; /* x400d does not admit us. */
-    struct trouble unread;  /* Mail stays in the mailbox. */
-    struct trouble untidy;  /* Old records cannot be removed. */
-    bool has_news;          /* A trouble has changed since x400d was last told. */
-    bool knows_its_faults;  /* All has been tried since the start. */
-    struct flow in, out;    /* into X.400, and out of it */
+    json_t *mailbox;       /* its DN ("mailbox") and "address", as x400d has last given them */
+    bool is_admitted;      /* x400d answers, and lets us use the mailbox. */
+    struct fault unheard;  /* x400d does not admit us. */
+    struct fault unread;   /* Mail stays in the mailbox. */
+    struct fault untidy;   /* Old records cannot be removed. */
+    bool must_observe;     /* A fault has changed since x400d was last told. */
+    bool knows_its_faults; /* All has been tried since the start. */
+    struct flow in, out;   /* into X.400, and out of it */
 
     struct {
         int64_t after;    /* the last entry that has been dealt with or passed over */
@@ -96,16 +96,16 @@ int partner_check_address(struct drop *d, const struct partner *partner);
 struct partner *partner_named(struct drop *d, const char *name);
 struct partner *partner_at(struct drop *d, const char *address);
 
-/* ---- trouble.c ------------------------------------------------------------------------------- */
+/* ---- fault.c ------------------------------------------------------------------------------- */
 
 /* Words an error in drop.why, and returns it. */
 int drop_fail(struct drop *d, int error, const char *format, ...)
     __attribute__((format(printf, 3, 4)));
-/* Makes drop.why the trouble's text if it holds, or else ends the trouble. Changes are logged. */
-void trouble_set(struct drop *d, struct trouble *trouble, bool holds);
-/* The first trouble that stops files or mail, and the first other one; NULL: there is none. */
-const char *trouble_that_stops(const struct drop *d);
-const char *trouble_to_look_at(const struct drop *d);
+/* Makes drop.why the fault's text if it holds, or else ends the fault. Changes are logged. */
+void fault_set(struct drop *d, struct fault *fault, bool holds);
+/* The first fault that stops files or mail, and the first other one; NULL: there is none. */
+const char *fault_that_stops(const struct drop *d);
+const char *fault_to_look_at(const struct drop *d);
 
 /* ---- the turns of a round -------------------------------------------------------------------- */
 

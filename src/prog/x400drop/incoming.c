@@ -7,7 +7,7 @@
  * folder has been delivered. The folder is removed only after the entry. */
 #include "prog/x400drop/calls.h"
 #include "prog/x400drop/repetition.h"
-#include "prog/x400drop/shipment.h"
+#include "prog/x400drop/submission.h"
 #include "prog/x400drop/unpack.h"
 
 #include <fcntl.h>
@@ -79,7 +79,7 @@ static int take_content(struct drop *d, struct arrival *a)
         arena_reset(&d->scratch);
     }
     error =
-        a->opened.ipn ? shipment_take_notification(d, a->entry, a->opened.ipn, &is_ours) : X4_OK;
+        a->opened.ipn ? submission_take_notification(d, a->entry, a->opened.ipn, &is_ours) : X4_OK;
     return error || is_ours ? error : unpack_unless_repeated(d, a);
 }
 
@@ -102,7 +102,8 @@ static int download(struct drop *d, const json_t *entry)
     return error;
 }
 
-/* X4_EAGAIN: it is a report that may be about a shipment whose MTS identifier is not known yet. */
+/* X4_EAGAIN: it is a report that may be about a submission whose MTS identifier is not known yet.
+ */
 static int fetch(struct drop *d, long long id)
 {
     bool is_ours = false;
@@ -112,7 +113,7 @@ static int fetch(struct drop *d, long long id)
     if (!error && !x4_json_text(entry, "kind"))
         error = drop_fail(d, X4_EDAMAGED, "x400d cannot read it");
     if (!error && x4_json_text_is(entry, "kind", "report")) {
-        error = shipment_take_report(d, entry, &is_ours);
+        error = submission_take_report(d, entry, &is_ours);
         if (!error && !is_ours && folder_check_empty(d, path_of(DUE)))
             error = X4_EAGAIN;
     }
@@ -213,7 +214,7 @@ static void pass_over(struct drop *d, int error)
 {
     d->reading.retry_ms = d->reading.retry_ms ? d->reading.retry_ms : clock_ms() + DROP_RETRY_MS;
     if (error != X4_EAGAIN && !d->reading.has_failed) {
-        trouble_set(d, &d->unread, true);
+        fault_set(d, &d->unread, true);
         flow_failed(&d->out, clock_wall_ms(), d->unread.told);
         d->reading.has_failed = true;
     }
@@ -233,7 +234,7 @@ void incoming_turn(struct drop *d)
     if (!error && !d->reading.after && !json_array_size(page))
         error = folder_each(d, path_of(ARRIVED), finish_orphan, NULL);
     if (error)
-        trouble_set(d, &d->unread, true);
+        fault_set(d, &d->unread, true);
     while (done < json_array_size(page) && d->is_admitted && (!done || clock_ms() < until_ms)) {
         const json_t *listed = json_array_get(page, done++);
         const int result = take_entry(d, listed);
@@ -247,6 +248,6 @@ void incoming_turn(struct drop *d)
     d->reading.is_at_end = page && d->is_admitted && done == json_array_size(page) && done < PAGE;
     d->has_more |= page && d->is_admitted && !d->reading.is_at_end;
     if (!error && d->reading.is_at_end && !d->reading.has_failed)
-        trouble_set(d, &d->unread, false);
+        fault_set(d, &d->unread, false);
     json_decref(page);
 }

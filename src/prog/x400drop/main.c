@@ -4,7 +4,7 @@
 #include "daemon/daemon.h"
 #include "prog/x400drop/backup.h"
 #include "prog/x400drop/calls.h"
-#include "prog/x400drop/shipment.h"
+#include "prog/x400drop/submission.h"
 
 #include <errno.h>
 #include <signal.h>
@@ -34,22 +34,22 @@ struct schedule {
     bool is_stopping, is_resting;
 };
 
-static const char *worst_trouble(const struct drop *d)
+static const char *worst_fault(const struct drop *d)
 {
-    return *d->unheard.text ? d->unheard.text : trouble_that_stops(d);
+    return *d->unheard.text ? d->unheard.text : fault_that_stops(d);
 }
 
 static void observe_if_due(struct drop *d, struct schedule *s)
 {
-    const char *trouble;
+    const char *fault;
 
-    if (d->is_admitted && !d->has_news && clock_ms() < s->observe_ms)
+    if (d->is_admitted && !d->must_observe && clock_ms() < s->observe_ms)
         return;
-    trouble_set(d, &d->unheard, call_observe(d, s->valid_s));
-    d->has_news = false;
+    fault_set(d, &d->unheard, call_observe(d, s->valid_s));
+    d->must_observe = false;
     s->observe_ms = clock_ms() + OBSERVE_EVERY_MS;
-    trouble = worst_trouble(d) ? worst_trouble(d) : trouble_to_look_at(d);
-    daemon_notify_status(trouble ? trouble : "all is well");
+    fault = worst_fault(d) ? worst_fault(d) : fault_to_look_at(d);
+    daemon_notify_status(fault ? fault : "all is well");
 }
 
 static void await_signal(struct drop *d, struct schedule *s, int seconds)
@@ -61,7 +61,7 @@ static void await_signal(struct drop *d, struct schedule *s, int seconds)
     s->is_stopping |= got == SIGTERM;
 }
 
-/* The mailbox comes first, because its reports may settle shipments that are in doubt or old. */
+/* The mailbox comes first, because its reports may settle submissions that are in doubt or old. */
 static void do_round(struct drop *d, struct schedule *s)
 {
     d->has_more = false;
@@ -78,9 +78,9 @@ static void do_round(struct drop *d, struct schedule *s)
         await_signal(d, s, 0);
     }
     if (d->is_admitted && d->reading.is_at_end && backup_give_back_lost(d))
-        trouble_set(d, &d->untidy, true);
+        fault_set(d, &d->untidy, true);
     else if (d->is_admitted && d->reading.is_at_end && clock_ms() >= s->expire_ms) {
-        trouble_set(d, &d->untidy, shipments_expire(d));
+        fault_set(d, &d->untidy, submissions_expire(d));
         s->expire_ms = clock_ms() + EXPIRE_EVERY_MS;
     }
 }
@@ -104,11 +104,11 @@ static int run(struct drop *d, bool once)
         is_overdue = clock_ms() > last_ms;
         if (!d->knows_its_faults && d->is_admitted && !s.is_stopping && !s.is_resting &&
             (is_overdue || !(d->has_unsettled || d->has_more))) {
-            d->knows_its_faults = d->has_news = true;
+            d->knows_its_faults = d->must_observe = true;
             observe_if_due(d, &s);
         }
         if (once && !d->has_more && (!d->has_unsettled || is_overdue))
-            return worst_trouble(d) ? drop_fail(d, X4_EBUSY, "%s", worst_trouble(d)) : X4_OK;
+            return worst_fault(d) ? drop_fail(d, X4_EBUSY, "%s", worst_fault(d)) : X4_OK;
         await_signal(d, &s, d->has_more || s.is_stopping ? 0 : 1);
     }
     daemon_notify_stopping();

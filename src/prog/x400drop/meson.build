@@ -1,6 +1,6 @@
 x400drop = executable('x400drop',
   ['calls.c', 'compose.c', 'files.c', 'incoming.c', 'main.c', 'outgoing.c', 'pick.c', 'settings.c',
-   'backup.c', 'repetition.c', 'shipment.c', 'trouble.c', 'unpack.c'],
+   'backup.c', 'repetition.c', 'submission.c', 'fault.c', 'unpack.c'],
   c_args: [seldom_run, '-DX400D_VERSION="@0@"'.format(meson.project_version()),
     '-DDEFAULT_CONFIG="@0@"'.format(get_option('prefix') / get_option('sysconfdir') / 'x400d/drop.yaml')],
   dependencies: [dep_lib_daemon, dep_lib_api_client, dep_lib_file, dep_lib_ua],

@@ -18,14 +18,14 @@ enum {
     KEY_LASTS_MS = 23 * 3600 * 1000,
 };
 
-static int check_unchanged(struct drop *d, const json_t *shipment)
+static int check_unchanged(struct drop *d, const json_t *submission)
 {
     struct stat about;
-    const int error = file_stat(d, shipment_path(shipment, TAKEN), &about);
+    const int error = file_stat(d, submission_path(submission, TAKEN), &about);
 
     if (error ||
         (S_ISREG(about.st_mode) && about.st_nlink == 1 &&
-         x4_json_text_is(json_object_get(shipment, "own"), "version", file_version(&about).text)))
+         x4_json_text_is(json_object_get(submission, "own"), "version", file_version(&about).text)))
         return error;
     return drop_fail(d, X4_EINVAL, "it has changed after it was taken");
 }
@@ -49,9 +49,9 @@ static int check_size(struct drop *d, int64_t size)
 }
 
 /* x400d discards a request that is cut short, so the file is checked before the last block goes. */
-static int upload(struct drop *d, json_t *shipment, const struct ipm_source *body)
+static int upload(struct drop *d, json_t *submission, const struct ipm_source *body)
 {
-    struct api_call *call = call_submission(d, x4_json_text(shipment, "id"), body->len);
+    struct api_call *call = call_submission(d, x4_json_text(submission, "id"), body->len);
     uint8_t block[BLOCK];
     json_t *answer = NULL;
     int error = X4_OK;
@@ -62,140 +62,141 @@ static int upload(struct drop *d, json_t *shipment, const struct ipm_source *bod
         if (ipm_source_read(body, at, block, len))
             error = drop_fail(d, X4_EIO, "it cannot be read");
         else if (at + len == body->len)
-            error = check_unchanged(d, shipment);
+            error = check_unchanged(d, submission);
         if (error || !api_call_write(call, slice_make(block, len)))
             break;
     }
     if (!error)
         error = call_finish(d, &call, &answer);
-    json_object_set(shipment, "mts-id", json_object_get(answer, "mts-id"));
+    json_object_set(submission, "mts-id", json_object_get(answer, "mts-id"));
     json_decref(answer);
     api_call_close(&call);
     return error;
 }
 
-static int submit(struct drop *d, json_t *shipment)
+static int submit(struct drop *d, json_t *submission)
 {
-    const int64_t size = x4_json_int(shipment, "size");
+    const int64_t size = x4_json_int(submission, "size");
     struct ipm_source file, body;
     int error = check_size(d, size), fd;
 
     if (!error)
-        error = check_unchanged(d, shipment);
-    fd = error ? error : file_open(d, shipment_path(shipment, TAKEN), O_RDONLY);
+        error = check_unchanged(d, submission);
+    fd = error ? error : file_open(d, submission_path(submission, TAKEN), O_RDONLY);
     if (fd < 0)
         return fd;
     arena_reset(&d->scratch);
     file = descriptor_source(&fd, (uint64_t)size);
     error = check_closed(d, fd);
     if (!error)
-        error = compose_submission(d, shipment, &file, &body);
+        error = compose_submission(d, submission, &file, &body);
     if (!error)
-        error = upload(d, shipment, &body);
+        error = upload(d, submission, &body);
     close(fd);
     return error;
 }
 
 /* This is on disk before the request begins, because we may not live to see its answer. */
-static int begin_doubt(struct drop *d, json_t *shipment)
+static int begin_doubt(struct drop *d, json_t *submission)
 {
-    if (json_object_set_new(json_object_get(shipment, "own"), "doubt-ms",
+    if (json_object_set_new(json_object_get(submission, "own"), "doubt-ms",
                             json_integer(clock_wall_ms())))
         return drop_fail(d, X4_ENOMEM, "out of memory");
-    return shipment_save(d, shipment);
+    return submission_save(d, submission);
 }
 
-/* Returns an error if the shipment still waits. was_in_doubt: an earlier attempt may have
+/* Returns an error if the submission still waits. was_in_doubt: an earlier attempt may have
  * succeeded. */
-static int attempt(struct drop *d, json_t *shipment, bool was_in_doubt)
+static int attempt(struct drop *d, json_t *submission, bool was_in_doubt)
 {
-    const int result = submit(d, shipment);
+    const int result = submit(d, submission);
     int error;
 
-    assert(shipment_state(shipment) == SHIPMENT_WAITING);
+    assert(submission_state(submission) == SUBMISSION_WAITING);
     if (result == X4_OK)
-        shipment_advance(shipment, SHIPMENT_SENT, NULL);
+        submission_advance(submission, SUBMISSION_SENT, NULL);
     else if (result == X4_EINVAL || result == X4_EEXIST)
-        shipment_advance(shipment, was_in_doubt ? SHIPMENT_UNCERTAIN : SHIPMENT_REFUSED, d->why);
+        submission_advance(submission, was_in_doubt ? SUBMISSION_UNCERTAIN : SUBMISSION_REFUSED,
+                           d->why);
     else
-        shipment_advance(shipment, SHIPMENT_WAITING, d->why);
+        submission_advance(submission, SUBMISSION_WAITING, d->why);
     if (result == X4_OK)
         flow_succeeded(&d->in, clock_wall_ms());
     if (result != X4_ELOST && !was_in_doubt)
-        json_object_del(json_object_get(shipment, "own"), "doubt-ms");
-    error = shipment_settle(d, shipment);
-    if (error || shipment_state(shipment) != SHIPMENT_WAITING) {
+        json_object_del(json_object_get(submission, "own"), "doubt-ms");
+    error = submission_settle(d, submission);
+    if (error || submission_state(submission) != SUBMISSION_WAITING) {
         d->has_more |= !error;
         return error;
     }
     return drop_fail(
-        d, result, "a file waits, %s/out/%s: %s", x4_json_text_or(shipment, "partner", ""),
-        x4_json_text_or(shipment, "file", ""), x4_json_text_or(shipment, "reason", ""));
+        d, result, "a file waits, %s/out/%s: %s", x4_json_text_or(submission, "partner", ""),
+        x4_json_text_or(submission, "file", ""), x4_json_text_or(submission, "reason", ""));
 }
 
 static int take(struct drop *d, const struct partner *partner, const char *name,
                 const struct stat *about)
 {
-    json_t *shipment = shipment_new(d, partner, name, about);
-    int error = begin_doubt(d, shipment);
+    json_t *submission = submission_new(d, partner, name, about);
+    int error = begin_doubt(d, submission);
 
     if (!error)
-        error =
-            file_move(d, path_of("%s/out/%s", partner->name, name), shipment_path(shipment, TAKEN));
+        error = file_move(d, path_of("%s/out/%s", partner->name, name),
+                          submission_path(submission, TAKEN));
     if (!error)
-        error = attempt(d, shipment, false);
-    json_decref(shipment);
+        error = attempt(d, submission, false);
+    json_decref(submission);
     return error;
 }
 
 /* x400d has forgotten the key, so a repetition might be a second message. Only a report can still
  * tell, and if the mailbox has none, a person must decide. */
-static int give_up(struct drop *d, json_t *shipment, const char *reason)
+static int give_up(struct drop *d, json_t *submission, const char *reason)
 {
     if (!d->reading.is_at_end)
         return drop_fail(d, X4_EBUSY, "a file waits until all reports have been read");
-    shipment_advance(shipment, SHIPMENT_UNCERTAIN, reason);
-    return shipment_settle(d, shipment);
+    submission_advance(submission, SUBMISSION_UNCERTAIN, reason);
+    return submission_settle(d, submission);
 }
 
-static int resume(struct drop *d, json_t *shipment)
+static int resume(struct drop *d, json_t *submission)
 {
-    const int64_t doubt_ms = x4_json_int(json_object_get(shipment, "own"), "doubt-ms");
+    const int64_t doubt_ms = x4_json_int(json_object_get(submission, "own"), "doubt-ms");
     struct stat about;
     int error;
 
-    if (shipment_state(shipment) != SHIPMENT_WAITING)
-        return shipment_settle(d, shipment);
-    error = file_stat(d, shipment_path(shipment, TAKEN), &about);
+    if (submission_state(submission) != SUBMISSION_WAITING)
+        return submission_settle(d, submission);
+    error = file_stat(d, submission_path(submission, TAKEN), &about);
     if (error == X4_ENOTFOUND) /* The file has never left "out". */
-        return file_remove(d, shipment_path(shipment, DUE));
+        return file_remove(d, submission_path(submission, DUE));
     if (!error && doubt_ms && clock_wall_ms() - doubt_ms > KEY_LASTS_MS)
-        return give_up(d, shipment,
+        return give_up(d, submission,
                        "its submission was interrupted about a day ago or earlier, and may have "
                        "succeeded; ask x400ctl track before you send it again");
-    if (!error && !file_stat(d, shipment_path(shipment, DUE), &about) &&
+    if (!error && !file_stat(d, submission_path(submission, DUE), &about) &&
         about.st_mtime < d->restored_ms / SECOND_MS)
-        return give_up(d, shipment, "it comes from a backup, and may have been sent since");
+        return give_up(d, submission, "it comes from a backup, and may have been sent since");
     if (!error && !doubt_ms) {
         /* The mailbox may have got another address, and x400d would refuse the old one for ever. */
-        json_object_set(shipment, "from", json_object_get(d->mailbox, "address"));
-        error = begin_doubt(d, shipment);
+        json_object_set(submission, "from", json_object_get(d->mailbox, "address"));
+        error = begin_doubt(d, submission);
     }
-    return error ? error : attempt(d, shipment, doubt_ms != 0);
+    return error ? error : attempt(d, submission, doubt_ms != 0);
 }
 
-/* The shipments of a partner that has been removed fall to the stand-in for unknown senders. */
+/* The submissions of a partner that has been removed fall to the stand-in for unknown senders. */
 static int resume_if_for(struct drop *d, int folder, const char *id, void *partner)
 {
-    json_t *shipment;
-    int error = file_load_json(d, path_of(DUE "/%s", id), &shipment);
+    json_t *submission;
+    int error = file_load_json(d, path_of(DUE "/%s", id), &submission);
 
     (void)folder;
-    if (error == X4_ENOTFOUND || partner_named(d, x4_json_text(shipment, "partner")) != partner)
+    if (error == X4_ENOTFOUND || partner_named(d, x4_json_text(submission, "partner")) != partner)
         error = X4_OK;
     else if (!error)
-        error = resume(d, shipment);
-    json_decref(shipment);
+        error = resume(d, submission);
+    json_decref(submission);
     return error;
 }
 
@@ -224,9 +225,9 @@ static void look_for_old_files(struct drop *d, struct partner *partner)
         (*partner->uncollected.text ? SECOND_MS : AGE_EVERY_MS))
         return;
     partner->aged_ms = clock_wall_ms();
-    trouble_set(d, &partner->uncollected,
-                folder_each(d, in, object_if_old, in.text) == X4_EEXIST ||
-                    folder_each(d, out, object_if_old, out.text) == X4_EEXIST);
+    fault_set(d, &partner->uncollected,
+              folder_each(d, in, object_if_old, in.text) == X4_EEXIST ||
+                  folder_each(d, out, object_if_old, out.text) == X4_EEXIST);
 }
 
 void outgoing_turn(struct drop *d, struct partner *partner)
@@ -245,7 +246,7 @@ void outgoing_turn(struct drop *d, struct partner *partner)
         error = partner_check_address(d, partner);
     if (!error && sends)
         error = pick_files(d, partner, take);
-    trouble_set(d, &partner->stuck, error);
+    fault_set(d, &partner->stuck, error);
     if (error)
         flow_failed(&d->in, clock_wall_ms(), partner->stuck.told);
     partner->retry_ms = error ? clock_ms() + DROP_RETRY_MS : 0;
@@ -254,7 +255,7 @@ void outgoing_turn(struct drop *d, struct partner *partner)
         if (folder_check_empty(d, path_of("%s/%s", partner->name, for_a_person[i])) == X4_EEXIST)
             error = X4_EEXIST;
     }
-    trouble_set(d, &partner->left_for_a_person, error);
+    fault_set(d, &partner->left_for_a_person, error);
     if (sends)
         look_for_old_files(d, partner);
 }

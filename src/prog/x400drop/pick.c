@@ -210,6 +210,6 @@ int pick_files(struct drop *d, struct partner *partner, pick_fn *take)
     if (error)
         return error;
     drop_fail(d, X4_EINVAL, "%s", s.complaint.text);
-    trouble_set(d, &partner->left_in_out, *s.complaint.text);
+    fault_set(d, &partner->left_in_out, *s.complaint.text);
     return X4_OK;
 }

@@ -50,11 +50,11 @@ static void on_content(void *ctx, struct slice octets)
         agent_abort(s->agent, "a content could not be written");
 }
 
-static void on_news(void *ctx)
+static void on_notification(void *ctx)
 {
     struct session *s = ctx;
 
-    s->has_news = true;
+    s->is_notified = true;
     io_uv_stop(s->io);
 }
 
@@ -62,7 +62,7 @@ static bool on_delivered(void *ctx, const struct agent_object *object)
 {
     struct session *s = ctx;
 
-    on_news(s);
+    on_notification(s);
     return s->delivered(s->ctx, object);
 }
 
@@ -72,7 +72,7 @@ static void on_discarded(void *ctx)
 
     complain(0, "a delivery could not be read, and was rejected");
     arrival_clear(s->arrival);
-    on_news(s);
+    on_notification(s);
 }
 
 static void on_ended(void *ctx, enum agent_end end, const char *text)
@@ -148,18 +148,18 @@ int session_complain(const struct session *s, int status, const char *subject, c
 
 bool session_idle(struct session *s, int64_t ms)
 {
-    bool had_news;
+    bool was_notified;
 
     s->is_late = false;
     s->is_idling = true;
     s->io->ops->update_now(s->io);
     s->io->ops->timer_set(s->timer, ms);
-    while (!s->has_news && !s->has_ended && !s->is_interrupted &&
+    while (!s->is_notified && !s->has_ended && !s->is_interrupted &&
            (!s->is_late || (s->arrival && s->arrival->content)))
         io_uv_run(s->io);
-    had_news = s->has_news;
-    s->has_news = s->is_idling = false;
-    return had_news;
+    was_notified = s->is_notified;
+    s->is_notified = s->is_idling = false;
+    return was_notified;
 }
 
 /* ---- opening and closing --------------------------------------------------------------------- */
@@ -246,8 +246,8 @@ static int bind_at(struct session *s, const struct io_addr *address, enum agent_
     agent_free(&s->agent);
     s->has_ended = false;
     s->user = (struct agent_user){
-        on_bound,     on_answered, on_content, s->delivered ? on_delivered : NULL,
-        on_discarded, on_news,     on_ended};
+        on_bound,     on_answered,     on_content, s->delivered ? on_delivered : NULL,
+        on_discarded, on_notification, on_ended};
     status = session_await(s, agent_open(s->io, &params, &s->user, s, &s->agent), NULL, NULL);
     return s->agent ? status : EXIT_NO_DAEMON;
 }

@@ -35,7 +35,7 @@ struct session {
     struct agent_user user;
     session_take_fn *take;
     void *take_ctx;
-    bool is_answered, has_news, is_late, is_idling, is_denied;
+    bool is_answered, is_notified, is_late, is_idling, is_denied;
     int status, end_status;
 };
 

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Words errors, and keeps track of what is wrong, so that each trouble is logged once however often
+/* Words errors, and keeps track of what is wrong, so that each fault is logged once however often
  * the work is tried again. */
 #include "prog/x400drop/drop.h"
 
@@ -30,23 +30,22 @@ static void withhold_name(const char *text, char told[DROP_WHY_SIZE])
              name ? "/..." : "", why ? why : "");
 }
 
-void trouble_set(struct drop *d, struct trouble *trouble, bool holds)
+void fault_set(struct drop *d, struct fault *fault, bool holds)
 {
     const char *text = holds ? d->why : "";
 
-    if (strcmp(trouble->text, text) == 0)
+    if (strcmp(fault->text, text) == 0)
         return;
     if (holds)
         LOG_EVENT(d->log, clock_wall_ms(), EVENT_DROP_TROUBLE, EV_STR("detail", text));
     else
-        LOG_EVENT(d->log, clock_wall_ms(), EVENT_DROP_TROUBLE_OVER,
-                  EV_STR("detail", trouble->text));
-    memcpy(trouble->text, text, strlen(text) + 1);
-    withhold_name(text, trouble->told);
-    d->has_news = true;
+        LOG_EVENT(d->log, clock_wall_ms(), EVENT_DROP_TROUBLE_OVER, EV_STR("detail", fault->text));
+    memcpy(fault->text, text, strlen(text) + 1);
+    withhold_name(text, fault->told);
+    d->must_observe = true;
 }
 
-const char *trouble_that_stops(const struct drop *d)
+const char *fault_that_stops(const struct drop *d)
 {
     for (size_t i = 0; i < d->partner_count; i++) {
         if (*d->partners[i].stuck.text)
@@ -55,7 +54,7 @@ const char *trouble_that_stops(const struct drop *d)
     return *d->unread.text ? d->unread.told : NULL;
 }
 
-const char *trouble_to_look_at(const struct drop *d)
+const char *fault_to_look_at(const struct drop *d)
 {
     for (size_t i = 0; i < d->partner_count; i++) {
         if (*d->partners[i].left_in_out.text)
