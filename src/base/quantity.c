@@ -143,7 +143,7 @@ static struct instant read_calendar(const char *text, int64_t now_ms, bool is_lo
     at.ms += ((int64_t)(is_local && at.lacks_zone ? mktime(&tm) : timegm(&tm)) - zone.tm_gmtoff) *
              SECOND_MS;
     at.is_valid = !*text && tm.tm_mday == day; /* 30 February has become a day of March. */
-    return at;
+    return at.is_valid ? at : (struct instant){.is_valid = false};
 }
 
 struct instant instant_read(const char *text, int64_t now_ms, unsigned assumed)

@@ -84,8 +84,9 @@ bool value_check(const char *what, const char *placeholder, const char *value);
 bool value_check_numbers(const char *what, const struct args *args);
 /* Can it be the number of an item or entry, which has 63 bits? text may be NULL. */
 bool value_is_id(const char *text);
+/* Can it be read as an O/R address, even one that breaks a bound? */
 bool value_is_address(const char *text);
-/* The same for an option; one of its words gets the case of the table. */
+/* Like value_check() for an option; one of its words gets the case of the table. */
 bool value_check_option(const struct option_spec *spec, char *value);
 /* Reads a "TIME" (local, to come), a "WHEN" (local, past) or a "DATE" (UTC, to come). With any
  * other placeholder the result is not valid. */

@@ -185,7 +185,7 @@ bool value_check(const char *what, const char *placeholder, const char *value)
                   {"DURATION", check_duration},
                   {"TYPE", check_content_type}};
 
-    /* The MTA has the last word on a DATE. */
+    /* A DATE is checked by its command, whose exit status for a wrong one is released. */
     if (words_index("TIME|WHEN", placeholder) >= 0 && !value_time(placeholder, value).is_valid)
         return complain(false, "%s: '%s' is not a time: " INSTANT_EXAMPLES, what, value);
     for (size_t i = 0; i < sizeof(checks) / sizeof(checks[0]); i++) {

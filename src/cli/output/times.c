@@ -49,7 +49,7 @@ struct phrase short_time_text(int64_t ms)
 
 struct phrase column_time_text(int64_t ms, bool may_have_year)
 {
-    const int from = may_have_year && !is_present(ms, MONTH) ? 0 : MONTH;
+    const int from = !ms || (may_have_year && !is_present(ms, MONTH)) ? 0 : MONTH;
 
     return phrase_of("%s", is_present(ms, HOUR) ? time_text(ms).text + HOUR
                                                 : short_time_text(ms).text + from);

@@ -164,10 +164,12 @@ json_t *conf_stored_time(const char *text, bool as_day)
     const struct instant at = instant_read(text, clock_wall_ms(), INSTANT_AHEAD);
     const struct utc_text utc = utc_text(at.ms);
 
-    if (!at.is_valid || at.ms < 0 || !*utc.text)
+    if (!at.is_valid || at.ms < 0)
         return NULL;
     if (at.is_storable && !as_day)
         return json_string(text);
+    if (!*utc.text)
+        return NULL;
     return json_stringn(utc.text, strcspn(utc.text, as_day || at.is_day ? "T" : ""));
 }
 

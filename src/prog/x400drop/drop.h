@@ -96,7 +96,7 @@ int partner_check_address(struct drop *d, const struct partner *partner);
 struct partner *partner_named(struct drop *d, const char *name);
 struct partner *partner_at(struct drop *d, const char *address);
 
-/* ---- fault.c ------------------------------------------------------------------------------- */
+/* ---- fault.c --------------------------------------------------------------------------------- */
 
 /* Words an error in drop.why, and returns it. */
 int drop_fail(struct drop *d, int error, const char *format, ...)

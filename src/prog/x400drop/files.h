@@ -9,13 +9,11 @@
 
 #include <sys/stat.h>
 
-#define WORK     ".work"
-#define TAKEN    WORK "/taken"    /* files from "out", until they are delivered or have failed */
-#define DUE      WORK "/due"      /* records of submissions for which a step is due */
-#define FOLLOWED WORK "/followed" /* all other records */
-#define SUBMITTED                                                                                  \
-    WORK "/submitted" /* the id of the submission, under a hash of its MTS identifier              \
-                       */
+#define WORK      ".work"
+#define TAKEN     WORK "/taken"     /* files from "out", until they are delivered or have failed */
+#define DUE       WORK "/due"       /* records of submissions for which a step is due */
+#define FOLLOWED  WORK "/followed"  /* all other records */
+#define SUBMITTED WORK "/submitted" /* the id of each, under a hash of its MTS identifier */
 #define UNPACKING WORK "/unpacking" /* the files of one message, until all are there */
 #define ARRIVED                                                                                    \
     WORK "/arrived"       /* a folder for each unpacked message that is still in the mailbox */

@@ -112,24 +112,13 @@ static const struct option long_options[] = {
 
 /* ---- values ---------------------------------------------------------------------------------- */
 
-/* A number from min to max, and where it ends in *end. */
-static bool read_number(const char *text, uint64_t min, uint64_t max, char **end)
-{
-    unsigned long long value;
-
-    errno = 0;
-    value = strtoull(text, end, 10);
-    return *text >= '0' && *text <= '9' && errno == 0 && value >= min && value <= max;
-}
-
 static bool set_number(const char *text, uint64_t min, uint64_t max, uint64_t *out)
 {
     char *end;
 
-    if (!read_number(text, min, max, &end) || *end != '\0')
-        return false;
-    *out = strtoull(text, NULL, 10);
-    return true;
+    errno = 0;
+    *out = strtoull(text, &end, 10);
+    return *text >= '0' && *text <= '9' && !errno && !*end && *out >= min && *out <= max;
 }
 
 static bool set_unsigned(const char *text, unsigned min, unsigned max, unsigned *out)

@@ -11,6 +11,7 @@ static void a_refusal_names_the_field(void **state)
 {
     static const char *const cases[][4] = {
         {TO_BOB ",'bbc':[]", "bbc", "there is no such field"},
+        {TO_BOB ",'envelope':{}", "envelope", "there is no such field"},
         {"'to':'Bob'", "to", "wrong type"},
         {"'text':'x'", "to", "at least one recipient"},
         {"'cc':[1]", "cc", "must be text"},
@@ -58,6 +59,28 @@ static void only_its_recipient_learns_of_a_blind_copy(void **state)
     assert_null(slice_find(open, S("Eve")));
     expect_json(ua_reading(blind, NOW_MS),
                 "{'to':[{'address':'" BOB "'}],'bcc':[{'address':'" EVE "'}]}");
+}
+
+/* x400drop may repeat a submission that an earlier release has begun. */
+static void an_envelope_keeps_the_order_of_its_members(void **state)
+{
+    struct ua_form *form =
+        form_of(TO_BOB ",'priority':'normal','related':[{'local':'1'}],"
+                       "'envelope':{'content-identifier':'A','content-type':'p22'}",
+                SLICE_NONE);
+    struct buf body;
+
+    (void)state;
+    buf_init(&body, 1 << 20);
+    assert_true(ua_form_prepare(form));
+    assert_int_equal(ua_form_write(form, 0, &body), X4_OK);
+    assert_true(
+        slice_has_prefix(arena_keep(&arena, &body),
+                         "{\"originator\":\"" ANN "\",\"recipients\":[{\"address\":\"" BOB
+                         "\",\"report\":\"non-delivery\"}],\"priority\":\"normal\","
+                         "\"content-identifier\":\"A\",\"content-type\":\"p22\",\"composed\":true,"
+                         "\"encoded-information-types\":["));
+    json_decref(form->json);
 }
 
 static void a_probe_has_the_length_of_its_message(void **state)
@@ -127,6 +150,7 @@ int main(void)
         TEST(a_refusal_names_the_field),
         TEST(only_its_recipient_learns_of_a_blind_copy),
         TEST(a_probe_has_the_length_of_its_message),
+        TEST(an_envelope_keeps_the_order_of_its_members),
         TEST(distress_is_urgent_and_shows_in_the_title),
         TEST(the_answer_to_distress_is_no_distress),
         TEST(an_interchange_keeps_its_octets),

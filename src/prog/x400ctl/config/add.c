@@ -135,6 +135,7 @@ static int add(struct ctl *ctl, json_t *attributes, json_t *sheet)
     json_t *order =
         json_pack("{s:s, s:s, s:s*, s:O, s:O*}", "class", args_verb(args), "name", args->word[0],
                   "site", args_option(args, "site"), "attributes", attributes, "sheet", sheet);
+
     if (!order)
         r.status = complain(EXIT_USAGE, "the name is not in UTF-8");
     else if (!args_put(args, shorthands, attributes))

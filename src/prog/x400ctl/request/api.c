@@ -183,8 +183,11 @@ static void send_upload(struct api_call *call, const struct upload *upload)
         body = slice_from(body, piece.len);
         if (piece.len == 0 && sent < total) {
             piece = slice_make(block, total - sent < BLOCK ? (size_t)(total - sent) : BLOCK);
-            if (ipm_source_read(&upload->rest, (uint64_t)sent - upload->body.len, block, piece.len))
+            if (ipm_source_read(&upload->rest, (uint64_t)sent - upload->body.len, block,
+                                piece.len)) {
+                complain(0, "a file of the message cannot be read to its end");
                 break;
+            }
         }
         if (piece.len == 0)
             break;

@@ -16,7 +16,7 @@
 
 enum { PATH_MAX_LEN = 8000 }; /* octets of a request's target */
 
-/* The body of a request.  */
+/* The body of a request. */
 struct upload {
     const char *content_type; /* NULL: the request has no body */
     struct slice body;
