@@ -2,7 +2,7 @@
 /* A filter, and after a NUL the value of all fields of a row. It is refused with a term that lies
  * within it, or it looks only at the fields and the period that it has announced. */
 /* needs: dep_lib_filter */
-/* words: src/filter/quantity.c src/filter/parse.c */
+/* words: src/base/quantity.c src/filter/parse.c */
 #include "base/error.h"
 #include "filter/filter.h"
 

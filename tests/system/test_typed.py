@@ -3,9 +3,12 @@
 is shown can be typed."""
 import json
 import re
+import socket
+import subprocess
 
 import pytest
 
+from harness.mta import HANGS, X400CTL
 from harness.site import Place, site
 from test_x400ctl import last_text, post_json
 
@@ -90,3 +93,20 @@ def test_what_show_prints_can_be_set(world):
         written = [text for text, where in typed.values() if where == 'here']
         if written:
             assert london.ctl('set', name, *written)['changes'] == []
+
+
+def test_a_file_that_shrinks_while_it_is_sent_is_an_error(tmp_path):
+    file, ann = tmp_path / 'large', 'S=ann; A= ; C=GB'
+    file.write_bytes(bytes(8 << 20))
+    with socket.socket(socket.AF_UNIX) as server:
+        server.bind(str(tmp_path / 's'))
+        server.listen()
+        server.settimeout(HANGS)
+        ctl = subprocess.Popen([X400CTL, '--socket', tmp_path / 's', 'send', '--from', ann, '--to', ann,
+                                '--attach', file], stderr=subprocess.PIPE, text=True)
+        with server.accept()[0] as call:
+            file.write_bytes(b'')
+            call.settimeout(HANGS)
+            while call.recv(1 << 16):
+                pass
+        assert 'cannot be read to its end' in ctl.communicate(timeout=HANGS)[1] and ctl.returncode == USAGE

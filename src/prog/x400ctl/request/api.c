@@ -163,8 +163,8 @@ static struct api_call *open_call(struct request *r)
     return call;
 }
 
-/* A long upload tells how far it is, to whoever looks at a terminal. */
-static void send_upload(struct api_call *call, const struct upload *upload)
+/* A long upload tells how far it is, to whoever looks at a terminal. False: it cannot be read. */
+static bool send_upload(struct api_call *call, const struct upload *upload)
 {
     const int64_t total = upload_length(upload);
     const bool shows_progress = total >= PROGRESS_FROM && isatty(STDERR_FILENO);
@@ -183,17 +183,15 @@ static void send_upload(struct api_call *call, const struct upload *upload)
         body = slice_from(body, piece.len);
         if (piece.len == 0 && sent < total) {
             piece = slice_make(block, total - sent < BLOCK ? (size_t)(total - sent) : BLOCK);
-            if (ipm_source_read(&upload->rest, (uint64_t)sent - upload->body.len, block,
-                                piece.len)) {
-                complain(0, "a file of the message cannot be read to its end");
-                break;
-            }
+            if (ipm_source_read(&upload->rest, (uint64_t)sent - upload->body.len, block, piece.len))
+                return complain(false, "a file of the message cannot be read to its end");
         }
         if (piece.len == 0)
             break;
     }
     if (shown >= 0)
         terminal_command(stderr, "\r\033[K");
+    return true;
 }
 
 static int read_answer(struct request *r, struct api_call *call)
@@ -226,11 +224,10 @@ bool request_send(struct request *r)
 
     if (!call)
         return false;
-    if (r->upload.content_type)
-        send_upload(call, &r->upload);
     buf_reset(&r->content);
     r->is_sent = true;
-    r->status = read_answer(r, call);
+    r->status = !r->upload.content_type || send_upload(call, &r->upload) ? read_answer(r, call)
+                                                                         : EXIT_USAGE;
     api_call_close(&call);
     return r->status == EXIT_DONE;
 }
