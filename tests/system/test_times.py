@@ -40,7 +40,8 @@ def test_filters_and_parameters(world):
     api = Api(london)
     lists = ['/v1/track/search', '/v1/events/search', '/v1/events/groups', '/v1/archive',
              f'/v1/mailboxes{london.place.mailbox("ann")}/entries']
-    places = [('GET', path, {'filter': field + ':"{}"'}) for path in lists for field in ('since', 'until')] + [
+    places = [('GET', path, {'filter': field + ':"{}"'}) for path in lists for field in ('since', 'until')]
+    places += [
         ('GET', '/v1/track', {'since-ms': '{}'}), ('GET', '/v1/track', {'until-ms': '{}'}),
         ('GET', '/v1/series', {'from': '{}'}), ('GET', '/v1/series', {'to': '{}'}),
         ('POST', '/v1/archive/prune', {'before': '{}'}),
@@ -49,8 +50,9 @@ def test_filters_and_parameters(world):
     for some, spellings in (places, TIMES), (spans, DURATIONS[1:]):
         for method, path, parameters in some:
             for text in [*spellings, 'lunchtime']:
-                answer = api.exchange(method, path, None, {}, {k: v.format(text) for k, v in parameters.items()})
-                assert answer.status == (400 if text == 'lunchtime' else 200), (path, parameters, text, answer.body)
+                query = {name: value.format(text) for name, value in parameters.items()}
+                answer = api.exchange(method, path, None, {}, query)
+                assert answer.status == (400 if text == 'lunchtime' else 200), (path, query, answer.body)
 
 
 def test_attributes_store_what_earlier_releases_read(world, tmp_path):
@@ -58,18 +60,21 @@ def test_attributes_store_what_earlier_releases_read(world, tmp_path):
     api, ann = Api(london), london.place.mailbox('ann')
     account = '/o=Test/cn=Administrators/cn=eve'
     api.call('PUT', '/v1/objects' + account, {'class': 'account', 'role': 'viewer'})
-    (tmp_path / 'domains.csv').write_text('AA;XX;ICAO;AMHSLAND-1;XF\n')
+    tables = tmp_path / 'domains.csv'
+    tables.write_text('AA;XX;ICAO;AMHSLAND-1;XF\n')
     day = r'\d{4}-\d\d-\d\d'
     moment = day + r'T\d\d:\d\d:\d\dZ'
     for text, stored in zip(TIMES, [moment, moment, day, DAY, re.escape(TIMES[4]), f'{DAY}T08:00:00Z']):
-        for dn, name, form in (ann, 'away-from', stored), (ann, 'away-until', stored), (account, 'expires', day):
+        for dn, name, form in ((ann, 'away-from', stored), (ann, 'away-until', stored),
+                               (account, 'expires', day)):
             [change] = api.call('PATCH', '/v1/objects' + dn, {name: text}, dry_run=1)['changes']
             assert re.fullmatch(form, change['attributes'][name]['to']), (name, text)
-        change = london.ctl('aftn', 'import', '--dry-run', '--at', text, tmp_path / 'domains.csv')['changes'][-1]
+        change = london.ctl('aftn', 'import', '--dry-run', '--at', text, tables)['changes'][-1]
         assert re.fullmatch(stored, change['attributes']['from']['to'])
     [change] = london.ctl('set', london.ctl('status')['server'], 'tracking-retention=2 weeks 24h')['changes']
     assert change['attributes']['tracking-retention']['to'] == 15
-    drop = Drop(london, 'ann', {'bob': london.place.user('bob')}, keep='2w', settle='1min', collect_alarm='1d')
+    drop = Drop(london, 'ann', {'bob': london.place.user('bob')}, keep='2w', settle='1min',
+                collect_alarm='1d')
     assert drop.run('-t')[0] == 0
 
 
@@ -81,6 +86,7 @@ def test_an_answer_names_the_zone_that_was_assumed(world, monkeypatch):
     for words, status, zones in ((['--since', hour_ago], 0, ['JST']), (['--until', hour_ago], 1, ['JST']),
                                  (['--since', hour_ago, '--filter', 'from:ann'], 0, ['JST']),
                                  (['--filter', f'since:{hour_ago}'], 1, ['UTC']),
-                                 (['--filter', f'since:{hour_ago}+09:00'], 0, []), (['--since', '1h'], 0, [])):
+                                 (['--filter', f'since:{hour_ago}+09:00'], 0, []),
+                                 (['--since', '1h'], 0, [])):
         got, _, said = london.run('track', *words)
         assert (got, re.findall(r'is taken as (\w+)', said)) == (status, zones), words
