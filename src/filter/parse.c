@@ -4,10 +4,12 @@
  * quoted term, for programs that build filters. */
 #include "base/ascii.h"
 #include "base/error.h"
+#include "base/quantity.h"
 #include "base/words.h"
 #include "filter/term.h"
 #include "text/caseless.h"
 
+#include <assert.h>
 #include <stdio.h>
 
 #define BLANKS  " \t\r\n"
@@ -164,6 +166,20 @@ static bool read_text(struct parser *p, char *to)
     return !quoted;
 }
 
+/* A duration needs its unit: nobody knows whether 10 means seconds or minutes. */
+static bool read_quantity(enum filter_type type, const char *text, int64_t now_ms, int64_t *out)
+{
+    struct instant at;
+
+    if (type == FILTER_NUMBER || type == FILTER_SIZE)
+        return *text != '-' && quantity_read(text, type == FILTER_SIZE ? "B" : "", out);
+    if (type == FILTER_DURATION)
+        return duration_read(text, out);
+    at = instant_read(text, now_ms, 0);
+    *out = at.ms;
+    return at.is_valid;
+}
+
 static int read_value(struct parser *p, struct filter_term *term)
 {
     const struct filter_field *field =
@@ -180,11 +196,12 @@ static int read_value(struct parser *p, struct filter_term *term)
         return refuse_term(p, "%s needs a value", field->name);
     if (++p->values > FILTER_VALUES_MAX)
         return refuse_term(p, "a filter has at most %d values", FILTER_VALUES_MAX);
+    assert(field->type != FILTER_WORD || field->words);
     if (field->type == FILTER_WORD && words_index(field->words, text) < 0)
         return refuse_word(p, arena_printf(p->arena, "%s must be", field->name), field->words,
                            slice_str(text));
     if (field->type > FILTER_WORD &&
-        !filter_read_quantity(field->type, text, p->source->now_ms, &value->number))
+        !read_quantity(field->type, text, p->source->now_ms, &value->number))
         return refuse_term(p, "%s must be %s", field->name, types[field->type].expected);
     value->text = arena_dup(p->arena, slice_str(text));
     value->caseless = caseless_copy(slice_str(text), p->arena);

@@ -3,8 +3,10 @@
 #include "cli/options/help.h"
 
 #include "base/limits.h"
+#include "base/scan.h"
 #include "base/words.h"
 
+#include <assert.h>
 #include <stdlib.h>
 #include <string.h>
 
@@ -81,7 +83,8 @@ static void complain_of_option(const struct args *args, const char *option)
 /* One "--name", "--name=value" or "--name value" at argv[*i]; false after a message. */
 static bool take_option(struct args *args, int argc, char **argv, int *i)
 {
-    char *name = argv[*i] + 2;
+    static char help[] = "help";
+    char *name = strcmp(argv[*i], "-h") == 0 ? help : argv[*i] + 2;
     size_t len = strcspn(name, "=");
     const struct option_spec *spec = any_option(args, name, len);
     char *value = name[len] == '=' ? name + len + 1 : NULL;
@@ -117,16 +120,10 @@ static bool take_all(struct args *args, int argc, char **argv)
     bool options = true;
 
     for (int i = 1; i < argc; i++) {
-        const char *text = strcmp(argv[i], "-h") == 0 ? "--help" : argv[i];
-
-        if (options && strcmp(text, "--") == 0) {
+        if (options && strcmp(argv[i], "--") == 0) {
             options = false;
-        } else if (options && strncmp(text, "--", 2) == 0) {
-            char *one[] = {argv[0], (char[]){"--help"}, NULL};
-            int at = 1;
-
-            if (text != argv[i] ? !take_option(args, 2, one, &at)
-                                : !take_option(args, argc, argv, &i))
+        } else if (options && (strncmp(argv[i], "--", 2) == 0 || strcmp(argv[i], "-h") == 0)) {
+            if (!take_option(args, argc, argv, &i))
                 return false;
         } else if (args->word_count == ARGS_MAX) {
             complain(0, "too many arguments");
@@ -147,6 +144,7 @@ static bool check_words(struct args *args, const struct command *command, size_t
         most++;
         word += strcspn(word, " ");
     }
+    assert(used <= args->word_count);
     args->word_count -= used;
     memmove(args->word, args->word + used, args->word_count * sizeof(args->word[0]));
     if (args->word_count >= least && (args->word_count <= most || strstr(command->words, "...")))
@@ -221,7 +219,17 @@ bool args_parse(struct args *args, const struct program *program, int argc, char
     if (!command)
         return help_refuse_command(args);
     args->command = command;
+    if (!args_option(args, "json"))
+        value_tell_zones(args);
     return check_words(args, command, used) && join_filter(args);
+}
+
+const char *args_verb(const struct args *args)
+{
+    const char *blank = strchr(args->command->name, ' ');
+
+    assert(blank);
+    return blank + 1;
 }
 
 /* The last time that an option was given; NULL: it was not. */
@@ -257,24 +265,62 @@ const char *args_each(const struct args *args, const char *name, size_t n)
 
 int64_t args_int(const struct args *args, const char *name, int64_t otherwise)
 {
-    const char *text = args_option(args, name);
+    const struct given_option *given = last_given(args, name);
+    struct instant at;
+    int64_t number;
 
-    return text ? strtoll(text, NULL, 10) : otherwise; /* judged already */
+    if (!given)
+        return otherwise;
+    at = value_time(given->spec->argument, given->value);
+    if (!at.is_valid && quantity_read(given->value, "s", &number))
+        return number;
+    assert(at.is_valid); /* The value has been checked. */
+    return at.ms;
 }
 
 int args_word(const struct args *args, const char *name, int otherwise)
 {
     const struct given_option *given = last_given(args, name);
 
+    assert(!given || given->spec->words);
     return given ? words_index(given->spec->words, given->value) : otherwise;
 }
 
-int64_t args_time(const struct args *args, const char *name)
+const char *args_any(const struct args *args, const char *names)
 {
-    const char *text = args_option(args, name);
-    int64_t ms = 0;
+    for (size_t i = 0; i < args->option_count; i++)
+        if (words_index(names, args->option[i].spec->name) >= 0)
+            return args->option[i].spec->name;
+    return NULL;
+}
 
-    if (text)
-        value_time(text, &ms); /* judged already */
-    return ms;
+static bool put_option(const struct args *args, const struct given_option *o, struct slice member,
+                       bool is_list, json_t *object)
+{
+    const char *kind = o->spec->argument, *key = (const char *)member.p;
+    json_t *value = !kind ? json_true()
+                    : words_index("N|DURATION|TIME|WHEN", kind) >= 0
+                        ? json_integer(args_int(args, o->spec->name, 0))
+                        : json_string(o->value);
+
+    if (is_list && o->value != args_each(args, o->spec->name, 0))
+        return json_array_append_new(json_object_getn(object, key, member.len), value) == 0;
+    return !json_object_setn_new(object, key, member.len,
+                                 is_list ? json_pack("[o]", value) : value);
+}
+
+bool args_put(const struct args *args, const char *names, json_t *object)
+{
+    for (struct slice rest = slice_str(names); rest.len;) {
+        struct slice member = slice_take_until(&rest, '|');
+        const bool is_list = scan_skip(&member, "[]");
+        const struct slice name = slice_take_until(&member, '=');
+
+        for (size_t i = 0; i < args->option_count; i++) {
+            if (scan_is(name, args->option[i].spec->name) &&
+                !put_option(args, &args->option[i], member.len ? member : name, is_list, object))
+                return complain(false, "--%.*s: not valid UTF-8", SLICE_ARG(name));
+        }
+    }
+    return true;
 }

@@ -4,6 +4,7 @@
 #include "amhs/address/rows.h"
 #include "api/spec/rights.h"
 #include "base/limits.h"
+#include "base/quantity.h"
 #include "conf/directory/index/aftn.h"
 #include "conf/schema/values.h"
 #include "management/common/handlers.h"
@@ -55,7 +56,8 @@ void control_aftn_map(void *ctx, const struct admin_query *query, struct admin_r
     const struct directory *directory = mta_directory(control_mta(ctx));
     const char *text = admin_query_text(query, "address"), *at = admin_query_text(query, "at");
     const bool is_letters = amhs_is_letters(slice_str(text));
-    int64_t at_ms = mta_wall(control_mta(ctx));
+    const struct instant when =
+        instant_read(at ? at : "now", mta_wall(control_mta(ctx)), INSTANT_AHEAD);
     struct or_name name;
     struct task *t;
 
@@ -63,14 +65,14 @@ void control_aftn_map(void *ctx, const struct admin_query *query, struct admin_r
         admin_reply_error(reply, X4_EDENIED, "permission denied: x400drop may not look up names");
         return;
     }
-    if (at && !conf_parse_time(at, false, &at_ms)) {
+    if (!when.is_valid || when.ms < 0) {
         admin_reply_error(reply, X4_ESYNTAX, "at: must be like 2030-01-17 or 2030-01-17 11:00");
         return;
     }
     t = task_new(ctx, reply, sizeof(*t), NULL);
     if (t &&
         (is_letters || control_read_name(t, "", (struct conf_typed){text, ADDRESS_HEADING}, &name)))
-        task_answer(t, round_trip(conf_aftn_edition(directory, at_ms), text,
+        task_answer(t, round_trip(conf_aftn_edition(directory, when.ms), text,
                                   is_letters ? NULL : &name.address, &t->arena));
 }
 

@@ -2,6 +2,7 @@
 /* The command line: a table of options, from which the parser and --help follow. */
 #include "prog/x400load/load.h"
 
+#include "base/quantity.h"
 #include "base/scan.h"
 #include "ber/constraint.h"
 #include "p1/p1_bind.h"
@@ -59,6 +60,7 @@ static const struct load_option {
     enum kind kind;
     void *value; /* a NUMBER is an unsigned, and a COUNT has 64 bits */
     unsigned min, max;
+    const char *unit; /* of a NUMBER that is a duration */
     const char *const *words;
     bool *is_given;
 } options[] = {
@@ -73,7 +75,7 @@ static const struct load_option {
     {0, "take-p7", "ADDRESS:PORT", "likewise, but poll, fetch and delete", ENDPOINT, &given.take,
      .is_given = &given.takes},
     {0, "poll", "MILLISECONDS", "between the polls of one recipient (2000)", NUMBER, &given.poll_ms,
-     1, SECONDS_MAX * 1000},
+     1, SECONDS_MAX * 1000, "ms"},
     {0, "user-password", "TEXT", "password of all users (empty)", PASSWORD, given.user_password},
     {0, "certificate", "FILE", "users call with TLS, and expect this certificate", TEXT,
      &given.certificate},
@@ -102,9 +104,9 @@ static const struct load_option {
     {'R', "recipient", "ADDRESS", "likewise; # is replaced by the recipient's number", TEXT,
      &given.recipient},
     {0, "wait", "SECONDS", "give up after this time without progress (30)", NUMBER, &given.wait_s,
-     1, SECONDS_MAX},
+     1, SECONDS_MAX, "s"},
     {0, "hold", "SECONDS", "keep the associations open after the last message (0)", NUMBER,
-     &given.hold_s, 0, SECONDS_MAX},
+     &given.hold_s, 0, SECONDS_MAX, "s"},
     {'j', "json", "", "one JSON object per line", FLAG, .is_given = &given.json},
     {'h', "help", "", "this text", HELP},
     {0, "version", "", "the version", VERSION},
@@ -122,16 +124,20 @@ static bool set_number(const char *text, uint64_t min, uint64_t max, uint64_t *o
 
 static bool set_size(const char *text, uint64_t *out)
 {
-    static const char units[] = "KMG";
-    struct slice rest = slice_str(text);
-    const bool is_number = scan_number(&rest, SIZE_MAX, out);
-    const char *unit = rest.len == 1 ? strchr(units, *rest.p) : NULL;
-    const long shift = unit ? 10 * (unit - units + 1) : 0;
+    int64_t octets = 0;
+    const bool fine = quantity_read(text, "B", &octets);
 
-    if (!is_number || (rest.len && !unit) || *out < 1 || *out > SIZE_MAX_OCTETS >> shift)
-        return false;
-    *out <<= shift;
-    return true;
+    *out = (uint64_t)octets;
+    return fine && *out >= 1 && *out <= SIZE_MAX_OCTETS;
+}
+
+static bool set_duration(const struct load_option *o, const char *text)
+{
+    int64_t value = 0;
+    const bool fine = quantity_read(text, o->unit, &value);
+
+    *(unsigned *)o->value = (unsigned)value;
+    return fine && value >= o->min && value <= o->max;
 }
 
 static bool set_rate(const char *text, double *out)
@@ -204,6 +210,8 @@ static bool set_option(const struct load_option *o, char *text)
     case HOST: return io_addr_parse(text, 0, o->value) == 0;
     case ENDPOINT: return set_endpoint(text, o->value);
     case NUMBER:
+        if (o->unit)
+            return set_duration(o, text);
         if (!set_number(text, o->min, o->max, &number))
             return false;
         *(unsigned *)o->value = (unsigned)number;

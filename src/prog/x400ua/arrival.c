@@ -13,6 +13,7 @@
 #include "ua/envelope_json.h"
 #include "ua/json_text.h"
 
+#include <assert.h>
 #include <ctype.h>
 #include <dirent.h>
 #include <errno.h>
@@ -157,13 +158,12 @@ static void tell_kept(const json_t *entry, const char *kind)
                *subject = x4_json_text(entry, "subject");
     const char *verb = x4_json_flag(entry, "repeated") ? "was already saved" : "is saved";
     const json_t *result, *ats = json_object_get(entry, "ats");
-    char person[PERSON_MAX];
+    const struct phrase person = person_text(x4_json_text(entry, "originator"));
     bool has_failure = false;
     size_t i;
 
     json_array_foreach(json_object_get(entry, "results"), i, result) has_failure |=
         !x4_json_flag(result, "delivered");
-    person_text(x4_json_text(entry, "originator"), person);
     if (x4_json_text(entry, "security-label"))
         printf("[%s] ", x4_json_text(entry, "security-label"));
     if (x4_json_text(entry, "content-security-label"))
@@ -174,11 +174,11 @@ static void tell_kept(const json_t *entry, const char *kind)
         print_line(stdout, "%s%s %s from %s %s in %s",
                    x4_json_flag(ats, "distress") ? "DISTRESS: " : "",
                    x4_json_text_or(ats, "priority", ""), x4_json_text_or(ats, "filing-time", ""),
-                   person, verb, folder);
+                   person.text, verb, folder);
     else if (subject)
-        print_line(stdout, "\"%s\" from %s %s in %s", subject, person, verb, folder);
+        print_line(stdout, "\"%s\" from %s %s in %s", subject, person.text, verb, folder);
     else
-        print_line(stdout, "A %s from %s %s in %s", kind, person, verb, folder);
+        print_line(stdout, "A %s from %s %s in %s", kind, person.text, verb, folder);
 }
 
 /* ---- keeping --------------------------------------------------------------------------------- */
@@ -215,7 +215,7 @@ static bool write_part(struct arrival *a, const struct ipm_opened_part *part, si
 static bool write_files(struct arrival *a, const struct ipm_opened *opened, struct arena *arena)
 {
     bool is_written =
-        write_octets(a, ARRIVAL_ENVELOPE, a->envelope) && fsync(fileno(a->content)) == 0;
+        write_octets(a, ARRIVAL_ENVELOPE, a->envelope) && durable_flush(fileno(a->content));
     struct buf text;
 
     json_object_set_new(a->entry, "files", json_array());
@@ -269,6 +269,7 @@ static bool give_name(struct arrival *a)
 {
     char stem[STEM_MAX];
 
+    assert(a->folder && a->hidden);
     make_stem(a->entry, stem);
     for (unsigned n = 1;; n++) {
         const char *path =

@@ -4,17 +4,6 @@
 #include "conf/directory/check/check.h"
 #include "conf/directory/conf_internal.h"
 
-#include <time.h>
-
-static bool is_day(const char *text)
-{
-    struct tm tm = {.tm_mday = 1};
-    char normal[32];
-
-    return strptime(text, "%F", &tm) && timegm(&tm) >= 0 &&
-           strftime(normal, sizeof(normal), "%F", &tm) && strcmp(normal, text) == 0;
-}
-
 static bool has_role(const struct conf_object *account, const char *role)
 {
     return strcmp(conf_enum_name(account, "role"), role) == 0;
@@ -31,11 +20,8 @@ void conf_check_password_hash(const struct conf_check *c, const struct conf_obje
 
 void conf_check_account(const struct conf_check *c, const struct conf_object *o)
 {
-    const char *expires = conf_str(o, "expires");
     const char *key = conf_str(o, "totp-secret");
 
-    if (expires && !is_day(expires))
-        conf_refuse(c->errors, o, "expires", "must be a day such as 2030-12-31");
     conf_check_password_hash(c, o);
     if (key && key[strspn(key, "ABCDEFGHIJKLMNOPQRSTUVWXYZ234567")])
         conf_refuse(c->errors, o, "totp-secret",

@@ -7,22 +7,11 @@
  * withholds it once more, and the question is asked about what it would do now. */
 #include "prog/x400ctl/config/config.h"
 
+#include <assert.h>
+
 enum { REVIEWED_OBJECTS = 20 }; /* More would push the question's subject off the screen. */
 
 /* ---- what a removal leaves behind ------------------------------------------------------------ */
-
-static bool removes(const json_t *changes)
-{
-    size_t i;
-    json_t *item;
-
-    json_array_foreach(changes, i, item)
-    {
-        if (x4_json_text_is(item, "change", "removed"))
-            return true;
-    }
-    return false;
-}
 
 /* Refuses a change that would leave messages or entries behind, which a dry run tells. Harms do not
  * count here, although they are among the warnings: they never stop a script. */
@@ -33,7 +22,7 @@ static void refuse_if_mail_is_left(struct request *r)
     size_t i;
 
     request_add(r, "dry-run", "1");
-    if (request_send(r) && removes(json_object_get(r->json, "changes")) &&
+    if (request_send(r) && find_item(json_object_get(r->json, "changes"), "change", "removed") &&
         json_array_size(json_object_get(r->json, "warnings")) >
             json_array_size(json_object_get(r->json, "harms"))) {
         json_array_foreach(json_object_get(r->json, "warnings"), i, warning)
@@ -119,19 +108,15 @@ static bool send_and_ask(struct request *r)
     while (send_once(r) && x4_json_flag(r->json, "withheld")) {
         if (withheld)
             printf("Somebody has changed the configuration meanwhile. Your change would now be:\n");
-        json_decref(withheld);
-        withheld = json_incref(r->json);
+        withheld = keep(r->ctl, json_incref(r->json));
         if (!is_wanted(withheld))
             r->status = complain(EXIT_REFUSED, "nothing was changed");
         r->target.len = len;
         request_add_int(r, "if-revision", x4_json_int(withheld, "revision"));
     }
-    if (!withheld)
-        return false;
-    if (r->status == EXIT_DONE)
+    if (withheld && r->status == EXIT_DONE)
         drop_accepted(r->json, withheld);
-    json_decref(withheld);
-    return true;
+    return withheld != NULL;
 }
 
 /* After a question the difference is still on the screen. */
@@ -150,6 +135,7 @@ bool request_change(struct request *r, show_fn *show)
 {
     const struct ctl *ctl = r->ctl;
 
+    assert(!r->upload.rest.len);
     r->too_long = "the name is too long";
     if (is_careless(&ctl->args, &r->upload))
         refuse_if_mail_is_left(r);

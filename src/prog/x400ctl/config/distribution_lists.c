@@ -49,11 +49,9 @@ static void judge(const json_t *expansion, struct verdict *v)
 static void add_outcome(struct table *table, const json_t *row, const char *name)
 {
     const char *to = x4_json_text(row, "to"), *why = x4_json_text(row, "why");
-    json_t *text = json_sprintf("%s%s%s%s%s", x4_json_text_or(row, name, ""), to ? " " : "",
-                                to ? conf_dn_leaf(to) : "", why ? ": " : "", why ? why : "");
 
-    table_add(table, json_string_value(text));
-    json_decref(text);
+    table_add_format(table, "%s%s%s%s%s", x4_json_text_or(row, name, ""), to ? " " : "",
+                     to ? conf_dn_leaf(to) : "", why ? ": " : "", why ? why : "");
 }
 
 static void tell(const json_t *expansion)
@@ -75,8 +73,7 @@ int cmd_list(struct ctl *ctl)
     struct request r;
 
     if (ctl->args.word_count == 0) {
-        if (args_option(&ctl->args, "from") || args_option(&ctl->args, "size") ||
-            args_option(&ctl->args, "failing"))
+        if (args_any(&ctl->args, "from|size|failing"))
             return complain(EXIT_USAGE, "list: its options need the name or address of a list");
         return get_and_show(ctl, "/v1/lists", show_lists);
     }

@@ -57,11 +57,13 @@ static bool show_event(void *ctx, int64_t seq, const json_t *event)
         json_dumpf(event, stdout, JSON_COMPACT);
         printf("\n");
     } else {
-        char when[32];
-        int before;
+        const char *utc = x4_json_text_or(event, "time", "-");
+        const struct instant at = instant_read(utc, 0, 0);
+        int before =
+            printf("%s %-7s %5lld ",
+                   output_is_for_people() && at.is_valid ? zoned_time_text(at.ms).text : utc,
+                   severity, x4_json_int(event, "number"));
 
-        event_time_text(x4_json_text(event, "time"), when);
-        before = printf("%s %-7s %5lld ", when, severity, x4_json_int(event, "number"));
         if (x4_json_text(event, "node")) {
             print_safe(stdout, x4_json_text(event, "node"));
             before += (int)strlen(x4_json_text(event, "node")) + printf(" ");
@@ -156,28 +158,29 @@ static int find_groups(struct ctl *ctl, struct search *search, json_t *groups)
     return status;
 }
 
+static void add_text(struct table *table, const json_t *event, const char *name)
+{
+    table_add_member(table, event,
+                     output_is_for_people() && x4_json_text(event, name) ? name : "text");
+}
+
+static void add_connector(struct table *table, const json_t *event, const char *name)
+{
+    table_add_leaf(table, json_object_get(event, name), "connector");
+}
+
 static void show_groups(const json_t *groups)
 {
-    struct table table;
-    json_t *group;
-    size_t i;
+    static const struct column columns[] = {{"last.time-ms", "=LAST", table_add_time},
+                                            {"last.seq", ">SEQ", table_add_member},
+                                            {"last.severity", "=SEVERITY", table_add_member},
+                                            {"last.number", ">NUMBER", table_add_member},
+                                            {"count", ">COUNT", table_add_member},
+                                            {"last.fields", "CONNECTOR", add_connector},
+                                            {"last.summary", "+TEXT", add_text},
+                                            {NULL}};
 
-    table_begin(&table, "=LAST|>SEQ|=SEVERITY|>NUMBER|>COUNT|CONNECTOR|+TEXT");
-    json_array_foreach(groups, i, group)
-    {
-        const json_t *last = json_object_get(group, "last");
-
-        table_add_time(&table, last, "time-ms");
-        table_add_member(&table, last, "seq");
-        table_add_member(&table, last, "severity");
-        table_add_member(&table, last, "number");
-        table_add_member(&table, group, "count");
-        table_add_leaf(&table, json_object_get(last, "fields"), "connector");
-        table_add_member(&table, last,
-                         output_is_for_people() && x4_json_text(last, "summary") ? "summary"
-                                                                                 : "text");
-    }
-    table_end(&table, "no event matches");
+    show_list(groups, columns, "no event matches");
 }
 
 static int search_events(struct ctl *ctl)
@@ -187,7 +190,7 @@ static int search_events(struct ctl *ctl)
     struct search search = {.filter = args_option(args, "filter"),
                             .limit = SEARCH_ALL,
                             .after = args_int(args, "after", 0)};
-    json_t *groups;
+    json_t *groups = keep(ctl, json_array());
     int status;
 
     if (args_option(args, "severity"))
@@ -200,11 +203,9 @@ static int search_events(struct ctl *ctl)
     if (args_option(args, "follow") || args_option(args, "limit"))
         return complain(EXIT_USAGE, "--groups cannot be used with --follow or --limit");
     search.path = "/v1/events/groups";
-    groups = json_array();
     status = find_groups(ctl, &search, groups);
     if (status == EXIT_DONE)
         print_result(ctl, groups, show_groups);
-    json_decref(groups);
     return status;
 }
 
@@ -248,19 +249,15 @@ int cmd_events(struct ctl *ctl)
 
 static int acknowledge_some(struct ctl *ctl, const json_t *groups, size_t from)
 {
-    const char *comment = args_option(&ctl->args, "comment");
-    json_t *body = json_pack("{s:[], s:s}", "events", "comment", comment ? comment : "");
-    struct request r;
+    json_t *body = json_pack("{s:[], s:s}", "events", "comment", "");
+    struct request r = request_begin(ctl, "POST", "/v1/events/ack");
 
-    if (!body)
-        return complain(EXIT_USAGE, "--comment: not UTF-8");
+    if (!args_put(&ctl->args, "comment|quiet=quiet-s", body))
+        r.status = EXIT_USAGE;
     for (size_t i = from; i < json_array_size(groups) && i < from + ACKNOWLEDGED_AT_ONCE; i++)
         json_array_append(
             json_object_get(body, "events"),
             json_object_get(json_object_get(json_array_get(groups, i), "last"), "seq"));
-    if (args_option(&ctl->args, "quiet"))
-        json_object_set_new(body, "quiet-s", json_integer(args_int(&ctl->args, "quiet", 0)));
-    r = request_begin(ctl, "POST", "/v1/events/ack");
     request_set_json(&r, body);
     request_send(&r);
     return request_end(&r);
@@ -270,7 +267,7 @@ static int acknowledge(struct ctl *ctl, const char *filter)
 {
     struct search search = {.path = "/v1/events/groups", .filter = filter, .limit = SEARCH_ALL};
     const int64_t up_to = args_int(&ctl->args, "up-to", INT64_MAX);
-    json_t *groups = json_array();
+    json_t *groups = keep(ctl, json_array());
     int status;
 
     search.cursor = up_to < INT64_MAX ? up_to + 1 : 0;
@@ -282,7 +279,6 @@ static int acknowledge(struct ctl *ctl, const char *filter)
         status = complain(EXIT_REFUSED, "no unacknowledged warning or error matches");
     if (status == EXIT_DONE)
         print_result(ctl, groups, show_groups);
-    json_decref(groups);
     return status;
 }
 
@@ -310,35 +306,22 @@ int cmd_events_ack(struct ctl *ctl)
 
 /* ---- explain --------------------------------------------------------------------------------- */
 
-static int explain(struct ctl *ctl, const json_t *entry)
-{
-    char filter[32];
-    struct search cases = {.path = "/v1/events/search", .filter = filter, .limit = CASES};
-
-    print_result(ctl, entry, show_members);
-    if (ctl->json)
-        return EXIT_DONE;
-    printf("\n");
-    snprintf(filter, sizeof(filter), "number:%lld", x4_json_int(entry, "number"));
-    return show_matching(ctl, &cases);
-}
-
 int cmd_events_explain(struct ctl *ctl)
 {
     const char *number = ctl->args.word[0];
-    struct request r = request_begin(ctl, "GET", "/v1/events/catalogue");
-    const json_t *entry, *found = NULL;
-    size_t i;
+    int status = value_check_numbers("NUMBER", &ctl->args) ? EXIT_DONE : EXIT_USAGE;
+    const json_t *catalogue = fetch(ctl, "/v1/events/catalogue", NULL, &status), *entry;
+    struct search cases = {"/v1/events/search", arena_printf(&ctl->names, "number:%s", number),
+                           .limit = CASES};
 
-    r.status = value_check_numbers("NUMBER", &ctl->args) ? EXIT_DONE : EXIT_USAGE;
-    if (!request_send(&r))
-        return request_end(&r);
-    json_array_foreach(r.json, i, entry)
-    {
-        if (x4_json_int(entry, "number") == strtoll(number, NULL, 10))
-            found = entry;
+    for (size_t i = 0; (entry = json_array_get(catalogue, i)) != NULL; i++) {
+        if (x4_json_int(entry, "number") != strtoll(number, NULL, 10))
+            continue;
+        print_result(ctl, entry, show_members);
+        if (ctl->json)
+            return EXIT_DONE;
+        printf("\n");
+        return show_matching(ctl, &cases);
     }
-    r.status =
-        found ? explain(ctl, found) : complain(EXIT_REFUSED, "no event has the number %s", number);
-    return request_end(&r);
+    return status ? status : complain(EXIT_REFUSED, "no event has the number %s", number);
 }

@@ -64,12 +64,9 @@ static void print_report(int state, const json_t *status, const json_t *matters)
 static json_t *get_answer(struct ctl *ctl, const char *path, int *failure)
 {
     struct request r = request_begin(ctl, "GET", "%s", path);
-    json_t *answer;
 
     r.patience_s = PATIENCE_S;
-    answer = request_send(&r) ? json_incref(r.json) : NULL;
-    *failure = request_end(&r);
-    return answer;
+    return request_fetch(&r, failure);
 }
 
 static int say_unknown(const struct ctl *ctl, int failure)
@@ -89,36 +86,19 @@ static int say_unknown(const struct ctl *ctl, int failure)
 
 int cmd_health(struct ctl *ctl)
 {
-    int failure;
-    json_t *status = get_answer(ctl, "/v1/status", &failure), *matters, *both;
+    int failure = EXIT_DONE;
+    json_t *status = get_answer(ctl, "/v1/status", &failure), *matters;
     json_t *verdict = json_object_get(status, "verdict");
     const int state = words_index("ok|warning|critical", x4_json_text_or(verdict, "level", ""));
 
-    if (state < PLUGIN_OK || state > PLUGIN_CRITICAL) {
-        json_decref(status);
+    if (state < PLUGIN_OK || state > PLUGIN_CRITICAL)
         return say_unknown(ctl, failure);
-    }
     matters = get_answer(ctl, "/v1/attention", &failure); /* The verdict holds without them. */
-    both = json_pack("{s:O, s:O*}", "verdict", verdict, "matters", matters);
     if (ctl->json)
-        print_json(both);
+        print_json(keep(ctl, json_pack("{s:O, s:O*}", "verdict", verdict, "matters", matters)));
     else
         print_report(state, status, matters);
-    json_decref(both);
-    json_decref(matters);
-    json_decref(status);
     return state;
-}
-
-static bool may_be_dismissed(const json_t *entry)
-{
-    const json_t *offers = json_object_get(entry, "offers");
-
-    for (size_t i = 0; i < json_array_size(offers); i++) {
-        if (x4_json_text_is(json_array_get(offers, i), "action", "dismiss"))
-            return true;
-    }
-    return false;
 }
 
 static void show_dismissal(const json_t *answer)
@@ -130,15 +110,16 @@ static void show_dismissal(const json_t *answer)
 int cmd_dismiss(struct ctl *ctl)
 {
     const char *words = ctl->args.word[0], *id = NULL;
-    int status;
+    int status = EXIT_DONE;
     json_t *all = get_answer(ctl, "/v1/attention", &status), *entry;
     size_t i, count = 0;
     struct request r;
 
     json_array_foreach(all, i, entry)
     {
-        if (may_be_dismissed(entry) && (x4_json_text_is(entry, "id", words) ||
-                                        strcasestr(x4_json_text_or(entry, "summary", ""), words))) {
+        if (find_item(json_object_get(entry, "offers"), "action", "dismiss") &&
+            (x4_json_text_is(entry, "id", words) ||
+             strcasestr(x4_json_text_or(entry, "summary", ""), words))) {
             id = x4_json_text(entry, "id");
             count++;
         }
@@ -153,7 +134,6 @@ int cmd_dismiss(struct ctl *ctl)
             complain(EXIT_REFUSED, "%s the words '%s'; see x400ctl health",
                      count ? "several alarms have" : "no alarm that can be dismissed has", words);
     }
-    json_decref(all);
     return status;
 }
 

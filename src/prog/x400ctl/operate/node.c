@@ -17,11 +17,6 @@ static void add_mark(struct table *table, const json_t *node, const char *name)
     table_add(table, x4_json_flag(node, name) ? "*" : " ");
 }
 
-static void add_count(struct table *table, const json_t *node, const char *name)
-{
-    table_add_member(table, json_object_get(node, "counts"), name);
-}
-
 static void add_queues(struct table *table, const json_t *node, const char *name)
 {
     const json_t *queues = json_object_get(node, name);
@@ -46,8 +41,8 @@ static void show_nodes(const json_t *json)
         {"version", "VERSION", table_add_member},
         {"revision", ">REVISION", table_add_member},
         {"started-ms", "=STARTED", table_add_time},
-        {"associations", ">ASSOC", add_count},
-        {"queued", ">QUEUED", add_count},
+        {"counts.associations", ">ASSOC", table_add_member},
+        {"counts.queued", ">QUEUED", table_add_member},
         {"queues", "+HOME OF", add_queues},
         {NULL},
     };
@@ -90,23 +85,14 @@ static struct request node_request(struct ctl *ctl, const char *method, const ch
     return r;
 }
 
-static int expect_ready(struct ctl *ctl, const char *method, const char *behind)
+int cmd_node_ready(struct ctl *ctl)
 {
-    struct request r = node_request(ctl, method, behind);
+    const bool resumes = strcmp(args_verb(&ctl->args), "resume") == 0;
+    struct request r = node_request(ctl, resumes ? "POST" : "GET", resumes ? "/resume" : "");
 
     if (request_print(&r, show_state) && !x4_json_text_is(r.json, "state", "ready"))
         r.status = EXIT_PROBLEMS;
     return request_end(&r);
-}
-
-int cmd_node_ready(struct ctl *ctl)
-{
-    return expect_ready(ctl, "GET", "");
-}
-
-int cmd_node_resume(struct ctl *ctl)
-{
-    return expect_ready(ctl, "POST", "/resume");
 }
 
 int cmd_node_forget(struct ctl *ctl)

@@ -104,23 +104,11 @@ static void tell_step(const json_t *step, const json_t *refusal)
         print_fact(layer, "%s", result);
 }
 
-static bool has_field(const json_t *refusal, const char *name)
-{
-    json_t *field;
-    size_t i;
-
-    json_array_foreach(json_object_get(refusal, "peer-fields"), i, field)
-    {
-        if (slice_eq(slice_str(json_string_value(field)), slice_str(name)))
-            return true;
-    }
-    return false;
-}
-
 /* The members "connector" and "gateway" are not the daemon's; add_subjects() adds them. */
 static void tell(const json_t *ping)
 {
     const json_t *refusal = json_object_get(ping, "refused");
+    const json_t *to_check = json_object_get(refusal, "peer-fields");
     const char *dn = x4_json_text(ping, "connector"), *gateway = x4_json_text(ping, "gateway");
     json_t *step;
     size_t i;
@@ -129,7 +117,7 @@ static void tell(const json_t *ping)
     if (!refusal)
         return;
     begin_paragraph();
-    if (gateway && has_field(refusal, "max-associations")) {
+    if (gateway && find_item(to_check, NULL, "max-associations")) {
         print_fact(
             "Why",
             "a gateway says that it is busy while it cannot reach its mail server or AFTN centre");
@@ -137,7 +125,8 @@ static void tell(const json_t *ping)
         return;
     }
     tell_refusal(refusal);
-    if (x4_json_text_is(refusal, "side", "there") && has_field(refusal, "remote-mta-password"))
+    if (x4_json_text_is(refusal, "side", "there") &&
+        find_item(to_check, NULL, "remote-mta-password"))
         print_advice("A peer says the same if it has no connector to us yet, or expects our calls "
                      "from another address. Its own log tells which it is.");
     if (dn)
@@ -193,32 +182,22 @@ static json_t *ping_target(struct ctl *ctl, int *status)
 {
     const char *name = ctl->args.word[0], *dn = *name == '/' ? name : NULL;
     const bool is_host = strpbrk(name, ".:") || args_option(&ctl->args, "port");
-    struct request r = request_begin(ctl, "GET", "/v1/objects?class=connector");
-    json_t *target;
+    json_t *answer = dn ? NULL : fetch(ctl, "/v1/objects?class=connector", NULL, status);
 
-    if (!dn && request_send(&r)) {
-        dn = only_one_named(json_object_get(r.json, "objects"), name);
-        if (!dn && !is_host)
-            dn = find_by_word(json_object_get(r.json, "objects"), name, &r.status);
-    }
-    target = json_pack("{s:s}", dn ? "connector" : "host", dn ? dn : name);
-    *status = request_end(&r);
-    return target;
+    if (answer)
+        dn = only_one_named(json_object_get(answer, "objects"), name);
+    if (answer && !dn && !is_host)
+        dn = find_by_word(json_object_get(answer, "objects"), name, status);
+    return keep(ctl, json_pack("{s:s}", dn ? "connector" : "host", dn ? dn : name));
 }
 
 /* What to do after a refusal depends on whether a gateway is behind the connector. */
 static void add_subjects(struct ctl *ctl, json_t *ping, const char *dn)
 {
-    struct request r;
-
     json_object_set_new(ping, "connector", json_string(dn));
-    if (!dn || !output_is_for_people() || !json_object_get(ping, "refused"))
-        return;
-    r = request_begin(ctl, "GET", "/v1/connectors");
-    request_append_dn(&r, NULL, dn);
-    if (request_send(&r))
-        json_object_set(ping, "gateway", json_object_get(r.json, "gateway"));
-    request_end(&r);
+    if (dn && output_is_for_people() && json_object_get(ping, "refused"))
+        json_object_set(ping, "gateway",
+                        json_object_get(fetch(ctl, "/v1/connectors", dn, NULL), "gateway"));
 }
 
 int cmd_ping(struct ctl *ctl)
@@ -244,6 +223,5 @@ int cmd_ping(struct ctl *ctl)
         print_answer(ctl, r.json, &form);
         r.status = x4_json_flag(r.json, "ok") ? EXIT_DONE : EXIT_REFUSED;
     }
-    json_decref(target);
     return request_end(&r);
 }

@@ -74,18 +74,15 @@ static void list_troubles(const json_t *status)
 
 static void list(const json_t *status)
 {
-    static const char *const told_otherwise[] = {"problems", "warnings", "verdict", "matters"};
     json_t *rest = json_copy((json_t *)(uintptr_t)status);
     json_t *used = json_object_get(json_object_get(status, "disk"), "used");
 
-    for (size_t i = 0; i < sizeof(told_otherwise) / sizeof(told_otherwise[0]); i++)
-        json_object_del(rest, told_otherwise[i]);
     if (free_mib(status) == -1) {
         json_object_set_new(rest, "disk", json_string("no database-limit is set"));
         if (used)
             json_object_set(rest, "used", used);
     }
-    print_object(rest, 0);
+    show_members_except(rest, "problems|warnings|verdict|matters");
     json_decref(rest);
 }
 
@@ -209,15 +206,15 @@ static void judge(const json_t *status, struct verdict *v)
 static void tell_matter(const json_t *m)
 {
     const char *owner = x4_json_text_or(m, "owner", "");
-    char since[32], when[96] = "";
+    const struct phrase since = short_time_text(x4_json_int(m, "since-ms"));
+    struct phrase when = {""};
 
-    short_time_text(x4_json_int(m, "since-ms"), since);
     if (json_object_get(m, "event") && x4_json_int(m, "count") > 1)
-        snprintf(when, sizeof(when), " (%lld times, first at %s)", x4_json_int(m, "count"), since);
+        when = phrase_of(" (%lld times, first at %s)", x4_json_int(m, "count"), since.text);
     else if (json_object_get(m, "event"))
-        snprintf(when, sizeof(when), " (at %s)", since);
+        when = phrase_of(" (at %s)", since.text);
     print_fact(x4_json_text_or(m, "level", ""), "%s%s%s%s",
-               x4_json_text_or(m, "summary", x4_json_text_or(m, "text", "")), when,
+               x4_json_text_or(m, "summary", x4_json_text_or(m, "text", "")), when.text,
                *owner ? "; taken by " : "", owner);
 }
 
@@ -331,15 +328,6 @@ static void tell(const json_t *status)
     advise(json_object_get(status, "matters"));
 }
 
-static void add_matters(struct ctl *ctl, json_t *status)
-{
-    struct request r = request_begin(ctl, "GET", "/v1/attention");
-
-    if (request_send(&r))
-        json_object_set(status, "matters", r.json);
-    request_end(&r);
-}
-
 int cmd_status(struct ctl *ctl)
 {
     static const struct answer_form form = {judge, tell, list, list_troubles, VALUE_COLUMN};
@@ -351,7 +339,7 @@ int cmd_status(struct ctl *ctl)
             r.status = EXIT_PROBLEMS;
     } else if (request_send(&r)) {
         if (!ctl->json && output_is_for_people())
-            add_matters(ctl, r.json);
+            json_object_set(r.json, "matters", fetch(ctl, "/v1/attention", NULL, NULL));
         print_answer(ctl, r.json, &form);
     }
     return request_end(&r);

@@ -12,7 +12,7 @@ enum { CELL = 32, HEAD_LINES = 4, OTHER_COLUMNS = 60, NAME_MIN = 9 };
 
 /* Fetches all that one redraw of the screen needs. *view becomes {status, attention,
  * connectors}. */
-static int fetch(struct ctl *ctl, json_t **view)
+static int fetch_view(struct ctl *ctl, json_t **view)
 {
     static const char *const parts[] = {"status", "attention", "connectors"};
     int status = EXIT_DONE;
@@ -29,7 +29,7 @@ static int fetch(struct ctl *ctl, json_t **view)
 }
 
 struct top {
-    json_t *view, *before; /* the last two results of fetch(); before is NULL at first */
+    json_t *view, *before; /* the last two results of fetch_view(); before is NULL at first */
     bool lost;             /* x400d does not answer, so view is out of date */
 };
 
@@ -72,14 +72,13 @@ static const char *rate(const struct top *t, size_t at, const char *counter, cha
 static void draw_head(const struct top *t)
 {
     const json_t *status = json_object_get(t->view, "status");
-    char now[CELL], up[CELL], free_space[CELL] = "";
+    char up[CELL], free_space[CELL] = "";
 
     if (free_mib(status) != -1)
         snprintf(free_space, sizeof(free_space), "; %lld MiB free", (long long)free_mib(status));
-    zoned_time_text(status_int(t->view, "now-ms"), now);
     screen_line(SCREEN_PLAIN, "%s on %s, up %s, %s", x4_json_text_or(status, "mta-name", ""),
                 x4_json_text_or(status, "node", ""), span(t, status_int(t->view, "started-ms"), up),
-                now);
+                zoned_time_text(status_int(t->view, "now-ms")).text);
     screen_line(SCREEN_BOLD, "%s",
                 t->lost ? "x400d does not answer. This is its last state; trying again"
                         : x4_json_text_or(json_object_get(status, "verdict"), "text", ""));
@@ -205,7 +204,7 @@ static void follow(struct ctl *ctl, struct top *t)
         key = screen_key(SECOND_MS);
         if (key == 'q' || key == EOF)
             return;
-        t->lost = fetch(ctl, &view) != EXIT_DONE;
+        t->lost = fetch_view(ctl, &view) != EXIT_DONE;
         json_decref(t->lost ? view : t->before);
         if (!t->lost)
             *t = (struct top){.view = view, .before = t->view};
@@ -215,7 +214,7 @@ static void follow(struct ctl *ctl, struct top *t)
 int cmd_top(struct ctl *ctl)
 {
     struct top t = {.view = NULL};
-    const int status = fetch(ctl, &t.view);
+    const int status = fetch_view(ctl, &t.view);
 
     if (status == EXIT_DONE && ctl->json)
         print_json(t.view);

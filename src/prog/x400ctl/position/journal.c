@@ -18,14 +18,13 @@ enum { ADDRESSEE_SHOWN = 16 };
 void position_tell_entry(const json_t *e)
 {
     struct slice rest = slice_str(x4_json_text(e, "octets"));
-    char when[32];
 
     if (!e)
         return;
     begin_paragraph();
-    zoned_time_text(x4_json_int(e, "time-ms"), when);
     print_fact("Entry", "%s, from the %s, %s", x4_json_text_or(e, "entry", ""),
-               x4_json_text_is(e, "direction", "from-aftn") ? "AFTN" : "AMHS or the gateway", when);
+               x4_json_text_is(e, "direction", "from-aftn") ? "AFTN" : "AMHS or the gateway",
+               zoned_time_text(x4_json_int(e, "time-ms")).text);
     print_member_fact("Number", e, "number");
     print_member_fact("Priority", e, "priority");
     print_member_fact("Origin", e, "origin");
@@ -49,13 +48,11 @@ static void add_first_addressee(struct table *table, const json_t *entry, const 
 {
     struct slice rest = slice_str(x4_json_text_or(entry, name, ""));
     const struct slice first = slice_sub(slice_take_until(&rest, ' '), 0, ADDRESSEE_SHOWN);
-    char cell[2 * ADDRESSEE_SHOWN];
     unsigned more = 0;
 
     for (; rest.len; more++)
         slice_take_until(&rest, ' ');
-    snprintf(cell, sizeof(cell), "%.*s%s%.0u", SLICE_ARG(first), more ? "+" : "", more);
-    table_add(table, first.len ? cell : NULL);
+    table_add_format(table, "%.*s%s%.0u", SLICE_ARG(first), more ? "+" : "", more);
 }
 
 static void list_entries(const json_t *items)
@@ -176,7 +173,6 @@ int cmd_aftn_find(struct ctl *ctl)
                             x4_json_text_or(first, "gateway", args_option(&ctl->args, "gateway")));
     else if (!status || count)
         print_result(ctl, found, list_found);
-    json_decref(found);
     return status || count ? status : EXIT_REFUSED;
 }
 
@@ -228,7 +224,6 @@ int cmd_aftn_export(struct ctl *ctl)
     struct day_files d = {.directory = args_option(&ctl->args, "directory")};
     struct request r = request_begin(ctl, "GET", "/v1/aftn/export");
     const char *filter = filter_of(ctl);
-    json_t *result;
 
     request_add_option(&r, "gateway");
     if (!filter)
@@ -241,16 +236,14 @@ int cmd_aftn_export(struct ctl *ctl)
                         write_entry, &d);
     if (end_file(&d))
         r.status = EXIT_REFUSED;
-    result = json_pack("{s:I}", "entries", (json_int_t)d.entries);
     if (r.status && d.entries)
         complain(0, "the export is NOT complete");
     else if (!r.status && !d.entries)
         r.status = complain(EXIT_REFUSED, "nothing in the journal matches");
     else if (!r.status && ctl->json)
-        print_result(ctl, result, NULL);
+        print_json(keep(ctl, json_pack("{s:I}", "entries", (json_int_t)d.entries)));
     else if (!r.status && d.directory)
         print_line(stdout, "Wrote %zu %s to %s, in a file for each day (UTC).", d.entries,
                    d.entries == 1 ? "entry" : "entries", d.directory);
-    json_decref(result);
     return request_end(&r);
 }

@@ -8,8 +8,7 @@
 
 command_fn cmd_aftn_status, cmd_aftn_cases, cmd_aftn_case;
 command_fn cmd_aftn_find, cmd_aftn_show, cmd_aftn_export;
-command_fn cmd_aftn_act, cmd_aftn_again, cmd_aftn_correct, cmd_aftn_write;
-command_fn cmd_aftn_numbers, cmd_aftn_open, cmd_aftn_close;
+command_fn cmd_aftn_act, cmd_aftn_order;
 
 /* ---- shared by these files ------------------------------------------------------------------- */
 
@@ -19,7 +18,7 @@ enum { POSITION_ROWS = 100 }; /* without --limit */
 struct request position_get(struct ctl *ctl, const char *list, const char *id, const char *gateway);
 /* Gets a list from the gateway of --gateway, or from each, as {items, tracking}. If there are
  * several, each item has the member "gateway", and they form one list: open cases about distress,
- * other alarms, and the rest, each with the newest first. The caller owns the result. */
+ * other alarms, and the rest, each with the newest first. The result is kept. */
 json_t *position_gather(struct ctl *ctl, const char *path, const char *filter, int *status);
 /* Appends to the member "tracked" of such a list of entries what only the MTA knows, and says what
  * was not searched. Returns an exit status. */

@@ -4,10 +4,9 @@
  * its first page only messages that still wait are sought, back to the oldest of them. */
 #include "prog/x400ctl/position/position.h"
 
+#include "base/json_time.h"
 #include "base/units.h"
 #include "prog/x400ctl/request/paging.h"
-
-#include <time.h>
 
 /* What waits for the AFTN channels. */
 struct backlog {
@@ -18,16 +17,15 @@ struct backlog {
 /* In a cluster only the list of connectors covers the queues of all nodes. */
 static int ask_backlog(struct ctl *ctl, struct backlog *out)
 {
-    struct request gateways = request_begin(ctl, "GET", "/v1/aftn/channels");
-    struct request connectors = request_begin(ctl, "GET", "/v1/connectors");
+    int status = EXIT_DONE;
+    const json_t *gateways = fetch(ctl, "/v1/aftn/channels", NULL, &status);
+    const json_t *connectors = fetch(ctl, "/v1/connectors", NULL, &status);
     const json_t *g, *c;
 
     *out = (struct backlog){0};
-    if (request_send(&gateways) && !request_send(&connectors))
-        gateways.status = connectors.status;
-    for (size_t i = 0; (g = json_array_get(gateways.json, i)) != NULL; i++) {
+    for (size_t i = 0; (g = json_array_get(gateways, i)) != NULL; i++) {
         out->in_gateways += x4_json_int(json_object_get(g, "channel"), "own-waiting");
-        for (size_t k = 0; (c = json_array_get(connectors.json, k)) != NULL; k++) {
+        for (size_t k = 0; (c = json_array_get(connectors, k)) != NULL; k++) {
             const int64_t ms = x4_json_int(c, "oldest-ms");
 
             if (json_equal(json_object_get(c, "connector"), json_object_get(g, "connector")) &&
@@ -35,26 +33,16 @@ static int ask_backlog(struct ctl *ctl, struct backlog *out)
                 out->oldest_ms = ms;
         }
     }
-    request_end(&connectors);
-    return request_end(&gateways);
-}
-
-static bool has_message(const json_t *rows, const json_t *message)
-{
-    const json_t *row;
-
-    for (size_t i = 0; (row = json_array_get(rows, i)) != NULL; i++) {
-        if (json_equal(json_object_get(row, "mts-id"), json_object_get(message, "mts-id")))
-            return true;
-    }
-    return false;
+    return status;
 }
 
 static int keep_if_new(struct ctl *ctl, json_t *message, void *found)
 {
     json_t *tracked = json_object_get(found, "tracked");
+    const char *id = x4_json_text(message, "mts-id");
 
-    if (has_message(json_object_get(found, "items"), message) || has_message(tracked, message))
+    if (find_item(json_object_get(found, "items"), "mts-id", id) ||
+        find_item(tracked, "mts-id", id))
         return EXIT_DONE;
     return search_collect(ctl, message, tracked);
 }
@@ -62,16 +50,14 @@ static int keep_if_new(struct ctl *ctl, json_t *message, void *found)
 /* The period begins a minute early, because the clocks of nodes differ. */
 static int add_waiting(struct ctl *ctl, json_t *found, int64_t oldest_ms)
 {
-    const time_t since = (oldest_ms - MINUTE_MS) / SECOND_MS;
     struct search search = {"/v1/track/search",
                             .limit = (size_t)args_int(&ctl->args, "limit", POSITION_ROWS)};
     json_t *waiting = json_array();
-    char date[32];
     int status;
 
-    strftime(date, sizeof(date), "%Y-%m-%dT%H:%M:%SZ", gmtime_r(&since, &(struct tm){0}));
-    search.filter = arena_printf(&ctl->names, "outcome:on-its-way,held since:%s %s", date,
-                                 x4_json_text(found, "tracking"));
+    search.filter =
+        arena_printf(&ctl->names, "outcome:on-its-way,held since:%s %s",
+                     utc_text(oldest_ms - MINUTE_MS).text, x4_json_text(found, "tracking"));
     status = search.filter ? search_each(ctl, &search, search_collect, waiting)
                            : complain(EXIT_TEMPORARY, "out of memory");
     for (size_t i = 0; !status && i < json_array_size(waiting); i++)

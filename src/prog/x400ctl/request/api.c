@@ -143,7 +143,7 @@ static int unreadable(void)
 
 static int64_t upload_length(const struct upload *upload)
 {
-    return (int64_t)(upload->head.len + upload->body.len) + upload->file_len;
+    return (int64_t)(upload->body.len + upload->rest.len);
 }
 
 /* NULL: the request has failed. */
@@ -163,12 +163,12 @@ static struct api_call *open_call(struct request *r)
     return call;
 }
 
-/* A long upload tells how far it is, to whoever looks at a terminal. */
-static void send_upload(struct api_call *call, const struct upload *upload)
+/* A long upload tells how far it is, to whoever looks at a terminal. False: it cannot be read. */
+static bool send_upload(struct api_call *call, const struct upload *upload)
 {
     const int64_t total = upload_length(upload);
     const bool shows_progress = total >= PROGRESS_FROM && isatty(STDERR_FILENO);
-    struct slice body = upload->body, piece = upload->head;
+    struct slice body = upload->body, piece = SLICE_NONE;
     int64_t sent = 0, shown = -1;
     uint8_t block[BLOCK];
 
@@ -181,13 +181,17 @@ static void send_upload(struct api_call *call, const struct upload *upload)
         }
         piece = slice_sub(body, 0, BLOCK);
         body = slice_from(body, piece.len);
-        if (piece.len == 0 && upload->file && sent < total)
-            piece = slice_make(block, fread(block, 1, BLOCK, upload->file));
+        if (piece.len == 0 && sent < total) {
+            piece = slice_make(block, total - sent < BLOCK ? (size_t)(total - sent) : BLOCK);
+            if (ipm_source_read(&upload->rest, (uint64_t)sent - upload->body.len, block, piece.len))
+                return complain(false, "a file of the message cannot be read to its end");
+        }
         if (piece.len == 0)
             break;
     }
     if (shown >= 0)
         terminal_command(stderr, "\r\033[K");
+    return true;
 }
 
 static int read_answer(struct request *r, struct api_call *call)
@@ -220,11 +224,10 @@ bool request_send(struct request *r)
 
     if (!call)
         return false;
-    if (r->upload.content_type)
-        send_upload(call, &r->upload);
     buf_reset(&r->content);
     r->is_sent = true;
-    r->status = read_answer(r, call);
+    r->status = !r->upload.content_type || send_upload(call, &r->upload) ? read_answer(r, call)
+                                                                         : EXIT_USAGE;
     api_call_close(&call);
     return r->status == EXIT_DONE;
 }

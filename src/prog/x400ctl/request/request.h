@@ -11,17 +11,16 @@
  * steps then do nothing, so a command need not check each of them. */
 #pragma once
 
+#include "ipm/source/source.h"
 #include "prog/x400ctl/options/options.h"
 
 enum { PATH_MAX_LEN = 8000 }; /* octets of a request's target */
 
-/* The body of a request. It consists of head, followed by either body or the rest of file. */
+/* The body of a request. */
 struct upload {
     const char *content_type; /* NULL: the request has no body */
-    struct slice head;
     struct slice body;
-    FILE *file;
-    int64_t file_len;
+    struct ipm_source rest; /* follows body, and is read only while it is sent */
 };
 
 struct request {
@@ -33,7 +32,7 @@ struct request {
     int patience_s;       /* how long x400d may be silent; 0: for ever */
     bool may_be_unknown;  /* An older daemon lacks the route, which counts as an empty answer. */
     struct upload upload;
-    struct buf json_body; /* the memory of upload.body after request_set_json() */
+    struct buf json_body; /* the memory of upload.body if that is JSON */
 
     /* The last answer. */
     bool is_sent;
@@ -80,6 +79,16 @@ int request_show(struct request *r, show_fn *show);
 int request_download(struct request *r, FILE *to);
 int request_follow(struct request *r, bool (*each)(void *ctx, int64_t seq, const json_t *event),
                    void *ctx);
+
+/* Takes the reference to a value, which then lasts until the command ends, and returns the value.
+ * It is not for loops that have no end, or may run for millions of rows. */
+json_t *keep(struct ctl *ctl, json_t *value);
+/* Sends the request, ends it, and returns its answer, which is kept. NULL: it has failed. As with
+ * resolve(), nothing is asked unless *status is EXIT_DONE. status is NULL if the command can do
+ * without the answer. */
+json_t *request_fetch(struct request *r, int *status);
+/* The same for getting a path, which a DN may follow. */
+json_t *fetch(struct ctl *ctl, const char *path, const char *dn, int *status);
 
 /* Tells the user what is_incomplete means. request_show() does that itself. */
 void complain_of_missing_nodes(void);
