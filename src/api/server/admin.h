@@ -23,7 +23,7 @@ struct admin_params {
     struct admin_side_user {
         bool exists;
         uid_t uid;
-    } side_users[SIDE_PROGRAMS];
+    } side_users[SIDE_PROGRAMS_MAX];
     const char *version;
     const struct admin_backend *backend;
     void *backend_ctx;

@@ -43,7 +43,7 @@ static struct peer peer_of(const struct admin *admin, struct MHD_Connection *con
         return (struct peer){.rights = API_VIEW, .name = "unknown"};
     if (ids.uid != 0)
         snprintf(peer.name, sizeof(peer.name), "uid %lu", (unsigned long)ids.uid);
-    for (size_t i = 0; i < SIDE_PROGRAMS; i++) {
+    for (size_t i = 0; i < side_program_count; i++) {
         if (!params->side_users[i].exists || params->side_users[i].uid != ids.uid)
             continue;
         is_program = true;
@@ -62,8 +62,7 @@ static struct peer peer_of(const struct admin *admin, struct MHD_Connection *con
 
 bool admin_peer_is_viewer(const struct admin *admin, struct MHD_Connection *connection)
 {
-    return (peer_of(admin, connection).rights & ~(unsigned)(API_OBSERVE | API_MAIL_GATEWAY)) ==
-           API_VIEW;
+    return (peer_of(admin, connection).rights & ~(unsigned)(API_OBSERVE | API_GATEWAY)) == API_VIEW;
 }
 
 static bool is_name(struct slice name)

@@ -1,7 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* All that the users of x400drop, x400gw and x400aftn may ask for. These programs read what
- * strangers have written, so each may make only the requests that it needs, whatever its other
- * rights are. Older releases of them may run beside us, so a row stays while any of those needs it.
+/* Confines the user of a side program to the requests of its row in api/spec/side_programs.c,
+ * whatever its other rights are.
  *
  * The answers of tracking, the queue and the list of gateways are cut down for a gateway where they
  * are made. */
@@ -9,40 +8,12 @@
 #include "base/json.h"
 #include "base/words.h"
 #include "conf/directory/drop_mailbox.h"
+#include "conf/directory/served.h"
 
 #include <stdio.h>
 
-static const struct need {
-    unsigned programs;
-    const char *method, *path;
-    const char *param;   /* that must be given, or NULL */
-    const char *classes; /* one of which that parameter must name, or else the object must have */
-} needs[] = {
-    {API_PROGRAM, "POST", "/v1/observations"},
-    {API_DROP, "POST", "/v1/messages"},
-    {API_DROP, "GET", "/v1/aftn/map"},
-    {API_DROP, "GET", "/v1/mailboxes{dn}"},
-    {API_DROP, "GET", "/v1/mailboxes{dn}/{id}"},
-    {API_DROP, "GET", "/v1/mailboxes{dn}/{id}/content"},
-    {API_DROP, "POST", "/v1/mailboxes{dn}/{id}/read"},
-    {API_DROP, "DELETE", "/v1/mailboxes{dn}/{id}"},
-    {API_GATEWAY, "GET", "/v1/status"},
-    {API_GATEWAY, "GET", "/v1/gateways"},
-    {API_GATEWAY, "GET", "/v1/track", "mts-id"},
-    {API_GATEWAY, "GET", "/v1/objects", "class", "organization|site|connector"},
-    {API_GATEWAY, "GET", "/v1/objects{dn}", NULL, "connector"},
-    {API_MAIL_GATEWAY, "GET", "/v1/objects", "class", "gateway|alias|mapping"},
-    {API_MAIL_GATEWAY, "GET", "/v1/objects{dn}", NULL, "list"},
-    {API_MAIL_GATEWAY, "GET", "/v1/route"},
-    {API_AFTN_GATEWAY, "GET", "/v1/objects", "class", "aftn-gateway|aftn-user"},
-    {API_AFTN_GATEWAY, "GET", "/v1/queue", "filter"},
-    {API_AFTN_GATEWAY, "GET", "/v1/aftn/editions"},
-    {API_AFTN_GATEWAY, "GET", "/v1/aftn/rows"},
-    {API_AFTN_GATEWAY, "POST", "/v1/aftn/poll"},
-    {API_AFTN_GATEWAY, "POST", "/v1/aftn/recall"},
-};
-
-static bool is_within(const struct need *need, const struct request *request)
+static bool is_within(const struct side_program *program, const struct side_request *need,
+                      const struct request *request)
 {
     const char *value = need->param ? request_param(request, need->param) : NULL;
     const struct conf_object *object;
@@ -52,18 +23,23 @@ static bool is_within(const struct need *need, const struct request *request)
     if (!*request->match.dn)
         return true;
     object = directory_find(request_directory(request), request->match.dn);
-    if (need->programs == API_DROP)
-        return conf_is_drop_mailbox(object);
+    if (!need->classes)
+        return object && conf_served_by(object) == program;
     /* To ask for an object that has just been renamed is no trespass. */
     return !object || words_index(need->classes, object->class_->name) >= 0;
 }
 
 bool admin_program_may(const struct request *request, char *why, size_t size)
 {
-    for (const struct need *n = needs; n < needs + sizeof(needs) / sizeof(*needs); n++) {
-        if ((n->programs & request->reply.rights) && strcmp(n->path, request->route->path) == 0 &&
-            strcmp(n->method, request->route->method) == 0 && is_within(n, request))
-            return true;
+    for (const struct side_program *p = side_programs; p < side_programs + side_program_count;
+         p++) {
+        if (!(p->rights & request->reply.rights & API_PROGRAM))
+            continue;
+        for (const struct side_request *n = p->requests; n && n->method; n++) {
+            if (strcmp(n->path, request->route->path) == 0 &&
+                strcmp(n->method, request->route->method) == 0 && is_within(p, n, request))
+                return true;
+        }
     }
     snprintf(why, size, "%s",
              request->reply.rights == API_DROP

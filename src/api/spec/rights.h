@@ -13,11 +13,12 @@ enum api_right {
     API_CONSOLE = 16,  /* x400-admin itself: read the accounts, write the audit */
     API_OBSERVE = 32,  /* x400-admin and gateways: hand in what they observe */
     API_AFTN = 128,    /* x400aftn: no route names it, see management/gateways/relay.c */
-    /* These mark the users of our programs, and confine them to api/server/programs.c. */
+    /* Each of these bits marks the user of one side program, and confines it to the requests of its
+       row in side_programs.c. They travel between nodes, so they never change. */
     API_DROP = 64,
     API_MAIL_GATEWAY = 256,
     API_AFTN_GATEWAY = 512,
-    API_GATEWAY = API_MAIL_GATEWAY | API_AFTN_GATEWAY,
+    API_GATEWAY = 0xffff00, /* those two, and the bits for further gateways */
     API_PROGRAM = API_DROP | API_GATEWAY,
     API_MAILBOX = API_CONTENTS | API_OPERATE,
     API_EVERYTHING = API_VIEW | API_CONTENTS | API_OPERATE | API_CONFIGURE,

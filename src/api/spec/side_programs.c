@@ -1,5 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The table of the side programs. */
+/* The table of the side programs. They read what strangers have written, so each may make only the
+ * requests that it needs. Older releases of them may run beside us, so a request stays while any of
+ * those needs it. */
 #include "api/spec/side_programs.h"
 
 #include "api/spec/rights.h"
@@ -8,27 +10,53 @@
 enum { OF_GATEWAYS = API_VIEW | API_OBSERVE };
 
 /* clang-format off */
-const struct side_program side_programs[SIDE_PROGRAMS] = {
+#define REQUESTS(...) \
+    .requests = (const struct side_request[]){{"POST", "/v1/observations"}, __VA_ARGS__, {NULL}}
+/* Adds those that src/gateway makes for every gateway. */
+#define GATEWAY_REQUESTS(...) REQUESTS( \
+    {"GET", "/v1/status"}, \
+    {"GET", "/v1/gateways"}, \
+    {"GET", "/v1/track", "mts-id"}, \
+    {"GET", "/v1/objects", "class", "organization|site|connector"}, \
+    {"GET", "/v1/objects{dn}", NULL, "connector"}, __VA_ARGS__)
+
+const struct side_program side_programs[] = {
     /* It has no rights of its own, because it asks in the names of those who have signed in. */
     [SIDE_CONSOLE] = {
         .name = "x400-admin", .unit = "x400-admin", .config = "admin",
         .user = "x400-admin", .user_key = "admin-user",
         .state = "/var/lib/x400-admin", .state_key = "state"},
-    [SIDE_MAIL_GATEWAY] = {
-        .name = "x400gw", .unit = "x400gw", .config = "gateway",
+    {   .name = "x400gw", .unit = "x400gw", .config = "gateway",
         .class_name = "gateway",
         .user = "x400gw", .user_key = "gateway-user", .rights = OF_GATEWAYS | API_MAIL_GATEWAY,
+        GATEWAY_REQUESTS({"GET", "/v1/objects", "class", "gateway|alias|mapping"},
+                         {"GET", "/v1/objects{dn}", NULL, "list"},
+                         {"GET", "/v1/route"}),
         .state = "/var/lib/x400gw", .state_key = "state", .has_database = true},
-    [SIDE_AFTN_GATEWAY] = {
-        .name = "x400aftn", .unit = "x400aftn", .config = "aftn", .has_instances = true,
+    {   .name = "x400aftn", .unit = "x400aftn", .config = "aftn", .has_instances = true,
         .class_name = "aftn-gateway",
         .user = "x400aftn", .user_key = "aftn-user",
         .rights = OF_GATEWAYS | API_AFTN_GATEWAY | API_AFTN,
+        GATEWAY_REQUESTS({"GET", "/v1/objects", "class", "aftn-gateway|aftn-user"},
+                         {"GET", "/v1/queue", "filter"},
+                         {"GET", "/v1/aftn/editions"},
+                         {"GET", "/v1/aftn/rows"},
+                         {"POST", "/v1/aftn/poll"},
+                         {"POST", "/v1/aftn/recall"}),
         .state = "/var/lib/x400aftn", .state_key = "state", .has_database = true},
-    [SIDE_DROP] = {
-        .name = "x400drop", .unit = "x400drop", .config = "drop", .has_instances = true,
+    {   .name = "x400drop", .unit = "x400drop", .config = "drop", .has_instances = true,
         .class_name = "mailbox", .wanted_by = "drop-folders",
         .user = "x400drop", .user_key = "drop-user", .rights = API_DROP,
+        REQUESTS({"POST", "/v1/messages"},
+                 {"GET", "/v1/aftn/map"},
+                 {"GET", "/v1/mailboxes{dn}"},
+                 {"GET", "/v1/mailboxes{dn}/{id}"},
+                 {"GET", "/v1/mailboxes{dn}/{id}/content"},
+                 {"POST", "/v1/mailboxes{dn}/{id}/read"},
+                 {"DELETE", "/v1/mailboxes{dn}/{id}"}),
         .state = "/var/spool/x400drop", .state_key = "folders"},
 };
 /* clang-format on */
+
+const size_t side_program_count = sizeof(side_programs) / sizeof(*side_programs);
+_Static_assert(sizeof(side_programs) <= SIDE_PROGRAMS_MAX * sizeof(*side_programs), "too many");

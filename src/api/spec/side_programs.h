@@ -5,13 +5,16 @@
 #pragma once
 
 #include <stdbool.h>
+#include <stddef.h>
 
-enum side_program_id {
-    SIDE_CONSOLE,
-    SIDE_MAIL_GATEWAY,
-    SIDE_AFTN_GATEWAY,
-    SIDE_DROP,
-    SIDE_PROGRAMS
+enum { SIDE_CONSOLE = 0 /* the index of its row */, SIDE_PROGRAMS_MAX = 16 };
+
+struct side_request {
+    const char *method, *path; /* as in the row of the route */
+    const char *param;         /* that must be given, or NULL */
+    /* "a|b": the classes that this parameter may name, or else that the object of the path may
+     * have. Without them that object must be one that the program serves. */
+    const char *classes;
 };
 
 struct side_program {
@@ -21,7 +24,9 @@ struct side_program {
     const char *class_name, *wanted_by;
     /* The account that it runs as, unless the key user_key of x400d's node file names another. */
     const char *user, *user_key;
-    unsigned rights;  /* enum api_right: all that this account has in its own name */
+    unsigned rights; /* enum api_right: all that this account has in its own name */
+    /* All that it may ask for if it has a bit of API_PROGRAM. The last has no method. */
+    const struct side_request *requests;
     const char *unit; /* of systemd, without ".service" */
     /* Beside x400d's node file, CONFIG.yaml is its own, and the folder CONFIG has its keys and
      * certificates. */
@@ -34,4 +39,5 @@ struct side_program {
     bool has_instances;
 };
 
-extern const struct side_program side_programs[SIDE_PROGRAMS];
+extern const struct side_program side_programs[];
+extern const size_t side_program_count;

@@ -10,7 +10,8 @@
 
 const struct side_program *conf_served_by(const struct conf_object *object)
 {
-    for (const struct side_program *p = side_programs; p < side_programs + SIDE_PROGRAMS; p++) {
+    for (const struct side_program *p = side_programs; p < side_programs + side_program_count;
+         p++) {
         if (p->class_name && strcmp(p->class_name, object->class_->name) == 0 &&
             (!p->wanted_by || x4_json_flag(object->json, p->wanted_by)))
             return p;

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Lets a gateway ask x400d for configuration objects, whether it could deliver to a recipient, and
  * whether it has received a message. All threads share one connection to x400d's control socket.
- * x400d refuses a gateway's user every request that api/server/programs.c does not list. */
+ * x400d refuses a gateway's user every request that api/spec/side_programs.c does not list. */
 #pragma once
 
 #include "gateway/core/core.h"

@@ -49,7 +49,7 @@ static bool find_accounts(struct daemon *d)
 {
     const char *group = conf_str(&d->node, "socket-group");
 
-    for (size_t i = 0; i < SIDE_PROGRAMS; i++) {
+    for (size_t i = 0; i < side_program_count; i++) {
         const struct side_program *p = &side_programs[i];
         const char *named = p->user_key ? conf_str(&d->node, p->user_key) : NULL;
         const uid_t uid = privileges_user(named ? named : p->user);

@@ -96,7 +96,7 @@ int site_list(const struct daemon *d)
         }
     }
     error = list_node_file(NULL, d->config, SLICE_NONE);
-    for (size_t i = 0; !error && i < SIDE_PROGRAMS; i++)
+    for (size_t i = 0; !error && i < side_program_count; i++)
         error = list_program(d, &side_programs[i]);
     return error;
 }
