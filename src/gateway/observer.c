@@ -49,28 +49,19 @@ struct observer {
 };
 
 /* Returns the HTTP status, or 0 if there is no answer. With a body the request is a POST. */
-static unsigned call(struct observer *o, const char *target, struct slice body)
+static unsigned call(struct observer *o, const char *target, json_t *body)
 {
-    struct api_call *c = api_call_open(
-        &(struct api_request){.socket = conf_str(&o->gateway->node, "control"),
-                              .connection = o->connection,
-                              .method = body.len ? "POST" : "GET",
-                              .target = target,
-                              .headers = {{"Content-Type", body.len ? "application/json" : NULL}},
-                              .length = (int64_t)body.len,
-                              .patience_s = o->is_stopping ? LAST_PATIENCE_S : PATIENCE_S,
-                              .stopping = &o->interrupted});
-    json_t *answer;
-    unsigned status;
+    const struct api_request request = {
+        body ? "POST" : "GET",       target,
+        .json = json_incref(body),   .socket = conf_str(&o->gateway->node, "control"),
+        .connection = o->connection, .patience_s = o->is_stopping ? LAST_PATIENCE_S : PATIENCE_S,
+        .stopping = &o->interrupted};
+    struct api_result result;
+    json_t *answer = api_json(&request, &result);
 
-    if (c && body.len)
-        api_call_write(c, body);
-    status = c ? api_call_status(c) : 0;
-    answer = status ? api_call_read_json(c) : NULL;
     observations_adopt_flows(o->gateway->observations, answer);
     json_decref(answer);
-    api_call_close(&c);
-    return status;
+    return result.status;
 }
 
 /* Returns the API's type ObservedGateway. */
@@ -100,7 +91,7 @@ static json_t *describe(const struct observer *o)
  * replaced. */
 static bool find_audience(struct observer *o)
 {
-    const unsigned status = call(o, "/v1/gateways", SLICE_NONE);
+    const unsigned status = call(o, "/v1/gateways", NULL);
 
     observations_set_audience(o->gateway->observations, status == HTTP_OK          ? MTA_LISTENS
                                                         : status == HTTP_NOT_FOUND ? MTA_IS_DEAF
@@ -110,22 +101,18 @@ static bool find_audience(struct observer *o)
 
 static unsigned post(struct observer *o)
 {
-    unsigned status = 0;
-    struct buf body;
+    unsigned status;
 
     if (!o->portion)
         o->portion = observations_take(o->gateway->observations);
     json_object_set_new(o->portion, "gateway", describe(o));
-    buf_init(&body, BODY_MAX);
-    x4_json_print(o->portion, &body);
-    if (!body.error)
-        status = call(o, "/v1/observations", buf_view(&body));
+    status = o->portion ? call(o, "/v1/observations", o->portion) : 0;
     /* A portion that cannot be sent or understood would hold up all the rest for ever. */
-    if (body.error || status == HTTP_OK || status == HTTP_BAD_REQUEST) {
+    if (status == HTTP_OK || status == HTTP_BAD_REQUEST ||
+        json_dumpb(o->portion, NULL, 0, JSON_COMPACT) >= BODY_MAX) {
         json_decref(o->portion);
         o->portion = NULL;
     }
-    buf_free(&body);
     return status;
 }
 

@@ -10,6 +10,7 @@
 #include "base/units.h"
 #include "clock/clock.h"
 
+#include <assert.h>
 #include <curl/curl.h>
 #include <dlfcn.h>
 #include <errno.h>
@@ -97,6 +98,8 @@ struct api_call {
     struct slice unsent;
     struct buf head; /* the header lines of the answer, each as a C string */
     struct buf unread;
+    struct buf text; /* the body if it is JSON, or the present line of a stream of events */
+    size_t json_max;
     unsigned status;
     int connect_error;
     bool body_ended, paused, done, failed;
@@ -243,8 +246,37 @@ static void aim_at_remote(struct api_call *call, const struct api_remote *remote
         curl.easy_setopt(easy, CURLOPT_SSL_VERIFYHOST, 0L);
 }
 
+static void set_target(struct api_call *call, const struct api_request *request)
+{
+    struct buf target;
+
+    buf_init(&target, HEAD_MAX);
+    buf_slice(&target, slice_str(request->target));
+    api_escape(&target, slice_str(request->dn), "/=");
+    buf_slice(&target, slice_str(request->suffix));
+    for (size_t i = 0; i < API_PARAMETERS; i++)
+        api_add_parameter(&target, request->parameters[i].name, request->parameters[i].value);
+    if (!target.len || !buf_cstr(&target) || strpbrk(buf_cstr(&target), " \r\n") ||
+        curl.easy_setopt(call->easy, CURLOPT_REQUEST_TARGET, buf_cstr(&target)))
+        fail(call, "the request's path cannot be sent");
+    buf_free(&target);
+}
+
+/* Returns the length of the body. */
+static int64_t set_json(struct api_call *call, const json_t *json)
+{
+    buf_init(&call->text, JSON_MAX);
+    x4_json_print(json, &call->text);
+    if (call->text.error)
+        fail(call, "the request is too long");
+    add_header(call, (struct api_header){"Content-Type", "application/json"});
+    call->unsent = buf_view(&call->text);
+    return (int64_t)call->unsent.len;
+}
+
 static void prepare(struct api_call *call, const struct api_request *request)
 {
+    const int64_t length = request->json ? set_json(call, request->json) : request->length;
     CURL *easy = call->easy;
 
     if (request->remote)
@@ -252,17 +284,16 @@ static void prepare(struct api_call *call, const struct api_request *request)
     else if (curl.easy_setopt(easy, CURLOPT_URL, "http://localhost") ||
              curl.easy_setopt(easy, CURLOPT_UNIX_SOCKET_PATH, request->socket))
         fail(call, "libcurl cannot use Unix sockets");
-    if (request->target ? strpbrk(request->target, " \r\n") != NULL : !request->remote)
-        fail(call, "the request's path cannot be sent");
+    if (request->target || !request->remote)
+        set_target(call, request);
     add_header(call, (struct api_header){"Expect", ""}); /* an empty value switches it off */
     for (size_t i = 0; i < API_HEADERS; i++) {
         if (request->headers[i].value)
             add_header(call, request->headers[i]);
     }
-    curl.easy_setopt(easy, CURLOPT_UPLOAD, (long)(request->length != 0));
-    curl.easy_setopt(easy, CURLOPT_INFILESIZE_LARGE, (curl_off_t)request->length);
+    curl.easy_setopt(easy, CURLOPT_UPLOAD, (long)(length != 0));
+    curl.easy_setopt(easy, CURLOPT_INFILESIZE_LARGE, (curl_off_t)length);
     curl.easy_setopt(easy, CURLOPT_CUSTOMREQUEST, request->method);
-    curl.easy_setopt(easy, CURLOPT_REQUEST_TARGET, request->target);
     curl.easy_setopt(easy, CURLOPT_HTTPHEADER, call->headers);
     curl.easy_setopt(easy, CURLOPT_HTTP_VERSION, (long)CURL_HTTP_VERSION_1_1);
     curl.easy_setopt(easy, CURLOPT_PROXY,
@@ -282,27 +313,28 @@ static void prepare(struct api_call *call, const struct api_request *request)
 
 struct api_call *api_call_open(const struct api_request *request)
 {
-    struct api_call *call = calloc(1, sizeof(*call));
+    struct api_call *call = malloc(sizeof(*call));
 
-    if (!call)
-        return NULL;
-    buf_init(&call->head, HEAD_MAX);
-    buf_init(&call->unread, UNREAD_MAX);
-    call->own_connection = request->connection ? NULL : api_connection_new();
-    call->connection = request->connection ? request->connection : call->own_connection;
-    call->easy = call->connection ? curl.easy_init() : NULL;
-    if (!call->easy) {
-        api_call_close(&call);
-        return NULL;
+    assert(curl.easy_init && !(request->json && request->length));
+    if (call) {
+        *call =
+            (struct api_call){.own_connection = request->connection ? NULL : api_connection_new(),
+                              .easy = curl.easy_init(),
+                              .stopping = request->stopping,
+                              .closed = request->closed,
+                              .ctx = request->ctx,
+                              .patience_ms = (int64_t)request->patience_s * SECOND_MS,
+                              .json_max = request->json_max ? request->json_max : JSON_MAX};
+        call->connection = request->connection ? request->connection : call->own_connection;
+        buf_init(&call->head, HEAD_MAX);
+        buf_init(&call->unread, UNREAD_MAX);
+        buf_init(&call->text, UNREAD_MAX);
+        if (request->problem || !call->connection || !call->easy)
+            fail(call, request->problem ? request->problem : "out of memory");
+        else
+            prepare(call, request);
     }
-    call->stopping = request->stopping;
-    call->closed = request->closed;
-    call->ctx = request->ctx;
-    call->patience_ms = (int64_t)request->patience_s * SECOND_MS;
-    if (request->problem)
-        fail(call, request->problem);
-    else
-        prepare(call, request);
+    json_decref(request->json);
     return call;
 }
 
@@ -320,6 +352,7 @@ void api_call_close(struct api_call **call)
         c->closed(c->ctx);
     buf_free(&c->head);
     buf_free(&c->unread);
+    buf_free(&c->text);
     free(c);
     *call = NULL;
 }
@@ -343,6 +376,7 @@ static bool has_unread(const struct api_call *call)
 
 bool api_call_write(struct api_call *call, struct slice piece)
 {
+    assert(!call->unsent.len);
     call->unsent = piece;
     run_until(call, has_sent);
     call->unsent = SLICE_NONE;
@@ -351,6 +385,8 @@ bool api_call_write(struct api_call *call, struct slice piece)
 
 unsigned api_call_status(struct api_call *call)
 {
+    if (!call)
+        return 0;
     call->body_ended = true;
     run_until(call, has_head);
     return call->status;
@@ -407,20 +443,66 @@ json_t *api_call_read_json(struct api_call *call)
     struct buf text;
     json_t *json;
 
-    buf_init(&text, JSON_MAX);
+    buf_init(&text, call->json_max);
     json = api_call_read_all(call, &text) ? x4_json_parse(buf_view(&text)) : NULL;
     buf_free(&text);
     return json;
 }
 
+const char *api_call_read_event(struct api_call *call, int64_t *id)
+{
+    buf_reset(&call->text);
+    for (run_until(call, has_unread); has_unread(call); run_until(call, has_unread)) {
+        struct slice rest = buf_view(&call->unread);
+        const struct slice piece = slice_take_until(&rest, '\n');
+        const bool ends_line = piece.len < call->unread.len;
+        const char *line;
+
+        buf_slice(&call->text, piece);
+        buf_consume(&call->unread, piece.len + ends_line);
+        if (!ends_line)
+            continue;
+        line = buf_cstr(&call->text);
+        if (!line || slice_has_prefix(slice_str(line), "data:"))
+            return line ? line + strlen("data:") : "";
+        if (slice_has_prefix(slice_str(line), "id:"))
+            *id = strtoll(line + strlen("id:"), NULL, 10);
+        buf_reset(&call->text);
+    }
+    return NULL;
+}
+
 const char *api_call_error(const struct api_call *call)
 {
-    return *call->error ? call->error : "the answer is malformed";
+    return !call ? "out of memory" : *call->error ? call->error : "the answer is malformed";
 }
 
 int api_call_connect_error(const struct api_call *call)
 {
     return call->connect_error;
+}
+
+json_t *api_call_finish(struct api_call **call, struct api_result *result)
+{
+    json_t *answer = api_call_status(*call) ? api_call_read_json(*call) : NULL;
+
+    result->status = answer ? (*call)->status : 0;
+    result->is_unsent = !*call || (*call)->connect_error;
+    snprintf(result->error, sizeof(result->error), "%s", x4_json_text_or(answer, "error", ""));
+    snprintf(result->why, sizeof(result->why), "%s",
+             answer ? x4_json_text_or(answer, "message", "") : api_call_error(*call));
+    api_call_close(call);
+    if (result->status / 100 == 2)
+        return answer;
+    json_decref(answer);
+    return NULL;
+}
+
+json_t *api_json(const struct api_request *request, struct api_result *result)
+{
+    struct api_call *call = api_call_open(request);
+
+    return api_call_finish(&call, result);
 }
 
 /* ---- targets --------------------------------------------------------------------------------- */

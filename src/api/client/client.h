@@ -9,9 +9,8 @@
  *     api_call_close(&call);
  *
  * The functions wait, so they are not for an event loop. They hold only a piece of either body in
- * memory. A call belongs to one thread; different threads may have calls at the same time. Further
- * functions keep a connection open between calls, read an answer as JSON, and build the target of a
- * request. */
+ * memory. A call belongs to one thread; different threads may have calls at the same time. Most
+ * callers need only api_json(), which takes all these steps. */
 #pragma once
 
 #include "base/buf.h"
@@ -40,7 +39,7 @@ struct api_remote {
     bool only_tls_1_3; /* Pass on tls_machine_needs_1_3(), since libcurl overrides the machine. */
 };
 
-enum { API_HEADERS = 10 };
+enum { API_HEADERS = 10, API_PARAMETERS = 3 };
 struct api_header {
     const char *name, *value; /* without a value it is left out */
 };
@@ -48,13 +47,18 @@ struct api_header {
 /* Of all that this points to, only the members connection and stopping have to outlive
  * api_call_open(). */
 struct api_request {
+    const char *method;
+    const char *target; /* "/v1/queue?limit=5", percent-encoded; NULL: as in a remote's URL */
+    /* These are appended to the target if they are set, and encoded here except for the suffix. */
+    const char *dn, *suffix;
+    struct api_header parameters[API_PARAMETERS];
+    json_t *json;                      /* the whole body, or NULL; the call takes the reference */
+    size_t json_max;                   /* octets of an answer that is read as JSON; 0: 16 MiB */
     const char *socket;                /* of x400d, or */
     const struct api_remote *remote;   /* else the x400-admin to call */
     struct api_connection *connection; /* NULL: the call has one of its own */
-    const char *method;
-    const char *target; /* "/v1/queue?limit=5", percent-encoded; NULL: as in a remote's URL */
     struct api_header headers[API_HEADERS];
-    int64_t length;              /* of the body; -1: not known */
+    int64_t length;              /* of any other body; -1: not known */
     int patience_s;              /* how long the server may be silent; 0: for ever */
     const atomic_bool *stopping; /* ends the waiting when it becomes true; may be NULL */
     const char *problem;         /* not NULL: nothing is sent, and the call fails with this text */
@@ -63,7 +67,7 @@ struct api_request {
 };
 
 struct api_call;
-/* NULL: out of memory. Any other failure shows in api_call_status(). */
+/* NULL: out of memory. Every failure, that one too, shows in api_call_status(). */
 struct api_call *api_call_open(const struct api_request *request);
 /* Returns false if the rest of the body is of no use, because the call has failed or the server has
  * answered already. */
@@ -80,13 +84,28 @@ int64_t api_call_date(struct api_call *call);
 ssize_t api_call_read(struct api_call *call, void *to, size_t max);
 /* Appends the rest of the answer. Returns false if it was broken off or does not fit. */
 bool api_call_read_all(struct api_call *call, struct buf *to);
-/* The rest of the answer. NULL: it was broken off, is longer than 16 MiB, or is not JSON. */
+/* The rest of the answer. NULL: it was broken off, is too long, or is not JSON. */
 json_t *api_call_read_json(struct api_call *call);
+/* Waits for the next server-sent event, and sets *id. Returns its data, which is empty if it is too
+ * long, or NULL when api_call_read() has no more. */
+const char *api_call_read_event(struct api_call *call, int64_t *id);
 /* Why one of the functions above has failed, for people. */
 const char *api_call_error(const struct api_call *call);
 /* Returns the errno of a failure to connect, or 0 if there was no such failure. */
 int api_call_connect_error(const struct api_call *call);
 void api_call_close(struct api_call **call);
+
+struct api_result {
+    unsigned status; /* 0: no answer has come, or none in JSON */
+    bool is_unsent;  /* The server certainly has not got the request. */
+    char error[32];  /* of a refusal, such as "not-found" */
+    char why[1024];  /* its message, or why there is no answer */
+};
+/* Waits for the answer, and closes the call. Returns the answer if it is a success, or else NULL.
+ */
+json_t *api_call_finish(struct api_call **call, struct api_result *result);
+/* Opens a call and finishes it. */
+json_t *api_json(const struct api_request *request, struct api_result *result);
 
 /* Appends text to a target, percent-encoded except for letters, digits, "-._" and those in keep. */
 void api_escape(struct buf *target, struct slice text, const char *keep);

@@ -10,7 +10,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 
-enum { PATIENCE_S = 10, URL_MAX = 8 * LIMIT_ORADDR_TEXT, HTTP_OK = 200, HTTP_BAD_REQUEST = 400 };
+enum { PATIENCE_S = 10, URL_MAX = 8 * LIMIT_ORADDR_TEXT, HTTP_BAD_REQUEST = 400 };
 
 enum { CACHED_ROUTES = 64, CACHE_MS = SECOND_MS };
 
@@ -55,54 +55,31 @@ void api_free(struct api **api)
     *api = NULL;
 }
 
-static int fetch(struct api *api, const char *target, struct buf *body, struct why *why)
+static int get(struct api *api, struct api_request request, json_t **answer, struct why *why)
 {
     const struct timespec until = clock_timespec(clock_ms() + (int64_t)PATIENCE_S * SECOND_MS);
-    struct api_call *call;
-    unsigned status;
-    int error = X4_OK;
+    struct api_result result;
 
+    request.socket = api->socket;
+    request.connection = api->connection;
+    request.patience_s = PATIENCE_S;
+    request.json_max = CONF_FILE_MAX;
+    *answer = NULL;
     /* Without a limit here, the timeouts of all waiting threads would add up. */
     if (pthread_mutex_clocklock(&api->lock, CLOCK_MONOTONIC, &until))
         return why_set(why, X4_ENET, "%s: no answer in time", api->socket);
-    call = api_call_open(&(struct api_request){.socket = api->socket,
-                                               .connection = api->connection,
-                                               .method = "GET",
-                                               .target = target,
-                                               .patience_s = PATIENCE_S});
-    status = call ? api_call_status(call) : 0;
-    if (!call)
-        error = why_no_memory(why);
-    else if (!status || !api_call_read_all(call, body))
-        error = why_set(why, X4_ENET, "%s: %s", api->socket, api_call_error(call));
-    else if (status != HTTP_OK)
-        error = why_set(why, status == HTTP_BAD_REQUEST ? X4_ESYNTAX : X4_ENET,
-                        "x400d answers %u %.*s", status, SLICE_ARG(buf_view(body)));
-    api_call_close(&call);
+    *answer = api_json(&request, &result);
     pthread_mutex_unlock(&api->lock);
-    return error;
+    if (!result.status)
+        return why_set(why, X4_ENET, "%s: %s", api->socket, result.why);
+    return *answer ? X4_OK
+                   : why_set(why, result.status == HTTP_BAD_REQUEST ? X4_ESYNTAX : X4_ENET,
+                             "x400d answers %u %s", result.status, result.why);
 }
 
 int api_get(struct api *api, const char *target, json_t **answer, struct why *why)
 {
-    struct buf body;
-    int error;
-
-    buf_init(&body, CONF_FILE_MAX);
-    error = fetch(api, target, &body, why);
-    *answer = error ? NULL : x4_json_parse(buf_view(&body));
-    buf_free(&body);
-    return error || *answer ? error : why_set(why, X4_ENET, "the answer of x400d is no JSON");
-}
-
-/* Like api_get(), for a target that has been put together. It frees the target. */
-static int get_built(struct api *api, struct buf *target, json_t **answer, struct why *why)
-{
-    const int error =
-        buf_cstr(target) ? api_get(api, buf_cstr(target), answer, why) : why_no_memory(why);
-
-    buf_free(target);
-    return error;
+    return get(api, (struct api_request){"GET", target}, answer, why);
 }
 
 struct route_query {
@@ -111,15 +88,11 @@ struct route_query {
 
 static int get_route(struct api *api, struct route_query q, json_t **answer, struct why *why)
 {
-    struct buf target;
-    int error;
+    const struct api_request request = {
+        "GET", "/v1/route",
+        .parameters = {{"address", q.address}, {"originator", q.originator}, {"source", q.source}}};
+    const int error = get(api, request, answer, why);
 
-    buf_init(&target, URL_MAX);
-    buf_text(&target, "/v1/route");
-    api_add_parameter(&target, "address", q.address);
-    api_add_parameter(&target, "originator", q.originator);
-    api_add_parameter(&target, "source", q.source);
-    error = get_built(api, &target, answer, why);
     /* If x400d cannot read the originator as text, that is no fault of the recipient. */
     if (error == X4_ESYNTAX && q.originator)
         return get_route(api, (struct route_query){q.address, NULL, q.source}, answer, why);
@@ -147,14 +120,10 @@ static enum api_prospect prospect_of(const json_t *answer)
 
 json_t *api_get_object(struct api *api, const char *dn)
 {
-    json_t *answer = NULL;
-    struct buf target;
+    json_t *answer;
     struct why why;
 
-    buf_init(&target, URL_MAX);
-    buf_text(&target, "/v1/objects/");
-    api_escape(&target, slice_from(slice_str(dn), *dn == '/' ? 1 : 0), "");
-    (void)get_built(api, &target, &answer, &why);
+    get(api, (struct api_request){"GET", "/v1/objects", dn}, &answer, &why);
     return answer;
 }
 
@@ -270,12 +239,12 @@ int api_is_local(struct api *api, const struct or_address *address, bool *is_loc
 
 static int get_track(struct api *api, struct slice id, json_t **records, struct why *why)
 {
-    struct buf target;
+    char *text = slice_strdup(id);
+    const struct api_request request = {"GET", "/v1/track", .parameters = {{"mts-id", text}}};
+    const int error = text ? get(api, request, records, why) : why_no_memory(why);
 
-    buf_init(&target, URL_MAX);
-    buf_text(&target, "/v1/track?mts-id=");
-    api_escape(&target, id, "");
-    return get_built(api, &target, records, why);
+    free(text);
+    return error;
 }
 
 static bool ends_queued_copy(const json_t *record)
@@ -287,22 +256,20 @@ static bool ends_queued_copy(const json_t *record)
 
 static bool has_left_queue(struct api *api, const char *connector, struct slice mts_id)
 {
+    struct api_request request = {"GET", "/v1/queue?limit=1",
+                                  .parameters = {{"filter"}, {"connector", connector}}};
     json_t *page = NULL;
-    struct buf target;
+    struct buf filter;
     struct why why;
     bool has_left;
 
-    buf_init(&target, URL_MAX);
-    buf_text(&target, "/v1/queue?limit=1&filter=");
-    api_escape(&target, SLICE_LIT("id:\""), "");
-    for (size_t i = 0; i < mts_id.len; i++) {
-        if (mts_id.p[i] == '"' || mts_id.p[i] == '\\')
-            api_escape(&target, SLICE_LIT("\\"), "");
-        api_escape(&target, slice_sub(mts_id, i, 1), "");
-    }
-    api_escape(&target, SLICE_LIT("\""), "");
-    api_add_parameter(&target, "connector", connector);
-    has_left = !get_built(api, &target, &page, &why) && !x4_json_int(page, "total");
+    buf_init(&filter, URL_MAX);
+    buf_text(&filter, "id:\"");
+    buf_escaped(&filter, mts_id, "\"\\");
+    buf_text(&filter, "\"");
+    request.parameters[0].value = buf_cstr(&filter);
+    has_left = !filter.error && !get(api, request, &page, &why) && !x4_json_int(page, "total");
+    buf_free(&filter);
     json_decref(page);
     return has_left;
 }

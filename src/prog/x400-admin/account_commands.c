@@ -17,14 +17,13 @@ enum { LINE_MAX_OCTETS = 1024 };
 
 /* Calls x400d with the rights of the user who runs this program, which a person without a name
  * stands for. Returns the answer, or NULL after a message on standard error. */
-static json_t *ask(struct console *c, struct call_params params, json_t *body)
+static json_t *ask(struct console *c, struct api_request request)
 {
     static const struct person caller = {.name = ""};
-    struct call_result result;
-    json_t *answer;
+    struct api_call *call = call_open(c, &caller, request);
+    struct api_result result;
+    json_t *answer = api_call_finish(&call, &result);
 
-    params.as = &caller;
-    answer = call_json(c, params, body, &result);
     if (!result.status)
         console_fail(X4_ENET, "x400d does not answer at %s: %s", conf_str(&c->conf.top, "control"),
                      result.why);
@@ -85,7 +84,7 @@ static int read_password(char hash[PASSWORD_HASH_TEXT])
 /* Takes the reference of the attributes. */
 static int write_object(struct console *c, const char *method, const char *dn, json_t *attributes)
 {
-    json_t *answer = ask(c, (struct call_params){method, "/v1/objects", dn}, attributes);
+    json_t *answer = ask(c, (struct api_request){method, "/v1/objects", dn, .json = attributes});
 
     if (!answer)
         return X4_EINVAL;
@@ -126,7 +125,7 @@ static const char *find(json_t *listing, const char *name, bool or_administrator
 
 static int make_administrator(struct console *c, const char *name)
 {
-    json_t *listing = ask(c, (struct call_params){"GET", "/v1/objects?class=organization"}, NULL);
+    json_t *listing = ask(c, (struct api_request){"GET", "/v1/objects?class=organization"});
     const char *organization =
         json_object_iter_key(json_object_iter(json_object_get(listing, "objects")));
     char dn[2 * CONF_DN_MAX];
@@ -147,7 +146,7 @@ int account_make_first(struct console *c, const char *name)
 
     if (!*name || strchr(name, '/'))
         return console_fail(X4_EINVAL, "a name must not be empty or contain a slash");
-    listing = ask(c, (struct call_params){"GET", "/v1/objects?class=account"}, NULL);
+    listing = ask(c, (struct api_request){"GET", "/v1/objects?class=account"});
     other = find(listing, name, true);
     if (other)
         error = console_fail(X4_EEXIST,
@@ -176,7 +175,7 @@ static int remove_totp(struct console *c, const char *dn)
 static int change_account(struct console *c, const char *name,
                           int (*change)(struct console *, const char *dn))
 {
-    json_t *listing = ask(c, (struct call_params){"GET", "/v1/objects?class=account"}, NULL);
+    json_t *listing = ask(c, (struct api_request){"GET", "/v1/objects?class=account"});
     const char *dn = find(listing, name, false);
     int error = X4_ENET;
 

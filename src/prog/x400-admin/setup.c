@@ -120,10 +120,9 @@ static int make_parts(struct console *c)
 /* A certificate that has to be made now is to be for the site's public name too. */
 static int open_https(struct console *c)
 {
-    const struct call_params params = {"GET", "/v1/status"};
-    struct call_result ignored;
-    json_t *status =
-        conf_str(&c->conf.top, "certificate") ? NULL : call_json(c, params, NULL, &ignored);
+    const struct api_request params = {"GET", "/v1/status"};
+    struct api_result ignored;
+    json_t *status = conf_str(&c->conf.top, "certificate") ? NULL : call_json(c, params, &ignored);
     const int error = https_open(c, json_object_get(status, "public-hosts"));
 
     json_decref(status);

@@ -6,7 +6,7 @@
 #include "ua/json_text.h"
 #include "ua/submission.h"
 
-enum { PATIENCE_S = 60, TEXT_MAX = 16 * KIB, BLOCK = 64 * KIB };
+enum { PATIENCE_S = 60, BLOCK = 64 * KIB };
 
 static struct api_call *open_call(struct drop *d, struct api_request request)
 {
@@ -15,13 +15,14 @@ static struct api_call *open_call(struct drop *d, struct api_request request)
     return api_call_open(&request);
 }
 
-static int error_of(unsigned status, const json_t *answer)
+static int error_of(const struct api_result *result)
 {
-    switch (status) {
+    switch (result->status) {
+    case 0: return result->is_unsent ? X4_EBUSY : X4_ELOST;
     case 400:
     case 413: return X4_EINVAL;
     case 404: return X4_ENOTFOUND;
-    case 409: return x4_json_text_is(answer, "error", "exists") ? X4_EEXIST : X4_EBUSY;
+    case 409: return strcmp(result->error, "exists") == 0 ? X4_EEXIST : X4_EBUSY;
     case 403:
     case 507: return X4_EBUSY;
     default: return X4_ELOST;
@@ -30,57 +31,38 @@ static int error_of(unsigned status, const json_t *answer)
 
 int call_finish(struct drop *d, struct api_call **call, json_t **answer)
 {
-    const unsigned status = *call ? api_call_status(*call) : 0;
-    json_t *body = status ? api_call_read_json(*call) : NULL;
-    int error = X4_OK;
+    struct api_result result;
+    json_t *body = api_call_finish(call, &result);
 
-    if (!*call)
-        error = drop_fail(d, X4_EBUSY, "out of memory");
-    else if (!body)
-        error = drop_fail(d, api_call_connect_error(*call) ? X4_EBUSY : X4_ELOST,
-                          "x400d does not answer on %s: %s", conf_str(&d->settings, "control"),
-                          api_call_error(*call));
-    else if (status / 100 != 2)
-        error = drop_fail(d, error_of(status, body), "x400d says: %s",
-                          x4_json_text_or(body, "message", "no"));
-    if (!body) /* The work rests until x400d has answered an observation again. */
-        d->is_admitted = false;
     if (answer)
-        *answer = error ? NULL : json_incref(body);
+        *answer = json_incref(body);
     json_decref(body);
-    api_call_close(call);
-    return error;
+    if (result.status / 100 == 2)
+        return X4_OK;
+    if (result.status)
+        return drop_fail(d, error_of(&result), "x400d says: %s", *result.why ? result.why : "no");
+    d->is_admitted = false; /* The work rests until x400d has answered an observation again. */
+    return drop_fail(d, error_of(&result), "x400d does not answer on %s: %s",
+                     conf_str(&d->settings, "control"), result.why);
 }
 
 static int observe_as(struct drop *d, const char *name, int64_t valid_s)
 {
-    struct api_call *call = NULL;
-    struct buf body;
-    int error;
+    struct api_call *call;
+    json_t *body;
 
     if (!trouble_that_stops(d)) {
         flow_forgive(&d->in);
         flow_forgive(&d->out);
     }
-    buf_init(&body, TEXT_MAX);
-    x4_json_print_new(json_pack("{s:s, s:s*, s:I, s:o*, s:o*, s:b, s:{s:o, s:o}}", "drop-mailbox",
-                                name, "folders", d->folders_id, "valid-s", (json_int_t)valid_s,
-                                "stuck", ua_text(slice_str(trouble_that_stops(d))), "look",
-                                ua_text(slice_str(trouble_to_look_at(d))), "starting",
-                                !d->knows_its_faults, "flows", "in", flow_json(&d->in), "out",
-                                flow_json(&d->out)),
-                      &body);
-    if (!body.error)
-        call = open_call(d, (struct api_request){.method = "POST",
-                                                 .target = "/v1/observations",
-                                                 .headers = {{"Content-Type", "application/json"}},
-                                                 .length = (int64_t)body.len});
-    if (call)
-        api_call_write(call, buf_view(&body));
+    body = json_pack("{s:s, s:s*, s:I, s:o*, s:o*, s:b, s:{s:o, s:o}}", "drop-mailbox", name,
+                     "folders", d->folders_id, "valid-s", (json_int_t)valid_s, "stuck",
+                     ua_text(slice_str(trouble_that_stops(d))), "look",
+                     ua_text(slice_str(trouble_to_look_at(d))), "starting", !d->knows_its_faults,
+                     "flows", "in", flow_json(&d->in), "out", flow_json(&d->out));
+    call = open_call(d, (struct api_request){"POST", "/v1/observations", .json = body});
     json_decref(d->mailbox);
-    error = call_finish(d, &call, &d->mailbox);
-    buf_free(&body);
-    return error;
+    return call_finish(d, &call, &d->mailbox);
 }
 
 /* The tables change every four weeks, so this is done anew with each observation. */
@@ -91,13 +73,12 @@ static int map_letters(struct drop *d, struct partner *partner)
     for (size_t n = 0; !error && n < partner->address_count; n++) {
         const char *letters = json_string_value(json_array_get(partner->typed, n)), *address;
         struct api_call *call;
-        struct path target;
         json_t *answer;
 
         if (!conf_is_aftn_address(letters))
             continue;
-        target = path_of("/v1/aftn/map?address=%s", letters);
-        call = open_call(d, (struct api_request){.method = "GET", .target = target.text});
+        call = open_call(
+            d, (struct api_request){"GET", "/v1/aftn/map", .parameters = {{"address", letters}}});
         error = call_finish(d, &call, &answer);
         address = x4_json_text(json_object_get(answer, "there"), "address");
         if (address)
@@ -137,19 +118,9 @@ int call_observe(struct drop *d, int64_t valid_s)
 
 static struct api_call *open_at_mailbox(struct drop *d, const char *method, struct path rest)
 {
-    struct api_call *call = NULL;
-    struct buf target;
-
-    buf_init(&target, TEXT_MAX);
-    buf_text(&target, "/v1/mailboxes");
-    api_escape(&target, slice_str(x4_json_text(d->mailbox, "mailbox")), "/=");
-    buf_text(&target, rest.text);
-    if (buf_cstr(&target))
-        call = open_call(d, (struct api_request){.connection = d->connection,
-                                                 .method = method,
-                                                 .target = buf_cstr(&target)});
-    buf_free(&target);
-    return call;
+    return open_call(d, (struct api_request){method, "/v1/mailboxes",
+                                             x4_json_text(d->mailbox, "mailbox"), rest.text,
+                                             .connection = d->connection});
 }
 
 int call_mailbox(struct drop *d, const char *method, struct path rest, json_t **answer)
@@ -167,7 +138,7 @@ int call_download(struct drop *d, int64_t entry, int fd, uint64_t *length)
     int error = X4_OK;
 
     *length = 0;
-    if (!call || api_call_status(call) / 100 != 2)
+    if (api_call_status(call) / 100 != 2)
         return call_finish(d, &call, NULL);
     while (!error && (got = api_call_read(call, block, sizeof(block))) > 0) {
         error = file_append(d, fd, slice_make(block, (size_t)got));

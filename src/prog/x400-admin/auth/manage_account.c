@@ -78,21 +78,17 @@ static bool hash_in_turn(struct request *r, const char *password, char hash[PASS
 }
 
 /* Has x400d set one attribute of an account. As with every change of an account, x400d refuses
- * unless the person has lately given the password again. The value must need no escapes in JSON. */
+ * unless the person has lately given the password again. */
 static void store_secret(struct request *r, const char *account, const char *name,
                          const char *value)
 {
-    struct call_params params = {.method = "PATCH", .target = "/v1/objects", .dn = account};
-    char body[2 * PASSWORD_HASH_TEXT];
+    json_t *change = json_pack("{s:s}", name, value);
 
-    params.length = snprintf(body, sizeof(body), "{\"%s\":\"%s\"}", name, value);
     /* Only an administrator may change an account. The caller has checked that this person may
      * change this attribute, so the request is made with that role. */
     snprintf(r->person.role, sizeof(r->person.role), "administrator");
-    if (proxy_open(r, params)) {
-        api_call_write(r->call, slice_str(body));
+    if (proxy_open(r, (struct api_request){"PATCH", "/v1/objects", account, .json = change}))
         proxy_answer_change(r);
-    }
 }
 
 void auth_set_password(struct request *r)
@@ -169,7 +165,7 @@ void auth_set_totp(struct request *r)
 void auth_set_preferences(struct request *r)
 {
     json_t *changes = request_json(r), *own;
-    struct call_result result;
+    struct api_result result;
 
     if (!changes)
         return;

@@ -111,7 +111,7 @@ static json_t *check(struct request *r, const char *source, const json_t *form)
     const bool by_certificate = x4_json_flag(form, "certificate");
     const char *name = x4_json_text_or(form, "name", ""), *why;
     struct console *c = r->console;
-    struct call_result ignored;
+    struct api_result ignored;
     json_t *account;
 
     if (poller_mta_is_up(c->poller))

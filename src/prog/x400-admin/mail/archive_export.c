@@ -12,7 +12,7 @@
 #include "prog/x400-admin/mail/mail.h"
 
 #include "base/tar.h"
-#include "prog/x400-admin/common/http_syntax.h"
+#include "base/words.h"
 #include "prog/x400-admin/proxy/proxy.h"
 
 #include <fcntl.h>
@@ -61,25 +61,20 @@ static void end_export(void *ctx)
 /* ---- asking x400d ---------------------------------------------------------------------------- */
 
 /* Returns the status of the answer, which is then in e->call; 0 if there is none. */
-static unsigned ask(struct archive_export *e, const char *target)
+static unsigned ask(struct archive_export *e, struct api_request request)
 {
     api_call_close(&e->call);
-    if (target)
-        e->call = call_open(e->console, &(struct call_params){"GET", target, .as = &e->person});
-    return e->call ? api_call_status(e->call) : 0;
+    e->call = call_open(e->console, &e->person, request);
+    return api_call_status(e->call);
 }
 
 static bool read_page(struct archive_export *e)
 {
-    struct buf target;
-    unsigned status;
+    const struct api_request request = {
+        "GET", "/v1/archive?limit=" PAGE_LIMIT,
+        .parameters = {{"filter", e->filter}, {"cursor", x4_json_text(e->page, "next")}}};
+    const unsigned status = ask(e, request);
 
-    buf_init(&target, 2 * TARGET_MAX);
-    buf_text(&target, "/v1/archive?limit=" PAGE_LIMIT);
-    api_add_parameter(&target, "filter", e->filter);
-    api_add_parameter(&target, "cursor", x4_json_text(e->page, "next"));
-    status = ask(e, buf_cstr(&target));
-    buf_free(&target);
     json_decref(e->page);
     e->page = status == 200 ? api_call_read_json(e->call) : NULL;
     e->next = 0;
@@ -100,23 +95,19 @@ static void begin_file(struct archive_export *e, const char *name, uint64_t size
 /* Returns false unless x400d has refused for a reason that lies in this one entry. */
 static bool note_missing(struct archive_export *e, const char *number)
 {
-    json_t *refusal = api_call_read_json(e->call);
-    const bool is_lost = x4_json_text_is(refusal, "error", "not-found") ||
-                         x4_json_text_is(refusal, "error", "damaged");
+    struct api_result refusal;
 
-    buf_printf(&e->missing, "%s: %s\n", number, x4_json_text_or(refusal, "message", ""));
-    json_decref(refusal);
-    return is_lost && !e->missing.error;
+    json_decref(api_call_finish(&e->call, &refusal));
+    buf_printf(&e->missing, "%s: %s\n", number, refusal.why);
+    return words_index("not-found|damaged", refusal.error) >= 0 && !e->missing.error;
 }
 
 static bool begin_entry(struct archive_export *e, const json_t *entry)
 {
     const char *number = x4_json_text_or(entry, "id", ""), *length;
     char text[NAME_TEXT];
-    unsigned status;
+    const unsigned status = ask(e, (struct api_request){"GET", "/v1/archive/", number});
 
-    snprintf(text, sizeof(text), "/v1/archive/%.20s", number);
-    status = ask(e, text);
     if (status != 200)
         return status && note_missing(e, number);
     length = api_call_header(e->call, "Content-Length");

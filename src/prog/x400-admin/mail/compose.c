@@ -29,12 +29,10 @@ static bool find_originator(struct request *request, const json_t *form, struct 
 {
     const char *address = NULL;
     struct route_match match;
-    char path[PATH_TEXT];
     json_t *mailbox;
 
     if (api_path_fits("{dn}", x4_json_text_or(form, "from", ""), &match)) {
-        snprintf(path, sizeof(path), "/v1/objects%s", match.dn);
-        if (!job_fetch(request, path, ""))
+        if (!job_fetch(request, (struct api_request){"GET", "/v1/objects", match.dn}))
             return false;
         mailbox = api_call_read_json(request->call);
         if (json_unpack(mailbox, "{s:{s:[s]}}", "object", "addresses", &address) == 0)
@@ -56,12 +54,12 @@ static bool fetch_forwarded(struct request *request, const json_t *forward, stru
              x4_json_text_or(forward, "id", ""));
     if (!api_path_fits(API_ROUTE(mailbox_entry)->path, path, &match))
         return refuse(request, "forward", "must name a mailbox and the id of an entry");
-    if (!job_fetch(request, path, ""))
+    if (!job_fetch(request, (struct api_request){"GET", "", path}))
         return false;
     entry = api_call_read_json(request->call);
     job->delivered_ms = x4_json_int(entry, "delivered-ms");
     json_decref(entry);
-    if (!job_fetch(request, path, "/content"))
+    if (!job_fetch(request, (struct api_request){"GET", "", path, "/content"}))
         return false;
     return job_fetched_length(request) <= COMPOSE_BODY_MAX ||
            refuse(request, "forward", "it is too long; use x400ctl send --forward-entry");
@@ -134,21 +132,20 @@ static unsigned submit_copy(struct sending *s)
     struct request *request = s->request;
     const char *given = request_header(request, "Idempotency-Key");
     char key[KEY_TEXT];
-    const struct call_params params = {
+    const struct api_request params = {
         .method = "POST",
         .target = s->probe ? "/v1/probes" : "/v1/messages",
         .headers = {{"Content-Type", s->probe ? "application/json" : UA_SUBMISSION_TYPE},
                     {"Idempotency-Key", given ? key : NULL}},
         .length = (int64_t)s->result.length,
-        .as = &request->person,
     };
 
     snprintf(key, sizeof(key), "%zu-%s", json_array_size(s->sent), given ? given : "");
     api_call_close(&request->call);
-    request->call = call_open(request->console, &params);
+    request->call = call_open(request->console, &request->person, params);
     if (request->call && !pass_octets(s))
         api_call_close(&request->call);
-    return request->call ? api_call_status(request->call) : 0;
+    return api_call_status(request->call);
 }
 
 static void note_sent(struct sending *s)

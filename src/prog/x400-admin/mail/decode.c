@@ -5,7 +5,6 @@
  * slow browser does not occupy one of the few sandboxes. */
 #include "prog/x400-admin/mail/mail.h"
 
-#include "api/client/client.h"
 #include "api/spec/spec.h"
 #include "confine/sandbox.h"
 #include "prog/x400-admin/common/http_syntax.h"
@@ -112,7 +111,7 @@ static void answer(struct request *request, int fd, bool is_file)
 }
 
 static void decode(struct request *request, enum job_kind kind, const char *argument,
-                   const char *query)
+                   const char *ids)
 {
     const char *source = request_parameter(request, "of");
     struct job job;
@@ -129,7 +128,7 @@ static void decode(struct request *request, enum job_kind kind, const char *argu
     job.kind = kind;
     job.now_ms = clock_wall_ms();
     snprintf(job.argument, sizeof(job.argument), "%s", argument ? argument : "");
-    if (job_fetch(request, source, query)) {
+    if (job_fetch(request, (struct api_request){"GET", "", source, .parameters = {{"ids", ids}}})) {
         job.length = job_fetched_length(request);
         sandbox_write(fd, slice_make(&job, sizeof(job)));
         if (job_pass_input(request, fd, job.length > JOB_INPUT_MAX ? BEGINNING : JOB_INPUT_MAX))
@@ -140,27 +139,22 @@ static void decode(struct request *request, enum job_kind kind, const char *argu
 
 void decode_tree(struct request *request)
 {
-    decode(request, JOB_TREE, request_parameter(request, "syntax"), "");
+    decode(request, JOB_TREE, request_parameter(request, "syntax"), NULL);
 }
 
 void decode_reading(struct request *request)
 {
-    decode(request, JOB_READING, NULL, "");
+    decode(request, JOB_READING, NULL, NULL);
 }
 
 void decode_part(struct request *request)
 {
-    decode(request, JOB_PART, request_parameter(request, "path"), "");
+    decode(request, JOB_PART, request_parameter(request, "path"), NULL);
 }
 
 void decode_subjects(struct request *request)
 {
     const char *ids = request_parameter(request, "ids");
-    struct buf query;
 
-    buf_init(&query, TEXT_MAX);
-    buf_text(&query, "?ids=");
-    api_escape(&query, slice_str(ids ? ids : ""), "/");
-    decode(request, JOB_SUBJECTS, NULL, buf_cstr(&query) ? buf_cstr(&query) : "");
-    buf_free(&query);
+    decode(request, JOB_SUBJECTS, NULL, ids ? ids : "");
 }

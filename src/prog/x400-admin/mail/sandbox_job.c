@@ -4,10 +4,8 @@
  * trusting them, and turns its errors into HTTP replies. */
 #include "prog/x400-admin/mail/sandbox_job.h"
 
-#include "api/client/client.h"
 #include "base/error.h"
 #include "confine/sandbox.h"
-#include "prog/x400-admin/common/http_syntax.h"
 #include "prog/x400-admin/proxy/proxy.h"
 #include "ua/json_text.h"
 
@@ -31,23 +29,11 @@ int job_open(struct request *request)
     return fd < 0 ? -1 : fd;
 }
 
-bool job_fetch(struct request *request, const char *path, const char *suffix)
+bool job_fetch(struct request *request, struct api_request wanted)
 {
-    struct buf target;
-    bool good = false;
-
-    buf_init(&target, TARGET_MAX);
-    api_escape(&target, slice_str(path), "/");
-    buf_text(&target, suffix);
-    if (!buf_cstr(&target)) {
-        reply_error(request, 400, "invalid", "the name is too long");
-    } else if (proxy_open(request, (struct call_params){"GET", buf_cstr(&target)})) {
-        good = api_call_status(request->call) == 200;
-        if (!good)
-            proxy_answer(request);
-    }
-    buf_free(&target);
-    return good;
+    if (proxy_open(request, wanted) && api_call_status(request->call) != 200)
+        proxy_answer(request);
+    return !request->status;
 }
 
 uint64_t job_fetched_length(struct request *request)

@@ -5,6 +5,7 @@
  * submission. The functions start a sandbox, pass it a content from x400d, and read its results. */
 #pragma once
 
+#include "api/client/client.h"
 #include "base/limits.h"
 #include "prog/x400-admin/http/request.h"
 #include "ua/submission.h"
@@ -36,9 +37,8 @@ void job_serve(int fd);
  * when it fails. */
 /* Returns the connection to a new sandbox, or -1. */
 int job_open(struct request *request);
-/* Opens a GET to x400d as request->call. This function percent-encodes path. suffix is appended as
- * it is, and may be a query. */
-bool job_fetch(struct request *request, const char *path, const char *suffix);
+/* Opens a call to x400d as request->call, and passes a refusal on to the browser. */
+bool job_fetch(struct request *request, struct api_request wanted);
 /* Returns the Content-Length of that answer, or 0 if it has none. */
 uint64_t job_fetched_length(struct request *request);
 /* Passes at most max octets of that answer to the sandbox. */

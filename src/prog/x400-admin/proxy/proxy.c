@@ -11,18 +11,18 @@
 #include "prog/x400-admin/upstream/upstream.h"
 
 #include <microhttpd.h>
-#include <stdio.h>
 #include <stdlib.h>
 
 enum { PEER_PATIENCE_S = 10 };
 
-bool proxy_open(struct request *r, struct call_params params)
+bool proxy_open(struct request *r, struct api_request params)
 {
-    params.as = &r->person;
     api_call_close(&r->call);
-    if (!request_may(r, API_VIEW))
+    if (!request_may(r, API_VIEW)) {
+        json_decref(params.json);
         return false;
-    r->call = call_open(r->console, &params);
+    }
+    r->call = call_open(r->console, &r->person, params);
     if (!r->call)
         reply_busy(r, "requests");
     return r->call != NULL;
@@ -87,7 +87,7 @@ void proxy_answer(struct request *r)
 
 void proxy_answer_change(struct request *r)
 {
-    struct call_result ignored;
+    struct api_result ignored;
 
     if (api_call_status(r->call) / 100 == 2)
         account_sync_fetch(r->console, &ignored);
@@ -131,7 +131,7 @@ void proxy_begin(struct request *r)
 {
     static const char *const passed[] = {"Content-Type", "If-Match", "If-None-Match", "Range",
                                          "Idempotency-Key"};
-    struct call_params params = {
+    struct api_request params = {
         .method = r->method, .target = r->target + strlen("/api"), .length = request_length(r)};
 
     for (size_t i = 0; i < sizeof(passed) / sizeof(passed[0]); i++)
@@ -172,15 +172,12 @@ static const struct conf_object *find_peer(const struct conf_console *conf, stru
 
 static void ask_peer(struct request *r, const struct conf_object *peer, const char *rest)
 {
-    char target[TARGET_MAX + sizeof("/api")];
-    const struct call_params params = {
-        .method = "GET", .target = target, .peer = peer, .patience_s = PEER_PATIENCE_S};
+    const struct api_request request = {"GET", "/api", .suffix = rest,
+                                        .patience_s = PEER_PATIENCE_S};
     const char *name = conf_str(peer, "name");
     unsigned status;
 
-    snprintf(target, sizeof(target), "/api%s", rest);
-    if (!proxy_open(r, params))
-        return;
+    r->call = call_peer(r->console, &r->person, peer, request);
     status = api_call_status(r->call);
     /* The page would take a peer's 401 or 403 for ours, and ask for the password. */
     if (status == MHD_HTTP_UNAUTHORIZED)
@@ -190,6 +187,8 @@ static void ask_peer(struct request *r, const struct conf_object *peer, const ch
         reply_error(r, status, "denied", "%s does not allow this", name);
     else if (status)
         pass_answer(r, status);
+    else if (!r->call)
+        reply_busy(r, "requests");
     else
         reply_error(r, MHD_HTTP_BAD_GATEWAY, "peer-down", "%s does not answer: %s", name,
                     api_call_error(r->call));

@@ -13,7 +13,7 @@
 
 /* Opens request->call in the name of the request's person, and closes an earlier one. Returns false
  * after it has replied with a refusal. */
-bool proxy_open(struct request *request, struct call_params params);
+bool proxy_open(struct request *request, struct api_request params);
 /* Replies with the answer to request->call, whatever it is, or with 503 if there is none. */
 void proxy_answer(struct request *request);
 /* Like proxy_answer(), for a request that changes the configuration. The accounts are fetched anew

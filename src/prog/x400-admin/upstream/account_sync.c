@@ -37,10 +37,10 @@ void account_sync_sweep_sessions(struct console *c)
     json_decref(all);
 }
 
-void account_sync_fetch(struct console *c, struct call_result *result)
+void account_sync_fetch(struct console *c, struct api_result *result)
 {
     const uint64_t ticket = accounts_ticket(c->accounts);
-    json_t *accounts = call_json(c, (struct call_params){"GET", "/v1/accounts"}, NULL, result);
+    json_t *accounts = call_json(c, (struct api_request){"GET", "/v1/accounts"}, result);
 
     if (accounts_set(c->accounts, json_incref(accounts), ticket)) {
         sessions_forget_removed(c->sessions, accounts);
@@ -51,16 +51,17 @@ void account_sync_fetch(struct console *c, struct call_result *result)
 }
 
 void account_sync_put_notes(struct console *c, const char *dn, json_t *notes,
-                            struct call_result *result)
+                            struct api_result *result)
 {
-    json_decref(call_json(c, (struct call_params){"PATCH", "/v1/accounts", dn}, notes, result));
+    json_decref(
+        call_json(c, (struct api_request){"PATCH", "/v1/accounts", dn, .json = notes}, result));
 }
 
 /* People must be able to sign in while x400d is down or its disk is full, so our own record of used
  * codes decides. x400d is told if possible, for the sake of the other consoles. */
 bool account_sync_spend_code(struct console *c, const char *dn, const char *secret, int64_t step)
 {
-    struct call_result ignored;
+    struct api_result ignored;
 
     if (!sessions_spend_code(c->sessions, secret, step))
         return false;

@@ -10,7 +10,6 @@
 #include <stdlib.h>
 
 enum {
-    LINE_MAX_OCTETS = 1024 * 1024,
     RETRY_MS = 250,
     SILENCE_S = 120,
     PER_SECOND = 250, /* More would flood the browsers, which can still list them all. */
@@ -46,40 +45,19 @@ static void pass_event(struct follower *f, const char *data)
     free(text);
 }
 
-static void take_lines(struct follower *f, struct buf *text)
-{
-    uint8_t *end;
-
-    while (text->len > 0 && (end = memchr(text->p, '\n', text->len))) {
-        const char *line = (const char *)text->p;
-
-        *end = '\0';
-        if (strncmp(line, "id:", strlen("id:")) == 0)
-            f->seq = strtoll(line + strlen("id:"), NULL, 10);
-        else if (strncmp(line, "data:", strlen("data:")) == 0 && may_pass(f))
-            pass_event(f, line + strlen("data:"));
-        buf_consume(text, (size_t)(end - text->p) + 1);
-    }
-}
-
 /* The stream is never resumed from the last event, because x400d may have come back with another
  * store, in which that number means nothing. */
 static void follow(struct follower *f)
 {
-    const struct call_params params = {
-        .method = "GET", .target = "/v1/events/stream", .patience_s = SILENCE_S};
-    struct api_call *call = call_open(f->console, &params);
-    char block[4096];
-    struct buf text;
-    ssize_t got;
+    const struct api_request request = {"GET", "/v1/events/stream", .patience_s = SILENCE_S};
+    struct api_call *call = call_open(f->console, NULL, request);
+    const char *data;
 
-    buf_init(&text, LINE_MAX_OCTETS);
-    while (call && api_call_status(call) == 200 && !text.error && !f->console->stopping &&
-           (got = api_call_read(call, block, sizeof(block))) > 0) {
-        buf_append(&text, block, (size_t)got);
-        take_lines(f, &text);
+    while (api_call_status(call) == 200 && !f->console->stopping &&
+           (data = api_call_read_event(call, &f->seq))) {
+        if (may_pass(f))
+            pass_event(f, data);
     }
-    buf_free(&text);
     api_call_close(&call);
 }
 

@@ -19,8 +19,8 @@ static json_t *why_missing(struct api_call *call, unsigned status)
  * neither. */
 static json_t *observe(struct console *c, const struct conf_object *peer)
 {
-    struct api_call *call = call_open(c, &(struct call_params){"GET", "/session", .peer = peer});
-    const unsigned status = call ? api_call_status(call) : 0;
+    struct api_call *call = call_peer(c, NULL, peer, (struct api_request){"GET", "/session"});
+    const unsigned status = api_call_status(call);
     const time_t theirs = status == 200 ? (time_t)api_call_date(call) : -1;
     json_t *observed = NULL;
 

@@ -58,14 +58,14 @@ static const struct part {
 
 /* Fetches each part of the state. One for which x400d returns an error keeps its last known value.
  * Returns false if x400d does not answer at all. */
-static bool ask_parts(struct poller *w, json_t *state, struct call_result *result)
+static bool ask_parts(struct poller *w, json_t *state, struct api_result *result)
 {
     for (const struct part *p = parts; p < parts + sizeof(parts) / sizeof(parts[0]); p++) {
         json_t *answer;
 
         if (p->for_readers && w->readers == 0 && w->up)
             continue;
-        answer = call_json(w->console, (struct call_params){"GET", p->target}, NULL, result);
+        answer = call_json(w->console, (struct api_request){"GET", p->target}, result);
         if (!result->status)
             return false;
         if (answer)
@@ -77,7 +77,7 @@ static bool ask_parts(struct poller *w, json_t *state, struct call_result *resul
 /* Sends x400d our certificates and the state of the peers. It is x400d that judges
  * them, so that the warnings have events and owners like any other, and x400ctl shows them. Returns
  * false if x400d is gone. */
-static bool post_observations(struct console *c, json_t *peers, struct call_result *result)
+static bool post_observations(struct console *c, json_t *peers, struct api_result *result)
 {
     json_t *body;
 
@@ -86,7 +86,8 @@ static bool post_observations(struct console *c, json_t *peers, struct call_resu
     body = json_pack("{s:s, s:I, s:O, s:o*}", "certificate", https_certificate_file(c->tls),
                      "ends-ms", (json_int_t)https_expiry_ms(c->tls), "peers", peers, "files",
                      https_describe_files(c->tls));
-    json_decref(call_json(c, (struct call_params){"POST", "/v1/observations"}, body, result));
+    json_decref(
+        call_json(c, (struct api_request){"POST", "/v1/observations", .json = body}, result));
     return result->status != 0;
 }
 
@@ -107,13 +108,13 @@ static void print_link_state(struct poller *w, const char *why)
 /* Returns whether events have left the waiting list. */
 static bool deliver_audit(struct console *c)
 {
-    const struct call_params params = {"POST", "/v1/audit"};
     json_t *portion = audit_next_portion(c->audit);
-    struct call_result result = {.status = 0};
+    const struct api_request request = {"POST", "/v1/audit", .json = json_incref(portion)};
+    struct api_result result = {.status = 0};
     bool is_done;
 
     if (portion)
-        json_decref(call_json(c, params, json_incref(portion), &result));
+        json_decref(call_json(c, request, &result));
     /* A portion that is refused as malformed would hold up all the rest for ever. */
     is_done = result.status == 200 || result.status == 400;
     if (is_done)
@@ -149,7 +150,7 @@ static void poll_once(struct poller *w)
     struct console *c = w->console;
     json_t *state = feed_next_state(c->feed);
     json_t *peers = copy_under_lock(&w->lock, &w->peers, NULL);
-    struct call_result result;
+    struct api_result result;
     bool up;
 
     account_sync_fetch(c, &result);

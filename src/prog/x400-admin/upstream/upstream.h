@@ -41,10 +41,10 @@ void poller_set_peer(struct poller *poller, size_t index, json_t *observed);
 /* ---- account_sync.c -------------------------------------------------------------------------- */
 
 /* Asks x400d for the accounts, and ends the sessions of those that have changed or gone. */
-void account_sync_fetch(struct console *console, struct call_result *result);
+void account_sync_fetch(struct console *console, struct api_result *result);
 /* Has x400d store the Api.AccountNotes of an account. Takes the reference of notes. */
 void account_sync_put_notes(struct console *console, const char *dn, json_t *notes,
-                            struct call_result *result);
+                            struct api_result *result);
 /* Uses up the one-time codes up to this step, here and for the other consoles of the MTA. Returns
  * false if they were used up already. */
 bool account_sync_spend_code(struct console *console, const char *dn, const char *secret,

@@ -13,7 +13,7 @@
 #include <string.h>
 #include <unistd.h>
 
-enum { ANSWER_MAX = 1024 * MIB, LINE_MAX_LEN = MIB, PROGRESS_FROM = 4 * MIB, BLOCK = 64 * KIB };
+enum { ANSWER_MAX = 1024 * MIB, PROGRESS_FROM = 4 * MIB, BLOCK = 64 * KIB };
 
 /* ---- building -------------------------------------------------------------------------------- */
 
@@ -266,91 +266,53 @@ int get_and_show(struct ctl *ctl, const char *path, show_fn *show)
 
 /* ---- streams --------------------------------------------------------------------------------- */
 
-/* What take() returns while it wants more; anything else is an exit status. */
-enum { GO_ON = -1 };
-
-/* Hands the answer to take() as it comes, and ends the request. A refusal is shown instead. */
-static int get_in_pieces(struct request *r, int (*take)(void *ctx, struct slice piece), void *ctx)
+/* Opens a call whose answer is read as it comes. A refusal is shown, and sets r->status. */
+static struct api_call *begin_stream(struct request *r)
 {
     struct api_call *call = open_call(r);
-    uint8_t block[BLOCK];
 
-    if (!call)
-        return request_end(r);
-    r->status = api_call_status(call) >= 400 ? read_answer(r, call) : GO_ON;
-    while (r->status == GO_ON) {
-        const ssize_t got = api_call_read(call, block, sizeof(block));
+    if (api_call_status(call) >= 400)
+        r->status = read_answer(r, call);
+    return call;
+}
 
-        if (got > 0)
-            r->status = take(ctx, slice_make(block, (size_t)got));
-        else
-            r->status = got == 0 ? EXIT_DONE : no_answer(r->ctl, call);
-    }
+/* last is the result of the last api_call_read(). */
+static int end_stream(struct request *r, struct api_call *call, ssize_t last)
+{
+    if (last < 0)
+        r->status = no_answer(r->ctl, call);
     api_call_close(&call);
     return request_end(r);
 }
 
-static int write_piece(void *file, struct slice piece)
-{
-    if (fwrite(piece.p, 1, piece.len, file) != piece.len)
-        return complain(EXIT_REFUSED, "the output cannot be written");
-    return GO_ON;
-}
-
 int request_download(struct request *r, FILE *to)
 {
-    return get_in_pieces(r, write_piece, to);
-}
+    struct api_call *call = begin_stream(r);
+    uint8_t block[BLOCK];
+    ssize_t got = 0;
 
-struct following {
-    struct buf line;
-    int64_t seq;
-    bool (*each)(void *ctx, int64_t seq, const json_t *event);
-    void *ctx;
-};
-
-/* One line of server-sent events; NULL: it was too long. */
-static int take_line(struct following *f, const char *line)
-{
-    json_t *event;
-    int status;
-
-    if (!line)
-        return unreadable();
-    if (strncmp(line, "id: ", 4) == 0)
-        f->seq = strtoll(line + 4, NULL, 10);
-    if (strncmp(line, "data: ", 6) != 0)
-        return GO_ON;
-    event = x4_json_parse(slice_str(line + 6));
-    status = !event ? unreadable() : f->each(f->ctx, f->seq, event) ? GO_ON : EXIT_DONE;
-    json_decref(event);
-    return status;
-}
-
-static int take_lines(void *ctx, struct slice piece)
-{
-    struct following *f = ctx;
-    int status = GO_ON;
-
-    for (size_t i = 0; i < piece.len && status == GO_ON; i++) {
-        if (piece.p[i] != '\n') {
-            buf_u8(&f->line, piece.p[i]);
-            continue;
-        }
-        status = take_line(f, buf_cstr(&f->line));
-        buf_reset(&f->line);
+    while (r->status == EXIT_DONE && (got = api_call_read(call, block, sizeof(block))) > 0) {
+        if (fwrite(block, (size_t)got, 1, to) != 1)
+            r->status = complain(EXIT_REFUSED, "the output cannot be written");
     }
-    return status;
+    return end_stream(r, call, got);
 }
 
 int request_follow(struct request *r, bool (*each)(void *ctx, int64_t seq, const json_t *event),
                    void *ctx)
 {
-    struct following f = {.each = each, .ctx = ctx};
-    int status;
+    struct api_call *call = begin_stream(r);
+    bool wants_more = r->status == EXIT_DONE;
+    const char *data;
+    int64_t seq = 0;
+    char octet;
 
-    buf_init(&f.line, LINE_MAX_LEN);
-    status = get_in_pieces(r, take_lines, &f);
-    buf_free(&f.line);
-    return status;
+    while (wants_more && (data = api_call_read_event(call, &seq))) {
+        json_t *event = x4_json_parse(slice_str(data));
+
+        r->status = event ? EXIT_DONE : unreadable();
+        wants_more = event && each(ctx, seq, event);
+        json_decref(event);
+    }
+    return end_stream(r, call, wants_more ? api_call_read(call, &octet, 1) : 0);
 }
