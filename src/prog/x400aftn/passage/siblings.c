@@ -7,7 +7,7 @@
 #include "prog/x400aftn/passage/conversion.h"
 #include "text/transfer.h"
 
-enum { PATIENCE_S = 3, REST_MS = 30 * SECOND_MS, LOAN_MAX = MIB, HTTP_OK = 200 };
+enum { PATIENCE_S = 3, REST_MS = 30 * SECOND_MS, LOAN_MAX = MIB };
 
 /* The siblings that have let us wait in vain. They are left alone for a while, because other
  * messages stand behind each answer. */
@@ -33,23 +33,12 @@ bool siblings_exist(const struct aftn_settings *s)
 static json_t *ask(const struct gateway *g, const struct conf_object *sibling, const char *key)
 {
     const int64_t began = clock_ms();
-    struct api_call *call = NULL;
-    json_t *answer = NULL;
-    struct buf target;
+    const struct api_request request = {
+        "POST", "/v1/aftn/recall", .parameters = {{"gateway", sibling->dn}, {"key", key}},
+        .socket = conf_str(&g->node, "control"), .patience_s = PATIENCE_S};
+    struct api_result ignored;
+    json_t *answer = g->api ? api_json(&request, &ignored) : NULL;
 
-    buf_init(&target, LOAN_MAX);
-    buf_text(&target, "/v1/aftn/recall");
-    api_add_parameter(&target, "gateway", sibling->dn);
-    api_add_parameter(&target, "key", key);
-    if (g->api && buf_cstr(&target))
-        call = api_call_open(&(struct api_request){.socket = conf_str(&g->node, "control"),
-                                                   .method = "POST",
-                                                   .target = buf_cstr(&target),
-                                                   .patience_s = PATIENCE_S});
-    if (call && api_call_status(call) == HTTP_OK)
-        answer = api_call_read_json(call);
-    api_call_close(&call);
-    buf_free(&target);
     if (!answer && clock_ms() - began >= SECOND_MS)
         state_put(g->state, &silent_table, slice_str(sibling->dn), SLICE_LIT(""));
     return answer;

@@ -256,42 +256,25 @@ static json_t *describe_channel(const struct gateway *g, const struct aftn_setti
 static unsigned poll_once(const struct gateway *g, struct api_connection *connection,
                           const struct settings *s, json_t **answer)
 {
-    struct api_call *call = NULL;
-    struct buf target, body;
-    unsigned status = 0;
-    json_t *got = NULL;
+    const struct api_request request = {
+        "POST",
+        "/v1/aftn/poll",
+        .parameters = {{"gateway", s->object}},
+        .json =
+            json_pack("{s:o, s:o*}", "channel", describe_channel(g, s->derived), "answer", *answer),
+        .socket = conf_str(&g->node, "control"),
+        .connection = connection,
+        .patience_s = PATIENCE_S};
+    struct api_result result;
+    json_t *got = api_json(&request, &result);
 
-    buf_init(&target, POSITION_ARENA);
-    buf_text(&target, "/v1/aftn/poll");
-    api_add_parameter(&target, "gateway", s->object);
-    buf_init(&body, POSITION_ARENA);
-    x4_json_print_new(
-        json_pack("{s:o, s:o*}", "channel", describe_channel(g, s->derived), "answer", *answer),
-        &body);
-    if (!body.error && buf_cstr(&target))
-        call =
-            api_call_open(&(struct api_request){.socket = conf_str(&g->node, "control"),
-                                                .connection = connection,
-                                                .method = "POST",
-                                                .target = buf_cstr(&target),
-                                                .headers = {{"Content-Type", "application/json"}},
-                                                .length = (int64_t)body.len,
-                                                .patience_s = PATIENCE_S});
-    if (call) {
-        api_call_write(call, buf_view(&body));
-        status = api_call_status(call);
-        got = status ? api_call_read_json(call) : NULL;
-    }
-    api_call_close(&call);
-    buf_free(&target);
-    buf_free(&body);
-    if (status == HTTP_FORBIDDEN)
+    if (result.status == HTTP_FORBIDDEN)
         GATEWAY_EVENT(g, EVENT_AFTN_POSITION_FAILED, EV_STR("what", "take orders"),
-                      EV_STR("detail", x4_json_text(got, "message")));
+                      EV_STR("detail", result.why));
     *answer =
         json_object_get(got, "request") ? answer_to(g, s, json_object_get(got, "request")) : NULL;
     json_decref(got);
-    return status;
+    return result.status;
 }
 
 void position_keep_answering(const struct gateway *g)
