@@ -8,12 +8,13 @@
 #include "prog/x400-admin/common/audit.h"
 #include "text/utf8.h"
 
+#include <assert.h>
 #include <microhttpd.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <unistd.h>
 
-enum { STREAM_BLOCK = 16 * 1024, MESSAGE_MAX = 1024 };
+enum { MESSAGE_MAX = 1024 };
 
 const struct handler *handler_find(const struct handler *table, const char *method,
                                    const char *target)
@@ -146,38 +147,39 @@ void reply_file(struct request *r, const char *type, int fd, uint64_t size)
 
 static ssize_t read_stream(void *ctx, uint64_t position, char *to, size_t max)
 {
-    const struct reply_stream *stream = ctx;
-    const ssize_t got = stream->read(stream->ctx, to, max);
+    struct request *r = ctx;
+    size_t len;
 
     (void)position;
-    if (got < 0)
+    while (!r->unsent.len && !r->unsent.error && r->more) {
+        buf_free(&r->unsent); /* A part may have been large, and the next may be hours away. */
+        buf_init(&r->unsent, UNSENT_MAX);
+        if (!r->more(r))
+            r->more = NULL;
+    }
+    if (r->unsent.error)
         return MHD_CONTENT_READER_END_WITH_ERROR;
-    return got ? got : MHD_CONTENT_READER_END_OF_STREAM;
+    len = r->unsent.len < max ? r->unsent.len : max;
+    if (!len)
+        return MHD_CONTENT_READER_END_OF_STREAM;
+    memcpy(to, r->unsent.p, len);
+    buf_consume(&r->unsent, len);
+    return (ssize_t)len;
 }
 
-static void end_stream(void *ctx)
+void reply_unsent(struct request *r, const char *type)
 {
-    struct reply_stream *stream = ctx;
-
-    stream->end(stream->ctx);
-    free(stream);
+    settle(r, MHD_HTTP_OK, type,
+           MHD_create_response_from_buffer(r->unsent.len, r->unsent.p, MHD_RESPMEM_PERSISTENT));
 }
 
-void reply_stream(struct request *r, unsigned status, const char *type,
-                  const struct reply_stream *stream)
+void reply_stream(struct request *r, unsigned status, const char *type, int64_t length,
+                  reply_more_fn *more)
 {
-    const uint64_t size = stream->length < 0 ? MHD_SIZE_UNKNOWN : (uint64_t)stream->length;
-    struct reply_stream *copy = malloc(sizeof(*copy));
-    struct MHD_Response *response = NULL;
+    const uint64_t size = length < 0 ? MHD_SIZE_UNKNOWN : (uint64_t)length;
 
-    if (copy) {
-        *copy = *stream;
-        response =
-            MHD_create_response_from_callback(size, STREAM_BLOCK, read_stream, copy, end_stream);
-    }
-    if (!response) {
-        stream->end(stream->ctx);
-        free(copy);
-    }
-    settle(r, status, type, response);
+    assert(!r->more);
+    r->more = more;
+    settle(r, status, type,
+           MHD_create_response_from_callback(size, STREAM_BLOCK, read_stream, r, NULL));
 }

@@ -8,7 +8,12 @@
 #include "io/io.h"
 #include "prog/x400-admin/common/common.h"
 
-#include <sys/types.h>
+enum { STREAM_BLOCK = 16 * 1024, UNSENT_MAX = 64 * 1024 * 1024 };
+
+struct request;
+/* Appends the next part of an answer to request->unsent, and may wait for it. Returns false if that
+ * was the last. An error of the buffer breaks the answer off. */
+typedef bool reply_more_fn(struct request *request);
 
 struct request {
     struct console *console;
@@ -21,6 +26,13 @@ struct request {
     char from[IO_ADDR_TEXT];   /* the browser's address */
     bool by_proxy;             /* It came through a reverse proxy that we trust. */
     struct api_call *call;     /* a call to x400d or a peer, which ends with the request */
+
+    /* For an answer that takes long. All of it is released with the request. */
+    struct buf unsent;
+    reply_more_fn *more;
+    struct limiter_slot *slot;
+    void *state;                          /* the handler's own, from malloc() */
+    void (*end)(struct request *request); /* releases what that holds; may be NULL */
 
     const struct handler *handler;
     const struct api_route *route; /* of a request to /api/ */
@@ -71,14 +83,10 @@ void reply_octets(struct request *request, unsigned status, const char *type, st
 /* Takes over fd. */
 void reply_file(struct request *request, const char *type, int fd, uint64_t size);
 
-struct reply_stream {
-    int64_t length; /* -1: not known */
-    /* Waits for octets and returns their number, 0 at the end, or less after a failure. */
-    ssize_t (*read)(void *ctx, void *to, size_t max);
-    void (*end)(void *ctx);
-    void *ctx;
-};
-void reply_stream(struct request *request, unsigned status, const char *type,
-                  const struct reply_stream *stream);
+/* Replies with 200 and what is in request->unsent. */
+void reply_unsent(struct request *request, const char *type);
+/* Replies with what request->unsent has, and more() adds. length is -1 if it is not known. */
+void reply_stream(struct request *request, unsigned status, const char *type, int64_t length,
+                  reply_more_fn *more);
 /* Adds a header to the reply that one of the functions above has made. */
 void reply_header(struct request *request, const char *name, const char *value);

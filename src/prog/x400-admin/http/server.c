@@ -49,6 +49,11 @@ struct connection {
 
 static void clear_request(struct request *r)
 {
+    if (r->end)
+        r->end(r);
+    free(r->state);
+    buf_free(&r->unsent);
+    limiter_release(r->slot);
     api_call_close(&r->call);
     if (r->response)
         MHD_destroy_response(r->response);
@@ -57,6 +62,7 @@ static void clear_request(struct request *r)
     free(r->target);
     free(r->path);
     *r = (struct request){.console = r->console, .connection = r->connection};
+    buf_init(&r->unsent, UNSENT_MAX);
 }
 
 static struct connection *arrived(struct console *console, struct MHD_Connection *connection)

@@ -10,18 +10,11 @@
 #include "prog/x400-admin/common/http_syntax.h"
 #include "prog/x400-admin/mail/sandbox_job.h"
 
-#include <stdlib.h>
 #include <unistd.h>
 
 /* Of a content that exceeds JOB_INPUT_MAX, only the beginning is decoded. */
 enum { BEGINNING = 1024 * 1024, TEXT_MAX = 4096 };
 enum { SHORT_RESULT = 320 * 1024 }; /* enough for the longest text that is shown */
-
-struct download {
-    struct limiter_slot *slot; /* NULL up to SHORT_RESULT, which needs no slot */
-    struct slice unsent;
-    uint8_t octets[];
-};
 
 static bool is_source(const char *path, enum job_kind kind)
 {
@@ -36,39 +29,14 @@ static bool is_source(const char *path, enum job_kind kind)
            route == API_ROUTE(archive_apdu);
 }
 
-static ssize_t read_download(void *ctx, void *to, size_t max)
+/* Returns false if there is no memory or no slot for it now. A short result needs no slot. */
+static bool reserve(struct request *request, size_t length)
 {
-    struct download *d = ctx;
-    const struct slice piece = slice_sub(d->unsent, 0, max);
-
-    memcpy(to, piece.p, piece.len);
-    d->unsent = slice_from(d->unsent, piece.len);
-    return (ssize_t)piece.len;
-}
-
-static void end_download(void *ctx)
-{
-    struct download *d = ctx;
-
-    limiter_release(d->slot);
-    free(d);
-}
-
-/* Returns NULL if there is no memory or no slot for it now. */
-static struct download *new_download(const struct request *request, size_t length)
-{
-    struct download *d = malloc(sizeof(*d) + length);
-
-    if (!d)
-        return NULL;
-    d->unsent = (struct slice){.p = d->octets, .len = length};
-    d->slot = length > SHORT_RESULT
-                  ? limiter_acquire(&request->console->downloads, request->person.account)
-                  : NULL;
-    if (d->slot || length <= SHORT_RESULT)
-        return d;
-    free(d);
-    return NULL;
+    if (length > SHORT_RESULT &&
+        !(request->slot = limiter_acquire(&request->console->downloads, request->person.account)))
+        return false;
+    buf_init(&request->unsent, length + 1);
+    return !length || buf_grow(&request->unsent, length);
 }
 
 /* Names the file (RFC 6266). The name is escaped here, so that not even a sandbox that was taken
@@ -88,23 +56,16 @@ static void name_download(struct request *request, const char *name)
 static void answer(struct request *request, int fd, bool is_file)
 {
     struct job_result result;
-    struct download *d;
 
     job_next_result(fd, &result);
     if (result.error || result.length > JOB_INPUT_MAX) {
         job_refuse(request, result.error ? &result : &job_over_limit);
-        return;
-    }
-    d = new_download(request, (size_t)result.length);
-    if (!d) {
+    } else if (!reserve(request, (size_t)result.length)) {
         reply_busy(request, "long downloads");
-    } else if (!sandbox_read(fd, d->octets, d->unsent.len)) {
-        end_download(d);
+    } else if (!sandbox_read(fd, request->unsent.p, request->unsent.len)) {
         job_refuse(request, &job_over_limit);
     } else {
-        reply_stream(
-            request, 200, is_file ? "application/octet-stream" : "application/json",
-            &(struct reply_stream){(int64_t)result.length, read_download, end_download, d});
+        reply_unsent(request, is_file ? "application/octet-stream" : "application/json");
         if (is_file)
             name_download(request, result.text);
     }

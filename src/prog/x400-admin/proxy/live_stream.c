@@ -11,85 +11,44 @@
 #include <microhttpd.h>
 #include <stdlib.h>
 
-enum { UNSENT_MAX = 64 * 1024 * 1024, WAIT_MS = 500 };
+enum { WAIT_MS = 500 };
 
-struct reader {
-    struct console *console;
-    struct request *request; /* valid in read_frames(), but not in end_frames() */
-    struct limiter_slot *slot;
-    uint64_t id;
-    struct buf unsent;
-    bool over;
-};
-
-static void say_signed_out(struct reader *reader)
+/* The request's state is the id of the last frame. */
+static bool read_frames(struct request *r)
 {
-    json_t *session;
-    char *text;
+    json_t *session = sessions_get(r->console->sessions, r->session);
 
-    reader->request->person.rights = 0;
-    session = identity_session_json(reader->request);
-    text = json_dumps(session, JSON_COMPACT);
-    if (text)
-        buf_printf(&reader->unsent, "event: session\ndata: %s\n\n", text);
-    reader->over = true;
-    json_decref(session);
-    free(text);
-}
-
-static ssize_t read_frames(void *ctx, void *to, size_t max)
-{
-    struct reader *reader = ctx;
-    struct console *c = reader->console;
-    struct slice piece;
-
-    while (reader->unsent.len == 0 && !reader->unsent.error && !reader->over && !c->stopping) {
-        json_t *session = sessions_get(c->sessions, reader->request->session);
-
-        if (session)
-            feed_read(c->feed, &reader->id, &reader->unsent, WAIT_MS);
-        else
-            say_signed_out(reader);
+    if (session) {
         json_decref(session);
+        feed_read(r->console->feed, r->state, &r->unsent, WAIT_MS);
+        return !r->console->stopping;
     }
-    if (reader->unsent.error)
-        return -1;
-    piece = slice_sub(buf_view(&reader->unsent), 0, max);
-    memcpy(to, piece.p, piece.len);
-    buf_consume(&reader->unsent, piece.len);
-    if (reader->unsent.len == 0) { /* Free the buffer, because only a snapshot makes it large. */
-        buf_free(&reader->unsent);
-        buf_init(&reader->unsent, UNSENT_MAX);
-    }
-    return (ssize_t)piece.len;
+    r->person.rights = 0;
+    buf_text(&r->unsent, "event: session\ndata: ");
+    x4_json_print_new(identity_session_json(r), &r->unsent);
+    buf_text(&r->unsent, "\n\n");
+    return false;
 }
 
-static void end_frames(void *ctx)
+static void end_frames(struct request *r)
 {
-    struct reader *reader = ctx;
-
-    poller_remove_reader(reader->console->poller);
-    limiter_release(reader->slot);
-    buf_free(&reader->unsent);
-    free(reader);
+    poller_remove_reader(r->console->poller);
 }
 
 void proxy_live_stream(struct request *r)
 {
     const char *last = request_header(r, "Last-Event-ID");
-    struct limiter_slot *slot = limiter_acquire(&r->console->streams, r->person.account);
-    struct reader *reader = slot ? malloc(sizeof(*reader)) : NULL;
+    uint64_t *id = r->state = malloc(sizeof(*id));
 
-    if (!reader) {
-        limiter_release(slot);
+    r->slot = limiter_acquire(&r->console->streams, r->person.account);
+    if (!id || !r->slot) {
         reply_busy(r, "browsers");
         return;
     }
-    *reader = (struct reader){r->console, r, slot, last ? strtoull(last, NULL, 10) : 0};
+    *id = last ? strtoull(last, NULL, 10) : 0;
     poller_add_reader(r->console->poller);
-    buf_init(&reader->unsent, UNSENT_MAX);
-    buf_text(&reader->unsent, "retry: 1000\n\n");
-    reply_stream(r, MHD_HTTP_OK, "text/event-stream",
-                 &(struct reply_stream){-1, read_frames, end_frames, reader});
+    r->end = end_frames;
+    buf_text(&r->unsent, "retry: 1000\n\n");
+    reply_stream(r, MHD_HTTP_OK, "text/event-stream", -1, read_frames);
     reply_header(r, "X-Accel-Buffering", "no"); /* Otherwise nginx would hold the stream back. */
 }

@@ -28,16 +28,16 @@ bool proxy_open(struct request *r, struct api_request params)
     return r->call != NULL;
 }
 
-static ssize_t read_call(void *ctx, void *to, size_t max)
+bool proxy_pass_block(struct request *r)
 {
-    return api_call_read(ctx, to, max);
-}
+    uint8_t block[STREAM_BLOCK];
+    const ssize_t got = api_call_read(r->call, block, sizeof(block));
 
-static void end_call(void *ctx)
-{
-    struct api_call *call = ctx;
-
-    api_call_close(&call);
+    if (got < 0)
+        buf_fail(&r->unsent, X4_ENET);
+    else
+        buf_append(&r->unsent, block, (size_t)got);
+    return got > 0;
 }
 
 /* No browser may run or render what comes from a message or a peer, whatever type it claims.
@@ -59,13 +59,11 @@ static void pass_answer(struct request *r, unsigned status)
     struct api_call *call = r->call;
     const char *type = harmless_type(api_call_header(call, "Content-Type"));
     const char *length = api_call_header(call, "Content-Length");
-    const struct reply_stream stream = {length ? strtoll(length, NULL, 10) : -1, read_call,
-                                        end_call, call};
 
     if (r->status)
         return;
-    r->call = NULL;
-    reply_stream(r, status, type ? type : "application/octet-stream", &stream);
+    reply_stream(r, status, type ? type : "application/octet-stream",
+                 length ? strtoll(length, NULL, 10) : -1, proxy_pass_block);
     for (size_t i = 0; r->response && i < sizeof(passed) / sizeof(passed[0]); i++)
         reply_header(r, passed[i], api_call_header(call, passed[i]));
     if (!type)

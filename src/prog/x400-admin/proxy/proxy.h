@@ -16,6 +16,8 @@
 bool proxy_open(struct request *request, struct api_request params);
 /* Replies with the answer to request->call, whatever it is, or with 503 if there is none. */
 void proxy_answer(struct request *request);
+/* Passes on the next block of the answer to request->call. */
+reply_more_fn proxy_pass_block;
 /* Like proxy_answer(), for a request that changes the configuration. The accounts are fetched anew
  * first, so that a change of them is in force when the browser gets the reply. */
 void proxy_answer_change(struct request *request);
