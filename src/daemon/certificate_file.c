@@ -7,6 +7,7 @@
 #include "clock/clock.h"
 #include "io/file.h"
 
+#include <assert.h>
 #include <stdio.h>
 
 enum { READ_AGAIN_MS = 10 * 1000 };
@@ -33,29 +34,12 @@ void certificate_file_init(struct certificate_file *f, enum tls_content content,
                                    .blamed = path};
 }
 
-void certificate_file_free(struct certificate_file *f)
-{
-    tls_bundle_free(&f->in_use);
-}
-
-bool certificate_file_is_due(const struct certificate_file *f)
-{
-    return f->source.path && (stamp_of(&f->source) != f->read || clock_wall_ms() >= f->due_ms);
-}
-
-bool certificate_file_has_settled(struct certificate_file *f)
-{
-    const uint64_t before = f->seen;
-
-    f->seen = f->source.path ? stamp_of(&f->source) : 0;
-    return f->seen == before;
-}
-
 static struct tls_bundle *read_bundle(struct certificate_file *f)
 {
     struct tls_texts texts;
     const char *why;
 
+    assert(f->source.path);
     f->seen = f->read = stamp_of(&f->source);
     f->blamed = f->source.path;
     f->due_ms = INT64_MAX;
@@ -69,13 +53,16 @@ static struct tls_bundle *read_bundle(struct certificate_file *f)
     return NULL;
 }
 
-struct tls_bundle *certificate_file_offer(struct certificate_file *f, struct tls_trial trial)
+/* Returns what should be used from now on, or NULL if what is in use stays. */
+static struct tls_bundle *offer(const struct certificate_keeper *keeper, struct certificate_file *f)
 {
+    struct tls_trial trial = keeper->trial;
     struct tls_bundle *offered = read_bundle(f), *preferred;
     struct tls_outcome outcome;
 
     if (!offered)
         return NULL;
+    trial.anchors = keeper->anchors ? keeper->anchors->in_use : NULL;
     trial.now_ms = clock_wall_ms();
     preferred = tls_renew(offered, f->in_use, &trial, &outcome);
     tls_bundle_free(&preferred);
@@ -91,9 +78,39 @@ struct tls_bundle *certificate_file_offer(struct certificate_file *f, struct tls
     return NULL;
 }
 
-void certificate_file_use(struct certificate_file *f, struct tls_bundle **bundle)
+bool certificate_file_take(struct certificate_keeper *keeper, struct certificate_file *f)
 {
-    tls_bundle_free(&f->in_use);
-    f->in_use = *bundle;
-    *bundle = NULL;
+    struct tls_bundle *offered = offer(keeper, f);
+    const char *why = offered && keeper->adopt ? keeper->adopt(keeper->ctx, f, offered) : NULL;
+
+    if (why) {
+        snprintf(f->problem, sizeof(f->problem), "%s", why);
+        tls_bundle_free(&offered);
+    } else if (offered) {
+        tls_bundle_free(&f->in_use);
+        f->in_use = offered;
+        keeper->generation++;
+    }
+    f->is_held_back = !offered;
+    return offered != NULL;
+}
+
+/* A file that cannot be read is tried again and again, but its problem is logged only once. */
+void certificate_file_renew(struct certificate_keeper *keeper, struct certificate_file *f,
+                            enum certificate_renewal when)
+{
+    const uint64_t stamp = f->source.path ? stamp_of(&f->source) : 0;
+    struct certificate_file before;
+    bool is_new;
+
+    pthread_mutex_lock(&keeper->lock);
+    before = *f;
+    f->seen = stamp;
+    is_new = when == RENEW_ALWAYS || stamp != f->read;
+    if (f->source.path && (is_new || clock_wall_ms() >= f->due_ms) &&
+        (when != RENEW_IF_SETTLED || stamp == before.seen)) {
+        if (certificate_file_take(keeper, f) || is_new || strcmp(f->problem, before.problem) != 0)
+            keeper->log(keeper->ctx, f);
+    }
+    pthread_mutex_unlock(&keeper->lock);
 }

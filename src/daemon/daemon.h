@@ -66,6 +66,10 @@ struct daemon_confinement {
 /* Filters the process's system calls for good, and warns of each protection that it lacks. */
 void daemon_confine(const struct daemon_confinement *confinement);
 
+/* Warns if a file with a private key, which may be NULL, can be read by everybody or by the group
+ * of the control socket, which may be -1. Without a log the warning goes to standard output. */
+void daemon_check_key(const char *program, const char *path, gid_t group, struct log *log);
+
 /* ---- running and stopping -------------------------------------------------------------------- */
 
 /* These do nothing unless systemd has started the daemon and waits for them. */

@@ -5,6 +5,7 @@
 #include "base/error.h"
 #include "ber/strict.h"
 #include "clock/clock.h"
+#include "conf/document/error.h"
 #include "confine/confine.h"
 #include "daemon/daemon.h"
 #include "io/io_uv.h"
@@ -13,6 +14,7 @@
 #include <signal.h>
 #include <stdio.h>
 #include <sys/signalfd.h>
+#include <sys/stat.h>
 #include <unistd.h>
 
 static const int control_signals[] = {SIGTERM, SIGINT, SIGHUP, 0};
@@ -94,4 +96,21 @@ void daemon_confine(const struct daemon_confinement *c)
     else
         fprintf(stderr, "warning: system calls are not filtered: %s\n",
                 c->filter_calls ? why : "switched off");
+}
+
+void daemon_check_key(const char *program, const char *path, gid_t group, struct log *log)
+{
+    char text[CONF_ERROR_TEXT];
+    struct stat st;
+
+    if (!path || stat(path, &st) ||
+        !(st.st_mode & S_IROTH || (st.st_mode & S_IRGRP && st.st_gid == group)))
+        return;
+    snprintf(text, sizeof(text),
+             "%s: has a private key, but %s can read it; give it to the user of %s, with mode 600",
+             path, st.st_mode & S_IROTH ? "everybody" : "the group of the control socket", program);
+    if (log)
+        log_weakness(log, "private-key", text);
+    else
+        puts(text);
 }

@@ -5,12 +5,10 @@
 #include "gateway/p1/credentials.h"
 
 #include "daemon/certificate_file.h"
+#include "daemon/daemon.h"
 #include "mts/time.h"
 
-#include <stdatomic.h>
-#include <stdio.h>
 #include <stdlib.h>
-#include <sys/stat.h>
 
 /* Our own certificate comes last, because it is tried against the anchors. */
 enum { ANCHORS, PINS, OWN, FILES };
@@ -19,42 +17,19 @@ static const char *const keys[FILES] = {"trust-anchors", "remote-certificates", 
 enum { TIME_TEXT = 24 };
 
 struct credentials {
-    pthread_mutex_t lock; /* It is held while a bundle is used or replaced. */
+    struct certificate_keeper keeper;
     struct certificate_file files[FILES];
-    atomic_uint generation;
-    bool only_1_3;
 };
 
-/* Returns whether the file's contents are now in use. They may have a problem even then. */
-static bool take(const struct gateway *g, struct certificate_file *f)
+static void log_file(void *ctx, const struct certificate_file *f)
 {
-    struct credentials *c = g->credentials;
-    const struct tls_trial trial = {.anchors = c->files[ANCHORS].in_use,
-                                    .calls = true,
-                                    .answers = true,
-                                    .only_1_3 = c->only_1_3};
-    struct tls_bundle *offered;
-    bool taken;
-
-    pthread_mutex_lock(&c->lock);
-    offered = certificate_file_offer(f, trial);
-    taken = offered != NULL;
-    if (taken) {
-        certificate_file_use(f, &offered);
-        c->generation++;
-    }
-    pthread_mutex_unlock(&c->lock);
-    return taken;
-}
-
-static void log_file(const struct gateway *g, size_t i, bool taken)
-{
-    const struct certificate_file *f = &g->credentials->files[i];
+    const struct gateway *g = ctx;
+    const ptrdiff_t i = f - g->credentials->files;
     char ends[TIME_TEXT] = "further notice";
 
     if (tls_bundle_ends(f->in_use) != INT64_MAX)
         mts_time_print_iso(tls_bundle_ends(f->in_use), ends);
-    if (!taken)
+    if (f->is_held_back)
         GATEWAY_EVENT(g, EVENT_TLS_FILE_UNUSABLE, EV_STR("object", g->program->name),
                       EV_STR("attribute", keys[i]), EV_STR("file", f->blamed),
                       EV_STR("detail", f->problem),
@@ -69,35 +44,21 @@ static void log_file(const struct gateway *g, size_t i, bool taken)
                       EV_STR("ends", ends));
 }
 
-static void warn_of_readable_key(const struct gateway *g, bool is_test)
-{
-    const char *own_file = conf_str(&g->node, "private-key");
-    const char *path = own_file ? own_file : conf_str(&g->node, keys[OWN]);
-    struct why why;
-    struct stat st;
-
-    if (stat(path, &st) || !(st.st_mode & S_IROTH))
-        return;
-    why_set(&why, X4_OK,
-            "%s: has a private key, but everybody can read it; give it to the user of %s, with "
-            "mode 600",
-            path, g->program->name);
-    if (is_test)
-        puts(why.text);
-    else
-        GATEWAY_EVENT(g, EVENT_LESS_PROTECTED, EV_STR("measure", "private-key"),
-                      EV_STR("detail", why.text));
-}
-
 int credentials_open(struct gateway *g, bool is_test, struct why *why)
 {
+    const char *key = conf_str(&g->node, "private-key");
+
     if (!conf_enum(&g->node, "tls"))
         return X4_OK;
     g->credentials = malloc(sizeof(*g->credentials));
     if (!g->credentials)
         return why_no_memory(why);
-    *g->credentials = (struct credentials){.lock = PTHREAD_MUTEX_INITIALIZER,
-                                           .only_1_3 = !conf_bool(&g->node, "allow-tls12")};
+    *g->credentials = (struct credentials){
+        {PTHREAD_MUTEX_INITIALIZER,
+         {.calls = true, .answers = true, .only_1_3 = !conf_bool(&g->node, "allow-tls12")},
+         &g->credentials->files[ANCHORS],
+         .log = log_file,
+         .ctx = g}};
     for (size_t i = 0; i < FILES; i++) {
         struct certificate_file *f = &g->credentials->files[i];
         const char *path = conf_str(&g->node, keys[i]);
@@ -105,48 +66,39 @@ int credentials_open(struct gateway *g, bool is_test, struct why *why)
         if (!path)
             continue;
         if (i == OWN)
-            certificate_file_init(f, TLS_IDENTITY, path, conf_str(&g->node, "private-key"),
+            certificate_file_init(f, TLS_IDENTITY, path, key,
                                   conf_str(&g->node, "passphrase-file"));
         else
             certificate_file_init(f, TLS_CERTIFICATES, path, NULL, NULL);
-        if (!take(g, f) || (is_test && *f->problem))
+        if (!certificate_file_take(&g->credentials->keeper, f) || (is_test && *f->problem))
             return why_set(why, X4_ECONFIG, "%s cannot be used: %s: %s", keys[i], f->blamed,
                            f->problem);
         if (!is_test)
-            log_file(g, i, true);
+            log_file(g, f);
     }
-    warn_of_readable_key(g, is_test);
+    daemon_check_key(g->program->name, key ? key : conf_str(&g->node, keys[OWN]), (gid_t)-1,
+                     g->log);
     return X4_OK;
 }
 
 void credentials_close(struct credentials **credentials)
 {
     for (size_t i = 0; *credentials && i < FILES; i++)
-        certificate_file_free(&(*credentials)->files[i]);
+        tls_bundle_free(&(*credentials)->files[i].in_use);
     free(*credentials);
     *credentials = NULL;
 }
 
 void credentials_renew(const struct gateway *g, bool reload)
 {
-    for (size_t i = 0; g->credentials && i < FILES; i++) {
-        struct certificate_file *f = &g->credentials->files[i];
-        char logged[sizeof(f->problem)];
-        bool taken;
-
-        if (reload ? !f->source.path
-                   : !certificate_file_has_settled(f) || !certificate_file_is_due(f))
-            continue;
-        memcpy(logged, f->problem, sizeof(logged));
-        taken = take(g, f);
-        if (taken || reload || strcmp(logged, f->problem) != 0)
-            log_file(g, i, taken);
-    }
+    for (size_t i = 0; g->credentials && i < FILES; i++)
+        certificate_file_renew(&g->credentials->keeper, &g->credentials->files[i],
+                               reload ? RENEW_ALWAYS : RENEW_IF_SETTLED);
 }
 
 unsigned credentials_generation(const struct gateway *g)
 {
-    return g->credentials ? g->credentials->generation : 0;
+    return g->credentials ? g->credentials->keeper.generation : 0;
 }
 
 int credentials_secure(const struct gateway *g, struct link *link, enum tls_role own_role)
@@ -154,9 +106,9 @@ int credentials_secure(const struct gateway *g, struct link *link, enum tls_role
     struct credentials *c = g->credentials;
     int error;
 
-    pthread_mutex_lock(&c->lock);
-    error = link_secure(link, c->files[OWN].in_use, own_role, c->only_1_3);
-    pthread_mutex_unlock(&c->lock);
+    pthread_mutex_lock(&c->keeper.lock);
+    error = link_secure(link, c->files[OWN].in_use, own_role, c->keeper.trial.only_1_3);
+    pthread_mutex_unlock(&c->keeper.lock);
     return error;
 }
 
@@ -165,9 +117,9 @@ int64_t credentials_own_end(const struct gateway *g)
     struct credentials *c = g->credentials;
     int64_t ends;
 
-    pthread_mutex_lock(&c->lock);
+    pthread_mutex_lock(&c->keeper.lock);
     ends = tls_bundle_ends(c->files[OWN].in_use);
-    pthread_mutex_unlock(&c->lock);
+    pthread_mutex_unlock(&c->keeper.lock);
     return ends;
 }
 
@@ -177,9 +129,9 @@ bool credentials_check_own_name(const struct gateway *g, const char *name,
     struct credentials *c = g->credentials;
     bool passes;
 
-    pthread_mutex_lock(&c->lock);
+    pthread_mutex_lock(&c->keeper.lock);
     passes = tls_check_is_for(c->files[OWN].in_use, name, verdict);
-    pthread_mutex_unlock(&c->lock);
+    pthread_mutex_unlock(&c->keeper.lock);
     return passes;
 }
 
@@ -205,10 +157,10 @@ bool credentials_check(const struct gateway *g, const struct tls_bundle *shown,
                                     .now_ms = clock_wall_ms()};
     bool passes;
 
-    pthread_mutex_lock(&c->lock);
+    pthread_mutex_lock(&c->keeper.lock);
     expected.pinned = c->files[PINS].in_use;
     expected.anchors = c->files[ANCHORS].in_use;
     passes = tls_check_peer(shown, &expected, verdict);
-    pthread_mutex_unlock(&c->lock);
+    pthread_mutex_unlock(&c->keeper.lock);
     return passes;
 }

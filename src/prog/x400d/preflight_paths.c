@@ -5,7 +5,7 @@
 #include "prog/x400d/preflight.h"
 
 #include "base/error.h"
-#include "clock/clock.h"
+#include "daemon/daemon.h"
 
 #include <errno.h>
 #include <libgen.h>
@@ -156,31 +156,13 @@ int preflight_paths(const struct daemon *d)
 
 /* ---- keys ------------------------------------------------------------------------------------ */
 
-static void check_key(const struct daemon *d, const char *path)
-{
-    char text[DAEMON_TEXT];
-    struct stat st;
-
-    if (!path || stat(path, &st) ||
-        !(st.st_mode & S_IROTH || (st.st_mode & S_IRGRP && st.st_gid == d->group)))
-        return;
-    snprintf(
-        text, sizeof(text),
-        "%s: has a private key, but %s can read it; give it to the user of x400d, with mode 600",
-        path, st.st_mode & S_IROTH ? "everybody" : "the group of the control socket");
-    if (d->log)
-        LOG_EVENT(d->log, clock_wall_ms(), EVENT_LESS_PROTECTED, EV_STR("measure", "private-key"),
-                  EV_STR("detail", text));
-    else
-        puts(text);
-}
-
 void preflight_find_exposed_keys(const struct daemon *d, const struct directory *directory)
 {
     for (const struct conf_object *o = NULL; (o = directory_next(directory, CONF_STACK, o));) {
         const char *key = conf_str(o, "private-key"), *other = conf_str(o, "client-private-key");
 
-        check_key(d, key ? key : conf_str(o, "certificate"));
-        check_key(d, other ? other : conf_str(o, "client-certificate"));
+        daemon_check_key("x400d", key ? key : conf_str(o, "certificate"), d->group, d->log);
+        daemon_check_key("x400d", other ? other : conf_str(o, "client-certificate"), d->group,
+                         d->log);
     }
 }

@@ -32,13 +32,10 @@ struct credentials {
 };
 
 struct tls {
-    pthread_mutex_t lock; /* protects present and described */
+    pthread_mutex_t lock; /* protects present */
     struct credentials *present;
-    json_t *described; /* own and client_ca, for other threads */
-    struct tls_trial trial;
-    struct certificate_file own, client_ca; /* only the main thread uses these */
-    pthread_mutex_t peers_lock;
-    struct certificate_file peers[CONF_PEERS];
+    struct certificate_keeper keeper;
+    struct certificate_file own, client_ca, peers[CONF_PEERS];
     char made_certificate[PATH_MAX], made_key[PATH_MAX]; /* if the configuration names none */
     time_t warned;
 };
@@ -126,7 +123,7 @@ static const char *install(struct tls *tls, const struct tls_bundle *identity,
     result = set_identity(c, identity);
     if (result >= 0 && authorities)
         result = set_authorities(c, authorities);
-    if (result >= 0 && tls->trial.answers)
+    if (result >= 0 && tls->keeper.trial.answers)
         result = handshake_try(c->gnutls);
     if (result < 0) {
         https_release(c);
@@ -141,8 +138,8 @@ static const char *install(struct tls *tls, const struct tls_bundle *identity,
 
 /* ---- taking files into use ------------------------------------------------------------------- */
 
-/* Returns a DescribedFile of the API, or NULL if no such file is configured. */
-static json_t *describe(const struct certificate_file *f, const char *key, bool is_held_back)
+/* Returns a DescribedFile of the API. */
+static json_t *describe(const struct certificate_file *f, const char *key)
 {
     const int64_t ends = f->in_use ? tls_bundle_ends(f->in_use) : INT64_MAX;
     json_t *file = json_pack(
@@ -152,57 +149,40 @@ static json_t *describe(const struct certificate_file *f, const char *key, bool 
 
     json_object_update_new(file, tls_bundle_describe(f->in_use, DESCRIBED_MAX));
     if (*f->problem)
-        json_object_set_new(file, is_held_back ? "problem" : "remark", json_string(f->problem));
+        json_object_set_new(file, f->is_held_back ? "problem" : "remark", json_string(f->problem));
     return file;
 }
 
-/* Renews the description of a file that has just been tried. */
-static void note_tried(struct tls *tls, const struct certificate_file *f, bool is_taken)
+/* GnuTLS must accept what OpenSSL has accepted. */
+static const char *adopt(void *console, const struct certificate_file *f,
+                         const struct tls_bundle *offered)
 {
-    const char *key = f == &tls->own ? "certificate" : "client-ca";
-
-    if (f != &tls->own && f != &tls->client_ca)
-        return;
-    pthread_mutex_lock(&tls->lock);
-    json_object_set_new(tls->described, key, describe(f, key, !is_taken));
-    pthread_mutex_unlock(&tls->lock);
-}
-
-/* Reads a file and takes it into use. If that fails, it returns false, the previous contents stay
- * in use, and f->problem says why. */
-static bool try_to_take(struct tls *tls, struct certificate_file *f)
-{
-    struct tls_bundle *offered = certificate_file_offer(f, tls->trial);
+    struct tls *tls = ((struct console *)console)->tls;
     const char *why = NULL;
 
-    if (!offered)
-        return false;
     if (f == &tls->own)
         why = install(tls, offered, tls->client_ca.in_use);
     else if (f == &tls->client_ca && tls->own.in_use)
         why = install(tls, tls->own.in_use, offered);
-    if (why) {
-        snprintf(f->problem, sizeof(f->problem), "%s", why);
-        tls_bundle_free(&offered);
-        return false;
-    }
-    if (*f->problem)
+    if (!why && *f->problem)
         fprintf(stderr, "warning: %s: %s\n", f->blamed, f->problem);
-    certificate_file_use(f, &offered);
-    return true;
+    return why;
 }
 
-static bool take(struct tls *tls, struct certificate_file *f)
+static void log_file(void *console, const struct certificate_file *f)
 {
-    const bool is_taken = try_to_take(tls, f);
+    struct console *c = console;
 
-    note_tried(tls, f, is_taken);
-    return is_taken;
+    if (f->is_held_back)
+        AUDIT(c, EVENT_CONSOLE_FILE, EV_STR("file", f->blamed), EV_STR("detail", f->problem));
+    else if (f == &c->tls->own || f == &c->tls->client_ca)
+        AUDIT(c, EVENT_CERTIFICATE_READ, EV_STR("file", c->tls->own.source.path),
+              EV_STR("fingerprint", c->tls->present->fingerprint));
 }
 
 static int take_first(struct tls *tls, struct certificate_file *f)
 {
-    if (!f->source.path || take(tls, f))
+    if (!f->source.path || certificate_file_take(&tls->keeper, f))
         return X4_OK;
     return console_fail(X4_ECONFIG, "%s: %s", f->blamed, f->problem);
 }
@@ -226,12 +206,12 @@ static int begin(struct console *c)
     if (!tls)
         return console_fail(X4_ENOMEM, "out of memory");
     c->tls = tls;
-    tls->described = json_object();
     pthread_mutex_init(&tls->lock, NULL);
-    pthread_mutex_init(&tls->peers_lock, NULL);
-    tls->trial = (struct tls_trial){.answers = conf_bool(top, "tls"),
-                                    .calls = c->conf.peer_count > 0,
-                                    .only_1_3 = tls_machine_needs_1_3()};
+    tls->keeper = (struct certificate_keeper){PTHREAD_MUTEX_INITIALIZER, .adopt = adopt,
+                                              .log = log_file, .ctx = c};
+    tls->keeper.trial = (struct tls_trial){.answers = conf_bool(top, "tls"),
+                                           .calls = c->conf.peer_count > 0,
+                                           .only_1_3 = tls_machine_needs_1_3()};
     certificate_file_init(&tls->own, TLS_IDENTITY, conf_str(top, "certificate"),
                           conf_str(top, "key"), conf_str(top, "passphrase-file"));
     certificate_file_init(&tls->client_ca, TLS_CERTIFICATES, conf_str(top, "client-ca"), NULL,
@@ -280,11 +260,10 @@ void https_free(struct tls **tls)
     if (!t)
         return;
     https_release(t->present);
-    json_decref(t->described);
-    certificate_file_free(&t->own);
-    certificate_file_free(&t->client_ca);
+    tls_bundle_free(&t->own.in_use);
+    tls_bundle_free(&t->client_ca.in_use);
     for (size_t i = 0; i < CONF_PEERS; i++)
-        certificate_file_free(&t->peers[i]);
+        tls_bundle_free(&t->peers[i].in_use);
     free(t);
     *tls = NULL;
 }
@@ -302,40 +281,17 @@ static void warn_of_end(struct console *c)
     AUDIT(c, EVENT_CERTIFICATE_ENDS, EV_STR("file", c->tls->own.source.path), EV_STR("day", day));
 }
 
-/* A file that cannot be read is tried again and again, but its problem is logged only once. */
-static bool take_or_warn(struct console *c, struct certificate_file *f)
-{
-    const struct certificate_file before = *f;
-
-    if (take(c->tls, f))
-        return true;
-    if (f->read != before.read || strcmp(f->problem, before.problem) != 0)
-        AUDIT(c, EVENT_CONSOLE_FILE, EV_STR("file", f->blamed), EV_STR("detail", f->problem));
-    return false;
-}
-
-static void renew(struct console *c, struct certificate_file *f)
-{
-    struct tls *tls = c->tls;
-
-    if (certificate_file_has_settled(f) && certificate_file_is_due(f) && take_or_warn(c, f))
-        AUDIT(c, EVENT_CERTIFICATE_READ, EV_STR("file", tls->own.source.path),
-              EV_STR("fingerprint", tls->present->fingerprint));
-}
-
 void https_renew(struct console *c)
 {
-    renew(c, &c->tls->client_ca);
-    renew(c, &c->tls->own);
+    certificate_file_renew(&c->tls->keeper, &c->tls->client_ca, RENEW_IF_SETTLED);
+    certificate_file_renew(&c->tls->keeper, &c->tls->own, RENEW_IF_SETTLED);
     warn_of_end(c);
 }
 
 /* ---- calls to peers -------------------------------------------------------------------------- */
 
-static bool find_trusted(struct console *c, struct certificate_file *f, struct https_caller *out)
+static bool find_trusted(const struct certificate_file *f, struct https_caller *out)
 {
-    if (certificate_file_is_due(f))
-        take_or_warn(c, f);
     if (!f->in_use || !tls_export_certificates(f->in_use, &out->trusted)) {
         snprintf(out->problem, sizeof(out->problem), "%s: %s", f->blamed,
                  f->in_use ? x4_strerror(X4_ENOMEM) : f->problem);
@@ -352,11 +308,13 @@ bool https_caller_begin(struct console *c, const struct conf_object *peer, struc
     struct certificate_file *f = &tls->peers[peer - c->conf.peers];
     bool found;
 
-    *out = (struct https_caller){{conf_str(peer, "url"), .only_tls_1_3 = tls->trial.only_1_3}};
+    *out =
+        (struct https_caller){{conf_str(peer, "url"), .only_tls_1_3 = tls->keeper.trial.only_1_3}};
     buf_init(&out->trusted, PEM_MAX);
-    pthread_mutex_lock(&tls->peers_lock);
-    found = !f->source.path || find_trusted(c, f, out);
-    pthread_mutex_unlock(&tls->peers_lock);
+    certificate_file_renew(&tls->keeper, f, RENEW_IF_CHANGED);
+    pthread_mutex_lock(&tls->keeper.lock);
+    found = !f->source.path || find_trusted(f, out);
+    pthread_mutex_unlock(&tls->keeper.lock);
     if (found) {
         out->held = hold_present(tls);
         out->remote.certificates = buf_view(&out->held->pem.certificates);
@@ -373,34 +331,28 @@ void https_caller_end(struct https_caller *caller)
 
 /* ---- connections of browsers ----------------------------------------------------------------- */
 
-const char *https_certificate_file(const struct tls *tls)
-{
-    return tls->own.source.path;
-}
-
 const struct https_pem *https_own_pem(const struct tls *tls)
 {
     return &tls->present->pem;
 }
 
-json_t *https_describe_files(struct tls *tls)
+const char *https_certificate_file(const struct tls *tls)
 {
-    json_t *by_key = copy_under_lock(&tls->lock, &tls->described, NULL);
-    json_t *files = json_pack("[O*, O*]", json_object_get(by_key, "certificate"),
-                              json_object_get(by_key, "client-ca"));
-
-    json_decref(by_key);
-    return files;
+    return tls->own.source.path;
 }
 
-int64_t https_expiry_ms(struct tls *tls)
+/* The present credentials are replaced only under the keeper's lock. */
+json_t *https_observations(struct tls *tls, json_t *peers)
 {
-    int64_t end;
+    json_t *all;
 
-    pthread_mutex_lock(&tls->lock);
-    end = gnutls_x509_crt_get_expiration_time(tls->present->own);
-    pthread_mutex_unlock(&tls->lock);
-    return end * 1000;
+    pthread_mutex_lock(&tls->keeper.lock);
+    all = json_pack("{s:s, s:I, s:O, s:[o*, o*]}", "certificate", tls->own.source.path, "ends-ms",
+                    (json_int_t)gnutls_x509_crt_get_expiration_time(tls->present->own) * SECOND_MS,
+                    "peers", peers, "files", describe(&tls->own, "certificate"),
+                    tls->client_ca.source.path ? describe(&tls->client_ca, "client-ca") : NULL);
+    pthread_mutex_unlock(&tls->keeper.lock);
+    return all;
 }
 
 bool https_has_name(struct tls *tls, const char *host)

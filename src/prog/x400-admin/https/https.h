@@ -35,9 +35,8 @@ void https_renew(struct console *console);
 const char *https_certificate_file(const struct tls *tls);
 /* Only for the main thread. The result is valid until https_renew(). */
 const struct https_pem *https_own_pem(const struct tls *tls);
-/* Our certificate and client-ca, each a DescribedFile of the API. */
-json_t *https_describe_files(struct tls *tls);
-int64_t https_expiry_ms(struct tls *tls);
+/* Returns the body of POST /v1/observations: our certificate, client-ca, and these peers. */
+json_t *https_observations(struct tls *tls, json_t *peers);
 bool https_has_name(struct tls *tls, const char *host);
 
 /* Gives a new connection the present credentials, before its handshake. Release the result after

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* A TLS handshake with ourselves in memory, which shows whether GnuTLS can work with a new
+/* A TLS handshake with ourselves, which shows whether GnuTLS can work with a new
  * certificate before browsers get it. tls/renewal.h has tried it with OpenSSL by then, but the two
  * libraries do not accept the same certificates. The TLS versions and ciphers that we allow, with
  * browsers too, come from here. */

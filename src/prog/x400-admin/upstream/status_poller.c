@@ -83,9 +83,7 @@ static bool post_observations(struct console *c, json_t *peers, struct api_resul
 
     if (!c->tls) /* Then there are no peers either. */
         return true;
-    body = json_pack("{s:s, s:I, s:O, s:o*}", "certificate", https_certificate_file(c->tls),
-                     "ends-ms", (json_int_t)https_expiry_ms(c->tls), "peers", peers, "files",
-                     https_describe_files(c->tls));
+    body = https_observations(c->tls, peers);
     json_decref(
         call_json(c, (struct api_request){"POST", "/v1/observations", .json = body}, result));
     return result->status != 0;
