@@ -1,9 +1,9 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* User agents under virtual time: how long refusals and guesses take, crowds, and the ways in which
  * the node ends their associations. */
-#include "connector/user/bind/guesses.h"
 #include "connector/user/frame/hasher.h"
 #include "p3/p3.h"
+#include "password/guesses.h"
 #include "terminal.h"
 #include "trio.h"
 

@@ -3,9 +3,9 @@
 #pragma once
 
 #include "connector/user/bind/bind.h"
-#include "connector/user/bind/guesses.h"
 #include "ms/types.h"
 #include "p3/bind.h"
+#include "password/guesses.h"
 
 enum binding_step {
     BINDING_PAUSING, /* after too many guesses */

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* A table of fixed size for the recent guesses at passwords (guesses.h). */
-#include "connector/user/bind/guesses.h"
+#include "password/guesses.h"
 
 #include "base/error.h"
 #include "base/units.h"
