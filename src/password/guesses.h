@@ -1,27 +1,24 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Slows down the guessing of one name's password from one network. It never acts on a name alone,
- * because then anybody could lock a terminal out. The guard (connector/common/guard.h) is not
- * enough: it forgives an address when anybody binds from there, and cannot stop connections that
- * are open already.
+/* Slows down the guessing of passwords, for user agents and for the console. It never acts on a
+ * name alone, because then anybody could lock a terminal or an operator out. The guard
+ * (connector/common/guard.h) is not enough: it forgives an address when anybody binds from there,
+ * and cannot stop connections that are open already.
  *
  * The same password as last time is no new guess. So a terminal that keeps calling with an old one
- * does no harm to its neighbours. Sans-I/O: times are monotonic milliseconds. */
+ * does not slow its neighbours down. Any thread may call this; times are monotonic milliseconds. */
 #pragma once
 
-#include "io/io.h"
+#include "base/slice.h"
 
-enum {
-    GUESSES_FREE = 5, /* After these the pause between two begins at a second, and doubles. */
-    GUESS_PAUSE_MAX_MS = 8000,
-    GUESS_WAIT_MAX_MS = 20000,
-    GUESSES_FORGOTTEN_MS = 20 * 60 * 1000,
-};
+/* Each has its pauses in a row of guesses.c. */
+enum guess_kind { GUESS_AT_MAILBOX, GUESS_AT_ACCOUNT, GUESS_AT_ANY_ACCOUNT };
 
 struct guesses;
 
 struct guess {
-    struct slice name, password;
-    const struct io_addr *caller;
+    enum guess_kind kind;
+    struct slice network, name;
+    struct slice password; /* Only that of a mailbox is compared with the last. */
     int64_t now;
 };
 
@@ -33,8 +30,10 @@ struct guess_verdict {
 
 struct guesses *guesses_new(void); /* NULL: out of memory */
 void guesses_free(struct guesses **guesses);
-/* Counts a password before it is checked, so that hanging up early gains nothing. X4_ELIMIT: it
+/* Counts a guess. Where hanging up could evade that, call it before the check. X4_ELIMIT: it
  * would have to wait too long, and must not be checked. X4_ENOMEM. */
 int guesses_count(struct guesses *guesses, const struct guess *guess, struct guess_verdict *out);
+/* Gives the verdict without counting the guess, however late its check_at is. */
+int guesses_foresee(struct guesses *guesses, const struct guess *guess, struct guess_verdict *out);
 /* The password was right. */
 void guesses_forgive(struct guesses *guesses, uint64_t guesser);

@@ -7,10 +7,10 @@
 #include "base/error.h"
 #include "base/units.h"
 #include "daemon/daemon.h"
+#include "password/guesses.h"
 #include "prog/x400-admin/accounts/accounts.h"
 #include "prog/x400-admin/accounts/secret.h"
 #include "prog/x400-admin/accounts/sessions.h"
-#include "prog/x400-admin/auth/throttle.h"
 #include "prog/x400-admin/common/audit.h"
 #include "prog/x400-admin/https/https.h"
 #include "prog/x400-admin/upstream/call.h"
@@ -24,7 +24,7 @@
 
 enum { SECRET_MAX = 1023, SECRET_MIN = 16 };
 
-/* Hashing a password takes 16 MiB. One address gets one hash at a time, so that the throttle knows
+/* Hashing a password takes 16 MiB. One address gets one hash at a time, so that the brake knows
  * of each failure before the next attempt. */
 static const struct limiter_params hashing = {.slots = 2, .per_owner = 1, .wait_ms = 10000};
 /* x400d takes 64 connections, and x400ctl must always get one. */
@@ -110,9 +110,9 @@ static int make_parts(struct console *c)
     c->accounts = accounts_new();
     c->sessions = sessions_new(conf_int(&c->conf.session, "idle") * MINUTE_MS,
                                conf_int(&c->conf.session, "longest") * MINUTE_MS);
-    c->throttle = throttle_new();
+    c->guesses = guesses_new();
     c->feed = feed_new((uint64_t)clock_wall_ms() * 1000); /* above the ids of earlier runs */
-    if (c->audit && c->accounts && c->sessions && c->throttle && c->feed)
+    if (c->audit && c->accounts && c->sessions && c->guesses && c->feed)
         return X4_OK;
     return console_fail(X4_ENOMEM, "out of memory");
 }
@@ -150,7 +150,7 @@ void console_close(struct console *c)
 {
     json_decref(c->public_hosts);
     feed_free(&c->feed);
-    throttle_free(&c->throttle);
+    guesses_free(&c->guesses);
     sessions_free(&c->sessions);
     accounts_free(&c->accounts);
     https_free(&c->tls);

@@ -120,21 +120,21 @@ static void neither_many_connections_nor_many_names_give_more_guesses(void **sta
 {
     struct guesses *g = guesses_new();
     struct guess_verdict verdict;
-    struct io_addr caller;
+    const struct slice caller = SLICE_LIT("10.0.0.2");
     unsigned n = 0;
-    const struct guess at_ann = {SLICE_LIT("ann"), slice_make(&n, sizeof(n)), &caller, SECOND};
-    struct guess other = {at_ann.password, SLICE_LIT("x"), &caller, SECOND};
+    const struct guess at_ann = {GUESS_AT_MAILBOX, caller, SLICE_LIT("ann"),
+                                 slice_make(&n, sizeof(n)), SECOND};
+    struct guess other = {GUESS_AT_MAILBOX, caller, at_ann.password, SLICE_LIT("x"), SECOND};
 
     (void)state;
-    assert_int_equal(io_addr_parse("10.0.0.2", 1, &caller), X4_OK);
     while (n < 100 && guesses_count(g, &at_ann, &verdict) == X4_OK)
         n++;
-    assert_int_equal(n, GUESSES_FREE + 4);
-    for (; n < 2500; n++)
+    assert_int_equal(n, 5 + 4);
+    for (; n < 4500; n++)
         assert_int_equal(guesses_count(g, &other, &verdict), X4_OK);
     assert_int_equal(guesses_count(g, &at_ann, &verdict), X4_ELIMIT);
     other.name = at_ann.name;
-    other.now += 2 * GUESSES_FORGOTTEN_MS;
+    other.now += 2400 * SECOND;
     assert_int_equal(guesses_count(g, &other, &verdict), X4_OK);
     assert_int_equal(verdict.check_at, other.now);
     guesses_free(&g);

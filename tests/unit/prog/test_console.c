@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* The parts of x400-admin that have no I/O. */
+#include "password/guesses.h"
 #include "prog/x400-admin/accounts/secret.h"
 #include "prog/x400-admin/accounts/sessions.h"
-#include "prog/x400-admin/auth/throttle.h"
 #include "prog/x400-admin/auth/totp.h"
 #include "prog/x400-admin/common/http_syntax.h"
 #include "prog/x400-admin/common/limiter.h"
@@ -136,40 +136,63 @@ static void sessions_of_all_accounts_are_limited(void **state)
     sessions_free(&s);
 }
 
+static int64_t wait_ms(struct guesses *g, enum guess_kind kind, const char *source,
+                       const char *name, int64_t now)
+{
+    const struct guess guess = {kind, slice_str(source), slice_str(name), .now = now};
+    struct guess_verdict verdict;
+
+    assert_int_equal(guesses_foresee(g, &guess, &verdict), 0);
+    return verdict.check_at - now;
+}
+
+static uint64_t guess_wrong(struct guesses *g, const char *source, const char *name, int64_t now)
+{
+    const struct guess any = {GUESS_AT_ANY_ACCOUNT, slice_str(source), .now = now};
+    const struct guess one = {GUESS_AT_ACCOUNT, any.network, slice_str(name), .now = now};
+    struct guess_verdict verdict;
+
+    assert_int_equal(guesses_count(g, &any, &verdict), 0);
+    assert_int_equal(guesses_count(g, &one, &verdict), 0);
+    return verdict.guesser;
+}
+
 static void wait_doubles_up_to_a_quarter_of_an_hour(void **state)
 {
     static const int64_t seconds[] = {0, 0, 0, 0, 15, 30, 60, 120, 240, 480, 900, 900};
-    struct throttle *t = throttle_new();
+    struct guesses *g = guesses_new();
+    int64_t now = NOON;
 
     (void)state;
     for (size_t i = 0; i < sizeof(seconds) / sizeof(seconds[0]); i++) {
-        throttle_failed(t, "here", "ann", NOON);
-        assert_int_equal(throttle_wait_ms(t, "here", "Ann", NOON), seconds[i] * 1000);
+        now += wait_ms(g, GUESS_AT_ACCOUNT, "here", "ann", now);
+        guess_wrong(g, "here", "ann", now);
+        assert_int_equal(wait_ms(g, GUESS_AT_ACCOUNT, "here", "ann", now), seconds[i] * 1000);
     }
-    assert_int_equal(throttle_wait_ms(t, "there", "ann", NOON), 0);
-    assert_int_equal(throttle_wait_ms(t, "here", "bob", NOON), 0);
-    throttle_failed(t, "here", "ann", NOON + 60 * MINUTE);
-    assert_int_equal(throttle_wait_ms(t, "here", "ann", NOON + 60 * MINUTE), 0);
-    throttle_free(&t);
+    assert_int_equal(wait_ms(g, GUESS_AT_ACCOUNT, "there", "ann", now), 0);
+    assert_int_equal(wait_ms(g, GUESS_AT_ACCOUNT, "here", "bob", now), 0);
+    guess_wrong(g, "here", "ann", now + 60 * MINUTE);
+    assert_int_equal(wait_ms(g, GUESS_AT_ACCOUNT, "here", "ann", now + 60 * MINUTE), 0);
+    guesses_free(&g);
 }
 
 static void source_waits_despite_successes_and_a_full_table(void **state)
 {
-    struct throttle *t = throttle_new();
+    struct guesses *g = guesses_new();
     char source[16];
 
     (void)state;
-    for (int i = 0; i < 50; i++) {
-        assert_int_equal(throttle_wait_ms(t, "here", "ann", NOON), 0);
-        throttle_failed(t, "here", "ann", NOON);
-        throttle_succeeded(t, "here", "ann");
-    }
+    for (int i = 0; i < 50; i++)
+        guesses_forgive(g, guess_wrong(g, "here", "", NOON));
     for (int i = 0; i < 2100; i++) {
         snprintf(source, sizeof(source), "%d", i);
-        throttle_failed(t, source, "ann", NOON + 1);
+        guess_wrong(g, source, "ann", NOON + 1);
     }
-    assert_true(throttle_wait_ms(t, "here", "bob", NOON + 1) > 0);
-    throttle_free(&t);
+    assert_true(wait_ms(g, GUESS_AT_ANY_ACCOUNT, "here", NULL, NOON + 1) > 0);
+    for (int i = 0; i < 5; i++)
+        guess_wrong(g, "late", "ann", NOON + 2);
+    assert_true(wait_ms(g, GUESS_AT_ACCOUNT, "late", "ann", NOON + 2) > 0);
+    guesses_free(&g);
 }
 
 static void gate_keeps_places_for_others(void **state)

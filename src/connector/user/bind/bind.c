@@ -18,7 +18,8 @@ static int identify(struct user_connection *c)
 {
     struct binding *b = c->binding;
     const struct mta_local *local = mta_local(c->base.mta);
-    struct guess guess = {SLICE_LIT(""), b->password, &c->peer, b->began_at};
+    struct io_addr network;
+    struct guess guess = {GUESS_AT_MAILBOX, .password = b->password, .now = b->began_at};
     const void *mailbox = NULL;
     struct buf key;
     int error;
@@ -31,6 +32,8 @@ static int identify(struct user_connection *c)
     buf_init(&key, LIMIT_ORADDR_TEXT);
     if (b->address && or_address_key(b->address, &key) == X4_OK)
         guess.name = buf_view(&key);
+    io_addr_network(&c->peer, &network);
+    guess.network = slice_make(&network, sizeof(network));
     error = guesses_count(c->users->guesses, &guess, &b->guess);
     buf_free(&key);
     return error;

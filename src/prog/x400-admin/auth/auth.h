@@ -3,7 +3,7 @@
  * preferences. web/src/server.d.ts has their bodies and answers.
  *
  * A refused sign-in does not show whether the account exists, and guessing is slowed down
- * (throttle.h). The handlers run on the thread of the browser's connection. Read sign_in.c
+ * (password/guesses.h). The handlers run on the thread of the browser's connection. Read sign_in.c
  * first. */
 #pragma once
 

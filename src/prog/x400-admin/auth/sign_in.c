@@ -5,10 +5,12 @@
  * time. */
 #include "prog/x400-admin/auth/auth.h"
 
+#include "base/ascii.h"
+#include "conf/directory/directory.h"
+#include "password/guesses.h"
 #include "prog/x400-admin/accounts/secret.h"
 #include "prog/x400-admin/accounts/sessions.h"
 #include "prog/x400-admin/accounts/state_file.h"
-#include "prog/x400-admin/auth/throttle.h"
 #include "prog/x400-admin/auth/totp.h"
 #include "prog/x400-admin/common/audit.h"
 #include "prog/x400-admin/common/http_syntax.h"
@@ -52,21 +54,6 @@ void auth_show_session(struct request *r)
     json_decref(account);
 }
 
-/* Returns false, after a reply, while the throttle makes this name or source wait. */
-static bool may_try(struct request *r, const char *source, const char *name)
-{
-    const int64_t wait_ms = throttle_wait_ms(r->console->throttle, source, name, clock_ms());
-    char seconds[24];
-
-    if (wait_ms == 0)
-        return true;
-    snprintf(seconds, sizeof(seconds), "%" PRId64, (wait_ms + 999) / 1000);
-    reply_error(r, MHD_HTTP_TOO_MANY_REQUESTS, "throttled",
-                "too many failed attempts; try again in %s s", seconds);
-    reply_header(r, "Retry-After", seconds);
-    return false;
-}
-
 /* Is the password being given again within a session, as before a sensitive change? That begins no
  * new session. */
 static bool is_confirmation(const struct request *r, const json_t *account)
@@ -106,7 +93,7 @@ static const char *refusal(const struct request *r)
 /* Checks the credentials in the form. Returns the account, or NULL after it has replied with a
  * refusal. An unknown name is not logged, because it is often a password that was typed into the
  * wrong field. */
-static json_t *check(struct request *r, const char *source, const json_t *form)
+static json_t *check(struct request *r, const json_t *form)
 {
     const bool by_certificate = x4_json_flag(form, "certificate");
     const char *name = x4_json_text_or(form, "name", ""), *why;
@@ -121,11 +108,8 @@ static json_t *check(struct request *r, const char *source, const json_t *form)
     if (by_certificate && account)
         return account;
     why = by_certificate ? "no certificate" : why_refused(r, account, form);
-    if (!why) {
-        throttle_succeeded(c->throttle, source, name);
+    if (!why)
         return account;
-    }
-    throttle_failed(c->throttle, source, name, clock_ms());
     AUDIT(c, EVENT_SIGN_IN_REFUSED,
           EV_STR("user", account ? x4_json_text_or(account, "name", "") : "unknown"),
           EV_STR("from", r->from),
@@ -134,6 +118,45 @@ static json_t *check(struct request *r, const char *source, const json_t *form)
                 by_certificate ? "the browser has shown no certificate of an account" : refusal(r));
     json_decref(account);
     return NULL;
+}
+
+static void reply_throttled(struct request *r, int64_t wait_ms)
+{
+    char seconds[24];
+
+    snprintf(seconds, sizeof(seconds), "%" PRId64, (wait_ms + 999) / 1000);
+    reply_error(r, MHD_HTTP_TOO_MANY_REQUESTS, "throttled",
+                "too many failed attempts; try again in %s s", seconds);
+    reply_header(r, "Retry-After", seconds);
+}
+
+/* A failure counts against the source, both with this name and with any. Only the right password
+ * clears the first count, and nothing clears the second. A name and its DN count alike. */
+static json_t *check_unless_throttled(struct request *r, const char *source, const json_t *form)
+{
+    struct guesses *guesses = r->console->guesses;
+    struct guess at_any = {GUESS_AT_ANY_ACCOUNT, slice_str(source), .now = clock_ms()};
+    struct guess at_one = {GUESS_AT_ACCOUNT, at_any.network, .now = at_any.now};
+    struct guess_verdict any, one;
+    char name[2 * PERSON_NAME_MAX];
+    json_t *account = NULL;
+
+    snprintf(name, sizeof(name), "%s", conf_dn_leaf(x4_json_text_or(form, "name", "")));
+    for (char *p = name; *p; p++)
+        *p = (char)ascii_lower((uint8_t)*p);
+    at_one.name = slice_str(name);
+    if (guesses_foresee(guesses, &at_any, &any) || guesses_foresee(guesses, &at_one, &one)) {
+        reply_busy(r, "attempts to sign in");
+    } else if (any.check_at > at_any.now || one.check_at > at_any.now) {
+        reply_throttled(r, (any.check_at > one.check_at ? any : one).check_at - at_any.now);
+    } else if (!(account = check(r, form))) {
+        at_any.now = at_one.now = clock_ms();
+        guesses_count(guesses, &at_one, &one);
+        guesses_count(guesses, &at_any, &any);
+    } else if (!x4_json_flag(form, "certificate")) {
+        guesses_forgive(guesses, one.guesser);
+    }
+    return account;
 }
 
 static json_t *check_in_turn(struct request *r, const json_t *form)
@@ -146,8 +169,8 @@ static json_t *check_in_turn(struct request *r, const json_t *form)
     slot = limiter_acquire(&r->console->hashing, source);
     if (!slot)
         reply_busy(r, "attempts to sign in");
-    else if (may_try(r, source, x4_json_text_or(form, "name", "")))
-        account = check(r, source, form);
+    else
+        account = check_unless_throttled(r, source, form);
     limiter_release(slot);
     return account;
 }

@@ -32,7 +32,7 @@ struct console {
     struct tls *tls; /* NULL if there is neither TLS nor a peer */
     struct accounts *accounts;
     struct sessions *sessions;
-    struct throttle *throttle;
+    struct guesses *guesses;
     struct feed *feed;
     struct poller *poller;
     struct limiter hashing, mta_calls, peer_calls, streams, downloads;
