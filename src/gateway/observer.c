@@ -18,7 +18,7 @@
 #include "gateway/settings/in_force.h"
 #include "gateway/state/state.h"
 
-#include <stdlib.h>
+#include <assert.h>
 
 enum {
     REST_MS = 100, /* between two posts, so that under load each carries many observations */
@@ -32,20 +32,6 @@ enum {
     HTTP_OK = 200,
     HTTP_BAD_REQUEST = 400,
     HTTP_NOT_FOUND = 404,
-};
-
-struct observer {
-    const struct gateway *gateway;
-    struct api_connection *connection;
-    pthread_t threads[2];
-    size_t thread_count;
-    atomic_bool interrupted; /* It ends a call that waits for x400d. */
-    int64_t started_ms;
-    bool is_stopping;
-    bool is_heard; /* x400d is known to take observations, and has answered the last call */
-    /* What x400d has not confirmed yet. It is sent again unchanged, and x400d recognizes a
-     * repetition by its serial number. */
-    json_t *portion;
 };
 
 /* Returns the HTTP status, or 0 if there is no answer. With a body the request is a POST. */
@@ -135,12 +121,15 @@ static int64_t tell(struct observer *o)
     return o->is_heard ? REST_MS : RETRY_MS;
 }
 
-static void *keep_telling(void *ctx)
+void *observer_keep_telling(void *ctx)
 {
     struct observer *o = ctx;
     const struct gateway *g = o->gateway;
     int64_t heartbeat_at = 0, rest_ms = 0;
 
+    assert(g->observations);
+    o->started_ms = clock_wall_ms();
+    o->connection = api_connection_new();
     while (connection_is_quiet(g->stop, clock_ms() + rest_ms)) {
         if (o->is_heard && clock_ms() < heartbeat_at && !observations_have_news(g->observations))
             continue;
@@ -168,7 +157,7 @@ static void test_way(const struct gateway *g, enum gateway_way way)
     observe_way(g, way, error ? WAY_TEST_FAILED : WAY_TEST_PASSED, why.text);
 }
 
-static void *keep_checking(void *ctx)
+void *observer_keep_checking(void *ctx)
 {
     const struct gateway *g = ((struct observer *)ctx)->gateway;
     int64_t inlet_at = clock_ms() + INLET_SOON_MS;
@@ -192,32 +181,8 @@ static void *keep_checking(void *ctx)
     return NULL;
 }
 
-int observer_start(const struct gateway *g, struct observer **out, struct why *why)
+void observer_finish(struct observer *o)
 {
-    void *(*const functions[])(void *) = {keep_telling, keep_checking};
-    struct observer *o = *out = g->observations ? malloc(sizeof(*o)) : NULL;
-
-    if (!o)
-        return g->observations ? why_no_memory(why) : X4_OK;
-    *o = (struct observer){g, api_connection_new(), .started_ms = clock_wall_ms()};
-    for (; o->thread_count < sizeof(functions) / sizeof(*functions); o->thread_count++) {
-        if (!o->connection ||
-            pthread_create(&o->threads[o->thread_count], NULL, functions[o->thread_count], o))
-            return why_no_memory(why);
-    }
-    return X4_OK;
-}
-
-void observer_stop(struct observer **observer)
-{
-    struct observer *o = *observer;
-
-    *observer = NULL;
-    if (!o)
-        return;
-    o->interrupted = true;
-    for (size_t i = 0; i < o->thread_count; i++)
-        pthread_join(o->threads[i], NULL);
     o->interrupted = false;
     o->is_stopping = true;
     for (int n = 0; o->connection && n < LAST_POSTS; n++) {
@@ -227,5 +192,4 @@ void observer_stop(struct observer **observer)
     }
     api_connection_free(&o->connection);
     json_decref(o->portion);
-    free(o);
 }

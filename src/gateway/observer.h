@@ -5,10 +5,23 @@
 
 #include "gateway/core/core.h"
 
-struct observer;
+#include <stdatomic.h>
 
-/* Starts its threads. *out is NULL if the gateway has no x400d to tell. */
-int observer_start(const struct gateway *g, struct observer **out, struct why *why);
-/* Call it when g->stop has become readable and the last event has been logged. It tells x400d that
- * the gateway stops, and frees the observer. */
-void observer_stop(struct observer **observer);
+struct observer {
+    const struct gateway *gateway;
+    struct api_connection *connection;
+    atomic_bool interrupted; /* It ends a call that waits for x400d. */
+    int64_t started_ms;
+    bool is_stopping;
+    bool is_heard; /* x400d is known to take observations, and has answered the last call */
+    /* What x400d has not confirmed yet. It is sent again unchanged, and x400d recognizes a
+     * repetition by its serial number. */
+    json_t *portion;
+};
+
+/* The two threads, which run until g->stop becomes readable. The gateway must have observations. */
+void *observer_keep_telling(void *observer);
+void *observer_keep_checking(void *observer);
+/* Call it when they have ended and the last event has been logged. It tells x400d that the gateway
+ * stops, and frees what the observer holds. */
+void observer_finish(struct observer *observer);

@@ -48,7 +48,6 @@ struct listener {
 struct own_thread {
     const struct gateway *gateway;
     void (*run)(const struct gateway *g);
-    pthread_t thread;
 };
 
 struct server {
@@ -56,10 +55,10 @@ struct server {
     struct listener listeners[GATEWAY_LISTENERS + 1]; /* the program's, and the one for the MTA */
     size_t count;                                     /* of listeners that are open */
     struct pollfd fds[GATEWAY_LISTENERS + 2]; /* one for each of them, and one for the signals */
-    pthread_t keeper;
+    pthread_t threads[GATEWAY_THREADS + 3];   /* also the housekeeper and the observer's two */
     struct own_thread own[GATEWAY_THREADS];
-    size_t own_count;
-    struct observer *observer;
+    size_t thread_count;
+    struct observer observer;
     atomic_bool reload;
 };
 
@@ -82,20 +81,6 @@ static void *run_own(void *ctx)
     return NULL;
 }
 
-static int start_own(struct server *s, struct why *why)
-{
-    const struct gateway_program *program = s->gateway->program;
-
-    for (; s->own_count < GATEWAY_THREADS && program->threads[s->own_count]; s->own_count++) {
-        struct own_thread *t = &s->own[s->own_count];
-
-        *t = (struct own_thread){s->gateway, program->threads[s->own_count]};
-        if (pthread_create(&t->thread, NULL, run_own, t))
-            return why_no_memory(why);
-    }
-    return X4_OK;
-}
-
 static void *keep_house(void *ctx)
 {
     struct server *s = ctx;
@@ -112,6 +97,30 @@ static void *keep_house(void *ctx)
         state_sweep(g->state);
     }
     return NULL;
+}
+
+static bool start_thread(struct server *s, void *(*run)(void *ctx), void *ctx)
+{
+    assert(s->thread_count < sizeof(s->threads) / sizeof(*s->threads));
+    if (pthread_create(&s->threads[s->thread_count], NULL, run, ctx))
+        return false;
+    s->thread_count++;
+    return true;
+}
+
+static bool start_threads(struct server *s)
+{
+    const struct gateway *g = s->gateway;
+    bool good = start_thread(s, keep_house, s);
+
+    if (good && g->observations)
+        good = start_thread(s, observer_keep_telling, &s->observer) &&
+               start_thread(s, observer_keep_checking, &s->observer);
+    for (size_t i = 0; good && i < GATEWAY_THREADS && g->program->threads[i]; i++) {
+        s->own[i] = (struct own_thread){g, g->program->threads[i]};
+        good = start_thread(s, run_own, &s->own[i]);
+    }
+    return good;
 }
 
 /* Returns false if the connection cannot be taken now. */
@@ -168,11 +177,11 @@ static bool join_all(struct server *s)
                 return false;
         }
     }
-    for (size_t i = 0; i < s->own_count; i++) {
-        if (pthread_timedjoin_np(s->own[i].thread, NULL, &until))
+    for (size_t i = 0; i < s->thread_count; i++) {
+        if (pthread_timedjoin_np(s->threads[i], NULL, &until))
             return false;
     }
-    return pthread_timedjoin_np(s->keeper, NULL, &until) == 0;
+    return true;
 }
 
 /* ---- start and end --------------------------------------------------------------------------- */
@@ -218,7 +227,7 @@ static int start(struct server *s, struct why *why)
     daemon_confine(&(struct daemon_confinement){.program = g->program->name,
                                                 .filter_calls = conf_bool(&g->node, "seccomp"),
                                                 .log = g->log});
-    if (s->fds[s->count].fd < 0 || g->stop < 0 || pthread_create(&s->keeper, NULL, keep_house, s))
+    if (s->fds[s->count].fd < 0 || g->stop < 0)
         return why_no_memory(why);
     g->program->started(g);
     daemon_notify_ready();
@@ -231,13 +240,14 @@ static void stop(struct server *s, int error)
 
     daemon_notify_stopping();
     eventfd_write(g->stop, 1);
+    s->observer.interrupted = true;
     if (!join_all(s)) {
         fprintf(stderr, "%s: stopped with messages under way; their senders will repeat them\n",
                 g->program->name);
         _exit(error ? EXIT_FAILURE : EXIT_SUCCESS);
     }
     g->program->stopped(g);
-    observer_stop(&s->observer);
+    observer_finish(&s->observer);
 }
 
 static int open_parts(struct gateway *g, struct why *why)
@@ -262,7 +272,7 @@ static int open_parts(struct gateway *g, struct why *why)
 int gateway_run(struct gateway *g, const struct gateway_listener *listeners, struct why *why)
 {
     const struct gateway_listener p1 = {{node_address(g, "p1-listen"), IO_DUAL_STACK}, p1_respond};
-    struct server s = {.gateway = g};
+    struct server s = {.gateway = g, .observer = {g}};
     int error = open_parts(g, why);
     bool started;
 
@@ -273,10 +283,8 @@ int gateway_run(struct gateway *g, const struct gateway_listener *listeners, str
     if (!error)
         error = start(&s, why);
     started = !error;
-    if (started)
-        error = observer_start(g, &s.observer, why);
-    if (!error)
-        error = start_own(&s, why);
+    if (started && !start_threads(&s))
+        error = why_no_memory(why);
     /* SIGCHLD means that the fork server of the sandboxes has ended. A confined process cannot
      * start a new one, so the gateway stops, and leaves the restart to the service manager. */
     if (!error && accept_connections(&s) == SIGCHLD)
