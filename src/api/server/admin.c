@@ -2,7 +2,7 @@
 /* The server: socket, life, loop. */
 #include "api/server/admin.h"
 
-#include "api/server/admin_internal.h"
+#include "api/server/dispatch.h"
 #include "base/error.h"
 #include "clock/clock.h"
 #include "io/server_socket.h"
@@ -102,13 +102,6 @@ static int start_serving(struct admin *admin, char *text, size_t size)
     return X4_EIO;
 }
 
-static void wake(void *ctx)
-{
-    const struct admin *admin = ctx;
-
-    (void)eventfd_write(admin->wake, 1);
-}
-
 static void release(struct admin *admin)
 {
     background_free(&admin->background);
@@ -137,14 +130,13 @@ int admin_new(const struct admin_params *params, struct admin **out, char *text,
     admin->wake = -1;
     admin->epoll = -1;
     list_init(&admin->waiting);
-    list_init(&admin->outdated);
     list_init(&admin->stalled);
     list_init(&admin->local_requests);
     list_init(&admin->followers);
     list_init(&admin->clients);
     admin->socket = strdup(params->socket);
     admin->wake = eventfd(0, EFD_CLOEXEC | EFD_NONBLOCK);
-    admin->background = background_new(wake, admin, params->threaded);
+    admin->background = background_new(admin_wake, admin, params->threaded);
     if (admin->socket && admin->background)
         result = start_serving(admin, text, size);
     if (result != X4_OK) {
@@ -156,12 +148,6 @@ int admin_new(const struct admin_params *params, struct admin **out, char *text,
     return X4_OK;
 }
 
-void admin_resume(struct admin *admin, struct MHD_Connection *connection)
-{
-    MHD_resume_connection(connection);
-    wake(admin);
-}
-
 void admin_free(struct admin **admin)
 {
     struct admin *a = *admin;
@@ -170,13 +156,7 @@ void admin_free(struct admin **admin)
     if (!a)
         return;
     a->stopping = true;
-    admin_repeat_outdated(a);
-    while (!list_empty(&a->waiting)) {
-        struct request *request = LIST_ITEM(a->waiting.next, struct request, link);
-
-        list_remove(&request->link);
-        admin_reply_error(&request->reply, X4_EBUSY, "the MTA is stopping");
-    }
+    admin_run_waiting(a);
     admin_retry_uploads(a, true);
     admin_follow_run(a, true);
     background_free(&a->background);
@@ -204,7 +184,7 @@ static int64_t sooner(int64_t least, int64_t then)
 int admin_timeout_ms(const struct admin *admin)
 {
     MHD_UNSIGNED_LONG_LONG wait;
-    int64_t least = admin_outdated_wait_ms(admin);
+    int64_t least = admin_waiting_ms(admin);
 
     if (MHD_get_timeout(admin->daemon, &wait) == MHD_YES && wait < (uint64_t)least)
         least = wait < INT32_MAX ? (int64_t)wait : INT32_MAX;
@@ -214,20 +194,9 @@ int admin_timeout_ms(const struct admin *admin)
         least = sooner(least, admin->next_poll_ms);
     if (!list_empty(&admin->stalled))
         least = sooner(least, admin->next_retry_ms);
-    if ((!admin->changing && !list_empty(&admin->waiting)) || !list_empty(&admin->local_requests))
+    if (!list_empty(&admin->local_requests))
         least = 0;
     return least == INT64_MAX ? -1 : (int)least;
-}
-
-/* The next of the changes that wait, once none runs. */
-static void run_waiting(struct admin *admin)
-{
-    while (!admin->changing && !list_empty(&admin->waiting)) {
-        struct request *request = LIST_ITEM(admin->waiting.next, struct request, link);
-
-        list_remove(&request->link);
-        request->handler(request);
-    }
 }
 
 void admin_run(struct admin *admin)
@@ -236,18 +205,12 @@ void admin_run(struct admin *admin)
 
     (void)eventfd_read(admin->wake, &count);
     background_dispatch(admin->background);
-    admin_repeat_outdated(admin);
     admin_clients_check(admin);
     admin_follow_run(admin, false);
     admin_retry_uploads(admin, false);
     admin_local_run(admin);
     MHD_run(admin->daemon);
-    run_waiting(admin);
-}
-
-int64_t admin_wall_ms(const struct admin *admin)
-{
-    return admin->params.wall ? admin->params.wall(admin->params.wall_ctx) : 0;
+    admin_run_waiting(admin);
 }
 
 void admin_events_changed(struct admin *admin)

@@ -5,33 +5,8 @@
 #pragma once
 
 #include "api/server/backend.h"
-#include "api/spec/side_programs.h"
-#include "log/event.h"
-
-#include <sys/types.h>
 
 struct admin;
-
-struct admin_params {
-    const char *socket; /* path of the control socket; a stale one is replaced */
-    unsigned mode;      /* its permissions, 0660 */
-    gid_t group;        /* its group; members may write. (gid_t)-1: none */
-    uid_t owner;        /* this uid, and root, may write. Others may read if the socket's mode
-                         * lets them in */
-    /* The users of the side programs, who have only the rights of their rows even if they are in
-     * the group. */
-    struct admin_side_user {
-        bool exists;
-        uid_t uid;
-    } side_users[SIDE_PROGRAMS_MAX];
-    const char *version;
-    const struct admin_backend *backend;
-    void *backend_ctx;
-    struct log *log;            /* may be NULL */
-    int64_t (*wall)(void *ctx); /* ms since 1970, for events of the API itself */
-    void *wall_ctx;
-    bool threaded; /* there may be a thread; without it others wait for large documents */
-};
 
 /* X4_OK; X4_EBUSY: another daemon answers on the socket; X4_ENOTFOUND, X4_EDENIED: its path leads
  * nowhere or may not be used; X4_EIO, X4_ENOMEM. text says why. */
@@ -51,6 +26,3 @@ void admin_run(struct admin *admin);
 /* Events have been committed to the store: those who follow /v1/events/stream read them now.
  * Without this call they see them within a second. */
 void admin_events_changed(struct admin *admin);
-
-/* The OpenAPI 3 description of the API, made from the route and schema tables. */
-json_t *admin_openapi(const char *version);

@@ -10,14 +10,17 @@
  * words joined by '-', times are milliseconds since 1970 UTC in fields that end in "-ms". */
 #pragma once
 
+#include "api/spec/side_programs.h"
 #include "base/buf.h"
 #include "base/json.h"
 #include "base/slice.h"
 #include "conf/directory/directory.h"
+#include "log/event.h"
 
 #include <jansson.h>
 #include <stdbool.h>
 #include <stdint.h>
+#include <sys/types.h>
 
 struct admin_reply;
 
@@ -205,4 +208,25 @@ struct admin_backend {
                  struct admin_reply *reply);
 
     void (*metrics)(void *ctx, struct admin_metrics *out);
+};
+
+struct admin_params {
+    const char *socket; /* path of the control socket; a stale one is replaced */
+    unsigned mode;      /* its permissions, 0660 */
+    gid_t group;        /* its group; members may write. (gid_t)-1: none */
+    uid_t owner;        /* this uid, and root, may write. Others may read if the socket's mode
+                         * lets them in */
+    /* The users of the side programs, who have only the rights of their rows even if they are in
+     * the group. */
+    struct admin_side_user {
+        bool exists;
+        uid_t uid;
+    } side_users[SIDE_PROGRAMS_MAX];
+    const char *version;
+    const struct admin_backend *backend;
+    void *backend_ctx;
+    struct log *log;            /* may be NULL */
+    int64_t (*wall)(void *ctx); /* ms since 1970, for events of the API itself */
+    void *wall_ctx;
+    bool threaded; /* there may be a thread; without it others wait for large documents */
 };

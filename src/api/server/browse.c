@@ -4,7 +4,7 @@
  * DN which fit a search. The cursor is the last DN of a page, so no object is missed if the
  * configuration changes between two pages. The answer includes the total, so the walk goes on
  * beyond the page; it is done in portions while the client reads, so as not to hold up the MTA. */
-#include "api/server/admin_internal.h"
+#include "api/server/handlers.h"
 #include "base/error.h"
 #include "base/json.h"
 #include "conf/directory/search.h"
@@ -13,7 +13,6 @@
 #include <stdlib.h>
 
 enum {
-    LIMIT_MOST = 1000,
     EFFORT_AT_ONCE = 2048, /* objects looked at in one portion */
     EFFORT_TO_PRINT = 16,  /* printing one takes as long as looking at so many */
     TEXT_SIZE = CONF_DN_MAX + 1,
@@ -139,11 +138,10 @@ static bool take_text(struct request *request, const char *name, char to[TEXT_SI
 static bool take_params(struct request *request, struct walk *w)
 {
     w->by_name = request_param(request, "name") != NULL;
-    w->limit = ADMIN_PAGE_ROWS;
+    w->limit = admin_query_int(&request->query, "limit", ADMIN_PAGE_ROWS);
     return request_class(request, &w->class_) && take_text(request, "parent", w->parent) &&
            take_text(request, "search", w->search) && take_text(request, "name", w->name) &&
-           take_text(request, "cursor", w->cursor) &&
-           request_int(request, "limit", &w->limit, 1, LIMIT_MOST);
+           take_text(request, "cursor", w->cursor);
 }
 
 void admin_get_directory(struct request *request)

@@ -1,14 +1,31 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Maps each route of the API to the function that answers it. For a CALL row of api/spec/routes.inc
- * that is a function of the backend (management/), which knows nothing of HTTP. So this file checks
- * the parameters, the object that the path names, and the body as the row describes them, and
- * passes them on as a struct admin_query. */
-#include "api/server/admin_internal.h"
+/* Maps each route of the API to the function that answers it. It checks the parameters, the object
+ * that the path names, and the body as the row in api/spec/routes.inc describes them, and passes
+ * them on as a struct admin_query. */
+#include "api/server/dispatch.h"
 #include "base/error.h"
 #include "base/limits.h"
 #include "base/words.h"
 
 _Static_assert((int)ROUTE_DN_MAX == (int)CONF_DN_MAX, "a path holds every name");
+
+/* Each row has one of these. */
+static const struct answerer {
+    admin_handler *handler;
+    change_fn *edit;
+    size_t in_backend; /* the offset of its admin_call_fn */
+} answerers[API_ROUTE_COUNT] = {
+#define ROUTE(method, path, right, body, answer, name, ...) {.handler = (name)},
+#define EDIT(method, path, right, body, answer, name, ...)  {.edit = (name)},
+#define CALL(method, path, right, body, answer, name, ...)                                         \
+    {.in_backend = offsetof(struct admin_backend, name)},
+#include "api/spec/routes.inc"
+};
+
+static bool is_for_backend(const struct api_route *route)
+{
+    return !answerers[route - api_routes].handler && !answerers[route - api_routes].edit;
+}
 
 static void refuse_word(struct request *request, const struct api_param *param, const char *text)
 {
@@ -25,7 +42,7 @@ static void refuse_word(struct request *request, const struct api_param *param, 
 static json_t *read_param(struct request *request, const struct api_param *param)
 {
     const char *name = param->name, *text = request_param(request, name);
-    const bool is_lenient = request->route->is_lenient;
+    const bool is_lenient = request->route->is_lenient || !is_for_backend(request->route);
     int64_t number = 0;
     json_t *value = NULL;
 
@@ -68,37 +85,38 @@ static bool take_object(struct request *request, struct admin_query *query)
     return !request->reply.finished;
 }
 
-/* A route that wants a certain class reports a missing object before a wrong parameter. */
-static void call(struct request *request, admin_call_fn *answer)
+/* False after an error reply. */
+static bool take_body(struct request *request, struct admin_query *query)
 {
-    struct admin_query query = {.id = request->match.id, .params = json_object()};
-
-    if (!answer || !query.params)
-        admin_reply_error(&request->reply, answer ? X4_ENOMEM : X4_EUNSUPP, "%s",
-                          x4_strerror(answer ? X4_ENOMEM : X4_EUNSUPP));
-    else if ((!request->route->class_name || take_object(request, &query)) &&
-             take_params(request, query.params) && take_object(request, &query) &&
-             (request->route->body != API_BODY_JSON || (query.body = request_json_object(request))))
-        answer(request->reply.admin->params.backend_ctx, &query, &request->reply);
-    json_decref(query.params);
-    json_decref(query.body);
+    query->body = request->route->body == API_BODY_JSON ? request_json(request) : NULL;
+    if (query->body && !json_is_object(query->body))
+        admin_reply_error(&request->reply, X4_EINVAL, "the body must be a JSON object");
+    return !request->reply.finished;
 }
 
-#define ROUTE(...)
-#define CALL(method, path, right, body, answer, name, ...)                                         \
-    static void call_##name(struct request *request)                                               \
-    {                                                                                              \
-        call(request, request->reply.admin->params.backend->name);                                 \
-    }
-#include "api/spec/routes.inc"
-
-admin_handler *admin_handler_of(const struct api_route *route)
+/* A route that wants a certain class reports a missing object before a wrong parameter. */
+void admin_call(struct request *request)
 {
-    static admin_handler *const handlers[API_ROUTE_COUNT] = {
-#define ROUTE(method, path, right, body, answer, handler, ...) handler,
-#define CALL(method, path, right, body, answer, name, ...)     call_##name,
-#include "api/spec/routes.inc"
-    };
+    const struct admin_params *params = &request->reply.admin->params;
+    const struct answerer *a = &answerers[request->route - api_routes];
+    struct admin_query *query = &request->query;
+    admin_call_fn *call = NULL;
 
-    return handlers[route - api_routes];
+    *query = (struct admin_query){.id = request->match.id, .params = json_object()};
+    if (is_for_backend(request->route))
+        memcpy(&call, (const char *)params->backend + a->in_backend, sizeof(call));
+    if (!call && !a->handler && !a->edit) {
+        admin_reply_error(&request->reply, X4_EUNSUPP, "%s", x4_strerror(X4_EUNSUPP));
+    } else if ((!request->route->class_name || take_object(request, query)) &&
+               take_params(request, query->params) && (!call || take_object(request, query)) &&
+               take_body(request, query)) {
+        if (call)
+            call(params->backend_ctx, query, &request->reply);
+        else if (a->edit)
+            admin_start_change(request, a->edit, query->body);
+        else
+            a->handler(request);
+    }
+    json_decref(query->params);
+    json_decref(query->body);
 }

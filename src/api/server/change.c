@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Handlers that read and change the configuration. One change runs at a time; others wait for it,
  * and begin anew from what it leaves. What a change comes to is found out aside. */
-#include "api/server/admin_internal.h"
+#include "api/server/handlers.h"
 #include "api/spec/body.h"
 #include "base/error.h"
 #include "conf/directory/history.h"
@@ -18,34 +18,6 @@ enum {
     COMMENT_MAX = 500,        /* characters */
     REVISIONS_SEARCHED = 200, /* for what stands in the way of a revert */
 };
-
-static void drop_directory(void *ctx)
-{
-    struct directory *directory = ctx;
-
-    directory_unref(&directory);
-}
-
-/* The last reference to a large directory takes long to give up. */
-void admin_change_ended(struct request *request)
-{
-    struct admin *admin = request->reply.admin;
-
-    admin->changing = NULL;
-    background_run(admin->background, drop_directory, NULL, request->before);
-    background_run(admin->background, drop_directory, NULL, request->after);
-    request->before = request->after = NULL;
-}
-
-bool admin_change_must_wait(struct request *request)
-{
-    struct admin *admin = request->reply.admin;
-
-    if (!admin->changing)
-        return false;
-    list_push_back(&admin->waiting, &request->link);
-    return true;
-}
 
 static void reply_rejected(struct request *request, int result, const struct conf_errors *errors)
 {
@@ -260,7 +232,7 @@ static struct proposal *propose(struct request *request, change_fn *fn)
                    .comment = comment && *comment ? comment : NULL,
                    .time_ms = admin_wall_ms(admin)},
     };
-    p->change.is_file = request->handler == admin_apply;
+    p->change.is_file = request->route == API_ROUTE(admin_apply);
     p->change.removes_unnamed = p->mode == DIRECTORY_REPLACE;
     if (!p->change.dry_run && reviewed && reviewed != directory_revision(p->change.before))
         p->change.dry_run = p->change.is_withheld = true;
@@ -270,8 +242,7 @@ static struct proposal *propose(struct request *request, change_fn *fn)
     return p;
 }
 
-/* json is borrowed. */
-static void start_change(struct request *request, change_fn *fn, json_t *json)
+void admin_start_change(struct request *request, change_fn *fn, json_t *json)
 {
     struct proposal *p = propose(request, fn);
 
@@ -283,21 +254,19 @@ static void start_change(struct request *request, change_fn *fn, json_t *json)
 
 void admin_apply(struct request *request)
 {
-    start_change(request, NULL, NULL);
+    admin_start_change(request, NULL, NULL);
 }
 
 void admin_import_sheet(struct request *request)
 {
-    int64_t limit = 0;
-    struct proposal *p =
-        request_int(request, "limit", &limit, 1, INT32_MAX) ? propose(request, NULL) : NULL;
+    struct proposal *p = propose(request, NULL);
 
     if (!p)
         return;
     p->is_sheet = true;
     p->site = request_param(request, "site");
     p->encoding = request_param(request, "encoding");
-    p->change.shown = (size_t)limit;
+    p->change.shown = (size_t)admin_query_int(&request->query, "limit", 0);
     background_run(request->reply.admin->background, work_out_change, hand_over, p);
 }
 
@@ -312,8 +281,8 @@ static int apply_document(const struct directory *from, const char *dn, const js
     return directory_apply(from, &document, DIRECTORY_MERGE, out, errors);
 }
 
-static int rename_one(const struct directory *from, const char *dn, const json_t *json,
-                      struct directory **out, struct conf_errors *errors)
+int admin_rename_object(const struct directory *from, const char *dn, const json_t *json,
+                        struct directory **out, struct conf_errors *errors)
 {
     const char *object = x4_json_text(json, "object"), *name = x4_json_text(json, "name");
     const json_t *flag = json_object_get(json, "new-address");
@@ -480,52 +449,18 @@ void admin_revert(struct request *request)
 
 /* ---- one object ------------------------------------------------------------------------------ */
 
-static int delete_one(const struct directory *from, const char *dn, const json_t *json,
-                      struct directory **out, struct conf_errors *errors)
+int admin_delete_object(const struct directory *from, const char *dn, const json_t *json,
+                        struct directory **out, struct conf_errors *errors)
 {
     (void)json;
     return directory_delete(from, dn, out, errors);
 }
 
-void admin_change_by_body(struct request *request, change_fn *fn)
-{
-    json_t *json = request_json_object(request);
-
-    if (json)
-        start_change(request, fn, json);
-    json_decref(json);
-}
-
-static int add_one(const struct directory *from, const char *dn, const json_t *json,
-                   struct directory **out, struct conf_errors *errors)
+int admin_add_object(const struct directory *from, const char *dn, const json_t *json,
+                     struct directory **out, struct conf_errors *errors)
 {
     (void)dn;
     return directory_add(from, json, out, errors);
-}
-
-void admin_add_object(struct request *request)
-{
-    admin_change_by_body(request, add_one);
-}
-
-void admin_rename_object(struct request *request)
-{
-    admin_change_by_body(request, rename_one);
-}
-
-void admin_put_object(struct request *request)
-{
-    admin_change_by_body(request, directory_put);
-}
-
-void admin_patch_object(struct request *request)
-{
-    admin_change_by_body(request, directory_patch);
-}
-
-void admin_delete_object(struct request *request)
-{
-    start_change(request, delete_one, NULL);
 }
 
 /* Checks the body of a leave, and finds the heir. False after an error reply. */
@@ -550,25 +485,23 @@ static bool read_leaving(struct request *request, json_t *json, const struct con
 
 void admin_leave(struct request *request)
 {
-    json_t *json = request_json_object(request);
+    json_t *json = request->query.body;
     const struct conf_object *heir = NULL;
     struct proposal *p =
-        json && read_leaving(request, json, &heir) ? propose(request, directory_leave) : NULL;
+        read_leaving(request, json, &heir) ? propose(request, directory_leave) : NULL;
 
     if (p) {
         p->json = json_incref(json);
         p->change.heir = heir;
         background_run(request->reply.admin->background, work_out_change, hand_over, p);
     }
-    json_decref(json);
 }
 
 static void set_enabled(struct request *request, bool enabled)
 {
     json_t *changes = json_pack("{s:b}", "enabled", enabled);
 
-    if (request_find_object(request))
-        start_change(request, directory_patch, changes);
+    admin_start_change(request, directory_patch, changes);
     json_decref(changes);
 }
 

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Connections of the API. Those who may only look share a part of them, and nobody keeps one
  * without asking for something: so root always gets in. */
-#include "api/server/admin_internal.h"
+#include "api/server/dispatch.h"
 #include "api/spec/target.h"
 #include "clock/clock.h"
 

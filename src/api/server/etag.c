@@ -1,43 +1,13 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Looks up objects of the configuration for requests, serves one object with its ETag, and checks
+/* Serves one object of the configuration with its ETag, and checks
  * the headers If-Match and If-None-Match (RFC 9110, 13.1). With these headers a client makes sure
  * that it does not overwrite a change that it has not seen. The ETag of an object is the revision
  * in which it was last changed. */
-#include "api/server/admin_internal.h"
-#include "base/error.h"
+#include "api/server/handlers.h"
 
 #include <stdio.h>
 
 enum { ETAG_SIZE = 24 };
-
-struct directory *request_directory(const struct request *request)
-{
-    const struct admin_params *params = &request->reply.admin->params;
-
-    return params->backend->directory(params->backend_ctx);
-}
-
-const struct conf_object *request_find_object(struct request *request)
-{
-    const char *class_name = request->route->class_name, *dn = request->match.dn;
-    const struct conf_object *object = directory_find(request_directory(request), dn);
-
-    if (object && (!class_name || conf_class_is(object->class_, conf_class_find(class_name))))
-        return object;
-    admin_reply_error(&request->reply, X4_ENOTFOUND, "there is no %s %s",
-                      class_name ? class_name : "object", dn);
-    return NULL;
-}
-
-bool request_class(struct request *request, const struct conf_class **class_)
-{
-    const char *name = request_param(request, "class");
-
-    *class_ = name ? conf_class_find(name) : NULL;
-    if (name && !*class_)
-        admin_reply_error(&request->reply, X4_EINVAL, "class: '%.64s' is not a class", name);
-    return !name || *class_;
-}
 
 static void make_etag(int64_t revision, char etag[ETAG_SIZE])
 {

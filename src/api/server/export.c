@@ -1,9 +1,11 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* GET /v1/objects and /v1/export: the objects of the configuration, as a site file in JSON or YAML.
  * A configuration can have hundreds of thousands of objects, so the answer is made a few objects at
- * a time while the client reads it. */
-#include "api/server/admin_internal.h"
+ * a time while the client reads it. GET /v1/sheet gives the recipients of a site as a spreadsheet.
+ */
+#include "api/server/handlers.h"
 #include "base/error.h"
+#include "conf/sheet/sheet.h"
 
 #include <assert.h>
 #include <stdlib.h>
@@ -120,15 +122,9 @@ void admin_get_objects(struct request *request)
 void admin_export(struct request *request)
 {
     const struct admin *admin = request->reply.admin;
-    const char *format = request_param(request, "format");
-    const bool is_json = format && strcmp(format, "json") == 0;
+    const bool is_json = x4_json_text_is(request->query.params, "format", "json");
     const bool secrets = request_flag(request, "secrets");
 
-    if (format && !is_json && strcmp(format, "yaml") != 0) {
-        admin_reply_error(&request->reply, X4_EINVAL,
-                          "format: '%.64s' is not allowed: must be yaml or json", format);
-        return;
-    }
     /* Whoever has the passwords can bind as this MTA or as its peers, so the log records who has
      * got them. */
     if (secrets)
@@ -136,4 +132,36 @@ void admin_export(struct request *request)
                   EV_STR("user", request->reply.user));
     begin_export(request,
                  &(struct site_export){is_json ? &indented : &yaml, NULL, .secrets = secrets});
+}
+
+static void make_sheet(void *ctx)
+{
+    struct request *r = ctx;
+    const bool is_exchange = x4_json_text_is(r->query.params, "form", "exchange");
+
+    r->result = sheet_export(r->before, admin_query_text(&r->query, "site"),
+                             is_exchange ? SHEET_EXCHANGE : SHEET_PLAIN, &r->answer, &r->errors);
+    directory_unref(&r->before);
+}
+
+static void send_sheet(void *ctx)
+{
+    struct request *r = ctx;
+
+    json_decref(r->query.params);
+    if (r->result == X4_OK)
+        request_answer(r, MHD_HTTP_OK, "text/csv");
+    else if (r->errors.count)
+        admin_reply_errors(&r->reply, &r->errors);
+    else
+        admin_reply_error(&r->reply, r->result, "%s", x4_strerror(r->result));
+}
+
+/* Its columns and its encoding depend on all rows, so it is made as a whole, on the API's thread.
+ */
+void admin_export_sheet(struct request *request)
+{
+    json_incref(request->query.params);
+    request->before = directory_ref(request_directory(request));
+    background_run(request->reply.admin->background, make_sheet, send_sheet, request);
 }

@@ -2,7 +2,7 @@
 /* /v1/events/stream: server-sent events (the EventSource format of WHATWG HTML), read from the
  * store, so that a follower who comes back with Last-Event-ID misses nothing and sees nothing
  * twice. A follower for whom there is nothing is suspended. */
-#include "api/server/admin_internal.h"
+#include "api/server/handlers.h"
 #include "base/error.h"
 #include "clock/clock.h"
 
@@ -112,12 +112,10 @@ void admin_follow_events(struct request *request)
     const struct admin_params *params = &request->reply.admin->params;
     const char *last =
         MHD_lookup_connection_value(request->reply.connection, MHD_HEADER_KIND, "Last-Event-ID");
-    int64_t after = last ? strtoll(last, NULL, 10) : -1;
-    struct follower *f;
+    const int64_t after =
+        admin_query_int(&request->query, "after", last ? strtoll(last, NULL, 10) : -1);
+    struct follower *f = malloc(sizeof(*f));
 
-    if (!request_int(request, "after", &after, 0, INT64_MAX))
-        return;
-    f = malloc(sizeof(*f));
     if (!f) {
         admin_reply_error(&request->reply, X4_ENOMEM, "out of memory");
         return;

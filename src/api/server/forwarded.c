@@ -9,21 +9,18 @@
  * makes a local request too. */
 #include "api/server/forwarded.h"
 
-#include "api/server/admin_internal.h"
+#include "api/server/dispatch.h"
 #include "base/error.h"
 #include "base/json.h"
 
 #include <assert.h>
 #include <stdio.h>
 #include <stdlib.h>
-#include <sys/eventfd.h>
 
 enum { ANSWER_MAX = 32 * 1024 * 1024 };
 
 struct local_request {
-    struct request request;     /* first, so that a reply can be cast to this struct */
-    struct admin_pieces pieces; /* if the answer is made in pieces */
-    struct buf answer;
+    struct request request; /* first, so that a reply can be cast to this struct */
     admin_answer_fn *answered;
     void (*run)(void *ctx), (*done)(void *ctx); /* for admin_work_alone(), in place of answered */
     void *ctx;
@@ -80,75 +77,52 @@ const struct api_route *admin_described_route(const json_t *request)
 
 bool admin_described_flag(const json_t *request, const char *name)
 {
-    const json_t *value = json_object_get(json_object_get(request, "params"), name);
-
-    return value && request_says_yes(json_string_value(value));
+    return request_flag(&(struct request){.described = (json_t *)(uintptr_t)request}, name);
 }
 
 /* ---- its answer ------------------------------------------------------------------------------ */
 
-/* Puts the request at the end of the list that admin_local_run() works through, and wakes the
- * loop. */
-void admin_local_resume(struct admin_reply *reply)
+void admin_reply_printed(struct admin_reply *reply, unsigned status, struct slice json,
+                         bool incomplete)
 {
     struct request *request = (struct request *)(void *)reply;
 
-    list_remove(&request->link);
-    list_push_back(&reply->admin->local_requests, &request->link);
-    (void)eventfd_write(reply->admin->wake, 1);
-}
-
-void admin_local_finish(struct admin_reply *reply, unsigned status, const char *text,
-                        const struct admin_pieces *pieces)
-{
-    struct local_request *local = (struct local_request *)(void *)reply;
-
-    assert(!reply->connection);
-    reply->status = status;
-    reply->finished = true;
-    if (pieces)
-        local->pieces = *pieces;
-    else if (text)
-        buf_text(&local->answer, text);
-    else
-        local->answer.error = X4_ENOMEM;
-    admin_local_resume(reply);
+    buf_slice(&request->answer, json);
+    request_answer(request, status, "application/json");
+    if (reply->response && incomplete)
+        MHD_add_response_header(reply->response, "X400-Incomplete", "yes");
 }
 
 /* Appends the next piece of a long answer. Returns false if that was the last one. If the handler
  * had nothing yet, it calls admin_reply_resume() later. */
-static bool add_piece(struct local_request *local)
+static bool add_piece(struct request *request)
 {
-    const size_t before = local->answer.len;
+    struct buf *out = &request->answer;
+    const size_t before = out->len;
 
-    if (local->request.reply.admin->stopping)
-        local->answer.error = X4_EBUSY;
-    if (local->answer.error || !local->pieces.more(local->pieces.ctx, &local->answer) ||
-        local->answer.error) {
-        local->pieces.done(local->pieces.ctx);
+    if (request->reply.admin->stopping)
+        out->error = X4_EBUSY;
+    if (out->error || !request->pieces.more(request->pieces.ctx, out) || out->error)
         return false;
-    }
-    if (local->answer.len > before)
-        admin_local_resume(&local->request.reply);
+    if (out->len > before)
+        admin_reply_resume(&request->reply);
     return true;
 }
 
 /* Hands the answer over and frees the request. An answer that broke off is replaced by an error. */
 static void end(struct local_request *local)
 {
-    if (local->answer.error) {
-        const int error = local->answer.error;
+    if (local->request.answer.error) {
+        const int error = local->request.answer.error;
 
-        buf_free(&local->answer);
-        buf_init(&local->answer, ANSWER_MAX);
+        local->request.reply.finished = false;
         admin_reply_error(&local->request.reply, error, "the answer cannot be completed: %s",
                           x4_strerror(error));
     }
     if (local->answered)
-        local->answered(local->ctx, local->request.reply.status, buf_view(&local->answer));
+        local->answered(local->ctx, local->request.reply.status, buf_view(&local->request.answer));
     else
         local->done(local->ctx);
-    buf_free(&local->answer);
     json_decref(local->request.described);
     admin_request_free(&local->request);
 }
@@ -161,7 +135,7 @@ void admin_local_run(struct admin *admin)
         return;
     local = LIST_ITEM(admin->local_requests.next, struct local_request, request.link);
     list_remove(&local->request.link);
-    if (!local->pieces.more || !add_piece(local))
+    if (!local->request.pieces.more || !add_piece(&local->request))
         end(local);
 }
 
@@ -176,7 +150,7 @@ static struct local_request *local_request_new(struct admin *admin, void *ctx)
     local->request.reply.admin = admin;
     local->ctx = ctx;
     list_init(&local->request.link);
-    buf_init(&local->answer, ANSWER_MAX);
+    buf_init(&local->request.answer, ANSWER_MAX);
     return local;
 }
 
@@ -196,7 +170,7 @@ bool admin_perform(struct admin *admin, json_t *described, admin_answer_fn *done
     if (json_unpack(described, "{s:s, s:s, s:s, s:I, s:s, s:i}", "method", &method, "route", &path,
                     "dn", &dn, "id", &id, "user", &user, "rights", &rights) == 0)
         request->route = api_route_named(method, path);
-    request->handler = request->route ? admin_handler_of(request->route) : NULL;
+    request->handler = admin_call;
     snprintf(request->match.dn, sizeof(request->match.dn), "%s", dn);
     snprintf(request->reply.user, sizeof(request->reply.user), "%s", user);
     request->match.id = id;
@@ -248,6 +222,6 @@ bool admin_work_alone(struct admin *admin, void (*run)(void *ctx), void (*done)(
     local->done = done;
     local->request.handler = begin_alone;
     list_push_front(&admin->waiting, &local->request.link);
-    (void)eventfd_write(admin->wake, 1);
+    admin_wake(admin);
     return true;
 }

@@ -2,7 +2,7 @@ lib_admin = static_library('admin',
   [
     'admin.c', 'browse.c', 'call.c', 'change.c', 'clients.c', 'confirm.c', 'etag.c', 'export.c',
     'outdated.c', 'password.c', 'programs.c',
-   'export_sheet.c', 'follow.c', 'forwarded.c', 'idempotency.c', 'metrics.c', 'openapi.c', 'peer.c',
+   'query.c', 'follow.c', 'forwarded.c', 'idempotency.c', 'metrics.c', 'openapi.c', 'peer.c',
    'ping.c', 'reply.c', 'request.c', 'stream.c', 'submit.c',
     api_schemas,
   ],

@@ -3,10 +3,8 @@
 #include "api/server/admin_internal.h"
 #include "base/error.h"
 
-enum { METRICS_MAX = 64 * 1024 * 1024 };
-
 struct admin_metrics {
-    struct buf out;
+    struct buf *out;
     const char *name;
 };
 
@@ -14,7 +12,7 @@ void admin_metric(struct admin_metrics *out, enum admin_metric_type type, const 
                   const char *help)
 {
     out->name = name;
-    buf_printf(&out->out, "# HELP %s %s\n# TYPE %s %s\n", name, help, name,
+    buf_printf(out->out, "# HELP %s %s\n# TYPE %s %s\n", name, help, name,
                type == ADMIN_COUNTER ? "counter" : "gauge");
 }
 
@@ -33,13 +31,13 @@ static void put_label_value(struct buf *out, const char *text)
 
 void admin_metric_labelled(struct admin_metrics *out, const char *const *labels, double value)
 {
-    buf_text(&out->out, out->name);
+    buf_text(out->out, out->name);
     for (size_t i = 0; labels[i]; i += 2) {
-        buf_printf(&out->out, "%c%s=\"", i ? ',' : '{', labels[i]);
-        put_label_value(&out->out, labels[i + 1] ? labels[i + 1] : "");
-        buf_u8(&out->out, '"');
+        buf_printf(out->out, "%c%s=\"", i ? ',' : '{', labels[i]);
+        put_label_value(out->out, labels[i + 1] ? labels[i + 1] : "");
+        buf_u8(out->out, '"');
     }
-    buf_printf(&out->out, "%s %.15g\n", *labels ? "}" : "", value);
+    buf_printf(out->out, "%s %.15g\n", *labels ? "}" : "", value);
 }
 
 void admin_metric_value(struct admin_metrics *out, const char *label, const char *label_value,
@@ -51,9 +49,8 @@ void admin_metric_value(struct admin_metrics *out, const char *label, const char
 void admin_get_metrics(struct request *request)
 {
     const struct admin_params *params = &request->reply.admin->params;
-    struct admin_metrics metrics = {.name = ""};
+    struct admin_metrics metrics = {&request->answer, ""};
 
-    buf_init(&metrics.out, METRICS_MAX);
     params->backend->metrics(params->backend_ctx, &metrics);
     if (params->log) {
         admin_metric(&metrics, ADMIN_COUNTER, "x400d_log_lost_total",
@@ -63,10 +60,8 @@ void admin_get_metrics(struct request *request)
                      "Age of the oldest event line that is not written yet");
         admin_metric_value(&metrics, NULL, NULL, log_delay(params->log));
     }
-    if (metrics.out.error)
+    if (request->answer.error)
         admin_reply_error(&request->reply, X4_ENOMEM, "out of memory");
     else
-        admin_reply_text(&request->reply, "text/plain; version=0.0.4; charset=utf-8",
-                         buf_view(&metrics.out));
-    buf_free(&metrics.out);
+        request_answer(request, MHD_HTTP_OK, "text/plain; version=0.0.4; charset=utf-8");
 }

@@ -1,50 +1,69 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Holds a change of the configuration that another node's change has overtaken, until this node has
- * the newer configuration. The change then begins anew. */
+/* Lets changes of the configuration run one after the other. One that another node's change has
+ * overtaken waits until this node has the newer configuration, and then begins anew. */
 #include "api/server/admin_internal.h"
 #include "base/error.h"
 
-#include <sys/eventfd.h>
+#include <assert.h>
 
 enum { OUTDATED_WAIT_MS = 5000, OUTDATED_POLL_MS = 100 };
+
+bool admin_change_must_wait(struct request *request)
+{
+    struct admin *admin = request->reply.admin;
+
+    if (!admin->changing)
+        return false;
+    list_push_back(&admin->waiting, &request->link);
+    return true;
+}
 
 void admin_reply_change_outdated(struct admin_reply *reply)
 {
     struct request *request = (struct request *)(void *)reply;
 
+    assert(reply->admin->changing == request);
     request->outdated.revision = directory_revision(request->before);
     request->outdated.until_ms = admin_wall_ms(reply->admin) + OUTDATED_WAIT_MS;
     admin_change_ended(request);
-    list_push_back(&reply->admin->outdated, &request->link);
-    (void)eventfd_write(reply->admin->wake, 1);
+    list_push_back(&reply->admin->waiting, &request->link);
+    admin_wake(reply->admin);
 }
 
 /* A change can be outdated again and again, but each time that of somebody else has been made. */
-void admin_repeat_outdated(struct admin *admin)
+static bool is_outdated(const struct request *request)
 {
-    LIST_EACH_SAFE(it, &admin->outdated)
-    {
-        struct request *request = LIST_ITEM(it, struct request, link);
+    return request->outdated.until_ms &&
+           directory_revision(request_directory(request)) == request->outdated.revision;
+}
 
+static struct request *next_due(const struct admin *admin)
+{
+    LIST_FOR(struct request, request, &admin->waiting, link) {
         if (admin->stopping ||
-            directory_revision(request_directory(request)) != request->outdated.revision) {
-            list_remove(it);
-            list_push_back(&admin->waiting, it);
-        } else if (admin_wall_ms(admin) >= request->outdated.until_ms) {
-            list_remove(it);
+            (is_outdated(request) ? admin_wall_ms(admin) >= request->outdated.until_ms
+                                  : !admin->changing))
+            return request;
+    }
+    return NULL;
+}
+
+void admin_run_waiting(struct admin *admin)
+{
+    for (struct request *request; (request = next_due(admin));) {
+        list_remove(&request->link);
+        if (admin->stopping)
+            admin_reply_error(&request->reply, X4_EBUSY, "the MTA is stopping");
+        else if (is_outdated(request))
             admin_reply_error(
                 &request->reply, X4_ESTALE,
                 "the configuration was changed meanwhile at another node; nothing was done");
-        }
+        else
+            request->handler(request);
     }
 }
 
-int64_t admin_outdated_wait_ms(const struct admin *admin)
+int64_t admin_waiting_ms(const struct admin *admin)
 {
-    const struct request *first;
-
-    if (list_empty(&admin->outdated))
-        return INT64_MAX;
-    first = LIST_ITEM(admin->outdated.next, struct request, link);
-    return admin_wall_ms(admin) >= first->outdated.until_ms ? 0 : OUTDATED_POLL_MS;
+    return next_due(admin) ? 0 : list_empty(&admin->waiting) ? INT64_MAX : OUTDATED_POLL_MS;
 }

@@ -3,7 +3,7 @@
  * and only the hash goes any further. */
 #include "password/password.h"
 
-#include "api/server/admin_internal.h"
+#include "api/server/handlers.h"
 #include "base/error.h"
 
 static int refuse(struct conf_errors *errors, const char *dn, const char *member, const char *why)
@@ -12,8 +12,8 @@ static int refuse(struct conf_errors *errors, const char *dn, const char *member
     return X4_ECONFIG;
 }
 
-static int set_password(const struct directory *from, const char *dn, const json_t *body,
-                        struct directory **out, struct conf_errors *errors)
+int admin_set_password(const struct directory *from, const char *dn, const json_t *body,
+                       struct directory **out, struct conf_errors *errors)
 {
     const struct conf_object *mailbox = directory_find(from, dn);
     const char *password = x4_json_text(body, "password"), *access = x4_json_text(body, "access");
@@ -40,9 +40,4 @@ static int set_password(const struct directory *from, const char *dn, const json
     error = patch ? directory_patch(from, dn, patch, out, errors) : X4_ENOMEM;
     json_decref(patch);
     return error;
-}
-
-void admin_set_password(struct request *request)
-{
-    admin_change_by_body(request, set_password);
 }

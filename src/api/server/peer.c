@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Who is on the other end of the socket (unix(7), SO_PEERCRED), and for whom x400-admin asks. */
-#include "api/server/admin_internal.h"
+#include "api/server/access.h"
 #include "text/utf8.h"
 
 #include <stdio.h>
@@ -106,7 +106,8 @@ static unsigned read_person(const char *header, struct admin_reply *reply)
     return api_role_rights(role, contents);
 }
 
-bool admin_peer_may(struct admin_reply *reply, unsigned rights, char *why, size_t size)
+/* Finds out who asks, for reply->user. False, with a reason: they lack one of these rights. */
+static bool admin_peer_may(struct admin_reply *reply, unsigned rights, char *why, size_t size)
 {
     const char *person = MHD_lookup_connection_value(reply->connection, MHD_HEADER_KIND, "X400-As");
     const struct peer peer = peer_of(reply->admin, reply->connection);
@@ -133,4 +134,23 @@ bool admin_peer_may(struct admin_reply *reply, unsigned rights, char *why, size_
                  "group may do this",
                  peer.name);
     return false;
+}
+
+static bool may(struct admin_reply *reply, unsigned rights, char *why, size_t size)
+{
+    if (reply->connection)
+        return admin_peer_may(reply, rights, why, size);
+    snprintf(why, size, "%s may not do this", reply->user);
+    return !(rights & ~reply->rights);
+}
+
+bool request_admit(struct request *request, unsigned rights, const char *method, const char *path)
+{
+    const unsigned secrets = request_flag(request, "secrets") ? API_CONFIGURE : 0;
+    char why[2 * ADMIN_USER_MAX];
+    bool is_allowed = may(&request->reply, rights | secrets, why, sizeof(why));
+
+    if (request->reply.rights & API_PROGRAM && !secrets)
+        is_allowed = admin_program_may(request, why, sizeof(why));
+    return is_allowed || request_deny(request, method, path, why);
 }

@@ -4,7 +4,7 @@
  *
  * The answers of tracking, the queue and the list of gateways are cut down for a gateway where they
  * are made. */
-#include "api/server/admin_internal.h"
+#include "api/server/access.h"
 #include "base/json.h"
 #include "base/words.h"
 #include "conf/directory/drop_mailbox.h"
@@ -48,10 +48,19 @@ bool admin_program_may(const struct request *request, char *why, size_t size)
     return false;
 }
 
+bool request_deny(struct request *request, const char *method, const char *path, const char *why)
+{
+    const struct admin *admin = request->reply.admin;
+
+    LOG_EVENT(admin->params.log, admin_wall_ms(admin), EVENT_ADMIN_DENIED,
+              EV_STR("user", request->reply.user), EV_STR("method", method), EV_STR("path", path));
+    admin_reply_error(&request->reply, X4_EDENIED, "permission denied: %s", why);
+    return false;
+}
+
 /* Whoever may change the directory could give himself any address, so he is not held to one. */
 bool admin_admit_originator(struct request *request, const json_t *envelope)
 {
-    const struct admin *admin = request->reply.admin;
     const char *originator = x4_json_text(envelope, "originator");
     const bool is_drop = request->reply.rights & API_DROP;
 
@@ -59,11 +68,8 @@ bool admin_admit_originator(struct request *request, const json_t *envelope)
         (is_drop ? conf_drop_mailbox_at(request_directory(request), originator)
                  : conf_recipient_at(request_directory(request), originator)))
         return true;
-    LOG_EVENT(admin->params.log, admin_wall_ms(admin), EVENT_ADMIN_DENIED,
-              EV_STR("user", request->reply.user), EV_STR("method", request->route->method),
-              EV_STR("path", request->route->path));
-    admin_reply_error(&request->reply, X4_EDENIED, "permission denied: the originator is %s",
-                      is_drop ? "no mailbox that has drop-folders"
-                              : "no address of this MTA; only an administrator may use others");
-    return false;
+    return request_deny(
+        request, request->route->method, request->route->path,
+        is_drop ? "the originator is no mailbox that has drop-folders"
+                : "the originator is no address of this MTA; only an administrator may use others");
 }

@@ -5,9 +5,9 @@
 
 #include <assert.h>
 #include <stdio.h>
-#include <stdlib.h>
+#include <sys/eventfd.h>
 
-enum { MESSAGE_MAX = 1024, PIECE_MAX = 64 * 1024 * 1024 };
+enum { MESSAGE_MAX = 1024 };
 
 static const struct {
     int error;
@@ -38,6 +38,60 @@ static const struct {
     {X4_EUNSUPP, MHD_HTTP_NOT_IMPLEMENTED, "unsupported"},
 };
 
+void admin_wake(void *ctx)
+{
+    const struct admin *admin = ctx;
+
+    (void)eventfd_write(admin->wake, 1);
+}
+
+int64_t admin_wall_ms(const struct admin *admin)
+{
+    return admin->params.wall ? admin->params.wall(admin->params.wall_ctx) : 0;
+}
+
+static void drop_directory(void *ctx)
+{
+    struct directory *directory = ctx;
+
+    directory_unref(&directory);
+}
+
+/* The last reference to a large directory takes long to give up. */
+void admin_change_ended(struct request *request)
+{
+    struct admin *admin = request->reply.admin;
+
+    admin->changing = NULL;
+    background_run(admin->background, drop_directory, NULL, request->before);
+    background_run(admin->background, drop_directory, NULL, request->after);
+    request->before = request->after = NULL;
+}
+
+void request_suspend(struct request *request)
+{
+    assert(request->reply.connection);
+    request->reply.suspended = true;
+    MHD_suspend_connection(request->reply.connection);
+}
+
+/* A local request goes to the end of the list that admin_local_run() works through. */
+void admin_reply_resume(struct admin_reply *reply)
+{
+    struct request *request = (struct request *)(void *)reply;
+
+    if (!reply->connection || ((request->upload.waiting || reply->finished) && reply->suspended)) {
+        list_remove(&request->link);
+        reply->suspended = false;
+        if (reply->connection)
+            MHD_resume_connection(reply->connection);
+        else
+            list_push_back(&reply->admin->local_requests, &request->link);
+        admin_wake(reply->admin);
+    }
+    request->upload.waiting = false;
+}
+
 /* The one place where an answer is settled. A late one wakes its connection. */
 void admin_reply_response(struct admin_reply *reply, unsigned status, struct MHD_Response *response,
                           const char *content_type)
@@ -52,50 +106,28 @@ void admin_reply_response(struct admin_reply *reply, unsigned status, struct MHD
     reply->response = response;
     reply->status = status;
     reply->finished = true;
-    if (reply->suspended) {
-        reply->suspended = false;
-        admin_resume(reply->admin, reply->connection);
-    }
+    admin_reply_resume(reply);
     if (reply->admin->changing == request)
         admin_change_ended(request);
 }
 
-static struct MHD_Response *copy_of(struct slice text)
+void request_answer(struct request *request, unsigned status, const char *content_type)
 {
-    return MHD_create_response_from_buffer(text.len, (void *)(uintptr_t)text.p,
-                                           MHD_RESPMEM_MUST_COPY);
-}
+    const struct buf *text = &request->answer;
+    struct MHD_Response *response = NULL;
 
-void admin_reply_text(struct admin_reply *reply, const char *content_type, struct slice text)
-{
-    admin_reply_response(reply, MHD_HTTP_OK, copy_of(text), content_type);
-}
-
-void admin_reply_printed(struct admin_reply *reply, unsigned status, struct slice json,
-                         bool incomplete)
-{
-    struct MHD_Response *response = copy_of(json);
-
-    if (response && incomplete)
-        MHD_add_response_header(response, "X400-Incomplete", "yes");
-    admin_reply_response(reply, status, response, "application/json");
+    if (request->reply.connection && !text->error)
+        response = MHD_create_response_from_buffer(text->len, text->p, MHD_RESPMEM_PERSISTENT);
+    admin_reply_response(&request->reply, status, response, content_type);
 }
 
 static void reply_json(struct admin_reply *reply, unsigned status, json_t *body)
 {
-    char *text = body ? json_dumps(body, JSON_COMPACT) : NULL;
-    struct MHD_Response *response = text && reply->connection
-                                        ? MHD_create_response_from_buffer_with_free_callback(
-                                              strlen(text), text, conf_json_text_free)
-                                        : NULL;
+    struct request *request = (struct request *)(void *)reply;
 
-    json_decref(body);
-    if (reply->connection)
-        admin_reply_response(reply, status, response, "application/json");
-    else
-        admin_local_finish(reply, status, text, NULL);
-    if (!response)
-        conf_json_text_free(text);
+    buf_reset(&request->answer);
+    x4_json_print_new(body, &request->answer);
+    request_answer(request, status, "application/json");
 }
 
 void admin_reply_json(struct admin_reply *reply, json_t *body)
@@ -153,73 +185,41 @@ void admin_reply_errors(struct admin_reply *reply, const struct conf_errors *lis
 
 /* ---- in pieces ------------------------------------------------------------------------------- */
 
-struct pieces {
-    struct admin_pieces how;
-    struct admin_reply *reply;
-    struct buf out; /* made, but not read yet */
-    bool ended;
-};
-
 static ssize_t read_pieces(void *ctx, uint64_t position, char *to, size_t max)
 {
-    struct pieces *p = ctx;
+    struct request *request = ctx;
+    struct admin_pieces *how = &request->pieces;
+    struct buf *out = &request->answer;
+    const bool stopping = request->reply.admin->stopping; /* parts that more() asks may be gone */
     size_t len;
 
     (void)position;
-    if ((p->out.len == 0 && p->ended) || (p->how.is_endless && p->reply->admin->stopping))
+    if (out->len == 0 && how->more && !stopping && !how->more(how->ctx, out))
+        how->more = NULL;
+    if ((out->len == 0 && !out->error && !how->more) || (how->is_endless && stopping))
         return MHD_CONTENT_READER_END_OF_STREAM;
-    if (p->reply->admin->stopping) /* parts that more() asks may be gone */
+    if (out->error || stopping)
         return MHD_CONTENT_READER_END_WITH_ERROR;
-    if (p->out.len == 0)
-        p->ended = !p->how.more(p->how.ctx, &p->out);
-    if (p->out.error)
-        return MHD_CONTENT_READER_END_WITH_ERROR;
-    len = p->out.len < max ? p->out.len : max;
-    if (len == 0 && p->ended)
-        return MHD_CONTENT_READER_END_OF_STREAM;
+    len = out->len < max ? out->len : max;
     if (len == 0) {
-        p->reply->suspended = true;
-        MHD_suspend_connection(p->reply->connection);
+        request_suspend(request);
         return 0;
     }
-    memcpy(to, p->out.p, len);
-    buf_consume(&p->out, len);
+    memcpy(to, out->p, len);
+    buf_consume(out, len);
     return (ssize_t)len;
-}
-
-static void end_pieces(void *ctx)
-{
-    struct pieces *p = ctx;
-
-    p->how.done(p->how.ctx);
-    buf_free(&p->out);
-    free(p);
 }
 
 void admin_reply_pieces(struct admin_reply *reply, const struct admin_pieces *pieces)
 {
+    struct request *request = (struct request *)(void *)reply;
     struct MHD_Response *response = NULL;
-    struct pieces *p;
 
-    if (!reply->connection) {
-        admin_local_finish(reply, MHD_HTTP_OK, NULL, pieces);
-        return;
-    }
-    p = calloc(1, sizeof(*p));
-    if (p) {
-        p->how = *pieces;
-        p->reply = reply;
-        buf_init(&p->out, PIECE_MAX);
+    request->pieces = *pieces;
+    if (reply->connection)
         response = MHD_create_response_from_callback(MHD_SIZE_UNKNOWN, ADMIN_STREAM_BLOCK,
-                                                     read_pieces, p, end_pieces);
-    }
-    if (response) {
-        admin_reply_response(reply, MHD_HTTP_OK, response, pieces->content_type);
-        return;
-    }
-    free(p);
-    pieces->done(pieces->ctx);
-    admin_reply_error(reply, X4_ENOMEM, "out of memory");
+                                                     read_pieces, request, NULL);
+    admin_reply_response(reply, MHD_HTTP_OK, response, pieces->content_type);
 }
 
 const char *admin_reply_user(const struct admin_reply *reply)

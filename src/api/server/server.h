@@ -16,11 +16,8 @@
  *
  * Read request.c first, which follows a request from its first line to its answer, then call.c.
  *
- *   connections and users   admin.c clients.c peer.c confirm.c
- *   answers                 reply.c stream.c follow.c metrics.c openapi.c
- *   the configuration       browse.c export.c etag.c change.c ping.c
- *   submissions             submit.c idempotency.c
- *   other nodes' requests   forwarded.c */
+ * The rooms, from the bottom: core/ reads and answers a request, access/ admits it, and handlers/
+ * has the routes that the backend does not answer. */
 #pragma once
 
 #include "api/server/admin.h"

@@ -59,37 +59,22 @@ uint64_t admin_reply_range(const struct admin_reply *reply, uint64_t length, uin
     return range.start < range.end ? range.start : 0;
 }
 
-struct sending {
-    struct admin_stream stream;
-    struct range range;
-    struct admin_reply *reply;
-};
-
 static ssize_t read_stream(void *ctx, uint64_t position, char *to, size_t max)
 {
-    const struct sending *s = ctx;
-    const uint64_t offset = s->range.start + position, left = s->range.end - offset;
+    struct request *s = ctx;
+    const uint64_t offset = s->range_start + position, left = s->range_end - offset;
     size_t got = 0;
     int error = X4_EBUSY;
 
-    if (!s->reply->admin->stopping) /* nobody would resume the connection any more */
+    if (!s->reply.admin->stopping) /* nobody would resume the connection any more */
         error = s->stream.read(s->stream.ctx, offset, to, left < max ? (size_t)left : max, &got);
     if (error == X4_EAGAIN) {
-        s->reply->suspended = true;
-        MHD_suspend_connection(s->reply->connection);
+        request_suspend(s);
         return 0;
     }
     if (error || !got)
         return MHD_CONTENT_READER_END_WITH_ERROR; /* so that the client sees that it is cut short */
     return (ssize_t)got;
-}
-
-static void end_stream(void *ctx)
-{
-    struct sending *s = ctx;
-
-    s->stream.done(s->stream.ctx);
-    free(s);
 }
 
 static void add_range_headers(struct MHD_Response *response, struct range range, uint64_t length)
@@ -111,23 +96,21 @@ void admin_reply_stream(struct admin_reply *reply, const struct admin_stream *st
 {
     const struct range range =
         stream->ranges ? range_of(reply, stream->length) : (struct range){.end = stream->length};
-    struct sending *s = malloc(sizeof(*s));
+    struct request *request = (struct request *)(void *)reply;
     struct MHD_Response *response = NULL;
 
-    if (s && range.start < range.end) {
-        *s = (struct sending){*stream, range, reply};
+    request->pieces = (struct admin_pieces){.done = stream->done, .ctx = stream->ctx};
+    request->stream = *stream;
+    request->range_start = range.start;
+    request->range_end = range.end;
+    if (range.start < range.end)
         response = MHD_create_response_from_callback(range.end - range.start, ADMIN_STREAM_BLOCK,
-                                                     read_stream, s, end_stream);
-    }
-    if (!response) {
-        free(s);
-        stream->done(stream->ctx);
-    }
+                                                     read_stream, request, NULL);
     if (response)
         admin_reply_response(reply, range.asked ? MHD_HTTP_PARTIAL_CONTENT : MHD_HTTP_OK, response,
                              stream->content_type);
     else if (stream->length == 0)
-        admin_reply_text(reply, stream->content_type, SLICE_LIT(""));
+        request_answer(request, MHD_HTTP_OK, stream->content_type);
     else if (range.start >= range.end)
         admin_reply_status(reply, MHD_HTTP_RANGE_NOT_SATISFIABLE, "range",
                            "the range begins after the last octet");

@@ -2,7 +2,7 @@
 /* POST /v1/messages: the envelope as one line of JSON, a line feed, then the content octet for
  * octet, streamed to the backend as it comes. For small messages and for people at a shell: one
  * JSON object (Content-Type: application/json), the envelope with a member "content" in base64. */
-#include "api/server/admin_internal.h"
+#include "api/server/handlers.h"
 #include "api/spec/body.h"
 #include "base/error.h"
 #include "text/transfer.h"
@@ -152,10 +152,8 @@ void admin_upload_end(struct request *request)
 
 void admin_post_probe(struct request *request)
 {
-    json_t *envelope = request_json_object(request);
+    const json_t *envelope = request->query.body;
 
-    if (envelope && admin_admit_originator(request, envelope) &&
-        admin_digest_envelope(request, envelope))
+    if (admin_admit_originator(request, envelope) && admin_digest_envelope(request, envelope))
         backend(request)->probe(backend_ctx(request), envelope, &request->reply);
-    json_decref(envelope);
 }

@@ -1,13 +1,16 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The API as a table, with one row for each route. Whoever includes this file defines both kinds of
- * row, and takes from them the columns that concern it.
+/* The API as a table, with one row for each route. Whoever includes this file defines CALL and ROUTE,
+ * and takes from them the columns that concern it.
  *
  * CALL(method, path, right, body, answer, name, cluster, summary, options...)
  *     The function control_NAME() of management/ answers. It gets the checked parameters and the
  *     body as JSON (api/server/backend.h). A new route is of this kind if it can be.
  * ROUTE(method, path, right, body, answer, handler, cluster, summary, options...)
  *     A function of api/server answers, because the route needs HTTP itself (headers, uploads,
- *     endless streams) or nothing of the running MTA (the configuration and its schema).
+ *     endless streams) or nothing of the running MTA (the configuration and its schema). It
+ *     finds the same in request->query, and is always LENIENT.
+ * EDIT(method, path, right, body, answer, function, cluster, summary, options...)
+ *     The function, a change_fn of api/server, makes the next configuration from {dn} and the body.
  *
  * path      may contain {dn} and {id}, see path.h
  * right     enum api_right, without the prefix
@@ -28,6 +31,10 @@
  *                                  enum api_confirm
  *             LENIENT              see is_lenient in struct api_route; not for new routes */
 
+#ifndef EDIT
+#define EDIT ROUTE
+#endif
+
 /* clang-format off */
 #include "api/spec/routes/status.inc"
 #include "api/spec/routes/directory.inc"
@@ -41,3 +48,4 @@
 
 #undef ROUTE
 #undef CALL
+#undef EDIT

@@ -6,7 +6,7 @@
 
 #include <cmocka.h>
 
-#include "api/server/admin_internal.h"
+#include "api/server/handlers.h"
 
 #include <stdio.h>
 #include <stdlib.h>
@@ -86,7 +86,6 @@ static void rights_follow_methods(void **state)
                        strcmp(routes[i].path, "/v1/backup") == 0;
 
         assert_int_equal(routes[i].rights == API_VIEW, looks && !private);
-        assert_non_null(admin_handler_of(&routes[i]));
         assert_true(strlen(routes[i].doc) > 5);
     }
 }

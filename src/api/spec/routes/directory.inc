@@ -17,19 +17,19 @@ ROUTE(GET, "/v1/objects", VIEW, NONE, JSON, admin_get_objects, HERE(ALWAYS),
              {"effective", "boolean", "include inherited values and defaults"}))
 ROUTE(GET, "/v1/objects{dn}", VIEW, NONE, JSON, admin_get_object, HERE(ALWAYS),
       "One object", PARAMS({"effective", "boolean", "include inherited values and defaults"}))
-ROUTE(PUT, "/v1/objects{dn}", CONFIGURE, JSON, JSON, admin_put_object, HERE(STORE),
-      "Create or replace an object", PARAMS(CHANGE_PARAMS))
-ROUTE(PATCH, "/v1/objects{dn}", CONFIGURE, JSON, JSON, admin_patch_object, HERE(STORE),
-      "Change attributes of an object; null resets one to its default, and members such as "
-      "members+ and members- add values to a list and remove them",
-      PARAMS(CHANGE_PARAMS))
-ROUTE(DELETE, "/v1/objects{dn}", CONFIGURE, NONE, JSON, admin_delete_object, HERE(STORE),
-      "Remove an object", PARAMS(CHANGE_PARAMS))
-ROUTE(POST, "/v1/objects", CONFIGURE, JSON, JSON, admin_add_object, HERE(STORE),
-      "Add an object by its name; its DN, address and stack follow from the site",
-      PARAMS(CHANGE_PARAMS))
-ROUTE(POST, "/v1/rename", CONFIGURE, JSON, JSON, admin_rename_object, HERE(STORE),
-      "Rename an object; it keeps its mail, and what refers to it follows", PARAMS(CHANGE_PARAMS))
+EDIT(PUT, "/v1/objects{dn}", CONFIGURE, JSON, JSON, directory_put, HERE(STORE),
+     "Create or replace an object", PARAMS(CHANGE_PARAMS))
+EDIT(PATCH, "/v1/objects{dn}", CONFIGURE, JSON, JSON, directory_patch, HERE(STORE),
+     "Change attributes of an object; null resets one to its default, and members such as "
+     "members+ and members- add values to a list and remove them",
+     PARAMS(CHANGE_PARAMS))
+EDIT(DELETE, "/v1/objects{dn}", CONFIGURE, NONE, JSON, admin_delete_object, HERE(STORE),
+     "Remove an object", PARAMS(CHANGE_PARAMS))
+EDIT(POST, "/v1/objects", CONFIGURE, JSON, JSON, admin_add_object, HERE(STORE),
+     "Add an object by its name; its DN, address and stack follow from the site",
+     PARAMS(CHANGE_PARAMS))
+EDIT(POST, "/v1/rename", CONFIGURE, JSON, JSON, admin_rename_object, HERE(STORE),
+     "Rename an object; it keeps its mail, and what refers to it follows", PARAMS(CHANGE_PARAMS))
 CALL(GET, "/v1/partner", VIEW, NONE, JSON, partner, HERE(ALWAYS),
      "The sheet that tells a partner how to reach this MTA",
      PARAMS({"connector", "string", "DN of the connector to that partner, if there is one already"},
@@ -41,18 +41,19 @@ ROUTE(POST, "/v1/apply", CONFIGURE, DOCUMENT, JSON, admin_apply, HERE(STORE),
              {"file", "string", "name of the file, for error messages"}))
 ROUTE(GET, "/v1/export", VIEW, NONE, TEXT, admin_export, HERE(ALWAYS),
       "The configuration as a site file",
-      PARAMS({"format", "string", "yaml (default) or json"},
+      PARAMS({"format", "string", "yaml (default) or json", .words = "yaml|json"},
              {"secrets", "boolean", "include passwords in clear; needs the right to configure"}))
 ROUTE(POST, "/v1/sheet", CONFIGURE, SHEET, JSON, admin_import_sheet, HERE(STORE),
       "Import mailboxes, lists and contacts from a spreadsheet, all of them or none",
       PARAMS(CHANGE_PARAMS,
              {"site", "string", "name or DN of the site; default: the only one with a server"},
              {"encoding", "string", "of a file that is not in UTF-8 or UTF-16; default windows-1252"},
-             {"limit", "integer", "return at most so many of the changes; default all", 1},
+             {"limit", "integer", "return at most so many of the changes; default all", 1, INT32_MAX},
              {"file", "string", "name of the file, for error messages"}))
 ROUTE(GET, "/v1/sheet", VIEW, NONE, OCTETS, admin_export_sheet, HERE(ALWAYS),
       "The mailboxes, lists and contacts of a site as a spreadsheet (CSV)",
-      PARAMS({"form", "string", "plain (default), or exchange for Exchange's directory import"},
+      PARAMS({"form", "string", "plain (default), or exchange for Exchange's directory import",
+              .words = "plain|exchange"},
              {"site", "string", "name or DN of the site; default: the only one with a server"}))
 ROUTE(GET, "/v1/directory", VIEW, NONE, JSON, admin_get_directory, HERE(ALWAYS),
       "The children of a node; with class, name or search, the objects below it that fit",
@@ -60,7 +61,7 @@ ROUTE(GET, "/v1/directory", VIEW, NONE, JSON, admin_get_directory, HERE(ALWAYS),
              {"class", "string", "only objects of this class"},
              {"name", "string", "a short name, as x400ctl takes it"},
              {"search", "string", "words that all occur in the name or the attributes"},
-             {"limit", "integer", "at most so many, up to 1000 (100)"},
+             {"limit", "integer", "at most so many, up to 1000 (100)", 1, 1000},
              {"cursor", "string", "next of the page before"}))
 CALL(GET, "/v1/revisions", VIEW, NONE, JSON, revisions, HERE(STORE),
      "Changes of the configuration, newest first",

@@ -15,9 +15,9 @@ CALL(GET, "/v1/people{dn}", VIEW, NONE, JSON, person, HERE(STORE),
 ROUTE(POST, "/v1/people{dn}/leave", CONFIGURE, JSON, JSON, admin_leave, HERE(STORE),
       "Remove one of them and take it out of all that names it, in one revision",
       PARAMS(CHANGE_PARAMS))
-ROUTE(POST, "/v1/people{dn}/password", CONFIGURE, JSON, JSON, admin_set_password, HERE(STORE),
-      "Set the password with which user agents bind to a mailbox, and their access",
-      PARAMS(CHANGE_PARAMS))
+EDIT(POST, "/v1/people{dn}/password", CONFIGURE, JSON, JSON, admin_set_password, HERE(STORE),
+     "Set the password with which user agents bind to a mailbox, and their access",
+     PARAMS(CHANGE_PARAMS))
 CALL(GET, "/v1/users", VIEW, NONE, JSON, users, AT(AVAILABLE_NODES, lists, ALWAYS),
      "The user agents that are bound with P3 or P7",
      PARAMS({"mailbox", "string", "only those of the mailbox with this DN"}))
