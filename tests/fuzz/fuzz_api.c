@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* The API: whatever a client of the control socket sends, the server goes on. */
 /* needs: dep_lib_admin dep_fake_backend */
-/* words: src/api/spec/routes/queue.inc src/api/server/request.c src/api/server/submit.c */
+/* words: src/api/spec/routes/queue.inc src/api/server/request.c src/api/server/handlers/submit.c */
 #include "../unit/api/fake_backend.h"
 
 #include "base/error.h"

@@ -325,7 +325,7 @@ static void take(struct desk *d, char kind, const char *text)
 
 /* ---- the whole ------------------------------------------------------------------------------- */
 
-/* The API lets no other texts pass (api/server/backend.h). */
+/* The API lets no other texts pass (api/server/core/backend.h). */
 static bool is_text(const char *line)
 {
     json_t *utf8 = json_string(line);

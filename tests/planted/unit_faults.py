@@ -74,13 +74,13 @@ BY_TEST = {
     },
     'admin-etags': {
         'any ETag matches an object that is gone': [
-            ('src/api/server/etag.c', 'while (revision && *list)', 'while (*list)')],
+            ('src/api/server/handlers/etag.c', 'while (revision && *list)', 'while (*list)')],
     },
     'cluster-mail': {
         'contents=no grants the right to read contents': [
-            ('src/api/server/peer.c', 'contents = strcmp(value, "yes") == 0;', 'contents = true;')],
+            ('src/api/server/access/peer.c', 'contents = strcmp(value, "yes") == 0;', 'contents = true;')],
         'the order of its members makes a repeated submission differ': [
-            ('src/api/server/idempotency.c', 'JSON_SORT_KEYS', '0')],
+            ('src/api/server/core/idempotency.c', 'JSON_SORT_KEYS', '0')],
     },
     'cluster-api': {
         'a page of the queue ends where the last node ends its own': [

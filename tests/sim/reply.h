@@ -1,9 +1,9 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* The edge of the API in a simulated world: what the parts answer is a value here, not HTTP. It
- * takes the place of the functions of api/server/backend.h that the parts call. */
+ * takes the place of the functions of api/server/core/backend.h that the parts call. */
 #pragma once
 
-#include "api/server/backend.h"
+#include "api/server/core/backend.h"
 
 /* Of one request; allocated by its maker with sim_reply_new(), gone when it is finished. */
 struct admin_reply {

@@ -4,7 +4,7 @@
  * admin_poll_fd() and calls admin_run(). */
 #pragma once
 
-#include "api/server/backend.h"
+#include "api/server/core/backend.h"
 
 struct admin;
 

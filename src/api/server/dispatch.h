@@ -3,7 +3,7 @@
  */
 #pragma once
 
-#include "api/server/handlers.h"
+#include "api/server/handlers/handlers.h"
 
 /* Checks an admitted request against its row, and calls what answers it. */
 admin_handler admin_call;

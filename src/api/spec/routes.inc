@@ -4,7 +4,7 @@
  *
  * CALL(method, path, right, body, answer, name, cluster, summary, options...)
  *     The function control_NAME() of management/ answers. It gets the checked parameters and the
- *     body as JSON (api/server/backend.h). A new route is of this kind if it can be.
+ *     body as JSON (api/server/core/backend.h). A new route is of this kind if it can be.
  * ROUTE(method, path, right, body, answer, handler, cluster, summary, options...)
  *     A function of api/server answers, because the route needs HTTP itself (headers, uploads,
  *     endless streams) or nothing of the running MTA (the configuration and its schema). It

@@ -36,7 +36,8 @@ enum api_body {
 
 enum api_answer { API_ANSWER_JSON, API_ANSWER_OCTETS, API_ANSWER_EVENTS, API_ANSWER_TEXT };
 
-/* Why a route wants the password again. api/server/confirm.c has the sentence for each reason. */
+/* Why a route wants the password again. api/server/access/confirm.c has the sentence for each
+ * reason. */
 enum api_confirm {
     API_CONFIRM_NOTHING,
     API_CONFIRM_PASSWORDS,     /* the answer contains passwords */

@@ -7,7 +7,7 @@
 
 #include <cmocka.h>
 
-#include "api/server/admin_internal.h"
+#include "api/server/core/core.h"
 #include "fake_backend.h"
 #include "http.h"
 

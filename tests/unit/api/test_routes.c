@@ -6,7 +6,7 @@
 
 #include <cmocka.h>
 
-#include "api/server/handlers.h"
+#include "api/server/handlers/handlers.h"
 
 #include <stdio.h>
 #include <stdlib.h>

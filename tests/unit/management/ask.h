@@ -2,7 +2,7 @@
 /* Requests to control/, one at a time, without the API's server. */
 #pragma once
 
-#include "api/server/backend.h"
+#include "api/server/core/backend.h"
 #include "fixture.h"
 
 /* The reply for a request of somebody who has all rights but these. */

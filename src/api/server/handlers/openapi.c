@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* The OpenAPI 3 document and /v1/schema, from the tables. */
-#include "api/server/handlers.h"
+#include "api/server/handlers/handlers.h"
 
 #include "base/json.h"
 

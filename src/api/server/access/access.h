@@ -3,7 +3,7 @@
  * (peer.c, to be read first), by the row of a side program, and by a recent password. */
 #pragma once
 
-#include "api/server/admin_internal.h"
+#include "api/server/core/core.h"
 
 /* Whether the process on the other end can only look, whatever it asks. */
 bool admin_peer_is_viewer(const struct admin *admin, struct MHD_Connection *connection);

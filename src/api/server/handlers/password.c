@@ -3,7 +3,7 @@
  * and only the hash goes any further. */
 #include "password/password.h"
 
-#include "api/server/handlers.h"
+#include "api/server/handlers/handlers.h"
 #include "base/error.h"
 
 static int refuse(struct conf_errors *errors, const char *dn, const char *member, const char *why)

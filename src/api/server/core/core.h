@@ -7,7 +7,7 @@
  * has gone, which cannot happen while it is suspended: so a late answer always finds it. */
 #pragma once
 
-#include "api/server/backend.h"
+#include "api/server/core/backend.h"
 #include "api/spec/spec.h"
 #include "base/list.h"
 #include "clock/clock.h"

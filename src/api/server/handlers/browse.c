@@ -4,7 +4,7 @@
  * DN which fit a search. The cursor is the last DN of a page, so no object is missed if the
  * configuration changes between two pages. The answer includes the total, so the walk goes on
  * beyond the page; it is done in portions while the client reads, so as not to hold up the MTA. */
-#include "api/server/handlers.h"
+#include "api/server/handlers/handlers.h"
 #include "base/error.h"
 #include "base/json.h"
 #include "conf/directory/search.h"

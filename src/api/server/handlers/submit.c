@@ -2,7 +2,7 @@
 /* POST /v1/messages: the envelope as one line of JSON, a line feed, then the content octet for
  * octet, streamed to the backend as it comes. For small messages and for people at a shell: one
  * JSON object (Content-Type: application/json), the envelope with a member "content" in base64. */
-#include "api/server/handlers.h"
+#include "api/server/handlers/handlers.h"
 #include "api/spec/body.h"
 #include "base/error.h"
 #include "text/transfer.h"

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Reads what a request asks for: its parameters, its body, and the object that its path names. */
-#include "api/server/admin_internal.h"
+#include "api/server/core/core.h"
 #include "api/spec/body.h"
 #include "base/error.h"
 

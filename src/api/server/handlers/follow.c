@@ -2,7 +2,7 @@
 /* /v1/events/stream: server-sent events (the EventSource format of WHATWG HTML), read from the
  * store, so that a follower who comes back with Last-Event-ID misses nothing and sees nothing
  * twice. A follower for whom there is nothing is suspended. */
-#include "api/server/handlers.h"
+#include "api/server/handlers/handlers.h"
 #include "base/error.h"
 #include "clock/clock.h"
 

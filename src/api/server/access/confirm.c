@@ -6,7 +6,7 @@
  *
  * A route asks for this with CONFIRM() in its row. Three things need the password on every route:
  * the parameter "secrets", a change of an account, and a new password for a mailbox. */
-#include "api/server/access.h"
+#include "api/server/access/access.h"
 #include "api/spec/body.h"
 
 enum { DELETE_FREELY = 100 }; /* items */

@@ -3,7 +3,7 @@
  * A configuration can have hundreds of thousands of objects, so the answer is made a few objects at
  * a time while the client reads it. GET /v1/sheet gives the recipients of a site as a spreadsheet.
  */
-#include "api/server/handlers.h"
+#include "api/server/handlers/handlers.h"
 #include "base/error.h"
 #include "conf/sheet/sheet.h"
 

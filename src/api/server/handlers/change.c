@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Handlers that read and change the configuration. One change runs at a time; others wait for it,
  * and begin anew from what it leaves. What a change comes to is found out aside. */
-#include "api/server/handlers.h"
+#include "api/server/handlers/handlers.h"
 #include "api/spec/body.h"
 #include "base/error.h"
 #include "conf/directory/history.h"

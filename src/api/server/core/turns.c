@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Lets changes of the configuration run one after the other. One that another node's change has
  * overtaken waits until this node has the newer configuration, and then begins anew. */
-#include "api/server/admin_internal.h"
+#include "api/server/core/core.h"
 #include "base/error.h"
 
 #include <assert.h>

@@ -4,7 +4,7 @@
  *
  * The answers of tracking, the queue and the list of gateways are cut down for a gateway where they
  * are made. */
-#include "api/server/access.h"
+#include "api/server/access/access.h"
 #include "base/json.h"
 #include "base/words.h"
 #include "conf/directory/drop_mailbox.h"

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Sends downloads, such as the content of a message or a backup, as the backend reads them piece by
  * piece. If the backend allows it, a client can ask for one range of the octets (RFC 9110, 14). */
-#include "api/server/admin_internal.h"
+#include "api/server/core/core.h"
 #include "base/ascii.h"
 #include "base/error.h"
 

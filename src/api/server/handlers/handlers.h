@@ -3,7 +3,7 @@
  * admitted and checked against its row, and finishes its reply exactly once. Read etag.c first. */
 #pragma once
 
-#include "api/server/access.h"
+#include "api/server/access/access.h"
 
 #define ROUTE(method, path, right, body, answer, handler, ...) admin_handler handler;
 #define EDIT(...)

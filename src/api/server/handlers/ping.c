@@ -4,7 +4,7 @@
  * "draft", which is a set of a connector's attributes that an administrator wants to try before
  * saving them. The draft is applied to a copy of the configuration on the API's thread, checked
  * like a real change, and never put in force. */
-#include "api/server/handlers.h"
+#include "api/server/handlers/handlers.h"
 #include "base/error.h"
 
 enum { TAG_MAX = 64 };

@@ -3,7 +3,7 @@
  * the headers If-Match and If-None-Match (RFC 9110, 13.1). With these headers a client makes sure
  * that it does not overwrite a change that it has not seen. The ETag of an object is the revision
  * in which it was last changed. */
-#include "api/server/handlers.h"
+#include "api/server/handlers/handlers.h"
 
 #include <stdio.h>
 

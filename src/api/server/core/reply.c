@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Answers. */
-#include "api/server/admin_internal.h"
+#include "api/server/core/core.h"
 #include "base/error.h"
 
 #include <assert.h>

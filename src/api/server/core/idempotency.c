@@ -4,7 +4,7 @@
  * backend stores the digest with the key, and so can tell a repeated request from a different
  * message that wrongly has the same key. */
 
-#include "api/server/admin_internal.h"
+#include "api/server/core/core.h"
 #include "base/error.h"
 #include "base/hash.h"
 

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* /metrics in the text format of Prometheus (version 0.0.4). */
-#include "api/server/admin_internal.h"
+#include "api/server/core/core.h"
 #include "base/error.h"
 
 struct admin_metrics {

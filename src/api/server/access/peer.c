@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Who is on the other end of the socket (unix(7), SO_PEERCRED), and for whom x400-admin asks. */
-#include "api/server/access.h"
+#include "api/server/access/access.h"
 #include "text/utf8.h"
 
 #include <stdio.h>
