@@ -7,6 +7,8 @@
 #include "base/limits.h"
 #include "base/words.h"
 
+#include <assert.h>
+
 _Static_assert((int)ROUTE_DN_MAX == (int)CONF_DN_MAX, "a path holds every name");
 
 /* Each row has one of these. */
@@ -102,6 +104,7 @@ void admin_call(struct request *request)
     struct admin_query *query = &request->query;
     admin_call_fn *call = NULL;
 
+    assert(!request->reply.finished);
     *query = (struct admin_query){.id = request->match.id, .params = json_object()};
     if (is_for_backend(request->route))
         memcpy(&call, (const char *)params->backend + a->in_backend, sizeof(call));

@@ -5,16 +5,18 @@
 #include "base/error.h"
 #include "clock/clock.h"
 
+#include <assert.h>
 #include <stdlib.h>
 
 void admin_request_free(struct request *request)
 {
+    assert(request->reply.admin->changing != request);
     admin_upload_abandon(request);
     if (request->reply.response)
         MHD_destroy_response(request->reply.response);
-    list_remove(&request->link);
     if (request->pieces.done)
         request->pieces.done(request->pieces.ctx);
+    list_remove(&request->link);
     conf_errors_free(&request->errors);
     buf_free(&request->answer);
     buf_free(&request->body);

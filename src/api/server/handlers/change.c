@@ -11,6 +11,7 @@
 #include "conf/sheet/sheet.h"
 #include "text/utf8.h"
 
+#include <assert.h>
 #include <stdio.h>
 #include <stdlib.h>
 
@@ -161,6 +162,7 @@ static void hand_over(void *ctx)
     struct request *request = p->request;
     struct admin *admin = request->reply.admin;
 
+    assert(admin->changing == request);
     request->after = p->change.after;
     if (admin->stopping) {
         admin_reply_error(&request->reply, X4_EBUSY, "the MTA is stopping");

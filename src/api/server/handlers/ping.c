@@ -7,6 +7,8 @@
 #include "api/server/handlers/handlers.h"
 #include "base/error.h"
 
+#include <assert.h>
+
 enum { TAG_MAX = 64 };
 
 static void make_directory(void *ctx)
@@ -24,6 +26,7 @@ static void hand_over(void *ctx)
     struct admin_reply *reply = &r->reply;
     struct admin *admin = reply->admin;
 
+    assert(admin->changing == r);
     admin->changing = NULL;
     if (admin->stopping)
         admin_reply_error(reply, X4_EBUSY, "the MTA is stopping");

@@ -6,6 +6,7 @@
 
 #include "text/utf8.h"
 
+#include <assert.h>
 #include <stdlib.h>
 
 enum {
@@ -88,6 +89,7 @@ void audit_remove_portion(struct audit *a, const json_t *portion, bool is_stored
     const size_t count = json_array_size(json_object_get(portion, "events"));
 
     pthread_mutex_lock(&a->lock);
+    assert(count <= json_array_size(a->waiting));
     a->lost = is_stored ? a->lost - (size_t)x4_json_int(portion, "lost") : a->lost + count;
     for (size_t i = 0; i < count; i++)
         json_array_remove(a->waiting, 0);

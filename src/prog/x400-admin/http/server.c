@@ -12,6 +12,7 @@
 #include "prog/x400-admin/https/trial_handshake.h"
 #include "prog/x400-admin/upstream/call.h"
 
+#include <assert.h>
 #include <microhttpd.h>
 #include <stdlib.h>
 
@@ -149,6 +150,7 @@ static enum MHD_Result take_head(struct connection *c)
 
     c->client.awaited_since_ms = INT64_MAX;
     if (validate_head(r)) {
+        assert(!r->handler->begin == !r->handler->take);
         if (r->person.rights)
             c->client.signed_in = true;
         if (r->handler->begin)

@@ -15,6 +15,7 @@
 #include "tls/description.h"
 #include "tls/export.h"
 
+#include <assert.h>
 #include <gnutls/x509.h>
 #include <limits.h>
 #include <stdio.h>
@@ -308,6 +309,7 @@ bool https_caller_begin(struct console *c, const struct conf_object *peer, struc
     struct certificate_file *f = &tls->peers[peer - c->conf.peers];
     bool found;
 
+    assert((size_t)(peer - c->conf.peers) < c->conf.peer_count);
     *out =
         (struct https_caller){{conf_str(peer, "url"), .only_tls_1_3 = tls->keeper.trial.only_1_3}};
     buf_init(&out->trusted, PEM_MAX);

@@ -6,6 +6,7 @@
 
 #include "prog/x400-admin/common/common.h"
 
+#include <assert.h>
 #include <inttypes.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -37,6 +38,7 @@ static void drop_frame(struct feed *f)
 {
     char *frame = f->frames[++f->dropped % FEED_FRAMES];
 
+    assert(f->dropped <= f->last);
     f->octets -= strlen(frame);
     free(frame);
 }

@@ -224,6 +224,7 @@ void poller_stop(struct poller **poller)
 {
     if (!*poller)
         return;
+    assert((*poller)->console->stopping);
     poller_hurry(*poller);
     for (size_t i = 0; i < (*poller)->thread_count; i++)
         pthread_join((*poller)->threads[i], NULL);
