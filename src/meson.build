@@ -45,13 +45,6 @@ subdir('connector')
 subdir('api/server')
 subdir('management')
 subdir('api/forwarding')
-subdir('prog/x400d')
-subdir('prog/x400-admin')
-subdir('prog/x400ctl')
-subdir('prog/x400drop')
-subdir('prog/x400dump')
-subdir('prog/x400load')
-subdir('prog/x400ua')
 
 if with_mail_gateway or with_aftn_gateway
   subdir('gateway')
@@ -61,9 +54,16 @@ if with_mail_gateway
   subdir('mime')
   subdir('mime/read')
   subdir('mixer')
-  subdir('prog/x400gw')
 endif
 if with_aftn_gateway
   subdir('mtcu')
-  subdir('prog/x400aftn')
 endif
+
+# Every folder of prog is a program. A new one is found by meson setup --reconfigure.
+is_wanted = {'prog/x400gw': with_mail_gateway, 'prog/x400aftn': with_aftn_gateway}
+foreach program : run_command('sh', '-c', 'cd "$0" && dirname prog/*/meson.build',
+    meson.current_source_dir(), check: true).stdout().split()
+  if is_wanted.get(program, true)
+    subdir(program)
+  endif
+endforeach

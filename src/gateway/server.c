@@ -229,7 +229,8 @@ static int start(struct server *s, struct why *why)
                                                 .log = g->log});
     if (s->fds[s->count].fd < 0 || g->stop < 0)
         return why_no_memory(why);
-    g->program->started(g);
+    if (g->program->started)
+        g->program->started(g);
     daemon_notify_ready();
     return X4_OK;
 }
@@ -246,7 +247,8 @@ static void stop(struct server *s, int error)
                 g->program->name);
         _exit(error ? EXIT_FAILURE : EXIT_SUCCESS);
     }
-    g->program->stopped(g);
+    if (g->program->stopped)
+        g->program->stopped(g);
     observer_finish(&s->observer);
 }
 

@@ -54,7 +54,7 @@ struct gateway_program {
     /* If set, it is called before new settings come into force. After an error they are not used.
      */
     int (*adopt)(const struct gateway *g, const struct settings *settings, struct why *why);
-    /* These two log the program's events. */
+    /* If set, these two log the program's events. */
     void (*started)(const struct gateway *g);
     void (*stopped)(const struct gateway *g);
     /* If set, it is called once a second, always on the same thread. */

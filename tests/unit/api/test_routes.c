@@ -90,6 +90,25 @@ static void rights_follow_methods(void **state)
     }
 }
 
+static void side_programs_are_confined_and_watched(void **state)
+{
+    unsigned marks = 0;
+
+    (void)state;
+    for (size_t i = SIDE_CONSOLE + 1; i < side_program_count; i++) {
+        const struct side_program *p = &side_programs[i];
+        const struct conf_class *class_ = conf_class_find(p->class_name);
+
+        assert_int_equal(__builtin_popcount(p->rights & API_PROGRAM), 1);
+        assert_false(p->rights & marks);
+        marks |= p->rights & API_PROGRAM;
+        assert_non_null(class_);
+        assert_true(p->rights == API_DROP || conf_attribute_find(class_, "connector"));
+        for (const struct side_request *r = p->requests; r->method; r++)
+            assert_non_null(api_route_named(r->method, r->path));
+    }
+}
+
 static const json_t *dig(const json_t *tree, const char *a, const char *b)
 {
     return json_object_get(json_object_get(tree, a), b);
@@ -164,8 +183,11 @@ static void routes_and_types_agree(void **state)
 int main(void)
 {
     const struct CMUnitTest tests[] = {
-        cmocka_unit_test(paths_are_matched),      cmocka_unit_test(long_names_are_refused),
-        cmocka_unit_test(rights_follow_methods),  cmocka_unit_test(openapi_describes_everything),
+        cmocka_unit_test(paths_are_matched),
+        cmocka_unit_test(side_programs_are_confined_and_watched),
+        cmocka_unit_test(long_names_are_refused),
+        cmocka_unit_test(rights_follow_methods),
+        cmocka_unit_test(openapi_describes_everything),
         cmocka_unit_test(routes_and_types_agree),
     };
 
