@@ -24,28 +24,22 @@ struct conf_spot conf_spot_of(const struct slot *slot, const char *name, struct 
         conf_error_add(&spot_, __VA_ARGS__);                                                       \
     } while (0)
 
+static enum conf_class_id parent_of(enum conf_class_id id)
+{
+    switch (id) {
+    case CONF_ORGANIZATION: return CONF_CLASS_COUNT;
+    case CONF_SITE:
+    case CONF_ACCOUNT: return CONF_ORGANIZATION;
+    case CONF_STACK: return CONF_SERVER;
+    case CONF_ALIAS:
+    case CONF_MAPPING: return CONF_GATEWAY;
+    default: return CONF_SITE;
+    }
+}
+
 static void check_parent(const struct check *c, const struct slot *slot)
 {
-    static const enum conf_class_id parents[CONF_CLASS_COUNT] = {
-        [CONF_ORGANIZATION] = CONF_CLASS_COUNT,
-        [CONF_SITE] = CONF_ORGANIZATION,
-        [CONF_MTA_DEFAULTS] = CONF_SITE,
-        [CONF_SERVER] = CONF_SITE,
-        [CONF_STACK] = CONF_SERVER,
-        [CONF_CONNECTOR] = CONF_SITE,
-        [CONF_MAILBOX] = CONF_SITE,
-        [CONF_LIST] = CONF_SITE,
-        [CONF_CONTACT] = CONF_SITE,
-        [CONF_ACCOUNT] = CONF_ORGANIZATION,
-        [CONF_GATEWAY] = CONF_SITE,
-        [CONF_ALIAS] = CONF_GATEWAY,
-        [CONF_MAPPING] = CONF_GATEWAY,
-        [CONF_AFTN_GATEWAY] = CONF_SITE,
-        [CONF_AFTN_TABLES] = CONF_SITE,
-        [CONF_AFTN_USER] = CONF_SITE,
-        [CONF_NODE] = CONF_CLASS_COUNT,
-    };
-    enum conf_class_id id = parents[slot->object.class_->id];
+    enum conf_class_id id = parent_of(slot->object.class_->id);
     const struct conf_object *removed;
 
     if (id == CONF_CLASS_COUNT || directory_above(c->directory, &slot->object, id))
