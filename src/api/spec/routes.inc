@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The API as a table, with one row for each route. Whoever includes this file defines CALL and ROUTE,
- * and takes from them the columns that concern it.
+/* The API as a table, with one row for each route. Whoever includes this file defines CALL and
+ * ROUTE, and takes from them the columns that concern it.
  *
  * CALL(method, path, right, body, answer, name, cluster, summary, options...)
  *     The function control_NAME() of management/ answers. It gets the checked parameters and the

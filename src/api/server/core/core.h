@@ -2,9 +2,9 @@
 /* What all of the server works with: a request, how it is read and answered, and its turn to change
  * the configuration. Nothing here calls a handler by name. Read reply.c first.
  *
- * A request is the connection's current HTTP request and, to the
- * backend, the reply. MHD has it freed (admin_completed()) when the answer has left or the client
- * has gone, which cannot happen while it is suspended: so a late answer always finds it. */
+ * A request is the connection's current HTTP request and, to the backend, the reply. MHD has it
+ * freed (admin_completed()) when the answer has left or the client has gone, which cannot happen
+ * while it is suspended: so a late answer always finds it. */
 #pragma once
 
 #include "api/server/core/backend.h"
@@ -18,8 +18,9 @@
 enum {
     ADMIN_BODY_MAX = 16 * 1024 * 1024, /* of a request; a submission's content is streamed */
     ADMIN_ENVELOPE_MAX = 8 * 1024 * 1024,
-    ADMIN_TARGET_MAX = 48 * 1024,          /* leaves a connection the memory for its parameters */
-    ADMIN_ANSWER_MAX = 1024 * 1024 * 1024, /* in memory at one time */
+    ADMIN_TARGET_MAX = 48 * 1024, /* leaves a connection the memory for its parameters */
+    ADMIN_ANSWER_MAX = 1024 * 1024 * 1024,
+    ADMIN_PIECE_MAX = 64 * 1024 * 1024,
     ADMIN_STREAM_BLOCK = 64 * 1024,
     ADMIN_CONNECTIONS = 64,
     ADMIN_TURNED_AWAY = 16, /* besides: those that are being closed because they are too many */
@@ -63,9 +64,9 @@ struct request {
     json_t *described; /* what a local request was made from */
     struct buf body;
     struct admin_query query; /* A handler that needs its JSON later takes a reference. */
-    struct buf answer;        /* what is made of it, and not sent yet */
-    struct admin_pieces
-        pieces; /* done() is called when the request is freed; also that of a stream */
+    struct buf answer;        /* as far as it is made, and not sent yet */
+    /* Its done(), which is also that of a stream, is called when the request is freed. */
+    struct admin_pieces pieces;
     struct admin_stream stream;
     uint64_t range_start, range_end; /* of the stream */
     struct upload upload;

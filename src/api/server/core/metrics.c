@@ -51,6 +51,7 @@ void admin_get_metrics(struct request *request)
     const struct admin_params *params = &request->reply.admin->params;
     struct admin_metrics metrics = {&request->answer, ""};
 
+    request->answer.max = ADMIN_PIECE_MAX;
     params->backend->metrics(params->backend_ctx, &metrics);
     if (params->log) {
         admin_metric(&metrics, ADMIN_COUNTER, "x400d_log_lost_total",

@@ -216,6 +216,8 @@ void admin_reply_pieces(struct admin_reply *reply, const struct admin_pieces *pi
     struct MHD_Response *response = NULL;
 
     request->pieces = *pieces;
+    if (request->answer.max > ADMIN_PIECE_MAX)
+        request->answer.max = ADMIN_PIECE_MAX;
     if (reply->connection)
         response = MHD_create_response_from_callback(MHD_SIZE_UNKNOWN, ADMIN_STREAM_BLOCK,
                                                      read_pieces, request, NULL);

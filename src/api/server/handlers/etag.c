@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Serves one object of the configuration with its ETag, and checks
- * the headers If-Match and If-None-Match (RFC 9110, 13.1). With these headers a client makes sure
- * that it does not overwrite a change that it has not seen. The ETag of an object is the revision
- * in which it was last changed. */
+/* Serves one object of the configuration with its ETag, and checks the headers If-Match and
+ * If-None-Match (RFC 9110, 13.1). With these headers a client makes sure that it does not overwrite
+ * a change that it has not seen. The ETag of an object is the revision in which it was last
+ * changed. */
 #include "api/server/handlers/handlers.h"
 
 #include <stdio.h>

@@ -10,7 +10,7 @@
 #include <assert.h>
 #include <stdlib.h>
 
-enum { OBJECTS_AT_ONCE = 64 };
+enum { OBJECTS_AT_ONCE = 64, SHEET_MAX = 4 * CONF_FILE_MAX };
 
 /* To get the indentation that it has in the whole answer, each object is printed as a site file
  * with only that object. The head and the tail of that file are then cut off. */
@@ -162,6 +162,7 @@ static void send_sheet(void *ctx)
 void admin_export_sheet(struct request *request)
 {
     json_incref(request->query.params);
+    request->answer.max = SHEET_MAX;
     request->before = directory_ref(request_directory(request));
     background_run(request->reply.admin->background, make_sheet, send_sheet, request);
 }

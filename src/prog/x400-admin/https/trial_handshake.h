@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* A TLS handshake with ourselves, which shows whether GnuTLS can work with a new
- * certificate before browsers get it. tls/renewal.h has tried it with OpenSSL by then, but the two
- * libraries do not accept the same certificates. The TLS versions and ciphers that we allow, with
- * browsers too, come from here. */
+/* A TLS handshake with ourselves, which shows whether GnuTLS can work with a new certificate before
+ * browsers get it. tls/renewal.h has tried it with OpenSSL by then, but the two libraries do not
+ * accept the same certificates. The TLS versions and ciphers that we allow, with browsers too, come
+ * from here. */
 #pragma once
 
 #include <gnutls/gnutls.h>
