@@ -9,6 +9,21 @@
 
 #define WRONG(c, ...) conf_refuse((c)->errors, __VA_ARGS__)
 
+/* CONF_CLASS_COUNT: it has none. */
+static enum conf_class_id parent_of(enum conf_class_id id)
+{
+    switch (id) {
+    case CONF_NODE:
+    case CONF_ORGANIZATION: return CONF_CLASS_COUNT;
+    case CONF_SITE:
+    case CONF_ACCOUNT: return CONF_ORGANIZATION;
+    case CONF_STACK: return CONF_SERVER;
+    case CONF_ALIAS:
+    case CONF_MAPPING: return CONF_GATEWAY;
+    default: return CONF_SITE;
+    }
+}
+
 static void check_parent(const struct conf_check *c, const struct conf_object *o,
                          enum conf_class_id id)
 {
@@ -243,33 +258,25 @@ static void check_aftn_gateway(const struct conf_check *c, const struct conf_obj
 }
 
 static const struct {
-    enum conf_class_id parent; /* CONF_CLASS_COUNT: none */
     conf_rule_fn *check;
     unsigned reads; /* the classes of the other objects that check() looks at */
 } rules[CONF_CLASS_COUNT] = {
-    [CONF_ORGANIZATION] = {CONF_CLASS_COUNT},
-    [CONF_SITE] = {CONF_ORGANIZATION},
-    [CONF_MTA_DEFAULTS] = {CONF_SITE, check_defaults, 1u << CONF_MTA_DEFAULTS},
-    [CONF_SERVER] = {CONF_SITE, check_server, 1u << CONF_SITE},
-    [CONF_STACK] = {CONF_SERVER, check_stack, 1u << CONF_STACK},
-    [CONF_CONNECTOR] = {CONF_SITE, check_connector, 1u << CONF_STACK},
-    [CONF_MAILBOX] = {CONF_SITE, check_mailbox},
-    [CONF_LIST] = {CONF_SITE, check_list},
-    [CONF_CONTACT] = {CONF_SITE, conf_check_contact},
-    [CONF_ACCOUNT] = {CONF_ORGANIZATION, conf_check_account},
-    [CONF_GATEWAY] = {CONF_SITE},
-    [CONF_ALIAS] = {CONF_GATEWAY},
-    [CONF_MAPPING] = {CONF_GATEWAY},
-    [CONF_AFTN_GATEWAY] = {CONF_SITE, check_aftn_gateway},
-    [CONF_AFTN_TABLES] = {CONF_SITE},
-    [CONF_AFTN_USER] = {CONF_SITE},
+    [CONF_MTA_DEFAULTS] = {check_defaults, 1u << CONF_MTA_DEFAULTS},
+    [CONF_SERVER] = {check_server, 1u << CONF_SITE},
+    [CONF_STACK] = {check_stack, 1u << CONF_STACK},
+    [CONF_CONNECTOR] = {check_connector, 1u << CONF_STACK},
+    [CONF_MAILBOX] = {check_mailbox},
+    [CONF_LIST] = {check_list},
+    [CONF_CONTACT] = {conf_check_contact},
+    [CONF_ACCOUNT] = {conf_check_account},
+    [CONF_AFTN_GATEWAY] = {check_aftn_gateway},
 };
 
 static void check_object(const struct conf_check *c, const struct conf_object *o)
 {
     const enum conf_class_id id = o->class_->id;
 
-    check_parent(c, o, rules[id].parent);
+    check_parent(c, o, parent_of(id));
     check_references(c, o);
     conf_check_parties(c, o);
     if (rules[id].check && o->class_ == conf_class(id)) /* not connectors of other kinds */
@@ -294,7 +301,7 @@ static unsigned dependent_classes(const struct conf_check *c)
     unsigned classes = c->removed & CONF_RECIPIENT_CLASSES ? CONF_MARK_PARTIES : 0;
 
     for (const struct conf_class *class_ = NULL; (class_ = conf_next_class(class_)) != NULL;) {
-        if ((c->changed & rules[class_->id].reads) || (c->removed & 1u << rules[class_->id].parent))
+        if ((c->changed & rules[class_->id].reads) || (c->removed & 1u << parent_of(class_->id)))
             classes |= 1u << class_->id;
         for (size_t i = 0; i < class_->count; i++) {
             const struct conf_attribute *a = &class_->attributes[i];

@@ -12,6 +12,7 @@
 #include "prog/x400-admin/https/trial_handshake.h"
 #include "prog/x400-admin/upstream/call.h"
 
+#include <assert.h>
 #include <microhttpd.h>
 #include <stdlib.h>
 
@@ -49,6 +50,11 @@ struct connection {
 
 static void clear_request(struct request *r)
 {
+    if (r->end)
+        r->end(r);
+    free(r->state);
+    buf_free(&r->unsent);
+    limiter_release(r->slot);
     api_call_close(&r->call);
     if (r->response)
         MHD_destroy_response(r->response);
@@ -57,6 +63,7 @@ static void clear_request(struct request *r)
     free(r->target);
     free(r->path);
     *r = (struct request){.console = r->console, .connection = r->connection};
+    buf_init(&r->unsent, UNSENT_MAX);
 }
 
 static struct connection *arrived(struct console *console, struct MHD_Connection *connection)
@@ -143,6 +150,7 @@ static enum MHD_Result take_head(struct connection *c)
 
     c->client.awaited_since_ms = INT64_MAX;
     if (validate_head(r)) {
+        assert(!r->handler->begin == !r->handler->take);
         if (r->person.rights)
             c->client.signed_in = true;
         if (r->handler->begin)

@@ -5,24 +5,16 @@
  * slow browser does not occupy one of the few sandboxes. */
 #include "prog/x400-admin/mail/mail.h"
 
-#include "api/client/client.h"
 #include "api/spec/spec.h"
 #include "confine/sandbox.h"
 #include "prog/x400-admin/common/http_syntax.h"
 #include "prog/x400-admin/mail/sandbox_job.h"
 
-#include <stdlib.h>
 #include <unistd.h>
 
 /* Of a content that exceeds JOB_INPUT_MAX, only the beginning is decoded. */
 enum { BEGINNING = 1024 * 1024, TEXT_MAX = 4096 };
 enum { SHORT_RESULT = 320 * 1024 }; /* enough for the longest text that is shown */
-
-struct download {
-    struct limiter_slot *slot; /* NULL up to SHORT_RESULT, which needs no slot */
-    struct slice unsent;
-    uint8_t octets[];
-};
 
 static bool is_source(const char *path, enum job_kind kind)
 {
@@ -37,39 +29,14 @@ static bool is_source(const char *path, enum job_kind kind)
            route == API_ROUTE(archive_apdu);
 }
 
-static ssize_t read_download(void *ctx, void *to, size_t max)
+/* Returns false if there is no memory or no slot for it now. A short result needs no slot. */
+static bool reserve(struct request *request, size_t length)
 {
-    struct download *d = ctx;
-    const struct slice piece = slice_sub(d->unsent, 0, max);
-
-    memcpy(to, piece.p, piece.len);
-    d->unsent = slice_from(d->unsent, piece.len);
-    return (ssize_t)piece.len;
-}
-
-static void end_download(void *ctx)
-{
-    struct download *d = ctx;
-
-    limiter_release(d->slot);
-    free(d);
-}
-
-/* Returns NULL if there is no memory or no slot for it now. */
-static struct download *new_download(const struct request *request, size_t length)
-{
-    struct download *d = malloc(sizeof(*d) + length);
-
-    if (!d)
-        return NULL;
-    d->unsent = (struct slice){.p = d->octets, .len = length};
-    d->slot = length > SHORT_RESULT
-                  ? limiter_acquire(&request->console->downloads, request->person.account)
-                  : NULL;
-    if (d->slot || length <= SHORT_RESULT)
-        return d;
-    free(d);
-    return NULL;
+    if (length > SHORT_RESULT &&
+        !(request->slot = limiter_acquire(&request->console->downloads, request->person.account)))
+        return false;
+    buf_init(&request->unsent, length + 1);
+    return !length || buf_grow(&request->unsent, length);
 }
 
 /* Names the file (RFC 6266). The name is escaped here, so that not even a sandbox that was taken
@@ -89,30 +56,23 @@ static void name_download(struct request *request, const char *name)
 static void answer(struct request *request, int fd, bool is_file)
 {
     struct job_result result;
-    struct download *d;
 
     job_next_result(fd, &result);
     if (result.error || result.length > JOB_INPUT_MAX) {
         job_refuse(request, result.error ? &result : &job_over_limit);
-        return;
-    }
-    d = new_download(request, (size_t)result.length);
-    if (!d) {
+    } else if (!reserve(request, (size_t)result.length)) {
         reply_busy(request, "long downloads");
-    } else if (!sandbox_read(fd, d->octets, d->unsent.len)) {
-        end_download(d);
+    } else if (!sandbox_read(fd, request->unsent.p, request->unsent.len)) {
         job_refuse(request, &job_over_limit);
     } else {
-        reply_stream(
-            request, 200, is_file ? "application/octet-stream" : "application/json",
-            &(struct reply_stream){(int64_t)result.length, read_download, end_download, d});
+        reply_unsent(request, is_file ? "application/octet-stream" : "application/json");
         if (is_file)
             name_download(request, result.text);
     }
 }
 
 static void decode(struct request *request, enum job_kind kind, const char *argument,
-                   const char *query)
+                   const char *ids)
 {
     const char *source = request_parameter(request, "of");
     struct job job;
@@ -129,7 +89,7 @@ static void decode(struct request *request, enum job_kind kind, const char *argu
     job.kind = kind;
     job.now_ms = clock_wall_ms();
     snprintf(job.argument, sizeof(job.argument), "%s", argument ? argument : "");
-    if (job_fetch(request, source, query)) {
+    if (job_fetch(request, (struct api_request){"GET", "", source, .parameters = {{"ids", ids}}})) {
         job.length = job_fetched_length(request);
         sandbox_write(fd, slice_make(&job, sizeof(job)));
         if (job_pass_input(request, fd, job.length > JOB_INPUT_MAX ? BEGINNING : JOB_INPUT_MAX))
@@ -140,27 +100,22 @@ static void decode(struct request *request, enum job_kind kind, const char *argu
 
 void decode_tree(struct request *request)
 {
-    decode(request, JOB_TREE, request_parameter(request, "syntax"), "");
+    decode(request, JOB_TREE, request_parameter(request, "syntax"), NULL);
 }
 
 void decode_reading(struct request *request)
 {
-    decode(request, JOB_READING, NULL, "");
+    decode(request, JOB_READING, NULL, NULL);
 }
 
 void decode_part(struct request *request)
 {
-    decode(request, JOB_PART, request_parameter(request, "path"), "");
+    decode(request, JOB_PART, request_parameter(request, "path"), NULL);
 }
 
 void decode_subjects(struct request *request)
 {
     const char *ids = request_parameter(request, "ids");
-    struct buf query;
 
-    buf_init(&query, TEXT_MAX);
-    buf_text(&query, "?ids=");
-    api_escape(&query, slice_str(ids ? ids : ""), "/");
-    decode(request, JOB_SUBJECTS, NULL, buf_cstr(&query) ? buf_cstr(&query) : "");
-    buf_free(&query);
+    decode(request, JOB_SUBJECTS, NULL, ids ? ids : "");
 }

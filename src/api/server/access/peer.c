@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Who is on the other end of the socket (unix(7), SO_PEERCRED), and for whom x400-admin asks. */
-#include "api/server/admin_internal.h"
+#include "api/server/access/access.h"
 #include "text/utf8.h"
 
 #include <stdio.h>
@@ -43,7 +43,7 @@ static struct peer peer_of(const struct admin *admin, struct MHD_Connection *con
         return (struct peer){.rights = API_VIEW, .name = "unknown"};
     if (ids.uid != 0)
         snprintf(peer.name, sizeof(peer.name), "uid %lu", (unsigned long)ids.uid);
-    for (size_t i = 0; i < SIDE_PROGRAMS; i++) {
+    for (size_t i = 0; i < side_program_count; i++) {
         if (!params->side_users[i].exists || params->side_users[i].uid != ids.uid)
             continue;
         is_program = true;
@@ -62,8 +62,7 @@ static struct peer peer_of(const struct admin *admin, struct MHD_Connection *con
 
 bool admin_peer_is_viewer(const struct admin *admin, struct MHD_Connection *connection)
 {
-    return (peer_of(admin, connection).rights & ~(unsigned)(API_OBSERVE | API_MAIL_GATEWAY)) ==
-           API_VIEW;
+    return (peer_of(admin, connection).rights & ~(unsigned)(API_OBSERVE | API_GATEWAY)) == API_VIEW;
 }
 
 static bool is_name(struct slice name)
@@ -107,7 +106,8 @@ static unsigned read_person(const char *header, struct admin_reply *reply)
     return api_role_rights(role, contents);
 }
 
-bool admin_peer_may(struct admin_reply *reply, unsigned rights, char *why, size_t size)
+/* Finds out who asks, for reply->user. False, with a reason: they lack one of these rights. */
+static bool admin_peer_may(struct admin_reply *reply, unsigned rights, char *why, size_t size)
 {
     const char *person = MHD_lookup_connection_value(reply->connection, MHD_HEADER_KIND, "X400-As");
     const struct peer peer = peer_of(reply->admin, reply->connection);
@@ -134,4 +134,23 @@ bool admin_peer_may(struct admin_reply *reply, unsigned rights, char *why, size_
                  "group may do this",
                  peer.name);
     return false;
+}
+
+static bool may(struct admin_reply *reply, unsigned rights, char *why, size_t size)
+{
+    if (reply->connection)
+        return admin_peer_may(reply, rights, why, size);
+    snprintf(why, size, "%s may not do this", reply->user);
+    return !(rights & ~reply->rights);
+}
+
+bool request_admit(struct request *request, unsigned rights, const char *method, const char *path)
+{
+    const unsigned secrets = request_flag(request, "secrets") ? API_CONFIGURE : 0;
+    char why[2 * ADMIN_USER_MAX];
+    bool is_allowed = may(&request->reply, rights | secrets, why, sizeof(why));
+
+    if (request->reply.rights & API_PROGRAM && !secrets)
+        is_allowed = admin_program_may(request, why, sizeof(why));
+    return is_allowed || request_deny(request, method, path, why);
 }

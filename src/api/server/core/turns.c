@@ -1,0 +1,69 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* Lets changes of the configuration run one after the other. One that another node's change has
+ * overtaken waits until this node has the newer configuration, and then begins anew. */
+#include "api/server/core/core.h"
+#include "base/error.h"
+
+#include <assert.h>
+
+enum { OUTDATED_WAIT_MS = 5000, OUTDATED_POLL_MS = 100 };
+
+bool admin_change_must_wait(struct request *request)
+{
+    struct admin *admin = request->reply.admin;
+
+    if (!admin->changing)
+        return false;
+    list_push_back(&admin->waiting, &request->link);
+    return true;
+}
+
+void admin_reply_change_outdated(struct admin_reply *reply)
+{
+    struct request *request = (struct request *)(void *)reply;
+
+    assert(reply->admin->changing == request);
+    request->outdated.revision = directory_revision(request->before);
+    request->outdated.until_ms = admin_wall_ms(reply->admin) + OUTDATED_WAIT_MS;
+    admin_change_ended(request);
+    list_push_back(&reply->admin->waiting, &request->link);
+    admin_wake(reply->admin);
+}
+
+/* A change can be outdated again and again, but each time that of somebody else has been made. */
+static bool is_outdated(const struct request *request)
+{
+    return request->outdated.until_ms &&
+           directory_revision(request_directory(request)) == request->outdated.revision;
+}
+
+static struct request *next_due(const struct admin *admin)
+{
+    LIST_FOR(struct request, request, &admin->waiting, link) {
+        if (admin->stopping ||
+            (is_outdated(request) ? admin_wall_ms(admin) >= request->outdated.until_ms
+                                  : !admin->changing))
+            return request;
+    }
+    return NULL;
+}
+
+void admin_run_waiting(struct admin *admin)
+{
+    for (struct request *request; (request = next_due(admin));) {
+        list_remove(&request->link);
+        if (admin->stopping)
+            admin_reply_error(&request->reply, X4_EBUSY, "the MTA is stopping");
+        else if (is_outdated(request))
+            admin_reply_error(
+                &request->reply, X4_ESTALE,
+                "the configuration was changed meanwhile at another node; nothing was done");
+        else
+            request->handler(request);
+    }
+}
+
+int64_t admin_waiting_ms(const struct admin *admin)
+{
+    return next_due(admin) ? 0 : list_empty(&admin->waiting) ? INT64_MAX : OUTDATED_POLL_MS;
+}
