@@ -370,8 +370,7 @@ def test_the_state_has_the_rows_of_the_last_two_settings(circuit, tmp_path):
     assert not x.ask('/v1/aftn/rows', version=edition['version'], offset=2 ** 63 - 1)['users']
     x.gateway.stop()
     with contextlib.closing(sqlite3.connect(x.gateway.state / 'state.db')) as db:
-        keys = db.execute("SELECT key FROM kept WHERE kind = 'rows'").fetchall()
-    assert len({key.split(b'/')[0] for key, in keys}) == 2
+        assert len(db.execute('SELECT DISTINCT version FROM edition_pages').fetchall()) == 2
     x.gateway.configure({'control': str(tmp_path / 'away')})
     x.gateway.start()
     assert_edition(x, 2)

@@ -101,7 +101,7 @@ def test_what_is_not_whole_is_neither_saved_nor_restored(circuit, tmp_path):
     gateway.start()
 
 
-def test_no_summary_hides_what_a_restore_has_withheld(circuit, tmp_path):
+def test_no_index_hides_what_a_restore_has_withheld(circuit, tmp_path):
     x = circuit('ack')
     x.nothing_more()
     wait_for(lambda: not x.mta.queue(), 'all is confirmed')
@@ -115,9 +115,10 @@ def test_no_summary_hides_what_a_restore_has_withheld(circuit, tmp_path):
     x.mta.ctl('aftn', 'write', '--priority', 'SS', '--text', 'MAYDAY')
     x.gateway.kill()
     with journal.state(x.gateway) as db:  # So all that are due are written at the start, in one go.
-        db.execute("DELETE FROM kept WHERE kind IN ('summary', 'summaries')")
+        db.execute("INSERT INTO search (search) VALUES ('delete-all')")
+        db.execute('UPDATE search_progress SET next_serial = 0')
     x.gateway.start()
-    wait_for(lambda: journal.rows(x.gateway, 'summary') and x.journal('text:block'), 'the summaries')
+    wait_for(lambda: journal.indexed(x.gateway) and x.journal('text:block'), 'the index')
     assert x.gateway.run('--backup', tmp_path / 'saved') == (0, '')
     x.gateway.kill()
     shutil.rmtree(x.gateway.state)

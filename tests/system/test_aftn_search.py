@@ -1,6 +1,7 @@
 # SPDX-License-Identifier: Apache-2.0
 """Search, export and expiry in a journal of many blocks."""
 import concurrent.futures
+import functools
 import http.server
 import json
 import socketserver
@@ -18,20 +19,31 @@ DAY, BLOCK = 86400, 256
 MONTH = Form.pick(600, 3_000_000)
 
 
-def test_summaries_skip_blocks_and_hide_nothing(circuit):
-    x = circuit()
+def search(x, words, path='journal'):
+    page, items = {'next': None}, []
+    while page['next'] or 'items' not in page:
+        page = x.ask(f'/v1/aftn/{path}', filter=words, cursor=page['next'])
+        items += page['items']
+    return items
+
+
+def serials(x, words):
+    return sorted(int(item['entry']) for item in search(x, words))
+
+
+def indexed_journal(x, count, texts=None):
     x.nothing_more()
     x.gateway.stop()
-    made = list(journal.fill(x.gateway, 1100, x.calendar.now()))
+    made = list(journal.fill(x.gateway, count, x.calendar.now(), texts))
     x.gateway.start()
-    wait_for(lambda: journal.rows(x.gateway, 'summary') == 4, 'the summaries')
+    wait_for(lambda: journal.indexed(x.gateway) == count // BLOCK * BLOCK, 'the index')
+    return made
 
-    def found(words, path='journal'):
-        page, items = {'next': None}, []
-        while page['next'] or 'items' not in page:
-            page = x.ask(f'/v1/aftn/{path}', filter=words, cursor=page['next'])
-            items += page['items']
-        return items
+
+def test_the_index_skips_blocks_and_hides_nothing(circuit):
+    x = circuit()
+    made = indexed_journal(x, 1100)
+    found = functools.partial(search, x)
     for e in (made[serial - 1] for serial in (1, 255, 256, 767, 1023, 1024)):
         for words in (e.number, e.origin, f'id:"{e.mts_id}"', e.to[-1].lower(), f'to:NOSUCHXX,{e.to[0][1:]}',
                       f'{e.number[:3]}*{e.number[3:]} -NOSUCHXX priority:{e.priority} {e.origin}'):
@@ -45,8 +57,52 @@ def test_summaries_skip_blocks_and_hide_nothing(circuit):
     journal.damage(x.gateway, 300)
     x.gateway.start()
     assert found(f'id:"{made[0].mts_id}"')
+    assert not any(map(found, ['text:nowhere', 'text:%%', 'priority:ss', 'metar', 'since:-28d until:-29d']))
     assert Api(x.mta).exchange('GET', '/v1/aftn/journal', None, {},
                                {'filter': made[298].number, 'cursor': '301'}).status >= 400
+
+
+def test_short_and_odd_texts_and_times_out_of_order_are_found(circuit):
+    x = circuit()
+    places = [15, 16, 255, 256, 511, 512, 530]
+    made = indexed_journal(x, 530, dict.fromkeys(places, 'A "B" \0 GRÜẞE (NOT) 5%_ {X}:^~'))
+    for text in '%', '5%', '5%_', '^~', 'grüsse', 'Ü', '(not)', '{x}:^', '5*~', '%_*^~', '%%,^~', 'nowhere,~':
+        assert serials(x, f'text:{text}') == places, text
+        assert len(search(x, f'text:{text}', 'export')) == len(places), text
+    assert serials(x, '-text:metar') == places
+    assert serials(x, f'message-id:{made[14].mts_id[-13:-1]} direction:to-aftn') == [15]
+    with journal.state(x.gateway) as db:
+        db.execute('UPDATE journal SET time_ms = time_ms - ? WHERE serial IN (99, 400)', [50 * DAY * 1000])
+    assert serials(x, 'until:-40d') == [99, 400]
+
+
+def test_what_has_expired_leaves_the_file_and_the_index_unless_a_case_keeps_it(circuit):
+    x = circuit()
+    x.centre.send(Message('KEPT', originator='QQAAFTAA'))
+    [case] = wait_for(x.cases, 'the case')
+    indexed_journal(x, 600, {1: 'KEPT', 20: 'RARE', 290: 'RARE', 303: 'RARE', 590: 'RARE'})
+    x.calendar.advance(15.52 * DAY)
+    assert serials(x, 'text:rare,kept') == [303, 590]
+    wait_for(lambda: journal.rows(x.gateway, 'journal WHERE serial <= 300') == 1, 'the sweep')
+    assert serials(x, 'text:rare,kept') == [303, 590]
+    assert journal.rows(x.gateway, "search('text: (rar are)')") == 1
+    assert 'KEPT' in x.ask(f'/v1/aftn/cases/{case["case"]}')['message']['octets']
+    Api(x.mta).post('/v1/aftn/orders', {'case': case['case'], 'action': 'confirm'})
+    x.calendar.advance(31 * DAY)
+    old = ['journal WHERE serial <= 600', "search('met OR kep')", 'cases WHERE id = 1', 'memos', 'parts']
+    wait_for(lambda: not any(journal.rows(x.gateway, rows) for rows in old), 'the last sweep')
+
+
+def test_an_idle_gateway_does_not_write(circuit):
+    x = circuit()
+    x.nothing_more()
+    with journal.state(x.gateway) as db:
+        versions = []
+
+        def is_quiet():
+            versions.append(db.execute('PRAGMA data_version').fetchone())
+            return versions.count(versions[-1]) > 12
+        wait_for(is_quiet, 'a second without a commit', every=0.1)
 
 
 def test_a_long_search_says_how_far_it_has_come(tmp_path):
@@ -90,11 +146,13 @@ def test_a_month_of_traffic(circuit, tmp_path):
         print(f'{what}: {time.monotonic() - began:.1f} s; the slowest message {max(waits):.3f} s')
         return result.result()
 
-    def until_rows(kind, is_done):
-        while not is_done(count := journal.rows(x.gateway, kind)):
-            wait_for(lambda was=count: journal.rows(x.gateway, kind) != was, f'progress of {kind}', every=0.5)
+    def until(measure, is_done):
+        while not is_done(count := measure()):
+            wait_for(lambda was=count: measure() != was, 'progress', every=0.5)
 
-    beside_traffic('summing up', lambda: until_rows('summary', lambda count: count >= MONTH // BLOCK))
+    began = time.monotonic()
+    until(lambda: journal.indexed(x.gateway), lambda serial: serial > MONTH - BLOCK)
+    print(f'indexing: {time.monotonic() - began:.1f} s')
     for words in old.origin, old.number, old.mts_id, old.to[0]:
         assert beside_traffic(words, lambda w=words: x.mta.ctl('aftn', 'find', w))['items']
     for words in 'NOSUCHXX', 'priority:ss', 'text:nowhere since:-7d':
@@ -105,4 +163,4 @@ def test_a_month_of_traffic(circuit, tmp_path):
     before = journal.rows(x.gateway, 'journal')
     x.calendar.advance(2 * DAY)
     assert x.mta.run('aftn', 'show', 1)[0] == 1
-    until_rows('journal', lambda count: count < before - MONTH / 32)
+    until(lambda: journal.rows(x.gateway, 'journal'), lambda count: count < before - MONTH / 32)

@@ -1,12 +1,19 @@
 # SPDX-License-Identifier: Apache-2.0
 """The state of an earlier x400aftn opens whole, and what was on its way arrives once. tests/upgrade/aftn.py
 says what is in it."""
+import contextlib
+import copy
+import json
+import os
+import pathlib
 import shutil
+import sqlite3
 
 import pytest
 
-from harness import aftn as line, amhs
+from harness import aftn as line, amhs, journal
 from harness.aftn import CENTRE, Message, service
+from harness.disk import MIB, Disk
 from harness.mta import wait_for
 from harness.received import DELIVERED, REPORT, Received
 from upgrade import aftn, recording
@@ -34,9 +41,8 @@ def go_on(x):
     return x.centre.take(5), x.tester.wait(3)
 
 
-def test_the_journal_and_the_cases_are_whole_and_can_be_searched(upgraded):
+def assert_whole(x, was):
     """G1 reaches neither the centre nor the MTA's P1, so nothing changes."""
-    x, was = upgraded
     x.centre.close()
     x.gateway.configure({'mta': f'{x.here.address}:{recording.NOWHERE}'})
     x.gateway.start()
@@ -49,6 +55,10 @@ def test_the_journal_and_the_cases_are_whole_and_can_be_searched(upgraded):
             assert number in [found['entry'] for found in x.journal(entry[key])]
     assert [entry['origin'] for entry in x.journal('text:outward')] == [aftn.OUTWARD.origin]
     assert not missing(was['channel'], aftn.channel(x))
+
+
+def test_the_journal_and_the_cases_are_whole_and_can_be_searched(upgraded):
+    assert_whole(*upgraded)
 
 
 def test_what_was_on_its_way_arrives_once_and_the_numbers_go_on(upgraded):
@@ -131,3 +141,73 @@ def test_an_old_backup_is_restored_and_known_for_a_copy(upgraded):
     old = was['positions']['G1']['numbers']
     assert [entry.get('number') for entry in x.entries()][:len(old)] == old
     assert len(x.journal('action:withheld')) == 3 and not x.centre.received
+
+
+# ---- from packed records to tables -----------------------------------------------------------------
+
+BALLAST = 12_000
+
+
+@pytest.fixture
+def packed(world):
+    """G1 has so many further memos that its migration takes a while. It must be whole after the test."""
+    with aftn.opened(world, recording.HERE / '0.3.0') as (x, was):
+        with journal.state(x.gateway) as db:
+            db.executemany("INSERT INTO kept VALUES ('memos', ?, 1 << 60, zeroblob(200))",
+                           ([b'ballast\0%b%d' % ((1 << 60).to_bytes(8, 'big'), n)] for n in range(BALLAST)))
+        yield x.gateway
+        assert_whole(x, was)
+        assert journal.rows(x.gateway, "memos WHERE key = 'ballast'") == BALLAST
+        assert journal.rows(x.gateway, "plans WHERE rejected_addressees = 'BAAAFTAA '") == 1
+        assert journal.value(x.gateway, 'PRAGMA integrity_check') == 'ok'
+        assert set(journal.value(x.gateway, 'SELECT group_concat(kind) FROM kept').split(',')) <= {
+            'settings', 'seal', 'tallies', 'silent', 'counted', 'order', ''}
+
+
+def progress(gateway):
+    """(version, rows in the old table). The log stays as it is."""
+    with contextlib.closing(sqlite3.connect(f'file:{gateway.state}/state.db?mode=ro', uri=True)) as db:
+        return db.execute('SELECT user_version, count(*) FROM kept, pragma_user_version').fetchone()
+
+
+def test_a_migration_that_is_killed_goes_on(packed):
+    seen = [progress(packed)]
+    for octets in 1, 20_000, 60_000, 100_000, 200_000, 400_000, 800_000:
+        packed.spawn(packed.program)
+        io = pathlib.Path(f'/proc/{packed.process.pid}/io')
+        wait_for(lambda io=io, n=octets: int(io.read_text().split()[3]) > n, 'it writes', every=0.001)
+        packed.kill()
+        seen.append(progress(packed))
+        if seen[-1][1] < BALLAST / 2:
+            break
+    assert any(100 < rows < seen[0][1] for _, rows in seen), seen
+    assert all(version > 1 for version, rows in seen if rows < seen[0][1]), '0.3.0 must refuse these'
+
+
+@pytest.mark.needs('namespaces')
+def test_a_migration_goes_on_after_a_full_disk(packed, tmp_path):
+    _, before = progress(packed)
+    with contextlib.closing(Disk(tmp_path / 'small', 'tmpfs', 16 * MIB)) as disk:
+        small = copy.copy(packed)
+        small.prefix, small.config = [*disk.prefix, *packed.prefix], packed.config.with_name('small.yaml')
+        node = json.loads(packed.config.read_text()) | {'state': str(disk.directory)}
+        small.config.write_text(json.dumps(node))
+        for file in list(packed.state.glob('state.db*')):
+            shutil.move(file, disk.path)
+        filling = disk.fill()
+        for room in 0, 40_000, 100_000, 600_000:
+            os.truncate(filling, filling.stat().st_size - room)
+            status, said = small.run()
+            assert status == 1 and 'its disk may be full; the next start goes on' in said, said
+        for file in disk.path.glob('state.db*'):
+            shutil.copy(file, packed.state)
+    assert 100 < progress(packed)[1] < before
+
+
+def test_a_damaged_record_stops_the_migration_and_is_named(packed):
+    with journal.state(packed) as db:
+        row = db.execute("INSERT INTO kept VALUES ('plans', zeroblob(32), 1 << 60, x'01')").lastrowid
+    status, said = packed.run()
+    assert status == 1 and f'rowid {row} of the table kept (plans) is damaged' in said
+    with journal.state(packed) as db:
+        db.execute('DELETE FROM kept WHERE rowid = ?', [row])

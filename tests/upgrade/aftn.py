@@ -24,10 +24,11 @@ from upgrade import clock, recording
 from upgrade.recording import NOWHERE
 from upgrade.store import OPERATOR
 
-TABLES = {'settings', 'rows', 'seal', 'open', 'journal', 'numbers', 'origins', 'origin-mark', 'summary',
-          'summaries', 'memos', 'plans', 'parts', 'rejected', 'tallies', 'postponed', 'silent', 'distress',
-          'counted', 'case', 'case-of', 'case-open', 'case-closed', 'case-entry', 'case-counts', 'order'}
-BLOCK = 512  # entries of the journal that have one summary
+TABLES = {'journal', 'channel', 'queue', 'plans', "plans WHERE rejected_addressees != ''", 'parts', 'cases',
+          'cases WHERE closed_ms', 'memos', 'distress', 'postponed', 'edition_pages',
+          *(f"kept WHERE kind = '{k}'"
+            for k in ('settings', 'seal', 'tallies', 'silent', 'counted', 'order'))}
+BLOCK = 512  # entries, which are enough to get into the text index
 
 # These have passed, and may still be answered.
 INWARD, OUTWARD = Message('INWARD', filed='020901'), outward('OUTWARD', filed='020902', optional='1.ABC')
@@ -127,7 +128,7 @@ def pass_traffic(x):
     for _ in range(BLOCK):
         x.centre.send(CHECK)
     x.centre.wait_taken()
-    wait_for(lambda: journal.rows(x.gateway, 'summary'), 'the summary')
+    wait_for(lambda: journal.indexed(x.gateway), 'the index')
     return facts
 
 

@@ -62,6 +62,10 @@ struct gateway_program {
 
     /* The rest may be NULL. This is called when state and settings are there, before any thread. */
     int (*open)(const struct gateway *g, struct why *why);
+    /* For a program with SQL tables of its own: their version, which is above 1, and the function
+     * that brings a state of the version that was found up to it. That is called at each start. */
+    int state_version;
+    int (*migrate)(const struct gateway *g, int found, struct why *why);
     /* Tries what the program needs for a message, besides its state and its two neighbours. */
     int (*test)(const struct gateway *g, struct why *why);
     /* Tries whether the other side can reach us. No message would show us that it cannot. */

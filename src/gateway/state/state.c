@@ -1,14 +1,14 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Implements the gateway's persistent store of keys and values (state.h) in the SQLite file
- * state.db, and refuses a file of an unknown version. It also keeps lists and counters, and deletes
- * rows that have expired. All rows are in one SQL table, whose column "kind" tells the tables of
- * state.h apart. All threads share one connection under a lock. */
-#include "gateway/state/state.h"
+/* Opens the SQLite file state.db, unless its version is unknown, and runs statements on it (sql.h).
+ * All threads share one connection under a lock. The values, lists and counters of state.h are in
+ * one SQL table, whose column "kind" tells their tables apart. */
+#include "gateway/state/sql.h"
 
 #include "gateway/core/observations.h"
 #include "gateway/state/pack.h"
 #include "store/sqlite/log_vfs.h"
 
+#include <assert.h>
 #include <errno.h>
 #include <fcntl.h>
 #include <limits.h>
@@ -18,13 +18,7 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
-/* The version covers the SQL table and the form of all its rows, the program's included. It is
- * SQLite's user_version. A file in which that is 0 has version 1 too. */
-enum { STATE_VERSION = 1 };
-enum { SMALLEST_PAGE = 512, CHECKPOINT_OCTETS = 4 * MIB };
-
-/* For statements that concern no particular table. */
-static const struct state_table no_table = {"", 0};
+enum { SMALLEST_PAGE = 512, CHECKPOINT_OCTETS = 4 * MIB, STATEMENTS = 128 };
 
 /* A commit logs each page that it has changed, and the short rows of one message lie in about a
  * dozen. So small pages make a flush much shorter. An existing file keeps the size that it has.
@@ -37,63 +31,27 @@ static const char schema[] =
     " expires_ms INTEGER NOT NULL, value NOT NULL, UNIQUE (kind, key));"
     "CREATE INDEX IF NOT EXISTS kept_expiry ON kept (expires_ms); COMMIT";
 
-enum parameter { NOW = 1, KIND, KEY, EXPIRES, VALUE };
-enum statement {
-    GET,
-    PUT,
-    DELETE,
-    SCAN,
-    APPEND,
-    WITHDRAW,
-    LIST,
-    WRITTEN,
-    ADD,
-    SUM,
-    SWEEP,
-    BEGIN,
-    COMMIT,
-    ROLLBACK,
-    STATEMENTS
-};
-static const char *const texts[STATEMENTS] = {
-    [GET] = "SELECT value FROM kept WHERE kind = ?2 AND key = ?3 AND expires_ms > ?1",
-    /* REPLACE would move the row, and so change twice as many pages. */
-    [PUT] = ("INSERT INTO kept VALUES (?2, ?3, ?4, ?5) ON CONFLICT (kind, key) DO UPDATE SET"
-             " expires_ms = ?4, value = ?5"),
-    [DELETE] = "DELETE FROM kept WHERE kind = ?2 AND key = ?3",
-    [SCAN] = ("SELECT key, value FROM kept WHERE kind = ?2 AND key >= ?3"
-              " AND key < CAST(?3 || x'ff' AS BLOB) AND expires_ms > ?1 ORDER BY key DESC"),
-    [APPEND] = ("INSERT INTO kept VALUES (?2, CAST(?3 ||"
-                " printf('%016x', (SELECT max(rowid) FROM kept)) AS BLOB), ?4, ?5)"),
-    [WITHDRAW] = "DELETE FROM kept WHERE rowid = ?5",
-    [LIST] = ("SELECT value FROM kept WHERE kind = ?2 AND key > ?3"
-              " AND key < CAST(?3 || 'g' AS BLOB) AND expires_ms > ?1 ORDER BY key"),
-    [WRITTEN] = ("SELECT key, value, expires_ms FROM kept INDEXED BY kept_expiry WHERE kind = ?2"
-                 " AND expires_ms BETWEEN ?4 AND ?5 ORDER BY expires_ms"),
-    [ADD] = ("INSERT INTO kept VALUES (?2, ?3, ?4, ?5) ON CONFLICT (kind, key) DO UPDATE SET"
-             " value = iif(expires_ms > ?1, value, 0) + ?5,"
-             " expires_ms = iif(expires_ms > ?1, expires_ms, ?4)"),
-    [SUM] = "SELECT value FROM kept WHERE kind = ?2 AND key = ?3",
-    [SWEEP] = ("DELETE FROM kept WHERE rowid IN"
-               " (SELECT rowid FROM kept WHERE expires_ms <= ?1 LIMIT 2000)"),
-    /* After it has read, a transaction would fail instead of waiting for the writer's lock. */
-    [BEGIN] = "BEGIN IMMEDIATE",
-    [COMMIT] = "COMMIT",
-    [ROLLBACK] = "ROLLBACK",
-};
-
 struct state {
     const struct gateway *gateway;
     pthread_mutex_t lock;
     struct log_vfs *vfs;
     sqlite3 *db;
-    int claim; /* state.db once more, for the lock that keeps a second gateway out */
-    int wal;   /* the write-ahead log, which exists while db is open */
+    int claim;            /* state.db once more, for the lock that keeps a second gateway out */
+    int wal;              /* the write-ahead log, which exists while db is open */
+    struct state *reader; /* or NULL */
+    const char *texts[STATEMENTS]; /* of the statements that have been prepared so far */
     sqlite3_stmt *statements[STATEMENTS];
     unsigned depth;       /* of the transactions of the thread that has the lock */
     int failure;          /* their first error */
     int64_t silent_until; /* No further failure is logged before this time. */
 };
+
+/* The version covers the SQL tables and the form of all their rows. It is SQLite's user_version. A
+ * file in which that is 0 has version 1 too. */
+static int known_version(const struct gateway *g)
+{
+    return g->program->migrate ? g->program->state_version : 1;
+}
 
 /* This writes nothing to the database. With is_alone it locks all other processes out for good,
  * and SQLite then needs no file state.db-shm. */
@@ -130,14 +88,7 @@ static int refuse_version(const struct gateway *g, const char *path, int version
     return why_set(why, X4_EUNSUPP,
                    "%s has version %d, and this program knows %d; run the later %s that wrote "
                    "it, or restore a copy from before the upgrade",
-                   path, version, STATE_VERSION, g->program->name);
-}
-
-/* A failure, as on a full disk, does no harm: without the number the file has version 1 too. */
-static void write_version(sqlite3 *db)
-{
-    _Static_assert(STATE_VERSION == 1, "a later version is written in the transaction of its step");
-    sqlite3_exec(db, "PRAGMA user_version = 1", NULL, NULL, NULL);
+                   path, version, known_version(g), g->program->name);
 }
 
 /* SQLite's own locks must let a backup in, so gateways exclude each other by a lock on the first
@@ -173,22 +124,46 @@ static int open_database(struct state *s, const char *path, bool is_alone, int *
 
     if (!result)
         result = read_version(s->db, is_alone, version);
-    if (!result && *version >= 0 && *version <= STATE_VERSION)
+    if (!result && *version >= 0 && *version <= known_version(s->gateway))
         result = sqlite3_exec(s->db, schema, NULL, NULL, NULL);
     return result ? result : space_checkpoints(s->db);
+}
+
+static struct state *state_new(const struct gateway *g)
+{
+    struct state *s = malloc(sizeof(*s));
+
+    if (s)
+        *s = (struct state){g, PTHREAD_RECURSIVE_MUTEX_INITIALIZER_NP, .claim = -1, .wal = -1};
+    return s;
+}
+
+/* Without it, as after a start on a full disk, the first connection serves long queries too. */
+static void open_reader(struct state *s, const char *path)
+{
+    s->reader = state_new(s->gateway);
+    if (s->reader &&
+        (sqlite3_open_v2(path, &s->reader->db, SQLITE_OPEN_READONLY, NULL) ||
+         sqlite3_exec(s->reader->db, "PRAGMA cache_size = 500; PRAGMA temp_store = MEMORY", NULL,
+                      NULL, NULL) ||
+         sqlite3_busy_timeout(s->reader->db, STATE_BUSY_MS)))
+        state_close(&s->reader);
+}
+
+struct state *state_reader(struct state *s)
+{
+    return s->reader ? s->reader : s;
 }
 
 int state_open(struct gateway *g, struct why *why)
 {
     const char *directory = conf_str(&g->node, "state");
-    struct state *s = g->state = malloc(sizeof(*s));
+    struct state *s = g->state = state_new(g);
     char path[PATH_MAX];
     int result, error, version = 0;
 
     if (!s)
         return why_no_memory(why);
-    *s = (struct state){
-        .gateway = g, .lock = PTHREAD_RECURSIVE_MUTEX_INITIALIZER_NP, .claim = -1, .wal = -1};
     if (mkdir(directory, 0700) && errno != EEXIST)
         return why_errno(why, directory);
     snprintf(path, sizeof(path), "%s/state.db", directory);
@@ -206,20 +181,22 @@ int state_open(struct gateway *g, struct why *why)
         sqlite3_close(s->db);
         result = open_database(s, path, true, &version);
     }
-    if (version < 0 || version > STATE_VERSION) {
+    if (version < 0 || version > known_version(g)) {
         keep_log(s->db);
         return refuse_version(g, path, version, why);
     }
-    if (!result && !version)
-        write_version(s->db);
-    for (size_t i = 0; !result && i < STATEMENTS; i++)
-        result = sqlite3_prepare_v2(s->db, texts[i], -1, &s->statements[i], NULL);
+    if (!result && !version) /* This may fail, as on a full disk, because 0 means the same. */
+        sqlite3_exec(s->db, "PRAGMA user_version = 1", NULL, NULL, NULL);
     if (result == SQLITE_BUSY)
         return why_set(why, X4_EBUSY, "%s is in use by another process", path);
     if (result)
         return why_set(why, X4_EIO, "%s: %s", path, sqlite3_errmsg(s->db));
     s->wal = open(sqlite3_filename_wal(sqlite3_db_filename(s->db, "main")), O_RDONLY | O_CLOEXEC);
-    return s->wal < 0 ? why_errno(why, path) : X4_OK;
+    if (s->wal < 0)
+        return why_errno(why, path);
+    if (g->program->migrate && (error = g->program->migrate(g, version, why)) == X4_OK)
+        open_reader(s, path);
+    return error;
 }
 
 /* The file is opened for writing, as at a start, because a killed gateway may have left the version
@@ -238,7 +215,7 @@ int state_check(const struct gateway *g, struct why *why)
     result = sqlite3_open_v2(path, &db, SQLITE_OPEN_READWRITE, NULL);
     if (!result)
         result = read_version(db, true, &version);
-    if (version < 0 || version > STATE_VERSION)
+    if (version < 0 || version > known_version(g))
         error = refuse_version(g, path, version, why);
     else if (result == SQLITE_NOTADB || result == SQLITE_CORRUPT)
         error = why_set(why, X4_EIO, "%s: %s", path, sqlite3_errmsg(db));
@@ -252,6 +229,7 @@ void state_close(struct state **state)
 {
     if (!*state)
         return;
+    state_close(&(*state)->reader);
     for (size_t i = 0; i < STATEMENTS; i++)
         sqlite3_finalize((*state)->statements[i]);
     sqlite3_close((*state)->db);
@@ -264,33 +242,7 @@ void state_close(struct state **state)
     *state = NULL;
 }
 
-static void bind_octets(sqlite3_stmt *q, enum parameter at, struct slice octets)
-{
-    sqlite3_bind_blob64(q, (int)at, octets.p ? (const void *)octets.p : "", octets.len,
-                        SQLITE_STATIC);
-}
-
-/* A statement ignores the parameters that it does not have. */
-static sqlite3_stmt *bound(struct state *s, enum statement which, const struct state_table *table,
-                           struct slice key)
-{
-    sqlite3_stmt *q = s->statements[which];
-    const int64_t now = clock_wall_ms();
-
-    sqlite3_bind_int64(q, NOW, now);
-    sqlite3_bind_text(q, KIND, table->name, -1, SQLITE_STATIC);
-    bind_octets(q, KEY, key);
-    sqlite3_bind_int64(q, EXPIRES, now + table->keep_ms);
-    return q;
-}
-
-/* Takes the lock, which end() releases. */
-static sqlite3_stmt *begin(struct state *s, enum statement which, const struct state_table *table,
-                           struct slice key)
-{
-    pthread_mutex_lock(&s->lock);
-    return bound(s, which, table, key);
-}
+/* ---- statements ------------------------------------------------------------------------------ */
 
 static int check(struct state *s, int result)
 {
@@ -306,108 +258,146 @@ static int check(struct state *s, int result)
     return result ? X4_EIO : X4_OK;
 }
 
-static int unlock(struct state *s, int result)
+static int bind_value(sqlite3_stmt *q, int at, struct sql_value v)
 {
-    const int error = check(s, result);
+    const struct slice *octets = v.from;
 
-    pthread_mutex_unlock(&s->lock);
-    return error;
-}
-
-/* Releases the lock, and returns the result of the statement's step. */
-static int end(struct state *s, sqlite3_stmt *q)
-{
-    return unlock(s, sqlite3_reset(q));
-}
-
-static int run(sqlite3_stmt *q)
-{
-    sqlite3_step(q);
-    return sqlite3_reset(q);
-}
-
-int state_get(struct state *s, const struct state_table *table, struct slice key,
-              struct arena *arena, struct slice *value)
-{
-    sqlite3_stmt *q = begin(s, GET, table, key);
-    int error = X4_ENOTFOUND;
-
-    if (sqlite3_step(q) == SQLITE_ROW) {
-        const void *p = sqlite3_column_blob(q, 0);
-
-        *value =
-            arena_dup(arena, p ? slice_make(p, (size_t)sqlite3_column_bytes(q, 0)) : SLICE_LIT(""));
-        error = value->p ? X4_OK : X4_ENOMEM;
+    switch (v.type) {
+    case SQL_BOOL: return sqlite3_bind_int(q, at, *(const bool *)v.from);
+    case SQL_UNSIGNED: return sqlite3_bind_int64(q, at, *(const unsigned *)v.from);
+    case SQL_INT64: return sqlite3_bind_int64(q, at, *(const int64_t *)v.from);
+    case SQL_STRING:
+        return sqlite3_bind_text(q, at, *(const char *const *)v.from, -1, SQLITE_STATIC);
+    case SQL_SLICE:
+        return sqlite3_bind_text64(q, at, octets->p ? (const char *)octets->p : "", octets->len,
+                                   SQLITE_STATIC, SQLITE_UTF8);
+    default:
+        return sqlite3_bind_blob64(q, at, octets->p ? (const char *)octets->p : "", octets->len,
+                                   SQLITE_STATIC);
     }
-    return end(s, q) ? X4_EIO : error;
 }
 
-int state_put(struct state *s, const struct state_table *table, struct slice key,
-              struct slice value)
+static struct slice column_octets(struct query *q, int n, struct arena *arena)
 {
-    return state_put_all(s, &(struct state_row){table, key, value}, 1);
+    const void *p = sqlite3_column_text(q->statement, n);
+    const size_t len = (size_t)sqlite3_column_bytes(q->statement, n);
+
+    if (p && arena)
+        p = arena_str(arena, slice_make(p, len));
+    if (!p && len)
+        q->error = X4_ENOMEM;
+    return p ? slice_make(p, len) : SLICE_LIT("");
 }
 
-void state_begin(struct state *s)
+static void read_column(struct query *q, int n, struct arena *arena, struct sql_value v)
 {
+    switch (v.type) {
+    case SQL_BOOL: *(bool *)v.to = sqlite3_column_int(q->statement, n); break;
+    case SQL_UNSIGNED: *(unsigned *)v.to = (unsigned)sqlite3_column_int64(q->statement, n); break;
+    case SQL_INT64: *(int64_t *)v.to = sqlite3_column_int64(q->statement, n); break;
+    case SQL_STRING:
+        *(const char **)v.to = sqlite3_column_type(q->statement, n) == SQLITE_NULL
+                                   ? NULL
+                                   : (const char *)column_octets(q, n, arena).p;
+        break;
+    default: *(struct slice *)v.to = column_octets(q, n, arena);
+    }
+}
+
+struct query state_query(struct state *s, struct sql sql)
+{
+    int result = SQLITE_OK;
+    size_t i = 0;
+
     pthread_mutex_lock(&s->lock);
-    if (s->depth++ == 0)
-        s->failure = check(s, run(s->statements[BEGIN]));
+    while (s->statements[i] && s->texts[i] != sql.text)
+        i++;
+    assert(i + 1 < STATEMENTS && !sqlite3_stmt_busy(s->statements[i]));
+    s->texts[i] = sql.text;
+    if (!s->statements[i])
+        result = sqlite3_prepare_v2(s->db, sql.text, -1, &s->statements[i], NULL);
+    for (int n = 0; !result && n < sqlite3_bind_parameter_count(s->statements[i]); n++) {
+        assert(sql.parameters[n].type != SQL_END);
+        result = bind_value(s->statements[i], n + 1, sql.parameters[n]);
+    }
+    return (struct query){s, s->statements[i], check(s, result)};
 }
 
-int state_end(struct state *s, int error)
+bool query_next(struct query *q, struct arena *arena, const struct sql_value *into)
 {
-    error = s->failure = s->failure ? s->failure : error;
-    if (--s->depth == 0) {
-        if (!error)
-            error = check(s, run(s->statements[COMMIT]));
-        if (!sqlite3_get_autocommit(s->db))
-            run(s->statements[ROLLBACK]);
-    }
-    pthread_mutex_unlock(&s->lock);
-    return error;
+    if (q->error || sqlite3_step(q->statement) != SQLITE_ROW)
+        return false;
+    for (int n = 0; into && into[n].type != SQL_END; n++)
+        read_column(q, n, arena, into[n]);
+    return !q->error;
+}
+
+int query_end(struct query *q)
+{
+    const int error = check(q->state, sqlite3_reset(q->statement));
+
+    pthread_mutex_unlock(&q->state->lock);
+    return error ? error : q->error;
+}
+
+int state_row(struct state *s, struct sql sql, struct arena *arena, const struct sql_value *into)
+{
+    struct query q = state_query(s, sql);
+    const bool is_found = query_next(&q, arena, into);
+    const int error = query_end(&q);
+
+    return error || is_found ? error : X4_ENOTFOUND;
 }
 
 /* After some errors SQLite has rolled back itself, and would commit each further statement on its
  * own. So nothing is written in a transaction that has failed. */
-static int write_rows(struct state *s, enum statement which, const struct state_row *rows,
-                      size_t count)
+int state_run(struct state *s, struct sql sql)
+{
+    struct query q = state_query(s, sql);
+
+    if (s->depth)
+        q.error = s->failure;
+    query_next(&q, NULL, NULL);
+    return query_end(&q);
+}
+
+int64_t state_insert(struct state *s, struct sql sql)
+{
+    int64_t rowid;
+
+    state_begin(s);
+    state_run(s, sql);
+    rowid = sqlite3_last_insert_rowid(s->db);
+    return state_end(s, X4_OK) ? X4_EIO : rowid;
+}
+
+int state_script(struct state *s, const char *text)
 {
     state_begin(s);
-    for (size_t i = 0; !s->failure && i < count; i++) {
-        sqlite3_stmt *q = bound(s, which, rows[i].table, rows[i].key);
+    return state_end(s, s->failure ? X4_OK : check(s, sqlite3_exec(s->db, text, NULL, NULL, NULL)));
+}
 
-        bind_octets(q, VALUE, rows[i].value);
-        check(s, run(q));
+/* After it has read, a deferred transaction would fail instead of waiting for the writer's lock. */
+void state_begin(struct state *s)
+{
+    pthread_mutex_lock(&s->lock);
+    if (!s->depth)
+        s->failure = state_run(s, SQL("BEGIN IMMEDIATE"));
+    s->depth++;
+}
+
+int state_end(struct state *s, int error)
+{
+    assert(s->depth);
+    error = s->failure = s->failure ? s->failure : error;
+    if (--s->depth == 0) {
+        if (!error)
+            error = state_run(s, SQL("COMMIT"));
+        if (!sqlite3_get_autocommit(s->db))
+            state_run(s, SQL("ROLLBACK"));
     }
-    return state_end(s, X4_OK);
-}
-
-int state_put_all(struct state *s, const struct state_row *rows, size_t count)
-{
-    return write_rows(s, PUT, rows, count);
-}
-
-int state_delete(struct state *s, const struct state_table *table, struct slice key)
-{
-    return write_rows(s, DELETE, &(struct state_row){table, key}, 1);
-}
-
-static struct slice column(sqlite3_stmt *q, int n)
-{
-    const void *p = sqlite3_column_blob(q, n);
-
-    return p ? slice_make(p, (size_t)sqlite3_column_bytes(q, n)) : SLICE_LIT("");
-}
-
-int state_scan(struct state *s, const struct state_table *table, struct slice prefix,
-               bool (*visit)(void *ctx, struct slice key, struct slice value), void *ctx)
-{
-    sqlite3_stmt *q = begin(s, SCAN, table, prefix);
-
-    while (sqlite3_step(q) == SQLITE_ROW && visit(ctx, column(q, 0), column(q, 1)))
-        continue;
-    return end(s, q);
+    pthread_mutex_unlock(&s->lock);
+    return error;
 }
 
 /* Flushing the write-ahead log is all that a commit leaves out. It is done here without the lock,
@@ -420,8 +410,46 @@ int state_flush(struct state *s)
     return X4_EIO;
 }
 
+/* ---- values, lists and counters -------------------------------------------------------------- */
+
+/* The parameters ?1 to ?4: the kind, the key, the time, and when a row that is written expires. */
+#define KEPT(table, key)                                                                           \
+    SQL_VAR((table)->name), SQL_BLOB(key), SQL_NOW, SQL_INT(clock_wall_ms() + (table)->keep_ms)
+
+int state_get(struct state *s, const struct state_table *table, struct slice key,
+              struct arena *arena, struct slice *value)
+{
+    return state_row(s,
+                     SQL("SELECT value FROM kept WHERE kind = ?1 AND key = ?2 AND expires_ms > ?3",
+                         KEPT(table, key)),
+                     arena, SQL_INTO(SQL_BLOB(*value)));
+}
+
+/* REPLACE would move the row, and so change twice as many pages. */
+int state_put(struct state *s, const struct state_table *table, struct slice key,
+              struct slice value)
+{
+    return state_run(s, SQL("INSERT INTO kept VALUES (?1, ?2, ?4, ?5) ON CONFLICT (kind, key)"
+                            " DO UPDATE SET expires_ms = ?4, value = ?5",
+                            KEPT(table, key), SQL_BLOB(value)));
+}
+
+int state_put_all(struct state *s, const struct state_row *rows, size_t count)
+{
+    state_begin(s);
+    for (size_t i = 0; i < count; i++)
+        state_put(s, rows[i].table, rows[i].key, rows[i].value);
+    return state_end(s, X4_OK);
+}
+
+int state_delete(struct state *s, const struct state_table *table, struct slice key)
+{
+    return state_run(s, SQL("DELETE FROM kept WHERE kind = ?1 AND key = ?2", KEPT(table, key)));
+}
+
 int state_try(struct state *s, struct why *why)
 {
+    static const struct state_table no_table = {"", 0};
     static const uint8_t filling[PIECE];
 
     if (state_put(s, &no_table, SLICE_NONE, slice_make(filling, sizeof(filling))) ||
@@ -434,74 +462,71 @@ int state_try(struct state *s, struct why *why)
 int64_t state_append(struct state *s, const struct state_table *table, struct slice key,
                      const struct buf *entry)
 {
-    sqlite3_stmt *q;
-    int64_t number;
+    const struct slice value = buf_view(entry);
 
     if (entry->error)
         return entry->error;
-    q = begin(s, APPEND, table, key);
-    bind_octets(q, VALUE, buf_view(entry));
-    sqlite3_step(q);
-    number = sqlite3_last_insert_rowid(s->db);
-    return end(s, q) ? X4_EIO : number;
+    return state_insert(s, SQL("INSERT INTO kept VALUES (?1, CAST(?2 ||"
+                               " printf('%016x', (SELECT max(rowid) FROM kept)) AS BLOB), ?4, ?5)",
+                               KEPT(table, key), SQL_BLOB(value)));
 }
 
 void state_withdraw(struct state *s, int64_t entry)
 {
-    sqlite3_stmt *q = begin(s, WITHDRAW, &no_table, SLICE_NONE);
-
-    sqlite3_bind_int64(q, VALUE, entry);
-    unlock(s, run(q));
+    state_run(s, SQL("DELETE FROM kept WHERE rowid = ?", SQL_VAR(entry)));
 }
 
 int state_list(struct state *s, const struct state_table *table, struct slice key, struct buf *out)
 {
-    sqlite3_stmt *q = begin(s, LIST, table, key);
+    struct query q =
+        state_query(s, SQL("SELECT value FROM kept WHERE kind = ?1 AND key > ?2"
+                           " AND key < CAST(?2 || 'g' AS BLOB) AND expires_ms > ?3 ORDER BY key",
+                           KEPT(table, key)));
 
-    while (sqlite3_step(q) == SQLITE_ROW) {
-        const void *p = sqlite3_column_blob(q, 0);
-
-        if (p)
-            buf_append(out, p, (size_t)sqlite3_column_bytes(q, 0));
-    }
-    return end(s, q) ? X4_EIO : out->error;
+    for (struct slice value = SLICE_NONE; query_next(&q, NULL, SQL_INTO(SQL_BLOB(value)));)
+        buf_slice(out, value);
+    return query_end(&q) ? X4_EIO : out->error;
 }
 
 int state_written(struct state *s, const struct state_table *table, struct time_span span,
                   struct buf *out)
 {
-    sqlite3_stmt *q = begin(s, WRITTEN, table, SLICE_NONE);
+    struct query q = state_query(
+        s, SQL("SELECT expires_ms - ?1, key, value FROM kept INDEXED BY kept_expiry"
+               " WHERE kind = ?2 AND expires_ms BETWEEN ?1 + ?3 AND ?1 + ?4 ORDER BY expires_ms",
+               SQL_VAR(table->keep_ms), SQL_VAR(table->name), SQL_VAR(span.from_ms),
+               SQL_VAR(span.until_ms)));
+    struct slice key = SLICE_NONE, value = SLICE_NONE;
+    int64_t time_ms = 0;
 
-    sqlite3_bind_int64(q, EXPIRES, span.from_ms + table->keep_ms);
-    sqlite3_bind_int64(q, VALUE, span.until_ms + table->keep_ms);
-    while (sqlite3_step(q) == SQLITE_ROW) {
-        pack_number(out, sqlite3_column_int64(q, 2) - table->keep_ms);
-        pack_octets(out, column(q, 0));
-        pack_octets(out, column(q, 1));
+    while (query_next(&q, NULL, SQL_INTO(SQL_VAR(time_ms), SQL_BLOB(key), SQL_BLOB(value)))) {
+        pack_number(out, time_ms);
+        pack_octets(out, key);
+        pack_octets(out, value);
     }
-    return end(s, q) ? X4_EIO : out->error;
+    return query_end(&q) ? X4_EIO : out->error;
 }
 
 int64_t state_add(struct state *s, const struct state_table *table, struct slice key,
                   int64_t amount)
 {
-    sqlite3_stmt *q = begin(s, ADD, table, key);
     int64_t sum = 0;
-    int result;
 
-    sqlite3_bind_int64(q, VALUE, amount);
-    result = run(q);
-    if (result)
-        return unlock(s, result);
-    q = bound(s, SUM, table, key);
-    if (sqlite3_step(q) == SQLITE_ROW)
-        sum = sqlite3_column_int64(q, 0);
-    return end(s, q) ? X4_EIO : sum;
+    state_begin(s);
+    state_run(s, SQL("INSERT INTO kept VALUES (?1, ?2, ?4, ?5) ON CONFLICT (kind, key) DO UPDATE"
+                     " SET value = iif(expires_ms > ?3, value, 0) + ?5,"
+                     " expires_ms = iif(expires_ms > ?3, expires_ms, ?4)",
+                     KEPT(table, key), SQL_VAR(amount)));
+    state_row(s, SQL("SELECT value FROM kept WHERE kind = ?1 AND key = ?2", KEPT(table, key)), NULL,
+              SQL_INTO(SQL_VAR(sum)));
+    return state_end(s, X4_OK) ? X4_EIO : sum;
 }
 
 void state_sweep(struct state *s)
 {
-    unlock(s, run(begin(s, SWEEP, &no_table, SLICE_NONE)));
+    state_run(s, SQL("DELETE FROM kept WHERE rowid IN"
+                     " (SELECT rowid FROM kept WHERE expires_ms <= ? LIMIT 2000)",
+                     SQL_NOW));
 }
 
 int why_no_state(struct why *why)

@@ -2,7 +2,7 @@
 /* What a gateway keeps on its disk. None of it is a queue, because a sender keeps its message until
  * the gateway has answered. spool.h holds a message while it passes, digest.h recognises it when it
  * comes again, progress.h remembers who has got it, and quarantine.h keeps what cannot be
- * converted. backup.h saves and restores state.db.
+ * converted. backup.h saves and restores state.db, and sql.h gives a program its own tables.
  *
  * This file, to be read first, is the store for what the gateway remembers from one message to the
  * next. It keeps values, lists and counters under keys in the SQLite file state.db, in tables that
@@ -61,11 +61,6 @@ int state_try(struct state *s, struct why *why);
  * statement has failed; that error is returned. */
 void state_begin(struct state *s);
 int state_end(struct state *s, int error);
-
-/* Gives visit() the rows whose keys begin with the prefix, the highest key first, while it returns
- * true. It must not begin another scan. No key may go on with the octet 255 after the prefix. */
-int state_scan(struct state *s, const struct state_table *table, struct slice prefix,
-               bool (*visit)(void *ctx, struct slice key, struct slice value), void *ctx);
 
 /* A table can hold a list under each key, provided that all its keys have the same length. This
  * adds an entry, and returns its number for state_withdraw(), or an error. */

@@ -7,6 +7,7 @@
 #include "gateway/core/node.h"
 #include "gateway/gateway.h"
 #include "gateway/lost_mail.h"
+#include "prog/x400aftn/journal/schema.h"
 #include "prog/x400aftn/passage/editions.h"
 #include "prog/x400aftn/passage/passage.h"
 #include "prog/x400aftn/passage/settings.h"
@@ -92,10 +93,13 @@ static const struct gateway_program program = {
     .adopt = editions_load,
     .started = log_started,
     .stopped = log_stopped,
+    .keep_house = schema_sweep,
     .open = open_station,
+    .state_version = SCHEMA_VERSION,
+    .migrate = schema_migrate,
     .test = channel_test_room,
     .threads = {keep_receiving, keep_sending, passage_keep_paying, position_keep_answering,
-                position_keep_summing_up, keep_following_answers, lost_mail_keep_watching},
+                position_keep_indexing, keep_following_answers, lost_mail_keep_watching},
     .list_lost = passage_list_lost,
 };
 

@@ -6,7 +6,6 @@ import json
 import random
 import sqlite3
 import string
-import struct
 import time
 
 DAY = 86400
@@ -20,13 +19,9 @@ def state(gateway):
         yield db
 
 
-def packed(*values):
-    return b''.join(struct.pack('>q', v) if isinstance(v, int) else packed(len(v)) + v.encode()
-                    for v in values)
-
-
-def fill(gateway, count, now):
-    """Yields the entries of 29 days among 2,000 stations. The gateway has had traffic, and is stopped."""
+def fill(gateway, count, now, texts=None):
+    """Yields the entries of 29 days among 2,000 stations. The gateway has had a little traffic, and is
+    stopped. texts has those of some serials."""
     dice = random.Random(1)
     stations = [''.join(dice.choices(string.ascii_uppercase, k=8)) for _ in range(2000)]
     with state(gateway) as db:
@@ -38,23 +33,30 @@ def fill(gateway, count, now):
             local = f'EX1.{dice.getrandbits(48):012X}' if way else f'G1.{stamp}Z.{number}'
             e = Entry(serial, at, number, 'GG' if serial % 3 else 'FF', f'{stamp[4:10]} {sender}', to,
                       f'[/PRMD=IUTLAND/ADMD=ICAO/C=XX/;{local}]')
-            octets = f'\x01{number}\r\n{e.priority} {" ".join(to)}\r\n{e.origin}\r\n\x02' + (
-                'METAR BAAA 181030Z 27010KT 9999 FEW030 12/08 Q1013\r\n' * 3 + '\x0b\x03')
-            db.execute("REPLACE INTO kept VALUES ('journal', ?, ?, ?)", (
-                b'\0' + packed(serial), int(at + 30 * DAY) * 1000,
-                packed(int(at * 1000), way, 0, 0, number, octets, 'converted', e.origin, e.mts_id, local,
-                       '', '')))
+            text = (texts or {}).get(serial, 'METAR BAAA 181030Z 27010KT 9999 FEW030 12/08 Q1013\r\n' * 3)
+            octets = f'\x01{number}\r\n{e.priority} {" ".join(to)}\r\n{e.origin}\r\n\x02{text}\x0b\x03'
+            db.execute('REPLACE INTO journal (serial, time_ms, direction, state, transmission_id, action,'
+                       ' origin, mts_id, ipm_id, expires_ms, octets) VALUES (?,?,?,0,?,?,?,?,?,?,?)',
+                       (serial, int(at * 1000), way, number, 'converted', e.origin, e.mts_id, local,
+                        int(at + 30 * DAY) * 1000, octets.encode()))
             yield e
-        [head] = db.execute("SELECT value FROM kept WHERE kind = 'open' AND key = x''").fetchone()
-        db.execute("UPDATE kept SET value = ? WHERE kind = 'open' AND key = x''", (packed(count) + head[8:],))
+        db.execute('UPDATE channel SET last_serial = ?', [count])
 
 
-def rows(gateway, kind):
+def value(gateway, sql):
     with state(gateway) as db:
-        return db.execute('SELECT count(*) FROM kept WHERE kind = ?', (kind,)).fetchone()[0]
+        return db.execute(sql).fetchone()[0]
+
+
+def rows(gateway, table):
+    return value(gateway, f'SELECT count(*) FROM {table}')
+
+
+def indexed(gateway):
+    """The text index has all entries below this serial."""
+    return value(gateway, 'SELECT next_serial FROM search_progress')
 
 
 def damage(gateway, serial):
     with state(gateway) as db:
-        db.execute("UPDATE kept SET value = x'00' WHERE kind = 'journal' AND key = ?",
-                   (b'\0' + packed(serial),))
+        db.execute('UPDATE journal SET direction = 99 WHERE serial = ?', [serial])

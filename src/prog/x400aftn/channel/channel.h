@@ -55,8 +55,6 @@ void channel_note_payment(struct channel *c, bool is_paid);
 
 /* ---- messages from the MTA ------------------------------------------------------------------- */
 
-enum { CHANNEL_APDU_DAYS = 14 }; /* An MTA does not go on repeating an APDU for so long. */
-
 int channel_check_up(struct channel *c, struct why *why);
 /* Writes a message without its number into an empty buffer, as debts and channel_prepare() have it.
  */
@@ -64,12 +62,9 @@ void channel_print(const struct channel *c, const struct aftn_message *m, struct
 /* Waits until the caller alone may send. After X4_OK channel_end_turn() must follow. */
 int channel_take_turn(struct channel *c, struct why *why);
 void channel_end_turn(struct channel *c);
-/* How many messages the centre has taken or rejected of the APDU with this digest, or an error. */
-int64_t channel_parts_done(struct channel *c, struct slice apdu);
-/* Gives the addressees of the rejected ones, with a blank after each. Usually there are none. */
-int channel_rejected_addressees(struct channel *c, struct slice apdu, struct arena *arena,
-                                struct slice *out);
-/* Within a turn: numbers the next message of that APDU, and journals it. */
+/* Within a turn: numbers the next message of the APDU with this digest, and journals it. The
+ * APDU's row in "plans" counts it as done when the centre has taken or rejected it, and gets the
+ * addressees of a rejected one, with a blank after each. */
 int channel_prepare(struct channel *c, struct journal_entry entry, struct slice apdu);
 /* Outside of any transaction: flushes that, and returns X4_OK when the centre has taken the
  * message. */

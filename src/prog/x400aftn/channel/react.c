@@ -312,9 +312,8 @@ static int record(struct reception *r, const struct aftn_arrival *a,
         entry.octets = slice_sub(frame, 0, FRAGMENT);
     if (!error && reaction->convert)
         error = c->user->convert(c->gateway, m, &entry, &r->arena);
+    entry.is_counted = reaction->is_counted || reaction->convert;
     journal_put(c->journal, &entry);
-    if (reaction->is_counted || reaction->convert)
-        journal_index(c->journal, &entry);
     if (!error && reaction->repeat.kind != AFTN_NO_SERVICE)
         error = serve_request(r, &reaction->repeat, m->originator, &entry);
     if (!error && reaction->doubt)

@@ -9,14 +9,7 @@
 #include <stdio.h>
 #include <sys/eventfd.h>
 
-/* Counts the confirmed and the rejected messages of each APDU. */
-static const struct state_table parts_table = {"parts", STATE_DAYS(CHANNEL_APDU_DAYS)};
 static const struct digest no_apdu;
-
-int64_t channel_parts_done(struct channel *c, struct slice apdu)
-{
-    return state_add(c->gateway->state, &parts_table, apdu, 0);
-}
 
 int channel_number(struct channel *c, struct journal_entry *entry, struct arena *arena)
 {
@@ -31,6 +24,7 @@ int channel_number(struct channel *c, struct journal_entry *entry, struct arena 
     if (aftn_read(entry->octets, arena, &m) < 0)
         buf_fail(&octets, X4_ENOMEM);
     entry->serial = 0;
+    entry->is_counted = true;
     entry->time_ms = clock_wall_ms();
     entry->direction = JOURNAL_OUT;
     entry->origin = channel_origin(m.filing_time, m.originator, arena);
@@ -48,7 +42,6 @@ int channel_number(struct channel *c, struct journal_entry *entry, struct arena 
         error = X4_EIO;
     }
     journal_put(c->journal, entry);
-    journal_index(c->journal, entry);
     return journal_end(c->journal, error);
 }
 
@@ -140,7 +133,8 @@ int channel_conclude(struct channel *c, struct journal_entry *entry)
     if (channel_is_paying_debt(head))
         journal_pay(c->journal, head->unconfirmed_creditor);
     else
-        state_add(c->gateway->state, &parts_table, apdu, 1);
+        state_run(c->gateway->state,
+                  SQL("UPDATE plans SET done = done + 1 WHERE apdu = ?", SQL_BLOB(apdu)));
     journal_put(c->journal, entry);
     head->unconfirmed = 0;
     return journal_end(c->journal, X4_OK);
@@ -218,6 +212,7 @@ static int pay_debt(struct channel *c, struct why *why)
         journal_pay(c->journal, creditor);
         return journal_end(c->journal, X4_OK);
     }
+    entry.is_conversion = false;
     entry.cause = debt.serial;
     entry.octets = debt.octets;
     entry.action = debt.action;

@@ -15,8 +15,6 @@
 /* A connection can break by chance, so that counts less than a silence. */
 enum { BREAK_MISSES = 1, SILENCE_MISSES = 2, MISSES_BEFORE_TEST = 4 };
 
-static const struct state_table rejected_table = {"rejected", STATE_DAYS(CHANNEL_APDU_DAYS)};
-
 static bool is_miss(int result)
 {
     return result == X4_ETIMEOUT || result == X4_ESTATE;
@@ -48,36 +46,18 @@ static int end_with_case(struct channel *c, enum channel_trouble trouble,
     return journal_flush(c->journal) ? why_no_state(why) : X4_OK;
 }
 
-int channel_rejected_addressees(struct channel *c, struct slice apdu, struct arena *arena,
-                                struct slice *out)
-{
-    const int error = state_get(c->gateway->state, &rejected_table, apdu, arena, out);
-
-    if (error)
-        *out = SLICE_LIT("");
-    return error == X4_ENOTFOUND ? X4_OK : error;
-}
-
 static int note_rejection(struct channel *c, struct slice apdu, struct slice octets,
                           struct arena *arena)
 {
     struct aftn_message m;
-    struct slice before;
-    struct buf all;
-    int error = channel_rejected_addressees(c, apdu, arena, &before);
+    int result = aftn_read(octets, arena, &m);
 
-    if (error || (error = aftn_read(octets, arena, &m)) < 0)
-        return error;
-    buf_init(&all, JOURNAL_MEMORY);
-    buf_slice(&all, before);
-    for (size_t i = 0; i < m.addressee_count; i++) {
-        if (!slice_find(before, m.addressees[i]))
-            buf_printf(&all, "%.*s ", SLICE_ARG(m.addressees[i]));
-    }
-    error =
-        all.error ? all.error : state_put(c->gateway->state, &rejected_table, apdu, buf_view(&all));
-    buf_free(&all);
-    return error;
+    for (size_t i = 0; result >= 0 && i < m.addressee_count; i++)
+        result = state_run(c->gateway->state,
+                           SQL("UPDATE plans SET rejected_addressees = rejected_addressees || ?1"
+                               " || ' ' WHERE apdu = ?2 AND NOT instr(rejected_addressees, ?1)",
+                               SQL_VAR(m.addressees[i]), SQL_BLOB(apdu)));
+    return result < 0 ? result : X4_OK;
 }
 
 #define SET_ASIDE                                                                                  \
@@ -179,6 +159,7 @@ static int renumber(struct channel *c, struct journal_entry *entry)
 
     entry->state = JOURNAL_BROKEN;
     journal_put(c->journal, entry);
+    entry->is_conversion = false;
     return journal_end(
         c->journal, channel_prepare(c, *entry, slice_make(head.unconfirmed_apdu, DIGEST_OCTETS)));
 }

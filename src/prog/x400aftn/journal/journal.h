@@ -9,8 +9,7 @@
 #pragma once
 
 #include "aftn/procedure.h"
-#include "base/cursor.h"
-#include "gateway/state/state.h"
+#include "gateway/state/sql.h"
 
 /* The values of these two are stored. */
 enum journal_direction {
@@ -38,6 +37,8 @@ struct journal_entry {
     struct slice subject_origin,
         subject_mts_id; /* of the message that a receipt or report is about */
     int64_t cause;      /* the entry that it answers, repeats or corrects, or 0 */
+    bool is_conversion; /* It is the first entry of one, and so may be the subject of an answer. */
+    bool is_counted;    /* Its number is the channel's, so journal_find() finds it. */
 };
 
 /* Each creditor is paid in the order of its debts. The line counts as two, so that an SS message
@@ -86,11 +87,13 @@ int journal_open(const struct gateway *g, const struct aftn_agreement *agreed, s
                  struct why *why);
 void journal_close(struct journal **journal);
 
-/* The stored form of an entry, without its serial. */
-void journal_pack(struct buf *out, const struct journal_entry *e);
-struct journal_entry journal_unpack(struct cursor *in);
-
 /* ---- reading --------------------------------------------------------------------------------- */
+
+/* Reads the first entry that a query finds which begins with JOURNAL_SELECT. Entries stay in the
+ * table for a while after they have expired; JOURNAL_LIVE leaves them out, given the time as ?1. */
+int journal_select(struct state *s, struct sql sql, struct arena *arena, struct journal_entry *out);
+#define JOURNAL_SELECT "SELECT * FROM journal WHERE "
+#define JOURNAL_LIVE   "ifnull(expires_ms > ?1, true)"
 
 struct journal_head journal_head(struct journal *j);
 /* X4_ENOTFOUND means that it has expired, so a walk from the newest entry backwards ends there. */
@@ -120,7 +123,7 @@ void journal_wake(struct journal *j);
 
 /* ---- writing --------------------------------------------------------------------------------- */
 
-/* Begins a transaction, which includes this thread's state_put() and holds up all other users of
+/* Begins a transaction, which includes this thread's other writes and holds up all other users of
  * the state. The head may be changed until its end. Transactions may be nested, but not within
  * state_begin(). */
 struct journal_head *journal_begin(struct journal *j);
@@ -131,10 +134,10 @@ int journal_end(struct journal *j, int error);
 int journal_flush(struct journal *j);
 
 /* These need a transaction, at whose end their errors appear. An entry without a serial is new, and
- * gets the next one. */
+ * gets the next one. Of an entry that is stored, only the state and the action change. */
 void journal_put(struct journal *j, struct journal_entry *entry);
-/* Lets journal_find() and journal_find_origin() find the entry. */
-void journal_index(struct journal *j, const struct journal_entry *entry);
+/* Notes that the MTA has taken this entry, if it is an open one from the AFTN. */
+void journal_note_taken(struct journal *j, int64_t serial);
 void journal_owe(struct journal *j, enum journal_creditor to, struct journal_debt debt);
 /* Removes the oldest debt. */
 void journal_pay(struct journal *j, enum journal_creditor to);

@@ -1,42 +1,22 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Sets up a conversion, and keeps its memos in the gateway's state. The row of a memo has as its
- * key the memo's key, its expiry and its id, so that the newest are found without reading all. */
+/* Sets up a conversion, and keeps its memos in the table "memos". */
 #include "prog/x400aftn/passage/conversion.h"
 
 #include "conf/directory/aftn.h"
-#include "gateway/state/pack.h"
-
-#define MEMOS "memos"
-
-struct recalled {
-    struct arena *arena;
-    struct slice *data;
-    int count; /* or an error */
-};
-
-static struct slice with_nul(const char *key)
-{
-    return slice_make(key, strlen(key) + 1);
-}
-
-static bool add_recalled(void *ctx, struct slice key, struct slice value)
-{
-    struct recalled *r = ctx;
-
-    (void)key;
-    r->data[r->count] = arena_dup(r->arena, value);
-    r->count = r->data[r->count].p ? r->count + 1 : arena_error(r->arena);
-    return r->count > 0 && r->count < MTCU_RECALL_MAX;
-}
 
 int conversion_recall(struct state *state, const char *key, struct arena *arena,
                       struct slice data[MTCU_RECALL_MAX])
 {
-    struct recalled r = {arena, data, 0};
-    const int error =
-        state_scan(state, &(struct state_table){MEMOS}, with_nul(key), add_recalled, &r);
+    struct query q =
+        state_query(state, SQL("SELECT data FROM memos WHERE key = ? AND expires_ms > ?"
+                               " ORDER BY expires_ms DESC, id DESC",
+                               SQL_VAR(key), SQL_NOW));
+    int count = 0, error;
 
-    return error ? error : r.count;
+    while (count < MTCU_RECALL_MAX && query_next(&q, arena, SQL_INTO(SQL_BLOB(data[count]))))
+        count++;
+    error = query_end(&q);
+    return error == X4_ENOMEM ? arena_error(arena) : error ? error : count;
 }
 
 static int recall(void *ctx, const char *key, struct arena *arena,
@@ -52,42 +32,17 @@ static int recall(void *ctx, const char *key, struct arena *arena,
     return count;
 }
 
-/* The search for the row that a memo replaces, among those that can be recalled. */
-struct predecessor {
-    const struct mtcu_memo *memo;
-    int seen;
-    struct buf key;
-};
-
-static bool find_predecessor(void *ctx, struct slice key, struct slice value)
-{
-    struct predecessor *p = ctx;
-
-    (void)value;
-    if (slice_eq(slice_from(key, with_nul(p->memo->key).len + sizeof(int64_t)),
-                 slice_str(p->memo->id)))
-        buf_slice(&p->key, key);
-    return !p->key.len && ++p->seen < MTCU_RECALL_MAX;
-}
-
+/* Thousands may have one key, so the memo to replace is sought only among those that are recalled.
+ */
 int conversion_remember(struct state *state, const struct mtcu_memo *memo)
 {
-    const struct state_table table = {MEMOS, memo->expires_ms - clock_wall_ms()};
-    struct predecessor p = {memo};
-    int error;
-
-    buf_init(&p.key, PACKED_MAX);
-    error = state_scan(state, &table, with_nul(memo->key), find_predecessor, &p);
-    if (!error && p.key.len)
-        error = state_delete(state, &table, buf_view(&p.key));
-    buf_reset(&p.key);
-    buf_slice(&p.key, with_nul(memo->key));
-    pack_number(&p.key, memo->expires_ms);
-    buf_text(&p.key, memo->id);
-    if (!error)
-        error = p.key.error ? p.key.error : state_put(state, &table, buf_view(&p.key), memo->data);
-    buf_free(&p.key);
-    return error;
+    state_run(state,
+              SQL("DELETE FROM memos WHERE rowid = (SELECT n FROM (SELECT rowid AS n, id FROM"
+                  " memos WHERE key = ? ORDER BY expires_ms DESC, id DESC LIMIT ?) WHERE id = ?)",
+                  SQL_VAR(memo->key), SQL_INT(MTCU_RECALL_MAX), SQL_VAR(memo->id)));
+    return state_run(state,
+                     SQL("REPLACE INTO memos VALUES (?, ?, ?, ?)", SQL_VAR(memo->key),
+                         SQL_VAR(memo->expires_ms), SQL_VAR(memo->id), SQL_BLOB(memo->data)));
 }
 
 static bool is_extended(void *ctx, const char *addressee)
@@ -139,6 +94,7 @@ void conversion_borrow(struct conversion *c, const char *key, struct arena *aren
 
 void conversion_describe(const struct conversion *c, struct journal_entry *entry)
 {
+    entry->is_conversion = true;
     entry->action = slice_str(c->result.action);
     entry->origin = slice_str(c->result.origin);
     entry->mts_id = slice_str(c->result.mts_id);

@@ -5,34 +5,28 @@
 #include "base/json.h"
 #include "conf/directory/aftn.h"
 #include "gateway/settings/api.h"
-#include "gateway/state/pack.h"
-#include "gateway/state/state.h"
+#include "gateway/state/sql.h"
 #include "prog/x400aftn/passage/settings.h"
 
 /* This member of the extract has the version of each edition under its DN. */
 #define VERSIONS "versions"
 
-/* A page is an answer of GET /v1/aftn/rows, under the key "version/offset". An empty row with the
- * offset WHOLE says that all pages are there. It is written last, and deleted first. */
-static const struct state_table pages_table = {"rows", STATE_FOREVER};
-enum { WHOLE = 999999999, KEY_SIZE = 64 };
-
-static struct slice key_of(const char *version, json_int_t offset, char key[KEY_SIZE])
-{
-    snprintf(key, KEY_SIZE, "%s/%lld", version, offset);
-    return slice_str(key);
-}
+/* A page is an answer of GET /v1/aftn/rows. An empty one with the offset WHOLE is written last, and
+ * says that all pages are there. */
+enum { WHOLE = 999999999, TARGET_SIZE = 128 };
 
 /* Returns NULL if it cannot be read. */
 static json_t *stored_page(struct state *state, const char *version, json_int_t offset)
 {
-    char key[KEY_SIZE];
     json_t *page = NULL;
     struct arena arena;
-    struct slice text;
+    struct slice text = SLICE_NONE;
 
     arena_init(&arena, CONF_FILE_MAX);
-    if (state_get(state, &pages_table, key_of(version, offset, key), &arena, &text) == X4_OK)
+    if (!state_row(state,
+                   SQL("SELECT json FROM edition_pages WHERE version = ? AND start = ?",
+                       SQL_VAR(version), SQL_INT(offset)),
+                   &arena, SQL_INTO(SQL_VAR(text))))
         page = x4_json_parse(text);
     arena_free(&arena);
     return page;
@@ -44,15 +38,17 @@ static json_t *stored_page(struct state *state, const char *version, json_int_t 
 static int store_page(struct state *state, const char *version, json_int_t offset, json_t *page,
                       struct why *why)
 {
-    char key[KEY_SIZE];
     struct buf text;
+    struct slice json;
     int error = X4_OK;
 
     buf_init(&text, CONF_FILE_MAX);
     x4_json_print_new(page, &text);
+    json = buf_view(&text);
     if (text.error)
         error = why_no_memory(why);
-    else if (state_put(state, &pages_table, key_of(version, offset, key), buf_view(&text)))
+    else if (state_run(state, SQL("REPLACE INTO edition_pages VALUES (?, ?, ?)", SQL_VAR(version),
+                                  SQL_INT(offset), SQL_VAR(json))))
         error = why_no_state(why);
     buf_free(&text);
     return error;
@@ -71,7 +67,7 @@ static int copy_rows(const struct gateway *g, const struct directory *file, cons
     }
     do {
         const json_int_t offset = next;
-        char target[2 * KEY_SIZE];
+        char target[TARGET_SIZE];
 
         snprintf(target, sizeof(target), "/v1/aftn/rows?version=%s&offset=%lld", version, offset);
         if (file)
@@ -116,7 +112,6 @@ struct loading {
     struct state *state;
     const struct settings *coming;
     struct settings *present; /* or NULL */
-    struct buf unused;        /* the keys of pages that neither needs */
     struct why *why;
 };
 
@@ -158,40 +153,22 @@ static int add_rows(void *ctx, const char *dn, struct amhs_tables *tables)
     return error;
 }
 
-static bool needs(const struct settings *settings, struct slice key)
-{
-    json_t *versions = json_object_get(settings->extract, VERSIONS), *version;
-    const char *dn;
-
-    json_object_foreach(versions, dn, version)
-    {
-        if (slice_starts_with(key, slice_str(json_string_value(version))))
-            return true;
-    }
-    return false;
-}
-
-static bool note_if_unused(void *ctx, struct slice key, struct slice value)
-{
-    struct loading *l = ctx;
-
-    (void)value;
-    if (!needs(l->coming, key) && !needs(l->present, key))
-        pack_octets(&l->unused, key);
-    return true;
-}
-
 /* The rows of the present settings stay until the next change, because a crash can bring those
  * settings back. What a failure leaves here goes then too. */
 static void delete_unused(struct loading *l)
 {
-    int error;
+    struct buf both;
+    struct slice used;
 
-    buf_init(&l->unused, PACKED_MAX);
-    error = state_scan(l->state, &pages_table, SLICE_NONE, note_if_unused, l);
-    for (struct cursor keys = cursor_make(buf_view(&l->unused)); !error && cursor_left(&keys);)
-        error = state_delete(l->state, &pages_table, unpack_octets(&keys));
-    buf_free(&l->unused);
+    buf_init(&both, CONF_FILE_MAX);
+    x4_json_print_new(json_pack("[O?, O?]", json_object_get(l->coming->extract, VERSIONS),
+                                json_object_get(l->present->extract, VERSIONS)),
+                      &both);
+    used = buf_view(&both);
+    if (!both.error)
+        state_run(l->state,
+                  SQL("DELETE FROM edition_pages WHERE NOT instr(?, version)", SQL_VAR(used)));
+    buf_free(&both);
 }
 
 static struct directory *directory_of(const struct settings *settings)

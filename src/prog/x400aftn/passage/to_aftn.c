@@ -2,8 +2,8 @@
 /* Takes an APDU from the MTA, and acknowledges it when the centre has all its messages and the
  * journal has its reports.
  *
- * The result of the conversion is stored under the APDU's digest as a plan: the number of messages,
- * an entry for each, and the reports. When the MTA repeats the APDU, the plan goes on after the
+ * The result of the conversion is stored under the APDU's digest as a plan: a row of "plans", and
+ * the messages and reports in "parts". When the MTA repeats the APDU, the plan goes on after the
  * last message that the centre has taken. If the channel has set one aside, the reports are made
  * anew. */
 #include "prog/x400aftn/passage/conversion.h"
@@ -14,12 +14,24 @@
 #include "gateway/state/quarantine.h"
 #include "p1/p1_unedited.h"
 
+#include <assert.h>
+
 enum {
     CONTENT_MAX = 256 * KIB, /* It is more than 99 parts can hold. */
     DEBTS_MAX = 1000,        /* An MTA that does not take its reports must wait. */
+    PLAN_DAYS = 14,          /* An MTA does not go on repeating an APDU for so long. */
 };
 
-static const struct state_table plans_table = {"plans", STATE_DAYS(CHANNEL_APDU_DAYS)};
+/* The last columns of a plan are what all its entries have in common. */
+#define COMMON_COLUMNS(e)                                                                          \
+    SQL_VAR((e).time_ms), SQL_VAR((e).action), SQL_VAR((e).origin), SQL_VAR((e).mts_id),           \
+        SQL_VAR((e).ipm_id), SQL_VAR((e).subject_origin), SQL_VAR((e).subject_mts_id)
+
+struct plan {
+    int64_t id;
+    struct slice *parts; /* the messages, and then the reports */
+    int64_t count, messages, done;
+};
 
 struct passage {
     const struct gateway *gateway;
@@ -31,8 +43,7 @@ struct passage {
     struct digest digest;
     struct conversion conversion;
     struct journal_entry entry; /* what all its entries have in common */
-    struct cursor plan;
-    int64_t left; /* messages in the rest of the plan */
+    struct plan plan;
     bool has_turn, is_sent;
     struct slice rejected; /* the addressees of those that the channel has set aside */
     /* If something is lacking, nothing was done. It is fetched without the turn, for a second try.
@@ -84,29 +95,26 @@ static int convert(struct passage *p, int64_t serial)
     return error;
 }
 
-static int pack_plan(struct passage *p)
+static int make_plan(struct passage *p)
 {
     const struct mtcu_result *result = &p->conversion.result;
-    struct journal_entry entry = p->entry;
-    struct buf plan, octets;
-    int error;
+    const size_t count = result->message_count + result->apdu_count;
+    struct slice *parts = arena_array(&p->arena, count + 1, sizeof(*parts));
+    int error = parts ? X4_OK : X4_ENOMEM;
+    struct buf octets;
 
-    buf_init(&plan, JOURNAL_MEMORY);
-    buf_init(&octets, JOURNAL_MEMORY);
-    pack_number(&plan, (int64_t)result->message_count);
-    for (size_t i = 0; i < result->message_count; i++) {
-        buf_reset(&octets);
+    for (size_t i = 0; !error && i < result->message_count; i++) {
+        buf_init(&octets, JOURNAL_MEMORY);
         channel_print(p->station->channel, &result->messages[i], &octets);
-        buf_fail(&plan, octets.error);
-        entry.octets = buf_view(&octets);
-        journal_pack(&plan, &entry);
+        error = octets.error;
+        parts[i] = arena_keep(&p->arena, &octets);
+        error = error || parts[i].p ? error : X4_ENOMEM;
     }
-    for (size_t i = 0; i < result->apdu_count; i++)
-        pack_octets(&plan, result->apdus[i]);
-    error = plan.error;
-    p->plan = cursor_make(arena_keep(&p->arena, &plan));
-    buf_free(&octets);
-    return error || p->plan.in.p ? error : X4_ENOMEM;
+    for (size_t i = 0; !error && i < result->apdu_count; i++)
+        parts[result->message_count + i] = result->apdus[i];
+    if (!error)
+        p->plan = (struct plan){0, parts, (int64_t)count, (int64_t)result->message_count};
+    return error;
 }
 
 /* Journals an APDU of which nothing goes to the line. fault is why it is given up, or 0. */
@@ -134,14 +142,39 @@ static int journal_apdu(struct passage *p, struct journal_head *head, int fault)
 
 static int prepare_next(struct passage *p)
 {
-    p->entry = journal_unpack(&p->plan);
-    return p->plan.error ? p->plan.error
-                         : channel_prepare(p->station->channel, p->entry, digest_view(&p->digest));
+    assert(p->has_turn && p->plan.done < p->plan.messages);
+    p->entry.octets = p->plan.parts[p->plan.done];
+    p->entry.is_conversion &= p->plan.done == 0;
+    return channel_prepare(p->station->channel, p->entry, digest_view(&p->digest));
 }
 
-static int store_plan(const struct passage *p, struct slice plan)
+static int store_plan(struct passage *p)
 {
-    return state_put(p->gateway->state, &plans_table, digest_view(&p->digest), plan);
+    const struct slice apdu = digest_view(&p->digest);
+    struct state *s = p->gateway->state;
+
+    p->plan.id =
+        state_insert(s, SQL("INSERT INTO plans VALUES (NULL, ?, ?, ?, 0, '', ?, ?, ?, ?, ?, ?, ?)",
+                            SQL_BLOB(apdu), SQL_INT(clock_wall_ms() + STATE_DAYS(PLAN_DAYS)),
+                            SQL_VAR(p->plan.messages), COMMON_COLUMNS(p->entry)));
+    for (int64_t i = 0; i < p->plan.count; i++)
+        state_run(s, SQL("INSERT INTO parts VALUES (?, ?, ?)", SQL_VAR(p->plan.id), SQL_VAR(i),
+                         SQL_BLOB(p->plan.parts[i])));
+    return p->plan.id < 0 ? X4_EIO : X4_OK;
+}
+
+/* Reads all but the parts, or returns X4_ENOTFOUND. */
+static int find_plan(const struct passage *p, struct plan *out)
+{
+    const struct slice apdu = digest_view(&p->digest);
+
+    return state_row(p->gateway->state,
+                     SQL("SELECT id, (SELECT count(*) FROM parts WHERE plan = id), messages, done"
+                         " FROM plans WHERE apdu = ?",
+                         SQL_BLOB(apdu)),
+                     NULL,
+                     SQL_INTO(SQL_VAR(out->id), SQL_VAR(out->count), SQL_VAR(out->messages),
+                              SQL_VAR(out->done)));
 }
 
 static int begin_plan(struct passage *p, struct journal_head *head)
@@ -156,13 +189,12 @@ static int begin_plan(struct passage *p, struct journal_head *head)
     if (p->lacks != LACKS_NOTHING)
         return X4_EAGAIN;
     if (!error)
-        error = pack_plan(p);
+        error = make_plan(p);
     if (conversion_is_hopeless(error, &p->arena))
-        return store_plan(p, SLICE_NONE) ? X4_EIO : journal_apdu(p, head, error);
-    if (error || (error = store_plan(p, p->plan.in)) != X4_OK)
+        return store_plan(p) ? X4_EIO : journal_apdu(p, head, error);
+    if (error || (error = store_plan(p)) != X4_OK)
         return error;
-    p->left = unpack_number(&p->plan, 0, INT32_MAX);
-    if (!p->left)
+    if (!p->plan.messages)
         return journal_apdu(p, head, X4_OK);
     error = prepare_next(p);
     if (!error)
@@ -192,15 +224,12 @@ static void add_addressees(struct slice octets, struct slice except, struct buf 
 static int report_rejection(struct passage *p)
 {
     struct conversion *c = &p->conversion;
-    struct cursor plan = cursor_make(p->plan.in);
     struct buf taken;
     int error;
 
     buf_init(&taken, JOURNAL_MEMORY);
-    for (int64_t left = unpack_number(&plan, 0, INT32_MAX); left && !plan.error; left--) {
-        p->entry = journal_unpack(&plan);
-        add_addressees(p->entry.octets, p->rejected, &taken);
-    }
+    for (int64_t i = 0; i < p->plan.messages; i++)
+        add_addressees(p->plan.parts[i], p->rejected, &taken);
     error = taken.error ? taken.error : decode(p);
     if (!error)
         error = mtcu_report_rejection(
@@ -216,33 +245,44 @@ static int report_rejection(struct passage *p)
     return error;
 }
 
-/* A plan whose reports are made is empty. */
 static int resume_plan(struct passage *p)
 {
-    struct channel *channel = p->station->channel;
-    int64_t done = channel_parts_done(channel, digest_view(&p->digest));
+    struct state *s = p->gateway->state;
+    struct plan *plan = &p->plan;
     int error;
 
-    if (done < 0 || !cursor_left(&p->plan))
-        return done < 0 ? X4_EIO : X4_OK;
-    error = channel_rejected_addressees(channel, digest_view(&p->digest), &p->arena, &p->rejected);
-    if (error)
-        return error;
-    for (p->left = unpack_number(&p->plan, 0, INT32_MAX); p->left && done; p->left--, done--)
-        p->entry = journal_unpack(&p->plan);
-    return p->left ? prepare_next(p) : p->plan.error;
+    if (plan->done < 0 || plan->messages < 0 || plan->messages > plan->count)
+        return X4_EDAMAGED;
+    plan->parts = arena_array(&p->arena, (size_t)plan->count + 1, sizeof(*plan->parts));
+    error = plan->parts ? X4_OK : X4_ENOMEM;
+    for (int64_t i = 0; !error && i < plan->count; i++)
+        error = state_row(s,
+                          SQL("SELECT octets FROM parts WHERE plan = ? AND position = ?",
+                              SQL_VAR(plan->id), SQL_VAR(i)),
+                          &p->arena, SQL_INTO(SQL_BLOB(plan->parts[i])));
+    if (!error && plan->messages)
+        error = state_row(s,
+                          SQL("SELECT rejected_addressees, time_ms, action, origin, mts_id, ipm_id,"
+                              " subject_origin, subject_mts_id FROM plans WHERE id = ?",
+                              SQL_VAR(plan->id)),
+                          &p->arena, SQL_INTO(SQL_VAR(p->rejected), COMMON_COLUMNS(p->entry)));
+    return error || plan->done >= plan->messages ? error : prepare_next(p);
 }
 
+/* The plan is then empty, so that a repetition of the APDU does nothing. */
 static int owe_reports(struct passage *p)
 {
     struct journal *journal = p->station->journal;
-    int error;
 
     journal_begin(journal);
-    while (!p->rejected.len && cursor_left(&p->plan))
-        journal_owe(journal, JOURNAL_MTA, (struct journal_debt){.octets = unpack_octets(&p->plan)});
-    error = p->rejected.len ? report_rejection(p) : p->plan.error;
-    if (journal_end(journal, error ? error : store_plan(p, SLICE_NONE)) || journal_flush(journal))
+    for (int64_t i = p->plan.messages; !p->rejected.len && i < p->plan.count; i++)
+        journal_owe(journal, JOURNAL_MTA, (struct journal_debt){.octets = p->plan.parts[i]});
+    state_run(p->gateway->state, SQL("DELETE FROM parts WHERE plan = ?", SQL_VAR(p->plan.id)));
+    state_run(p->gateway->state,
+              SQL("UPDATE plans SET messages = 0, expires_ms = ? WHERE id = ?",
+                  SQL_INT(clock_wall_ms() + STATE_DAYS(PLAN_DAYS)), SQL_VAR(p->plan.id)));
+    if (journal_end(journal, p->rejected.len ? report_rejection(p) : X4_OK) ||
+        journal_flush(journal))
         return why_no_state(&p->why);
     return X4_OK;
 }
@@ -265,15 +305,13 @@ static bool is_distress(struct slice octets)
 static int give_way(struct passage *p)
 {
     struct channel *channel = p->station->channel;
-    const int64_t done = channel_parts_done(channel, digest_view(&p->digest));
+    struct plan now = {.id = 0};
     int error;
 
-    if (done < 0)
-        return why_no_state(&p->why);
     channel_end_turn(channel);
     error = channel_take_turn(channel, &p->why);
     p->has_turn = !error;
-    if (!error && channel_parts_done(channel, digest_view(&p->digest)) != done)
+    if (!error && (find_plan(p, &now) || now.done != p->plan.done))
         return why_set(&p->why, X4_EBUSY, "the MTA has offered it again meanwhile");
     return error;
 }
@@ -282,8 +320,7 @@ static int carry_out(struct passage *p)
 {
     struct journal *journal = p->station->journal;
     struct journal_head *head = journal_begin(journal);
-    int error =
-        state_get(p->gateway->state, &plans_table, digest_view(&p->digest), &p->arena, &p->plan.in);
+    int error = find_plan(p, &p->plan);
 
     if (!error)
         error = resume_plan(p);
@@ -291,16 +328,17 @@ static int carry_out(struct passage *p)
         error = begin_plan(p, head);
     if ((error = journal_end(journal, error)) != X4_OK)
         return why_set(&p->why, error, "it cannot be journalled: %s", x4_strerror(error));
-    if (!p->left)
+    if (p->plan.done >= p->plan.messages)
         return owe_reports(p);
-    while ((error = channel_transmit(p->station->channel, &p->why)) == X4_OK && --p->left) {
+    while ((error = channel_transmit(p->station->channel, &p->why)) == X4_OK &&
+           ++p->plan.done < p->plan.messages) {
         if (!is_distress(p->entry.octets) && (error = give_way(p)) != X4_OK)
             return error;
         if (prepare_next(p))
             return why_no_state(&p->why);
     }
     p->is_sent = !error && !p->rejected.len;
-    return !error && (p->rejected.len || cursor_left(&p->plan)) ? owe_reports(p) : error;
+    return !error && (p->rejected.len || p->plan.count > p->plan.messages) ? owe_reports(p) : error;
 }
 
 /* Without an error it is called within the turn, while the channel's last number is still this
@@ -416,8 +454,7 @@ static int on_apdu(const struct gateway *g, void *session, struct p1_in *apdu,
     if (p.lacks != LACKS_NOTHING)
         error = fetch_and_try_again(&p);
     /* Only what has no plan is sure not to reach the centre from here. */
-    if (error && state_get(g->state, &plans_table, digest_view(&p.digest), &p.arena, &p.plan.in) !=
-                     X4_ENOTFOUND)
+    if (error && find_plan(&p, &p.plan) != X4_ENOTFOUND)
         error = P1_IN_DOUBT;
     conversion_end(&p.conversion);
     arena_free(&p.arena);

@@ -4,13 +4,8 @@
 
 #include "gateway/core/connection.h"
 #include "gateway/settings/api.h"
-#include "gateway/state/pack.h"
 
 enum { PAYMENTS_GATHER_MS = 20 };
-
-/* The answers that wait for the siblings: the key of the subject's memo, and the entry. A row's key
- * falls as the serial rises, so that a scan begins with the oldest. */
-static const struct state_table postponed_table = {"postponed", STATE_FOREVER};
 
 bool passage_own_address(const struct gateway *g, char out[AFTN_ADDRESS + 1])
 {
@@ -74,23 +69,11 @@ static int owe(const struct conversion *c, struct journal_entry *entry)
 /* The thread that reads the line has a transaction, and must not wait for another gateway. */
 static int postpone(const struct conversion *c, struct journal_entry *entry)
 {
-    struct buf key, row;
-    int error;
-
     entry->action = SLICE_LIT("kept while the other gateways are asked for its subject");
     entry->subject_origin = slice_str(c->result.subject_origin);
-    buf_init(&key, PACKED_MAX);
-    pack_number(&key, INT64_MAX - entry->serial);
-    buf_init(&row, PACKED_MAX);
-    buf_fail(&row, key.error);
-    pack_text(&row, c->result.missed_key);
-    journal_pack(&row, entry);
-    error = row.error
-                ? row.error
-                : state_put(c->gateway->state, &postponed_table, buf_view(&key), buf_view(&row));
-    buf_free(&key);
-    buf_free(&row);
-    return error;
+    return state_run(c->gateway->state,
+                     SQL("INSERT INTO postponed VALUES (?, ?, ?)", SQL_VAR(entry->serial),
+                         SQL_VAR(c->result.missed_key), SQL_BLOB(entry->octets)));
 }
 
 static int convert(struct conversion *c, const struct aftn_message *m, struct journal_entry *entry,
@@ -131,76 +114,56 @@ int passage_to_amhs(const struct gateway *g, const struct aftn_message *m,
 
 /* ---- answers that were postponed ------------------------------------------------------------- */
 
-struct postponed {
-    struct arena arena;
-    struct slice key, row;
-};
-
-static bool take_first(void *ctx, struct slice key, struct slice value)
-{
-    struct postponed *p = ctx;
-
-    p->key = arena_dup(&p->arena, key);
-    p->row = arena_dup(&p->arena, value);
-    return false;
-}
-
 /* The conversion gets an entry of its own, because the search relies on entries not changing. */
-static int resume(struct conversion *c, struct postponed *p)
+static int resume(struct conversion *c, struct journal_entry entry, const char *missed_key,
+                  struct arena *arena)
 {
     struct journal *journal = station_of(c->gateway)->journal;
-    struct cursor in = cursor_make(p->row);
-    const char *missed_key = unpack_text(&in);
-    struct journal_entry entry = {.octets = journal_unpack(&in).octets,
-                                  .cause = INT64_MAX - (int64_t)slice_big_endian(p->key)};
     struct aftn_message m;
-    int error = in.error ? X4_EDAMAGED : aftn_read(entry.octets, &p->arena, &m);
+    int error = aftn_read(entry.octets, arena, &m);
 
     if (error < 0)
         return error;
-    conversion_borrow(c, missed_key, &p->arena);
+    conversion_borrow(c, missed_key, arena);
     entry.serial = ++journal_begin(journal)->last;
     entry.time_ms = clock_wall_ms();
-    error = convert(c, &m, &entry, &p->arena);
+    error = convert(c, &m, &entry, arena);
     journal_put(journal, &entry);
-    state_delete(c->gateway->state, &postponed_table, p->key);
+    state_run(c->gateway->state,
+              SQL("DELETE FROM postponed WHERE serial = ?", SQL_VAR(entry.cause)));
     error = journal_end(journal, error);
     return error ? error : journal_flush(journal);
 }
 
 int passage_resume_answer(const struct gateway *g)
 {
-    struct postponed p = {.key = SLICE_NONE};
+    struct journal_entry entry = {.direction = JOURNAL_IN};
+    const char *missed_key = NULL;
+    struct arena arena;
     struct conversion c = {.settings = NULL};
     int error;
 
-    arena_init(&p.arena, JOURNAL_MEMORY);
-    error = state_scan(g->state, &postponed_table, SLICE_LIT(""), take_first, &p);
+    arena_init(&arena, JOURNAL_MEMORY);
+    error = state_row(g->state, SQL("SELECT * FROM postponed ORDER BY serial"), &arena,
+                      SQL_INTO(SQL_VAR(entry.cause), SQL_VAR(missed_key), SQL_BLOB(entry.octets)));
     if (!error)
-        error = p.key.p ? conversion_begin(&c, g, clock_wall_ms()) : X4_ENOTFOUND;
+        error = conversion_begin(&c, g, clock_wall_ms());
     if (!error)
-        error = resume(&c, &p);
+        error = resume(&c, entry, missed_key, &arena);
     conversion_end(&c);
-    arena_free(&p.arena);
+    arena_free(&arena);
     return error;
 }
 
 /* ---- to the MTA ------------------------------------------------------------------------------ */
 
 /* This needs no flush, because the MTA knows an APDU that comes again. */
-static int note_payments(struct journal *journal, const struct journal_debt *debts, int count,
-                         struct arena *arena)
+static int note_payments(struct journal *journal, const struct journal_debt *debts, int count)
 {
-    struct journal_entry entry;
-
     journal_begin(journal);
     for (int i = 0; i < count; i++) {
         journal_pay(journal, JOURNAL_MTA);
-        if (journal_get(journal, debts[i].serial, arena, &entry) == X4_OK &&
-            entry.direction == JOURNAL_IN && entry.state == JOURNAL_OPEN) {
-            entry.state = JOURNAL_DONE;
-            journal_put(journal, &entry);
-        }
+        journal_note_taken(journal, debts[i].serial);
     }
     return journal_end(journal, X4_OK);
 }
@@ -221,7 +184,7 @@ static int pay(const struct gateway *g, struct arena *arena, struct why *why)
         error =
             p1_pool_send(g->pool, debts[paid].octets, (struct run){NULL}, gateway_deadline(g), why);
     while (!error && ++paid < due && clock_ms() < until);
-    if (paid && note_payments(journal, debts, paid, arena))
+    if (paid && note_payments(journal, debts, paid))
         return why_no_state(why);
     return error ? X4_ENET : X4_OK;
 }

@@ -19,10 +19,10 @@ int awaited_settle(const struct gateway *g, enum journal_direction went, const c
 bool awaited_has(const struct gateway *g, enum journal_direction went, const char *origin);
 
 struct awaited {
-    struct slice key, origin;
+    struct slice origin;
     enum journal_direction went;
-    int64_t due_ms, serial;
-    struct slice addressees, owing; /* eight letters and a blank for each */
+    int64_t row, serial;
+    struct slice owing; /* eight letters and a blank for each */
 };
 /* Finds a message whose time is over, which all may have acknowledged, or returns X4_ENOTFOUND. */
 int awaited_find_due(const struct gateway *g, struct arena *arena, struct awaited *out);

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* The cases of the control position. A case is opened in the transaction of the message that causes
- * it, and stays, with a copy of that message, until somebody closes it. From then on it is kept as
+ * it, and stays, and keeps that message, until somebody closes it. From then on it is kept as
  * long as an entry of the journal. Any thread may call these functions. */
 #pragma once
 
@@ -47,13 +47,13 @@ const struct case_kind *case_kind_of(const struct position_case *c);
 bool case_is_grave(const struct position_case *c);
 
 struct case_counts {
-    int64_t last, open, alarms;
+    int64_t open, alarms;
 };
 int cases_count(const struct gateway *g, struct case_counts *out);
 
 /* These two need a transaction. The first gives the case its id; entry may be NULL. */
 int case_open(const struct gateway *g, struct position_case *c, const struct journal_entry *entry);
-int case_close(const struct gateway *g, struct position_case c, const char *by, const char *how);
+int case_close(const struct gateway *g, int64_t id, const char *by, const char *how);
 
 int case_get(const struct gateway *g, int64_t id, struct arena *arena, struct position_case *out);
 int case_get_entry(const struct gateway *g, const struct position_case *c, struct arena *arena,

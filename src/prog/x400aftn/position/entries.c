@@ -3,15 +3,10 @@
  * together. Whatever has come from the line is made printable here, before anybody sees it. */
 #include "prog/x400aftn/position/entries.h"
 
-#include "gateway/state/pack.h"
-
 #include <stdio.h>
-#include <stdlib.h>
 #include <time.h>
 
 enum {
-    MARKS_READ = 256,
-    AFTER_MARK = 128, /* entries; enough for the 99 parts of a text */
     RELATED_MOST = 200,
     BETWEEN_PARTS = 2000, /* entries */
 };
@@ -107,7 +102,15 @@ int entry_get(const struct gateway *g, int64_t serial, struct arena *arena, stru
     return error ? error : entry_read(&kept, arena, out);
 }
 
-const char *entry_direction(const struct entry *e)
+int entry_select(const struct gateway *g, struct sql sql, struct arena *arena, struct entry *out)
+{
+    struct journal_entry kept;
+    const int error = journal_select(g->state, sql, arena, &kept);
+
+    return error ? error : entry_read(&kept, arena, out);
+}
+
+static const char *entry_direction(const struct entry *e)
 {
     return e->kept.direction == JOURNAL_IN ? "from-aftn" : "to-aftn";
 }
@@ -188,94 +191,30 @@ void entry_print(const json_t *entry, struct buf *out)
 
 /* ---- entries that belong together ------------------------------------------------------------ */
 
-int64_t entries_retention_ms(const struct gateway *g)
-{
-    return STATE_DAYS(conf_int(&g->node, "journal-retention"));
-}
-
-/* An answer may come days after its message, and the journal between them is not read. The key of a
- * mark is an origin and a serial. */
-static struct state_table marks_table(const struct gateway *g)
-{
-    return (struct state_table){"origin-mark", entries_retention_ms(g)};
-}
-
-void entries_mark(const struct gateway *g, const char *origin, int64_t serial)
-{
-    const struct state_table table = marks_table(g);
-    struct buf key;
-
-    buf_init(&key, PACKED_MAX);
-    buf_text(&key, origin);
-    pack_number(&key, serial);
-    if (strlen(origin) == ORIGIN_SIZE - 1 && !key.error)
-        state_put(g->state, &table, buf_view(&key), SLICE_LIT(""));
-    buf_free(&key);
-}
-
-struct marks {
-    int64_t serials[MARKS_READ];
-    size_t count;
-};
-
-static bool add_mark(void *ctx, struct slice key, struct slice value)
-{
-    struct marks *m = ctx;
-
-    (void)value;
-    m->serials[m->count++] = (int64_t)slice_big_endian(slice_from(key, ORIGIN_SIZE - 1));
-    return m->count < MARKS_READ;
-}
-
-static void read_marks(const struct gateway *g, struct slice origin, struct marks *m)
-{
-    const struct state_table table = marks_table(g);
-
-    if (origin.len && m->count < MARKS_READ)
-        state_scan(g->state, &table, origin, add_mark, m);
-}
-
-/* An origin has only minutes, so it counts only where there is no MTS identifier. */
-static bool answers(const struct entry *answer, const struct entry *subject)
-{
-    if (answer->kept.subject_mts_id.len)
-        return slice_eq(answer->kept.subject_mts_id, subject->kept.mts_id);
-    return *subject->origin && slice_eq(answer->kept.subject_origin, slice_str(subject->origin));
-}
-
-static bool belong_together(const struct entry *a, const struct entry *b)
-{
-    return a->kept.cause == b->kept.serial || b->kept.cause == a->kept.serial || answers(a, b) ||
-           answers(b, a) || (a->kept.mts_id.len && slice_eq(a->kept.mts_id, b->kept.mts_id));
-}
-
-static int compare_serials(const void *first, const void *second)
-{
-    const int64_t a = *(const int64_t *)first, b = *(const int64_t *)second;
-
-    return (a > b) - (a < b);
-}
-
+/* An origin has only minutes, so it links an answer to its subject only where the answer names no
+ * MTS identifier. */
 json_t *entries_related(const struct gateway *g, const struct entry *e)
 {
-    struct marks m = {{e->kept.serial, e->kept.cause}, e->kept.cause ? 2 : 1};
+    const struct journal_entry *k = &e->kept;
+    const struct slice origin = slice_str(e->origin),
+                       subject = k->subject_mts_id.len ? SLICE_NONE : k->subject_origin;
+    struct query q = state_query(
+        state_reader(g->state),
+        SQL("SELECT serial FROM journal WHERE serial != ?1 AND (cause = ?1 OR serial = ?2"
+            " OR mts_id = ?3 OR subject_mts_id = ?3 OR mts_id = ?4 OR origin = ?5"
+            " OR subject_origin = ?6 AND subject_mts_id ISNULL) ORDER BY +serial LIMIT ?7",
+            SQL_VAR(k->serial), SQL_VAR(k->cause), SQL_VAR(k->mts_id), SQL_VAR(k->subject_mts_id),
+            SQL_VAR(subject), SQL_VAR(origin), SQL_INT(RELATED_MOST)));
     json_t *list = json_array();
     struct entry other;
     struct arena arena;
-    int64_t at = 0;
 
-    read_marks(g, e->kept.subject_origin, &m);
-    read_marks(g, slice_str(e->origin), &m);
-    qsort(m.serials, m.count, sizeof(*m.serials), compare_serials);
     arena_init(&arena, POSITION_ARENA);
-    for (size_t i = 0; i < m.count && json_array_size(list) < RELATED_MOST; i++) {
-        at = at > m.serials[i] ? at : m.serials[i];
-        for (; at < m.serials[i] + AFTER_MARK && !entry_get(g, at, &arena, &other); at++) {
-            if (at != e->kept.serial && belong_together(e, &other))
-                json_array_append_new(list, entry_json(&other, false));
-            arena_reset(&arena);
-        }
+    for (int64_t at = 0; query_next(&q, NULL, SQL_INTO(SQL_VAR(at))); arena_reset(&arena)) {
+        if (!entry_get(g, at, &arena, &other))
+            json_array_append_new(list, entry_json(&other, false));
     }
+    query_end(&q);
     arena_free(&arena);
     return list;
 }
@@ -284,16 +223,16 @@ json_t *entries_related(const struct gateway *g, const struct entry *e)
 int entry_get_subject(const struct gateway *g, const struct entry *e, struct arena *arena,
                       struct entry *out)
 {
-    struct marks m = {.count = 0};
+    const struct journal_entry *k = &e->kept;
 
-    read_marks(g, e->kept.subject_origin, &m);
-    for (size_t i = 0; i < m.count; i++) {
-        if (m.serials[i] < e->kept.serial && !entry_get(g, m.serials[i], arena, out) &&
-            answers(e, out) &&
-            (e->kept.direction == JOURNAL_IN) != (out->kept.direction == JOURNAL_IN))
-            return X4_OK;
-    }
-    return X4_ENOTFOUND;
+    return entry_select(g,
+                        SQL(JOURNAL_SELECT JOURNAL_LIVE
+                            " AND origin = ? AND serial < ? AND is_conversion"
+                            " AND ? IN ('', mts_id) AND (direction = ?) = ? ORDER BY serial DESC",
+                            SQL_NOW, SQL_VAR(k->subject_origin), SQL_VAR(k->serial),
+                            SQL_VAR(k->subject_mts_id), SQL_INT(JOURNAL_IN),
+                            SQL_INT(k->direction != JOURNAL_IN)),
+                        arena, out);
 }
 
 /* ---- the parts of a text --------------------------------------------------------------------- */

@@ -19,7 +19,10 @@ struct entry {
 int entry_read(const struct journal_entry *kept, struct arena *arena, struct entry *out);
 /* Returns X4_ENOTFOUND if it has expired or does not exist yet. */
 int entry_get(const struct gateway *g, int64_t serial, struct arena *arena, struct entry *out);
-const char *entry_direction(const struct entry *e);
+/* Like journal_select(). The macro is a condition for such a query. */
+int entry_select(const struct gateway *g, struct sql sql, struct arena *arena, struct entry *out);
+#define ENTRY_HAS_OPEN_CASE                                                                        \
+    "EXISTS (SELECT 1 FROM cases WHERE serial = journal.serial AND NOT closed_ms)"
 
 enum entry_field { JOURNAL_FIELDS(JOURNAL_FIELD_CONSTANT) ENTRY_FIELDS };
 /* Gives the n-th text in which a field of the search looks, or returns false after the last. None
@@ -36,8 +39,6 @@ json_t *entry_json(const struct entry *e, bool with_contents);
 /* Appends lines for people, made of an AftnEntry. */
 void entry_print(const json_t *entry, struct buf *out);
 
-/* Notes that entries about this origin lie at that serial or soon after it. */
-void entries_mark(const struct gateway *g, const char *origin, int64_t serial);
 /* Returns a list of AftnEntry: its parts, repetitions and answers, and what it answers itself. */
 json_t *entries_related(const struct gateway *g, const struct entry *e);
 /* Finds the message that a receipt or report is about. */
@@ -48,9 +49,6 @@ int entry_get_subject(const struct gateway *g, const struct entry *e, struct are
  * X4_ENOTFOUND if a part is missing, as when the MTA has still to send it. */
 int entry_join_parts(const struct gateway *g, const struct entry *first, struct arena *arena,
                      struct slice *text);
-
-/* How long the journal keeps an entry. */
-int64_t entries_retention_ms(const struct gateway *g);
 
 /* ---- values as the API spells them ----------------------------------------------------------- */
 

@@ -258,8 +258,6 @@ int position_note(const struct gateway *g, const struct journal_entry *entry,
                     : X4_OK;
     char text[LINE_SIZE];
 
-    entries_mark(g, r->origin, entry->serial);
-    entries_mark(g, r->subject_origin, entry->serial);
     if (!error && r->is_distress && entry->direction == JOURNAL_IN) {
         snprintf(text, sizeof(text), "The distress message %s has come from the AFTN, and %s.",
                  r->origin, has_passed ? "goes on into the AMHS" : otherwise);

@@ -91,9 +91,8 @@ static int set_closed(struct request *r, bool is_closed)
         error = cases_find_alike(r->g, &c, &alike);
     for (size_t i = 0; !error && i < alike.count; i++) {
         journal_begin(station_of(r->g)->journal);
-        error = case_get(r->g, alike.ids[i], &r->arena, &c);
         error = journal_end(station_of(r->g)->journal,
-                            error ? error : case_close(r->g, c, r->user, "opened the channel"));
+                            case_close(r->g, alike.ids[i], r->user, "opened the channel"));
     }
     return error ? error : say_done(r, is_closed ? "closed the channel" : "opened the channel");
 }
@@ -315,8 +314,6 @@ static int send_draft(struct request *r, const struct action *a, const struct dr
 
     if (!action)
         return X4_ENOMEM;
-    if (d->cause)
-        entries_mark(r->g, d->cause->origin, journal_head(station->journal).last + 1);
     if (d->into_amhs)
         result = channel_inject(station->channel, &d->m, cause, action, &r->why);
     else
@@ -335,7 +332,7 @@ static int close_case(struct request *r, const struct action *a, const struct po
     const char *comment = x4_json_text_or(r->order, "comment", ""), *title = case_kind_of(c)->title;
     const char *how = arena_printf(&r->arena, "%s%s%s%s", sent ? sent : a->done, sent ? "" : " it",
                                    *comment ? ": " : "", comment);
-    const int error = how ? case_close(r->g, *c, r->user, how) : X4_ENOMEM;
+    const int error = how ? case_close(r->g, c->id, r->user, how) : X4_ENOMEM;
 
     if (error)
         return error;

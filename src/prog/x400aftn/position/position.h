@@ -25,5 +25,5 @@ int position_trouble(const struct gateway *g, enum channel_trouble trouble,
 int position_watch_distress(const struct gateway *g);
 /* A thread that answers x400d's requests until g->stop becomes readable. */
 void position_keep_answering(const struct gateway *g);
-/* A thread that sums the journal up for the search (summaries.h), until the same. */
-void position_keep_summing_up(const struct gateway *g);
+/* A thread that indexes and sweeps the journal (text_index.h), until the same. */
+void position_keep_indexing(const struct gateway *g);

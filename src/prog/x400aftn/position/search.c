@@ -1,11 +1,11 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Searches and exports the journal by a filter. It skips the blocks that their summaries rule out.
- * Rows are read one by one, so traffic passes between them, and a page ends after a moment, so that
- * an order never waits for a search. */
+/* Searches and exports the journal by a filter. It skips the entries that the text index rules out,
+ * and walks on the second connection, so traffic passes meanwhile. A page ends after a moment, so
+ * that an order never waits for a search. */
 #include "prog/x400aftn/position/request.h"
 
 #include "filter/term.h"
-#include "prog/x400aftn/position/summaries.h"
+#include "prog/x400aftn/position/text_index.h"
 
 enum { PAGE_MS = 200, PAGE_ROWS = 100, PAGE_OCTETS = 512 * KIB };
 static const struct filter_field fields[] = {JOURNAL_FIELDS(JOURNAL_FIELD_ROW){NULL}};
@@ -17,6 +17,8 @@ struct walk {
     int step;
     size_t limit;
     json_t *(*show)(const struct gateway *g, const struct entry *e);
+    json_t *items;
+    size_t octets; /* of their messages */
 };
 
 static bool test(void *row, size_t field, const struct filter_term *t)
@@ -35,31 +37,16 @@ static bool test(void *row, size_t field, const struct filter_term *t)
     return false;
 }
 
-/* Returns the first serial whose entry has not expired and is not before that time, or an error. */
-static int64_t first_since(const struct request *r, int64_t ms)
-{
-    struct journal *journal = station_of(r->g)->journal;
-    int64_t low = 1, high = journal_head(journal).last + 1;
-    struct journal_entry e;
-    struct arena arena;
+/* Entries are not in the order of time if the clock was set back. So this takes the first and the
+ * last serial of each hour that the period has. */
+static const char serials_of_period[] =
+    "WITH hours (h) AS (SELECT ?1 / 3600000 UNION ALL"
+    " SELECT (SELECT min(hour) FROM journal WHERE hour > h) FROM hours WHERE h < ?2 / 3600000)"
+    " SELECT ifnull(min((SELECT min(serial) FROM journal"
+    "  WHERE hour = h AND (h > ?1 / 3600000 OR time_ms >= ?1))), 1 << 62),"
+    " max((SELECT max(serial) FROM journal WHERE hour = h AND (h < ?2 / 3600000 OR time_ms <= ?2)))"
+    " FROM hours";
 
-    arena_init(&arena, POSITION_ARENA);
-    while (low > 0 && low < high) {
-        const int64_t middle = low + (high - low) / 2;
-        const int error = journal_get(journal, middle, &arena, &e);
-
-        if (error && error != X4_ENOTFOUND)
-            low = error;
-        else if (error || e.time_ms < ms)
-            low = middle + 1;
-        else
-            high = middle;
-    }
-    arena_free(&arena);
-    return low;
-}
-
-/* Entries are in the order of time unless the clock was set back, for which a day is allowed. */
 static int begin_walk(struct walk *w)
 {
     struct request *r = w->r;
@@ -71,47 +58,80 @@ static int begin_walk(struct walk *w)
     if (filter_parse(&source, &r->arena, &w->filter, &wrong))
         return why_set(&r->why, X4_EINVAL, "filter: %s", wrong.text);
     filter_period(w->filter, &since_ms, &until_ms);
-    w->first = first_since(r, since_ms > DAY_MS ? since_ms - DAY_MS : 0);
-    w->last = first_since(r, until_ms < INT64_MAX - DAY_MS ? until_ms + DAY_MS : INT64_MAX) - 1;
-    return w->first < 0 || w->last < 0 ? X4_EIO : X4_OK;
+    w->first = 1;
+    w->last = journal_head(station_of(r->g)->journal).last;
+    if (!since_ms && until_ms == INT64_MAX)
+        return X4_OK;
+    return state_row(state_reader(r->g->state),
+                     SQL(serials_of_period, SQL_VAR(since_ms), SQL_VAR(until_ms)), NULL,
+                     SQL_INTO(SQL_VAR(w->first), SQL_VAR(w->last)));
+}
+
+#define ROWS "SELECT serial, octets FROM journal WHERE " JOURNAL_LIVE " AND serial BETWEEN ? AND ?"
+
+static struct query query_rest(const struct walk *w)
+{
+    return state_query(state_reader(w->r->g->state),
+                       SQL(w->step > 0 ? ROWS " ORDER BY 1" : ROWS " ORDER BY 1 DESC", SQL_NOW,
+                           SQL_VAR(w->first), SQL_VAR(w->last)));
+}
+
+/* The text is tested first, because that is much faster than to parse the message. */
+static int add_if_fitting(struct walk *w, int64_t serial, struct slice octets)
+{
+    struct arena arena;
+    struct entry e;
+    int error;
+
+    for (const struct filter_term *t = w->filter->terms; t; t = t->next) {
+        if (t->field == BY_TEXT && filter_text(t, octets) == t->negated)
+            return X4_OK;
+    }
+    arena_init(&arena, POSITION_ARENA);
+    error = entry_get(w->r->g, serial, &arena, &e);
+    if (!error && filter_matches(w->filter, test, &e)) {
+        error = json_array_append_new(w->items, w->show(w->r->g, &e)) ? X4_ENOMEM : X4_OK;
+        w->octets += octets.len;
+    }
+    arena_free(&arena);
+    return error == X4_ENOTFOUND ? X4_OK : error;
 }
 
 static int fill_page(struct walk *w)
 {
     const int64_t deadline = clock_ms() + PAGE_MS, cursor = x4_json_int(w->r->params, "cursor");
-    int64_t *at = w->step > 0 ? &w->first : &w->last;
-    json_t *items = json_array();
+    int64_t *at = w->step > 0 ? &w->first : &w->last, serial = 0;
+    bool is_full = false, has_more = false;
+    struct slice octets = SLICE_NONE;
+    struct candidates candidates;
+    struct query rows;
     int error = begin_walk(w);
-    struct arena arena;
-    int64_t block = -1; /* the last one whose summary was asked */
-    size_t octets = 0;
-    struct entry e;
 
+    if (error)
+        return error;
     if (cursor && (w->step > 0 ? cursor > *at : cursor < *at))
         *at = cursor;
-    arena_init(&arena, POSITION_ARENA);
-    while (!error && w->first <= w->last) {
-        const bool skips =
-            *at / BLOCK_ENTRIES != block && summary_rules_out(w->r->g, *at, w->filter, &arena);
-
-        block = *at / BLOCK_ENTRIES;
-        if (skips)
-            *at = block * BLOCK_ENTRIES + (w->step > 0 ? BLOCK_ENTRIES - 1 : 0);
-        error = skips ? X4_ENOTFOUND : entry_get(w->r->g, *at, &arena, &e);
-        if (!error && filter_matches(w->filter, test, &e)) {
-            error = json_array_append_new(items, w->show(w->r->g, &e)) ? X4_ENOMEM : X4_OK;
-            octets += e.kept.octets.len;
+    w->items = json_array();
+    candidates_begin(&candidates, w->r->g, w->filter, *at, w->step);
+    rows = query_rest(w);
+    while (!error &&
+           (has_more = query_next(&rows, NULL, SQL_INTO(SQL_VAR(serial), SQL_BLOB(octets)))) &&
+           !is_full) {
+        *at = candidates_next(&candidates, serial);
+        if (*at == serial) {
+            error = add_if_fitting(w, serial, octets);
+        } else {
+            error = query_end(&rows);
+            rows = query_rest(w);
         }
-        error = error == X4_ENOTFOUND ? X4_OK : error;
-        arena_reset(&arena);
-        *at += w->step;
-        if (json_array_size(items) >= w->limit || octets >= PAGE_OCTETS || clock_ms() >= deadline)
-            break;
+        is_full = json_array_size(w->items) >= w->limit || w->octets >= PAGE_OCTETS ||
+                  clock_ms() >= deadline;
     }
-    arena_free(&arena);
-    w->r->answer = json_pack("{s:o, s:o?}", "items", items, "next",
-                             w->first <= w->last ? spell_id(*at) : NULL);
-    return error;
+    *at = has_more ? serial : w->first - 1;
+    w->r->answer =
+        json_pack("{s:o, s:o?}", "items", w->items, "next", has_more ? spell_id(serial) : NULL);
+    error = query_end(&rows) ? X4_EIO : error;
+    return candidates_end(&candidates) ? X4_EIO : error;
 }
 
 /* ---- the search ------------------------------------------------------------------------------ */

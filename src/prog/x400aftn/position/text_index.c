@@ -1,0 +1,247 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* Writes and asks the text index, and deletes the entries that have expired. The index has no copy
+ * of the texts, so a block is removed by giving it the same texts again. Whoever changes what
+ * entry_text() or put_folded() make of an entry must therefore have the index made anew. */
+#include "prog/x400aftn/position/text_index.h"
+
+#include "base/ascii.h"
+#include "filter/term.h"
+#include "gateway/core/connection.h"
+#include "prog/x400aftn/position/position.h"
+#include "text/ascii_text.h"
+#include "text/caseless.h"
+
+#include <assert.h>
+
+enum {
+    /* Neighbours share most trigrams, so a row for several makes the index much smaller. Its rowid
+     * is their serial divided by this. */
+    BLOCK = 16,
+    BLOCKS_PER_COMMIT = 16,
+    REST_FACTOR = 16, /* While messages pass, the thread rests so many times as long as it works. */
+    TRIGRAM = 3,
+    LONG_RUN = 24, /* In a longer pattern, trigrams that overlap cost more than they rule out. */
+    MATCH_MAX = 64 * KIB,
+};
+
+static const struct filter_field fields[] = {JOURNAL_FIELDS(JOURNAL_FIELD_ROW)};
+
+/* The index has only printable ASCII without capitals and quotes, and a blank for all else. */
+static uint8_t fold(uint8_t c)
+{
+    return c < ' ' || c > '~' || c == '"' ? ' ' : (uint8_t)ascii_lower(c);
+}
+
+static int read_progress(struct state *s, int64_t *unindexed)
+{
+    return state_row(s, SQL("SELECT * FROM search_progress"), NULL, SQL_INTO(SQL_VAR(*unindexed)));
+}
+
+/* ---- asking ---------------------------------------------------------------------------------- */
+
+/* Appends what a text must have if it fits the pattern, or returns false if nothing can be said.
+ * Two characters are the start of some trigram, because each text is followed by a blank. */
+static bool put_pattern(struct slice pattern, struct buf *out)
+{
+    const size_t before = out->len;
+    const uint8_t *pair = NULL;
+
+    while (pattern.len) {
+        const struct slice run = slice_take_until(&pattern, '*');
+
+        for (size_t i = 0; i + TRIGRAM <= run.len; i += run.len > LONG_RUN ? TRIGRAM : 1)
+            buf_printf(out, "\"%c%c%c\" ", fold(run.p[i]), fold(run.p[i + 1]), fold(run.p[i + 2]));
+        pair = run.len == TRIGRAM - 1 ? run.p : pair;
+    }
+    if (out->len > before)
+        return true;
+    for (uint8_t c = ' '; pair && c <= '~'; c++) {
+        if (fold(c) == c)
+            buf_printf(out, "%s\"%c%c%c\"", c == ' ' ? "" : " OR ", fold(pair[0]), fold(pair[1]),
+                       c);
+    }
+    return pair != NULL;
+}
+
+/* A term about which the index can say nothing is left out. */
+static void put_term(const struct filter_term *t, struct buf *out)
+{
+    const size_t before = out->len;
+    bool is_usable = !t->negated && t->field != BY_SINCE && t->field != BY_UNTIL;
+
+    buf_text(out, before ? " AND " : "");
+    if (t->field == FILTER_ANY_FIELD)
+        buf_text(out, "- {\"message-id\" text}: (");
+    else
+        buf_printf(out, "\"%s\": (", fields[t->field].name);
+    for (const struct filter_value *v = t->values; v && is_usable; v = v->next) {
+        is_usable = put_pattern(v->caseless, out);
+        buf_text(out, v->next ? " OR " : ")");
+    }
+    if (!is_usable)
+        out->len = before;
+}
+
+void candidates_begin(struct candidates *c, const struct gateway *g, const struct filter *filter,
+                      int64_t from, int step)
+{
+    struct state *s = state_reader(g->state);
+    struct slice match;
+
+    assert(step == 1 || step == -1);
+    *c = (struct candidates){step, .block = -1};
+    buf_init(&c->match, MATCH_MAX);
+    for (const struct filter_term *t = filter->terms; t; t = t->next)
+        put_term(t, &c->match);
+    match = buf_view(&c->match);
+    if (match.len && !c->match.error && !read_progress(s, &c->unindexed))
+        c->query = state_query(
+            s, SQL(step > 0 ? "SELECT rowid FROM search(?) WHERE rowid >= ? ORDER BY rowid"
+                            : "SELECT rowid FROM search(?) WHERE rowid <= ? ORDER BY rowid DESC",
+                   SQL_VAR(match), SQL_INT(from / BLOCK)));
+}
+
+int64_t candidates_next(struct candidates *c, int64_t serial)
+{
+    if (serial >= c->unindexed)
+        return serial;
+    while (c->block < 0 || (c->block - serial / BLOCK) * c->step < 0) {
+        if (!query_next(&c->query, NULL, SQL_INTO(SQL_VAR(c->block))))
+            return c->step > 0 ? c->unindexed : 0;
+    }
+    return c->block == serial / BLOCK ? serial : c->block * BLOCK + (c->step > 0 ? 0 : BLOCK - 1);
+}
+
+int candidates_end(struct candidates *c)
+{
+    const int error = c->query.state ? query_end(&c->query) : X4_OK;
+
+    buf_free(&c->match);
+    return error;
+}
+
+/* ---- writing --------------------------------------------------------------------------------- */
+
+static void put_folded(struct slice text, struct buf *out)
+{
+    const size_t before = out->len;
+
+    if (text_is_ascii(text))
+        buf_slice(out, text);
+    else
+        caseless_put(text, out);
+    for (size_t i = before; i < out->len; i++)
+        out->p[i] = fold(out->p[i]);
+    buf_u8(out, ' ');
+}
+
+/* Adds the block as the journal has it now, or removes it with the command "delete". */
+static int write_block(const struct gateway *g, const char *command, int64_t block,
+                       struct arena *arena)
+{
+    struct sql_value values[2 + ENTRY_FIELDS] = {SQL_VAR(command), SQL_VAR(block)};
+    struct slice columns[ENTRY_FIELDS], text;
+    struct entry entries[BLOCK];
+    size_t count = 0;
+    struct buf all;
+
+    arena_reset(arena);
+    for (int64_t at = block * BLOCK; at < (block + 1) * BLOCK; at++) {
+        const int error =
+            entry_select(g, SQL(JOURNAL_SELECT "serial = ?", SQL_VAR(at)), arena, &entries[count]);
+
+        if (error && error != X4_ENOTFOUND && error != X4_EDAMAGED)
+            return error;
+        count += !error;
+    }
+    if (!count)
+        return X4_OK;
+    for (enum entry_field field = BY_DIRECTION; field < ENTRY_FIELDS; field++) {
+        buf_init(&all, POSITION_ARENA);
+        buf_u8(&all, ' ');
+        for (const struct entry *e = entries; e < entries + count; e++) {
+            for (size_t n = 0; entry_text(e, field, n, &text); n++)
+                put_folded(text, &all);
+        }
+        if (!slice_present(columns[field] = arena_keep(arena, &all)))
+            return X4_ENOMEM;
+        values[2 + field - BY_DIRECTION] = (struct sql_value)SQL_VAR(columns[field]);
+    }
+    return state_run(g->state,
+                     (struct sql){"INSERT INTO search (search, rowid, direction, priority, number,"
+                                  " origin, filed, 'from', 'to', id, action, 'message-id', text)"
+                                  " VALUES (?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?)",
+                                  values});
+}
+
+/* This job and the next return X4_ENOTFOUND if they have nothing to do. An unconfirmed entry is not
+ * final, because a restore changes its action. */
+static int index_blocks(const struct gateway *g, int64_t unindexed, struct arena *arena)
+{
+    const struct journal_head head = journal_head(station_of(g)->journal);
+    int64_t first = 0;
+    int error = state_row(g->state,
+                          SQL("SELECT serial / ? FROM journal WHERE serial >= ? ORDER BY serial",
+                              SQL_INT(BLOCK), SQL_VAR(unindexed)),
+                          NULL, SQL_INTO(SQL_VAR(first)));
+    const int64_t end = (first + BLOCKS_PER_COMMIT) * BLOCK;
+
+    if (error || end > (head.unconfirmed ? head.unconfirmed : head.last + 1))
+        return X4_ENOTFOUND;
+    state_begin(g->state);
+    state_run(g->state, SQL("UPDATE search_progress SET next_serial = ?", SQL_VAR(end)));
+    for (int i = 0; !error && i < BLOCKS_PER_COMMIT; i++)
+        error = write_block(g, NULL, first + i, arena);
+    return state_end(g->state, error);
+}
+
+#define EXPIRED_IN_RANGE " WHERE +expires_ms BETWEEN 1 AND ? AND serial BETWEEN ? AND ?"
+
+/* Takes the blocks of the entry that has expired first, and of those that closely follow it. */
+static int sweep_blocks(const struct gateway *g, int64_t unindexed, struct arena *arena)
+{
+    const int64_t now = clock_wall_ms();
+    int64_t first = 0, last = 0;
+    const struct sql_value *range = SQL_INTO(SQL_VAR(now), SQL_VAR(first), SQL_VAR(last));
+    int error = state_row(g->state,
+                          SQL("SELECT serial, serial / ?1 * ?1 + ?1 - 1 FROM journal"
+                              " WHERE expires_ms BETWEEN 1 AND ? ORDER BY expires_ms",
+                              SQL_INT((int64_t)BLOCKS_PER_COMMIT * BLOCK), SQL_VAR(now)),
+                          NULL, range + 1);
+
+    if (error)
+        return error;
+    state_begin(g->state);
+    error =
+        state_row(g->state, (struct sql){"SELECT max(serial) FROM journal" EXPIRED_IN_RANGE, range},
+                  NULL, SQL_INTO(SQL_VAR(last)));
+    for (int64_t b = first / BLOCK; !error && b <= last / BLOCK && b < unindexed / BLOCK; b++)
+        error = write_block(g, "delete", b, arena);
+    state_run(g->state, (struct sql){"UPDATE journal SET expires_ms = 0" EXPIRED_IN_RANGE
+                                     " AND " ENTRY_HAS_OPEN_CASE,
+                                     range});
+    state_run(g->state, (struct sql){"DELETE FROM journal" EXPIRED_IN_RANGE, range});
+    for (int64_t b = first / BLOCK; !error && b <= last / BLOCK && b < unindexed / BLOCK; b++)
+        error = write_block(g, NULL, b, arena);
+    return state_end(g->state, error);
+}
+
+void position_keep_indexing(const struct gateway *g)
+{
+    struct journal *journal = station_of(g)->journal;
+    int64_t unindexed = 0, seen = 0;
+    struct arena arena;
+
+    for (int64_t rest_ms = 0; connection_is_quiet(g->stop, clock_ms() + rest_ms);) {
+        const int64_t began = clock_ms(), last = journal_head(journal).last;
+
+        arena_init(&arena, (size_t)BLOCK * POSITION_ARENA);
+        if (read_progress(g->state, &unindexed) ||
+            (index_blocks(g, unindexed, &arena) && sweep_blocks(g, unindexed, &arena)))
+            rest_ms = SECOND_MS;
+        else /* Even a short rest lets those have the lock who wait for it. */
+            rest_ms = 2 + (last == seen ? 0 : REST_FACTOR * (clock_ms() - began));
+        seen = last;
+        arena_free(&arena);
+    }
+}
