@@ -75,6 +75,33 @@ bool durable_write(const char *path, const struct ipm_source *octets, mode_t mod
     return fd >= 0 && durable_fill(fd, octets);
 }
 
+bool durable_close(FILE *file)
+{
+    const bool is_flushed = fflush(file) == 0 && !ferror(file) && fsync(fileno(file)) == 0;
+
+    return fclose(file) == 0 && is_flushed;
+}
+
+static bool write_with_name(const char *path, int flags, struct slice octets, mode_t mode)
+{
+    const struct ipm_source source = ipm_source_of(&octets);
+    const int fd = open(path, O_WRONLY | O_CREAT | O_CLOEXEC | flags, mode);
+    char room[PATH_MAX];
+
+    return fd >= 0 && durable_fill(fd, &source) && durable_flush_folder(parent_of(path, room));
+}
+
+bool durable_create(const char *path, struct slice octets, mode_t mode)
+{
+    unlink(path);
+    return write_with_name(path, O_EXCL, octets, mode);
+}
+
+bool durable_append(const char *path, struct slice octets, mode_t mode)
+{
+    return write_with_name(path, O_APPEND, octets, mode);
+}
+
 /* A folder cannot be flushed without the right to read it, or on some file systems, which is no
  * reason to fail. */
 bool durable_rename(const char *from, const char *to)

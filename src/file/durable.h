@@ -4,6 +4,7 @@
 
 #include "ipm/source/source.h"
 
+#include <stdio.h>
 #include <sys/types.h>
 
 /* Makes the folder and those above it, unless they exist. */
@@ -14,6 +15,13 @@ bool durable_flush_folder(const char *path);
 bool durable_write(const char *path, const struct ipm_source *octets, mode_t mode);
 /* The same for a file that the caller has opened. It is closed in any case. */
 bool durable_fill(int fd, const struct ipm_source *octets);
+/* Flushes a stream, and closes it in any case. It fails if an earlier write has failed. */
+bool durable_close(FILE *file);
+/* Makes a file anew in place of any of that name, and flushes its name too. A crash may leave a
+ * part of it. */
+bool durable_create(const char *path, struct slice octets, mode_t mode);
+/* Adds to a file, which need not exist yet, and flushes its name too. */
+bool durable_append(const char *path, struct slice octets, mode_t mode);
 /* Makes or replaces a file in one step, by way of PATH.new. */
 bool durable_replace(const char *path, struct slice octets, mode_t mode);
 /* Gives a flushed file another name in its folder. */
