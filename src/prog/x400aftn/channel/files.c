@@ -6,6 +6,7 @@
 #include "prog/x400aftn/channel/internal.h"
 
 #include "base/hash.h"
+#include "file/durable.h"
 
 #include <dirent.h>
 #include <errno.h>
@@ -96,28 +97,14 @@ int channel_test_room(const struct gateway *g, struct why *why)
 
 static int flush_names(const struct channel *c, struct why *why)
 {
-    const int fd = open(out_folder(c), O_RDONLY | O_DIRECTORY | O_CLOEXEC);
-    const int error = fd < 0 || fsync(fd) ? why_errno(why, out_folder(c)) : X4_OK;
-
-    if (fd >= 0)
-        close(fd);
-    return error;
+    return durable_flush_folder(out_folder(c)) ? X4_OK : why_errno(why, out_folder(c));
 }
 
 static int files_stage(struct channel *c, struct slice octets, struct why *why)
 {
     char path[PATH_MAX];
-    FILE *file;
-    int error = X4_OK;
 
-    unlink(hidden_path(c, path));
-    file = fopen(path, "wxe");
-    if (!file || fwrite(octets.p, 1, octets.len, file) < octets.len || fflush(file) ||
-        fsync(fileno(file)))
-        error = why_errno(why, path);
-    if (file)
-        fclose(file);
-    return error ? error : flush_names(c, why);
+    return durable_create(hidden_path(c, path), octets, 0666) ? X4_OK : why_errno(why, path);
 }
 
 /* A loss of power can take the confirmation of one message and the entry of the next, whose hidden

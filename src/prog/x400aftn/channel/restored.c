@@ -7,40 +7,30 @@
  * two names in turn, so that the old one is there until the state knows the new one. */
 #include "prog/x400aftn/channel/internal.h"
 
+#include "file/durable.h"
+
 #include <fcntl.h>
+#include <limits.h>
 #include <stdio.h>
 #include <sys/stat.h>
 #include <unistd.h>
 
 enum { SEAL_TEXT = 80 };
 static const struct state_table seal_table = {"seal", STATE_FOREVER};
-static const char *const seal_names[] = {"seal.0", "seal.1"};
 
 /* The result begins with the name, and is empty if there is no such file. */
-static struct slice describe_seal(int folder, const char *name, char out[SEAL_TEXT])
+static struct slice describe_seal(const char *path, char out[SEAL_TEXT])
 {
     struct statx about;
 
-    if (statx(folder, name, 0, STATX_INO | STATX_BTIME, &about))
+    if (statx(AT_FDCWD, path, 0, STATX_INO | STATX_BTIME, &about))
         return SLICE_LIT("");
     if (!(about.stx_mask & STATX_BTIME))
         about.stx_btime = (struct statx_timestamp){.tv_sec = 0};
-    snprintf(out, SEAL_TEXT, "%s %llu %lld.%u", name, (unsigned long long)about.stx_ino,
-             (long long)about.stx_btime.tv_sec, about.stx_btime.tv_nsec);
+    snprintf(out, SEAL_TEXT, "%s %llu %lld.%u", strrchr(path, '/') + 1,
+             (unsigned long long)about.stx_ino, (long long)about.stx_btime.tv_sec,
+             about.stx_btime.tv_nsec);
     return slice_str(out);
-}
-
-static bool make_seal(int folder, const char *name)
-{
-    bool is_made;
-    int fd;
-
-    unlinkat(folder, name, 0);
-    fd = openat(folder, name, O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC, 0600);
-    is_made = fd >= 0 && fsync(fd) == 0 && fsync(folder) == 0;
-    if (fd >= 0)
-        close(fd);
-    return is_made;
 }
 
 /* ---- what the copy had still to send --------------------------------------------------------- */
@@ -102,41 +92,38 @@ static int keep_from_line(struct channel *c, struct arena *arena)
 
 /* ---- the start ------------------------------------------------------------------------------- */
 
-static int renew_seal(struct channel *c, int folder, struct arena *arena, struct why *why)
+static int renew_seal(struct channel *c, struct arena *arena, struct why *why)
 {
     struct state *state = c->gateway->state;
     struct slice known = SLICE_LIT("");
     int error = state_get(state, &seal_table, SLICE_NONE, arena, &known);
-    const bool old = slice_eq(slice_sub(known, 0, strlen(seal_names[1])), slice_str(seal_names[1]));
-    char text[SEAL_TEXT];
+    const bool turn = slice_has_prefix(known, "seal.1");
+    char old[PATH_MAX], fresh[PATH_MAX], text[SEAL_TEXT];
 
+    snprintf(old, sizeof(old), "%s/seal.%d", conf_str(&c->gateway->node, "state"), turn);
+    snprintf(fresh, sizeof(fresh), "%s/seal.%d", conf_str(&c->gateway->node, "state"), !turn);
     if (error == X4_ENOTFOUND)
         error = X4_OK;
-    else if (!error && !slice_eq(known, describe_seal(folder, seal_names[old], text)))
+    else if (!error && !slice_eq(known, describe_seal(old, text)))
         error = keep_from_line(c, arena);
     if (error)
         return why_no_state(why);
-    if (!make_seal(folder, seal_names[!old]))
+    if (!durable_create(fresh, SLICE_LIT(""), 0600))
         return why_errno(why, conf_str(&c->gateway->node, "state"));
-    if (state_put(state, &seal_table, SLICE_NONE, describe_seal(folder, seal_names[!old], text)) ||
+    if (state_put(state, &seal_table, SLICE_NONE, describe_seal(fresh, text)) ||
         journal_flush(c->journal))
         return why_no_state(why);
-    unlinkat(folder, seal_names[old], 0);
+    unlink(old);
     return X4_OK;
 }
 
 int channel_check_seal(struct channel *c, struct why *why)
 {
-    const char *path = conf_str(&c->gateway->node, "state");
-    const int folder = open(path, O_RDONLY | O_DIRECTORY | O_CLOEXEC);
     struct arena arena;
     int error;
 
-    if (folder < 0)
-        return why_errno(why, path);
     arena_init(&arena, JOURNAL_MEMORY);
-    error = renew_seal(c, folder, &arena, why);
+    error = renew_seal(c, &arena, why);
     arena_free(&arena);
-    close(folder);
     return error;
 }
