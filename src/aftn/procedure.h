@@ -64,7 +64,7 @@ enum aftn_trouble {
 enum { AFTN_ANSWERS = 3 };
 
 struct aftn_reaction {
-    const char *action; /* for the journal; NULL if the octets are only counted as noise */
+    const char *action; /* for the journal; NULL if the octets are dropped as noise */
     bool acknowledge;   /* on a link that has acknowledgements */
     bool is_counted;    /* Its number has been taken as the channel's. */
     bool is_asked;      /* The centre is asked to repeat it. */

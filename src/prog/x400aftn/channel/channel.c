@@ -4,6 +4,7 @@
 
 #include "gateway/core/observations.h"
 
+#include <assert.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <sys/eventfd.h>
@@ -55,22 +56,21 @@ int channel_open(const struct gateway *g, struct journal *journal, const struct 
 
     if (!c)
         return why_no_memory(why);
-    *c = (struct channel){
-        g,
-        journal,
-        user,
-        medium,
-        calloc(1, medium->size),
-        .format = channel_text_rules(g).format,
-        .heading_digits = heading_digits(g),
-        .has_ack = conf_bool(&g->node, "ack"),
-        .patience_ms = conf_int(&g->node, "ack-timeout") * SECOND_MS,
-        .wake = eventfd(0, EFD_CLOEXEC | EFD_NONBLOCK),
-        .call = -1,
-        .writing = PTHREAD_MUTEX_INITIALIZER,
-        .lock = PTHREAD_MUTEX_INITIALIZER,
-        .changed = PTHREAD_COND_INITIALIZER,
-        .status = {.since_ms = clock_wall_ms(), .problem = {"it is being opened"}}};
+    *c = (struct channel){g,
+                          journal,
+                          user,
+                          medium,
+                          calloc(1, medium->size),
+                          .format = channel_text_rules(g).format,
+                          .heading_digits = heading_digits(g),
+                          .has_ack = conf_bool(&g->node, "ack"),
+                          .patience_ms = conf_int(&g->node, "ack-timeout") * SECOND_MS,
+                          .wake = eventfd(0, EFD_CLOEXEC | EFD_NONBLOCK),
+                          .call = -1,
+                          .writing = PTHREAD_MUTEX_INITIALIZER,
+                          .lock = PTHREAD_MUTEX_INITIALIZER,
+                          .changed = PTHREAD_COND_INITIALIZER,
+                          .status = {.problem = {"it is being opened"}}};
     snprintf(c->name, sizeof(c->name), "%s/%s", conf_str(&g->node, "circuit-in"),
              conf_str(&g->node, "circuit-out"));
     return c->line && c->wake >= 0 ? channel_check_seal(c, why) : why_no_memory(why);
@@ -140,8 +140,6 @@ void channel_set_state(struct channel *c, const char *problem)
 
     pthread_mutex_lock(&c->lock);
     is_news = strcmp(c->status.problem.text, problem ? problem : "") != 0;
-    if (c->status.is_up != !problem)
-        c->status.since_ms = clock_wall_ms();
     c->status.is_up = !problem;
     c->openings += !problem;
     why_set(&c->status.problem, X4_OK, "%s", problem ? problem : "");
@@ -200,16 +198,9 @@ static void set_next(struct aftn_series *series, int next)
 
 int channel_set_numbers(struct channel *c, int next_in, int next_out, struct why *why)
 {
-    const unsigned digits = channel_agreement(c->gateway).digits;
-    const int highest = digits == 3 ? 999 : 9999;
-    struct journal_head *head;
+    struct journal_head *head = journal_begin(c->journal);
 
-    if (!digits)
-        return why_set(why, X4_EINVAL, "this channel has no numbers");
-    if (next_in > highest || next_out > highest || (digits == 4 && (!next_in || !next_out)))
-        return why_set(why, X4_EINVAL, "the numbers of this channel run from %d to %d", digits == 4,
-                       highest);
-    head = journal_begin(c->journal);
+    assert(head->procedure.agreed.digits && next_in <= 9999 && next_out <= 9999);
     set_next(&head->procedure.in, next_in);
     set_next(&head->procedure.out, next_out);
     if (next_in >= 0)

@@ -77,10 +77,7 @@ int channel_transmit(struct channel *c, struct why *why);
 struct channel_status {
     bool is_up;
     bool is_stalled;    /* No new message can leave, even if the line is up. */
-    bool is_held;       /* The centre is held back, because the MTA takes nothing. */
-    int64_t since_ms;   /* when is_up last changed */
     struct why problem; /* why it is not up */
-    int64_t received, sent, noise_octets; /* since the start */
 };
 struct channel_status channel_status(struct channel *c);
 /* Fails if the disk of files-out is full. The channel itself comes up after each failed write. */
@@ -88,7 +85,8 @@ int channel_test_room(const struct gateway *g, struct why *why);
 /* The serial of the oldest message that lies in files-out, or 0. */
 int64_t channel_oldest_untaken(const struct channel *c);
 
-/* These two are durable when they return. A negative number stays as it is. */
+/* These two are durable when they return. A negative number stays as it is; others must fit the
+ * channel. */
 int channel_set_numbers(struct channel *c, int next_in, int next_out, struct why *why);
 int channel_set_closed(struct channel *c, bool is_closed, struct why *why);
 /* Makes a message a debt to the line, where it gets a new number. cause is the entry that it

@@ -342,12 +342,6 @@ int channel_react(struct reception *r, struct slice frame, bool is_file, struct 
         return memory.error;
     if (reaction.acknowledge && c->has_ack)
         aftn_write_acknowledgement(m.id, acks);
-    pthread_mutex_lock(&c->lock);
-    if (reaction.action && form != AFTN_NOISE)
-        c->status.received++;
-    else
-        c->status.noise_octets += (int64_t)frame.len;
-    pthread_mutex_unlock(&c->lock);
     return reaction.action ? record(r, &a, &reaction, frame) : X4_OK;
 }
 

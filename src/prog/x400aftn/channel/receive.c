@@ -24,8 +24,8 @@ struct receiver {
     bool has_failed; /* The journal could not be written, or there are no settings. */
     int64_t open_at, tick_at, read_ms;
     struct aftn_framer framer;
-    int64_t dropped_at_frame, dropped_at_tick; /* what framer.dropped was then */
-    struct buf waiting;                        /* frames that are not in the journal yet */
+    int64_t dropped_at_frame; /* what framer.dropped was then */
+    struct buf waiting;       /* frames that are not in the journal yet */
     struct buf acks;
     /* Of a file: how many frames it has had, its first octets, and whether it is read to its end.
      */
@@ -171,11 +171,6 @@ static void tick(struct receiver *v)
         add_frame(v, aftn_framer_end(&v->framer));
     else if (clock_ms() - v->read_ms > PAUSE_MS && !c->medium->release)
         add_frame(v, aftn_framer_pause(&v->framer));
-    pthread_mutex_lock(&c->lock);
-    c->status.is_held = is_held;
-    c->status.noise_octets += v->framer.dropped - v->dropped_at_tick;
-    pthread_mutex_unlock(&c->lock);
-    v->dropped_at_tick = v->framer.dropped;
     arena_reset(&v->r.arena);
     if (!begin(v))
         return;

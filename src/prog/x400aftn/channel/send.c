@@ -112,7 +112,6 @@ int channel_write_and_wait(struct channel *c, const struct journal_entry *entry,
         else
             clock_wait(&c->changed, &c->lock, deadline);
     }
-    c->status.sent += !error;
     pthread_mutex_unlock(&c->lock);
     if (error == X4_ETIMEOUT)
         give_up_line(c, why);
@@ -130,6 +129,7 @@ int channel_conclude(struct channel *c, struct journal_entry *entry)
     struct journal_head *head = journal_begin(c->journal);
     const struct slice apdu = slice_make(head->unconfirmed_apdu, DIGEST_OCTETS);
 
+    assert(entry->serial == head->unconfirmed && entry->state != JOURNAL_OPEN);
     if (channel_is_paying_debt(head))
         journal_pay(c->journal, head->unconfirmed_creditor);
     else
@@ -163,6 +163,7 @@ int channel_transmit(struct channel *c, struct why *why)
 void channel_end_turn(struct channel *c)
 {
     pthread_mutex_lock(&c->lock);
+    assert(c->turn != c->tickets);
     c->turn++;
     pthread_cond_broadcast(&c->changed);
     pthread_mutex_unlock(&c->lock);
