@@ -26,11 +26,11 @@ static void pass_as_text(struct conversion *c, const char *why)
     if (silent)
         why = mtcu_text(c, "%s The gateway %s may have sent it, but does not answer.", why, silent);
     mtcu_add_case(c, silent ? MTCU_SIBLING_SILENT : MTCU_UNMATCHED_SERVICE, NULL,
-                  mtcu_text(c, "The %s %s is about %s. %s%s",
-                            c->out->is_acknowledgement ? "acknowledgement" : "service message",
-                            c->out->origin,
-                            *c->out->subject_origin ? c->out->subject_origin : "a transmission",
-                            why, c->out->apdu_count ? " It was passed on as a text." : ""));
+                  "The %s %s is about %s. %s%s",
+                  c->out->is_acknowledgement ? "acknowledgement" : "service message",
+                  c->out->origin,
+                  *c->out->subject_origin ? c->out->subject_origin : "a transmission", why,
+                  c->out->apdu_count ? " It was passed on as a text." : "");
 }
 
 static struct match find_recipient(struct subjects copies, struct slice letters)

@@ -76,14 +76,13 @@ static void note_receipt_of_unknown(struct conversion *c, const struct ipm_ipn *
     const char *to = author ? mtcu_letters_of(c, author) : NULL;
 
     c->out->priority = "SS";
-    mtcu_add_case(
-        c, MTCU_SIBLING_SILENT, NULL,
-        mtcu_text(c,
+    mtcu_add_case(c, MTCU_SIBLING_SILENT, NULL,
+
                   "%s has acknowledged the distress message %s from %s, who has not been told. The "
                   "gateway %s may know it, but does not answer. Take the filing time from the copy "
                   "of its case in the mailbox of the control position, and answer.",
                   from ? from : mtcu_name_text(c, receiver_of(c, ipn)), c->out->ipm_id,
-                  to ? to : "somebody", c->mtcu->silent_sibling));
+                  to ? to : "somebody", c->mtcu->silent_sibling);
     if (to)
         mtcu_propose_acknowledgement(c, from, SLICE_LIT(MTCU_SOME_TIME), slice_str(to));
 }
@@ -98,10 +97,10 @@ static void acknowledge(struct conversion *c, const struct ipm_ipn *ipn, const s
     if (!letters || !time) {
         mtcu_refuse_all(c, REFUSE_ORIGINATOR);
         mtcu_add_case(c, MTCU_NOTIFICATION, NULL,
-                      mtcu_text(c,
-                                "%s has acknowledged the distress message %s, but has no AFTN "
-                                "address. The originator has not been told.",
-                                mtcu_name_text(c, receiver_of(c, ipn)), c->out->subject_origin));
+
+                      "%s has acknowledged the distress message %s, but has no AFTN "
+                      "address. The originator has not been told.",
+                      mtcu_name_text(c, receiver_of(c, ipn)), c->out->subject_origin);
         mtcu_propose_acknowledgement(c, addressee_behind(c, ipn, s), s->filing_time, s->originator);
         return;
     }
@@ -124,11 +123,10 @@ void mtcu_convert_notification(struct conversion *c, const struct ipm_ipn *ipn)
     const char *from = mtcu_name_text(c, receiver_of(c, ipn));
 
     if (ipn->choice.which != IPM_NOTIFY_RECEIPT) {
-        mtcu_add_case(
-            c, MTCU_NOTIFICATION, NULL,
-            mtcu_text(c, "%s has sent a %snotification about %s. The AFTN has no form for it.",
-                      from, ipn->choice.which == IPM_NOTIFY_NON_RECEIPT ? "non-receipt " : "",
-                      s ? c->out->subject_origin : c->out->ipm_id));
+        mtcu_add_case(c, MTCU_NOTIFICATION, NULL,
+                      "%s has sent a %snotification about %s. The AFTN has no form for it.", from,
+                      ipn->choice.which == IPM_NOTIFY_NON_RECEIPT ? "non-receipt " : "",
+                      s ? c->out->subject_origin : c->out->ipm_id);
     } else if (!s && c->mtcu->silent_sibling) {
         mtcu_refuse_all(c, REFUSE_MISROUTED);
         note_receipt_of_unknown(c, ipn);
@@ -136,16 +134,14 @@ void mtcu_convert_notification(struct conversion *c, const struct ipm_ipn *ipn)
         mtcu_refuse_all(c, REFUSE_MISROUTED);
         mtcu_add_case(
             c, MTCU_MISROUTED, NULL,
-            mtcu_text(
-                c,
-                "%s has sent a receipt for %s, which this gateway does not know. It was refused.",
-                from, c->out->ipm_id));
+
+            "%s has sent a receipt for %s, which this gateway does not know. It was refused.", from,
+            c->out->ipm_id);
     } else if (ats_priority_find(s->priority) != ATS_SS || s->is_service) {
-        mtcu_add_case(
-            c, MTCU_NOTIFICATION, NULL,
-            mtcu_text(c,
+        mtcu_add_case(c, MTCU_NOTIFICATION, NULL,
+
                       "%s has sent a receipt for %s. The AFTN acknowledges only distress messages.",
-                      from, c->out->subject_origin));
+                      from, c->out->subject_origin);
     } else {
         acknowledge(c, ipn, s);
     }
@@ -183,12 +179,12 @@ static void note_failure_of_unknown(struct conversion *c, const struct mts_repor
     const char *addressee = mtcu_letters_of(c, &r->actual), *to = mtcu_letters_of(c, originator);
 
     mtcu_add_case(c, MTCU_SIBLING_SILENT, addressee,
-                  mtcu_text(c,
-                            "The message %s from %s was not delivered to %s (%s). The gateway %s "
-                            "may know it, but does not answer. Its originator has not been told.",
-                            c->out->subject_mts_id, to ? to : mtcu_name_text(c, originator),
-                            addressee ? addressee : mtcu_name_text(c, &r->actual), why_failed(r),
-                            c->mtcu->silent_sibling));
+
+                  "The message %s from %s was not delivered to %s (%s). The gateway %s "
+                  "may know it, but does not answer. Its originator has not been told.",
+                  c->out->subject_mts_id, to ? to : mtcu_name_text(c, originator),
+                  addressee ? addressee : mtcu_name_text(c, &r->actual), why_failed(r),
+                  c->mtcu->silent_sibling);
     propose_failure(c, "MESSAGE", addressee, slice_str(to));
 }
 
@@ -212,9 +208,8 @@ static void convert_failure(struct conversion *c, const struct subject *s,
         warning = " This member has no AFTN address, so sending again reaches the whole list.";
     mtcu_add_case(
         c, MTCU_NOT_DELIVERED, letters,
-        mtcu_text(
-            c, "The message %s was not delivered to %s (%s). Its originator has not been told.%s",
-            c->out->subject_origin, mtcu_name_text(c, &r->actual), why_failed(r), warning));
+        "The message %s was not delivered to %s (%s). Its originator has not been told.%s",
+        c->out->subject_origin, mtcu_name_text(c, &r->actual), why_failed(r), warning);
     propose_failure(c, c->out->subject_origin, letters, s->originator);
 }
 
@@ -231,11 +226,10 @@ static void tell_unknown(struct conversion *c, const struct subject *s, struct s
     if (ats_priority_find(s->priority) == ATS_SS)
         mtcu_add_case(
             c, MTCU_IRREGULAR_DISTRESS, NULL,
-            mtcu_text(
-                c,
-                "The distress message %s was not delivered to %.*s, which the AMHS does not know. "
-                "Its originator has been told.",
-                c->out->subject_origin, SLICE_ARG(addresses)));
+
+            "The distress message %s was not delivered to %.*s, which the AMHS does not know. "
+            "Its originator has been told.",
+            c->out->subject_origin, SLICE_ARG(addresses));
 }
 
 void mtcu_convert_report(struct conversion *c)
@@ -264,11 +258,10 @@ void mtcu_convert_report(struct conversion *c)
     if (!has_failed)
         c->out->action = "delivery report noted";
     else if (!s && !c->mtcu->silent_sibling)
-        mtcu_add_case(
-            c, MTCU_MISROUTED, NULL,
-            mtcu_text(
-                c, "A non-delivery report for %s is about %s, which this gateway does not know.",
-                mtcu_name_text(c, &c->apdu->report.envelope.destination), c->out->subject_mts_id));
+        mtcu_add_case(c, MTCU_MISROUTED, NULL,
+                      "A non-delivery report for %s is about %s, which this gateway does not know.",
+                      mtcu_name_text(c, &c->apdu->report.envelope.destination),
+                      c->out->subject_mts_id);
     else if (s && mtcu_ok(c, unknown.error) && unknown.len)
         tell_unknown(c, s, slice_trim(buf_view(&unknown), " "));
     buf_free(&unknown);

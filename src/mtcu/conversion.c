@@ -182,18 +182,18 @@ const char *mtcu_letters_of(struct conversion *c, const struct or_name *name)
     if (error == X4_ENOTFOUND || !mtcu_ok(c, error))
         return NULL;
     /* A teleprinter would take these letters for the start or the end of a message. */
-    if (c->mtcu->is_ita2 && (strstr(mapped.letters, "ZCZC") || strstr(mapped.letters, "NNNN")))
+    if (c->mtcu->rules.format == AFTN_ITA2 &&
+        (strstr(mapped.letters, "ZCZC") || strstr(mapped.letters, "NNNN")))
         return NULL;
     letters = mtcu_text(c, "%s", mapped.letters);
     if (!mapped.is_asymmetric)
         return letters;
     back = mtcu_name_of(c, slice_str(letters));
     mtcu_add_case(c, MTCU_ASYMMETRIC_MAPPING, letters,
-                  mtcu_text(c,
-                            "%s was taken for %s, but our tables map these letters to %s. One "
-                            "side has old tables.",
-                            mtcu_name_text(c, name), letters,
-                            back ? mtcu_name_text(c, back) : "no address"));
+
+                  "%s was taken for %s, but our tables map these letters to %s. One "
+                  "side has old tables.",
+                  mtcu_name_text(c, name), letters, back ? mtcu_name_text(c, back) : "no address");
     return letters;
 }
 
@@ -215,12 +215,15 @@ static void *append(struct conversion *c, void *items, size_t *count, const void
 }
 
 void mtcu_add_case(struct conversion *c, enum mtcu_case_kind kind, const char *address,
-                   const char *text)
+                   const char *format, ...)
 {
     const bool is_about_distress = ats_priority_find(slice_str(c->out->priority)) == ATS_SS;
-    const struct mtcu_case item = {kind, case_kinds[kind].name, text, address,
-                                   case_kinds[kind].is_alarm || is_about_distress};
+    struct mtcu_case item = {kind, case_kinds[kind].name, NULL, address,
+                             case_kinds[kind].is_alarm || is_about_distress};
+    char text[LIMIT_EVENT_TEXT];
 
+    FORMAT_ARGUMENTS(text, sizeof(text), format);
+    item.text = mtcu_text(c, "%s", text);
     c->out->cases = append(c, c->out->cases, &c->out->case_count, &item, sizeof(item));
 }
 
@@ -267,14 +270,13 @@ void mtcu_add_apdu(struct conversion *c, struct slice apdu)
 static struct slice take_addresses(const struct mtcu *m, struct slice *rest)
 {
     const size_t line_end = strlen(aftn_alignment(AFTN_ITA2));
-    const size_t text_max = m->text_max ? m->text_max : AFTN_TEXT;
     const struct slice first = aftn_take_word(rest);
     struct slice taken = slice_sub(first, 0, AFTN_LINE), after = *rest, word;
     size_t len = strlen("SVC ADS 181030 AAAAMHAA UNKNOWN") + AFTN_LINE + 3 * line_end + taken.len;
 
     while ((word = aftn_take_word(&after)).len) {
         len += line_end + word.len;
-        if (len > text_max || first.len > AFTN_LINE || word.len > AFTN_LINE)
+        if (len > m->rules.text_max || first.len > AFTN_LINE || word.len > AFTN_LINE)
             return taken;
         taken.len = (size_t)(word.p - first.p) + word.len;
         *rest = after;

@@ -59,7 +59,7 @@ const struct or_name *mtcu_name_of(struct conversion *c, struct slice letters);
 const char *mtcu_letters_of(struct conversion *c, const struct or_name *name);
 
 void mtcu_add_case(struct conversion *c, enum mtcu_case_kind kind, const char *address,
-                   const char *text);
+                   const char *format, ...) __attribute__((format(printf, 4, 5)));
 /* Gives the last case its answer. Without an originator in frame, it is the gateway's. */
 void mtcu_propose(struct conversion *c, struct aftn_message frame, struct slice addressee);
 /* Likewise the acknowledgement of a distress message, in the name of `from`, which may be NULL. */

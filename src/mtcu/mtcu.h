@@ -14,9 +14,9 @@
  * Begin with to_amhs.c and to_aftn.c. */
 #pragma once
 
+#include "aftn/text.h"
 #include "mts/envelope.h"
 
-struct aftn_message;
 struct amhs_tables;
 
 /* What a later conversion needs to know of this one: the subject of a receipt or report, or a
@@ -36,13 +36,9 @@ struct mtcu {
     const struct amhs_tables *tables;
 
     /* What is agreed for the channel. */
-    const char *centre;     /* the service address of the station at its other end */
-    size_t text_max;        /* characters of one message's text, usually 1800 */
-    size_t line_max;        /* characters in a line; 0 means 69 */
-    bool splits;            /* A longer text goes in parts, and is not refused. */
-    bool is_ita2;           /* Its longer line ends count as text. */
-    bool has_compact_marks; /* of parts: see aftn/text.h */
-    bool full_ia5;          /* Lower case and all signs of IA-5 pass. */
+    const char *centre;           /* the service address of the station at its other end */
+    bool splits;                  /* A longer text goes in parts, and is not refused. */
+    struct aftn_text_rules rules; /* Its text_max is not 0. */
 
     int label_limit;         /* drop-labels-up-to, see mts_may_drop() */
     bool cuts_optional_data; /* Otherwise a message with too much of it is refused. */

@@ -13,18 +13,9 @@ enum { RECIPIENTS_MAX = 512, PARTS_MAX = 99 };
 
 /* ---- text ------------------------------------------------------------------------------------ */
 
-static struct aftn_text_rules rules_of(const struct mtcu *m)
-{
-    return (struct aftn_text_rules){.full_ia5 = m->full_ia5,
-                                    .line_max = m->line_max,
-                                    .has_compact_marks = m->has_compact_marks,
-                                    .format = m->is_ita2 ? AFTN_ITA2 : AFTN_IA5,
-                                    .text_max = m->text_max ? m->text_max : AFTN_TEXT};
-}
-
 static size_t longest_text(const struct mtcu *m)
 {
-    return rules_of(m).text_max * (m->splits ? PARTS_MAX : 1);
+    return m->rules.text_max * (m->splits ? PARTS_MAX : 1);
 }
 
 /* Letters lose their accents, and any other character beyond IA-5 becomes a question mark. */
@@ -95,20 +86,19 @@ static struct slice with_marking(struct conversion *c, struct slice text)
 static bool convert_text(struct conversion *c, const struct ipm_opened *ipm, const struct ats *ats,
                          struct slice *text)
 {
-    const struct aftn_text_rules rules = rules_of(c->mtcu);
     struct ipm_source source;
     struct buf fitted;
     unsigned losses = 0;
 
     if (!mtcu_ok(c, ats_text(ipm, ats, c->arena, &source)))
         return false;
-    if (source.len > rules.text_max * PARTS_MAX * 2)
+    if (source.len > c->mtcu->rules.text_max * PARTS_MAX * 2)
         return mtcu_refuse_all(c, REFUSE_TEXT_LENGTH);
     if (!mtcu_ok(c, ipm_source_load(&source, SIZE_MAX, c->arena, text)))
         return false;
     *text = to_ia5(c, without_last_line_end(c, ipm, *text), &losses);
     buf_init(&fitted, c->arena->max);
-    losses |= aftn_text_fit(with_marking(c, *text), &rules, &fitted);
+    losses |= aftn_text_fit(with_marking(c, *text), &c->mtcu->rules, &fitted);
     *text = mtcu_keep(c, &fitted);
     return mtcu_check_losses(c, losses) &&
            (text->len <= longest_text(c->mtcu) || mtcu_refuse_all(c, REFUSE_TEXT_LENGTH));
@@ -130,7 +120,6 @@ static struct slice without_cancellation(struct conversion *c, struct slice orig
 static struct slice convert_optional_data(struct conversion *c, const struct ats *ats,
                                           struct slice originator, struct slice text)
 {
-    const struct aftn_text_rules rules = rules_of(c->mtcu);
     const struct slice given = slice_trim(ats->optional_data, " ");
     struct slice data;
     struct buf fitted;
@@ -139,14 +128,13 @@ static struct slice convert_optional_data(struct conversion *c, const struct ats
     if (!given.len)
         return SLICE_LIT("");
     buf_init(&fitted, c->arena->max);
-    aftn_optional_data_fit(to_ia5(c, given, &losses), &rules, &fitted);
+    aftn_optional_data_fit(to_ia5(c, given, &losses), &c->mtcu->rules, &fitted);
     data = slice_sub(mtcu_keep(c, &fitted), 0, ats_priorities[ats->priority].optional_data_max);
     data = without_cancellation(c, originator, slice_trim(data, " "), text);
     if (!slice_eq(data, given))
-        mtcu_add_case(
-            c, MTCU_OPTIONAL_DATA, NULL,
-            mtcu_text(c, "The optional data \"%.*s\" does not fit the AFTN, and went as \"%.*s\".",
-                      SLICE_ARG(given), SLICE_ARG(data)));
+        mtcu_add_case(c, MTCU_OPTIONAL_DATA, NULL,
+                      "The optional data \"%.*s\" does not fit the AFTN, and went as \"%.*s\".",
+                      SLICE_ARG(given), SLICE_ARG(data));
     return data;
 }
 
@@ -223,10 +211,9 @@ static void note_distress(struct conversion *c, const struct ipm_heading *headin
         all_want_receipts &= recipients[i].wants_receipt;
     }
     c->out->is_distress = true;
-    mtcu_add_case(c, MTCU_DISTRESS, NULL,
-                  mtcu_text(c, "The distress message %s goes to %.*s%s in the AFTN.",
-                            c->out->origin, SLICE_ARG(recipients[0].letters),
-                            s->recipients.count > 1 ? " and others" : ""));
+    mtcu_add_case(c, MTCU_DISTRESS, NULL, "The distress message %s goes to %.*s%s in the AFTN.",
+                  c->out->origin, SLICE_ARG(recipients[0].letters),
+                  s->recipients.count > 1 ? " and others" : "");
     if (!all_want_receipts)
         mtcu_add_case(c, MTCU_IRREGULAR_DISTRESS, NULL,
                       "A distress message does not ask every recipient for a receipt. It was sent "
@@ -252,7 +239,6 @@ static void note_priority_ss(struct conversion *c, const struct ipm_heading *hea
 static bool make_messages(struct conversion *c, const struct subject *s, const struct ats *ats,
                           struct slice text)
 {
-    const struct aftn_text_rules rules = rules_of(c->mtcu);
     struct slice *addressees = mtcu_alloc(c, s->recipients.count, sizeof(*addressees));
     const struct aftn_message whole = {.priority = s->priority,
                                        .addressees = addressees,
@@ -268,8 +254,9 @@ static bool make_messages(struct conversion *c, const struct subject *s, const s
         return false;
     for (size_t i = 0; i < s->recipients.count; i++)
         addressees[i] = BER_ITEM(s->recipients, struct subject_recipient, i)->letters;
-    count = aftn_split(&whole, &rules, c->arena, &c->out->messages);
-    if (count == X4_ELIMIT || (!c->mtcu->splits && text.len > aftn_text_room(&whole, &rules)))
+    count = aftn_split(&whole, &c->mtcu->rules, c->arena, &c->out->messages);
+    if (count == X4_ELIMIT ||
+        (!c->mtcu->splits && text.len > aftn_text_room(&whole, &c->mtcu->rules)))
         return mtcu_refuse_all(c, REFUSE_TEXT_LENGTH);
     if (!mtcu_ok(c, count))
         return false;
@@ -362,8 +349,8 @@ static void convert_content(struct conversion *c, struct slice content)
                                    c->marking.words);
     if (ats_is_distress(&ats) && c->out->is_refused)
         mtcu_add_case(c, MTCU_IRREGULAR_DISTRESS, NULL,
-                      mtcu_text(c, "A distress message from %s was %s. A report has been sent.",
-                                mtcu_name_text(c, &c->envelope->originator), c->out->action));
+                      "A distress message from %s was %s. A report has been sent.",
+                      mtcu_name_text(c, &c->envelope->originator), c->out->action);
 }
 
 static void answer_probe(struct conversion *c)

@@ -59,19 +59,17 @@ static void note_unmapped(struct conversion *c, const char *word, bool is_addres
 
     c->out->is_refused = true;
     mtcu_add_case(c, MTCU_UNKNOWN_ADDRESSEE, is_address ? word : NULL,
-                  mtcu_text(c, "The message %s did not go to %s, which %s. %s has been told.",
-                            c->out->origin, word,
-                            is_address ? "the address tables do not map" : "is not eight letters",
-                            told));
+                  "The message %s did not go to %s, which %s. %s has been told.", c->out->origin,
+                  word, is_address ? "the address tables do not map" : "is not eight letters",
+                  told);
 }
 
 static void give_to_operator(struct conversion *c)
 {
     const struct aftn_message *m = c->message;
 
-    mtcu_add_case(
-        c, MTCU_FOR_OPERATOR, NULL,
-        mtcu_text(c, "The message %s is addressed to the gateway itself.", c->out->origin));
+    mtcu_add_case(c, MTCU_FOR_OPERATOR, NULL, "The message %s is addressed to the gateway itself.",
+                  c->out->origin);
     if (c->out->is_distress)
         mtcu_propose_acknowledgement(c, NULL, m->filing_time, m->originator);
 }
@@ -242,10 +240,9 @@ void mtcu_send_ipm(struct conversion *c, struct slice text)
         c->out->is_refused = true;
         mtcu_add_case(c, MTCU_UNKNOWN_ORIGINATOR,
                       mtcu_text(c, "%.*s", SLICE_ARG(c->message->originator)),
-                      mtcu_text(c,
-                                "The address tables do not map the originator of the message %s, "
-                                "so it has not been sent.",
-                                c->out->origin));
+                      "The address tables do not map the originator of the message %s, "
+                      "so it has not been sent.",
+                      c->out->origin);
     } else if (!map_addressees(c, &to)) {
         c->out->action = "refused: no addressee is known";
     } else if (!mtcu_is_looping(c, text)) {

@@ -36,7 +36,7 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
     f = fixture_new();
     convert(f,
             SLICE_LIT("\1BIA0999\r\nSS BAAAFTAA BAAAFTZZ\r\n181020 AAAAMHAA\r\n\2MAYDAY\r\n\v\3"));
-    f->mtcu.full_ia5 = size % 2;
+    f->mtcu.rules.full_ia5 = size % 2;
     convert(f, slice_sub(slice_make(data, size), 0, AFTN_OCTETS));
     return 0;
 }

@@ -75,7 +75,7 @@ struct fixture *fixture_new(void)
                             .aftn_address = "IUTAYFYG",
                             .tables = tables(),
                             .centre = "BAAAYFYX",
-                            .text_max = AFTN_TEXT,
+                            .rules.text_max = AFTN_TEXT,
                             .splits = true,
                             .cuts_optional_data = true,
                             .converts_latin1 = true,

@@ -54,7 +54,6 @@ static bool is_extended(void *ctx, const char *addressee)
 
 int conversion_begin(struct conversion *c, const struct gateway *g, int64_t time_ms)
 {
-    const struct aftn_text_rules rules = channel_text_rules(g);
     const struct aftn_settings *s;
     struct why why;
 
@@ -66,11 +65,7 @@ int conversion_begin(struct conversion *c, const struct gateway *g, int64_t time
                             .aftn_address = conf_str(s->object, "aftn-address"),
                             .tables = conf_aftn_edition(s->directory, time_ms).tables,
                             .centre = conf_str(&g->node, "centre-address"),
-                            .text_max = rules.text_max,
-                            .line_max = rules.line_max,
-                            .has_compact_marks = rules.has_compact_marks,
-                            .full_ia5 = rules.full_ia5,
-                            .is_ita2 = rules.format == AFTN_ITA2,
+                            .rules = channel_text_rules(g),
                             .splits = conf_bool(s->object, "split-long-texts"),
                             .cuts_optional_data = conf_bool(s->object, "cut-optional-data"),
                             .converts_latin1 = conf_bool(s->object, "convert-latin1"),
