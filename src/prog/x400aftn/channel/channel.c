@@ -183,11 +183,6 @@ void channel_print(const struct channel *c, const struct aftn_message *m, struct
 
 /* ---- orders ---------------------------------------------------------------------------------- */
 
-static int end_durably(struct channel *c, struct why *why)
-{
-    return journal_end(c->journal, X4_OK) || journal_flush(c->journal) ? why_no_state(why) : X4_OK;
-}
-
 static void set_next(struct aftn_series *series, int next)
 {
     if (next >= 0) {
@@ -206,7 +201,7 @@ int channel_set_numbers(struct channel *c, int next_in, int next_out, struct why
     if (next_in >= 0)
         head->procedure.doubts =
             (struct aftn_doubts){.unchecked_day = head->procedure.doubts.unchecked_day};
-    return end_durably(c, why);
+    return journal_end_durably(c->journal, X4_OK) ? why_no_state(why) : X4_OK;
 }
 
 int channel_set_closed(struct channel *c, bool is_closed, struct why *why)
@@ -214,7 +209,7 @@ int channel_set_closed(struct channel *c, bool is_closed, struct why *why)
     int error;
 
     journal_begin(c->journal)->is_closed = is_closed;
-    error = end_durably(c, why);
+    error = journal_end_durably(c->journal, X4_OK) ? why_no_state(why) : X4_OK;
     if (!error && is_closed)
         channel_set_state(c, CHANNEL_IS_CLOSED);
     eventfd_write(c->wake, 1);

@@ -160,9 +160,8 @@ static int tell_denied(struct channel *c, const char *name)
             "permissions are changed.",
             name);
     journal_begin(c->journal);
-    if (journal_end(c->journal, c->user->trouble(c->gateway, CHANNEL_UNREADABLE, NULL, words.text)))
-        return X4_EIO;
-    return journal_flush(c->journal);
+    return journal_end_durably(c->journal,
+                               c->user->trouble(c->gateway, CHANNEL_UNREADABLE, NULL, words.text));
 }
 
 /* An empty file may still be written to. One that we may not read must not hold up the others. */

@@ -8,9 +8,10 @@
 
 enum {
     NOISE_SAMPLE = 256,
-    FRAGMENT = 8 * KIB, /* So much is kept of a message that has never ended. */
-    DEBTS_MAX = 10000,  /* While the line is owed more, it cannot ask for repetitions. */
-    REPETITIONS = 3,    /* of a message that the centre cannot read */
+    FRAGMENT = 8 * KIB,    /* So much is kept of a message that has never ended. */
+    DEBTS_MAX = 10000,     /* While the line is owed more, it cannot ask for repetitions. */
+    REPETITIONS = 3,       /* of a message that the centre cannot read */
+    SAME_ORIGIN_MAX = 200, /* So many messages are not repeated for one request. */
 };
 
 static int tell_operator(struct reception *r, enum channel_trouble trouble,
@@ -158,24 +159,33 @@ static int repeat_numbers(struct reception *r, const struct aftn_service *s, str
     return result;
 }
 
+#define FIRST_SENT JOURNAL_LIVE " AND origin = ? AND direction = ? AND cause ISNULL"
+
 /* An origin comes again each month, so only the messages of its latest day are meant. */
 static int repeat_origin(struct reception *r, const struct aftn_service *s, struct slice asker,
                          struct arena *arena)
 {
-    const struct slice origin = channel_origin(s->filing_time, s->originator, arena);
-    struct journal *journal = r->channel->journal;
-    struct journal_serials found = {.count = 0};
-    struct journal_entry newest, entry;
+    const struct slice origin = channel_origin(s->filing_time, s->originator, &r->arena);
+    struct state *state = r->channel->gateway->state;
+    struct journal_entry entry = {.serial = 0};
+    const int64_t now = clock_wall_ms();
+    int64_t count = 0, newest_ms = 0;
     bool is_served = false;
-    int error = origin.p ? journal_find_origin(journal, origin, &found) : X4_ENOMEM;
+    int error = state_row(state,
+                          SQL("SELECT count(*), max(time_ms) FROM journal WHERE " FIRST_SENT,
+                              SQL_VAR(now), SQL_VAR(origin), SQL_INT(JOURNAL_OUT)),
+                          NULL, SQL_INTO(SQL_VAR(count), SQL_VAR(newest_ms)));
 
-    if (error || found.count == 0 || found.count == JOURNAL_SERIALS)
-        return error ? error : X4_ENOTFOUND;
-    error = journal_get(journal, found.serials[0], arena, &newest);
-    while (!error && found.count) {
+    if (error || count == 0 || count >= SAME_ORIGIN_MAX)
+        return error ? error : origin.p ? X4_ENOTFOUND : X4_ENOMEM;
+    while (!error && count--) {
         arena_reset(arena);
-        error = journal_get(journal, found.serials[--found.count], arena, &entry);
-        if (error || newest.time_ms - entry.time_ms >= DAY_MS)
+        error = journal_select(state,
+                               SQL(JOURNAL_SELECT FIRST_SENT " AND serial > ? ORDER BY serial",
+                                   SQL_VAR(now), SQL_VAR(origin), SQL_INT(JOURNAL_OUT),
+                                   SQL_INT(entry.serial)),
+                               arena, &entry);
+        if (error || newest_ms - entry.time_ms >= DAY_MS)
             continue;
         error = repeat(r, &entry, &asker, arena);
         is_served |= !error;

@@ -84,20 +84,6 @@ int journal_find(struct journal *j, enum journal_direction direction, unsigned n
                           arena, out);
 }
 
-int journal_find_origin(struct journal *j, struct slice origin, struct journal_serials *out)
-{
-    struct query q =
-        state_query(j->state, SQL("SELECT serial FROM journal WHERE " JOURNAL_LIVE " AND origin = ?"
-                                  " AND direction = ? AND cause ISNULL ORDER BY serial DESC",
-                                  SQL_NOW, SQL_VAR(origin), SQL_INT(JOURNAL_OUT)));
-
-    out->count = 0;
-    while (out->count < JOURNAL_SERIALS &&
-           query_next(&q, NULL, SQL_INTO(SQL_VAR(out->serials[out->count]))))
-        out->count++;
-    return query_end(&q);
-}
-
 static int get_debt(struct journal *j, enum journal_creditor to, int64_t position,
                     struct arena *arena, struct journal_debt *out)
 {
@@ -237,6 +223,13 @@ int journal_flush(struct journal *j)
     }
     pthread_mutex_unlock(&j->lock);
     return error;
+}
+
+int journal_end_durably(struct journal *j, int error)
+{
+    assert(j->depth == 1);
+    error = journal_end(j, error);
+    return error ? error : journal_flush(j);
 }
 
 /* What may have to be written again must not expire, however long the line is down. */

@@ -72,13 +72,7 @@ struct journal_head {
 
 enum {
     JOURNAL_MEMORY = 16 * MIB, /* for an arena in which one message is read and converted */
-    JOURNAL_SERIALS = 200,
     JOURNAL_DUE_DEBTS = 8,
-};
-
-struct journal_serials {
-    int64_t serials[JOURNAL_SERIALS];
-    size_t count;
 };
 
 struct journal;
@@ -101,8 +95,6 @@ int journal_get(struct journal *j, int64_t serial, struct arena *arena, struct j
 /* Finds the newest entry that has this number. */
 int journal_find(struct journal *j, enum journal_direction direction, unsigned number,
                  struct arena *arena, struct journal_entry *out);
-/* Finds what was sent with this origin and has no cause, the newest first. */
-int journal_find_origin(struct journal *j, struct slice origin, struct journal_serials *out);
 /* Returns X4_ENOTFOUND if there is none. */
 int journal_oldest_debt(struct journal *j, enum journal_creditor to, struct arena *arena,
                         struct journal_debt *out);
@@ -132,6 +124,8 @@ struct journal_head *journal_begin(struct journal *j);
 int journal_end(struct journal *j, int error);
 /* Makes it survive the machine, and lets its debts be paid. It is called outside a transaction. */
 int journal_flush(struct journal *j);
+/* Does both for the outermost transaction. */
+int journal_end_durably(struct journal *j, int error);
 
 /* These need a transaction, at whose end their errors appear. An entry without a serial is new, and
  * gets the next one. Of an entry that is stored, only the state and the action change. */

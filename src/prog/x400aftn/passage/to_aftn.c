@@ -281,22 +281,9 @@ static int owe_reports(struct passage *p)
     state_run(p->gateway->state,
               SQL("UPDATE plans SET messages = 0, expires_ms = ? WHERE id = ?",
                   SQL_INT(clock_wall_ms() + STATE_DAYS(PLAN_DAYS)), SQL_VAR(p->plan.id)));
-    if (journal_end(journal, p->rejected.len ? report_rejection(p) : X4_OK) ||
-        journal_flush(journal))
+    if (journal_end_durably(journal, p->rejected.len ? report_rejection(p) : X4_OK))
         return why_no_state(&p->why);
     return X4_OK;
-}
-
-static bool is_distress(struct slice octets)
-{
-    struct aftn_message m;
-    struct arena arena;
-    bool is_ss;
-
-    arena_init(&arena, JOURNAL_MEMORY);
-    is_ss = aftn_read(octets, &arena, &m) >= 0 && aftn_is_distress(&m);
-    arena_free(&arena);
-    return is_ss;
 }
 
 /* A text of many parts takes minutes on a slow line, so whoever waits for the turn gets it between
@@ -321,6 +308,8 @@ static int carry_out(struct passage *p)
     struct journal *journal = p->station->journal;
     struct journal_head *head = journal_begin(journal);
     int error = find_plan(p, &p->plan);
+    struct aftn_message part;
+    bool gives_way;
 
     if (!error)
         error = resume_plan(p);
@@ -330,9 +319,11 @@ static int carry_out(struct passage *p)
         return why_set(&p->why, error, "it cannot be journalled: %s", x4_strerror(error));
     if (p->plan.done >= p->plan.messages)
         return owe_reports(p);
+    gives_way = p->plan.messages > 1 &&
+                (aftn_read(p->entry.octets, &p->arena, &part) < 0 || !aftn_is_distress(&part));
     while ((error = channel_transmit(p->station->channel, &p->why)) == X4_OK &&
            ++p->plan.done < p->plan.messages) {
-        if (!is_distress(p->entry.octets) && (error = give_way(p)) != X4_OK)
+        if (gives_way && (error = give_way(p)) != X4_OK)
             return error;
         if (prepare_next(p))
             return why_no_state(&p->why);

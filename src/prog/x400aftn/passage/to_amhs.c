@@ -131,8 +131,7 @@ static int resume(struct conversion *c, struct journal_entry entry, const char *
     journal_put(journal, &entry);
     state_run(c->gateway->state,
               SQL("DELETE FROM postponed WHERE serial = ?", SQL_VAR(entry.cause)));
-    error = journal_end(journal, error);
-    return error ? error : journal_flush(journal);
+    return journal_end_durably(journal, error);
 }
 
 int passage_resume_answer(const struct gateway *g)

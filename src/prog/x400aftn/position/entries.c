@@ -96,10 +96,9 @@ int entry_read(const struct journal_entry *kept, struct arena *arena, struct ent
 
 int entry_get(const struct gateway *g, int64_t serial, struct arena *arena, struct entry *out)
 {
-    struct journal_entry kept;
-    const int error = journal_get(station_of(g)->journal, serial, arena, &kept);
-
-    return error ? error : entry_read(&kept, arena, out);
+    return entry_select(
+        g, SQL(JOURNAL_SELECT JOURNAL_LIVE " AND serial = ?", SQL_NOW, SQL_VAR(serial)), arena,
+        out);
 }
 
 int entry_select(const struct gateway *g, struct sql sql, struct arena *arena, struct entry *out)

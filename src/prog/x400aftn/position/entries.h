@@ -28,11 +28,6 @@ enum entry_field { JOURNAL_FIELDS(JOURNAL_FIELD_CONSTANT) ENTRY_FIELDS };
 /* Gives the n-th text in which a field of the search looks, or returns false after the last. None
  * of them changes once the entry is committed. */
 bool entry_text(const struct entry *e, enum entry_field field, size_t n, struct slice *out);
-/* Contents are searched only by the name of their field. */
-static inline bool entry_field_is_contents(size_t field)
-{
-    return field == BY_IPM || field == BY_TEXT;
-}
 
 /* Returns the API's type AftnEntry. */
 json_t *entry_json(const struct entry *e, bool with_contents);

@@ -178,10 +178,9 @@ static int end_wait(const struct gateway *g, struct awaited *a, struct arena *ar
 
     journal_begin(journal);
     error = awaited_take(g, arena, a);
-    if (!error && a->owing.len)
-        error = notice_unacknowledged(g, a, arena);
-    error = journal_end(journal, error);
-    return error || !a->owing.len ? error : journal_flush(journal);
+    if (error || !a->owing.len)
+        return journal_end(journal, error);
+    return journal_end_durably(journal, notice_unacknowledged(g, a, arena));
 }
 
 int position_watch_distress(const struct gateway *g)

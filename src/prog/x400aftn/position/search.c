@@ -28,8 +28,8 @@ static bool test(void *row, size_t field, const struct filter_term *t)
 
     if (field == BY_SINCE || field == BY_UNTIL)
         return filter_number(t, e->kept.time_ms);
-    if (entry_field_is_contents(field) && t->field != field)
-        return false;
+    if ((field == BY_IPM || field == BY_TEXT) && t->field != field)
+        return false; /* Contents are searched only by the name of their field. */
     for (size_t n = 0; entry_text(e, (enum entry_field)field, n, &text); n++) {
         if (filter_text(t, text))
             return true;
