@@ -17,7 +17,8 @@ enum {
     /* Neighbours share most trigrams, so a row for several makes the index much smaller. Its rowid
      * is their serial divided by this. */
     BLOCK = 16,
-    BLOCKS_PER_COMMIT = 16,
+    BATCH = 16 * BLOCK,
+    BATCH_MS = 10,    /* A batch of long messages is cut short, because traffic waits for it. */
     REST_FACTOR = 16, /* While messages pass, the thread rests so many times as long as it works. */
     TRIGRAM = 3,
     LONG_RUN = 24, /* In a longer pattern, trigrams that overlap cost more than they rule out. */
@@ -179,19 +180,20 @@ static int write_block(const struct gateway *g, const char *command, int64_t blo
 static int index_blocks(const struct gateway *g, int64_t unindexed, struct arena *arena)
 {
     const struct journal_head head = journal_head(station_of(g)->journal);
-    int64_t first = 0;
+    int64_t block = 0;
     int error = state_row(g->state,
                           SQL("SELECT serial / ? FROM journal WHERE serial >= ? ORDER BY serial",
                               SQL_INT(BLOCK), SQL_VAR(unindexed)),
-                          NULL, SQL_INTO(SQL_VAR(first)));
-    const int64_t end = (first + BLOCKS_PER_COMMIT) * BLOCK;
+                          NULL, SQL_INTO(SQL_VAR(block)));
+    const int64_t end = (block * BLOCK / BATCH + 1) * BATCH, deadline = clock_ms() + BATCH_MS;
 
     if (error || end > (head.unconfirmed ? head.unconfirmed : head.last + 1))
         return X4_ENOTFOUND;
     state_begin(g->state);
-    state_run(g->state, SQL("UPDATE search_progress SET next_serial = ?", SQL_VAR(end)));
-    for (int i = 0; !error && i < BLOCKS_PER_COMMIT; i++)
-        error = write_block(g, NULL, first + i, arena);
+    do
+        error = write_block(g, NULL, block++, arena);
+    while (!error && block * BLOCK < end && clock_ms() < deadline);
+    state_run(g->state, SQL("UPDATE search_progress SET next_serial = ?", SQL_INT(block * BLOCK)));
     return state_end(g->state, error);
 }
 
@@ -200,13 +202,13 @@ static int index_blocks(const struct gateway *g, int64_t unindexed, struct arena
 /* Takes the blocks of the entry that has expired first, and of those that closely follow it. */
 static int sweep_blocks(const struct gateway *g, int64_t unindexed, struct arena *arena)
 {
-    const int64_t now = clock_wall_ms();
+    const int64_t now = clock_wall_ms(), deadline = clock_ms() + BATCH_MS;
     int64_t first = 0, last = 0;
     const struct sql_value *range = SQL_INTO(SQL_VAR(now), SQL_VAR(first), SQL_VAR(last));
     int error = state_row(g->state,
                           SQL("SELECT serial, serial / ?1 * ?1 + ?1 - 1 FROM journal"
                               " WHERE expires_ms BETWEEN 1 AND ? ORDER BY expires_ms",
-                              SQL_INT((int64_t)BLOCKS_PER_COMMIT * BLOCK), SQL_VAR(now)),
+                              SQL_INT(BATCH), SQL_VAR(now)),
                           NULL, range + 1);
 
     if (error)
@@ -215,8 +217,10 @@ static int sweep_blocks(const struct gateway *g, int64_t unindexed, struct arena
     error =
         state_row(g->state, (struct sql){"SELECT max(serial) FROM journal" EXPIRED_IN_RANGE, range},
                   NULL, SQL_INTO(SQL_VAR(last)));
-    for (int64_t b = first / BLOCK; !error && b <= last / BLOCK && b < unindexed / BLOCK; b++)
+    for (int64_t b = first / BLOCK; !error && b <= last / BLOCK && b < unindexed / BLOCK; b++) {
         error = write_block(g, "delete", b, arena);
+        last = clock_ms() < deadline ? last : (b + 1) * BLOCK - 1;
+    }
     state_run(g->state, (struct sql){"UPDATE journal SET expires_ms = 0" EXPIRED_IN_RANGE
                                      " AND " ENTRY_HAS_OPEN_CASE,
                                      range});
