@@ -113,9 +113,8 @@ static bool end(struct receiver *v, int error)
 
 static bool has_room(const struct receiver *v, const struct journal_head *head, int64_t ahead)
 {
-    const int64_t owed = head->debts[JOURNAL_MTA].made - head->debts[JOURNAL_MTA].paid;
-
-    return v->is_stopping || owed < (clock_ms() - v->channel->paid_ms < SECOND_MS ? ahead : 1);
+    return v->is_stopping || head->debts[JOURNAL_MTA].length <
+                                 (clock_ms() - v->channel->paid_ms < SECOND_MS ? ahead : 1);
 }
 
 /* place counts the frames of a file from 1, and is 0 on a connection. A file is read from its start
@@ -224,7 +223,7 @@ static void open_line(struct receiver *v)
     }
     channel_set_state(c, v->is_open ? NULL : why.text);
     if (v->is_open && is_plain && p.agreed.check_interval_ms && p.agreed.digits && p.out.last_ms &&
-        !journal_debts(c->journal, journal_line_creditor(c->journal)) &&
+        !journal_head(c->journal).debts[journal_line_creditor(c->journal)].length &&
         !channel_owe(c, &(struct aftn_message){.text = SLICE_LIT("CH")}, 0, "channel check"))
         journal_flush(c->journal);
     journal_wake(c->journal);

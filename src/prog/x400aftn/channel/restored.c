@@ -83,29 +83,31 @@ static int keep_from_line(struct channel *c, struct arena *arena)
 {
     int error = close_with_alarm(c, arena);
 
-    while (!error && journal_debts(c->journal, journal_line_creditor(c->journal))) {
-        arena_reset(arena);
+    for (; !error; arena_reset(arena))
         error = withhold_oldest_debt(c, arena);
-    }
-    return error;
+    return error == X4_ENOTFOUND ? X4_OK : error;
 }
 
 /* ---- the start ------------------------------------------------------------------------------- */
 
-static int renew_seal(struct channel *c, struct arena *arena, struct why *why)
+int channel_check_seal(struct channel *c, struct why *why)
 {
     struct state *state = c->gateway->state;
-    struct slice known = SLICE_LIT("");
-    int error = state_get(state, &seal_table, SLICE_NONE, arena, &known);
-    const bool turn = slice_has_prefix(known, "seal.1");
     char old[PATH_MAX], fresh[PATH_MAX], text[SEAL_TEXT];
+    struct slice known = SLICE_LIT("");
+    struct arena arena;
+    int error, turn;
 
+    arena_init(&arena, JOURNAL_MEMORY);
+    error = state_get(state, &seal_table, SLICE_NONE, &arena, &known);
+    turn = slice_has_prefix(known, "seal.1");
     snprintf(old, sizeof(old), "%s/seal.%d", conf_str(&c->gateway->node, "state"), turn);
     snprintf(fresh, sizeof(fresh), "%s/seal.%d", conf_str(&c->gateway->node, "state"), !turn);
     if (error == X4_ENOTFOUND)
         error = X4_OK;
     else if (!error && !slice_eq(known, describe_seal(old, text)))
-        error = keep_from_line(c, arena);
+        error = keep_from_line(c, &arena);
+    arena_free(&arena);
     if (error)
         return why_no_state(why);
     if (!durable_create(fresh, SLICE_LIT(""), 0600))
@@ -115,15 +117,4 @@ static int renew_seal(struct channel *c, struct arena *arena, struct why *why)
         return why_no_state(why);
     unlink(old);
     return X4_OK;
-}
-
-int channel_check_seal(struct channel *c, struct why *why)
-{
-    struct arena arena;
-    int error;
-
-    arena_init(&arena, JOURNAL_MEMORY);
-    error = renew_seal(c, &arena, why);
-    arena_free(&arena);
-    return error;
 }

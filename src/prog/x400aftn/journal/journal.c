@@ -16,7 +16,7 @@ struct journal {
     pthread_mutex_t writer; /* It is held from before a transaction until committed is set. */
     pthread_mutex_t lock;   /* guards the rest */
     struct journal_head committed;
-    int64_t flushed[JOURNAL_CREDITORS]; /* So many debts had been made at the last flush. */
+    int64_t flushed[JOURNAL_CREDITORS]; /* Positions below these are durable. */
     pthread_cond_t is_mta_owed, is_line_owed;
 };
 
@@ -98,7 +98,7 @@ static int get_debt(struct journal *j, enum journal_creditor to, int64_t positio
 int journal_oldest_debt(struct journal *j, enum journal_creditor to, struct arena *arena,
                         struct journal_debt *out)
 {
-    return get_debt(j, to, journal_head(j).debts[to].paid, arena, out);
+    return get_debt(j, to, journal_head(j).debts[to].first, arena, out);
 }
 
 int journal_due_debts(struct journal *j, enum journal_creditor to, struct arena *arena,
@@ -108,7 +108,7 @@ int journal_due_debts(struct journal *j, enum journal_creditor to, struct arena 
     int count = 0;
 
     pthread_mutex_lock(&j->lock);
-    next = j->committed.debts[to].paid;
+    next = j->committed.debts[to].first;
     end = j->flushed[to];
     pthread_mutex_unlock(&j->lock);
     while (next < end && count < JOURNAL_DUE_DEBTS) {
@@ -122,22 +122,15 @@ int journal_due_debts(struct journal *j, enum journal_creditor to, struct arena 
     return count;
 }
 
-int64_t journal_debts(struct journal *j, enum journal_creditor to)
-{
-    const struct journal_head head = journal_head(j);
-
-    return head.debts[to].made - head.debts[to].paid;
-}
-
 int64_t journal_line_debts(const struct journal_head *head)
 {
-    return head->debts[JOURNAL_LINE].made - head->debts[JOURNAL_LINE].paid +
-           head->debts[JOURNAL_LINE_DISTRESS].made - head->debts[JOURNAL_LINE_DISTRESS].paid;
+    return head->debts[JOURNAL_LINE].length + head->debts[JOURNAL_LINE_DISTRESS].length;
 }
 
 enum journal_creditor journal_line_creditor(struct journal *j)
 {
-    return journal_debts(j, JOURNAL_LINE_DISTRESS) ? JOURNAL_LINE_DISTRESS : JOURNAL_LINE;
+    return journal_head(j).debts[JOURNAL_LINE_DISTRESS].length ? JOURNAL_LINE_DISTRESS
+                                                               : JOURNAL_LINE;
 }
 
 static pthread_cond_t *condition_of(struct journal *j, enum journal_creditor to)
@@ -147,9 +140,9 @@ static pthread_cond_t *condition_of(struct journal *j, enum journal_creditor to)
 
 static bool has_due_debt(const struct journal *j, enum journal_creditor to)
 {
-    return j->committed.debts[to].paid < j->flushed[to] ||
+    return j->committed.debts[to].first < j->flushed[to] ||
            (to == JOURNAL_LINE &&
-            j->committed.debts[JOURNAL_LINE_DISTRESS].paid < j->flushed[JOURNAL_LINE_DISTRESS]);
+            j->committed.debts[JOURNAL_LINE_DISTRESS].first < j->flushed[JOURNAL_LINE_DISTRESS]);
 }
 
 bool journal_await_debt(struct journal *j, enum journal_creditor to, int64_t wait_ms)
@@ -216,8 +209,8 @@ int journal_flush(struct journal *j)
 
     pthread_mutex_lock(&j->lock);
     for (enum journal_creditor i = 0; !error && i < JOURNAL_CREDITORS; i++) {
-        if (j->flushed[i] < before.debts[i].made) {
-            j->flushed[i] = before.debts[i].made;
+        if (j->flushed[i] < before.debts[i].first + before.debts[i].length) {
+            j->flushed[i] = before.debts[i].first + before.debts[i].length;
             pthread_cond_broadcast(condition_of(j, i));
         }
     }
@@ -265,14 +258,16 @@ void journal_owe(struct journal *j, enum journal_creditor to, struct journal_deb
     assert(j->depth);
     debt.time_ms = debt.time_ms ? debt.time_ms : clock_wall_ms();
     state_run(j->state, SQL("INSERT INTO queue VALUES (?, ?, ?, ?, ?, ?)", SQL_VAR(to),
-                            SQL_INT(j->head.debts[to].made++), QUEUE_COLUMNS(debt)));
+                            SQL_INT(j->head.debts[to].first + j->head.debts[to].length++),
+                            QUEUE_COLUMNS(debt)));
 }
 
 void journal_pay(struct journal *j, enum journal_creditor to)
 {
-    assert(j->depth && j->head.debts[to].paid < j->head.debts[to].made);
+    assert(j->depth && j->head.debts[to].length);
+    j->head.debts[to].length--;
     state_run(j->state, SQL("DELETE FROM queue WHERE destination = ? AND position = ?", SQL_VAR(to),
-                            SQL_INT(j->head.debts[to].paid++)));
+                            SQL_INT(j->head.debts[to].first++)));
 }
 
 /* ---- life ------------------------------------------------------------------------------------ */
@@ -291,10 +286,8 @@ static int read_head(struct state *s, struct journal_head *h)
         error = state_run(s, SQL("REPLACE INTO channel (rowid) VALUES (1)"));
     for (unsigned to = 0; !error && to < JOURNAL_CREDITORS; to++)
         error = state_row(
-            s,
-            SQL("SELECT min(position), max(position) + 1 FROM queue WHERE destination = ?",
-                SQL_VAR(to)),
-            NULL, SQL_INTO(SQL_VAR(h->debts[to].paid), SQL_VAR(h->debts[to].made)));
+            s, SQL("SELECT min(position), count(*) FROM queue WHERE destination = ?", SQL_VAR(to)),
+            NULL, SQL_INTO(SQL_VAR(h->debts[to].first), SQL_VAR(h->debts[to].length)));
     return h->unconfirmed_creditor < JOURNAL_CREDITORS ? error : X4_EDAMAGED;
 }
 

@@ -59,7 +59,7 @@ struct journal_head {
     bool is_closed;   /* by an operator */
     bool is_mta_away; /* The alarm has been given. */
     struct {
-        int64_t paid, made;
+        int64_t first, length; /* first is a position in the table */
     } debts[JOURNAL_CREDITORS];
     int64_t unconfirmed; /* the entry that is being written or waits for its ACK, or 0 */
     /* That entry is a part of the APDU with this digest. With zeros it is the oldest debt to that
@@ -102,7 +102,6 @@ int journal_oldest_debt(struct journal *j, enum journal_creditor to, struct aren
  * an error. Only the thread that pays them may call it. */
 int journal_due_debts(struct journal *j, enum journal_creditor to, struct arena *arena,
                       struct journal_debt out[JOURNAL_DUE_DEBTS]);
-int64_t journal_debts(struct journal *j, enum journal_creditor to);
 /* Counts the debts to both creditors of the line. */
 int64_t journal_line_debts(const struct journal_head *head);
 /* Says which of the two is paid next. */

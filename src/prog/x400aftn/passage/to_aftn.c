@@ -419,7 +419,7 @@ static int on_bind(const struct gateway *g, void *session, struct why *why)
     if (!settings)
         return X4_ECONFIG;
     settings_unref(&settings);
-    if (journal_debts(station_of(g)->journal, JOURNAL_MTA) > DEBTS_MAX)
+    if (journal_head(station_of(g)->journal).debts[JOURNAL_MTA].length > DEBTS_MAX)
         return why_set(why, X4_EBUSY, "the MTA has not taken the gateway's reports");
     return channel_check_up(station_of(g)->channel, why);
 }

@@ -36,8 +36,7 @@ static const struct entry *acted_on(const struct topic *t)
     return t->c.id && case_kind_of(&t->c)->acts_on_subject ? &t->subject : &t->entry;
 }
 
-/* Takes the addressees from words with blanks between them. */
-static bool address_to(struct request *r, struct draft *d, struct slice words)
+bool draft_to(struct request *r, struct draft *d, struct slice words)
 {
     struct slice *to = arena_array(&r->arena, words.len + 1, sizeof(*to));
 
@@ -61,7 +60,7 @@ static bool correct(struct request *r, const struct topic *t, struct draft *d)
         d->m.text = slice_trim(d->m.text.p ? d->m.text : e->kept.octets, "\1\3\v\r\n");
     }
     if (t->c.id && case_kind_of(&t->c)->is_of_addressee) {
-        address_to(r, d, slice_str(t->c.address));
+        draft_to(r, d, slice_str(t->c.address));
         if (entry_join_parts(r->g, e, &r->arena, &d->m.text))
             return false;
     }
@@ -110,7 +109,7 @@ static bool begin_own(struct request *r, const struct entry *about, struct draft
                         .cause = about->kept.serial ? about : NULL};
     if (aftn_is_distress(&d->m))
         d->m.priority = SLICE_LIT("DD");
-    return address_to(r, d, slice_str(conf_str(&r->g->node, "centre-address")));
+    return draft_to(r, d, slice_str(conf_str(&r->g->node, "centre-address")));
 }
 
 static bool write_freely(struct request *r, const struct topic *t, struct draft *d)
@@ -124,7 +123,7 @@ static bool write_back(struct request *r, const struct topic *t, struct draft *d
 
     begin_own(r, e, d);
     d->into_amhs = e->kept.direction != JOURNAL_IN;
-    return e->form == AFTN_WHOLE && address_to(r, d, e->message.originator);
+    return e->form == AFTN_WHOLE && draft_to(r, d, e->message.originator);
 }
 
 static bool answer(struct request *r, const struct topic *t, struct draft *d)
@@ -137,7 +136,7 @@ static bool answer(struct request *r, const struct topic *t, struct draft *d)
                               .originator = proposed->originator,
                               .text = proposed->text},
                         .cause = t->entry.kept.serial ? &t->entry : NULL};
-    return address_to(r, d, proposed->addressee);
+    return draft_to(r, d, proposed->addressee);
 }
 
 static bool tell_originator(struct request *r, const struct topic *t, struct draft *d)
@@ -158,7 +157,7 @@ static bool ask_originator(struct request *r, const struct topic *t, struct draf
     const struct aftn_service asked = aftn_service_read(t->entry.message.text);
 
     begin_own(r, &t->entry, d);
-    if (!address_to(r, d, asked.originator))
+    if (!draft_to(r, d, asked.originator))
         return false;
     d->into_amhs = true;
     d->m.text = slice_str(arena_printf(&r->arena, "PLEASE REPEAT YOUR %.*s %.*s FOR %.*s",

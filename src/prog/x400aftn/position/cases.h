@@ -51,7 +51,7 @@ struct case_counts {
 };
 int cases_count(const struct gateway *g, struct case_counts *out);
 
-/* These two need a transaction. The first gives the case its id; entry may be NULL. */
+/* Both need a transaction if the case has an entry. The first sets the id; entry may be NULL. */
 int case_open(const struct gateway *g, struct position_case *c, const struct journal_entry *entry);
 int case_close(const struct gateway *g, int64_t id, const char *by, const char *how);
 

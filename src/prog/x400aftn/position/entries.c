@@ -6,10 +6,7 @@
 #include <stdio.h>
 #include <time.h>
 
-enum {
-    RELATED_MOST = 200,
-    BETWEEN_PARTS = 2000, /* entries */
-};
+enum { RELATED_MOST = 200 };
 
 /* ---- spelling -------------------------------------------------------------------------------- */
 
@@ -237,30 +234,26 @@ int entry_get_subject(const struct gateway *g, const struct entry *e, struct are
 /* ---- the parts of a text --------------------------------------------------------------------- */
 
 /* Each group of addressees gets all parts, and so does each copy of the message. */
-static bool is_of_same_series(const struct entry *a, const struct entry *b)
-{
-    return b->kept.direction == JOURNAL_OUT && b->form == AFTN_WHOLE &&
-           slice_eq(a->kept.mts_id, b->kept.mts_id) &&
-           slice_eq(a->message.first_address_line, b->message.first_address_line);
-}
-
 int entry_join_parts(const struct gateway *g, const struct entry *first, struct arena *arena,
                      struct slice *text)
 {
     struct aftn_joiner joiner = {.parts = 0};
-    int64_t at = first->kept.serial, last = at;
     struct arena scratch;
-    struct entry e;
+    struct entry e = *first;
 
     if (!slice_has_prefix(first->kept.action, "split"))
         return X4_OK;
     buf_init(&joiner.text, POSITION_ARENA);
     arena_init(&scratch, POSITION_ARENA);
     aftn_join(&joiner, first->message.text);
-    while (joiner.parts && !joiner.is_whole && ++at < last + BETWEEN_PARTS &&
-           !entry_get(g, at, &scratch, &e)) {
-        if (is_of_same_series(first, &e) && aftn_join(&joiner, e.message.text))
-            last = at;
+    while (joiner.parts && !joiner.is_whole &&
+           !entry_select(g,
+                         SQL(JOURNAL_SELECT "mts_id = ? AND serial > ? ORDER BY serial",
+                             SQL_VAR(first->kept.mts_id), SQL_INT(e.kept.serial)),
+                         &scratch, &e)) {
+        if (e.kept.direction == JOURNAL_OUT && e.form == AFTN_WHOLE &&
+            slice_eq(e.message.first_address_line, first->message.first_address_line))
+            aftn_join(&joiner, e.message.text);
         arena_reset(&scratch);
     }
     arena_free(&scratch);

@@ -89,11 +89,8 @@ static int set_closed(struct request *r, bool is_closed)
 
     if (!error && !is_closed)
         error = cases_find_alike(r->g, &c, &alike);
-    for (size_t i = 0; !error && i < alike.count; i++) {
-        journal_begin(station_of(r->g)->journal);
-        error = journal_end(station_of(r->g)->journal,
-                            case_close(r->g, alike.ids[i], r->user, "opened the channel"));
-    }
+    for (size_t i = 0; !error && i < alike.count; i++)
+        error = case_close(r->g, alike.ids[i], r->user, "opened the channel");
     return error ? error : say_done(r, is_closed ? "closed the channel" : "opened the channel");
 }
 
@@ -112,23 +109,6 @@ static void take_capitals(struct request *r, const char *name, struct slice *fie
         *c = (char)(*c == ',' ? ' ' : toupper((uint8_t)*c));
     if (typed(r, name))
         *field = slice_trim(slice_str(text), " \r\n");
-}
-
-static int take_addressees(struct request *r, struct aftn_message *m)
-{
-    struct slice *to = arena_array(&r->arena, AFTN_ADDRESSEES_READ, sizeof(*to));
-    struct slice rest = SLICE_NONE;
-
-    if (!to)
-        return X4_ENOMEM;
-    take_capitals(r, "addressees", &rest);
-    m->addressees = to;
-    for (m->addressee_count = 0; rest.len; m->addressee_count++) {
-        if (m->addressee_count == AFTN_ADDRESSEES_READ)
-            return REFUSE("addressees: more than %d", AFTN_ADDRESSEES_READ);
-        to[m->addressee_count] = aftn_take_word(&rest);
-    }
-    return X4_OK;
 }
 
 /* A person can still choose other words, so nothing that was typed becomes a question mark. */
@@ -209,6 +189,7 @@ static int complete(struct request *r, const struct action *a, struct draft *d)
     const bool keeps_text = a->effect != SENDS_NEW && d->cause->form == AFTN_WHOLE &&
                             !typed(r, "text") && !typed(r, "into");
     int error = check_changes(r, a);
+    struct slice to = SLICE_NONE;
     char now[AFTN_TIME + 1];
 
     if (typed(r, "into"))
@@ -218,8 +199,10 @@ static int complete(struct request *r, const struct action *a, struct draft *d)
     take_capitals(r, "filing-time", &d->m.filing_time);
     if (!d->m.filing_time.len)
         d->m.filing_time = arena_dup(&r->arena, aftn_filing_time(clock_wall_ms(), now));
-    if (!error && typed(r, "addressees"))
-        error = take_addressees(r, &d->m);
+    take_capitals(r, "addressees", &to);
+    if (!error && typed(r, "addressees") && draft_to(r, d, to) &&
+        d->m.addressee_count > AFTN_ADDRESSEES_READ)
+        error = REFUSE("addressees: more than %d", AFTN_ADDRESSEES_READ);
     if (!error)
         error = check_heading(r, &d->m);
     return error ? error : fit_texts(r, &d->m, keeps_text);

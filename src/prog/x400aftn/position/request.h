@@ -39,6 +39,8 @@ struct draft {
     struct aftn_message m;
     const struct entry *cause; /* or NULL */
 };
+/* Takes the addressees from words with blanks between them. Returns whether there are any. */
+bool draft_to(struct request *r, struct draft *d, struct slice words);
 
 struct action {
     const char *name, *label;
