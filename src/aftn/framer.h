@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Cuts the stream of a line into frames for aftn_read(). A frame runs from a start signal to the
+/* Cuts the stream of a circuit into frames for aftn_read(). A frame runs from a start signal to the
  * end signal of its format. The next start cuts it short, and so does the length AFTN_OCTETS, so a
  * lost end never takes the next message with it.
  *
@@ -15,7 +15,7 @@ enum aftn_ending { AFTN_AFTER_VT, AFTN_AFTER_LINE, AFTN_ABRUPT };
 
 /* The owner sets format, and leaves the rest zero. */
 struct aftn_framer {
-    enum aftn_format format; /* On an IA-5 line, ZCZC within an IA-5 message is only text. */
+    enum aftn_format format; /* On an IA-5 circuit, ZCZC within an IA-5 message is only text. */
     int64_t dropped;         /* printing characters outside of frames, but for those of ZCZC */
     enum { AFTN_OUTSIDE, AFTN_IN_IA5, AFTN_IN_ITA2 } state;
     uint64_t recent;        /* the last characters, the newest lowest */
@@ -34,7 +34,7 @@ struct aftn_framer {
 struct slice aftn_framer_take(struct aftn_framer *f, struct slice *input);
 /* Nothing has arrived for a moment. Returns the frame that was held, if there is one. */
 struct slice aftn_framer_pause(struct aftn_framer *f);
-/* The line has ended. Returns the frame that had begun, if there is one. */
+/* The circuit has ended. Returns the frame that had begun, if there is one. */
 struct slice aftn_framer_end(struct aftn_framer *f);
 
 /* The character in an octet, without its parity bit; 0 for the fillers NUL and DEL. */

@@ -12,7 +12,7 @@
 
 enum {
     MIDNIGHT_MS = 15 * MINUTE_MS, /* The two ends may begin their days so far apart. */
-    BACKLOG_MS = 60 * MINUTE_MS,  /* By then a line has carried what was held back. */
+    BACKLOG_MS = 60 * MINUTE_MS,  /* By then a circuit has carried what was held back. */
     STEP_BACK = 50, /* So far behind, a number is too low even across the end of the series. */
     EARLY = 50,     /* A series reaches such numbers soon after it has begun. */
 };
@@ -122,7 +122,7 @@ const char *aftn_close_day(struct aftn_procedure *p, int64_t now_ms)
     p->doubts.unchecked_day = 0;
     if (p->out.day < now_ms / DAY_MS)
         p->out = (struct aftn_series){1, now_ms / DAY_MS, p->out.last, p->out.last_ms};
-    return "The line failed after our last message of a day, where no later number shows a gap. "
+    return "The circuit failed after our last message of a day, where no later number shows a gap. "
            "Ask the centre which was the last that it received that day.";
 }
 
@@ -207,7 +207,7 @@ static bool is_from(struct slice time, int64_t from_ms)
 }
 
 /* The heading tells when a message was numbered. That was not before it was filed; and one that
- * comes over an idle line has not been held back. */
+ * comes over an idle circuit has not been held back. */
 static bool is_of_today(const struct aftn_procedure *p, const struct aftn_arrival *a)
 {
     const int64_t midnight_ms = day_of(a->now_ms) * DAY_MS;

@@ -10,7 +10,7 @@
 enum {
     REQUESTS = 3, /* for a message that comes with the same fault each time */
     REFILING_MS = 15 * MINUTE_MS,
-    /* A bad line must fill neither the journal nor the control position. A faulty message beyond
+    /* A bad circuit must fill neither the journal nor the control position. A faulty message beyond
      * its limit is not counted, so the next good one shows a gap, and it is asked for then. */
     NOISE_BURST = 10,
     NOISE_PERIOD_MS = MINUTE_MS,
@@ -87,7 +87,7 @@ static void compare_totals(struct aftn_procedure *p, const struct aftn_service *
 }
 
 /* Numbers concern only the two ends of a circuit (A4.4.1.4), and its letters are not unique in the
- * network. A check does no harm, whoever has missed it. */
+ * network. A check costs nothing, whoever has missed it. */
 static bool is_only_for_centre(const struct aftn_service *s)
 {
     const enum duty duty = on_service[s->kind];
@@ -104,11 +104,11 @@ static void serve(struct aftn_procedure *p, const struct aftn_arrival *a, struct
         s.id.digits && !(p->agreed.digits && is_of(s.id, p->agreed.circuit_out));
 
     if (a->is_third_party && is_only_for_centre(&s)) {
-        r->trouble = AFTN_THIRD_PARTY;
+        r->fault = AFTN_THIRD_PARTY;
         return;
     }
     switch (is_foreign && on_service[s.kind] != CONVERT ? TELL_OPERATOR : on_service[s.kind]) {
-    case TELL_OPERATOR: r->trouble = AFTN_FOR_OPERATOR; break;
+    case TELL_OPERATOR: r->fault = AFTN_FOR_OPERATOR; break;
     case CONVERT: r->convert = true; break;
     case REPEAT: r->repeat = s; break;
     case RENUMBER: /* Going back would only provoke the same complaint again. */
@@ -226,11 +226,11 @@ static void take_fault(struct aftn_procedure *p, const struct aftn_arrival *a, b
     /* Only a message that is asked for again can do without its case. */
     if (!r->is_counted || !r->is_asked ||
         is_within(&p->case_ms, a->now_ms, CASE_PERIOD_MS, CASE_BURST))
-        r->trouble = AFTN_UNREADABLE;
+        r->fault = AFTN_UNREADABLE;
 }
 
-/* The AFTN has no checksum, but a line does not garble a message twice in the same way. So one that
- * only looks garbled is asked for, and passes if it comes again unchanged. */
+/* The AFTN has no checksum, but a circuit does not garble a message twice in the same way. So one
+ * that only looks garbled is asked for, and passes if it comes again unchanged. */
 static void take_whole(struct aftn_procedure *p, const struct aftn_arrival *a,
                        struct aftn_reaction *r)
 {
@@ -245,11 +245,11 @@ static void take_whole(struct aftn_procedure *p, const struct aftn_arrival *a,
         tally(a, AFTN_TIMES_ASKED, 1);
         ask_again(p, a, AFTN_SVC_REPEAT, r);
         r->action = is_cut ? "end signal within a line" : "two messages may have run together";
-        r->trouble = AFTN_UNREADABLE;
+        r->fault = AFTN_UNREADABLE;
         return;
     }
     if (is_suspect)
-        r->trouble = AFTN_MAYBE_GARBLED;
+        r->fault = AFTN_MAYBE_GARBLED;
     p->ends_abruptly = a->message->ends_abruptly;
     serve(p, a, r);
 }
@@ -356,7 +356,7 @@ struct aftn_reaction aftn_procedure_tick(struct aftn_procedure *p, bool in_use, 
                     AFTN_SVC_NO_CHECK, aftn_procedure_id_in(p, p->in.last),
                     .check_time = slice_from(
                         aftn_filing_time(tolerated_ms - tolerated_ms % interval, p->missed), 2)});
-    r.trouble = p->is_silent ? AFTN_NO_TROUBLE : AFTN_SILENCE;
+    r.fault = p->is_silent ? AFTN_NO_FAULT : AFTN_SILENCE;
     p->is_silent = true;
     p->heard_ms = tolerated_ms;
     return r;

@@ -32,7 +32,7 @@ struct aftn_doubts {
     bool is_last_asked;         /* The centre is asked to repeat the number received last. */
     bool is_interrupted;        /* Octets may have been lost since that number. */
     int64_t asked_ms;      /* when numbers were asked for that the new day may have used again */
-    int64_t unchecked_day; /* The line has failed since we sent the last number of this day. */
+    int64_t unchecked_day; /* The circuit has failed since we sent the last number of this day. */
 };
 
 struct aftn_procedure {
@@ -52,8 +52,8 @@ struct aftn_procedure {
 };
 
 /* Why a person is needed. */
-enum aftn_trouble {
-    AFTN_NO_TROUBLE,
+enum aftn_fault {
+    AFTN_NO_FAULT,
     AFTN_UNREADABLE,
     AFTN_MAYBE_GARBLED, /* It has been passed on all the same. */
     AFTN_FOR_OPERATOR,
@@ -71,7 +71,7 @@ struct aftn_reaction {
     const char *doubt;  /* what a person must know, because the numbers cannot settle it */
     bool convert;
     bool send_check;
-    enum aftn_trouble trouble;
+    enum aftn_fault fault;
     const char *remark;                        /* what is odd about the numbers, or NULL */
     struct aftn_service answers[AFTN_ANSWERS]; /* for the centre */
     size_t answer_count;
@@ -106,9 +106,10 @@ struct aftn_arrival {
 void aftn_procedure_init(struct aftn_procedure *p, const struct aftn_agreement *agreed,
                          int64_t now_ms);
 struct aftn_reaction aftn_procedure_receive(struct aftn_procedure *p, const struct aftn_arrival *a);
-/* Is called about once a second. Checks are neither sent nor missed unless the line is in use. */
+/* Is called about once a second. Checks are neither sent nor missed unless the circuit is in use.
+ */
 struct aftn_reaction aftn_procedure_tick(struct aftn_procedure *p, bool in_use, int64_t now_ms);
-/* A line without acknowledgements is up again, and may have lost messages in both directions. */
+/* A circuit without acknowledgements is up again, and may have lost messages in both directions. */
 void aftn_procedure_resume(struct aftn_procedure *p);
 /* Uses up the next number for sending. */
 struct aftn_id aftn_procedure_number(struct aftn_procedure *p, int64_t now_ms);

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Reads an AFTN message (A4.4.15, and A4.4.2 to 4.4.6 for ITA-2). It forgives what lines and
+/* Reads an AFTN message (A4.4.15, and A4.4.2 to 4.4.6 for ITA-2). It forgives what circuits and
  * stations do to blanks and line ends, but changes nothing in the text or the optional data, over
  * which the computers of air traffic control compute checksums. */
 #include "aftn/framer.h"
@@ -158,7 +158,7 @@ static int read_parts(struct slice rest, struct arena *arena, struct aftn_messag
     return form >= 0 && aftn_is_cancelled(bare) ? AFTN_CANCELLED : form;
 }
 
-/* A break in the line can take the end of one message together with the start of the next. */
+/* A break in the circuit can take the end of one message together with the start of the next. */
 static bool has_two_texts(struct slice inside)
 {
     slice_take_until(&inside, AFTN_STX);

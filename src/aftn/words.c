@@ -83,7 +83,7 @@ struct slice aftn_filing_time(int64_t wall_ms, char out[AFTN_TIME + 1])
     return slice_make(out, strftime(out, AFTN_TIME + 1, "%d%H%M", &utc));
 }
 
-/* After a lost shift a teleprinter line delivers the sign that shares its code with a letter. */
+/* After a lost shift a teleprinter circuit delivers the sign that shares its code with a letter. */
 static char unshifted(uint8_t c)
 {
     return (char)(c == '&' ? 'G' : c == '#' ? 'H' : c == '!' ? 'F' : c);

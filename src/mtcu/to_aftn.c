@@ -47,7 +47,7 @@ static struct slice to_ia5(struct conversion *c, struct slice utf8, unsigned *lo
 }
 
 /* The ending of an AFTN message begins with a line end, so a user's last one is not doubled. But a
- * gateway like this one has already left that out, and what remains is an empty line of the text.
+ * gateway like this one has already left that out, and what is left is an empty line of the text.
  * Its messages are known by their two identifiers. */
 static struct slice without_last_line_end(const struct conversion *c, const struct ipm_opened *ipm,
                                           struct slice text)

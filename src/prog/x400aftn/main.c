@@ -98,7 +98,7 @@ static const struct gateway_program program = {
     .state_version = SCHEMA_VERSION,
     .migrate = schema_migrate,
     .test = channel_test_room,
-    .threads = {keep_receiving, keep_sending, passage_keep_paying, position_keep_answering,
+    .threads = {keep_receiving, keep_sending, passage_keep_transferring, position_keep_answering,
                 position_keep_indexing, keep_following_answers, lost_mail_keep_watching},
     .list_lost = passage_list_lost,
 };
@@ -118,7 +118,7 @@ static int test_or_run(struct gateway *g, const struct daemon_command *command, 
 
 int main(int argc, char **argv)
 {
-    static const struct channel_user user = {passage_own_address, passage_to_amhs, position_trouble,
+    static const struct channel_user user = {passage_own_address, passage_to_amhs, position_fault,
                                              passage_is_withdrawn};
     struct daemon_command command = {
         .program = "x400aftn", .usage = usage, .config = DEFAULT_CONFIG};

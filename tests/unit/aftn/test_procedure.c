@@ -83,7 +83,7 @@ static void vectors(void **state)
         r = memory_receive(&memory, &p, a);
         assert_answer(r, rows[i].answer);
         assert_true(r.acknowledge && r.convert == rows[i].converts);
-        assert_int_equal(r.trouble, a.form == AFTN_INCOMPLETE ? AFTN_UNREADABLE : AFTN_NO_TROUBLE);
+        assert_int_equal(r.fault, a.form == AFTN_INCOMPLETE ? AFTN_UNREADABLE : AFTN_NO_FAULT);
         assert_int_equal(r.repeat.id.number, rows[i].repeated);
         assert_int_equal(p.in.next, rows[i].next);
         arena_free(&arena);
@@ -226,7 +226,7 @@ static void a_centre_whose_texts_end_abruptly_is_asked_only_once(void **state)
 
     (void)state;
     assert_answer(r, "SVC QTA RPT BIA0001");
-    assert_true(!r.convert && r.trouble == AFTN_UNREADABLE);
+    assert_true(!r.convert && r.fault == AFTN_UNREADABLE);
     assert_true(receive_octets(&p, "\1" HEAD("BIA0002", "041000") "\2A\3", 635).convert);
     assert_true(receive_octets(&p, "\1" HEAD("BIA0003", "041000") "\2B\3", 635).convert);
 }
@@ -300,7 +300,7 @@ static void a_message_that_stays_unreadable_is_not_asked_for_for_ever(void **sta
     for (unsigned n = 1; n <= 4; n++) {
         const struct aftn_reaction r = receive(&p, n, AFTN_BAD_ORIGIN, "SAME", 635);
 
-        assert_true(r.acknowledge && r.trouble == AFTN_UNREADABLE);
+        assert_true(r.acknowledge && r.fault == AFTN_UNREADABLE);
         assert_int_equal(r.answer_count, n < 4);
     }
 }
@@ -338,7 +338,7 @@ static void service_messages_that_stay_in_the_channel(void **state)
         aftn_procedure_number(&p, AT(634));
         r = receive_octets(&p, rows[i].octets, 635);
         assert_true(r.action && !r.convert && !r.answer_count && r.repeat.kind == AFTN_NO_SERVICE);
-        assert_int_equal(r.trouble, rows[i].is_for_operator ? AFTN_FOR_OPERATOR : AFTN_NO_TROUBLE);
+        assert_int_equal(r.fault, rows[i].is_for_operator ? AFTN_FOR_OPERATOR : AFTN_NO_FAULT);
         assert_int_equal(r.remark != NULL, rows[i].has_remark);
     }
 }
@@ -376,7 +376,7 @@ static void a_flood_of_faults_is_bounded_and_asked_for_later(void **state)
         const struct aftn_reaction r = receive(&p, n, AFTN_INCOMPLETE, "", 635);
 
         entries += r.action != NULL;
-        cases += r.trouble != AFTN_NO_TROUBLE;
+        cases += r.fault != AFTN_NO_FAULT;
     }
     assert_true(entries == 101 && cases == 21);
     assert_answer(receive(&p, 5000, AFTN_WHOLE, "TEST", 635), "SVC QTA MIS BIA0102-4999");

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Makes the channel from the node file, keeps its state, and carries out an operator's orders. */
+/* Makes the channel from the node file, keeps its state, and carries out an operator's commands. */
 #include "prog/x400aftn/channel/internal.h"
 
 #include "gateway/core/observations.h"
@@ -73,7 +73,7 @@ int channel_open(const struct gateway *g, struct journal *journal, const struct 
                           .status = {.problem = {"it is being opened"}}};
     snprintf(c->name, sizeof(c->name), "%s/%s", conf_str(&g->node, "circuit-in"),
              conf_str(&g->node, "circuit-out"));
-    return c->line && c->wake >= 0 ? channel_check_seal(c, why) : why_no_memory(why);
+    return c->link && c->wake >= 0 ? channel_check_seal(c, why) : why_no_memory(why);
 }
 
 void channel_close(struct channel **channel)
@@ -87,7 +87,7 @@ void channel_close(struct channel **channel)
         close(c->call);
     if (c->wake >= 0)
         close(c->wake);
-    free(c->line);
+    free(c->link);
     free(c);
 }
 
@@ -101,7 +101,7 @@ struct channel_status channel_status(struct channel *c)
     return status;
 }
 
-int channel_check_line(struct channel *c, struct why *why)
+int channel_check_link(struct channel *c, struct why *why)
 {
     const struct channel_status status = channel_status(c);
 
@@ -112,7 +112,7 @@ int channel_check_line(struct channel *c, struct why *why)
 
 int channel_check_up(struct channel *c, struct why *why)
 {
-    const int error = channel_check_line(c, why);
+    const int error = channel_check_link(c, why);
 
     if (error || !channel_status(c).is_stalled)
         return error;
@@ -122,13 +122,13 @@ int channel_check_up(struct channel *c, struct why *why)
 void channel_set_stalled(struct channel *c, bool is_stalled)
 {
     struct why why;
-    bool is_news;
+    bool has_changed;
 
     pthread_mutex_lock(&c->lock);
-    is_news = c->status.is_stalled != is_stalled;
+    has_changed = c->status.is_stalled != is_stalled;
     c->status.is_stalled = is_stalled;
     pthread_mutex_unlock(&c->lock);
-    if (is_news)
+    if (has_changed)
         observe_other_side(c->gateway, channel_check_up(c, &why) ? why.text : NULL);
 }
 
@@ -136,16 +136,16 @@ void channel_set_state(struct channel *c, const char *problem)
 {
     const struct gateway *g = c->gateway;
     struct why why;
-    bool is_news;
+    bool has_changed;
 
     pthread_mutex_lock(&c->lock);
-    is_news = strcmp(c->status.problem.text, problem ? problem : "") != 0;
+    has_changed = strcmp(c->status.problem.text, problem ? problem : "") != 0;
     c->status.is_up = !problem;
     c->openings += !problem;
     why_set(&c->status.problem, X4_OK, "%s", problem ? problem : "");
     pthread_cond_broadcast(&c->changed);
     pthread_mutex_unlock(&c->lock);
-    if (!is_news || !connection_is_quiet(g->stop, 0))
+    if (!has_changed || !connection_is_quiet(g->stop, 0))
         return;
     observe_other_side(g, channel_check_up(c, &why) ? why.text : NULL);
     if (problem)
@@ -155,9 +155,9 @@ void channel_set_state(struct channel *c, const char *problem)
         GATEWAY_EVENT(g, EVENT_AFTN_CHANNEL_UP, EV_STR("circuit", c->name));
 }
 
-void channel_note_payment(struct channel *c, bool is_paid)
+void channel_note_transfer(struct channel *c, bool is_taken)
 {
-    c->paid_ms = is_paid ? clock_ms() : 0;
+    c->taken_ms = is_taken ? clock_ms() : 0;
     if (c->wants_room)
         eventfd_write(c->wake, 1);
 }
@@ -181,7 +181,7 @@ void channel_print(const struct channel *c, const struct aftn_message *m, struct
         buf_fail(out, X4_EINVAL);
 }
 
-/* ---- orders ---------------------------------------------------------------------------------- */
+/* ---- commands -------------------------------------------------------------------------------- */
 
 static void set_next(struct aftn_series *series, int next)
 {
@@ -216,7 +216,8 @@ int channel_set_closed(struct channel *c, bool is_closed, struct why *why)
     return error;
 }
 
-int channel_owe(struct channel *c, const struct aftn_message *m, int64_t cause, const char *action)
+int channel_enqueue(struct channel *c, const struct aftn_message *m, int64_t cause,
+                    const char *action)
 {
     struct buf octets;
     int error;
@@ -226,9 +227,9 @@ int channel_owe(struct channel *c, const struct aftn_message *m, int64_t cause, 
     error = octets.error;
     if (!error) {
         journal_begin(c->journal);
-        journal_owe(
-            c->journal, aftn_is_distress(m) ? JOURNAL_LINE_DISTRESS : JOURNAL_LINE,
-            (struct journal_debt){cause, clock_wall_ms(), buf_view(&octets), slice_str(action)});
+        journal_enqueue(
+            c->journal, aftn_is_distress(m) ? JOURNAL_AFTN_DISTRESS : JOURNAL_AFTN,
+            (struct queue_entry){cause, clock_wall_ms(), buf_view(&octets), slice_str(action)});
         error = journal_end(c->journal, X4_OK);
     }
     buf_free(&octets);

@@ -3,7 +3,7 @@
  * and a medium, which is a TCP connection (tcp.c) or two folders (files.c). It knows nothing of
  * X.400: messages that arrive go to a struct channel_user.
  *
- * One thread reads (receive.c), and one sends what the channel owes to the line. That one and the
+ * One thread reads (receive.c), and one sends what is queued for the centre. That one and the
  * threads of the MTA's associations take turns at sending (send.c, unconfirmed.c). Any thread may
  * call these functions. */
 #pragma once
@@ -13,7 +13,7 @@
 
 struct channel;
 
-enum channel_trouble {
+enum channel_fault {
     CHANNEL_UNREADABLE,     /* an incomplete or unreadable message */
     CHANNEL_FOR_OPERATOR,   /* a service message that only a person can deal with */
     CHANNEL_NOT_IN_JOURNAL, /* A repetition was asked for, and cannot be made. */
@@ -30,11 +30,11 @@ struct channel_user {
     /* Gives the gateway's own AFTN address. While it returns false, the centre is held back. */
     bool (*address)(const struct gateway *g, char out[AFTN_ADDRESS + 1]);
     /* These two are called within a transaction of the journal. The first fills in the rest of the
-     * entry, from the arena. The entry of a trouble may be NULL. */
+     * entry, from the arena. The entry of a fault may be NULL. */
     int (*convert)(const struct gateway *g, const struct aftn_message *m,
                    struct journal_entry *entry, struct arena *arena);
-    int (*trouble)(const struct gateway *g, enum channel_trouble trouble,
-                   const struct journal_entry *entry, const char *words);
+    int (*fault)(const struct gateway *g, enum channel_fault fault,
+                 const struct journal_entry *entry, const char *words);
     /* Has the MTA given up the message of this entry since? It may wait, and is false in doubt. */
     bool (*is_withdrawn)(const struct gateway *g, const struct journal_entry *entry);
 };
@@ -51,12 +51,13 @@ void channel_keep_sending(struct channel *c);
 /* Takes over a call at the key "listen". If it is the centre's, it replaces the present one. */
 void channel_take_call(struct channel *c, int fd);
 /* Says whether the MTA has taken an APDU, so that there may be room for the next message. */
-void channel_note_payment(struct channel *c, bool is_paid);
+void channel_note_transfer(struct channel *c, bool is_taken);
 
 /* ---- messages from the MTA ------------------------------------------------------------------- */
 
 int channel_check_up(struct channel *c, struct why *why);
-/* Writes a message without its number into an empty buffer, as debts and channel_prepare() have it.
+/* Writes a message without its number into an empty buffer, as queues and channel_prepare() have
+ * it.
  */
 void channel_print(const struct channel *c, const struct aftn_message *m, struct buf *out);
 /* Waits until the caller alone may send. After X4_OK channel_end_turn() must follow. */
@@ -76,7 +77,7 @@ int channel_transmit(struct channel *c, struct why *why);
 
 struct channel_status {
     bool is_up;
-    bool is_stalled;    /* No new message can leave, even if the line is up. */
+    bool is_stalled;    /* No new message can leave, even if the circuit is up. */
     struct why problem; /* why it is not up */
 };
 struct channel_status channel_status(struct channel *c);
@@ -89,10 +90,11 @@ int64_t channel_oldest_untaken(const struct channel *c);
  * channel. */
 int channel_set_numbers(struct channel *c, int next_in, int next_out, struct why *why);
 int channel_set_closed(struct channel *c, bool is_closed, struct why *why);
-/* Makes a message a debt to the line, where it gets a new number. cause is the entry that it
+/* Queues a message for the centre, where it gets a new number. cause is the entry that it
  * answers or repeats, or 0. Returns X4_EINVAL if it cannot be written. journal_flush() must follow.
  */
-int channel_owe(struct channel *c, const struct aftn_message *m, int64_t cause, const char *action);
+int channel_enqueue(struct channel *c, const struct aftn_message *m, int64_t cause,
+                    const char *action);
 /* Converts a message as if it had arrived, but without a number. Returns the serial of its entry,
  * whose action begins with the given one, or an error. journal_flush() must follow. */
 int64_t channel_inject(struct channel *c, const struct aftn_message *m, int64_t cause,

@@ -28,7 +28,7 @@ struct name {
     char text[NAME_MAX + 1];
 };
 
-struct files_line {
+struct files_link {
     DIR *in;
     int file; /* the one of names[next], or -1 */
     struct name names[LISTED];
@@ -127,7 +127,7 @@ static int is_staged(const char *path, struct slice octets, struct why *why)
 static int files_write(struct channel *c, int64_t serial, struct slice octets, struct why *why)
 {
     const int64_t deadline = clock_ms() + c->patience_ms;
-    struct files_line *f = c->line;
+    struct files_link *f = c->link;
     char from[PATH_MAX], to[PATH_MAX];
     const int staged = is_staged(hidden_path(c, from), octets, why);
 
@@ -161,13 +161,13 @@ static int tell_denied(struct channel *c, const char *name)
             name);
     journal_begin(c->journal);
     return journal_end_durably(c->journal,
-                               c->user->trouble(c->gateway, CHANNEL_UNREADABLE, NULL, words.text));
+                               c->user->fault(c->gateway, CHANNEL_UNREADABLE, NULL, words.text));
 }
 
 /* An empty file may still be written to. One that we may not read must not hold up the others. */
 static bool is_offered(struct channel *c, const char *name)
 {
-    struct files_line *f = c->line;
+    struct files_link *f = c->link;
     const char *extension = strrchr(name, '.');
     struct stat about;
 
@@ -185,7 +185,7 @@ static bool is_offered(struct channel *c, const char *name)
 /* Lists the first names in their order, in which 9 comes before 10. */
 static void list(struct channel *c, const char *up_to)
 {
-    struct files_line *f = c->line;
+    struct files_link *f = c->link;
 
     f->count = f->next = 0;
     rewinddir(f->in);
@@ -208,7 +208,7 @@ static void list(struct channel *c, const char *up_to)
 static int look(struct channel *c, struct why *why)
 {
     const char *folder = conf_str(&c->gateway->node, "files-in");
-    struct files_line *f = c->line;
+    struct files_link *f = c->link;
 
     if (f->in)
         closedir(f->in);
@@ -226,7 +226,7 @@ static int look(struct channel *c, struct why *why)
 
 static int open_next(struct channel *c, struct why *why)
 {
-    struct files_line *f = c->line;
+    struct files_link *f = c->link;
     const char *name = f->names[f->next].text;
     struct stat about;
     uint64_t mark;
@@ -241,7 +241,7 @@ static int open_next(struct channel *c, struct why *why)
 
 static int files_read(struct channel *c, uint8_t to[PIECE], struct why *why)
 {
-    struct files_line *f = c->line;
+    struct files_link *f = c->link;
     ssize_t got;
 
     if (to && f->next == f->count && look(c, why))
@@ -259,7 +259,7 @@ static int files_read(struct channel *c, uint8_t to[PIECE], struct why *why)
 /* A file that cannot be removed must not be read again, so the channel stays down until it goes. */
 static int remove_taken(struct channel *c, struct why *why)
 {
-    struct files_line *f = c->line;
+    struct files_link *f = c->link;
 
     if (!f->is_taken)
         return X4_OK;
@@ -275,7 +275,7 @@ static int remove_taken(struct channel *c, struct why *why)
 
 static int files_release(struct channel *c, struct why *why)
 {
-    struct files_line *f = c->line;
+    struct files_link *f = c->link;
 
     close(f->file);
     f->file = -1;
@@ -285,7 +285,7 @@ static int files_release(struct channel *c, struct why *why)
 
 static int files_open(struct channel *c, struct why *why)
 {
-    struct files_line *f = c->line;
+    struct files_link *f = c->link;
     int error;
 
     f->file = -1;
@@ -299,7 +299,7 @@ static int files_open(struct channel *c, struct why *why)
 
 static void files_close(struct channel *c)
 {
-    struct files_line *f = c->line;
+    struct files_link *f = c->link;
 
     if (f->file >= 0)
         close(f->file);
@@ -310,5 +310,5 @@ static void files_close(struct channel *c)
 }
 
 const struct medium files_medium = {
-    sizeof(struct files_line), files_open, files_read, files_release, files_stage, files_write,
+    sizeof(struct files_link), files_open, files_read, files_release, files_stage, files_write,
     .close = files_close};

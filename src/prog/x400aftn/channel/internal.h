@@ -15,10 +15,11 @@ enum { CHANNEL_TICK_MS = 250 };
 
 /* What carries the octets. The receiving thread calls all but stage() and write(). */
 struct medium {
-    size_t size; /* of its own state, c->line, which is zero at first */
+    size_t size; /* of its own state, c->link, which is zero at first */
     int (*open)(struct channel *c, struct why *why);
     /* Waits up to a tick, or until c->wake is readable. Returns a number of octets, X4_EAGAIN, 0 at
-     * the end of a file, or an error if the line is down. If to is NULL it only watches the line.
+     * the end of a file, or an error if the circuit is down. If to is NULL it only watches the
+     * circuit.
      */
     int (*read)(struct channel *c, uint8_t to[PIECE], struct why *why);
     /* Only a medium of files has this: all of the file that has ended is durable. */
@@ -46,7 +47,7 @@ struct channel {
     struct journal *journal;
     const struct channel_user *user;
     const struct medium *medium;
-    void *line;
+    void *link;
     char name[sizeof("BIA/IBA")];
     enum aftn_format format;
     size_t heading_digits; /* of the time in our headings */
@@ -56,11 +57,11 @@ struct channel {
     struct attempts attempts;  /* They belong to whoever has the turn. */
     _Atomic int64_t overtaken; /* A test has overtaken this entry, so the centre may ask for it. */
 
-    int wake;                /* an eventfd that ends a wait of the receiving thread */
-    atomic_int call;         /* a connection that the centre has opened, or -1 */
-    atomic_bool wants_room;  /* The receiving thread has a message that waits for the MTA. */
-    _Atomic int64_t paid_ms; /* when the MTA last took something */
-    pthread_mutex_t writing; /* is held while the medium is written to or closed */
+    int wake;                 /* an eventfd that ends a wait of the receiving thread */
+    atomic_int call;          /* a connection that the centre has opened, or -1 */
+    atomic_bool wants_room;   /* The receiving thread has a message that waits for the MTA. */
+    _Atomic int64_t taken_ms; /* when the MTA last took something */
+    pthread_mutex_t writing;  /* is held while the medium is written to or closed */
 
     pthread_mutex_t lock; /* guards the rest */
     pthread_cond_t changed;
@@ -71,11 +72,11 @@ struct channel {
     int64_t refusal_ms;     /* for base/throttle.h */
 };
 
-/* channel.c: problem is NULL when the line has come up. */
+/* channel.c: problem is NULL when the circuit has come up. */
 void channel_set_state(struct channel *c, const char *problem);
 void channel_set_stalled(struct channel *c, bool is_stalled);
 /* Like channel_check_up(), but a stalled channel passes. */
-int channel_check_line(struct channel *c, struct why *why);
+int channel_check_link(struct channel *c, struct why *why);
 /* The text "181030 AAAAMHAA"; it is empty without an originator. */
 struct slice channel_origin(struct slice filing_time, struct slice originator, struct arena *arena);
 
@@ -93,9 +94,9 @@ int channel_number(struct channel *c, struct journal_entry *entry, struct arena 
 /* Returns X4_ETIMEOUT or X4_ESTATE if it was written, but the time or the connection ended before
  * its ACK. */
 int channel_write_and_wait(struct channel *c, const struct journal_entry *entry, struct why *why);
-/* Stores the unconfirmed entry in its last state, and lets its APDU or the line's debts go on. */
+/* Stores the unconfirmed entry in its last state, and lets its APDU or the centre's queue go on. */
 int channel_conclude(struct channel *c, struct journal_entry *entry);
-bool channel_is_paying_debt(const struct journal_head *head);
+bool channel_sends_queued(const struct journal_head *head);
 
 /* unconfirmed.c, within a turn: takes note of what channel_write_and_wait() has returned. */
 void channel_note_attempt(struct channel *c, int result);

@@ -9,16 +9,15 @@
 enum {
     NOISE_SAMPLE = 256,
     FRAGMENT = 8 * KIB,    /* So much is kept of a message that has never ended. */
-    DEBTS_MAX = 10000,     /* While the line is owed more, it cannot ask for repetitions. */
+    QUEUED_MAX = 10000,    /* With more queued, the centre cannot ask for repetitions. */
     REPETITIONS = 3,       /* of a message that the centre cannot read */
     SAME_ORIGIN_MAX = 200, /* So many messages are not repeated for one request. */
 };
 
-static int tell_operator(struct reception *r, enum channel_trouble trouble,
+static int tell_operator(struct reception *r, enum channel_fault fault,
                          const struct journal_entry *entry, const char *words)
 {
-    return words ? r->channel->user->trouble(r->channel->gateway, trouble, entry, words)
-                 : X4_ENOMEM;
+    return words ? r->channel->user->fault(r->channel->gateway, fault, entry, words) : X4_ENOMEM;
 }
 
 static struct slice centre_address(const struct reception *r)
@@ -54,7 +53,7 @@ static int tell_centre(struct reception *r, const struct aftn_service *s, struct
     buf_init(&text, AFTN_TEXT);
     aftn_service_write(s, &text);
     m.text = arena_keep(&r->arena, &text);
-    return m.text.p ? channel_owe(r->channel, &m, cause, "service message") : X4_ENOMEM;
+    return m.text.p ? channel_enqueue(r->channel, &m, cause, "service message") : X4_ENOMEM;
 }
 
 static int answer(struct reception *r, const struct aftn_reaction *reaction, struct slice priority,
@@ -67,8 +66,8 @@ static int answer(struct reception *r, const struct aftn_reaction *reaction, str
     for (size_t i = 0; !error && i < reaction->answer_count; i++)
         error = tell_centre(r, &reaction->answers[i], priority, cause);
     if (!error && reaction->send_check && may_check)
-        error = channel_owe(r->channel, &(struct aftn_message){.text = SLICE_LIT("CH")}, cause,
-                            "channel check");
+        error = channel_enqueue(r->channel, &(struct aftn_message){.text = SLICE_LIT("CH")}, cause,
+                                "channel check");
     return error;
 }
 
@@ -94,17 +93,17 @@ static int repeat(struct reception *r, const struct journal_entry *entry, const 
     }
     if (entry->state == JOURNAL_BROKEN || !m.priority.len)
         return X4_OK;
-    if (journal_line_debts(r->head) > DEBTS_MAX)
+    if (journal_aftn_backlog(r->head) > QUEUED_MAX)
         return X4_ENOTFOUND;
     /* A4.4.11.3. A full text goes without the mark, because it may itself be a numbered part. */
     if (asker && m.text.len + strlen(aftn_alignment(r->channel->format)) + strlen("DUPE") <=
                      aftn_text_room(&m, &rules))
         m.text = slice_str(arena_printf(arena, "%.*s\r\nDUPE", SLICE_ARG(m.text)));
-    error = m.text.p ? channel_owe(r->channel, &m, entry->serial, CHANNEL_REPEATED) : X4_ENOMEM;
+    error = m.text.p ? channel_enqueue(r->channel, &m, entry->serial, CHANNEL_REPEATED) : X4_ENOMEM;
     return error == X4_EINVAL ? X4_ENOTFOUND : error;
 }
 
-/* If the fault is in the message and not in the line, complaint and repetition would follow each
+/* If the fault is in the message and not in the circuit, complaint and repetition would follow each
  * other for ever. */
 static bool is_repeated_in_vain(struct reception *r, struct journal_entry entry,
                                 struct arena *arena)
@@ -276,18 +275,18 @@ static int report(struct reception *r, enum aftn_form form, const struct aftn_re
     if (reaction->remark)
         GATEWAY_EVENT(c->gateway, EVENT_AFTN_NUMBERS, EV_STR("id", id),
                       EV_STR("detail", reaction->remark));
-    if (reaction->trouble == AFTN_FOR_OPERATOR)
+    if (reaction->fault == AFTN_FOR_OPERATOR)
         return tell_operator(r, CHANNEL_FOR_OPERATOR, entry,
                              "The gateway cannot act on this service message by itself.");
-    if (reaction->trouble == AFTN_THIRD_PARTY)
+    if (reaction->fault == AFTN_THIRD_PARTY)
         return tell_operator(r, CHANNEL_FOR_OPERATOR, entry,
                              "This service message was not obeyed, because it is not from "
                              "centre-address to the gateway's own address.");
-    if (reaction->trouble == AFTN_MAYBE_GARBLED)
+    if (reaction->fault == AFTN_MAYBE_GARBLED)
         return tell_operator(r, CHANNEL_UNREADABLE, entry,
                              "This message may be cut short, or two may have run together. It was "
                              "passed on, because it has no number by which to ask for it.");
-    if (reaction->trouble != AFTN_UNREADABLE)
+    if (reaction->fault != AFTN_UNREADABLE)
         return X4_OK;
     GATEWAY_EVENT(c->gateway, EVENT_AFTN_UNREADABLE, EV_STR("circuit", c->name),
                   EV_STR("detail", reaction->action));
@@ -362,9 +361,9 @@ static int watch_mta(struct reception *r)
 {
     const struct gateway *g = r->channel->gateway;
     const int64_t limit_s = conf_int(&g->node, "mta-alarm");
-    struct journal_debt debt;
-    const bool is_away = !journal_oldest_debt(r->channel->journal, JOURNAL_MTA, &r->arena, &debt) &&
-                         clock_wall_ms() - debt.time_ms >= limit_s * SECOND_MS;
+    struct queue_entry queued;
+    const bool is_away = !journal_peek(r->channel->journal, JOURNAL_MTA, &r->arena, &queued) &&
+                         clock_wall_ms() - queued.time_ms >= limit_s * SECOND_MS;
     int error = X4_OK;
 
     if (is_away == r->head->is_mta_away)
@@ -390,7 +389,7 @@ int channel_tick(struct reception *r, bool in_use)
 
     if (!error && reaction.doubt)
         error = tell_operator(r, CHANNEL_NUMBERS, NULL, reaction.doubt);
-    if (!error && reaction.trouble == AFTN_SILENCE) {
+    if (!error && reaction.fault == AFTN_SILENCE) {
         GATEWAY_EVENT(r->channel->gateway, EVENT_AFTN_NO_CHECK,
                       EV_STR("circuit", r->channel->name));
         error =

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The thread that opens the line, reads it, and journals what arrives before it is acknowledged.
+/* The thread that opens the circuit, reads it, and journals what arrives before it is acknowledged.
  *
  * While the MTA takes messages, the journal may be a few ahead of it, so that the two flush at the
  * same time and frames that arrive together share a flush. When the MTA takes none, one is accepted
@@ -13,7 +13,7 @@
 enum {
     AHEAD = 32,
     WAITING_MAX = 4 * MIB,
-    PAUSE_MS = 400,         /* The slowest teleprinter line has sent two more characters by then. */
+    PAUSE_MS = 400, /* The slowest teleprinter circuit has sent two more characters by then. */
     STALLED_MS = MINUTE_MS, /* After such a pause within a message, its end is taken as lost. */
 };
 
@@ -103,18 +103,18 @@ static bool end(struct receiver *v, int error)
 {
     struct journal *journal = v->channel->journal;
     const struct journal_head before = journal_head(journal), *now = v->r.head;
-    const bool has_news =
-        now->last != before.last || memcmp(now->debts, before.debts, sizeof(before.debts)) != 0;
+    const bool has_grown =
+        now->last != before.last || memcmp(now->queues, before.queues, sizeof(before.queues)) != 0;
 
     error = journal_end(journal, error);
-    v->has_failed = error || (has_news && journal_flush(journal));
+    v->has_failed = error || (has_grown && journal_flush(journal));
     return !error;
 }
 
 static bool has_room(const struct receiver *v, const struct journal_head *head, int64_t ahead)
 {
-    return v->is_stopping || head->debts[JOURNAL_MTA].length <
-                                 (clock_ms() - v->channel->paid_ms < SECOND_MS ? ahead : 1);
+    return v->is_stopping || head->queues[JOURNAL_MTA].length <
+                                 (clock_ms() - v->channel->taken_ms < SECOND_MS ? ahead : 1);
 }
 
 /* place counts the frames of a file from 1, and is 0 on a connection. A file is read from its start
@@ -161,7 +161,7 @@ static void take_waiting(struct receiver *v)
 static void tick(struct receiver *v)
 {
     struct channel *c = v->channel;
-    const bool is_held = v->waiting.len && clock_ms() - c->paid_ms >= SECOND_MS;
+    const bool is_held = v->waiting.len && clock_ms() - c->taken_ms >= SECOND_MS;
 
     v->tick_at = clock_ms() + CHANNEL_TICK_MS;
     if (v->waiting.len)
@@ -178,7 +178,7 @@ static void tick(struct receiver *v)
     end(v, channel_tick(&v->r, v->is_open));
 }
 
-/* ---- the line -------------------------------------------------------------------------------- */
+/* ---- the circuit ----------------------------------------------------------------------------- */
 
 static void forget_file(struct receiver *v)
 {
@@ -189,7 +189,7 @@ static void forget_file(struct receiver *v)
 }
 
 /* What was not acknowledged comes again, except on a plain connection. */
-static void close_line(struct receiver *v, const char *problem)
+static void close_link(struct receiver *v, const char *problem)
 {
     struct channel *c = v->channel;
 
@@ -208,7 +208,7 @@ static void close_line(struct receiver *v, const char *problem)
 
 /* Only our next number shows the centre that the end of a plain connection has swallowed something,
  * so a check goes at once. */
-static void open_line(struct receiver *v)
+static void open_link(struct receiver *v)
 {
     struct channel *c = v->channel;
     const struct aftn_procedure p = journal_head(c->journal).procedure;
@@ -223,13 +223,13 @@ static void open_line(struct receiver *v)
     }
     channel_set_state(c, v->is_open ? NULL : why.text);
     if (v->is_open && is_plain && p.agreed.check_interval_ms && p.agreed.digits && p.out.last_ms &&
-        !journal_head(c->journal).debts[journal_line_creditor(c->journal)].length &&
-        !channel_owe(c, &(struct aftn_message){.text = SLICE_LIT("CH")}, 0, "channel check"))
+        !journal_head(c->journal).queues[journal_aftn_queue(c->journal)].length &&
+        !channel_enqueue(c, &(struct aftn_message){.text = SLICE_LIT("CH")}, 0, "channel check"))
         journal_flush(c->journal);
     journal_wake(c->journal);
 }
 
-static int read_line(struct receiver *v, struct why *why)
+static int read_link(struct receiver *v, struct why *why)
 {
     struct channel *c = v->channel;
     const bool may_read = v->waiting.len <= (c->has_ack ? PIECE : 0) && !v->has_ended;
@@ -262,13 +262,13 @@ static void attend(struct receiver *v)
     if (is_closed)
         channel_set_state(c, CHANNEL_IS_CLOSED);
     if (v->is_open && !channel_status(c).is_up)
-        close_line(v, NULL);
-    else if (v->is_open && read_line(v, &why))
-        close_line(v, why.text);
+        close_link(v, NULL);
+    else if (v->is_open && read_link(v, &why))
+        close_link(v, why.text);
     if (v->is_open)
         return;
     if (!is_closed && !v->waiting.len && (c->call >= 0 || clock_ms() >= v->open_at))
-        open_line(v);
+        open_link(v);
     else
         channel_wait(c, -1, 0, CHANNEL_TICK_MS);
 }
@@ -300,7 +300,7 @@ void channel_keep_receiving(struct channel *c)
             take_waiting(&v);
     }
     if (v.is_open)
-        close_line(&v, "the gateway stops");
+        close_link(&v, "the gateway stops");
     v.is_stopping = true;
     take_waiting(&v);
     journal_wake(c->journal);

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Notices at the start that the state is a copy, whose numbers and debts may be out of date, and
- * keeps it from the line until an operator has seen to them.
+/* Notices at the start that the state is a copy, whose numbers and queues may be out of date, and
+ * keeps it from the circuit until an operator has seen to them.
  *
  * Each start makes a new empty file, the seal, and the state remembers its inode and time of birth.
  * No copy of the file has those, while a disk that moves to another machine keeps them. Seals have
@@ -44,18 +44,18 @@ static void withhold(struct channel *c, struct journal_entry entry)
     journal_put(c->journal, &entry);
 }
 
-static int withhold_oldest_debt(struct channel *c, struct arena *arena)
+static int withhold_oldest(struct channel *c, struct arena *arena)
 {
-    const enum journal_creditor creditor = journal_line_creditor(c->journal);
-    struct journal_debt debt;
-    const int error = journal_oldest_debt(c->journal, creditor, arena, &debt);
+    const enum destination destination = journal_aftn_queue(c->journal);
+    struct queue_entry queued;
+    const int error = journal_peek(c->journal, destination, arena, &queued);
 
     if (error)
         return error;
     journal_begin(c->journal);
     withhold(c, (struct journal_entry){
-                    .time_ms = clock_wall_ms(), .octets = debt.octets, .cause = debt.serial});
-    journal_pay(c->journal, creditor);
+                    .time_ms = clock_wall_ms(), .octets = queued.octets, .cause = queued.serial});
+    journal_dequeue(c->journal, destination);
     return journal_end(c->journal, X4_OK);
 }
 
@@ -71,20 +71,19 @@ static int close_with_alarm(struct channel *c, struct arena *arena)
     head->is_closed = true;
     return journal_end(
         c->journal,
-        c->user->trouble(
-            c->gateway, CHANNEL_RESTORED, NULL,
-            "The gateway's state is a copy, so the channel is closed. Agree on the next "
-            "numbers with the centre, set them with x400ctl aftn numbers, and give "
-            "x400ctl aftn open. What the copy had still to send is in the journal as "
-            "withheld."));
+        c->user->fault(c->gateway, CHANNEL_RESTORED, NULL,
+                       "The gateway's state is a copy, so the channel is closed. Agree on the next "
+                       "numbers with the centre, set them with x400ctl aftn numbers, and give "
+                       "x400ctl aftn open. What the copy had still to send is in the journal as "
+                       "withheld."));
 }
 
-static int keep_from_line(struct channel *c, struct arena *arena)
+static int keep_from_circuit(struct channel *c, struct arena *arena)
 {
     int error = close_with_alarm(c, arena);
 
     for (; !error; arena_reset(arena))
-        error = withhold_oldest_debt(c, arena);
+        error = withhold_oldest(c, arena);
     return error == X4_ENOTFOUND ? X4_OK : error;
 }
 
@@ -106,7 +105,7 @@ int channel_check_seal(struct channel *c, struct why *why)
     if (error == X4_ENOTFOUND)
         error = X4_OK;
     else if (!error && !slice_eq(known, describe_seal(old, text)))
-        error = keep_from_line(c, &arena);
+        error = keep_from_circuit(c, &arena);
     arena_free(&arena);
     if (error)
         return why_no_state(why);

@@ -71,7 +71,7 @@ void channel_note_acknowledgement(struct channel *c, struct aftn_id id)
     pthread_mutex_unlock(&c->lock);
 }
 
-static int give_up_line(struct channel *c, const struct why *why)
+static int give_up_link(struct channel *c, const struct why *why)
 {
     if (channel_status(c).is_up)
         channel_set_state(c, why->text);
@@ -84,9 +84,9 @@ int channel_write(struct channel *c, int64_t serial, struct slice octets, struct
     int error;
 
     pthread_mutex_lock(&c->writing);
-    error = channel_check_line(c, why);
+    error = channel_check_link(c, why);
     if (!error && c->medium->write(c, serial, octets, why))
-        error = give_up_line(c, why);
+        error = give_up_link(c, why);
     pthread_mutex_unlock(&c->writing);
     return error;
 }
@@ -114,11 +114,11 @@ int channel_write_and_wait(struct channel *c, const struct journal_entry *entry,
     }
     pthread_mutex_unlock(&c->lock);
     if (error == X4_ETIMEOUT)
-        give_up_line(c, why);
+        give_up_link(c, why);
     return error;
 }
 
-bool channel_is_paying_debt(const struct journal_head *head)
+bool channel_sends_queued(const struct journal_head *head)
 {
     return slice_eq(slice_make(head->unconfirmed_apdu, DIGEST_OCTETS), digest_view(&no_apdu));
 }
@@ -130,8 +130,8 @@ int channel_conclude(struct channel *c, struct journal_entry *entry)
     const struct slice apdu = slice_make(head->unconfirmed_apdu, DIGEST_OCTETS);
 
     assert(entry->serial == head->unconfirmed && entry->state != JOURNAL_OPEN);
-    if (channel_is_paying_debt(head))
-        journal_pay(c->journal, head->unconfirmed_creditor);
+    if (channel_sends_queued(head))
+        journal_dequeue(c->journal, head->unconfirmed_destination);
     else
         state_run(c->gateway->state,
                   SQL("UPDATE plans SET done = done + 1 WHERE apdu = ?", SQL_BLOB(apdu)));
@@ -177,7 +177,7 @@ static int take_turn(struct channel *c, bool even_if_stalled, struct why *why)
     for (const unsigned ticket = c->tickets++; c->turn != ticket;)
         pthread_cond_wait(&c->changed, &c->lock);
     pthread_mutex_unlock(&c->lock);
-    error = even_if_stalled ? channel_check_line(c, why) : channel_check_up(c, why);
+    error = even_if_stalled ? channel_check_link(c, why) : channel_check_up(c, why);
     if (!error && journal_head(c->journal).unconfirmed)
         error = channel_settle(c, why);
     if (error)
@@ -194,31 +194,31 @@ int channel_take_turn(struct channel *c, struct why *why)
 /* ---- the channel's own messages -------------------------------------------------------------- */
 
 /* A message has the identifiers of its cause, so that a search finds both. */
-static int pay_debt(struct channel *c, struct why *why)
+static int send_queued(struct channel *c, struct why *why)
 {
-    const enum journal_creditor creditor = journal_line_creditor(c->journal);
+    const enum destination destination = journal_aftn_queue(c->journal);
     struct journal_entry entry = {.serial = 0};
-    struct journal_debt debt;
+    struct queue_entry queued;
     struct arena arena;
     int error;
 
     arena_init(&arena, JOURNAL_MEMORY);
-    error = journal_oldest_debt(c->journal, creditor, &arena, &debt);
-    if (!error && debt.serial)
-        journal_get(c->journal, debt.serial, &arena, &entry);
-    if (entry.state == JOURNAL_SET_ASIDE && slice_eq(debt.action, SLICE_LIT(CHANNEL_REPEATED))) {
+    error = journal_peek(c->journal, destination, &arena, &queued);
+    if (!error && queued.serial)
+        journal_get(c->journal, queued.serial, &arena, &entry);
+    if (entry.state == JOURNAL_SET_ASIDE && slice_eq(queued.action, SLICE_LIT(CHANNEL_REPEATED))) {
         /* It has its case, and a copy would hold up the channel once more. */
         arena_free(&arena);
         journal_begin(c->journal);
-        journal_pay(c->journal, creditor);
+        journal_dequeue(c->journal, destination);
         return journal_end(c->journal, X4_OK);
     }
     entry.is_conversion = false;
-    entry.cause = debt.serial;
-    entry.octets = debt.octets;
-    entry.action = debt.action;
+    entry.cause = queued.serial;
+    entry.octets = queued.octets;
+    entry.action = queued.action;
     if (!error) {
-        journal_begin(c->journal)->unconfirmed_creditor = creditor;
+        journal_begin(c->journal)->unconfirmed_destination = destination;
         error = journal_end(c->journal, channel_prepare(c, entry, digest_view(&no_apdu)));
     }
     arena_free(&arena);
@@ -234,9 +234,9 @@ void channel_keep_sending(struct channel *c)
         error = take_turn(c, true, &why);
         if (error)
             continue;
-        if (journal_await_debt(c->journal, JOURNAL_LINE, 0))
-            error = pay_debt(c, &why);
+        if (journal_await_due(c->journal, JOURNAL_AFTN, 0))
+            error = send_queued(c, &why);
         channel_end_turn(c);
-        journal_await_debt(c->journal, JOURNAL_LINE, SECOND_MS);
+        journal_await_due(c->journal, JOURNAL_AFTN, SECOND_MS);
     }
 }

@@ -22,13 +22,13 @@ enum {
     REFUSALS_LOGGED = 5,
 };
 
-struct tcp_line {
+struct tcp_link {
     int fd;
 };
 
 static int fd_of(const struct channel *c)
 {
-    return ((const struct tcp_line *)c->line)->fd;
+    return ((const struct tcp_link *)c->link)->fd;
 }
 
 static bool is_centre(const struct conf_object *node, const struct io_addr *caller)
@@ -90,7 +90,7 @@ static int tcp_open(struct channel *c, struct why *why)
     io_socket_set(fd, IPPROTO_TCP, TCP_KEEPCNT, PROBES);
     io_socket_set(fd, IPPROTO_TCP, TCP_NOTSENT_LOWAT, UNSENT);
     io_socket_set(fd, SOL_SOCKET, SO_RCVBUF, UNREAD);
-    ((struct tcp_line *)c->line)->fd = fd;
+    ((struct tcp_link *)c->link)->fd = fd;
     return X4_OK;
 }
 
@@ -112,13 +112,13 @@ static int tcp_read(struct channel *c, uint8_t to[PIECE], struct why *why)
  * unless it is asked first. */
 static int tcp_write(struct channel *c, int64_t serial, struct slice octets, struct why *why)
 {
-    struct pollfd line = {fd_of(c), POLLOUT | POLLRDHUP};
+    struct pollfd link = {fd_of(c), POLLOUT | POLLRDHUP};
     int error = X4_ETIMEOUT;
 
     (void)serial;
-    if (poll(&line, 1, (int)c->patience_ms) > 0)
-        error = line.revents == POLLOUT
-                    ? connection_write(line.fd, octets, clock_ms() + c->patience_ms)
+    if (poll(&link, 1, (int)c->patience_ms) > 0)
+        error = link.revents == POLLOUT
+                    ? connection_write(link.fd, octets, clock_ms() + c->patience_ms)
                     : X4_ENET;
     if (error)
         why_set(why, error,
@@ -141,5 +141,5 @@ static void tcp_close(struct channel *c)
     pthread_mutex_unlock(&c->writing);
 }
 
-const struct medium tcp_medium = {sizeof(struct tcp_line), tcp_open,           tcp_read,
+const struct medium tcp_medium = {sizeof(struct tcp_link), tcp_open,           tcp_read,
                                   .write = tcp_write,      .drain = tcp_drain, .close = tcp_close};

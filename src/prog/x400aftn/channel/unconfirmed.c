@@ -36,10 +36,10 @@ void channel_note_attempt(struct channel *c, int result)
 /* ---- ends without a confirmation ------------------------------------------------------------- */
 
 /* Ends the caller's transaction with a case, which keeps the message until somebody closes it. */
-static int end_with_case(struct channel *c, enum channel_trouble trouble,
+static int end_with_case(struct channel *c, enum channel_fault fault,
                          const struct journal_entry *entry, const char *words, struct why *why)
 {
-    if (journal_end(c->journal, c->user->trouble(c->gateway, trouble, entry, words)))
+    if (journal_end(c->journal, c->user->fault(c->gateway, fault, entry, words)))
         return why_no_state(why);
     if (entry)
         channel_note_attempt(c, X4_OK);
@@ -71,7 +71,7 @@ static int set_aside(struct channel *c, struct journal_entry *entry, struct aren
 {
     const struct journal_head *head = journal_begin(c->journal);
     const struct slice apdu = slice_make(head->unconfirmed_apdu, DIGEST_OCTETS);
-    const bool has_apdu = !channel_is_paying_debt(head);
+    const bool has_apdu = !channel_sends_queued(head);
     const int error = has_apdu ? note_rejection(c, apdu, entry->octets, arena) : X4_OK;
 
     if (error)
@@ -176,7 +176,7 @@ static int repeat(struct channel *c, struct journal_entry *entry, struct arena *
         return error;
     error = channel_transmit(c, why);
     if (is_miss(error) && c->attempts.is_test_taken)
-        set_aside(c, entry, arena, why); /* The line is down either way. */
+        set_aside(c, entry, arena, why); /* The circuit is down either way. */
     return error;
 }
 
@@ -190,7 +190,7 @@ int channel_settle(struct channel *c, struct why *why)
     arena_init(&arena, JOURNAL_MEMORY);
     if (journal_get(c->journal, head.unconfirmed, &arena, &entry))
         error = why_no_state(why);
-    else if (!channel_is_paying_debt(&head) && c->user->is_withdrawn(c->gateway, &entry))
+    else if (!channel_sends_queued(&head) && c->user->is_withdrawn(c->gateway, &entry))
         error = withdraw(c, &entry, why);
     else
         error = repeat(c, &entry, &arena, why);

@@ -16,8 +16,8 @@ struct journal {
     pthread_mutex_t writer; /* It is held from before a transaction until committed is set. */
     pthread_mutex_t lock;   /* guards the rest */
     struct journal_head committed;
-    int64_t flushed[JOURNAL_CREDITORS]; /* Positions below these are durable. */
-    pthread_cond_t is_mta_owed, is_line_owed;
+    int64_t flushed[JOURNAL_QUEUES]; /* Positions below these are durable. */
+    pthread_cond_t is_mta_due, is_aftn_due;
 };
 
 /* The variables for the columns of these tables, in their order. */
@@ -39,7 +39,7 @@ struct journal {
         DOUBTS_COLUMNS((h)->procedure.doubts), SQL_VAR((h)->procedure.check_received_ms),          \
         SQL_VAR((h)->is_closed), SQL_VAR((h)->is_mta_away), SQL_VAR((h)->file_mark),               \
         SQL_VAR((h)->file_frames), SQL_VAR((h)->unconfirmed), SQL_BLOB(apdu),                      \
-        SQL_VAR((h)->unconfirmed_creditor)
+        SQL_VAR((h)->unconfirmed_destination)
 
 /* ---- reading --------------------------------------------------------------------------------- */
 
@@ -84,10 +84,10 @@ int journal_find(struct journal *j, enum journal_direction direction, unsigned n
                           arena, out);
 }
 
-static int get_debt(struct journal *j, enum journal_creditor to, int64_t position,
-                    struct arena *arena, struct journal_debt *out)
+static int get_queued(struct journal *j, enum destination to, int64_t position, struct arena *arena,
+                      struct queue_entry *out)
 {
-    *out = (struct journal_debt){.serial = 0};
+    *out = (struct queue_entry){.serial = 0};
     return state_row(j->state,
                      SQL("SELECT serial, time_ms, octets, action FROM queue"
                          " WHERE destination = ? AND position = ?",
@@ -95,24 +95,24 @@ static int get_debt(struct journal *j, enum journal_creditor to, int64_t positio
                      arena, SQL_INTO(QUEUE_COLUMNS(*out)));
 }
 
-int journal_oldest_debt(struct journal *j, enum journal_creditor to, struct arena *arena,
-                        struct journal_debt *out)
+int journal_peek(struct journal *j, enum destination to, struct arena *arena,
+                 struct queue_entry *out)
 {
-    return get_debt(j, to, journal_head(j).debts[to].first, arena, out);
+    return get_queued(j, to, journal_head(j).queues[to].first, arena, out);
 }
 
-int journal_due_debts(struct journal *j, enum journal_creditor to, struct arena *arena,
-                      struct journal_debt out[JOURNAL_DUE_DEBTS])
+int journal_read_due(struct journal *j, enum destination to, struct arena *arena,
+                     struct queue_entry out[JOURNAL_DUE_MAX])
 {
     int64_t next, end;
     int count = 0;
 
     pthread_mutex_lock(&j->lock);
-    next = j->committed.debts[to].first;
+    next = j->committed.queues[to].first;
     end = j->flushed[to];
     pthread_mutex_unlock(&j->lock);
-    while (next < end && count < JOURNAL_DUE_DEBTS) {
-        const int error = get_debt(j, to, next++, arena, &out[count]);
+    while (next < end && count < JOURNAL_DUE_MAX) {
+        const int error = get_queued(j, to, next++, arena, &out[count]);
 
         if (error)
             return count ? count : error;
@@ -122,45 +122,45 @@ int journal_due_debts(struct journal *j, enum journal_creditor to, struct arena 
     return count;
 }
 
-int64_t journal_line_debts(const struct journal_head *head)
+int64_t journal_aftn_backlog(const struct journal_head *head)
 {
-    return head->debts[JOURNAL_LINE].length + head->debts[JOURNAL_LINE_DISTRESS].length;
+    return head->queues[JOURNAL_AFTN].length + head->queues[JOURNAL_AFTN_DISTRESS].length;
 }
 
-enum journal_creditor journal_line_creditor(struct journal *j)
+enum destination journal_aftn_queue(struct journal *j)
 {
-    return journal_head(j).debts[JOURNAL_LINE_DISTRESS].length ? JOURNAL_LINE_DISTRESS
-                                                               : JOURNAL_LINE;
+    return journal_head(j).queues[JOURNAL_AFTN_DISTRESS].length ? JOURNAL_AFTN_DISTRESS
+                                                                : JOURNAL_AFTN;
 }
 
-static pthread_cond_t *condition_of(struct journal *j, enum journal_creditor to)
+static pthread_cond_t *condition_of(struct journal *j, enum destination to)
 {
-    return to == JOURNAL_MTA ? &j->is_mta_owed : &j->is_line_owed;
+    return to == JOURNAL_MTA ? &j->is_mta_due : &j->is_aftn_due;
 }
 
-static bool has_due_debt(const struct journal *j, enum journal_creditor to)
+static bool has_due(const struct journal *j, enum destination to)
 {
-    return j->committed.debts[to].first < j->flushed[to] ||
-           (to == JOURNAL_LINE &&
-            j->committed.debts[JOURNAL_LINE_DISTRESS].first < j->flushed[JOURNAL_LINE_DISTRESS]);
+    return j->committed.queues[to].first < j->flushed[to] ||
+           (to == JOURNAL_AFTN &&
+            j->committed.queues[JOURNAL_AFTN_DISTRESS].first < j->flushed[JOURNAL_AFTN_DISTRESS]);
 }
 
-bool journal_await_debt(struct journal *j, enum journal_creditor to, int64_t wait_ms)
+bool journal_await_due(struct journal *j, enum destination to, int64_t wait_ms)
 {
-    bool is_owed;
+    bool is_due;
 
     pthread_mutex_lock(&j->lock);
-    if (wait_ms && !has_due_debt(j, to))
+    if (wait_ms && !has_due(j, to))
         clock_wait(condition_of(j, to), &j->lock, clock_ms() + wait_ms);
-    is_owed = has_due_debt(j, to);
+    is_due = has_due(j, to);
     pthread_mutex_unlock(&j->lock);
-    return is_owed;
+    return is_due;
 }
 
 void journal_wake(struct journal *j)
 {
-    pthread_cond_broadcast(&j->is_mta_owed);
-    pthread_cond_broadcast(&j->is_line_owed);
+    pthread_cond_broadcast(&j->is_mta_due);
+    pthread_cond_broadcast(&j->is_aftn_due);
 }
 
 /* ---- writing --------------------------------------------------------------------------------- */
@@ -208,9 +208,9 @@ int journal_flush(struct journal *j)
     const int error = state_flush(j->state);
 
     pthread_mutex_lock(&j->lock);
-    for (enum journal_creditor i = 0; !error && i < JOURNAL_CREDITORS; i++) {
-        if (j->flushed[i] < before.debts[i].first + before.debts[i].length) {
-            j->flushed[i] = before.debts[i].first + before.debts[i].length;
+    for (enum destination i = 0; !error && i < JOURNAL_QUEUES; i++) {
+        if (j->flushed[i] < before.queues[i].first + before.queues[i].length) {
+            j->flushed[i] = before.queues[i].first + before.queues[i].length;
             pthread_cond_broadcast(condition_of(j, i));
         }
     }
@@ -225,7 +225,7 @@ int journal_end_durably(struct journal *j, int error)
     return error ? error : journal_flush(j);
 }
 
-/* What may have to be written again must not expire, however long the line is down. */
+/* What may have to be written again must not expire, however long the circuit is down. */
 void journal_put(struct journal *j, struct journal_entry *entry)
 {
     char text[AFTN_ID_TEXT];
@@ -253,21 +253,21 @@ void journal_note_taken(struct journal *j, int64_t serial)
                             SQL_VAR(serial), SQL_INT(JOURNAL_IN), SQL_INT(JOURNAL_OPEN)));
 }
 
-void journal_owe(struct journal *j, enum journal_creditor to, struct journal_debt debt)
+void journal_enqueue(struct journal *j, enum destination to, struct queue_entry queued)
 {
     assert(j->depth);
-    debt.time_ms = debt.time_ms ? debt.time_ms : clock_wall_ms();
+    queued.time_ms = queued.time_ms ? queued.time_ms : clock_wall_ms();
     state_run(j->state, SQL("INSERT INTO queue VALUES (?, ?, ?, ?, ?, ?)", SQL_VAR(to),
-                            SQL_INT(j->head.debts[to].first + j->head.debts[to].length++),
-                            QUEUE_COLUMNS(debt)));
+                            SQL_INT(j->head.queues[to].first + j->head.queues[to].length++),
+                            QUEUE_COLUMNS(queued)));
 }
 
-void journal_pay(struct journal *j, enum journal_creditor to)
+void journal_dequeue(struct journal *j, enum destination to)
 {
-    assert(j->depth && j->head.debts[to].length);
-    j->head.debts[to].length--;
+    assert(j->depth && j->head.queues[to].length);
+    j->head.queues[to].length--;
     state_run(j->state, SQL("DELETE FROM queue WHERE destination = ? AND position = ?", SQL_VAR(to),
-                            SQL_INT(j->head.debts[to].first++)));
+                            SQL_INT(j->head.queues[to].first++)));
 }
 
 /* ---- life ------------------------------------------------------------------------------------ */
@@ -284,11 +284,11 @@ static int read_head(struct state *s, struct journal_head *h)
     error = query_end(&q);
     if (!error && !apdu.p)
         error = state_run(s, SQL("REPLACE INTO channel (rowid) VALUES (1)"));
-    for (unsigned to = 0; !error && to < JOURNAL_CREDITORS; to++)
+    for (unsigned to = 0; !error && to < JOURNAL_QUEUES; to++)
         error = state_row(
             s, SQL("SELECT min(position), count(*) FROM queue WHERE destination = ?", SQL_VAR(to)),
-            NULL, SQL_INTO(SQL_VAR(h->debts[to].first), SQL_VAR(h->debts[to].length)));
-    return h->unconfirmed_creditor < JOURNAL_CREDITORS ? error : X4_EDAMAGED;
+            NULL, SQL_INTO(SQL_VAR(h->queues[to].first), SQL_VAR(h->queues[to].length)));
+    return h->unconfirmed_destination < JOURNAL_QUEUES ? error : X4_EDAMAGED;
 }
 
 int journal_open(const struct gateway *g, const struct aftn_agreement *agreed, struct journal **out,
@@ -303,8 +303,8 @@ int journal_open(const struct gateway *g, const struct aftn_agreement *agreed, s
                           keep_ms,
                           .writer = PTHREAD_RECURSIVE_MUTEX_INITIALIZER_NP,
                           .lock = PTHREAD_MUTEX_INITIALIZER,
-                          .is_mta_owed = PTHREAD_COND_INITIALIZER,
-                          .is_line_owed = PTHREAD_COND_INITIALIZER};
+                          .is_mta_due = PTHREAD_COND_INITIALIZER,
+                          .is_aftn_due = PTHREAD_COND_INITIALIZER};
     aftn_procedure_init(&j->committed.procedure, agreed, clock_wall_ms());
     return read_head(g->state, &j->committed) || journal_flush(j) ? why_no_state(why) : X4_OK;
 }

@@ -1,11 +1,11 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The journal: a copy of everything that has come from the line or gone to it, with what was done
- * and the identifiers of both worlds (Doc 9880 4.2.1.8 to 4.2.1.11, and 4.3.1). Its entries are
- * rows of state.db, numbered from 1 without gaps, and expire after journal-retention.
+/* The journal: a copy of everything that has come from the circuit or gone to it, with what was
+ * done and the identifiers of both worlds (Doc 9880 4.2.1.8 to 4.2.1.11, and 4.3.1). Its entries
+ * are rows of state.db, numbered from 1 without gaps, and expire after journal-retention.
  *
  * A message and all that follows from it are written in one transaction: its entry, the channel's
- * numbers, and the debts, which are what the MTA and the line have still to get because of it. So a
- * crash leaves all of that or nothing. Any thread may call these functions. */
+ * numbers, and the queue entries, which are what the MTA and the centre have still to get because
+ * of it. So a crash leaves all of that or nothing. Any thread may call these functions. */
 #pragma once
 
 #include "aftn/procedure.h"
@@ -13,15 +13,15 @@
 
 /* The values of these two are stored. */
 enum journal_direction {
-    JOURNAL_IN,   /* from the line, or from an operator in its place */
-    JOURNAL_OUT,  /* to the line */
-    JOURNAL_AMHS, /* an object from the MTA of which nothing goes to the line; its octets are the
+    JOURNAL_IN,   /* from the circuit, or from an operator in its place */
+    JOURNAL_OUT,  /* to the circuit */
+    JOURNAL_AMHS, /* an object from the MTA of which nothing goes to the circuit; its octets are the
                      start of the APDU */
 };
 enum journal_state {
     JOURNAL_DONE,
-    JOURNAL_OPEN,      /* The MTA or the centre has not taken it yet. */
-    JOURNAL_BROKEN,    /* The line failed while it was written; it goes again as another entry. */
+    JOURNAL_OPEN,   /* The MTA or the centre has not taken it yet. */
+    JOURNAL_BROKEN, /* The circuit failed while it was written; it goes again as another entry. */
     JOURNAL_SET_ASIDE, /* It was never confirmed, and only an operator sends it again. */
 };
 
@@ -30,7 +30,7 @@ struct journal_entry {
     enum journal_direction direction;
     enum journal_state state;
     struct aftn_id id;
-    struct slice octets; /* as on the line, for aftn_read() */
+    struct slice octets; /* as on the circuit, for aftn_read() */
     struct slice action; /* in words */
     struct slice origin; /* "181030 AAAAMHAA" */
     struct slice mts_id, ipm_id;
@@ -41,11 +41,11 @@ struct journal_entry {
     bool is_counted;    /* Its number is the channel's, so journal_find() finds it. */
 };
 
-/* Each creditor is paid in the order of its debts. The line counts as two, so that an SS message
+/* Each destination has a queue. The centre has two, so that an SS message
  * does not wait behind a long series of repetitions. */
-enum journal_creditor { JOURNAL_MTA, JOURNAL_LINE, JOURNAL_LINE_DISTRESS, JOURNAL_CREDITORS };
+enum destination { JOURNAL_MTA, JOURNAL_AFTN, JOURNAL_AFTN_DISTRESS, JOURNAL_QUEUES };
 
-struct journal_debt {
+struct queue_entry {
     int64_t serial; /* of the entry that has caused it, or 0 */
     int64_t time_ms;
     struct slice octets; /* an APDU, or an AFTN message without its number */
@@ -60,19 +60,19 @@ struct journal_head {
     bool is_mta_away; /* The alarm has been given. */
     struct {
         int64_t first, length; /* first is a position in the table */
-    } debts[JOURNAL_CREDITORS];
+    } queues[JOURNAL_QUEUES];
     int64_t unconfirmed; /* the entry that is being written or waits for its ACK, or 0 */
-    /* That entry is a part of the APDU with this digest. With zeros it is the oldest debt to that
-     * creditor. */
+    /* That entry is a part of the APDU with this digest. With zeros it is the first in the queue of
+     * that destination. */
     uint8_t unconfirmed_apdu[32];
-    enum journal_creditor unconfirmed_creditor;
+    enum destination unconfirmed_destination;
     /* Of the incoming file with this mark, so many frames are journalled. */
     int64_t file_mark, file_frames;
 };
 
 enum {
     JOURNAL_MEMORY = 16 * MIB, /* for an arena in which one message is read and converted */
-    JOURNAL_DUE_DEBTS = 8,
+    JOURNAL_DUE_MAX = 8,
 };
 
 struct journal;
@@ -96,19 +96,19 @@ int journal_get(struct journal *j, int64_t serial, struct arena *arena, struct j
 int journal_find(struct journal *j, enum journal_direction direction, unsigned number,
                  struct arena *arena, struct journal_entry *out);
 /* Returns X4_ENOTFOUND if there is none. */
-int journal_oldest_debt(struct journal *j, enum journal_creditor to, struct arena *arena,
-                        struct journal_debt *out);
-/* Reads the oldest debts that have been flushed; a long one is the last. Returns their number, or
- * an error. Only the thread that pays them may call it. */
-int journal_due_debts(struct journal *j, enum journal_creditor to, struct arena *arena,
-                      struct journal_debt out[JOURNAL_DUE_DEBTS]);
-/* Counts the debts to both creditors of the line. */
-int64_t journal_line_debts(const struct journal_head *head);
-/* Says which of the two is paid next. */
-enum journal_creditor journal_line_creditor(struct journal *j);
-/* Waits for a debt that has been flushed, and says whether there is one. JOURNAL_LINE stands for
- * both creditors of the line. */
-bool journal_await_debt(struct journal *j, enum journal_creditor to, int64_t wait_ms);
+int journal_peek(struct journal *j, enum destination to, struct arena *arena,
+                 struct queue_entry *out);
+/* Reads the oldest queue entries that have been flushed; a long one is the last. Returns their
+ * number, or an error. Only the thread that sends them may call it. */
+int journal_read_due(struct journal *j, enum destination to, struct arena *arena,
+                     struct queue_entry out[JOURNAL_DUE_MAX]);
+/* Counts what is in both queues of the centre. */
+int64_t journal_aftn_backlog(const struct journal_head *head);
+/* Says which of the two is served next. */
+enum destination journal_aftn_queue(struct journal *j);
+/* Waits for a queue entry that has been flushed, and says whether there is one. JOURNAL_AFTN stands
+ * for both queues of the centre. */
+bool journal_await_due(struct journal *j, enum destination to, int64_t wait_ms);
 /* Ends all such waits. */
 void journal_wake(struct journal *j);
 
@@ -121,7 +121,8 @@ struct journal_head *journal_begin(struct journal *j);
 /* Commits, unless error is set or a write has failed; returns that error then. What is committed
  * survives the process. */
 int journal_end(struct journal *j, int error);
-/* Makes it survive the machine, and lets its debts be paid. It is called outside a transaction. */
+/* Makes it survive the machine, and lets its queue entries go. It is called outside a transaction.
+ */
 int journal_flush(struct journal *j);
 /* Does both for the outermost transaction. */
 int journal_end_durably(struct journal *j, int error);
@@ -131,6 +132,6 @@ int journal_end_durably(struct journal *j, int error);
 void journal_put(struct journal *j, struct journal_entry *entry);
 /* Notes that the MTA has taken this entry, if it is an open one from the AFTN. */
 void journal_note_taken(struct journal *j, int64_t serial);
-void journal_owe(struct journal *j, enum journal_creditor to, struct journal_debt debt);
-/* Removes the oldest debt. */
-void journal_pay(struct journal *j, enum journal_creditor to);
+void journal_enqueue(struct journal *j, enum destination to, struct queue_entry queued);
+/* Removes the oldest queue entry. */
+void journal_dequeue(struct journal *j, enum destination to);

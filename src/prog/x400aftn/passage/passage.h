@@ -17,8 +17,8 @@ bool passage_is_withdrawn(const struct gateway *g, const struct journal_entry *e
 /* Converts the oldest answer whose subject was not known here, after asking the siblings
  * (siblings.h). Returns X4_ENOTFOUND if none waits. Only one thread may call it. */
 int passage_resume_answer(const struct gateway *g);
-/* The thread that gives the MTA the APDUs that the journal owes it. */
-void passage_keep_paying(const struct gateway *g);
+/* The thread that gives the MTA the APDUs that are queued for it. */
+void passage_keep_transferring(const struct gateway *g);
 /* For gateway_program.list_lost. */
 int passage_list_lost(const struct gateway *g, struct time_span span, struct buf *lines,
                       struct why *why);

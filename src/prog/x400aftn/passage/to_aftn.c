@@ -18,7 +18,7 @@
 
 enum {
     CONTENT_MAX = 256 * KIB, /* It is more than 99 parts can hold. */
-    DEBTS_MAX = 1000,        /* An MTA that does not take its reports must wait. */
+    QUEUED_MAX = 1000,       /* An MTA that does not take its reports must wait. */
     PLAN_DAYS = 14,          /* An MTA does not go on repeating an APDU for so long. */
 };
 
@@ -117,7 +117,7 @@ static int make_plan(struct passage *p)
     return error;
 }
 
-/* Journals an APDU of which nothing goes to the line. fault is why it is given up, or 0. */
+/* Journals an APDU of which nothing goes to the circuit. fault is why it is given up, or 0. */
 static int journal_apdu(struct passage *p, struct journal_head *head, int fault)
 {
     struct buf octets;
@@ -220,7 +220,7 @@ static void add_addressees(struct slice octets, struct slice except, struct buf 
     arena_free(&arena);
 }
 
-/* The reports in the plan say that the centre has taken everything. This owes others instead. */
+/* The reports in the plan say that the centre has taken everything. This queues others instead. */
 static int report_rejection(struct passage *p)
 {
     struct conversion *c = &p->conversion;
@@ -240,8 +240,8 @@ static int report_rejection(struct passage *p)
     for (size_t i = 0; !error && i < c->result.memo_count; i++)
         error = conversion_remember(p->gateway->state, &c->result.memos[i]);
     for (size_t i = 0; !error && i < c->result.apdu_count; i++)
-        journal_owe(p->station->journal, JOURNAL_MTA,
-                    (struct journal_debt){.octets = c->result.apdus[i]});
+        journal_enqueue(p->station->journal, JOURNAL_MTA,
+                        (struct queue_entry){.octets = c->result.apdus[i]});
     return error;
 }
 
@@ -270,13 +270,13 @@ static int resume_plan(struct passage *p)
 }
 
 /* The plan is then empty, so that a repetition of the APDU does nothing. */
-static int owe_reports(struct passage *p)
+static int enqueue_reports(struct passage *p)
 {
     struct journal *journal = p->station->journal;
 
     journal_begin(journal);
     for (int64_t i = p->plan.messages; !p->rejected.len && i < p->plan.count; i++)
-        journal_owe(journal, JOURNAL_MTA, (struct journal_debt){.octets = p->plan.parts[i]});
+        journal_enqueue(journal, JOURNAL_MTA, (struct queue_entry){.octets = p->plan.parts[i]});
     state_run(p->gateway->state, SQL("DELETE FROM parts WHERE plan = ?", SQL_VAR(p->plan.id)));
     state_run(p->gateway->state,
               SQL("UPDATE plans SET messages = 0, expires_ms = ? WHERE id = ?",
@@ -286,9 +286,9 @@ static int owe_reports(struct passage *p)
     return X4_OK;
 }
 
-/* A text of many parts takes minutes on a slow line, so whoever waits for the turn gets it between
- * two of them: the channel itself, or a more urgent APDU on another association. That may also be
- * a repetition of this APDU, which then carries the plan on. */
+/* A text of many parts takes minutes on a slow circuit, so whoever waits for the turn gets it
+ * between two of them: the channel itself, or a more urgent APDU on another association. That may
+ * also be a repetition of this APDU, which then carries the plan on. */
 static int give_way(struct passage *p)
 {
     struct channel *channel = p->station->channel;
@@ -318,7 +318,7 @@ static int carry_out(struct passage *p)
     if ((error = journal_end(journal, error)) != X4_OK)
         return why_set(&p->why, error, "it cannot be journalled: %s", x4_strerror(error));
     if (p->plan.done >= p->plan.messages)
-        return owe_reports(p);
+        return enqueue_reports(p);
     gives_way = p->plan.messages > 1 &&
                 (aftn_read(p->entry.octets, &p->arena, &part) < 0 || !aftn_is_distress(&part));
     while ((error = channel_transmit(p->station->channel, &p->why)) == X4_OK &&
@@ -329,7 +329,8 @@ static int carry_out(struct passage *p)
             return why_no_state(&p->why);
     }
     p->is_sent = !error && !p->rejected.len;
-    return !error && (p->rejected.len || p->plan.count > p->plan.messages) ? owe_reports(p) : error;
+    return !error && (p->rejected.len || p->plan.count > p->plan.messages) ? enqueue_reports(p)
+                                                                           : error;
 }
 
 /* Without an error it is called within the turn, while the channel's last number is still this
@@ -419,7 +420,7 @@ static int on_bind(const struct gateway *g, void *session, struct why *why)
     if (!settings)
         return X4_ECONFIG;
     settings_unref(&settings);
-    if (journal_head(station_of(g)->journal).debts[JOURNAL_MTA].length > DEBTS_MAX)
+    if (journal_head(station_of(g)->journal).queues[JOURNAL_MTA].length > QUEUED_MAX)
         return why_set(why, X4_EBUSY, "the MTA has not taken the gateway's reports");
     return channel_check_up(station_of(g)->channel, why);
 }

@@ -5,7 +5,7 @@
 #include "gateway/core/connection.h"
 #include "gateway/settings/api.h"
 
-enum { PAYMENTS_GATHER_MS = 20 };
+enum { TRANSFERS_GATHER_MS = 20 };
 
 bool passage_own_address(const struct gateway *g, char out[AFTN_ADDRESS + 1])
 {
@@ -48,17 +48,17 @@ static const char *subject_of(struct journal *journal, const struct aftn_message
 }
 
 /* An answer that cannot be written is left out, because the operator has a case about the same. */
-static int owe(const struct conversion *c, struct journal_entry *entry)
+static int enqueue(const struct conversion *c, struct journal_entry *entry)
 {
     const struct station *station = station_of(c->gateway);
 
     entry->state = c->result.apdu_count ? JOURNAL_OPEN : JOURNAL_DONE;
     for (size_t i = 0; i < c->result.apdu_count; i++)
-        journal_owe(station->journal, JOURNAL_MTA,
-                    (struct journal_debt){entry->serial, entry->time_ms, c->result.apdus[i]});
+        journal_enqueue(station->journal, JOURNAL_MTA,
+                        (struct queue_entry){entry->serial, entry->time_ms, c->result.apdus[i]});
     for (size_t i = 0; i < c->result.message_count; i++) {
-        const int error =
-            channel_owe(station->channel, &c->result.messages[i], entry->serial, "service message");
+        const int error = channel_enqueue(station->channel, &c->result.messages[i], entry->serial,
+                                          "service message");
 
         if (error && error != X4_EINVAL)
             return error;
@@ -66,7 +66,7 @@ static int owe(const struct conversion *c, struct journal_entry *entry)
     return conversion_keep(c, entry);
 }
 
-/* The thread that reads the line has a transaction, and must not wait for another gateway. */
+/* The thread that reads the circuit has a transaction, and must not wait for another gateway. */
 static int postpone(const struct conversion *c, struct journal_entry *entry)
 {
     entry->action = SLICE_LIT("kept while the other gateways are asked for its subject");
@@ -89,7 +89,7 @@ static int convert(struct conversion *c, const struct aftn_message *m, struct jo
         return postpone(c, entry);
     if (!error) {
         conversion_describe(c, entry);
-        error = owe(c, entry);
+        error = enqueue(c, entry);
     } else if (conversion_is_hopeless(error, arena)) {
         error = conversion_give_up(g, entry, error);
     }
@@ -157,38 +157,38 @@ int passage_resume_answer(const struct gateway *g)
 /* ---- to the MTA ------------------------------------------------------------------------------ */
 
 /* This needs no flush, because the MTA knows an APDU that comes again. */
-static int note_payments(struct journal *journal, const struct journal_debt *debts, int count)
+static int note_transfers(struct journal *journal, const struct queue_entry *apdus, int count)
 {
     journal_begin(journal);
     for (int i = 0; i < count; i++) {
-        journal_pay(journal, JOURNAL_MTA);
-        journal_note_taken(journal, debts[i].serial);
+        journal_dequeue(journal, JOURNAL_MTA);
+        journal_note_taken(journal, apdus[i].serial);
     }
     return journal_end(journal, X4_OK);
 }
 
 /* To keep their order, APDUs go one at a time, so all that is done between two of them lowers the
  * rate. Those that follow each other closely therefore share one transaction. */
-static int pay(const struct gateway *g, struct arena *arena, struct why *why)
+static int transfer(const struct gateway *g, struct arena *arena, struct why *why)
 {
     struct journal *journal = station_of(g)->journal;
-    struct journal_debt debts[JOURNAL_DUE_DEBTS];
-    const int due = journal_due_debts(journal, JOURNAL_MTA, arena, debts);
-    const int64_t until = clock_ms() + PAYMENTS_GATHER_MS;
-    int paid = 0, error;
+    struct queue_entry apdus[JOURNAL_DUE_MAX];
+    const int due = journal_read_due(journal, JOURNAL_MTA, arena, apdus);
+    const int64_t until = clock_ms() + TRANSFERS_GATHER_MS;
+    int taken = 0, error;
 
     if (due <= 0)
         return why_no_state(why);
     do
-        error =
-            p1_pool_send(g->pool, debts[paid].octets, (struct run){NULL}, gateway_deadline(g), why);
-    while (!error && ++paid < due && clock_ms() < until);
-    if (paid && note_payments(journal, debts, paid))
+        error = p1_pool_send(g->pool, apdus[taken].octets, (struct run){NULL}, gateway_deadline(g),
+                             why);
+    while (!error && ++taken < due && clock_ms() < until);
+    if (taken && note_transfers(journal, apdus, taken))
         return why_no_state(why);
     return error ? X4_ENET : X4_OK;
 }
 
-void passage_keep_paying(const struct gateway *g)
+void passage_keep_transferring(const struct gateway *g)
 {
     const struct station *station = station_of(g);
     struct arena arena;
@@ -198,10 +198,10 @@ void passage_keep_paying(const struct gateway *g)
     for (int error = X4_OK; connection_is_quiet(g->stop, error ? clock_ms() + SECOND_MS : 0);) {
         const bool is_logged = error != X4_OK;
 
-        if (!journal_await_debt(station->journal, JOURNAL_MTA, SECOND_MS))
+        if (!journal_await_due(station->journal, JOURNAL_MTA, SECOND_MS))
             continue;
-        error = pay(g, &arena, &why);
-        channel_note_payment(station->channel, !error);
+        error = transfer(g, &arena, &why);
+        channel_note_transfer(station->channel, !error);
         if (error && !is_logged)
             GATEWAY_EVENT(g, EVENT_AFTN_DEFERRED, EV_STR("detail", why.text));
         arena_reset(&arena);

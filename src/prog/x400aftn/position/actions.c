@@ -67,7 +67,7 @@ static bool correct(struct request *r, const struct topic *t, struct draft *d)
     return e->kept.serial && e->kept.direction != JOURNAL_AMHS && e->form != AFTN_CHECK;
 }
 
-/* Service messages about the channel do not go into the AMHS as a matter of course (Doc
+/* Service messages about the channel do not go into the AMHS by default (Doc
  * 9880 4.2.1.4). */
 static bool again(struct request *r, const struct topic *t, struct draft *d)
 {

@@ -135,14 +135,14 @@ int awaited_find_due(const struct gateway *g, struct arena *arena, struct awaite
             SQL_NOW),
         arena,
         SQL_INTO(SQL_VAR(out->row), SQL_VAR(out->origin), SQL_VAR(out->went), SQL_VAR(out->serial),
-                 SQL_VAR(out->owing)));
+                 SQL_VAR(out->missing)));
 }
 
 int awaited_take(const struct gateway *g, struct arena *arena, struct awaited *a)
 {
     const int error =
         state_row(g->state, SQL("SELECT awaited FROM distress WHERE rowid = ?", SQL_VAR(a->row)),
-                  arena, SQL_INTO(SQL_VAR(a->owing)));
+                  arena, SQL_INTO(SQL_VAR(a->missing)));
 
     return error
                ? error

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Keeps track of who still owes the acknowledgement of a distress message. Each addressee owes one.
+/* Keeps track of who has still to acknowledge a distress message. Each addressee must.
  * All but awaited_find_due() and awaited_ask_siblings() need a transaction. */
 #pragma once
 
@@ -22,7 +22,7 @@ struct awaited {
     struct slice origin;
     enum journal_direction went;
     int64_t row, serial;
-    struct slice owing; /* eight letters and a blank for each */
+    struct slice missing; /* eight letters and a blank for each */
 };
 /* Finds a message whose time is over, which all may have acknowledged, or returns X4_ENOTFOUND. */
 int awaited_find_due(const struct gateway *g, struct arena *arena, struct awaited *out);

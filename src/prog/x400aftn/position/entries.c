@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Puts entries of the journal into JSON and into lines for people, and finds those that belong
- * together. Whatever has come from the line is made printable here, before anybody sees it. */
+ * together. Whatever has come from the circuit is made printable here, before anybody sees it. */
 #include "prog/x400aftn/position/entries.h"
 
 #include <stdio.h>
@@ -152,7 +152,7 @@ json_t *entry_json(const struct entry *e, bool with_contents)
         json_object_set_new(row, "action",
                             json_sprintf("%s; %s", x4_json_text_or(row, "action", ""),
                                          k->state == JOURNAL_BROKEN
-                                             ? "the line broke"
+                                             ? "the circuit broke"
                                              : "never confirmed, set aside"));
     if (with_contents)
         json_object_set_new(row, "ipm-id", spell_text(k->ipm_id));

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Notices what needs a person: the cases of a conversion, the channel's troubles, and distress
+/* Notices what needs a person: the cases of a conversion, the channel's faults, and distress
  * messages that nobody acknowledges. Each case also goes as a message to the mailbox of the control
  * position, where it can be read at a terminal, and when the gateway's machine is down. */
 #include "prog/x400aftn/position/position.h"
@@ -115,16 +115,16 @@ static int apdu_of(struct copy *copy, const struct settings *settings, struct sl
 /* A copy that cannot be made must not stop the channel, for the case is kept anyway. */
 static void mail(const struct gateway *g, struct copy copy)
 {
-    struct journal_debt debt = {.time_ms = copy.c->time_ms};
+    struct queue_entry queued = {.time_ms = copy.c->time_ms};
     struct why why;
     struct settings *settings = in_force_get(g, &why);
-    const int error = settings ? apdu_of(&copy, settings, &debt.octets) : X4_ECONFIG;
+    const int error = settings ? apdu_of(&copy, settings, &queued.octets) : X4_ECONFIG;
 
     if (error)
         GATEWAY_EVENT(g, EVENT_AFTN_POSITION_FAILED, EV_STR("what", "mail a case"),
                       EV_STR("detail", settings ? x4_strerror(error) : why.text));
     else
-        journal_owe(station_of(g)->journal, JOURNAL_MTA, debt);
+        journal_enqueue(station_of(g)->journal, JOURNAL_MTA, queued);
     settings_unref(&settings);
 }
 
@@ -155,14 +155,14 @@ static int notice(const struct gateway *g, struct position_case c,
 static int notice_unacknowledged(const struct gateway *g, const struct awaited *a,
                                  struct arena *arena)
 {
-    const struct slice owing = slice_trim(a->owing, " ");
+    const struct slice missing = slice_trim(a->missing, " ");
     const struct position_case c = {
         .kind = "unacknowledged",
         arena_printf(arena,
                      "The distress message %.*s has not been acknowledged within %d minutes by "
                      "%.*s. Reach them by other means.",
-                     SLICE_ARG(a->origin), ACKNOWLEDGE_MINUTES, SLICE_ARG(owing)),
-        arena_str(arena, owing),
+                     SLICE_ARG(a->origin), ACKNOWLEDGE_MINUTES, SLICE_ARG(missing)),
+        arena_str(arena, missing),
         .is_distress = true};
     struct entry e;
 
@@ -178,7 +178,7 @@ static int end_wait(const struct gateway *g, struct awaited *a, struct arena *ar
 
     journal_begin(journal);
     error = awaited_take(g, arena, a);
-    if (error || !a->owing.len)
+    if (error || !a->missing.len)
         return journal_end(journal, error);
     return journal_end_durably(journal, notice_unacknowledged(g, a, arena));
 }
@@ -191,7 +191,7 @@ int position_watch_distress(const struct gateway *g)
 
     arena_init(&arena, POSITION_ARENA);
     error = awaited_find_due(g, &arena, &a);
-    if (!error && a.owing.len)
+    if (!error && a.missing.len)
         error = awaited_ask_siblings(g, &a, &arena);
     if (!error)
         error = end_wait(g, &a, &arena);
@@ -278,8 +278,8 @@ int position_note(const struct gateway *g, const struct journal_entry *entry,
     return error;
 }
 
-int position_trouble(const struct gateway *g, enum channel_trouble trouble,
-                     const struct journal_entry *entry, const char *words)
+int position_fault(const struct gateway *g, enum channel_fault fault,
+                   const struct journal_entry *entry, const char *words)
 {
     static const struct position_case cases[] = {
         [CHANNEL_UNREADABLE] = {.kind = "unreadable"},
@@ -293,7 +293,7 @@ int position_trouble(const struct gateway *g, enum channel_trouble trouble,
         [CHANNEL_RESTORED] = {.kind = "restored", .is_alarm = true},
         [CHANNEL_MTA_AWAY] = {.kind = "mta-away", .is_alarm = true},
     };
-    struct position_case c = cases[trouble];
+    struct position_case c = cases[fault];
 
     c.text = words && *words ? words : case_kind_of(&c)->title;
     return notice(g, c, entry, true);

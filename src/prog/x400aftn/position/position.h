@@ -1,10 +1,10 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* The gateway's half of the control position (Doc 9880 4.2.6): the cases that need a person, the
- * search and export of the journal, and the operator's orders.
+ * search and export of the journal, and the operator's commands.
  *
  * People never speak to the gateway. x400d checks their rights, and hands their requests to
  * requests.c, which polls for them. cases.c keeps the cases beside the journal, actions.c says what
- * can be done about each, and orders.c does it in one transaction with the note that it is done.
+ * can be done about each, and commands.c does it in one transaction with the note that it is done.
  * Read cases.h first. */
 #pragma once
 
@@ -17,8 +17,8 @@ struct mtcu_result;
  * distress messages and their acknowledgements. The second is for struct channel_user. */
 int position_note(const struct gateway *g, const struct journal_entry *entry,
                   const struct mtcu_result *r);
-int position_trouble(const struct gateway *g, enum channel_trouble trouble,
-                     const struct journal_entry *entry, const char *words);
+int position_fault(const struct gateway *g, enum channel_fault fault,
+                   const struct journal_entry *entry, const char *words);
 
 /* Ends the wait for one distress message whose time is over, with a case if an acknowledgement is
  * missing. Returns X4_ENOTFOUND if there is none. It may wait for other gateways. */

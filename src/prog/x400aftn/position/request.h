@@ -9,7 +9,7 @@ struct request {
     const struct gateway *g;
     const struct aftn_settings *settings;
     int64_t id;
-    json_t *params, *order;
+    json_t *params, *command;
     const char *user;
     bool sees_contents;
     struct arena arena;
@@ -18,15 +18,15 @@ struct request {
     struct why why; /* after an error; empty if the error says it all */
 };
 
-/* Each sets the answer or returns an error. X4_ETIMEOUT means that an order is in doubt. */
+/* Each sets the answer or returns an error. X4_ETIMEOUT means that a command is in doubt. */
 typedef int request_fn(struct request *r);
 request_fn answer_journal, answer_export; /* search.c */
-request_fn answer_order;                  /* orders.c */
+request_fn answer_command;                /* commands.c */
 
 /* ---- actions.c ------------------------------------------------------------------------------- */
 
-/* What an order or an answer is about. Each of the three may be absent, and then has 0 as its id or
- * serial. */
+/* What a command or an answer is about. Each of the three may be absent, and then has 0 as its id
+ * or serial. */
 struct topic {
     struct position_case c;
     struct entry entry, subject;

@@ -109,7 +109,7 @@ static json_t *answer_to(const struct gateway *g, const struct settings *s, cons
         request_fn *answer;
     } handlers[] = {{"cases", answer_cases},     {"case", answer_case},
                     {"journal", answer_journal}, {"entry", answer_entry},
-                    {"export", answer_export},   {"order", answer_order},
+                    {"export", answer_export},   {"order", answer_command},
                     {"recall", answer_recall}};
     struct request r = {g,
                         s->derived,
@@ -161,15 +161,15 @@ static json_t *oldest_open(const struct station *station, int64_t unconfirmed)
     const int64_t untaken = channel_oldest_untaken(station->channel);
     struct journal *journal = station->journal;
     int64_t serial = untaken ? untaken : unconfirmed;
-    struct journal_debt debt;
+    struct queue_entry queued;
     struct journal_entry e;
     json_t *oldest = NULL;
     struct arena arena;
 
     arena_init(&arena, POSITION_ARENA);
-    if (!journal_oldest_debt(journal, JOURNAL_MTA, &arena, &debt) && debt.serial &&
-        (!serial || debt.serial < serial))
-        serial = debt.serial;
+    if (!journal_peek(journal, JOURNAL_MTA, &arena, &queued) && queued.serial &&
+        (!serial || queued.serial < serial))
+        serial = queued.serial;
     if (serial && !journal_get(journal, serial, &arena, &e))
         oldest =
             json_pack("{s:o, s:I}", "entry", spell_id(serial), "time-ms", (json_int_t)e.time_ms);
@@ -235,16 +235,16 @@ static json_t *describe_channel(const struct gateway *g, const struct aftn_setti
     const struct channel_status status = channel_status(station_of(g)->channel);
     const struct journal_head head = journal_head(station_of(g)->journal);
     const struct conf_object *edition = conf_aftn_edition(s->directory, clock_wall_ms()).object;
-    const char *line = status.is_up && !status.is_stalled ? "up" : "down";
+    const char *state = status.is_up && !status.is_stalled ? "up" : "down";
     json_t *channel = json_pack(
-        "{s:s, s:o*, s:s, s:s, s:o, s:o, s:o*, s:s*}", "state", head.is_closed ? "closed" : line,
+        "{s:s, s:o*, s:s, s:s, s:o, s:o, s:o*, s:s*}", "state", head.is_closed ? "closed" : state,
         "problem", spell_text(slice_str(problem_of(&status, &head))), "address",
         conf_str(s->object, "aftn-address"), "centre", conf_str(&g->node, "centre-address"), "in",
         circuit_json(&head.procedure, true), "out", circuit_json(&head.procedure, false),
         "oldest-open", oldest_open(station_of(g), head.unconfirmed), "tables",
         edition ? conf_dn_leaf(edition->dn) : NULL);
 
-    json_object_set_new(channel, "own-waiting", json_integer(journal_line_debts(&head)));
+    json_object_set_new(channel, "own-waiting", json_integer(journal_aftn_backlog(&head)));
     describe_cases(g, channel);
     return channel;
 }
@@ -286,7 +286,7 @@ static unsigned poll_once(const struct gateway *g, struct api_connection *connec
     buf_free(&target);
     buf_free(&body);
     if (status == HTTP_FORBIDDEN)
-        GATEWAY_EVENT(g, EVENT_AFTN_POSITION_FAILED, EV_STR("what", "take orders"),
+        GATEWAY_EVENT(g, EVENT_AFTN_POSITION_FAILED, EV_STR("what", "take commands"),
                       EV_STR("detail", x4_json_text(got, "message")));
     *answer =
         json_object_get(got, "request") ? answer_to(g, s, json_object_get(got, "request")) : NULL;

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Searches and exports the journal by a filter. It skips the entries that the text index rules out,
  * and walks on the second connection, so traffic passes meanwhile. A page ends after a moment, so
- * that an order never waits for a search. */
+ * that a command never waits for a search. */
 #include "prog/x400aftn/position/request.h"
 
 #include "filter/term.h"

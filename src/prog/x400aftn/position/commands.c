@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Carries out an operator's order. The message that it sends, the closing of its case and its
- * answer are stored in one transaction, the answer under the digest of the order. So whoever has
- * got no answer repeats the order, and it is carried out exactly once. */
+/* Carries out an operator's command. The message that it sends, the closing of its case and its
+ * answer are stored in one transaction, the answer under the digest of the command. So whoever has
+ * got no answer repeats the command, and it is carried out exactly once. */
 #include "prog/x400aftn/position/request.h"
 
 #include "conf/directory/aftn.h"
@@ -30,10 +30,10 @@ static bool has_control(struct slice text)
 
 static int check_form(struct request *r)
 {
-    const char *comment = x4_json_text_or(r->order, "comment", "");
+    const char *comment = x4_json_text_or(r->command, "comment", "");
     json_error_t wrong;
 
-    if (json_unpack_ex(r->order, &wrong, JSON_VALIDATE_ONLY | JSON_STRICT,
+    if (json_unpack_ex(r->command, &wrong, JSON_VALIDATE_ONLY | JSON_STRICT,
                        "{s:s, s?s, s?s, s?I, s?I, s?s, s?s, s?{s?s, s?s, s?s, s?s, s?s, s?s, s?s}}",
                        "action", "case", "entry", "next-in", "next-out", "comment", "key", "draft",
                        "into", "priority", "addressees", "originator", "filing-time",
@@ -63,9 +63,9 @@ static int set_numbers(struct request *r)
     if (!was.agreed.digits)
         return why_set(&r->why, X4_ESTATE, "this channel has no numbers");
     for (size_t i = 0; i < 2 && words; i++) {
-        const json_int_t number = x4_json_int(r->order, names[i]);
+        const json_int_t number = x4_json_int(r->command, names[i]);
 
-        if (!json_object_get(r->order, names[i]))
+        if (!json_object_get(r->command, names[i]))
             continue;
         if (number < least || number > most)
             return REFUSE("%s: must be from %d to %d", names[i], least, most);
@@ -98,7 +98,7 @@ static int set_closed(struct request *r, bool is_closed)
 
 static const char *typed(const struct request *r, const char *name)
 {
-    return x4_json_text(json_object_get(r->order, "draft"), name);
+    return x4_json_text(json_object_get(r->command, "draft"), name);
 }
 
 static void take_capitals(struct request *r, const char *name, struct slice *field)
@@ -170,7 +170,7 @@ static int check_heading(struct request *r, const struct aftn_message *m)
 /* Whoever may send a message to another address could read it there. */
 static int check_changes(struct request *r, const struct action *a)
 {
-    const size_t changes = json_object_size(json_object_get(r->order, "draft"));
+    const size_t changes = json_object_size(json_object_get(r->command, "draft"));
     const char *into = typed(r, "into");
 
     if (a->effect != SENDS_NEW && changes && !r->sees_contents)
@@ -302,7 +302,7 @@ static int send_draft(struct request *r, const struct action *a, const struct dr
     else
         result = aftn_split(&d->m, &rules, &r->arena, &parts);
     for (int64_t i = 0, count = parts ? result : 0; i < count && result >= 0; i++)
-        result = channel_owe(station->channel, &parts[i], cause, action);
+        result = channel_enqueue(station->channel, &parts[i], cause, action);
     if (result == X4_EINVAL || result == X4_ELIMIT)
         return REFUSE("this cannot be written as an AFTN message; correct its text");
     return result < 0 ? (int)result : watch_distress(r, a, d);
@@ -312,7 +312,8 @@ static int send_draft(struct request *r, const struct action *a, const struct dr
 static int close_case(struct request *r, const struct action *a, const struct position_case *c,
                       const char *sent)
 {
-    const char *comment = x4_json_text_or(r->order, "comment", ""), *title = case_kind_of(c)->title;
+    const char *comment = x4_json_text_or(r->command, "comment", ""),
+               *title = case_kind_of(c)->title;
     const char *how = arena_printf(&r->arena, "%s%s%s%s", sent ? sent : a->done, sent ? "" : " it",
                                    *comment ? ": " : "", comment);
     const int error = how ? case_close(r->g, c->id, r->user, how) : X4_ENOMEM;
@@ -347,7 +348,7 @@ static int settle_one(struct request *r, const struct action *all, int64_t id)
 }
 
 /* Messages go in the order in which they came. One that cannot go keeps its case. The answer is not
- * remembered, because a repeated order is to take the cases that are left. */
+ * remembered, because a repeated command is to take the cases that are left. */
 static int settle_alike(struct request *r, const struct action *a, const struct position_case *c)
 {
     struct alike_cases alike;
@@ -361,7 +362,7 @@ static int settle_alike(struct request *r, const struct action *a, const struct 
         c->id > alike.ids[CASE_IDS - 1])
         alike.ids[CASE_IDS - 1] = c->id;
     for (size_t i = 0; i < alike.count; i++) {
-        struct request one = {r->g, r->settings, .order = r->order, .user = r->user};
+        struct request one = {r->g, r->settings, .command = r->command, .user = r->user};
         int result;
 
         arena_init(&one.arena, POSITION_ARENA);
@@ -401,17 +402,17 @@ static void mention_alike(struct request *r, const struct position_case *c)
 
 static struct state_table answers_table(const struct request *r)
 {
-    return (struct state_table){"order", json_object_get(r->order, "key") ? DAY_MS : HOUR_MS};
+    return (struct state_table){"order", json_object_get(r->command, "key") ? DAY_MS : HOUR_MS};
 }
 
-static int digest_order(const struct request *r, struct digest *out)
+static int digest_command(const struct request *r, struct digest *out)
 {
     struct buf text;
     int error;
 
     buf_init(&text, POSITION_ARENA);
     buf_text(&text, r->user);
-    error = json_dump_callback(r->order, x4_json_append, &text, JSON_SORT_KEYS)
+    error = json_dump_callback(r->command, x4_json_append, &text, JSON_SORT_KEYS)
                 ? X4_ENOMEM
                 : digest_of(buf_view(&text), out);
     buf_free(&text);
@@ -442,12 +443,12 @@ static int64_t number_of(const char *digits)
 
 static int find_topic(struct request *r, struct topic *t)
 {
-    const char *id = x4_json_text(r->order, "case"), *serial = x4_json_text(r->order, "entry");
+    const char *id = x4_json_text(r->command, "case"), *serial = x4_json_text(r->command, "entry");
     int error = X4_OK;
 
     *t = (struct topic){.entry.form = AFTN_NOISE};
     if (id && serial)
-        return REFUSE("an order is about a case or about an entry, not both");
+        return REFUSE("a command is about a case or about an entry, not both");
     if (id || serial)
         error = id ? topic_of_case(r, number_of(id), t) : topic_of_entry(r, number_of(serial), t);
     return error;
@@ -465,13 +466,13 @@ static int carry_out(struct request *r, const struct digest *digest)
 
     if (error)
         return error;
-    a = action_find(r, &t, x4_json_text_or(r->order, "action", ""), &d);
+    a = action_find(r, &t, x4_json_text_or(r->command, "action", ""), &d);
     if (!a && t.c.closed_ms)
         return why_set(&r->why, X4_ESTATE, "case %lld is closed: %s has %s", (long long)t.c.id,
                        t.c.closed_by, t.c.closed_how);
     if (!a)
         return X4_EINVAL;
-    if (!a->prepare && json_object_size(json_object_get(r->order, "draft")))
+    if (!a->prepare && json_object_size(json_object_get(r->command, "draft")))
         return REFUSE("%s takes no text or address", a->name);
     if (a->effect == CLOSES_ALIKE || a->effect == SENDS_ALIKE)
         return settle_alike(r, a, &t.c);
@@ -491,20 +492,20 @@ static int carry_out(struct request *r, const struct digest *digest)
     return journal_end(journal, error);
 }
 
-int answer_order(struct request *r)
+int answer_command(struct request *r)
 {
     const struct state_table answers = answers_table(r);
     struct digest digest;
     struct slice earlier;
     int error = check_form(r);
 
-    if (error || (error = digest_order(r, &digest)))
+    if (error || (error = digest_command(r, &digest)))
         return error;
-    if (x4_json_text_is(r->order, "action", "numbers"))
+    if (x4_json_text_is(r->command, "action", "numbers"))
         return set_numbers(r);
-    if (x4_json_text_is(r->order, "action", "open-channel"))
+    if (x4_json_text_is(r->command, "action", "open-channel"))
         return set_closed(r, false);
-    if (x4_json_text_is(r->order, "action", "close-channel"))
+    if (x4_json_text_is(r->command, "action", "close-channel"))
         return set_closed(r, true);
     error = state_get(r->g->state, &answers, digest_view(&digest), &r->arena, &earlier);
     if (!error)
