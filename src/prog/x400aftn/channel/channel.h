@@ -57,8 +57,7 @@ void channel_note_transfer(struct channel *c, bool is_taken);
 
 int channel_check_up(struct channel *c, struct why *why);
 /* Writes a message without its number into an empty buffer, as queues and channel_prepare() have
- * it.
- */
+ * it. */
 void channel_print(const struct channel *c, const struct aftn_message *m, struct buf *out);
 /* Waits until the caller alone may send. After X4_OK channel_end_turn() must follow. */
 int channel_take_turn(struct channel *c, struct why *why);
@@ -90,9 +89,8 @@ int64_t channel_oldest_untaken(const struct channel *c);
  * channel. */
 int channel_set_numbers(struct channel *c, int next_in, int next_out, struct why *why);
 int channel_set_closed(struct channel *c, bool is_closed, struct why *why);
-/* Queues a message for the centre, where it gets a new number. cause is the entry that it
- * answers or repeats, or 0. Returns X4_EINVAL if it cannot be written. journal_flush() must follow.
- */
+/* Queues a message for the centre, where it gets a new number. cause is the entry that it answers
+ * or repeats, or 0. Returns X4_EINVAL if it cannot be written. journal_flush() must follow. */
 int channel_enqueue(struct channel *c, const struct aftn_message *m, int64_t cause,
                     const char *action);
 /* Converts a message as if it had arrived, but without a number. Returns the serial of its entry,

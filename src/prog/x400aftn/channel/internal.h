@@ -19,8 +19,7 @@ struct medium {
     int (*open)(struct channel *c, struct why *why);
     /* Waits up to a tick, or until c->wake is readable. Returns a number of octets, X4_EAGAIN, 0 at
      * the end of a file, or an error if the circuit is down. If to is NULL it only watches the
-     * circuit.
-     */
+     * circuit. */
     int (*read)(struct channel *c, uint8_t to[PIECE], struct why *why);
     /* Only a medium of files has this: all of the file that has ended is durable. */
     int (*release)(struct channel *c, struct why *why);

@@ -41,8 +41,8 @@ struct journal_entry {
     bool is_counted;    /* Its number is the channel's, so journal_find() finds it. */
 };
 
-/* Each destination has a queue. The centre has two, so that an SS message
- * does not wait behind a long series of repetitions. */
+/* Each destination has a queue. The centre has two, so that an SS message does not wait behind a
+ * long series of repetitions. */
 enum destination { JOURNAL_MTA, JOURNAL_AFTN, JOURNAL_AFTN_DISTRESS, JOURNAL_QUEUES };
 
 struct queue_entry {
@@ -121,8 +121,7 @@ struct journal_head *journal_begin(struct journal *j);
 /* Commits, unless error is set or a write has failed; returns that error then. What is committed
  * survives the process. */
 int journal_end(struct journal *j, int error);
-/* Makes it survive the machine, and lets its queue entries go. It is called outside a transaction.
- */
+/* Makes it survive the machine, and lets its queue entries go. No transaction may be open. */
 int journal_flush(struct journal *j);
 /* Does both for the outermost transaction. */
 int journal_end_durably(struct journal *j, int error);

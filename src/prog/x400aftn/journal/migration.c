@@ -136,10 +136,10 @@ static int move_row(struct state *s, const struct step *step, struct arena *aren
     new_id = step->sql ? state_insert(s, (struct sql){step->sql, r.parameters}) : 0;
     if (key.error || value.error ||
         (strcmp(step->kind, "plans") == 0 && move_parts(s, new_id, cursor_make(value.in))))
-        return why_set(
-            why, X4_EDAMAGED,
-            "rowid %lld of the table kept (%s) is damaged; restore a backup, or delete that row",
-            (long long)old_id, step->kind);
+        return why_set(why, X4_EDAMAGED,
+                       "rowid %lld of the table kept (%s) is damaged; restore a backup%s",
+                       (long long)old_id, step->kind,
+                       strcmp(step->kind, "open") != 0 ? ", or delete that row" : "");
     return state_run(s, SQL("DELETE FROM kept WHERE rowid = ?", SQL_VAR(old_id)));
 }
 

@@ -32,8 +32,7 @@ static int recall(void *ctx, const char *key, struct arena *arena,
     return count;
 }
 
-/* Thousands may have one key, so the memo to replace is sought only among those that are recalled.
- */
+/* Thousands may have one key, so the memo to replace is sought only among those recalled. */
 int conversion_remember(struct state *state, const struct mtcu_memo *memo)
 {
     state_run(state,
