@@ -3,7 +3,7 @@
  * and a medium, which is a TCP connection (tcp.c) or two folders (files.c). It knows nothing of
  * X.400: messages that arrive go to a struct channel_user.
  *
- * One thread reads (receive.c), and one sends what the channel owes to the line. That one and the
+ * One thread reads (receive.c), and one sends what is queued for the centre. That one and the
  * threads of the MTA's associations take turns at sending (send.c, unconfirmed.c). Any thread may
  * call these functions. */
 #pragma once
@@ -13,7 +13,7 @@
 
 struct channel;
 
-enum channel_trouble {
+enum channel_fault {
     CHANNEL_UNREADABLE,     /* an incomplete or unreadable message */
     CHANNEL_FOR_OPERATOR,   /* a service message that only a person can deal with */
     CHANNEL_NOT_IN_JOURNAL, /* A repetition was asked for, and cannot be made. */
@@ -30,11 +30,11 @@ struct channel_user {
     /* Gives the gateway's own AFTN address. While it returns false, the centre is held back. */
     bool (*address)(const struct gateway *g, char out[AFTN_ADDRESS + 1]);
     /* These two are called within a transaction of the journal. The first fills in the rest of the
-     * entry, from the arena. The entry of a trouble may be NULL. */
+     * entry, from the arena. The entry of a fault may be NULL. */
     int (*convert)(const struct gateway *g, const struct aftn_message *m,
                    struct journal_entry *entry, struct arena *arena);
-    int (*trouble)(const struct gateway *g, enum channel_trouble trouble,
-                   const struct journal_entry *entry, const char *words);
+    int (*fault)(const struct gateway *g, enum channel_fault fault,
+                 const struct journal_entry *entry, const char *words);
     /* Has the MTA given up the message of this entry since? It may wait, and is false in doubt. */
     bool (*is_withdrawn)(const struct gateway *g, const struct journal_entry *entry);
 };
@@ -51,25 +51,20 @@ void channel_keep_sending(struct channel *c);
 /* Takes over a call at the key "listen". If it is the centre's, it replaces the present one. */
 void channel_take_call(struct channel *c, int fd);
 /* Says whether the MTA has taken an APDU, so that there may be room for the next message. */
-void channel_note_payment(struct channel *c, bool is_paid);
+void channel_note_transfer(struct channel *c, bool is_taken);
 
 /* ---- messages from the MTA ------------------------------------------------------------------- */
 
-enum { CHANNEL_APDU_DAYS = 14 }; /* An MTA does not go on repeating an APDU for so long. */
-
 int channel_check_up(struct channel *c, struct why *why);
-/* Writes a message without its number into an empty buffer, as debts and channel_prepare() have it.
- */
+/* Writes a message without its number into an empty buffer, as queues and channel_prepare() have
+ * it. */
 void channel_print(const struct channel *c, const struct aftn_message *m, struct buf *out);
 /* Waits until the caller alone may send. After X4_OK channel_end_turn() must follow. */
 int channel_take_turn(struct channel *c, struct why *why);
 void channel_end_turn(struct channel *c);
-/* How many messages the centre has taken or rejected of the APDU with this digest, or an error. */
-int64_t channel_parts_done(struct channel *c, struct slice apdu);
-/* Gives the addressees of the rejected ones, with a blank after each. Usually there are none. */
-int channel_rejected_addressees(struct channel *c, struct slice apdu, struct arena *arena,
-                                struct slice *out);
-/* Within a turn: numbers the next message of that APDU, and journals it. */
+/* Within a turn: numbers the next message of the APDU with this digest, and journals it. The
+ * APDU's row in "plans" counts it as done when the centre has taken or rejected it, and gets the
+ * addressees of a rejected one, with a blank after each. */
 int channel_prepare(struct channel *c, struct journal_entry entry, struct slice apdu);
 /* Outside of any transaction: flushes that, and returns X4_OK when the centre has taken the
  * message. */
@@ -81,11 +76,8 @@ int channel_transmit(struct channel *c, struct why *why);
 
 struct channel_status {
     bool is_up;
-    bool is_stalled;    /* No new message can leave, even if the line is up. */
-    bool is_held;       /* The centre is held back, because the MTA takes nothing. */
-    int64_t since_ms;   /* when is_up last changed */
+    bool is_stalled;    /* No new message can leave, even if the circuit is up. */
     struct why problem; /* why it is not up */
-    int64_t received, sent, noise_octets; /* since the start */
 };
 struct channel_status channel_status(struct channel *c);
 /* Fails if the disk of files-out is full. The channel itself comes up after each failed write. */
@@ -93,13 +85,14 @@ int channel_test_room(const struct gateway *g, struct why *why);
 /* The serial of the oldest message that lies in files-out, or 0. */
 int64_t channel_oldest_untaken(const struct channel *c);
 
-/* These two are durable when they return. A negative number stays as it is. */
+/* These two are durable when they return. A negative number stays as it is; others must fit the
+ * channel. */
 int channel_set_numbers(struct channel *c, int next_in, int next_out, struct why *why);
 int channel_set_closed(struct channel *c, bool is_closed, struct why *why);
-/* Makes a message a debt to the line, where it gets a new number. cause is the entry that it
- * answers or repeats, or 0. Returns X4_EINVAL if it cannot be written. journal_flush() must follow.
- */
-int channel_owe(struct channel *c, const struct aftn_message *m, int64_t cause, const char *action);
+/* Queues a message for the centre, where it gets a new number. cause is the entry that it answers
+ * or repeats, or 0. Returns X4_EINVAL if it cannot be written. journal_flush() must follow. */
+int channel_enqueue(struct channel *c, const struct aftn_message *m, int64_t cause,
+                    const char *action);
 /* Converts a message as if it had arrived, but without a number. Returns the serial of its entry,
  * whose action begins with the given one, or an error. journal_flush() must follow. */
 int64_t channel_inject(struct channel *c, const struct aftn_message *m, int64_t cause,

@@ -1,46 +1,36 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Notices at the start that the state is a copy, whose numbers and debts may be out of date, and
- * keeps it from the line until an operator has seen to them.
+/* Notices at the start that the state is a copy, whose numbers and queues may be out of date, and
+ * keeps it from the circuit until an operator has seen to them.
  *
  * Each start makes a new empty file, the seal, and the state remembers its inode and time of birth.
  * No copy of the file has those, while a disk that moves to another machine keeps them. Seals have
  * two names in turn, so that the old one is there until the state knows the new one. */
 #include "prog/x400aftn/channel/internal.h"
 
+#include "file/durable.h"
+
 #include <fcntl.h>
+#include <limits.h>
 #include <stdio.h>
 #include <sys/stat.h>
 #include <unistd.h>
 
 enum { SEAL_TEXT = 80 };
 static const struct state_table seal_table = {"seal", STATE_FOREVER};
-static const char *const seal_names[] = {"seal.0", "seal.1"};
 
 /* The result begins with the name, and is empty if there is no such file. */
-static struct slice describe_seal(int folder, const char *name, char out[SEAL_TEXT])
+static struct slice describe_seal(const char *path, char out[SEAL_TEXT])
 {
     struct statx about;
 
-    if (statx(folder, name, 0, STATX_INO | STATX_BTIME, &about))
+    if (statx(AT_FDCWD, path, 0, STATX_INO | STATX_BTIME, &about))
         return SLICE_LIT("");
     if (!(about.stx_mask & STATX_BTIME))
         about.stx_btime = (struct statx_timestamp){.tv_sec = 0};
-    snprintf(out, SEAL_TEXT, "%s %llu %lld.%u", name, (unsigned long long)about.stx_ino,
-             (long long)about.stx_btime.tv_sec, about.stx_btime.tv_nsec);
+    snprintf(out, SEAL_TEXT, "%s %llu %lld.%u", strrchr(path, '/') + 1,
+             (unsigned long long)about.stx_ino, (long long)about.stx_btime.tv_sec,
+             about.stx_btime.tv_nsec);
     return slice_str(out);
-}
-
-static bool make_seal(int folder, const char *name)
-{
-    bool is_made;
-    int fd;
-
-    unlinkat(folder, name, 0);
-    fd = openat(folder, name, O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC, 0600);
-    is_made = fd >= 0 && fsync(fd) == 0 && fsync(folder) == 0;
-    if (fd >= 0)
-        close(fd);
-    return is_made;
 }
 
 /* ---- what the copy had still to send --------------------------------------------------------- */
@@ -54,18 +44,18 @@ static void withhold(struct channel *c, struct journal_entry entry)
     journal_put(c->journal, &entry);
 }
 
-static int withhold_oldest_debt(struct channel *c, struct arena *arena)
+static int withhold_oldest(struct channel *c, struct arena *arena)
 {
-    const enum journal_creditor creditor = journal_line_creditor(c->journal);
-    struct journal_debt debt;
-    const int error = journal_oldest_debt(c->journal, creditor, arena, &debt);
+    const enum destination destination = journal_aftn_queue(c->journal);
+    struct queue_entry queued;
+    const int error = journal_peek(c->journal, destination, arena, &queued);
 
     if (error)
         return error;
     journal_begin(c->journal);
     withhold(c, (struct journal_entry){
-                    .time_ms = clock_wall_ms(), .octets = debt.octets, .cause = debt.serial});
-    journal_pay(c->journal, creditor);
+                    .time_ms = clock_wall_ms(), .octets = queued.octets, .cause = queued.serial});
+    journal_dequeue(c->journal, destination);
     return journal_end(c->journal, X4_OK);
 }
 
@@ -81,62 +71,49 @@ static int close_with_alarm(struct channel *c, struct arena *arena)
     head->is_closed = true;
     return journal_end(
         c->journal,
-        c->user->trouble(
-            c->gateway, CHANNEL_RESTORED, NULL,
-            "The gateway's state is a copy, so the channel is closed. Agree on the next "
-            "numbers with the centre, set them with x400ctl aftn numbers, and give "
-            "x400ctl aftn open. What the copy had still to send is in the journal as "
-            "withheld."));
+        c->user->fault(c->gateway, CHANNEL_RESTORED, NULL,
+                       "The gateway's state is a copy, so the channel is closed. Agree on the next "
+                       "numbers with the centre, set them with x400ctl aftn numbers, and give "
+                       "x400ctl aftn open. What the copy had still to send is in the journal as "
+                       "withheld."));
 }
 
-static int keep_from_line(struct channel *c, struct arena *arena)
+static int keep_from_circuit(struct channel *c, struct arena *arena)
 {
     int error = close_with_alarm(c, arena);
 
-    while (!error && journal_debts(c->journal, journal_line_creditor(c->journal))) {
-        arena_reset(arena);
-        error = withhold_oldest_debt(c, arena);
-    }
-    return error;
+    for (; !error; arena_reset(arena))
+        error = withhold_oldest(c, arena);
+    return error == X4_ENOTFOUND ? X4_OK : error;
 }
 
 /* ---- the start ------------------------------------------------------------------------------- */
 
-static int renew_seal(struct channel *c, int folder, struct arena *arena, struct why *why)
-{
-    struct state *state = c->gateway->state;
-    struct slice known = SLICE_LIT("");
-    int error = state_get(state, &seal_table, SLICE_NONE, arena, &known);
-    const bool old = slice_eq(slice_sub(known, 0, strlen(seal_names[1])), slice_str(seal_names[1]));
-    char text[SEAL_TEXT];
-
-    if (error == X4_ENOTFOUND)
-        error = X4_OK;
-    else if (!error && !slice_eq(known, describe_seal(folder, seal_names[old], text)))
-        error = keep_from_line(c, arena);
-    if (error)
-        return why_no_state(why);
-    if (!make_seal(folder, seal_names[!old]))
-        return why_errno(why, conf_str(&c->gateway->node, "state"));
-    if (state_put(state, &seal_table, SLICE_NONE, describe_seal(folder, seal_names[!old], text)) ||
-        journal_flush(c->journal))
-        return why_no_state(why);
-    unlinkat(folder, seal_names[old], 0);
-    return X4_OK;
-}
-
 int channel_check_seal(struct channel *c, struct why *why)
 {
-    const char *path = conf_str(&c->gateway->node, "state");
-    const int folder = open(path, O_RDONLY | O_DIRECTORY | O_CLOEXEC);
+    struct state *state = c->gateway->state;
+    char old[PATH_MAX], fresh[PATH_MAX], text[SEAL_TEXT];
+    struct slice known = SLICE_LIT("");
     struct arena arena;
-    int error;
+    int error, turn;
 
-    if (folder < 0)
-        return why_errno(why, path);
     arena_init(&arena, JOURNAL_MEMORY);
-    error = renew_seal(c, folder, &arena, why);
+    error = state_get(state, &seal_table, SLICE_NONE, &arena, &known);
+    turn = slice_has_prefix(known, "seal.1");
+    snprintf(old, sizeof(old), "%s/seal.%d", conf_str(&c->gateway->node, "state"), turn);
+    snprintf(fresh, sizeof(fresh), "%s/seal.%d", conf_str(&c->gateway->node, "state"), !turn);
+    if (error == X4_ENOTFOUND)
+        error = X4_OK;
+    else if (!error && !slice_eq(known, describe_seal(old, text)))
+        error = keep_from_circuit(c, &arena);
     arena_free(&arena);
-    close(folder);
-    return error;
+    if (error)
+        return why_no_state(why);
+    if (!durable_create(fresh, SLICE_LIT(""), 0600))
+        return why_errno(why, conf_str(&c->gateway->node, "state"));
+    if (state_put(state, &seal_table, SLICE_NONE, describe_seal(fresh, text)) ||
+        journal_flush(c->journal))
+        return why_no_state(why);
+    unlink(old);
+    return X4_OK;
 }

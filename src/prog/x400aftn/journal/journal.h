@@ -1,28 +1,27 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The journal: a copy of everything that has come from the line or gone to it, with what was done
- * and the identifiers of both worlds (Doc 9880 4.2.1.8 to 4.2.1.11, and 4.3.1). Its entries are
- * rows of state.db, numbered from 1 without gaps, and expire after journal-retention.
+/* The journal: a copy of everything that has come from the circuit or gone to it, with what was
+ * done and the identifiers of both worlds (Doc 9880 4.2.1.8 to 4.2.1.11, and 4.3.1). Its entries
+ * are rows of state.db, numbered from 1 without gaps, and expire after journal-retention.
  *
  * A message and all that follows from it are written in one transaction: its entry, the channel's
- * numbers, and the debts, which are what the MTA and the line have still to get because of it. So a
- * crash leaves all of that or nothing. Any thread may call these functions. */
+ * numbers, and the queue entries, which are what the MTA and the centre have still to get because
+ * of it. So a crash leaves all of that or nothing. Any thread may call these functions. */
 #pragma once
 
 #include "aftn/procedure.h"
-#include "base/cursor.h"
-#include "gateway/state/state.h"
+#include "gateway/state/sql.h"
 
 /* The values of these two are stored. */
 enum journal_direction {
-    JOURNAL_IN,   /* from the line, or from an operator in its place */
-    JOURNAL_OUT,  /* to the line */
-    JOURNAL_AMHS, /* an object from the MTA of which nothing goes to the line; its octets are the
+    JOURNAL_IN,   /* from the circuit, or from an operator in its place */
+    JOURNAL_OUT,  /* to the circuit */
+    JOURNAL_AMHS, /* an object from the MTA of which nothing goes to the circuit; its octets are the
                      start of the APDU */
 };
 enum journal_state {
     JOURNAL_DONE,
-    JOURNAL_OPEN,      /* The MTA or the centre has not taken it yet. */
-    JOURNAL_BROKEN,    /* The line failed while it was written; it goes again as another entry. */
+    JOURNAL_OPEN,   /* The MTA or the centre has not taken it yet. */
+    JOURNAL_BROKEN, /* The circuit failed while it was written; it goes again as another entry. */
     JOURNAL_SET_ASIDE, /* It was never confirmed, and only an operator sends it again. */
 };
 
@@ -31,20 +30,22 @@ struct journal_entry {
     enum journal_direction direction;
     enum journal_state state;
     struct aftn_id id;
-    struct slice octets; /* as on the line, for aftn_read() */
+    struct slice octets; /* as on the circuit, for aftn_read() */
     struct slice action; /* in words */
     struct slice origin; /* "181030 AAAAMHAA" */
     struct slice mts_id, ipm_id;
     struct slice subject_origin,
         subject_mts_id; /* of the message that a receipt or report is about */
     int64_t cause;      /* the entry that it answers, repeats or corrects, or 0 */
+    bool is_conversion; /* It is the first entry of one, and so may be the subject of an answer. */
+    bool is_counted;    /* Its number is the channel's, so journal_find() finds it. */
 };
 
-/* Each creditor is paid in the order of its debts. The line counts as two, so that an SS message
- * does not wait behind a long series of repetitions. */
-enum journal_creditor { JOURNAL_MTA, JOURNAL_LINE, JOURNAL_LINE_DISTRESS, JOURNAL_CREDITORS };
+/* Each destination has a queue. The centre has two, so that an SS message does not wait behind a
+ * long series of repetitions. */
+enum destination { JOURNAL_MTA, JOURNAL_AFTN, JOURNAL_AFTN_DISTRESS, JOURNAL_QUEUES };
 
-struct journal_debt {
+struct queue_entry {
     int64_t serial; /* of the entry that has caused it, or 0 */
     int64_t time_ms;
     struct slice octets; /* an APDU, or an AFTN message without its number */
@@ -58,26 +59,20 @@ struct journal_head {
     bool is_closed;   /* by an operator */
     bool is_mta_away; /* The alarm has been given. */
     struct {
-        int64_t paid, made;
-    } debts[JOURNAL_CREDITORS];
+        int64_t first, length; /* first is a position in the table */
+    } queues[JOURNAL_QUEUES];
     int64_t unconfirmed; /* the entry that is being written or waits for its ACK, or 0 */
-    /* That entry is a part of the APDU with this digest. With zeros it is the oldest debt to that
-     * creditor. */
+    /* That entry is a part of the APDU with this digest. With zeros it is the first in the queue of
+     * that destination. */
     uint8_t unconfirmed_apdu[32];
-    enum journal_creditor unconfirmed_creditor;
+    enum destination unconfirmed_destination;
     /* Of the incoming file with this mark, so many frames are journalled. */
     int64_t file_mark, file_frames;
 };
 
 enum {
     JOURNAL_MEMORY = 16 * MIB, /* for an arena in which one message is read and converted */
-    JOURNAL_SERIALS = 200,
-    JOURNAL_DUE_DEBTS = 8,
-};
-
-struct journal_serials {
-    int64_t serials[JOURNAL_SERIALS];
-    size_t count;
+    JOURNAL_DUE_MAX = 8,
 };
 
 struct journal;
@@ -86,11 +81,13 @@ int journal_open(const struct gateway *g, const struct aftn_agreement *agreed, s
                  struct why *why);
 void journal_close(struct journal **journal);
 
-/* The stored form of an entry, without its serial. */
-void journal_pack(struct buf *out, const struct journal_entry *e);
-struct journal_entry journal_unpack(struct cursor *in);
-
 /* ---- reading --------------------------------------------------------------------------------- */
+
+/* Reads the first entry that a query finds which begins with JOURNAL_SELECT. Entries stay in the
+ * table for a while after they have expired; JOURNAL_LIVE leaves them out, given the time as ?1. */
+int journal_select(struct state *s, struct sql sql, struct arena *arena, struct journal_entry *out);
+#define JOURNAL_SELECT "SELECT * FROM journal WHERE "
+#define JOURNAL_LIVE   "ifnull(expires_ms > ?1, true)"
 
 struct journal_head journal_head(struct journal *j);
 /* X4_ENOTFOUND means that it has expired, so a walk from the newest entry backwards ends there. */
@@ -98,43 +95,42 @@ int journal_get(struct journal *j, int64_t serial, struct arena *arena, struct j
 /* Finds the newest entry that has this number. */
 int journal_find(struct journal *j, enum journal_direction direction, unsigned number,
                  struct arena *arena, struct journal_entry *out);
-/* Finds what was sent with this origin and has no cause, the newest first. */
-int journal_find_origin(struct journal *j, struct slice origin, struct journal_serials *out);
 /* Returns X4_ENOTFOUND if there is none. */
-int journal_oldest_debt(struct journal *j, enum journal_creditor to, struct arena *arena,
-                        struct journal_debt *out);
-/* Reads the oldest debts that have been flushed; a long one is the last. Returns their number, or
- * an error. Only the thread that pays them may call it. */
-int journal_due_debts(struct journal *j, enum journal_creditor to, struct arena *arena,
-                      struct journal_debt out[JOURNAL_DUE_DEBTS]);
-int64_t journal_debts(struct journal *j, enum journal_creditor to);
-/* Counts the debts to both creditors of the line. */
-int64_t journal_line_debts(const struct journal_head *head);
-/* Says which of the two is paid next. */
-enum journal_creditor journal_line_creditor(struct journal *j);
-/* Waits for a debt that has been flushed, and says whether there is one. JOURNAL_LINE stands for
- * both creditors of the line. */
-bool journal_await_debt(struct journal *j, enum journal_creditor to, int64_t wait_ms);
+int journal_peek(struct journal *j, enum destination to, struct arena *arena,
+                 struct queue_entry *out);
+/* Reads the oldest queue entries that have been flushed; a long one is the last. Returns their
+ * number, or an error. Only the thread that sends them may call it. */
+int journal_read_due(struct journal *j, enum destination to, struct arena *arena,
+                     struct queue_entry out[JOURNAL_DUE_MAX]);
+/* Counts what is in both queues of the centre. */
+int64_t journal_aftn_backlog(const struct journal_head *head);
+/* Says which of the two is served next. */
+enum destination journal_aftn_queue(struct journal *j);
+/* Waits for a queue entry that has been flushed, and says whether there is one. JOURNAL_AFTN stands
+ * for both queues of the centre. */
+bool journal_await_due(struct journal *j, enum destination to, int64_t wait_ms);
 /* Ends all such waits. */
 void journal_wake(struct journal *j);
 
 /* ---- writing --------------------------------------------------------------------------------- */
 
-/* Begins a transaction, which includes this thread's state_put() and holds up all other users of
+/* Begins a transaction, which includes this thread's other writes and holds up all other users of
  * the state. The head may be changed until its end. Transactions may be nested, but not within
  * state_begin(). */
 struct journal_head *journal_begin(struct journal *j);
 /* Commits, unless error is set or a write has failed; returns that error then. What is committed
  * survives the process. */
 int journal_end(struct journal *j, int error);
-/* Makes it survive the machine, and lets its debts be paid. It is called outside a transaction. */
+/* Makes it survive the machine, and lets its queue entries go. No transaction may be open. */
 int journal_flush(struct journal *j);
+/* Does both for the outermost transaction. */
+int journal_end_durably(struct journal *j, int error);
 
 /* These need a transaction, at whose end their errors appear. An entry without a serial is new, and
- * gets the next one. */
+ * gets the next one. Of an entry that is stored, only the state and the action change. */
 void journal_put(struct journal *j, struct journal_entry *entry);
-/* Lets journal_find() and journal_find_origin() find the entry. */
-void journal_index(struct journal *j, const struct journal_entry *entry);
-void journal_owe(struct journal *j, enum journal_creditor to, struct journal_debt debt);
-/* Removes the oldest debt. */
-void journal_pay(struct journal *j, enum journal_creditor to);
+/* Notes that the MTA has taken this entry, if it is an open one from the AFTN. */
+void journal_note_taken(struct journal *j, int64_t serial);
+void journal_enqueue(struct journal *j, enum destination to, struct queue_entry queued);
+/* Removes the oldest queue entry. */
+void journal_dequeue(struct journal *j, enum destination to);
