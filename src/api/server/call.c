@@ -7,6 +7,7 @@
 #include "base/limits.h"
 #include "base/quantity.h"
 #include "base/words.h"
+#include "conf/directory/edit/edit.h"
 
 #include <assert.h>
 
