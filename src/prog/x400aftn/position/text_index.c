@@ -42,7 +42,7 @@ static int read_progress(struct state *s, int64_t *unindexed)
 
 /* Appends what a text must have if it fits the pattern, or returns false if nothing can be said.
  * Two characters are the start of some trigram, because each text is followed by a blank. */
-static bool put_pattern(struct slice pattern, struct buf *out)
+static bool put_pattern(struct slice pattern, bool is_priority, struct buf *out)
 {
     const size_t before = out->len;
     const uint8_t *pair = NULL;
@@ -56,7 +56,7 @@ static bool put_pattern(struct slice pattern, struct buf *out)
     }
     if (out->len > before)
         return true;
-    for (uint8_t c = ' '; pair && c <= '~'; c++) {
+    for (uint8_t c = ' '; pair && c <= (is_priority ? ' ' : '~'); c++) {
         if (fold(c) == c)
             buf_printf(out, "%s\"%c%c%c\"", c == ' ' ? "" : " OR ", fold(pair[0]), fold(pair[1]),
                        c);
@@ -76,7 +76,7 @@ static void put_term(const struct filter_term *t, struct buf *out)
     else
         buf_printf(out, "\"%s\": (", fields[t->field].name);
     for (const struct filter_value *v = t->values; v && is_usable; v = v->next) {
-        is_usable = put_pattern(v->caseless, out);
+        is_usable = put_pattern(v->caseless, t->field == BY_PRIORITY, out);
         buf_text(out, v->next ? " OR " : ")");
     }
     if (!is_usable)
