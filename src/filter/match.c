@@ -26,7 +26,9 @@ static bool fits(struct slice pattern, struct slice text, bool whole)
             t++;
         } else if (star && t < text.len) {
             p = star_p;
-            t = ++star_t;
+            do
+                t = ++star_t;
+            while (t < text.len && p < pattern.len && pattern.p[p] != ascii_lower(text.p[t]));
         } else {
             return false;
         }
