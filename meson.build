@@ -42,7 +42,7 @@ dep_threads = dependency('threads')
 # Each version is the first that has what is named beside it. docs/building.md repeats them.
 assert(cc.has_function('closefrom'), 'x400d needs glibc 2.34 or later')
 dep_uv = dependency('libuv', version: '>= 1.32')                   # uv_tcp_close_reset()
-dep_sqlite = dependency('sqlite3', version: '>= 3.32')             # iif()
+dep_sqlite = dependency('sqlite3', version: '>= 3.34')             # trigrams of FTS5
 dep_yaml = dependency('yaml-0.1')
 dep_jansson = dependency('jansson', version: '>= 2.14')            # json_object_getn()
 dep_microhttpd = dependency('libmicrohttpd', version: '>= 0.9.71') # enum MHD_Result

@@ -31,7 +31,7 @@ BuildRequires:  pkgconfig(libseccomp) >= 2.4.2
 BuildRequires:  pkgconfig(libssl) >= 3.0
 BuildRequires:  pkgconfig(libsystemd)
 BuildRequires:  pkgconfig(libuv) >= 1.32
-BuildRequires:  pkgconfig(sqlite3) >= 3.32
+BuildRequires:  pkgconfig(sqlite3) >= 3.34
 BuildRequires:  pkgconfig(yaml-0.1)
 BuildRequires:  systemd-rpm-macros
 %if %{with postgresql}
