@@ -150,11 +150,17 @@ struct instant instant_read(const char *text, int64_t now_ms, unsigned assumed)
 {
     const bool has_sign = *text == '+' || *text == '-';
     const bool is_ahead = has_sign ? *text == '+' : (assumed & INSTANT_AHEAD) != 0;
+    const char *rest = has_sign ? text + 1 + strspn(text + 1, " ") : text;
     int64_t span = 0;
 
-    if (!scan_is(slice_str(text), "now") && !duration_read(text + has_sign, &span))
+    if (!scan_is(slice_str(text), "now") && !duration_read(rest, &span))
         return read_calendar(text, now_ms, assumed & INSTANT_LOCAL);
     if (is_ahead && span >= YEAR_10000_MS - now_ms)
         return (struct instant){.is_valid = false};
-    return (struct instant){.is_valid = true, .ms = is_ahead ? now_ms + span : now_ms - span};
+    return (struct instant){.is_valid = true,
+                            .ms = is_ahead        ? now_ms + span
+                                  : span < now_ms ? now_ms - span
+                                                  : 0,
+                            .may_mean_months =
+                                scan_is(slice_str(rest + strspn(rest, " " SCAN_DIGITS)), "m")};
 }

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The one reader of the sizes, durations and times that people type, in options, filters,
- * parameters and attributes. TIMES in x400ctl(1) lists the spellings. Places differ only in what
- * they assume where a text leaves out its unit, zone or sign. */
+/* The one reader of the durations and times that people type, in options, filters,
+ * parameters and attributes, and of sizes with units. TIMES in x400ctl(1) lists the spellings.
+ * Places differ only in what they assume where a text leaves out its unit, zone or sign. */
 #pragma once
 
 #include <stdbool.h>
@@ -24,9 +24,10 @@ enum {
 
 struct instant {
     bool is_valid;
-    int64_t ms;       /* since 1970 */
-    bool is_day;      /* A whole day was named, and ms is its beginning. */
-    bool lacks_zone;  /* It depends on the zone that was assumed. */
-    bool is_storable; /* The text means the same on any day, and to every release. */
+    int64_t ms;           /* since 1970 */
+    bool is_day;          /* A whole day was named, and ms is its beginning. */
+    bool lacks_zone;      /* It depends on the zone that was assumed. */
+    bool is_storable;     /* The text means the same on any day, and to every release. */
+    bool may_mean_months; /* as "6M" does, although it is minutes. Who deletes must refuse it. */
 };
 struct instant instant_read(const char *text, int64_t now_ms, unsigned assumed);

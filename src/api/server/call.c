@@ -58,7 +58,8 @@ static json_t *read_param(struct request *request, const struct api_param *param
     } else if (text && strcmp(param->type, "integer") == 0) {
         const struct instant at = instant_read(text, admin_wall_ms(request->reply.admin), 0);
 
-        if (param->is_time && at.is_valid && at.ms >= param->min)
+        if (param->is_time && at.is_valid && at.ms >= param->min &&
+            !(at.may_mean_months && param->deletes))
             value = json_integer(at.ms);
         else if (request_int(request, name, &number, param->min,
                              param->max ? param->max : INT64_MAX))

@@ -25,6 +25,7 @@ struct api_param {
     const char *unless; /* it is ignored, and not even checked, if this other parameter is given */
     enum { API_OPTIONAL, API_NOT_EMPTY, API_REQUIRED } need;
     bool is_time; /* an integer of milliseconds since 1970, or any spelling of a time */
+    bool deletes; /* what is older than that time */
 };
 
 enum api_body {

@@ -90,3 +90,17 @@ def test_an_answer_names_the_zone_that_was_assumed(world, monkeypatch):
                                  (['--since', '1h'], 0, [])):
         got, _, said = london.run('track', *words)
         assert (got, re.findall(r'is taken as (\w+)', said)) == (status, zones), words
+
+
+def test_pruning_refuses_what_may_mean_months(world):
+    london = world.single()
+    for text, status in ('6M', 2), ('-6m', 2), ('6min', 0), ('- 2h', 0), ('1h30m', 0):
+        assert london.run('archive', 'prune', f'--before={text}')[0] == status, text
+        answer = Api(london).exchange('POST', '/v1/archive/prune', None, {}, {'before': text})
+        assert answer.status == (400 if status else 200), text
+
+
+def test_the_zone_of_an_attribute_is_named(world):
+    london = world.single()
+    for text, is_told in ('2037-01-05 18:00', True), ('2037-01-05T18:00+01:00', False):
+        assert ('is taken as UTC' in london.run('--brief', 'set', 'ann', f'away-until={text}')[2]) == is_told

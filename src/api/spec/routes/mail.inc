@@ -48,7 +48,7 @@ CALL(GET, "/v1/archive", CONTENTS, NONE, JSON, archive_search, HERE(STORE),
 CALL(POST, "/v1/archive/prune", EVERYTHING, NONE, JSON, archive_prune, HERE(STORE),
      "Remove old entries of the archive for good, some thousands at a time", CONFIRM(PRUNING),
      PARAMS({"before", "integer", "milliseconds since 1970; required, and not in the future", 1,
-             .is_time = true},
+             .is_time = true, .deletes = true},
             {"cursor", "integer", "next of the previous answer", 1},
             DRY_RUN))
 CALL(GET, "/v1/archive/fields", VIEW, NONE, JSON, archive_fields, HERE(ALWAYS),

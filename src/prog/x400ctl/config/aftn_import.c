@@ -71,7 +71,7 @@ static int make_document(struct import *im)
         if (has_ended_by(edition, now_ms - DAY_MS))
             json_object_set_new(im->objects, dn, json_null());
     }
-    if (r.status == EXIT_DONE && im->at_ms < now_ms)
+    if (r.status == EXIT_DONE && im->at_ms < now_ms - MINUTE_MS)
         complain(0, "%s is in the past, so these tables hold at once", im->at);
     if (base)
         im->base = json_object_get(

@@ -74,11 +74,13 @@ bool place_write(const struct place *place, const char *path, const char *head, 
     is_begun =
         (place_is_private(place) || (fchown(fd, 0, place->group) == 0 && fchmod(fd, 0640) == 0)) &&
         dprintf(fd, "%s", head) >= 0;
-    if (durable_fill(fd, &source) && is_begun) {
+    if (is_begun && durable_fill(fd, &source)) {
         (void)durable_flush_folder(place->directory); /* Not every file system can. */
         return true;
     }
     complain(0, "%s cannot be written: %s", path, strerror(errno));
+    if (!is_begun)
+        close(fd);
     unlink(path);
     return false;
 }

@@ -113,6 +113,9 @@ static json_t *parse_assignments(const struct args *args, size_t first, json_t *
                      name);
             a = find_attribute(attribute);
             value = parse_value(a, word);
+            if (a && (a->type == CONF_TIME || a->type == CONF_DAY) && output_is_for_people() &&
+                value_time("DATE", equals + 1).lacks_zone)
+                complain(0, "%s is taken as UTC", word);
             /* Overwrite a password, because everybody on the machine can read the arguments of a
              * process. */
             if (a && a->flags & CONF_SECRET)

@@ -203,6 +203,8 @@ int cmd_archive_prune(struct ctl *ctl)
 
     if (!args_option(&ctl->args, "before"))
         r.status = complain(EXIT_USAGE, "give --before TIME");
+    else if (value_time("WHEN", args_option(&ctl->args, "before")).may_mean_months)
+        r.status = complain(EXIT_USAGE, "--before: write minutes as 6min, and months as 180d");
     request_add_int(&r, "before", args_int(&ctl->args, "before", 0));
     request_add_option(&r, "dry-run");
     while (request_next_page(&r, "cursor"))
