@@ -98,6 +98,8 @@ bool transfers_fail(const struct subject *s, struct finding *f)
         TEXT("%zu message%s, because transfers keep failing%s%s%s", f->count,
              f->count == 1 ? " waits" : "s wait", *out->flow.why ? ": " : "", out->flow.why,
              t->may_be_encoding ? ". If the peer is PP or ISODE, set extensions to explicit" : "");
+    if (!out->flow.failures && s->queue->profile.has_sent_explicit && !s->queue->profile.reads)
+        f->text = "Mail with extensions waits, because " MTA_MAY_BE_PP;
     offer_items(s, f, "-state:held", "reroute");
     if (t->may_be_encoding)
         offer(f, "edit", "extensions");

@@ -31,6 +31,8 @@ struct mta_peer_profile {
     bool may_have_discarded; /* it has confirmed a copy with MTA_RISKS_DISCARD */
 };
 
+#define MTA_MAY_BE_PP "the peer may be PP; set extensions to explicit if it is, and to all if not"
+
 /* Traits are the parts of a profile that affect the octets of a copy. Each item is stored with the
  * traits from which its copy is made. */
 enum {

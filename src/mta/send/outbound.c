@@ -203,20 +203,32 @@ static int commit_instead(struct mta_work **w, bool adapted)
     return error;
 }
 
+static void save_item(struct mta *mta, struct mta_item *item, const char *reason)
+{
+    struct store_txn *txn;
+
+    if (mta_item_rewrite(mta, item, mta_stored_state(item->place), reason, &txn) == X4_OK)
+        store_commit(&txn, NULL, NULL);
+}
+
 /* Release 0.3 has seen the tags of PP from this peer, perhaps only in relayed mail. Its form would
- * be a guess, and in X.410 mode PP would confirm and discard any other. So the copy waits. */
+ * be a guess, and in X.410 mode PP would confirm and discard any other. So the copy waits. That is
+ * no attempt, but the item counts as one of which the operator is told. */
 static bool waits_for_evidence(struct mta_out **out)
 {
-    static const struct mta_failed why = {
-        .what = MTA_FAIL_RETRY,
-        .delay_ms = MINUTE_MS,
-        .early = true,
-        .max_attempts = -1,
-        .text = "the peer may be PP; set extensions to explicit if it is, and to all if not"};
+    struct mta *mta = (*out)->mta;
+    struct mta_item *item = (*out)->item;
 
-    if ((*out)->risk == MTA_RISKS_DISCARD && (*out)->item->queue->profile.has_sent_explicit)
-        mta_out_failed(out, &why);
-    return !*out;
+    if ((*out)->risk != MTA_RISKS_DISCARD || !item->queue->profile.has_sent_explicit)
+        return false;
+    item->next_ms = mta_wall(mta) + MINUTE_MS / 2;
+    mta_queue_move(item, MTA_PLACE_WAITING);
+    if (item->failures < MTA_FAILURES_TO_TELL)
+        save_item(mta, item, MTA_MAY_BE_PP);
+    item->failures = MTA_FAILURES_TO_TELL;
+    mta_housekeeping_by(mta, item->next_ms);
+    out_free(out);
+    return true;
 }
 
 enum mta_out_outcome mta_out_open(struct mta *mta, struct mta_item *item,
@@ -430,14 +442,6 @@ void mta_out_sent(struct mta_out **out)
     }
     mta_item_drop(mta, &o->item);
     out_free(out);
-}
-
-static void save_item(struct mta *mta, struct mta_item *item, const char *reason)
-{
-    struct store_txn *txn;
-
-    if (mta_item_rewrite(mta, item, mta_stored_state(item->place), reason, &txn) == X4_OK)
-        store_commit(&txn, NULL, NULL);
 }
 
 /* There were too many attempts over this connector. */

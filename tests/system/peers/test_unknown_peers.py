@@ -127,10 +127,6 @@ def test_what_pp_may_have_discarded_is_named_at_once_and_not_sent_twice(link):
 
 @pytest.mark.parametrize('cure', ['setting', 'evidence'])
 def test_what_an_earlier_release_took_for_pp_gets_no_guess_and_loses_nothing(link, cure):
-    def is_told():
-        it.mta.run('queue', 'release', item['id'])
-        return 'the peer may be PP; set extensions' in it.mta.run('health')[1]
-
     it = link(X410)
     it.pp_speaks()
     it.mta.stop()
@@ -139,8 +135,8 @@ def test_what_an_earlier_release_took_for_pp_gets_no_guess_and_loses_nothing(lin
         assert store.execute("UPDATE notes SET json = ? WHERE topic = 'peer'", [note]).rowcount == 1
     it.mta.start().send(it.here.user('ann'), [it.here.user('team')])
     [item] = wait_for(lambda: [i for i in it.mta.queue() if 'may be PP' in str(i)], 'it waits')
-    wait_for(is_told, 'health names the setting')
-    assert not it.pp.received
+    wait_for(lambda: 'may be PP; set extensions' in it.mta.run('health')[1], 'health names the setting')
+    assert not it.pp.received and not item['attempts'] and not it.mta.events(20023)
     if cure == 'setting':
         it.mta.ctl('set', it.connector, 'extensions=explicit')
     else:
