@@ -185,3 +185,10 @@ def test_giving_mail_away_needs_the_right_to_contents(mta):
     assert ada.ask('POST', path, {'give-mail-to': HERE.mailbox('ann')}).status == 403
     assert ada.ask('POST', path, {'forward': 'ann'}).status == 400
     assert ada.ask('POST', path, {}).status == 200
+
+
+def test_an_outsider_stays_rejected_without_his_contact(mta):
+    mta.ctl('set', 'ann', 'reject-from=[carol]')
+    mta.ctl('leave', 'carol')
+    [rejected] = mta.ctl('show', 'ann')['reject-from']
+    assert 'RFC-822=carol@example.org' in rejected

@@ -36,8 +36,8 @@ static bool take_out(void *ctx, const struct conf_object *holder, const struct c
         l->failed |= json_object_update_missing_new(l->draft, json_pack("{s:n}", holder->dn)) != 0;
         return true;
     }
-    /* A contact's target or a control position has nothing to fall back on, and gets a warning. */
-    if (a->flags & CONF_REQUIRED)
+    /* A contact's target has nothing to fall back on, and gets a warning. */
+    if (id == CONF_CONTACT && a->flags & CONF_REQUIRED)
         return true;
     attributes = conf_draft_of(l->draft, holder);
     l->failed |= !attributes;
@@ -49,7 +49,8 @@ static bool take_out(void *ctx, const struct conf_object *holder, const struct c
     return true;
 }
 
-/* In a list of senders an address is an address space, which does not depend on the leaver. */
+/* In a list of senders an address is an address space, which does not depend on the leaver. An
+ * outsider can still write when his contact is gone, so he stays rejected. */
 static void sift(struct leaving *l, const struct conf_object *holder,
                  const struct conf_attribute *a, json_t *attributes)
 {
@@ -66,6 +67,8 @@ static void sift(struct leaving *l, const struct conf_object *holder,
                 : conf_party_recipient(l->from, holder, conf_party_item(items, n));
         if (!leaves(l, o))
             l->failed |= json_array_append(rest, json_array_get(items, n)) != 0;
+        else if (o->class_->id == CONF_CONTACT && strcmp(a->name, "reject-from") == 0)
+            l->failed |= json_array_append_new(rest, json_string(conf_str(o, "target"))) != 0;
     }
     if (o && !json_array_size(rest) && words_index("accept-from|originators", a->name) >= 0)
         l->failed |= json_array_append_new(rest, json_string(conf_recipient_address(o))) != 0;
