@@ -79,8 +79,15 @@ static int64_t pause_of(const struct guesser *one)
     return (pause < rule->longest_pause_s ? pause : rule->longest_pause_s) * SECOND_MS;
 }
 
-/* Returns the guesser's place, or else that of the oldest among those with the shortest pause. So a
- * flood of names frees nobody who is being slowed down. */
+/* A full table forgets the guesser of the lowest rank, so a flood of names frees nobody who is
+ * being slowed down. The pauses of mailboxes are too short to tell, so there the count decides. */
+static int64_t rank_of(const struct guesser *one)
+{
+    return one->check_at +
+           (one->kind == GUESS_AT_MAILBOX ? (int64_t)one->count * DAY_MS : pause_of(one));
+}
+
+/* Returns the guesser's place, or else one that it may have. */
 static struct guesser *place_of(struct guesses *g, uint64_t key, int64_t now)
 {
     struct guesser *least = g->guessers;
@@ -90,8 +97,7 @@ static struct guesser *place_of(struct guesses *g, uint64_t key, int64_t now)
             *one = (struct guesser){.count = 0};
         if (one->count && one->key == key)
             return one;
-        if (least->count && (!one->count || pause_of(one) < pause_of(least) ||
-                             (pause_of(one) == pause_of(least) && one->check_at < least->check_at)))
+        if (least->count && (!one->count || rank_of(one) < rank_of(least)))
             least = one;
     }
     return least;

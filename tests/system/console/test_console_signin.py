@@ -69,6 +69,15 @@ def test_guessing_is_throttled_also_in_parallel_and_locks_nobody_else_out(consol
     assert Client(console).sign_in('ann').status == 200
 
 
+def test_a_source_that_tries_many_names_is_throttled_despite_a_success(consoles):
+    console = consoles()
+    console.account('ann')
+    guesser = Client(console, source='127.0.0.9')
+    assert {guesser.sign_in(f'u{n}', 'x').status for n in range(49)} == {401}
+    assert Client(console, source='127.0.0.9').sign_in('ann').status == 200
+    assert [guesser.sign_in(name, 'x').status for name in ('one', 'two')] == [401, 429]
+
+
 def test_sessions_accounts_and_audit_outlast_both_programs(consoles):
     console = consoles()
     vera = console.person('vera')

@@ -192,6 +192,15 @@ static void source_waits_despite_successes_and_a_full_table(void **state)
     for (int i = 0; i < 5; i++)
         guess_wrong(g, "late", "ann", NOON + 2);
     assert_true(wait_ms(g, GUESS_AT_ACCOUNT, "late", "ann", NOON + 2) > 0);
+    for (int i = 0; i < 4200 * 5; i++) { /* Pauses that are over keep no place. */
+        snprintf(source, sizeof(source), "%d", i / 5);
+        guesses_count(
+            g, &(struct guess){GUESS_AT_ACCOUNT, slice_str(source), .now = NOON + 3 + i * 10},
+            &(struct guess_verdict){0});
+    }
+    for (int i = 0; i < 5; i++)
+        guess_wrong(g, "last", "ann", NOON + 600 * 1000);
+    assert_true(wait_ms(g, GUESS_AT_ACCOUNT, "last", "ann", NOON + 600 * 1000) > 0);
     guesses_free(&g);
 }
 
