@@ -85,6 +85,7 @@ bool certificate_file_take(struct certificate_keeper *keeper, struct certificate
 
     if (why) {
         snprintf(f->problem, sizeof(f->problem), "%s", why);
+        f->due_ms = clock_wall_ms() + READ_AGAIN_MS; /* We may only have lacked descriptors. */
         tls_bundle_free(&offered);
     } else if (offered) {
         tls_bundle_free(&f->in_use);

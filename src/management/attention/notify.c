@@ -206,6 +206,8 @@ static void follow_matters(struct notify *n)
                 w->is_open && since ? json_integer_value(since) : control_now(n->task.c);
             w->closed_ms = mta_wall(n->task.c->p.mta);
         }
+        if (w->is_open && !w->was_open)
+            json_object_del(json_object_get(w->told, "matter"), "dismissed-by");
         w->was_open = w->is_open;
         if (w->is_open || (w->told && is_ours(n->task.c, w->told)))
             n->by_id[kept++] = w;

@@ -350,7 +350,7 @@ static void mark_replaced(struct gateways *all, bool at_once)
 static bool is_observation(json_t *body)
 {
     const json_t *peers = json_object_get(body, "peers"), *files = json_object_get(body, "files");
-    bool good = json_unpack_ex(body, NULL, JSON_VALIDATE_ONLY, "{s:s, s:I, s:[], s?[] !}",
+    bool good = json_unpack_ex(body, NULL, JSON_VALIDATE_ONLY, "{s:s, s?I, s:[], s?[] !}",
                                "certificate", "ends-ms", "peers", "files") == 0 &&
                 json_array_size(peers) <= CONF_PEERS;
 

@@ -14,7 +14,7 @@
 #define WHOLE   "whole"
 
 static const char is_busy[] = "another backup is being made";
-static const char is_database[] = "the store is a database: use x400-backup or pg_dump";
+static const char is_database[] = "the store is a database: use x400-backup, which runs pg_dump";
 
 struct backup {
     struct sending out;

@@ -5,6 +5,7 @@
  */
 #include "api/server/handlers/handlers.h"
 #include "base/error.h"
+#include "base/words.h"
 #include "conf/sheet/sheet.h"
 
 #include <assert.h>
@@ -122,7 +123,8 @@ void admin_get_objects(struct request *request)
 void admin_export(struct request *request)
 {
     const struct admin *admin = request->reply.admin;
-    const bool is_json = x4_json_text_is(request->query.params, "format", "json");
+    const bool is_json =
+        words_index("json", x4_json_text_or(request->query.params, "format", "")) == 0;
     const bool secrets = request_flag(request, "secrets");
 
     /* Whoever has the passwords can bind as this MTA or as its peers, so the log records who has
@@ -137,7 +139,8 @@ void admin_export(struct request *request)
 static void make_sheet(void *ctx)
 {
     struct request *r = ctx;
-    const bool is_exchange = x4_json_text_is(r->query.params, "form", "exchange");
+    const bool is_exchange =
+        words_index("exchange", x4_json_text_or(r->query.params, "form", "")) == 0;
 
     r->result = sheet_export(r->before, admin_query_text(&r->query, "site"),
                              is_exchange ? SHEET_EXCHANGE : SHEET_PLAIN, &r->answer, &r->errors);

@@ -328,8 +328,9 @@ declare namespace Api {
     'POST /v1/observations': {
       body:
         | {
+            /** Empty, and without an end, if the console has no TLS. */
             certificate: string;
-            'ends-ms': Instant;
+            'ends-ms'?: Instant;
             peers: ObservedPeer[];
             files?: DescribedFile[];
           }

@@ -79,11 +79,10 @@ static bool ask_parts(struct poller *w, json_t *state, struct api_result *result
  * false if x400d is gone. */
 static bool post_observations(struct console *c, json_t *peers, struct api_result *result)
 {
-    json_t *body;
+    /* Without TLS there are no peers either, and it only says that we run. */
+    json_t *body = c->tls ? https_observations(c->tls, peers)
+                          : json_pack("{s:s, s:[]}", "certificate", "", "peers");
 
-    if (!c->tls) /* Then there are no peers either. */
-        return true;
-    body = https_observations(c->tls, peers);
     json_decref(
         call_json(c, (struct api_request){"POST", "/v1/observations", .json = body}, result));
     return result->status != 0;

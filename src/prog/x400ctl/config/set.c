@@ -113,7 +113,7 @@ static json_t *parse_assignments(const struct args *args, size_t first, json_t *
                      name);
             a = find_attribute(attribute);
             value = parse_value(a, word);
-            if (a && (a->type == CONF_TIME || a->type == CONF_DAY) && output_is_for_people() &&
+            if (a && (a->type == CONF_TIME || a->flags & CONF_DAY) && output_is_for_people() &&
                 value_time("DATE", equals + 1).lacks_zone)
                 complain(0, "%s is taken as UTC", word);
             /* Overwrite a password, because everybody on the machine can read the arguments of a
