@@ -1,10 +1,10 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Reads from the history the changes that were made by other means than a site file, so that
- * management/harm can tell whether a file undoes them. */
+ * management/impact can tell whether a file undoes them. */
 #pragma once
 
 #include "management/config/revision.h"
-#include "management/harm/harm.h"
+#include "management/impact/impact.h"
 
 struct later_edits {
     struct revision_reader reader;

@@ -3,8 +3,8 @@
 #pragma once
 
 #include "management/config/config.h"
-#include "management/config/novelties.h"
-#include "management/harm/harm.h"
+#include "management/config/new_attributes.h"
+#include "management/impact/impact.h"
 
 struct prepared {
     const struct mta *mta;

@@ -27,7 +27,7 @@ import { Entry } from './entry';
 import './mailboxes.css';
 import { findMailboxes, loadMailbox, mailboxHref } from './names';
 import { usePaging } from './paging';
-import { Remains } from './remains';
+import { Remains } from './orphans';
 
 const COLUMNS: Column<Api.Mailbox>[] = [
   {

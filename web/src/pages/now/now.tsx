@@ -12,7 +12,7 @@ import { passesMail } from '../connectors/health';
 import { Jobs } from '../queue/jobs';
 import { banner } from './banner';
 import { Cards } from './cards';
-import { isError, Matters } from './matters';
+import { isError, Matters } from './problems';
 import './now.css';
 import { SoundButton } from './sound';
 

@@ -11,7 +11,7 @@ import { attempt, Field, SelectField } from '../../ui';
 import { ifMatch, Review } from '../changes/review';
 import { RecipientInput } from '../directory/widgets/recipient';
 import { loadMailbox } from '../mailboxes/names';
-import { deleteRemains } from '../mailboxes/remains';
+import { deleteRemains } from '../mailboxes/orphans';
 import './people.css';
 
 const TYPING_MS = 400;

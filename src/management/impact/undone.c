@@ -8,7 +8,7 @@
  * {DN in lower case: {attribute: {from, to}}}, or with "added" or "removed" as the value. */
 #include "base/limits.h"
 #include "conf/schema/dn.h"
-#include "management/harm/checks.h"
+#include "management/impact/checks.h"
 
 #include <assert.h>
 #include <time.h>

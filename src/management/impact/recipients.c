@@ -2,7 +2,7 @@
 /* The checks of who gets mail on behalf of others: lists that lose their members, members and
  * deputies whom no mail can reach, and deputies who pass mail round in a circle. */
 #include "conf/schema/normal_form.h"
-#include "management/harm/checks.h"
+#include "management/impact/checks.h"
 #include "mta/config/lists.h"
 
 #include <stdlib.h>

@@ -5,7 +5,7 @@
 #include "base/limits.h"
 #include "conf/directory/former_names.h"
 #include "conf/schema/dn.h"
-#include "management/harm/checks.h"
+#include "management/impact/checks.h"
 
 #include <stdlib.h>
 

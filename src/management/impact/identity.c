@@ -2,7 +2,7 @@
 /* Warns when something changes that partners or user agents have in their own configuration. The
  * flags of the schema say which attributes those are. Whether a partner is concerned is seen by
  * printing its sheet before and after the change, so an overridden attribute stays silent. */
-#include "management/harm/checks.h"
+#include "management/impact/checks.h"
 
 #include "base/words.h"
 #include "conf/directory/edit/naming.h"

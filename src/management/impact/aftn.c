@@ -4,7 +4,7 @@
 #include "conf/directory/index/aftn.h"
 
 #include "conf/directory/index/parties.h"
-#include "management/harm/checks.h"
+#include "management/impact/checks.h"
 
 /* The tables at one time, before and after the change. */
 struct takeover {

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Lists the classes and attributes that earlier releases lack, and refuses them during a rolling
- * upgrade (novelties.h). test_upgrade_interface.py holds the list to the recorded releases. */
-#include "management/config/novelties.h"
+ * upgrade (new_attributes.h). test_upgrade_interface.py holds the list to the recorded releases. */
+#include "management/config/new_attributes.h"
 
 #include "base/error.h"
 #include "base/json.h"

@@ -7,7 +7,7 @@
  * and after the change, and is silent about what was so before and about what operators ordinarily
  * mean to do. The work is proportional to the change, and no check runs on the event loop.
  *
- * Read the table in harm.c first. docs/reference/impact.md describes the kinds to operators. */
+ * Read the table in impact.c first. docs/reference/impact.md describes the kinds to operators. */
 #pragma once
 
 #include "management/common/common.h"

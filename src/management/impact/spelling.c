@@ -2,7 +2,7 @@
 /* The check for names and addresses that look like what people will type, but are not that. They
  * come from word processors and web pages, and mail to the plain spelling is returned. */
 #include "conf/schema/normal_form.h"
-#include "management/harm/checks.h"
+#include "management/impact/checks.h"
 #include "text/look_alike.h"
 
 /* Returns the plain spelling of a text, or NULL if it is plain. */

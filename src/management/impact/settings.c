@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* The checks of single settings: those that protect the MTA and its mail, implausible numbers,
  * the time for which it keeps the archive, and who sends a mailbox's receipts. */
-#include "management/harm/checks.h"
+#include "management/impact/checks.h"
 
 #include "conf/directory/check/check.h"
 #include "conf/schema/values.h"

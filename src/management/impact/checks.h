@@ -2,7 +2,7 @@
 /* What the checks of this room are given, and how they report a harm. Private to the room. */
 #pragma once
 
-#include "management/harm/harm.h"
+#include "management/impact/impact.h"
 #include "mta/config/settings.h"
 
 /* In the order in which they are shown, the gravest first. */

@@ -8,7 +8,7 @@
  * is returned and never routed (mta/routing/routes.c). */
 #include "base/words.h"
 #include "conf/schema/dn.h"
-#include "management/harm/checks.h"
+#include "management/impact/checks.h"
 #include "oraddr/attr.h"
 
 /* ---- domains and spaces ---------------------------------------------------------------------- */
