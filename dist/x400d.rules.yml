@@ -39,7 +39,7 @@ groups:
           summary: "Mail is late on {{ $labels.instance }}"
           description: "See: x400ctl health"
 
-      # Events that nobody has acknowledged are matters too, but any caller can cause them.
+      # Events that nobody has acknowledged are problems too, but any caller can cause them.
       - alert: X400dNeedsAttention
         expr: >-
           x400d_rule_matters{rule!~"events|refused|mta-certificate"}

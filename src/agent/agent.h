@@ -28,7 +28,7 @@ struct agent_params {
     const struct tls_expected *tls; /* what the server's certificate must be; NULL: no TLS */
     const struct or_name *user;
     struct slice password;
-    uint32_t timeout_ms; /* for a server that owes something, and makes no progress; 0: none */
+    uint32_t timeout_ms; /* for a server that we wait for, and that makes no progress; 0: none */
 };
 
 /* A message or a report that was delivered or fetched. Its content has gone to content() before. */

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Lets ipm/ read a file in pieces, so that its size does not matter. */
+/* Lets ipm/ read a file in pieces, so that it may have any size. */
 #pragma once
 
 #include "ipm/source/source.h"

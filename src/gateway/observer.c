@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* The two threads by which operators see a gateway in x400d. One posts its state and observations
- * to /v1/observations, as soon as there is news and at least every two seconds. The other tries the
- * gateway's other side when no message has done so for a while, and tests a way on which mail has
- * failed, both of which may take long.
+ * to /v1/observations, as soon as something is new and at least every two seconds. The other tries
+ * the gateway's other side when no message has done so for a while, and tests a way on which mail
+ * has failed, both of which may take long.
  *
  * They have a connection to x400d of their own, and share no lock with a thread that passes mail
  * while they wait. */
@@ -102,7 +102,7 @@ static unsigned post(struct observer *o)
     return status;
 }
 
-/* Returns how long to wait before the next call, whatever news there is. */
+/* Returns how long to wait before the next call, even if something new is observed. */
 static int64_t tell(struct observer *o)
 {
     enum { DENIED_MS = HOUR_MS, HTTP_FORBIDDEN = 403 };

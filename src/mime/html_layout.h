@@ -65,7 +65,7 @@ struct layout {
     struct {
         size_t column;
         unsigned span;
-        bool has_columns; /* some row had text in two cells, so their places matter */
+        bool has_columns; /* some row had text in two cells, so their places have a meaning */
         unsigned filled;  /* cells of this row that have text */
         bool has_heads;   /* an earlier row had text in several cells, maybe column heads */
         bool follows_gap; /* the open cell is behind an empty or a spanned one */

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* The output of the HTML renderer: a plain text that is being written, with its list labels, links,
  * and marks for powers and deleted words. A tag writes nothing, but notes which line breaks and
- * blanks are owed, that is, must be written before the next visible character. So empty elements
+ * blanks are pending, that is, must be written before the next visible character. So empty elements
  * leave no trace, and no line ends in a blank. Private to mime/. */
 #pragma once
 

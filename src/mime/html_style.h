@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Declares the reader of CSS, which applies style attributes and the rules of style sheets to an
- * element, and the traits to which it reduces a style. Only those properties matter for rendering
- * HTML as plain text that hide words or change their meaning. Private to mime/. */
+ * element, and the traits to which it reduces a style. To render HTML as plain text, we need only
+ * the properties that hide words or change their meaning. Private to mime/. */
 #pragma once
 
 #include "base/slice.h"

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* The matching rules of X.413 and X.420. The value in a filter and that of an entry are both
- * brought into a form in which their encoding no longer matters, and are then compared. Private to
+ * brought into a form that is independent of their encoding, and are then compared. Private to
  * ms/. */
 #pragma once
 

@@ -213,7 +213,7 @@ int smtp_rcpt_parse(struct slice text, struct arena *arena, struct smtp_recipien
 }
 
 /* A value that is too long or not printable ASCII is left out. A server might refuse the command
- * for it, and delivering the message matters more than an exact delivery notice. */
+ * for it, and delivering the message is more important than an exact delivery notice. */
 static void write_xtext(const char *name, const char *value, struct buf *out)
 {
     size_t start = out->len;

@@ -34,7 +34,7 @@ struct smtp_server *smtp_server_new(const struct smtp_server_settings *settings)
 void smtp_server_free(struct smtp_server **server);
 
 /* Copies what was received. If more than LIMIT_SMTP_BUFFER is waiting to be processed, the session
- * is closed, so stop reading while you owe an answer. */
+ * is closed, so stop reading until you have answered. */
 void smtp_server_feed(struct smtp_server *server, struct slice octets);
 /* With SMTP_SERVER_DATA, *data is the piece of the message, and with SMTP_SERVER_DISCARD the reply
  * that the client got. It is valid until the next call. */

@@ -5,9 +5,9 @@
  * Begin to watch, and then read. A fetch that is under way when changed() is called may or may not
  * see the change, so read again after it. A call may come without a change, or for several. A
  * change by this node is told just before the completion of its transaction, also to the watcher
- * that has made it. One by another node comes some milliseconds after its commit. Whenever news may
- * have been lost, as after a node's death or a broken connection, all watchers are told
- * STORE_MAILBOX_ANY. */
+ * that has made it. One by another node comes some milliseconds after its commit. Whenever a
+ * notification may have been lost, as after a node's death or a broken connection, all watchers are
+ * told STORE_MAILBOX_ANY. */
 #pragma once
 
 #include "base/list.h"

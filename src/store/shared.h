@@ -220,7 +220,7 @@ void store_answer_request(struct store_txn *txn, int64_t id, struct slice answer
 void store_delete_request(struct store_txn *txn, int64_t id);
 
 /* Tells the store whether this node does the work that only one should: numbering events,
- * reclaiming space, upgrading the schema. It does no harm if two do so for a moment. */
+ * reclaiming space, upgrading the schema. Two may safely do so for a moment. */
 void store_set_upkeep(struct store *store, bool ours);
 
 /* ---- reading, as in store.h ------------------------------------------------------------------ */
@@ -243,8 +243,8 @@ int store_scan_queue(struct store *store, const struct store_page *page, store_q
 /* Gives the items with these ids, as far as they exist, in any order. */
 int store_scan_ids(struct store *store, const int64_t *ids, size_t count, store_queued_fn *each,
                    void *ctx);
-/* Gives each queue that has items, and their number, in any order. It does not matter whether the
- * queue has a row (struct store_queue). */
+/* Gives each queue that has items, and their number, in any order. It makes no difference whether
+ * the queue has a row (struct store_queue). */
 typedef bool store_length_fn(void *ctx, struct slice queue, int64_t items);
 int store_scan_lengths(struct store *store, store_length_fn *each, void *ctx);
 /* The requests to this node that have no answer, and those from it that have one, by id. */

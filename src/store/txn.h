@@ -29,8 +29,8 @@ static inline struct slice store_digests_at(struct store_digests digests, size_t
 void store_expect_absent(struct store_txn *txn, struct store_digests digests);
 
 /* Moves the operations on notes to the end, in the order of their keys; those on one note keep
- * their order. An engine then visits each page of its index once. That matters for a transaction
- * with so many notes that these pages do not fit into the cache, because all mail waits for it. */
+ * their order. An engine then visits each page of its index once. That speeds up a transaction
+ * with so many notes that these pages do not fit into the cache; all mail waits for it. */
 void store_sort_notes(struct store_txn *txn);
 
 /* Shows the rows that a transaction puts, in their order. They are valid as long as it is. */

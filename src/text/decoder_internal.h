@@ -77,7 +77,7 @@ void iso2022_end(struct decoding *x);
 void scheme_end(struct decoding *x);
 /* Appends a character that a code table has given. The code 0 counts as a lost character. */
 void decoding_put(struct decoding *x, uint32_t code);
-/* A character of a set of 94 by 94; the high bits of the octets do not matter. */
+/* A character of a set of 94 by 94; the high bits of the octets are ignored. */
 uint32_t scheme_square_at(enum code_table_id table, uint8_t row, uint8_t cell);
 
 /* ---- detection.c ----------------------------------------------------------------------------- */

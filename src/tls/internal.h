@@ -75,7 +75,7 @@ bool tls_lists_are_alike(const X509_CRL *a, const X509_CRL *b);
 int tls_lists_compare_numbers(const X509_CRL *a, const X509_CRL *b);
 int64_t tls_lists_end(const struct tls_bundle *lists);
 /* Returns true if no list revokes the certificate, or an issuer above it. Missing lists do not
- * matter here. issuers has certificates that may be trusted as issuers besides the anchors, or is
+ * count here. issuers has certificates that may be trusted as issuers besides the anchors, or is
  * NULL. */
 bool tls_check_not_revoked(X509 *certificate, STACK_OF(X509) * issuers,
                            const struct tls_expected *expected, struct tls_verdict *verdict);

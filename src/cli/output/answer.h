@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The parts of an answer in sentences: first the verdict, then the few facts that matter, then what
+/* The parts of an answer in sentences: first the verdict, then the few important facts, then what
  * to do, as commands that can be pasted. request/answer.h decides who gets such an answer. */
 #pragma once
 

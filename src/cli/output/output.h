@@ -47,7 +47,7 @@ struct phrase {
     char text[512];
 };
 struct phrase phrase_of(const char *format, ...) __attribute__((format(printf, 1, 2)));
-/* "Ann Smith", where only the person matters. address may be NULL. */
+/* "Ann Smith", where it is enough to name the person. address may be NULL. */
 struct phrase person_text(const char *address);
 /* For people, returns the Internet address that an O/R address carries, in text. Anything else is
  * returned as it is. */

@@ -7,7 +7,7 @@
 
 #include <string.h>
 
-/* In a loose match case does not matter, and blank, hyphen and underscore are the same. */
+/* In a loose match case is ignored, and blank, hyphen and underscore are the same. */
 static uint8_t loose(uint8_t c)
 {
     return c == '-' || c == '_' ? ' ' : ascii_lower(c);

@@ -514,7 +514,7 @@ static const struct conf_attribute node_attributes[] = {
     A("log", SINKS, 0, 6, "[{\"to\":\"stderr\",\"level\":\"info\"}]", "", RESTART, 0,
       "Destinations of events, each with its minimum severity"),
     A("notify-command", PATH, 1, 4000, NULL, "", RESTART, 0,
-      "Program to run, without arguments, when matters that need attention arise or end"),
+      "Program to run, without arguments, when problems that need attention arise or end"),
     A("notify-webhook", IA5, 1, 4000, NULL, "", RESTART, CONF_SECRET,
       "URL to which the same is posted as JSON"),
     A("notify-proxy", IA5, 1, 4000, NULL, "", RESTART, CONF_SECRET,
@@ -522,7 +522,7 @@ static const struct conf_attribute node_attributes[] = {
     CHOICE("notify-level", ENUM, notify_values, "\"warning\"", RESTART, 0,
            "Least level of which to notify; all includes events that are not acknowledged"),
     A("notify-delay", INT, 0, 86400, "30", "s", RESTART, 0,
-      "Time for which a matter must be there, or gone, before that is told"),
+      "Time for which a problem must be there, or gone, before that is told"),
     A("notify-timeout", INT, 1, 300, "20", "s", RESTART, 0,
       "Time that the command or the webhook may take"),
 };

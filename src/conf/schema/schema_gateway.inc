@@ -89,7 +89,7 @@ static const struct conf_attribute gateway_attributes[] = {
 
 static const struct conf_attribute alias_attributes[] = {
     A("internet-address", TEXT, 3, 320, NULL, "", LIVE, CONF_REQUIRED,
-      "Address on the Internet; case does not matter", .example = "ann@example.com"),
+      "Address on the Internet; case is ignored", .example = "ann@example.com"),
     A("or-address", TEXT, 1, 1024, NULL, "", LIVE, CONF_REQUIRED, "Address in X.400",
       .label = "O/R address", .example = "G=Ann; S=Smith; O=London; P=ACME; A= ; C=GB"),
     CHOICE("direction", ENUM, direction_values, "\"both\"", LIVE, 0,

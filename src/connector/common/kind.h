@@ -72,7 +72,7 @@ struct connector_kind {
     /* Is called after stacks and connectors have been updated to a new configuration. changed is
      * false if the change cannot have affected them. */
     void (*configured)(void *state, bool changed);
-    /* Is called repeatedly during an orderly stop, and ends what can end without harm. With
+    /* Is called repeatedly during an orderly stop, and ends what can end safely. With
      * overdue, the time is up and it aborts the rest. */
     void (*drain)(void *state, bool overdue);
     /* Is called when the state of this node has changed, or the node that serves a queue. By

@@ -54,7 +54,7 @@ static struct p1_association *call(const struct gateway *g, int64_t deadline, st
     return a;
 }
 
-/* What remains to be sent of an APDU. */
+/* What is still to be sent of an APDU. */
 struct transfer {
     struct p1_association *association;
     struct slice head;

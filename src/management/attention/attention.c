@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Keeps the list of what needs an operator, and answers the API about it. Each entry is a "matter":
+/* Keeps the list of what needs an operator, and answers the API about it. Each entry is a problem:
  * it begins when a rule of rules.c first holds, and is forgotten a minute after the rule has ceased
  * to. The file also lets an operator take a matter or comment on it.
  *
@@ -324,7 +324,7 @@ static int read_notes(struct store *reader, void *ctx)
 }
 
 /* If the notes could not be read, the next evaluation tries again. A waiting request still gets the
- * list, because the list is most needed when the store is in trouble. */
+ * list, because the list is most needed when the store is failing. */
 static void notes_fetched(void *ctx, int result)
 {
     struct note_fetch *f = ctx;

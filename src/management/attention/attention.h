@@ -9,7 +9,7 @@
  * tells somebody of them.
  *
  * Rules run on the event loop and read only counters, never the store or single items. So the list
- * is cheap, and it is there when the store is in trouble. Read rules.c first;
+ * is cheap, and it is there when the store is failing. Read rules.c first;
  * docs/reference/attention.md lists the rules. */
 #pragma once
 
@@ -44,7 +44,7 @@ struct finding {
     size_t count;
     bool urgent;      /* urgent mail is affected */
     bool is_distress; /* It comes before all others, and is notified at once. */
-    /* Another finding says more, so this one begins no matter. But it keeps one open, which would
+    /* Another finding says more, so this one opens no problem. But it keeps one open, which would
      * otherwise be called solved just when things have got worse. */
     bool is_explained;
     /* Marks the newest of its causes. When this grows, the matter rings and is notified anew. */

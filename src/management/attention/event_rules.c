@@ -275,8 +275,8 @@ static bool is_over(const struct subject *s, const struct control_alert *a)
     }
 }
 
-/* Failed calls have the matter of their stopped connector, and come up only when that has ended. A
- * rejected change has done nothing, and its author has been told why. */
+/* Failed calls belong to the problem of their stopped connector, and come up only when that has
+ * ended. A rejected change has done nothing, and its author has been told why. */
 bool not_acknowledged(const struct subject *s, struct finding *f)
 {
     const struct control_alert *a = s->incident->alerts;

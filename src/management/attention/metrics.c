@@ -26,12 +26,12 @@ static void matter_metrics(struct control *c, struct admin_metrics *out)
     const json_t *by_level = json_object_get(json_object_get(digest, "figures"), "matters");
     const char *rule;
 
-    admin_metric(out, ADMIN_GAUGE, "x400d_matters", "Open matters of this node, by level");
+    admin_metric(out, ADMIN_GAUGE, "x400d_matters", "Open problems of this node, by level");
     for (int i = 0; i < ATTENTION_SOLVED; i++)
         admin_metric_value(out, "level", attention_levels[i],
                            (double)x4_json_int(by_level, attention_levels[i]));
     admin_metric(out, ADMIN_GAUGE, "x400d_rule_matters",
-                 "Open matters of this node, for each rule that has any");
+                 "Open problems of this node, for each rule that has any");
     attention_each_open(c, count_by_rule, by_rule);
     json_object_foreach(by_rule, rule, count)
         admin_metric_value(out, "rule", rule, (double)json_integer_value(count));

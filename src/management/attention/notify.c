@@ -39,9 +39,9 @@ enum {
 
 /* A matter that is open, or has been told as open. */
 struct watched {
-    const char *id; /* first, for sorted_table.h */
-    json_t *found;  /* {matter, duty, node, newest} of the latest finding; NULL: none in this run */
-    json_t *told;   /* the same, as it was told; NULL: nobody has been told */
+    const char *id;     /* first, for sorted_table.h */
+    json_t *found;      /* the latest finding with its duty and node; NULL: none in this run */
+    json_t *told;       /* the same, as it was told; NULL: nobody has been told */
     int64_t changed_at; /* when it was opened or closed; monotonic */
     int64_t closed_ms;
     bool is_open, was_open, is_distress;

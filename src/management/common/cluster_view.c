@@ -2,7 +2,7 @@
 /* Each node of a cluster regularly polls the shared database for the state of all nodes. This file
  * keeps a copy of the last result, so that the API can describe the other nodes without waiting for
  * the database. It also judges whether another node has fallen silent, and whether the database is
- * in such trouble that a commit would hang. */
+ * in such a state that a commit would hang. */
 #include "management/common/cluster_view.h"
 
 #include "management/common/context.h"

@@ -2,7 +2,7 @@
 /* The nodes and queues of a cluster, as the last poll of the shared store has shown them. Each node
  * publishes its figures in its row, so any node can describe the whole MTA without asking the
  * others. The functions also tell whether a node has fallen silent, and whether the database is in
- * such trouble that a commit would hang. */
+ * such a state that a commit would hang. */
 #pragma once
 
 #include "management/common/common.h"
@@ -35,7 +35,7 @@ struct store_poll;
 void cluster_view_update(struct cluster_snapshot *view, const struct store_poll *poll);
 /* Empty unless the store is shared. */
 const struct cluster_snapshot *cluster_snapshot(const struct control *c);
-/* Whether the database is in such trouble that a commit would hang until the trouble is over. Reads
+/* Whether the database has a fault that would make a commit hang for as long as it lasts. Reads
  * may still work. */
 bool control_commits_wait(const struct control *c);
 /* Returns NULL if the node that was started with this epoch is dead or unknown. */

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Carries out a change of the configuration. It has been prepared on the API's thread (prepare.c).
- * The event loop collects warnings about what the change would harm or leave behind, commits it,
+ * The event loop collects warnings about what the change would break or leave behind, commits it,
  * puts it in force, and waits until the other nodes have done so too. A dry run stops before the
  * commit, and shows which queued messages would be rerouted. Whatever grows with the size of the
  * change is done in portions. */
@@ -401,7 +401,7 @@ static void continue_change(void *ctx)
     task_wake_in(ch, 0);
 }
 
-/* ---- what would be harmed -------------------------------------------------------------------- */
+/* ---- what would be broken -------------------------------------------------------------------- */
 
 static int read_later_edits(struct store *reader, void *ctx)
 {

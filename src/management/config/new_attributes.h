@@ -15,6 +15,6 @@ struct novelty {
 
 /* Returns the newest that the change brings in, or NULL. It takes too long for the event loop. */
 const struct novelty *novelty_find(const struct directory *before, const struct directory *after);
-/* Returns X4_ESTATE, and says why, if there is a novelty and an old node runs. */
+/* Returns X4_ESTATE, and says why, if something is new and an old node runs. */
 int novelty_check_nodes(const struct control *c, const struct novelty *novelty, char *text,
                         size_t size);

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* The part of a change of the configuration that takes long, and therefore runs on the API's
- * thread: it derives the new settings, looks for harm that the change will do, and fills the
+ * thread: it derives the new settings, works out the impact of the change, and fills the
  * transaction. Nothing is in force or stored yet when it returns. */
 #include "management/config/prepare.h"
 

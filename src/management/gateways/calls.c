@@ -43,7 +43,7 @@ static json_t *words_for_other(const struct conf_object *connector, const json_t
         x4_json_text_or(refused, "summary", ""));
 }
 
-/* Makes a sighting of the API's type Ping. */
+/* Makes an observation from the API's type Ping. */
 static json_t *sighting_of_test(const struct control *c, const struct known_gateway *k,
                                 const json_t *ping)
 {

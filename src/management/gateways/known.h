@@ -10,7 +10,8 @@
 
 enum { GATEWAYS_MOST = 64, RECENT_SENDERS = 32, SILENCE_MS = 8 * SECOND_MS };
 
-/* A sighting is what one node has last learned about a gateway, as a JSON object:
+/* A node's observation of a gateway is what it has last been told or found by a test, as a JSON
+ * object:
  *
  *   source     "told" while the gateway's heartbeats come, and after it has said that it stops;
  *              "tested" after a call; absent when it has fallen silent and is still to be called
@@ -128,5 +129,5 @@ enum { DEFERRALS_MOST = 10000, DEFERRAL_KEY_SIZE = CONF_DN_MAX + EVENT_VALUE_MAX
  * gateway's DN, a line feed and the MTS identifier. */
 const char *records_deferral_key(const struct known_gateway *k, const char *mts_id,
                                  char key[DEFERRAL_KEY_SIZE]);
-/* Remembers why a message waits, and returns whether that is news. Does not take the reference. */
+/* Remembers why a message waits, and returns whether that is new. Does not take the reference. */
 bool records_keep_deferral(json_t *table, size_t most, const char *key, json_t *words);

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* What the checks of this room are given, and how they report a harm. Private to the room. */
+/* What the checks of this room are given, and how they report a warning. Private to the room. */
 #pragma once
 
 #include "management/impact/impact.h"
@@ -49,7 +49,7 @@ struct harms {
     size_t untold[HARM_KINDS];
 };
 
-/* Reports a harm. The text follows the class and name of the object: "mailbox ann: ...". */
+/* Reports a warning. The text follows the class and name of the object: "mailbox ann: ...". */
 void harm_report(struct harms *h, enum harm_kind kind, const struct conf_object *object,
                  const char *format, ...) __attribute__((format(printf, 4, 5)));
 /* True only the first time for each kind and text, so that a cause which many objects share is

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The table of harms. This file runs its checks over the objects that a change touches, gathers
- * what they find, and folds many harms of a kind into one line. It also has the helpers that
- * several checks use. */
+/* The table of the kinds of impact. This file runs its checks over the objects that a change
+ * touches, gathers what they find, and folds many warnings of a kind into one line. It also has the
+ * helpers that several checks use. */
 #include "base/limits.h"
 #include "conf/directory/former_names.h"
 #include "conf/schema/dn.h"
@@ -232,7 +232,8 @@ void harms_free(struct harms **harms)
     free(h);
 }
 
-/* One harm more than HARMS_TOLD is kept of each kind. If others follow, it stands for them all. */
+/* One warning more than HARMS_TOLD is kept of each kind. If others follow, it stands for them all.
+ */
 static json_t *folded(const struct harms *h, int kind, json_t *harm)
 {
     const size_t count = h->untold[kind] + 1;

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Finds what a valid change of the configuration will break: mail that will be returned, protection
- * that will be lost, somebody's work that will be undone. Each such finding is a "harm". A harm
- * never refuses a change. It becomes a warning in the answer, and clients ask before they apply.
+ * that will be lost, somebody's work that will be undone. That is its impact, which
+ * never refuses a change. Each finding becomes a warning, and clients ask before they apply.
  *
  * A warning that is often wrong is soon not read. So every check compares the configuration before
  * and after the change, and is silent about what was so before and about what operators ordinarily
@@ -21,7 +21,7 @@ struct harms; /* what has been found in one change; for one thread at a time */
 struct harms *harms_find(const struct mta_settings *before, const struct mta_settings *after,
                          const struct conf_object *heir, int64_t now_ms, struct io *io);
 void harms_free(struct harms **harms);
-/* Returns a list of the API's type Harm, which is short however large the change is. NULL: out of
+/* Returns a list of the API's type `Harm`, which is short however large the change is. NULL: out of
  * memory. */
 json_t *harms_json(const struct harms *harms);
 

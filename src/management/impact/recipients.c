@@ -58,7 +58,7 @@ static bool reaches_nobody(struct harms *h, const struct mta_settings *settings,
     return result > 0;
 }
 
-/* Addresses are slow to compare, so that is done only if the texts suggest a harm. */
+/* Addresses are slow to compare, so that is done only if the texts suggest a loss. */
 void harm_check_members(struct harms *h, const struct conf_object *before,
                         const struct conf_object *after)
 {

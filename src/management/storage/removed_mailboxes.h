@@ -16,7 +16,7 @@ void remains_set_aside(struct store_txn *txn, const struct admin_change *change,
 void remains_settle_for_new_mailbox(struct store_txn *txn, const struct admin_change *change,
                                     const char *dn);
 
-/* After the commit of a change with an heir: logs whose entries that mailbox has got. */
+/* After the commit of a change with a target mailbox: logs whose entries that mailbox has got. */
 void remains_log_inherited(struct control *c, const json_t *diff, const char *heir,
                            const struct admin_reply *reply);
 

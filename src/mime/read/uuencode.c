@@ -246,7 +246,7 @@ static bool add_block(struct mime_reader *r, const struct ipm_source *body, cons
     return true;
 }
 
-/* Adds the text that remains around the files as the first entity, unless it is blank. Returns
+/* Adds the text that is left around the files as the first entity, unless it is blank. Returns
  * false if it cannot be held in memory. */
 static bool add_rest(struct mime_reader *r, const struct mime_entity *leaf,
                      const struct ipm_pieces *rest, GArray *packed)

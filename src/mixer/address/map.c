@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Builds a gateway's address map from its configured aliases, mappings and permissions, and looks
- * rows up in it. Each table is an array of rows, sorted by a key in which case does not matter. */
+ * rows up in it. Each table is an array of rows, sorted by a key that ignores case. */
 #include "base/ascii.h"
 #include "mixer/address/internal.h"
 #include "route/route.h"

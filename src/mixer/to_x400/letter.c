@@ -226,7 +226,7 @@ static enum mixer_verbatim find_data(struct letter *l)
 }
 
 /* Is the text XML or JSON that the text part would spoil? XML names its own character set, and in
- * both a typographic quote that became a plain one would end a string. Line ends do not matter to
+ * both a typographic quote that became a plain one would end a string. Line ends mean nothing to
  * them, so they are spoilt only if a character gets other octets. */
 static bool is_spoilt_markup(struct letter *l)
 {

@@ -389,7 +389,7 @@ int64_t mta_partials_trim(struct mta *mta, int64_t lacking)
 /* ---- several nodes --------------------------------------------------------------------------- */
 
 /* Only the node that has made an id writes under it. A node that resumes the reception of another
- * moves it to an id of its own, so writes of the other node that are still under way do no harm. */
+ * moves it to an id of its own, so writes of the other node that are still under way miss it. */
 bool mta_partial_is_foreign(const struct mta *mta, const struct mta_partial *k)
 {
     return mta->node.ops->maker_of(mta, k->id) != MTA_THIS_NODE;

@@ -448,7 +448,7 @@ int mta_cluster_start(struct mta *mta)
     c->audit.next_at = c->started_at + MTA_AUDIT_MS;
     store_set_clock(mta->store, lease_clock, mta);
     store_listen(mta->store, &c->listener);
-    /* A failure does no harm, because the rows of the queues will later give us nearly the same
+    /* A failure can be ignored, because the rows of the queues will later give us nearly the same
      * profiles of the peers. */
     (void)mta_profile_load(mta);
     arena_init(&arena, POLL_MEMORY);

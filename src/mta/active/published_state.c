@@ -66,7 +66,7 @@ bool mta_notification_concerns(const struct store_notification *notification,
     return notification->about == mta_queue_tag(q);
 }
 
-/* A failure does not matter, because the notification is only a hint. This empty callback exists
+/* A failure can be ignored, because the notification is only a hint. This empty callback exists
  * because a transaction without a callback would wait for other commits. */
 static void notification_sent(void *ctx, int result)
 {

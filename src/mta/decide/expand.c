@@ -274,7 +274,7 @@ static void release(struct mta_task *task)
 
 /* Returns the chain of mailboxes whose redirection has led to this expansion, because a connector
  * may refuse mail that they have redirected. If the message also names the list directly, the
- * members are owed their copies anyway, so the mailbox that has the list as its deputy is not
+ * members must get their copies anyway, so the mailbox that has the list as its deputy is not
  * added. */
 static const struct mta_redirectors *redirectors_of(struct mta_work *w, const struct expansion *x)
 {

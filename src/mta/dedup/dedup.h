@@ -43,7 +43,7 @@ void mta_dedup_note_other_name(struct mta_work *work, uint32_t recipient, const 
  * back to it. */
 void mta_dedup_note_kept(struct mta_work *work, uint32_t recipient, const char *dn);
 /* Logs and tracks that the mailbox or list gets no second copy. Returns true if the originator has
- * named it directly, and so is still owed a result for it. */
+ * named it directly, and so must still get a result for it. */
 bool mta_dedup_spare_copy(struct mta_work *work, uint32_t recipient, const char *dn);
 /* May the recipient be reported as failed? If so, the failure is claimed, so that it is reported
  * only once. looped says that its cause is a loop. */

@@ -1,11 +1,11 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Makes the delivery and non-delivery reports that are owed for the recipients of a message or
+/* Makes the delivery and non-delivery reports that are due for the recipients of a message or
  * probe, and delivers or routes reports, whether they were made here or received (R4). A report
  * that comes back to a list is passed on to the sender or the list's owner. This room also delivers
  * to the dead-letter mailbox.
  *
  * A report is made in the transaction of its subject, so a recipient never ends without the report
- * that it is owed. There is no report on a report: one that can go nowhere becomes a dead letter.
+ * that is due to it. There is no report on a report: one that can go nowhere becomes a dead letter.
  * All of it runs on the event loop, within a decision. Read report.c first. */
 #pragma once
 

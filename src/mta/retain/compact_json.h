@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Prints JSON exactly as jansson's json_dumps() does with JSON_COMPACT, but several times faster,
  * because jansson decodes every character and enters every container into a table to find cycles.
- * The speed matters because each message has at least two tracking records. */
+ * It has to be fast because each message has at least two tracking records. */
 #pragma once
 
 #include "base/buf.h"

@@ -259,9 +259,9 @@ struct mta_choice {
     bool must_work, has_sender;
     bool asks_for_1984, asks_for_redirections; /* true if any of its connectors needs that test */
     struct {
-        struct mta_hop_candidate best; /* used if redirections do not matter */
+        struct mta_hop_candidate best; /* used if redirections are ignored */
         bool is_known;
-        struct ranking ranking; /* used if redirections matter */
+        struct ranking ranking; /* used if redirections count */
     } by_1984[2];               /* by whether the recipient lacks a 1984 form */
 };
 

@@ -47,7 +47,7 @@ struct mta_work_routing {
     const struct mta_redirectors *redirectors; /* see restrictions.h; or NULL */
 };
 
-/* report/: the recipients that have ended here, and are owed a report. */
+/* report/: the recipients that have ended here, and for which a report is due. */
 struct mta_work_report {
     struct mts_outcome *outcomes;
     size_t count;

@@ -45,7 +45,7 @@ struct rose_params {
     size_t other_count;
     unsigned max_tpdu; /* 0: the largest */
     /* The association is aborted when one of these times is over; 0 means no limit. There is none
-     * for a bound peer that is silent and owes nothing. */
+     * for a bound peer that is silent and has nothing to answer. */
     uint32_t bind_timeout_ms;   /* from the connection until the bind is answered */
     uint32_t pdu_timeout_ms;    /* for the next KiB of a PDU that has begun to arrive */
     uint32_t answer_timeout_ms; /* from our invocation or release until its answer begins */

@@ -19,7 +19,7 @@ static const struct option_spec global_options[] = {
     {"socket", "PATH", "control socket (X400_SOCKET, or /run/x400d/control)", NULL},
     {"json", NULL, "print the answer as JSON", NULL},
     {"brief", NULL, "answer as at a terminal, also in a pipe", NULL},
-    {"yes", NULL, "at a terminal, do not ask before doing harm", NULL},
+    {"yes", NULL, "at a terminal, do not ask before a risky change", NULL},
     {"help", NULL, "show this help, or that of the command", NULL},
     {"version", NULL, "the version", NULL},
     {NULL, NULL, NULL, NULL},

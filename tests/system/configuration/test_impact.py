@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: Apache-2.0
-"""A change that will do harm says so, an ordinary one is silent, and lists are edited value by value."""
+"""A change that will break something says so, an ordinary one is silent, and lists are edited value by value."""
 import concurrent.futures
 import json
 import os
@@ -210,7 +210,7 @@ def test_a_claim_is_applied_for_a_script_named_as_the_reason_and_not_repeated(mt
     assert 'mailbox new has another' in str(mta.events(142))
     assert 'harms' not in apply({HERE.mailbox('second'): at(f'S=Per; {THEIRS}')})
 
-    # The same harm arises in the opposite order, and when the space is no longer shared.
+    # The same impact arises in the opposite order, and when the space is no longer shared.
     assert mta.ctl('delete', 'to paris')['harms'][0]['kind'] == 'route-lost'
     assert 'the mailbox ' in apply({TO_PARIS: connector(HERE, PARIS)})['harms'][0]['text']
     assert 'harms' not in mta.ctl('set', HERE.server, 'share-address-space=true')

@@ -146,7 +146,7 @@ static const struct row rows[] = {
     {.connector = "usual",
      .password = "Sesame",
      .mismatches = X400_PASSWORD,
-     .told = "usual: the password differs (case matters)"},
+     .told = "usual: the password differs (case-sensitive)"},
     {.connector = "usual", .password = "sesam", .mismatches = X400_PASSWORD},
     {.connector = "usual",
      .password = "-",

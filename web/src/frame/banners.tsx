@@ -28,7 +28,7 @@ function Outage() {
     return (
       <Notice tone="warn">
         <strong>
-          No news since <Time ms={silentSince.value} />, trying again.
+          No update since <Time ms={silentSince.value} />, trying again.
         </strong>{' '}
         x400-admin does not answer; mail may still flow.
       </Notice>

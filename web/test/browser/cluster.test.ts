@@ -16,7 +16,7 @@ task(25, async (world) => {
 
   // The node fails with both programs; the other takes over store and addresses.
   await Promise.all([admin.kill(), london.kill()]);
-  for (const tab of [first, ...tabs]) await tab.sees('No news since');
+  for (const tab of [first, ...tabs]) await tab.sees('No update since');
   await admin.start();
   await queue.sees('x400d does not answer (since');
   await queue.sees(queue.row('bob'));

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Ordinary acts do no harm unnoticed: the review warns, edits are merged, looking changes nothing.
+// Ordinary acts break nothing unnoticed: the review warns, edits are merged, looking changes nothing.
 import assert from 'node:assert/strict';
 import { test, until, type Mta } from '../harness';
 
@@ -37,14 +37,14 @@ test('job: two administrators each add a member', async (world) => {
   assert.equal(await ada.button('Undo').count(), 0);
 });
 
-test('the review warns of harm, and looking at a message sends no receipt', async (world) => {
+test('the review warns of the impact, and looking at a message sends no receipt', async (world) => {
   const { london, paris, admin } = await world.pair();
   const bob = london.mailbox('bob');
   const ada = await world.signIn(admin, 'ada', `/directory${bob}#addresses`);
   await ada.type(paris.user('ola'), ada.field('O/R addresses 2'));
   await ada.click('Review');
   await ada.sees(ada.role('alert').getByText(/from the connector 'to Paris'.*make a contact/));
-  await ada.check('harm');
+  await ada.check('impact');
   await ada.press('Escape');
   await ada.click('Discard');
 

@@ -467,7 +467,7 @@ int admin_add_object(const struct directory *from, const char *dn, const json_t 
     return directory_add(from, json, out, errors);
 }
 
-/* Checks the body of a leave, and finds the heir. False after an error reply. */
+/* Checks the body of a leave, and finds the target mailbox. False after an error reply. */
 static bool read_leaving(struct request *request, json_t *json, const struct conf_object **heir)
 {
     const char *to = NULL, *forward = NULL;

@@ -21,7 +21,7 @@ CALL(DELETE, "/v1/node", OPERATE, NONE, JSON, forget_node, HERE(STORE),
 CALL(GET, "/v1/attention", VIEW, NONE, JSON, attention, AT(AVAILABLE_NODES, attention, ALWAYS),
      "What needs an operator, worst first")
 CALL(POST, "/v1/attention", OPERATE, JSON, JSON, attend, AT(ALL_NODES, first, STORE),
-     "Take one of these matters, give it back, comment on it, or dismiss it")
+     "Take one of these problems, give it back, comment on it, or dismiss it")
 CALL(POST, "/v1/notifications/test", OPERATE, NONE, JSON, test_notification,
      AT(NAMED_NODE, first, ALWAYS), "Try the command and the webhook that a node notifies with",
      PARAMS(WHICH_NODE))

@@ -172,7 +172,7 @@ declare namespace Api {
     kind: string;
     /** The object that causes it; of several, the first. */
     object: Dn;
-    /** 1, except that beyond the first three of a kind one harm stands for all the others. */
+    /** 1, except that beyond the first three of a kind one warning stands for all the others. */
     count: Integer;
     text: string;
   }
@@ -204,7 +204,7 @@ declare namespace Api {
     /** Of an import. */
     sheet?: SheetReport;
     changes: ObjectChange[];
-    /** The texts of the harms, and then remarks. */
+    /** The texts of the warnings of impact, and then remarks. */
     warnings: string[];
     /** Absent if there are none. */
     harms?: Harm[];

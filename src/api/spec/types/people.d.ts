@@ -67,7 +67,7 @@ declare namespace Api {
   }
 
   interface Leaving {
-    /** The mailbox that gets the entries; needs all rights. Absent: they become remains. */
+    /** The mailbox that gets the entries; needs all rights. Absent: they are orphaned. */
     'give-mail-to'?: Dn;
     /** A name, O/R address or Internet address. A contact then sends its future mail there. */
     'forward-to'?: string;

@@ -21,6 +21,6 @@ int delivery_terms_read(struct slice registration, struct slice controls, struct
                         struct delivery_terms *out);
 
 /* Applies the argument of delivery-control to the controls of the association. If it returns true,
- * the caller owes the result; otherwise the invocation has got its error. */
+ * the caller must send the result; otherwise the invocation has got its error. */
 bool delivery_controls_set(struct user_assoc *a, const struct rose_event *event,
                            struct buf *controls);

@@ -243,7 +243,7 @@ static void mailbox_changed(void *association, unsigned changes)
 
 /* ---- the next step --------------------------------------------------------------------------- */
 
-/* The controls are in force all the same, and it does no harm if the user agent repeats them. */
+/* The controls are in force all the same, and the user agent may safely repeat them. */
 static void reject_controls(struct user_assoc *a, struct port *p)
 {
     while (p->unanswered_count)

@@ -78,7 +78,7 @@ static void end_portion(struct alerting *w)
         retrieval_walk_on(t, walked);
 }
 
-/* An alert that the user agent refuses is not repeated, so its outcome does not matter. */
+/* An alert that the user agent refuses is not repeated, so its outcome is ignored. */
 static void send_next(struct retrieval_task *t, const struct rose_event *outcome)
 {
     struct alerting *w = (struct alerting *)t;

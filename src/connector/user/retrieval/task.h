@@ -30,8 +30,8 @@ struct retrieval_node {
 struct retrieval_mailbox {
     struct user_mailbox *mailbox; /* NULL: nobody has bound with P7 yet */
     struct store_watch watch;
-    uint64_t version;  /* counts the news of any change */
-    uint64_t arrivals; /* counts the news of deliveries */
+    uint64_t version;  /* counts the notifications of any change */
+    uint64_t arrivals; /* counts the notifications of deliveries */
     uint64_t numbered; /* what arrivals was when the last finished numbering began */
     int numbering_error;
     bool is_numbering;

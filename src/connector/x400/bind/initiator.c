@@ -89,7 +89,7 @@ struct x400_failure x400_result_problem(struct x400 *x, const struct x400_profil
     else if (got.credentials == P1_CREDENTIALS_NONE)
         problem.text = p->remote_password ? "the bind result carries no credentials" : NULL;
     else if (p->remote_password && !p1_password_equal(got.password, slice_str(p->remote_password)))
-        problem.text = "the responding MTA sent another password (case matters)";
+        problem.text = "the responding MTA sent another password (case-sensitive)";
     arena_wipe(&arena);
     problem.permanent = true;
     return problem;

@@ -135,7 +135,7 @@ static const char *password_text(const struct x400_profile *p, const struct p1_b
         return "a password was sent, but none is expected";
     if (bind->password.len == 0)
         return "no password was sent";
-    return "the password differs (case matters)";
+    return "the password differs (case-sensitive)";
 }
 
 void x400_explain(const struct x400_profile *p, unsigned m, const struct x400_evidence *e,

@@ -1,10 +1,10 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Sends a change of the configuration on behalf of any command, and shows what it did.
  *
- * A person at a terminal is asked before a change that does harm. x400d is told to withhold such a
- * change, and answers as for a dry run. The change is then sent again for the revision of that
- * answer only. If somebody else has changed the configuration while the question was open, x400d
- * withholds it once more, and the question is asked about what it would do now. */
+ * A person at a terminal is asked before a change that has an impact. x400d is told to withhold
+ * such a change, and answers as for a dry run. The change is then sent again for the revision of
+ * that answer only. If somebody else has changed the configuration while the question was open,
+ * x400d withholds it once more, and the question is asked about what it would do now. */
 #include "prog/x400ctl/config/config.h"
 
 #include <assert.h>
@@ -13,8 +13,8 @@ enum { REVIEWED_OBJECTS = 20 }; /* More would push the question's subject off th
 
 /* ---- what a removal leaves behind ------------------------------------------------------------ */
 
-/* Refuses a change that would leave messages or entries behind, which a dry run tells. Harms do not
- * count here, although they are among the warnings: they never stop a script. */
+/* Refuses a change that would leave messages or entries behind, which a dry run tells. Warnings of
+ * impact do not count here, because they never stop a script. */
 static void refuse_if_mail_is_left(struct request *r)
 {
     const size_t len = r->target.len;

@@ -38,8 +38,8 @@ struct request object_request(struct ctl *ctl, const char *method);
 json_t *read_assignments(struct ctl *ctl, size_t first, int *status);
 /* Sends a request that changes the configuration, and prints the answer with show(), which should
  * call show_consequences(). It passes on --dry-run and --comment, and at a terminal it asks before
- * a change that does harm, unless --yes is given. The request may be sent more than once, so its
- * body must be in memory. Returns whether it has succeeded; the caller ends the request. */
+ * a change that has an impact, unless --yes is given. The request may be sent more than once, so
+ * its body must be in memory. Returns whether it has succeeded; the caller ends the request. */
 bool request_change(struct request *r, show_fn *show);
 /* Calls request_change() with show_changes(), ends the request, and returns the exit status. */
 int send_change(struct request *r);

@@ -29,8 +29,8 @@ int with_output(struct request *r, int (*write)(struct request *r, FILE *to));
  * If the earlier request has failed, so has this one. */
 struct request same_entry_request(const struct request *entry, const char *method,
                                   const char *behind);
-/* Deletes all remains that have this entry, and adds their number to *deleted. Returns the exit
- * status. */
+/* Deletes this orphan and all others of its mailbox, and adds their number to *deleted. Returns the
+ * exit status. */
 int delete_remains(struct ctl *ctl, const char *number, long long *deleted);
 /* Prints an array of EntrySummary (api/spec/types/mail.d.ts) as a table. */
 void show_mailbox_entries(const json_t *json);

@@ -96,7 +96,7 @@ static void add_addressees(struct reply *r, struct ber_list field)
 }
 
 /* A reply goes to those whom the message names for replies (X.420 7.2.13), else to those on whose
- * behalf it was sent, else to its originator. The second case matters for Internet mail that has a
+ * behalf it was sent, else to its originator. The second case arises with Internet mail that has a
  * Sender, such as the robot of a list: its From becomes the authorizing users (RFC 2156 5.1.3). */
 static void add_people(struct reply *r, const json_t *entry, const struct ipm_heading *h)
 {

@@ -38,7 +38,7 @@ static void print_content(const json_t *content)
     print_fact("Ends", "%s", zoned_time_text(x4_json_int(content, "ends-ms")).text);
 }
 
-/* In the file of our own certificate only the first matters; those after it are its issuers. */
+/* In the file of our own certificate only the first counts; those after it are its issuers. */
 static size_t most_shown(const json_t *file)
 {
     const bool is_ours = x4_json_text_is(file, "attribute", "certificate") ||

@@ -65,7 +65,7 @@ static void judge(const json_t *route, struct verdict *v)
                     x4_json_text_or(route, "no-route", "there is no route"));
 }
 
-/* Why a connector does not fit matters only where none does. */
+/* Why a connector does not fit is of interest only where none does. */
 static void tell_candidates(const json_t *route)
 {
     const char *chosen = x4_json_text_or(route, "chosen", "");

@@ -202,7 +202,7 @@ static void judge(const json_t *status, struct verdict *v)
                     "%s", x4_json_text_or(verdict, "text", ""));
 }
 
-/* A matter of events is about the past, so it says when that was. */
+/* A matter that comes from events is about the past, so it says when that was. */
 static void tell_matter(const json_t *m)
 {
     const char *owner = x4_json_text_or(m, "owner", "");

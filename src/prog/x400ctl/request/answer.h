@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Shows an answer of the daemon in the form that its reader needs.
  *
- *   a terminal, or --brief   the verdict, the facts that matter, and what to do
+ *   a terminal, or --brief   the verdict, the important facts, and what to do
  *   the same with --all      that, and then the listing
  *   a pipe or file           the listing, on which scripts rely, with the verdict in one line
  *   --json                   the answer as it came */

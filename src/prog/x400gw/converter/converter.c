@@ -237,7 +237,7 @@ static int exchange_until_result(struct exchange *x)
 }
 
 /* Runs the request in one converter, and sets *was_used if that had seen other messages. The
- * converter is kept for further ones only if this message was short and has given no trouble. */
+ * converter is kept for further ones only if this message was short and has caused no fault. */
 static int ask_converter(struct conversion *c, const struct request *request, bool fresh,
                          bool *was_used)
 {

@@ -90,7 +90,7 @@ static struct recipient_answer ask_mta(const struct gateway *g, const struct mix
         question.originator = &from.x400.address;
     }
     /* A busy mail server has often asked the same question just now, so a cached yes may be used. A
-     * stale one does no harm here: the server has accepted the mail already, so the sender gets a
+     * stale one is safe here: the server has accepted the mail already, so the sender gets a
      * bounce whether we refuse it or x400d reports the failure. */
     question.may_recall = stage == MAIL_BACKLOGGED;
     prospect = api_preview_route(g->api, &question, &why);

@@ -213,7 +213,7 @@ static void follow_schema(struct pg_connection *conn)
 
 /* The first statement of a transaction is preceded by checks of the server, the version of the
  * tables and the session. VACUUM goes without the last, because it has to be alone in its
- * transaction, and does no harm in any session. */
+ * transaction, and is safe in any session. */
 static void begin_statement(struct pg_connection *conn, const char *sql)
 {
     if (conn->sent != conn->answered)

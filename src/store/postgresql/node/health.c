@@ -105,7 +105,7 @@ int pg_check_health(struct engine_pg *e, struct pg_connection *conn)
     return X4_OK;
 }
 
-/* Ending a session does no harm if its node is in fact alive, because the node reconnects and goes
+/* Ending a session is safe even if its node is in fact alive, because the node reconnects and goes
  * on. */
 int pg_end_stalled(struct pg_connection *conn)
 {

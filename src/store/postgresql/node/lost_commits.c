@@ -69,7 +69,7 @@ static void take_sample(struct engine_pg *e, struct pg_history *out)
 
 /* ---- the file -------------------------------------------------------------------------------- */
 
-/* The file is not flushed while the node runs, because an old one does no harm: it only knows of
+/* The file is not flushed while the node runs, because an old one is safe to use: it only knows of
  * fewer commits. */
 struct history_file {
     struct pg_history history;

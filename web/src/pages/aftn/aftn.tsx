@@ -26,7 +26,7 @@ const marksOf = ({ channel }: Api.Gateway) => ({
 function labelOf(g: Api.Gateway): string {
   if (isWell(g)) return g.name;
   const state = isHeard(g) ? g.channel?.state : undefined;
-  return `${g.name} (${state && state !== 'up' ? state : 'trouble'})`;
+  return `${g.name} (${state && state !== 'up' ? state : 'fault'})`;
 }
 
 function troubleFirst(all: Api.Gateway[]): Api.Gateway[] {

@@ -65,7 +65,7 @@ export function Harms({ plan }: { plan: Api.ChangeResult }) {
   return (
     <Notice tone="bad">
       <p>
-        <b>This change will do harm.</b>
+        <b>This change will break something.</b>
       </p>
       {plan.harms.map(({ text }) => (
         <p key={text}>
@@ -104,7 +104,7 @@ export function SheetReport({ sheet }: { sheet: Api.SheetReport }) {
   );
 }
 
-/** The remarks, which follow the texts of the harms. */
+/** The remarks, which follow the warnings of impact. */
 export function Warnings({ plan }: { plan: Api.ChangeResult }) {
   const all = [...notReverted(plan), ...plan.warnings.slice(plan.harms?.length).map(nameOf)];
   if (losesPassword(plan))

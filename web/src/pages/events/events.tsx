@@ -107,7 +107,7 @@ function columns({ grouped, items }: Rows, acknowledge: (seen: Seen) => void): C
   ];
 }
 
-/** While the lists are paused, news waits. What the operator asks for does not. */
+/** While the lists are paused, new events wait. What the operator asks for does not. */
 function useStill(fresh: Rows, view?: string): Rows {
   const question = `${view} ${fresh.next}`;
   const held = useRef({ question, fresh, shown: fresh, notes: notesChanged.peek() });

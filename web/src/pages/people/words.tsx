@@ -15,7 +15,7 @@ export const PersonLink = ({ dn }: { dn: Api.Dn }) => (
   </a>
 );
 
-/** "from 2030-12-23 until 2031-01-06"; a beginning that has passed no longer matters. */
+/** "from 2030-12-23 until 2031-01-06"; a beginning that has passed is left out. */
 export function periodOf({ away, deputy }: Api.Person): string {
   const from = away === 'later' && `from ${deputy?.['away-from']}`;
   const until = deputy?.['away-until'] && `until ${deputy['away-until']}`;

@@ -145,7 +145,7 @@ export function PasswordWidget({ control, value, saved, onChange }: WidgetProps)
           {value ? 'Remove' : 'Keep'}
         </Button>
       )}
-      {value && value !== HIDDEN && <small>Case matters</small>}
+      {value && value !== HIDDEN && <small>Case-sensitive</small>}
     </>
   );
 }
